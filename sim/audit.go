@@ -26,7 +26,6 @@ type Violation struct {
 type audit struct {
 	w          *World
 	keys       []*tally
-	cells      map[string][]Cell // by region, one a second
 	violations []Violation
 	leases     []LeaseChange
 
@@ -75,7 +74,7 @@ type Cell struct {
 }
 
 func newAudit(w *World) *audit {
-	a := &audit{w: w, cells: map[string][]Cell{}}
+	a := &audit{w: w}
 	for _, k := range w.keys {
 		a.keys = append(a.keys, &tally{
 			meters: metersOf(k, w.plan.Faults.DriftPPM), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
@@ -113,12 +112,13 @@ func (w *World) violate(promise, format string, args ...any) {
 
 func (a *audit) cell(r *region) *Cell {
 	second := int(a.w.loop.Now() / quota.Second)
-	cells := a.cells[r.name]
-	for len(cells) <= second {
-		cells = append(cells, Cell{Lease: a.w.reservedRate(r)})
+	if r.cells == nil {
+		r.cells = make([]Cell, 0, a.w.plan.Duration/quota.Second+1)
 	}
-	a.cells[r.name] = cells
-	return &cells[second]
+	for len(r.cells) <= second {
+		r.cells = append(r.cells, Cell{Lease: a.w.reservedRate(r)})
+	}
+	return &r.cells[second]
 }
 
 // sample begins a new cell for every region each second, even without requests.

@@ -23,6 +23,7 @@ type region struct {
 	lives  int
 	down   bool    // the store does not answer
 	loyal  *leader // a deposed leader that the region still asks, nil for none
+	cells  []Cell  // one for each second
 }
 
 func (w *World) newRegion(p Region) *region {

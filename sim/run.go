@@ -106,7 +106,10 @@ func Trace(p Plan, seed uint64, trace func(at quota.Micros, line string)) (Repor
 func (w *World) report() Report {
 	r := Report{
 		Plan: w.plan.Name, Seed: w.seed, SimSeconds: float64(w.plan.Duration) / float64(quota.Second),
-		Entries: w.entries, Messages: w.messages, Events: w.loop.Events(), Cells: w.audit.cells, Leases: w.audit.leases,
+		Entries: w.entries, Messages: w.messages, Events: w.loop.Events(), Cells: map[string][]Cell{}, Leases: w.audit.leases,
+	}
+	for _, region := range w.regions {
+		r.Cells[region.name] = region.cells
 	}
 	for i, t := range w.audit.keys {
 		k := KeyReport{

@@ -124,6 +124,9 @@ func (r *region) spendable(adoption *lease.Adoption, of *key, win rules.Window) 
 		}
 		_, v := r.store.Take(now, []bucket.Ask{{Key: k, Standing: adoption.StandingAt(k, now, a.wall())}})
 		most = max(most, v[0].Level)
+		if win.IsZero() {
+			break // only fixed windows depend on the agent's clock
+		}
 	}
 	return most
 }

@@ -215,20 +215,20 @@ func (w *World) load(l Load, from quota.Micros, goOn func() bool) {
 	w.streams++
 	requests := NewRequests(l, w.seed, w.streams)
 	r := w.region(l.Region)
-	var next func()
-	next = func() {
-		at, k, cost, ok := requests.Next()
-		if !ok {
+	at, k, cost, ok := requests.Next()
+	var send func()
+	send = func() {
+		if !goOn() {
 			return
 		}
-		w.loop.At(from+at, func() {
-			if goOn() {
-				w.request(r, k, cost, l.Afterwards)
-				next()
-			}
-		})
+		w.request(r, k, cost, l.Afterwards)
+		if at, k, cost, ok = requests.Next(); ok {
+			w.loop.At(from+at, send)
+		}
 	}
-	next()
+	if ok {
+		w.loop.At(from+at, send)
+	}
 }
 
 // request sends a request to one agent of a region, and tells the auditor the result.

@@ -192,9 +192,12 @@ const maxSeconds = 1 << 33
 // parseWindow decodes what appendWindow writes. It accepts no other spelling.
 func parseWindow(text string) (w Window, ok bool) {
 	at, length, ok := strings.Cut(text, "+")
+	if !ok {
+		return Window{}, false
+	}
 	start, err1 := strconv.ParseInt(at, 10, 64)
 	span, err2 := strconv.ParseInt(length, 10, 64)
-	if !ok || err1 != nil || err2 != nil || start <= -maxSeconds || start >= maxSeconds || span <= 0 || span >= maxSeconds ||
+	if err1 != nil || err2 != nil || start <= -maxSeconds || start >= maxSeconds || span <= 0 || span >= maxSeconds ||
 		strconv.FormatInt(start, 10) != at || strconv.FormatInt(span, 10) != length {
 		return Window{}, false
 	}

@@ -150,7 +150,8 @@ func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Bala
 	high := max(now, s.high)
 	start = make([]Balance, len(asks))
 	ats := make([]quota.Micros, len(asks))
-	windows := make([]slidingWindow, len(asks))
+	// Most requests have one limit. Then windows and left are on the stack.
+	windows := slices.Grow(make([]slidingWindow, 0, 1), len(asks))[:len(asks)]
 	for i, a := range asks {
 		rec, found := s.find(a.Key)
 		if a.Standing.Sliding {
@@ -159,7 +160,7 @@ func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Bala
 		}
 		start[i], ats[i] = s.region.balance(now, high, rec, found, a.Standing, a.Mode)
 	}
-	left := slices.Clone(start)
+	left := append(make([]Balance, 0, 1), start...)
 	admitted, waits = make([]int, len(runs)), make([][]quota.Micros, len(runs))
 	for i, r := range runs {
 		admitted[i] = r.Admit(asks, left)
@@ -171,6 +172,9 @@ func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Bala
 	}
 	prefetches := prefetched != nil && slices.ContainsFunc(admitted, func(n int) bool { return n > 0 })
 	for i, a := range asks {
+		if !prefetches && !left[i].changed {
+			continue
+		}
 		rec, _ := s.find(a.Key)
 		if prefetches {
 			prefetched[i] = s.region.grantPrefetch(&a, &left[i], &rec, high, ats[i])

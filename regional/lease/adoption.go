@@ -219,9 +219,11 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 // StandingOf returns the standing share of a key that an assignment names. It is empty if no rule
 // counts the key. For keys of fixed windows use StandingAt.
 func (a *Adoption) StandingOf(key quota.Key, now quota.Micros) bucket.Standing {
-	st := Uncounted(key, max(a.since, a.emptyAt))
+	var st bucket.Standing
 	if _, l := a.Set.LimitOf(key); l != nil {
 		st = a.Standing(key, l, now)
+	} else {
+		st = Uncounted(key, max(a.since, a.emptyAt))
 	}
 	st.Config = a.Version
 	return st

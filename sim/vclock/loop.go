@@ -31,15 +31,18 @@ func (l *Loop) After(d quota.Micros, do func()) { l.At(l.now+max(d, 0), do) }
 // At calls do at a time, or at once if that is over.
 func (l *Loop) At(at quota.Micros, do func()) {
 	l.count++
-	l.heap = append(l.heap, event{max(at, l.now), l.count, do})
-	for i := len(l.heap) - 1; i > 0; {
-		parent := (i - 1) / 2
-		if !l.heap[i].before(l.heap[parent]) {
-			break
-		}
-		l.heap[i], l.heap[parent] = l.heap[parent], l.heap[i]
-		i = parent
+	l.heap = append(l.heap, event{})
+	l.place(len(l.heap)-1, event{max(at, l.now), l.count, do})
+}
+
+// place puts an event into the gap at i, which has no children, or as far above it as the order needs.
+func (l *Loop) place(i int, e event) {
+	heap := l.heap
+	for i > 0 && e.before(heap[(i-1)/2]) {
+		heap[i] = heap[(i-1)/2]
+		i = (i - 1) / 2
 	}
+	heap[i] = e
 }
 
 // Run runs all events up to end, and sets the time to end.
@@ -52,25 +55,19 @@ func (l *Loop) Run(end quota.Micros) {
 	l.now = max(l.now, end)
 }
 
+// pop removes the first event. The gap moves to the bottom of the heap, where the last event fills it.
 func (l *Loop) pop() event {
-	top := l.heap[0]
-	n := len(l.heap) - 1
-	l.heap[0] = l.heap[n]
-	l.heap[n] = event{} // frees the closure
-	l.heap = l.heap[:n]
-	for i := 0; ; {
-		child := 2*i + 1
-		if child >= n {
-			break
-		}
-		if child+1 < n && l.heap[child+1].before(l.heap[child]) {
+	heap, last := l.heap, len(l.heap)-1
+	first, gap := heap[0], 0
+	for child := 1; child < last; child = 2*gap + 1 {
+		if child+1 < last && heap[child+1].before(heap[child]) {
 			child++
 		}
-		if !l.heap[child].before(l.heap[i]) {
-			break
-		}
-		l.heap[i], l.heap[child] = l.heap[child], l.heap[i]
-		i = child
+		heap[gap] = heap[child]
+		gap = child
 	}
-	return top
+	l.place(gap, heap[last])
+	heap[last] = event{} // frees the closure
+	l.heap = heap[:last]
+	return first
 }
