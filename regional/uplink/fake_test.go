@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -128,6 +129,7 @@ type memory struct {
 	store *bucket.Store
 	start time.Time
 	down  bool
+	late  delay // of the answer to State
 	// breaks, when not 0, is how many assignments the store applies before it stops to
 	// answer, once. asked is how often it was asked for each.
 	breaks int
@@ -154,6 +156,7 @@ func (m *memory) lock() (unlock func(), err error) {
 }
 
 func (m *memory) State(context.Context) (bucket.State, error) {
+	defer m.late.pass()
 	unlock, err := m.lock()
 	if err != nil {
 		return bucket.State{}, err
@@ -302,12 +305,33 @@ func (l *local) Asleep(a quota.Asleep) {
 	l.asleep = append(l.asleep, a)
 }
 
+// delay makes the next call slow.
+type delay struct{ next atomic.Bool }
+
+func (d *delay) pass() {
+	if d.next.Load() {
+		time.Sleep(400 * time.Millisecond)
+		d.next.Store(false)
+	}
+}
+
+// tracker can be as slow as one with many keys.
+type tracker struct {
+	*demand.Tracker
+	late delay
+}
+
+func (t *tracker) Collect(now quota.Micros) []quota.Usage {
+	t.late.pass()
+	return t.Tracker.Collect(now)
+}
+
 // agent is an uplink with its surroundings.
 type agent struct {
 	*Uplink
 	store  *memory
 	local  *local
-	demand *demand.Tracker
+	demand *tracker
 	cancel context.CancelFunc
 	done   chan struct{}
 }
@@ -319,7 +343,7 @@ func startAgent(t *testing.T, timing quota.Timing, coordinators ...string) *agen
 
 func startOn(t *testing.T, store *memory, timing quota.Timing, coordinators ...string) *agent {
 	t.Helper()
-	a := &agent{store: store, local: &local{store: store}, demand: demand.New(demand.Config{}), done: make(chan struct{})}
+	a := &agent{store: store, local: &local{store: store}, demand: &tracker{Tracker: demand.New(demand.Config{})}, done: make(chan struct{})}
 	a.Uplink = New(Config{
 		Region: "eu", Agent: "eu-1", Coordinators: coordinators, Timing: timing,
 		Store: a.store, Local: a.local, Demand: a.demand, Logger: testLog(t),

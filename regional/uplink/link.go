@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	"github.com/quorate/quorate/regional/lease"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 // both.
 type link struct {
 	endpoint string
-	now      func() clockReading
+	now      func() lease.Clock
 	conn     *grpc.ClientConn
 	stream   grpc.BidiStreamingClient[quoratev1.SyncRequest, quoratev1.SyncResponse]
 	cancel   context.CancelFunc
@@ -43,7 +44,7 @@ type link struct {
 
 // received is an answer with the time it arrived.
 type received struct {
-	at   clockReading
+	at   lease.Clock
 	resp quota.SyncResponse
 }
 

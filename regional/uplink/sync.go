@@ -23,6 +23,10 @@ const (
 	// repeatAfter is when to ask again for assignments that could not be applied: by then the
 	// coordinator repeats them.
 	repeatAfter = 300 * quota.Second / 1000
+	// The store's clock is read again if that took slowReading, up to maxReadings times in all. The keeper
+	// allows clocks to differ by 250 ms.
+	slowReading = 200 * time.Millisecond
+	maxReadings = 3
 )
 
 // sync sends one request to the coordinator and does what the answer allows. When it returns, its
@@ -41,18 +45,17 @@ func (u *Uplink) exchange(ctx context.Context) error {
 		u.broken(err)
 		return err
 	}
-	state, err := u.state(ctx)
+	state, now, err := u.state(ctx)
 	if err == nil && lease.Settles(state, u.cfg.Store.Replaced()) > 0 {
 		if err = pause(ctx, prefetchExpiry); err == nil {
-			state, err = u.state(ctx)
+			state, now, err = u.state(ctx)
 		}
 	}
 	if err != nil {
 		return u.away(ctx, l, err)
 	}
-	now := u.readNow()
-	usage, applied := u.cfg.Demand.Collect(now.clock.Mono), u.unconfirmed()
-	req := u.keeper.Request(u.readNow().clock, state, lease.Report{
+	usage, applied := u.cfg.Demand.Collect(now.Mono), u.unconfirmed()
+	req := u.keeper.Request(now, state, lease.Report{
 		Replaces: u.cfg.Store.Replaced(), Config: u.cfg.Local.Config(), Usage: usage, Applied: applied,
 	})
 	if u.cfg.Activity != nil {
@@ -118,7 +121,7 @@ func pause(ctx context.Context, d quota.Micros) error {
 // why is the store's error.
 func (u *Uplink) away(ctx context.Context, l *link, why error) error {
 	if known, config, ok := u.cfg.Local.Away(); ok && ctx.Err() == nil {
-		if req, ok := u.keeper.Away(u.readNow().clock, known, config); ok {
+		if req, ok := u.keeper.Away(u.readNow(), known, config); ok {
 			u.problem(why)
 			_, err := u.ask(ctx, l, req)
 			return errors.Join(why, err)
@@ -128,26 +131,35 @@ func (u *Uplink) away(ctx context.Context, l *link, why error) error {
 	return why
 }
 
-// state reads the region's state.
-func (u *Uplink) state(ctx context.Context) (s bucket.State, err error) {
-	err = u.timed(ctx, "read region state", func(ctx context.Context) (err error) {
-		s, err = u.cfg.Store.State(ctx)
-		return err
-	})
-	return s, err
+// state reads the region's state, which has the store's clock, and then the agent's clocks. If time passes
+// between the two, the keeper takes that for a clock that has jumped, and drops the region's session. So a
+// slow reading is repeated.
+func (u *Uplink) state(ctx context.Context) (s bucket.State, now lease.Clock, err error) {
+	for range maxReadings {
+		began := time.Now()
+		err = u.timed(ctx, "read region state", func(ctx context.Context) (err error) {
+			s, err = u.cfg.Store.State(ctx)
+			return err
+		})
+		now = u.readNow()
+		if err != nil || time.Since(began) < slowReading {
+			break
+		}
+	}
+	return s, now, err
 }
 
 // confirmIn makes a sync due after in, because it is too early to confirm something, or to ask for
 // it.
 func (u *Uplink) confirmIn(in quota.Micros) {
-	if at := u.readNow().clock.Mono + in; u.confirmAt == 0 || at < u.confirmAt {
+	if at := u.readNow().Mono + in; u.confirmAt == 0 || at < u.confirmAt {
 		u.confirmAt = at
 	}
 }
 
 // failed handles a sync that failed before it was sent.
 func (u *Uplink) failed(err error) {
-	u.keeper.Failed(u.readNow().clock)
+	u.keeper.Failed(u.readNow())
 	u.problem(err)
 }
 
@@ -183,7 +195,7 @@ func (u *Uplink) ask(ctx context.Context, l *link, req quota.SyncRequest) (deliv
 				u.problem(err)
 			}
 		}
-		left := u.keeper.NextSync(u.readNow().clock, lease.Pending{}).Duration()
+		left := u.keeper.NextSync(u.readNow(), lease.Pending{}).Duration()
 		if left == 0 && !l.answered() {
 			// Close the stream, so that no late answer can come.
 			err := fmt.Errorf("sync %d with %s: no answer within %s", req.Seq, l.endpoint, u.cfg.Timing.Answer)
@@ -207,7 +219,7 @@ func (u *Uplink) ask(ctx context.Context, l *link, req quota.SyncRequest) (deliv
 		case <-ctx.Done():
 			timer.Stop()
 			u.disconnect()
-			u.keeper.Failed(u.readNow().clock)
+			u.keeper.Failed(u.readNow())
 			return false, ctx.Err()
 		}
 		timer.Stop()
@@ -219,7 +231,7 @@ func (u *Uplink) ask(ctx context.Context, l *link, req quota.SyncRequest) (deliv
 // wait for the next one.
 func (u *Uplink) report(l *link) (wait time.Duration, err error) {
 	now := u.readNow()
-	left, ok := u.keeper.NextBeside(now.clock, lease.Pending{
+	left, ok := u.keeper.NextBeside(now, lease.Pending{
 		Usage: u.cfg.Demand.Changed() > 0, Urgent: u.hasUrgent, Applied: u.newlyApplied,
 	})
 	if !ok || left > 0 {
@@ -228,8 +240,8 @@ func (u *Uplink) report(l *link) (wait time.Duration, err error) {
 		}
 		return poll, nil
 	}
-	usage := u.cfg.Demand.Collect(now.clock.Mono)
-	req, ok := u.keeper.Beside(now.clock, lease.Report{Usage: usage, Applied: u.unconfirmed()})
+	usage := u.cfg.Demand.Collect(now.Mono)
+	req, ok := u.keeper.Beside(now, lease.Report{Usage: usage, Applied: u.unconfirmed()})
 	if !ok {
 		u.cfg.Demand.Return(usage)
 		return poll, nil
@@ -253,7 +265,7 @@ func (u *Uplink) send(l *link, req quota.SyncRequest) error {
 
 // answer lets the keeper judge one message and does what it allows.
 func (u *Uplink) answer(ctx context.Context, m received) error {
-	e, err := u.keeper.Response(m.at.clock, m.resp)
+	e, err := u.keeper.Response(m.at, m.resp)
 	if e.Ahead != nil {
 		if err := u.cfg.Local.Ahead(*e.Ahead); err != nil {
 			u.problem(err)
@@ -415,14 +427,16 @@ func refused(err error) bool {
 			errors.Is(err, bucket.ErrExpired) || errors.Is(err, bucket.ErrOldConfig) || errors.Is(err, bucket.ErrIncarnation) || errors.Is(err, bucket.ErrSettling))
 }
 
-// unconfirmed returns the applied assignments that the coordinator has not heard of yet.
-func (u *Uplink) unconfirmed() []quota.Applied {
-	out := slices.SortedFunc(maps.Values(u.applied), func(a, b quota.Applied) int {
-		return strings.Compare(string(a.Key), string(b.Key))
-	})
+// unconfirmed returns applied assignments that the coordinator has not heard of yet, as many as one message has
+// room for.
+func (u *Uplink) unconfirmed() (out []quota.Applied) {
 	room := quota.NewRoom(maxReported)
-	if i := slices.IndexFunc(out, func(a quota.Applied) bool { return !room.Take(a.Key) }); i >= 0 {
-		out = out[:i]
+	for _, a := range u.applied {
+		if !room.Take(a.Key) {
+			break
+		}
+		out = append(out, a)
 	}
+	slices.SortFunc(out, func(a, b quota.Applied) int { return strings.Compare(string(a.Key), string(b.Key)) })
 	return out
 }

@@ -168,7 +168,7 @@ func New(cfg Config) *Uplink {
 		last:      Status{Phase: lease.Connecting},
 	}
 	u.status.Store(&Status{Phase: lease.Connecting})
-	cfg.Demand.Collect(u.readNow().clock.Mono) // the first report is about the time from now on
+	cfg.Demand.Collect(u.readNow().Mono) // the first report is about the time from now on
 	return u
 }
 
@@ -196,10 +196,10 @@ func (u *Uplink) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		now := u.readNow()
 		u.follow()
-		if u.confirmAt > 0 && now.clock.Mono >= u.confirmAt {
+		if u.confirmAt > 0 && now.Mono >= u.confirmAt {
 			u.confirmAt, u.confirm = 0, true // the answer repeats what was not confirmed
 		}
-		wait := u.keeper.NextSync(now.clock, lease.Pending{
+		wait := u.keeper.NextSync(now, lease.Pending{
 			Usage: u.cfg.Demand.Changed() > 0, Urgent: u.hasUrgent, Applied: u.confirm,
 		}).Duration()
 		if wait == 0 {
@@ -227,7 +227,7 @@ func (u *Uplink) Run(ctx context.Context) error {
 func (u *Uplink) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, u.cfg.Leave)
 	defer cancel()
-	u.keeper.Leave(u.readNow().clock, u.cfg.StoreEnds)
+	u.keeper.Leave(u.readNow(), u.cfg.StoreEnds)
 	var err error
 	for range 3 {
 		if err = u.sync(ctx); err == nil || ctx.Err() != nil {
@@ -271,14 +271,14 @@ func (u *Uplink) broken(err error) {
 	u.disconnect()
 	if to := redirected(err); to != "" {
 		u.endpoints.leader = to
-		u.keeper.Redirected(u.readNow().clock)
+		u.keeper.Redirected(u.readNow())
 		return
 	}
 	if strings.Contains(err.Error(), "max_age") { // coordinators end old connections
-		u.keeper.Redirected(u.readNow().clock)
+		u.keeper.Redirected(u.readNow())
 		return
 	}
-	u.keeper.Failed(u.readNow().clock)
+	u.keeper.Failed(u.readNow())
 	u.problem(err)
 }
 
@@ -327,7 +327,7 @@ func (u *Uplink) problem(err error) {
 // observe publishes the phase and logs when it changes.
 func (u *Uplink) observe() {
 	now := u.last
-	now.Phase = u.keeper.Phase(u.readNow().clock)
+	now.Phase = u.keeper.Phase(u.readNow())
 	now.Coordinator = ""
 	if u.link != nil {
 		now.Coordinator = u.link.endpoint
@@ -346,12 +346,9 @@ func (u *Uplink) observe() {
 	}
 }
 
-// clockReading is one reading of the three clocks.
-type clockReading struct{ clock lease.Clock }
-
-func (u *Uplink) readNow() clockReading {
+func (u *Uplink) readNow() lease.Clock {
 	mono, boot, realtime := u.cfg.Clocks()
-	return clockReading{lease.Clock{Mono: mono, Boot: boot, Real: realtime}}
+	return lease.Clock{Mono: mono, Boot: boot, Real: realtime}
 }
 
 // timed runs f with the store's timeout.

@@ -355,6 +355,36 @@ func TestStoreThatIsAwayCostsOnlyTime(t *testing.T) {
 	c.next(t, "sync with the store back", any1)
 }
 
+// An agent drops the region's session if the store's clock jumps. A busy agent or a late answer must not look like that.
+func TestADelayCostsNoSession(t *testing.T) {
+	for reason, slow := range map[string]func(*agent) *delay{
+		"the store answers late": func(a *agent) *delay { return &a.store.late },
+		"the report takes long":  func(a *agent) *delay { return &a.demand.late },
+	} {
+		t.Run(reason, func(t *testing.T) {
+			t.Parallel()
+			c := startCoordinator(t, func(quota.SyncRequest) (*quota.SyncResponse, error) {
+				r := session(1)
+				r.Trust = time.Second // so the next sync comes soon
+				return r, nil
+			})
+			a := startAgent(t, quota.DefaultTiming(), c.addr)
+			c.next(t, "renewal", func(r quota.SyncRequest) bool { return r.Session == 1 })
+			slow(a).next.Store(true)
+			after := 0
+			r := c.next(t, "second sync after the delay", func(r quota.SyncRequest) bool {
+				if !slow(a).next.Load() {
+					after++
+				}
+				return r.Drop || after == 2
+			})
+			if r.Drop {
+				t.Error("the agent drops the session")
+			}
+		})
+	}
+}
+
 func TestK93LastReportSaysLeaving(t *testing.T) {
 	c := startCoordinator(t, func(quota.SyncRequest) (*quota.SyncResponse, error) { return session(1), nil })
 	a := startAgent(t, quota.DefaultTiming(), c.addr)
@@ -480,7 +510,7 @@ func TestWaiters(t *testing.T) {
 
 func TestClocksAdvance(t *testing.T) {
 	u := &Uplink{cfg: Config{Clocks: ReadClocks}}
-	a, b := u.readNow().clock, u.readNow().clock
+	a, b := u.readNow(), u.readNow()
 	if b.Mono < a.Mono || b.Boot < a.Boot || b.Real < a.Real {
 		t.Errorf("have %+v then %+v", a, b)
 	}
