@@ -47,7 +47,7 @@ func (h *Hunt) build(ctx context.Context, name, pkg, edits string, verb ...strin
 	if len(verb) == 0 {
 		verb = []string{"build"}
 	}
-	args := append(verb, "-buildvcs=false", "-o", program)
+	args := append(verb, "-buildvcs=false", "-ldflags=-s", "-o", program) // without symbols the linker is faster
 	if edits != "" {
 		args = append(args, "-overlay", edits)
 	}

@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/mutants"
@@ -17,6 +18,7 @@ func main() {
 	first := flag.Uint64("first", 1, "the first seed")
 	seeds := flag.Int("seeds", 1, "the number of seeds at most")
 	flag.Parse()
+	debug.SetGCPercent(1000) // a world keeps little memory, and allocates much
 	if err := run(*first, *seeds); err != nil {
 		fmt.Fprintln(os.Stderr, "hunter:", err)
 		os.Exit(1)
