@@ -184,7 +184,7 @@ func application(t *testing.T, answer http.HandlerFunc) string {
 
 func cluster(t *testing.T, rules string) *quoratetest.Cluster {
 	t.Helper()
-	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules})
+	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules, TrustedProxies: []string{loadBalancer}})
 	if err != nil {
 		t.Fatal(err)
 	}

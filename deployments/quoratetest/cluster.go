@@ -50,6 +50,8 @@ type Config struct {
 	// CoordinatorAddr is the address of the coordinator for quoratectl and other agents.
 	// Default: a free port.
 	CoordinatorAddr string
+	// TrustedProxies is the trusted_proxies of all agents: the load balancers before the gateways.
+	TrustedProxies []string
 	// Logger gets the log of coordinator and agents. Default: there is no log.
 	Logger *slog.Logger
 	// Version is the version that `quoratectl cluster status` shows.
@@ -163,7 +165,8 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		agents[i] = regional.Config{
 			Region: r.Name, Agent: r.Name + "-1", Coordinators: []string{reachable(grpc)}, Store: stores[i],
 			HTTPAddr: p.open("region "+r.Name+", HTTP", r.HTTPAddr), GRPCAddr: p.open("region "+r.Name+", gRPC", r.GRPCAddr),
-			ClientToken: ClientToken, TrustQuery: true, Listen: p.listen, DialCoordinator: lines[i].dial, Reflection: true, Drain: drain, Logger: cfg.Logger.With("region", r.Name), Version: cfg.Version,
+			ClientToken: ClientToken, TrustQuery: true, TrustedProxies: cfg.TrustedProxies,
+			Listen: p.listen, DialCoordinator: lines[i].dial, Reflection: true, Drain: drain, Logger: cfg.Logger.With("region", r.Name), Version: cfg.Version,
 		}
 	}
 	if p.failure != nil {
