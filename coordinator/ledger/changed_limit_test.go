@@ -241,6 +241,34 @@ func TestALimitIsChangedAndChangedBackWhileARegionIsAway(t *testing.T) {
 	}
 }
 
+// A region is away while a limit of 100 is lowered, and goes on with its share of 30. If the limit is raised again, the region
+// may just have spent these 30 tokens, even if it is back by then.
+func TestARaisedLimitDoesNotBringAnOldShareAgain(t *testing.T) {
+	back := OpenSession{Region: "eu", Incarnation: "eu-1"}
+	for reason, meanwhile := range map[string]func(d *driver){
+		"still away":               func(*driver) {},
+		"back, with a small lease": func(d *driver) { d.must(back); d.must(d.assignment("eu", 3, 0), d.confirmation2("eu")) },
+		"back, with the new rules": func(d *driver) { d.must(back); d.adopt("eu") },
+	} {
+		limit := func(n int) []quota.Source {
+			return []quota.Source{{Name: "api.yaml", Text: document(n, "second", 0.9)}}
+		}
+		d := foundWith(t, limit(100))
+		d.must(EndSession{Region: "eu", Session: d.session("eu")}, SetRules{Sources: limit(10)})
+		d.adopt("ap")
+		d.adopt("us")
+		d.now += 3600 * quota.Second
+		d.must(d.assignment("us", 3, 0), d.confirmation2("us"))
+		meanwhile(d)
+		d.must(SetRules{Sources: limit(100)})
+		for _, a := range []*Account{d.Account(userKey(t, "bob")), d.Opening(userKey(t, "eve"))} {
+			if have, want := a.Level(d.Clock()), quota.Whole(100-30-3-3); have != want {
+				t.Errorf("%s: the pool of %s has %v, want %v", reason, a.Key, have, want)
+			}
+		}
+	}
+}
+
 // Two rules whose weights change places: each region would wait for the other.
 func TestRegionsDoNotWaitForEachOther(t *testing.T) {
 	of := func(first, second string) SetRules {

@@ -414,13 +414,12 @@ func (a *Account) adopt(next *split) {
 	}
 	if a.sliding() > 0 {
 		a.base = max(a.base, a.split.Limit.Burst) // a lower limit takes only what has no room any more
+	} else if next.Excess < a.split.Excess {
+		// Regions that were away have used their part of a higher limit until now. A raised limit must not bring these tokens again.
+		a.base = max(a.base, a.split.Limit.Burst+a.split.Excess)
 	}
 	had, has := max(a.base, a.split.Limit.Burst), max(a.base, next.Limit.Burst)
-	gain := has - had
-	if gain > 0 && a.split.Excess > 0 && a.sliding() == 0 {
-		gain = max(0, gain-a.ofAway(next))
-	}
-	a.level += gain
+	a.level += has - had
 	if a.unseen != "" && a.level < 0 { // regions may have spent these tokens, and will not return them
 		a.base, a.level = max(a.base, next.Limit.Burst)-a.level, 0
 	}
@@ -430,17 +429,6 @@ func (a *Account) adopt(next *split) {
 	if lost := a.level - max(a.Pool().Burst, 0); grew && lost > 0 && a.sliding() == 0 {
 		a.base = max(a.base, min(a.base+lost, next.Limit.Burst))
 	}
-}
-
-// ofAway returns how many tokens regions that are away may have of what a raised limit brings: they have not lost theirs when
-// it was lowered, and the pool has been refilled since.
-func (a *Account) ofAway(next *split) (sum quota.Tokens) {
-	for _, s := range a.split.Shares {
-		if s.Excess > 0 && a.holding(s.Region) == nil { // else it uses its lease, and not its share
-			sum += max(0, s.Excess-next.of(s.Region).Excess)
-		}
-	}
-	return sum
 }
 
 func sortedShares(s quota.Shares) quota.Shares {

@@ -144,8 +144,8 @@ var capacityMutants = []Mutant{
 		Breaks: "When a limit was raised for a moment, the pool keeps the tokens that came with it.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/config.go",
-			Old:  "	a.level += gain\n",
-			New:  "	a.level += max(0, gain)\n",
+			Old:  "	a.level += has - had\n",
+			New:  "	a.level += max(0, has-had)\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitThatIsChangedForAMoment"},
 	}, {
@@ -157,6 +157,15 @@ var capacityMutants = []Mutant{
 			New:  "if _ = now.base; ",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitThatIsChangedForAMoment"},
+	}, {
+		Name:   "old-share-comes-again",
+		Breaks: "A raised limit brings the tokens that a region has just spent of its old share, which it kept while it was away.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/config.go",
+			Old:  "else if next.Excess < a.split.Excess {",
+			New:  "else if false {",
+		}},
+		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotBringAnOldShareAgain"},
 	}, {
 		Name:   "rate-for-the-past",
 		Breaks: "A pool that gets more rate also gets it for the time in which it has gained less than a millionth of a token.",
