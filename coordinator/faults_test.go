@@ -135,7 +135,7 @@ func TestK76UnknownOutcomeRetriedIsOneGrant(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
-	eu.must()
+	eventually(t, "the region has the rules", func() bool { eu.must(); return eu.req.Config > 0 })
 	for i := range 5 {
 		eu.must()
 		key := quota.Key("api|user=k76-" + string(rune('a'+i)))

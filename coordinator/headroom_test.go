@@ -19,6 +19,7 @@ func opened(t *testing.T) *ledger.Ledger {
 		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		ledger.SetRules{Sources: []quota.Source{{Name: "a.yaml", Text: document}}},
 		ledger.OpenSession{Region: "eu", Incarnation: "i"},
+		ledger.Offer{Region: "eu", Version: 2},
 		ledger.Assign{Region: "eu", Session: 1, Key: ada, Lease: quota.Capacity{Rate: quota.Rate{Tokens: 50 * quota.Token, Per: quota.Second}, Burst: 50 * quota.Token}},
 	}})
 	for _, err := range res.Errs {
@@ -148,6 +149,8 @@ func TestHeadroomDoesNotFollowSlidingWindows(t *testing.T) {
 		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		ledger.SetRules{Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api\ndescriptors:\n  - {key: user, rate_limit: {unit: minute, requests_per_unit: 10, quota: {algorithm: sliding_window_log}}}\n"}}},
 		ledger.OpenSession{Region: "eu", Incarnation: "i"},
+		ledger.Offer{Region: "eu", Version: 2},
+		ledger.Adopted{Region: "eu", Version: 2},
 		ledger.Assign{Region: "eu", Session: 1, Key: key, Lease: quota.Capacity{Rate: quota.Rate{Per: 60 * quota.Second}, Burst: quota.Whole(8)}, Credit: quota.Whole(7)},
 	}})
 	if l.Account(key) == nil {

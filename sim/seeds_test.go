@@ -32,6 +32,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		6451:   "a temporary limit from before the healing, committed after it: the check expected none",
 		460900: "a small limit, of which more was asked than it has: its tokens follow the requests, and not the weights",
 		12230:  "a region that had spent its part of an old limit and got a lease, just before the limit was raised again",
+		22921:  "a lease of a fixed window before any region had rules, and an edit that made the first share larger",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
 	} {
 		r, err := Run(Draw(seed), seed)

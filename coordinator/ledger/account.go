@@ -265,7 +265,7 @@ func (l *Ledger) assign(op Assign) error {
 	}
 	a := l.accounts[op.Key]
 	opened := a == nil
-	if opened {
+	if opened && l.inUse() {
 		a = l.open(op.Key, l.splits.of(op.Key))
 	}
 	if a == nil {

@@ -98,7 +98,7 @@ func (l *Ledger) edit(change func(next *Config)) error {
 
 // reconfigure adds a new version. No region uses it yet: that changes with Offer and Adopted.
 func (l *Ledger) reconfigure(next *Config) {
-	if l.current().RulesVersion > 0 && slices.ContainsFunc(l.regions, func(r *Region) bool { return r.Offered > 0 }) {
+	if l.current().RulesVersion > 0 && l.inUse() {
 		// Other regions may have spent tokens under the earlier rules. So a region that has not
 		// adopted any rules yet begins without tokens.
 		for _, r := range l.regions {
@@ -110,6 +110,12 @@ func (l *Ledger) reconfigure(next *Config) {
 	l.configs = append(l.configs, next)
 	l.collect()
 	l.resplit(false)
+}
+
+// inUse reports whether some region was offered a configuration. Until then an edit can still change the first standing shares,
+// which begin full. So no key gets an account, whose pool could give away the same tokens.
+func (l *Ledger) inUse() bool {
+	return slices.ContainsFunc(l.regions, func(r *Region) bool { return r.Offered > 0 })
 }
 
 // oldest returns the oldest version whose limits count: the oldest one that a region with a session

@@ -24,7 +24,7 @@ var (
 	ErrNoLease = errors.New("region has no lease of this key")
 	// ErrEpoch: the proposal was made from an older state of the lease.
 	ErrEpoch = errors.New("epoch has moved")
-	// ErrNoRule: no rule of the newest configuration counts the key.
+	// ErrNoRule: no rule of the newest configuration counts the key, or no region has rules yet.
 	ErrNoRule = errors.New("no rule counts this key")
 	// ErrBelowShare: the lease would be smaller than a standing share that cannot sleep.
 	ErrBelowShare = errors.New("lease below the standing share")

@@ -224,6 +224,20 @@ func (d *driver) confirmation2(region string) Confirm {
 	return Confirm{Region: region, Session: d.session(region), Key: userKey(d, "bob"), Epoch: d.Region(region).Session.Epochs + 1}
 }
 
+// Until some region is offered rules, an edit can still give the tokens of a pool to the first standing shares.
+func TestNoAccountBeforeTheFirstOffer(t *testing.T) {
+	d := &driver{TB: t, Ledger: New()}
+	d.must(
+		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+		SetRules{Sources: documents[0]}, OpenSession{Region: "us", Incarnation: "us-1"},
+	)
+	if err := d.do(d.assignment("us", 50, quota.Token)); !errors.Is(err, ErrNoRule) {
+		t.Fatalf("have %v, want %v", err, ErrNoRule)
+	}
+	d.adopt("us")
+	d.must(d.assignment("us", 50, quota.Token))
+}
+
 func TestSessions(t *testing.T) {
 	d := found(t)
 	first := d.session("us")

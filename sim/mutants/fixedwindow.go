@@ -19,6 +19,15 @@ var windowMutants = []Mutant{
 			New:  "st.Base = known.share.Burst",
 		}},
 	}, {
+		Name:   "account-before-the-first-rules",
+		Breaks: "A pool gives away tokens before any region has rules. Then an edit makes the first shares larger, and they begin full.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/account.go",
+			Old:  "if opened && l.inUse() {",
+			New:  "if opened {",
+		}},
+		Test: Test{"coordinator/ledger", "TestNoAccountBeforeTheFirstOffer"},
+	}, {
 		Name:   "window-record-ends-with-it",
 		Breaks: "The record of a window is deleted at its end, while an agent with a slow clock still uses it.",
 		Edits: []Edit{{
