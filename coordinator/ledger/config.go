@@ -304,6 +304,8 @@ func (l *Ledger) offer(op Offer) error {
 		return nil
 	case len(r.Earlier) == maxEarlier, r.Confirmed == 0 && r.Offered > 0: // its first shares begin with tokens
 		return ErrInFlight
+	case l.overtakesLease(r):
+		return ErrInFlight
 	}
 	if !l.fits(r, op.Version) {
 		return ErrNoRoom

@@ -356,6 +356,25 @@ func TestAssignmentsForASlidingWindow(t *testing.T) {
 	}
 }
 
+// A region's share has grown by slots that others may still use, and its first lease includes them. If the region got a
+// smaller share before this lease, it would take the slots for free ones.
+func TestASmallerShareDoesNotOvertakeALease(t *testing.T) {
+	s := newSlots(t)
+	s.must(SetRules{Sources: slidings[1]})
+	s.adopt("us")
+	s.adopt("eu")
+	s.must(s.lease("us", 30, 10), SetRules{Sources: slidings[0]})
+	if err := s.do(Offer{Region: "us", Version: s.Current().Version}); !errors.Is(err, ErrInFlight) {
+		t.Errorf("the offer while the lease is on its way: have %v, want %v", err, ErrInFlight)
+	}
+	if err := s.do(s.lease("eu", 30, 10)); !errors.Is(err, ErrInFlight) {
+		t.Errorf("another first lease, which would delay the offer: have %v, want %v", err, ErrInFlight)
+	}
+	s.must(s.confirmed("us", 17))
+	s.must(s.lease("us", 35, 5)) // a later lease needs no share, and delays nothing
+	s.adopt("us")
+}
+
 func TestReturnsAreBounded(t *testing.T) {
 	s := newSlots(t)
 	s.must(s.lease("eu", 4, 1))

@@ -74,6 +74,15 @@ var slidingMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/ledger", "TestAssignmentsForASlidingWindow"},
 	}, {
+		Name:   "smaller-share-overtakes-a-lease",
+		Breaks: "A region gets a smaller share before the lease that includes the larger one, and forgets that others still use its slots.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/config.go",
+			Old:  "	case l.overtakesLease(r):\n",
+			New:  "	case false:\n",
+		}},
+		Test: Test{"coordinator/ledger", "TestASmallerShareDoesNotOvertakeALease"},
+	}, {
 		Name:   "lease-by-an-older-configuration",
 		Breaks: "An agent applies a lease with an old configuration, and does not know that the standing share has grown.",
 		Edits: []Edit{{
