@@ -34,6 +34,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		12230:  "a region that had spent its part of an old limit and got a lease, just before the limit was raised again",
 		22921:  "a lease of a fixed window before any region had rules, and an edit that made the first share larger",
 		49452:  "a lease with the new slots of a standing share, which rules without that share had overtaken",
+		54352:  "shares of a fixed window that grew under leases, and a limit that was lowered and raised around their release",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
 	} {
 		r, err := Run(Draw(seed), seed)

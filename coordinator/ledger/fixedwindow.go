@@ -168,7 +168,8 @@ func (a *Account) adoptWindow(next *split, shared quota.Tokens) {
 	}
 	a.split = next
 	m.Least = min(m.Least, next.Sum.Burst)
-	change := a.whole() - before
+	// A gain never takes Whole above what the memory allows. Else a lower limit could take less than a higher one brings back.
+	change := min(a.whole()-before, max(0, a.whole()-m.Whole))
 	m.Whole += change
 	a.level += change
 }

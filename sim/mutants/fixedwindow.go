@@ -28,6 +28,15 @@ var windowMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/ledger", "TestNoAccountBeforeTheFirstOffer"},
 	}, {
+		Name:   "raised-window-gains-too-much",
+		Breaks: "After standing shares have grown, a raised limit brings a window more tokens than a lowered one has taken.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/fixedwindow.go",
+			Old:  "min(a.whole()-before, max(0, a.whole()-m.Whole))",
+			New:  "a.whole() - before",
+		}},
+		Test: Test{"coordinator/ledger", "TestAWindowGivesNoMoreThanItsHighestLimit"},
+	}, {
 		Name:   "window-record-ends-with-it",
 		Breaks: "The record of a window is deleted at its end, while an agent with a slow clock still uses it.",
 		Edits: []Edit{{
