@@ -395,8 +395,17 @@ func (a *Account) full(clock quota.Micros) bool {
 		return a.Most[0].Limit <= a.split.Limit.Burst && a.Most[0].Shares <= a.split.Sum.Burst
 	case a.remembers():
 		return a.level >= a.Whole
-	case a.sliding() > 0 && a.base > a.split.Limit.Burst && clock-a.at < mayLast(a.sliding()):
-		return false // slots of a higher limit may be in use, for which the pool has no room
+	case a.unseen == "" && a.base > a.split.Limit.Burst && clock-a.at < mayLast(a.fillTime()):
+		return false // tokens of a higher limit may be spent, and a new account would get them again if that limit came back
 	}
 	return a.Level(clock) >= max(a.Pool().Burst, 0)
+}
+
+// fillTime returns how long it takes until a key that has spent everything has the whole limit again, at least one period.
+func (a *Account) fillTime() quota.Micros {
+	limit := a.split.Limit
+	if wait, ok := limit.TimeTo(0, limit.Burst); ok {
+		return max(wait, limit.Rate.Per)
+	}
+	return limit.Rate.Per
 }

@@ -269,6 +269,21 @@ func TestARaisedLimitDoesNotBringAnOldShareAgain(t *testing.T) {
 	}
 }
 
+// A lowered limit can make a pool full. Only the account knows what was spent of the higher one, so it stays for one period.
+func TestAnAccountOutlivesItsHigherLimit(t *testing.T) {
+	d, drop := found(t), Drop{Key: userKey(t, "bob")}
+	d.must(d.assignment("us", 50, quota.Whole(47)), d.confirmation2("us"))
+	release := d.assignment("us", 0, 0)
+	release.Release = true
+	d.must(release, d.confirmation2("us"), SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(10, "second", 0)}}})
+	d.adoptAll()
+	if err := d.do(drop); !errors.Is(err, ErrNotIdle) {
+		t.Errorf("have %v, want %v", err, ErrNotIdle)
+	}
+	d.now += 2 * quota.Second
+	d.must(drop)
+}
+
 // Two rules whose weights change places: each region would wait for the other.
 func TestRegionsDoNotWaitForEachOther(t *testing.T) {
 	of := func(first, second string) SetRules {

@@ -1,10 +1,8 @@
 package ledger
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -333,55 +331,6 @@ func TestLeasesAreReleasedAfterSharesHaveGrown(t *testing.T) {
 		had := d.Account(k).Level(d.now)
 		if set(e.limit+1, e.share); d.Account(k).Level(d.now) < had {
 			t.Errorf("%v: the pool had %v, and has %v after the next edit", e, had, d.Account(k).Level(d.now))
-		}
-	}
-}
-
-// A customer spends the standing shares of a window, and then all that the pool has. Together that is never more than the
-// highest limit, in whatever order edits are adopted and leases begin and end.
-func TestAWindowGivesNoMoreThanItsHighestLimit(t *testing.T) {
-	for seed := range uint64(300) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		highest := 0
-		anyRules := func() []quota.Source {
-			limit := []int{30, 60, 90}[r.IntN(3)]
-			highest = max(highest, limit)
-			return []quota.Source{{Name: "api.yaml", Text: windowDocument(limit, "minute", []float64{0, 0.1, 0.3, 0.8}[r.IntN(4)])}}
-		}
-		d, k := foundWith(t, anyRules()), bobs(7)
-		account := func() *Account { return cmp.Or(d.Account(k), d.Opening(k)) }
-		spent := account().split.Sum.Burst
-		for step := range 100 {
-			region := []string{"ap", "eu", "us"}[r.IntN(3)]
-			if d.Region(region).Session == nil {
-				d.must(OpenSession{Region: region, Incarnation: region + "-1"})
-			}
-			assign := func(burst, credit quota.Tokens, release bool) {
-				op := d.inWindow(region, k, burst, credit)
-				if op.Release = release; d.do(op) == nil {
-					spent += credit
-					d.confirmed(region, k, 0)
-				}
-			}
-			switch version := d.Current().Version; r.IntN(10) { // the ledger may refuse any of these
-			case 0:
-				_ = d.do(SetRules{Sources: anyRules()})
-			case 1, 2, 3:
-				_ = d.do(Offer{Region: region, Version: version}, Adopted{Region: region, Version: version})
-			case 4, 5:
-				all := max(0, account().Level(d.Clock()))
-				assign(account().Reserved(region).Burst+all, all, false)
-				assign(0, 0, false)
-			case 6, 7:
-				assign(0, 0, true)
-			case 8:
-				_ = d.do(Drop{Key: k})
-			case 9:
-				_ = d.do(EndSession{Region: region, Session: d.session(region)})
-			}
-			if spent > quota.Whole(uint64(highest)) {
-				t.Fatalf("seed %d, step %d: %v tokens of %d", seed, step, spent, highest)
-			}
 		}
 	}
 }

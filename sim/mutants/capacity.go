@@ -167,6 +167,15 @@ var capacityMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotBringAnOldShareAgain"},
 	}, {
+		Name:   "drop-forgets-a-higher-limit",
+		Breaks: "An account is deleted because a lowered limit makes its pool full. The next one gets the spent tokens again.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/account.go",
+			Old:  "clock-a.at < mayLast(a.fillTime())",
+			New:  "false",
+		}},
+		Test: Test{"coordinator/ledger", "TestAnAccountOutlivesItsHigherLimit"},
+	}, {
 		Name:   "rate-for-the-past",
 		Breaks: "A pool that gets more rate also gets it for the time in which it has gained less than a millionth of a token.",
 		Edits: []Edit{{

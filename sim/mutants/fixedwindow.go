@@ -35,7 +35,7 @@ var windowMutants = []Mutant{
 			Old:  "min(a.whole()-before, max(0, a.whole()-m.Whole))",
 			New:  "a.whole() - before",
 		}},
-		Test: Test{"coordinator/ledger", "TestAWindowGivesNoMoreThanItsHighestLimit"},
+		Test: Test{"coordinator/ledger", "TestEditsGiveNoMoreThanTheHighestLimit"},
 	}, {
 		Name:   "window-record-ends-with-it",
 		Breaks: "The record of a window is deleted at its end, while an agent with a slow clock still uses it.",

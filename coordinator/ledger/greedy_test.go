@@ -1,0 +1,88 @@
+package ledger
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A customer spends the standing shares, and then all that the pool has. No time passes. So he never gets more than the
+// highest limit, in whatever order edits are adopted, leases begin and end, and regions go away.
+func TestEditsGiveNoMoreThanTheHighestLimit(t *testing.T) {
+	seeds := uint64(300)
+	if os.Getenv("QUORATE_LONG") != "" {
+		seeds = 20_000
+	}
+	for algorithm, key := range map[string]quota.Key{"token_bucket": "api|user=bob", "fixed_window": bobs(7), "sliding_window_log": "api|user=bob##log+60"} {
+		t.Run(algorithm, func(t *testing.T) {
+			for seed := range seeds {
+				g := &greedy{random: rand.New(rand.NewPCG(seed, 0)), algorithm: algorithm, key: key}
+				g.driver = foundWith(t, g.anyRules())
+				g.spent = g.account().split.Sum.Burst
+				for step := range 100 {
+					if g.step(); g.spent > g.highest {
+						t.Fatalf("seed %d, step %d: %v tokens of %v", seed, step, g.spent, g.highest)
+					}
+				}
+			}
+		})
+	}
+}
+
+// greedy is a ledger with one customer, who spends each token at once.
+type greedy struct {
+	*driver
+	random         *rand.Rand
+	algorithm      string
+	key            quota.Key
+	spent, highest quota.Tokens
+}
+
+func (g *greedy) account() *Account { return cmp.Or(g.Account(g.key), g.Opening(g.key)) }
+
+func (g *greedy) anyRules() []quota.Source {
+	limit := []int{30, 60, 90}[g.random.IntN(3)]
+	g.highest = max(g.highest, quota.Whole(uint64(limit)))
+	text := windowDocument(limit, "minute", []float64{0, 0.1, 0.3, 0.8}[g.random.IntN(4)])
+	return []quota.Source{{Name: "api.yaml", Text: strings.Replace(text, "fixed_window", g.algorithm, 1)}}
+}
+
+// step proposes something at random. The ledger may refuse it.
+func (g *greedy) step() {
+	region, version := []string{"ap", "eu", "us"}[g.random.IntN(3)], g.Current().Version
+	if g.Region(region).Session == nil {
+		g.must(OpenSession{Region: region, Incarnation: region + "-1"})
+	}
+	switch g.random.IntN(10) {
+	case 0:
+		_ = g.do(SetRules{Sources: g.anyRules()})
+	case 1, 2, 3:
+		_ = g.do(Offer{Region: region, Version: version}, Adopted{Region: region, Version: version})
+	case 4, 5:
+		all := max(0, g.account().Level(g.Clock()))
+		g.spend(g.inWindow(region, g.key, g.account().Reserved(region).Burst+all, all))
+		g.spend(g.inWindow(region, g.key, 0, 0))
+	case 6, 7:
+		release := g.inWindow(region, g.key, 0, 0)
+		release.Release = true
+		g.spend(release)
+	case 8:
+		_ = g.do(Drop{Key: g.key})
+	case 9:
+		_ = g.do(EndSession{Region: region, Session: g.session(region)})
+	}
+}
+
+// spend spends the credit of an assignment, and confirms it without giving anything back.
+func (g *greedy) spend(op Assign) {
+	if g.do(op) != nil {
+		return
+	}
+	g.spent += op.Credit
+	h, _ := g.account().Holding(op.Region)
+	g.must(Confirm{Region: op.Region, Session: op.Session, Key: g.key, Epoch: h.Epoch, InUse: g.spent})
+}
