@@ -76,7 +76,7 @@ func (w *World) measureLowered() {
 			continue
 		}
 		if pool := acct.Pool(); pool.Burst < 0 || pool.Rate.Tokens < 0 {
-			w.checkRecall(k, t)
+			w.checkRecall(acct, t)
 			t.settled = 0
 			continue
 		}
@@ -89,14 +89,18 @@ func (w *World) measureLowered() {
 }
 
 // checkRecall checks that regions which are connected soon give back what they have beyond a lowered limit.
-func (w *World) checkRecall(k *key, t *tally) {
+// It waits while nonsense is in flight: if that has opened the account, no planner knows it, and no region has got the lease.
+func (w *World) checkRecall(acct *ledger.Account, t *tally) {
+	madeUp := func(h ledger.Holding) bool {
+		return h.Flight != nil && slices.Contains(w.leaders[len(w.leaders)-1].madeUp, h.Flight.Lease)
+	}
 	away := func(r *ledger.Region) bool { return r.Session == nil || r.Session.Silent }
-	if slices.ContainsFunc(w.truth.Regions(), away) {
+	if slices.ContainsFunc(w.truth.Regions(), away) || slices.ContainsFunc(acct.Holdings(), madeUp) {
 		t.recalled = 0
 		return
 	}
 	if t.recalled++; t.recalled == 60 {
-		w.violate("Liveness", "after a minute, regions still have more of %s than its lowered limit", k.key)
+		w.violate("Liveness", "after a minute, regions still have more of %s than its lowered limit", acct.Key)
 	}
 }
 
