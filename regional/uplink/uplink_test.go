@@ -70,21 +70,24 @@ func TestAnswerBecomesSessionConfigurationAndLease(t *testing.T) {
 func TestPushIsAppliedWakesWaitersAndIsConfirmedAtOnce(t *testing.T) {
 	c := startCoordinator(t, func(quota.SyncRequest) (*quota.SyncResponse, error) { return session(1), nil })
 	a := startAgent(t, quota.DefaultTiming(), c.addr)
-	c.next(t, "a sync with the session", func(r quota.SyncRequest) bool { a.Urgent(); return r.Session == 1 }) // a push before it is not used
-	waited := make(chan time.Duration, 1)
-	go func() {
-		d, _ := a.Await(t.Context(), []quota.Key{"k"}, patience)
-		waited <- d
-	}()
-	for range 3 { // a push that overtakes the waiter or repeats is harmless
+	for range 3 { // a push that repeats is harmless
+		// A push before the session is not used. And a repeat gets no confirmation of its own while the last one is on its way.
+		a.Urgent()
+		c.next(t, "a sync with nothing to confirm", func(r quota.SyncRequest) bool {
+			a.Urgent()
+			return r.Session == 1 && len(r.Applied) == 0
+		})
+		waiter := a.enter([]quota.Key{"k"})
 		c.push <- quota.SyncResponse{Cluster: "c1", Assignments: []quota.Assignment{assignment("k", 1, 1)}}
 		r := c.next(t, "confirmation", func(r quota.SyncRequest) bool { return len(r.Applied) > 0 })
 		if r.Applied[0].Epoch != 1 {
 			t.Errorf("have %+v", r.Applied)
 		}
-	}
-	if have := <-waited; have >= patience {
-		t.Errorf("the waiter has waited for %v", have)
+		select {
+		case <-waiter.applied:
+		default:
+			t.Error("the request still waits")
+		}
 	}
 }
 
