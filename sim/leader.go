@@ -24,8 +24,8 @@ type leader struct {
 	busy   bool         // a round is being committed
 	gone   bool         // it knows that its term is over
 	apart  bool         // it cannot notice that for now
-	// madeUp has the leases that were nonsense. Its planner may not know them.
-	madeUp []quota.Capacity
+	// madeUp has the assignments that were nonsense. Its planner may not know them.
+	madeUp []ledger.Assign
 }
 
 const (
@@ -291,7 +291,7 @@ func (l *leader) nonsense() (ops []ledger.Op) {
 			}
 		}
 		ops = append(ops, a)
-		l.madeUp = append(l.madeUp, a.Lease)
+		l.madeUp = append(l.madeUp, a)
 	}
 	return ops
 }

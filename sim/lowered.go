@@ -89,10 +89,12 @@ func (w *World) measureLowered() {
 }
 
 // checkRecall checks that regions which are connected soon give back what they have beyond a lowered limit.
-// It waits while nonsense is in flight: if that has opened the account, no planner knows it, and no region has got the lease.
+// It waits while nonsense is in flight, because the planner may not know that the account exists.
 func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 	madeUp := func(h ledger.Holding) bool {
-		return h.Flight != nil && slices.Contains(w.leaders[len(w.leaders)-1].madeUp, h.Flight.Lease)
+		return h.Flight != nil && slices.ContainsFunc(w.leaders[len(w.leaders)-1].madeUp, func(a ledger.Assign) bool {
+			return a.Key == acct.Key && a.Region == h.Region && a.Lease == h.Flight.Lease
+		})
 	}
 	away := func(r *ledger.Region) bool { return r.Session == nil || r.Session.Silent }
 	if slices.ContainsFunc(w.truth.Regions(), away) || slices.ContainsFunc(acct.Holdings(), madeUp) {
