@@ -47,7 +47,7 @@ func fromAccount(a *ledger.AccountState) *ledgerv1.Record {
 	for _, r := range slices.Sorted(maps.Keys(a.Limit.Weights)) {
 		limit.Weights = append(limit.Weights, &ledgerv1.Share{Region: r, Weight: a.Limit.Weights[r]})
 	}
-	m := &ledgerv1.AccountState{Key: []byte(a.Key), Limit: limit, Level: int64(a.Level), AtUs: int64(a.At), Base: int64(a.Base), Unseen: a.Unseen, Owner: a.Owner, Memory: fromMemory(a.Memory)}
+	m := &ledgerv1.AccountState{Key: []byte(a.Key), Limit: limit, Level: int64(a.Level), AtUs: int64(a.At), Base: int64(a.Base), OldFillUs: int64(a.OldFill), Unseen: a.Unseen, Owner: a.Owner, Memory: fromMemory(a.Memory)}
 	for _, h := range a.Held {
 		held := &ledgerv1.Holding{Region: h.Region, Epoch: uint64(h.Epoch), Lease: fromCapacity(h.Lease), Leased: h.Leased, Began: int64(h.Began)}
 		if f := h.Flight; f != nil {
@@ -122,7 +122,7 @@ func toAccount(m *ledgerv1.AccountState) ledger.AccountState {
 		Limit: quota.Limit{
 			Capacity: toCapacity(m.GetLimit().GetCapacity()), Standing: m.GetLimit().GetStanding(), Window: quota.Micros(m.GetLimit().GetWindowUs()),
 		},
-		Level: quota.Tokens(m.GetLevel()), At: quota.Micros(m.GetAtUs()), Base: quota.Tokens(m.GetBase()), Unseen: m.GetUnseen(), Owner: m.GetOwner(),
+		Level: quota.Tokens(m.GetLevel()), At: quota.Micros(m.GetAtUs()), Base: quota.Tokens(m.GetBase()), OldFill: quota.Micros(m.GetOldFillUs()), Unseen: m.GetUnseen(), Owner: m.GetOwner(),
 		Memory: toMemory(m.GetMemory()),
 	}
 	for _, w := range m.GetLimit().GetWeights() {

@@ -20,6 +20,8 @@ type Account struct {
 	// base is the part of the burst whose tokens stay when the limit changes. Above it, a higher limit brings tokens,
 	// and a lower one takes them back. So a limit that is raised or lowered for a moment brings none twice.
 	base quota.Tokens
+	// oldFill is the longest fillTime of the higher limits that the account has had.
+	oldFill quota.Micros
 	// keepFor is how long after at an agent may still be in the fixed window that the key names, or in any that began before at
 	// if the account is for unseen keys. It is 0 for accounts without a memory.
 	keepFor quota.Micros
@@ -388,14 +390,14 @@ func (a *Account) Idle(clock quota.Micros) bool {
 	return a.over(clock) || len(a.held) == 0 && a.full(clock)
 }
 
-// full reports whether the pool has all its tokens.
+// full reports whether the pool has all its tokens, and would have them by a higher limit that the account has had, too.
 func (a *Account) full(clock quota.Micros) bool {
 	switch {
 	case a.remembers() && a.unseen != "":
 		return a.Most[0].Limit <= a.split.Limit.Burst && a.Most[0].Shares <= a.split.Sum.Burst
 	case a.remembers():
 		return a.level >= a.Whole
-	case a.unseen == "" && a.base > a.split.Limit.Burst && clock-a.at < mayLast(a.fillTime()):
+	case a.base > a.split.Limit.Burst && clock-a.at < mayLast(max(a.oldFill, a.sliding())):
 		return false // tokens of a higher limit may be spent, and a new account would get them again if that limit came back
 	}
 	return a.Level(clock) >= max(a.Pool().Burst, 0)

@@ -269,17 +269,37 @@ func TestARaisedLimitDoesNotBringAnOldShareAgain(t *testing.T) {
 	}
 }
 
-// A lowered limit can make a pool full. Only the account knows what was spent of the higher one, so it stays for one period.
+// A lowered limit can make a pool full. Only the account knows what was spent of the higher one, so it stays until
+// that would be refilled. An account that is opened later need not stay.
 func TestAnAccountOutlivesItsHigherLimit(t *testing.T) {
-	d, drop := found(t), Drop{Key: userKey(t, "bob")}
-	d.must(d.assignment("us", 50, quota.Whole(47)), d.confirmation2("us"))
-	release := d.assignment("us", 0, 0)
-	release.Release = true
-	d.must(release, d.confirmation2("us"), SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(10, "second", 0)}}})
+	burst := func(n string) []quota.Source {
+		return []quota.Source{{Name: "api.yaml", Text: strings.Replace(document(1, "second", 0), "quota: {", "quota: {burst: "+n+", ", 1)}}
+	}
+	d, drop := foundWith(t, burst("10")), Drop{Key: userKey(t, "bob")}
+	spend := func(n uint64) {
+		lease := d.assignment("us", 0, quota.Whole(n))
+		lease.Lease.Burst = quota.Whole(n)
+		d.must(lease, d.confirmation2("us"))
+		release := d.assignment("us", 0, 0)
+		release.Release = true
+		d.must(release, d.confirmation2("us"))
+	}
+	d.must(SetRules{Sources: burst("1000")})
 	d.adoptAll()
+	spend(1000)
+	d.must(SetRules{Sources: burst("10")})
+	d.adoptAll()
+	d.now += 900 * quota.Second
 	if err := d.do(drop); !errors.Is(err, ErrNotIdle) {
 		t.Errorf("have %v, want %v", err, ErrNotIdle)
 	}
+	d.now += 200 * quota.Second
+	d.must(drop)
+
+	d = foundWith(t, burst("1000"))
+	d.must(SetRules{Sources: burst("10")})
+	d.adoptAll()
+	spend(1)
 	d.now += 2 * quota.Second
 	d.must(drop)
 }

@@ -304,11 +304,10 @@ func (l *Ledger) offer(op Offer) error {
 		return nil
 	case len(r.Earlier) == maxEarlier, r.Confirmed == 0 && r.Offered > 0: // its first shares begin with tokens
 		return ErrInFlight
+	case !l.fits(r, op.Version):
+		return ErrNoRoom
 	case l.overtakesLease(r):
 		return ErrInFlight
-	}
-	if !l.fits(r, op.Version) {
-		return ErrNoRoom
 	}
 	r.offer(op.Version)
 	l.rollout = true
@@ -409,6 +408,9 @@ func (a *Account) adopt(next *split) {
 	if a.remembers() {
 		a.adoptWindow(next, a.inShares())
 		return
+	}
+	if a.unseen == "" && next.Limit.Burst < a.split.Limit.Burst {
+		a.oldFill = max(a.oldFill, a.fillTime())
 	}
 	if a.sliding() == 0 && a.unseen == "" && next.Sum.Burst < a.split.Sum.Burst {
 		// Shares that shrink drop their tokens. So a lower limit must not take these from the pool, too.

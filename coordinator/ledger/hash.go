@@ -47,7 +47,7 @@ func (a *Account) digest() uint64 {
 	for _, r := range a.returns {
 		b = appendText(appendInts(b, int64(r.At), int64(r.Tokens)), r.From)
 	}
-	b = appendText(appendText(appendInts(b, int64(a.base)), a.unseen), a.owner)
+	b = appendText(appendText(appendInts(b, int64(a.base), int64(a.oldFill)), a.unseen), a.owner)
 	b = binary.AppendUvarint(b, uint64(len(a.Most)))
 	for _, m := range a.Most {
 		b = appendInts(b, int64(m.Limit), int64(m.Shares))

@@ -135,19 +135,18 @@ func (a *Account) checkSliding(r *Region, op Assign, growth quota.Tokens) error 
 	return nil
 }
 
-// Adopting reports whether the region's lease must wait until it has adopted a different standing share.
+// Adopting reports whether the region may be adopting a different standing share.
 func (a *Account) Adopting(r *Region) bool {
 	c, per := a.split.counts, a.split.Limit.Rate.Per
-	differs := func(v uint64) bool { return c.share(v, r.Name, per) != c.share(r.Confirmed, r.Name, per) }
-	return slices.ContainsFunc(r.Offers(), differs) || a.needsOldShare(r)
+	return slices.ContainsFunc(r.Offers(), func(v uint64) bool { return c.share(v, r.Name, per) != c.share(r.Confirmed, r.Name, per) })
 }
 
-// needsOldShare reports whether the region's next lease would include slots of its standing share, and the newest
-// configuration makes this share smaller. If the share has grown lately, other regions may still use these slots. The
-// region knows that only while it has the share. So the configuration must not overtake such a lease.
-func (a *Account) needsOldShare(r *Region) bool {
+// NeedsOldShare reports whether the region's next lease would include slots of its standing share, and the newest
+// configuration makes this share smaller. If the share has grown lately, other regions may still use these slots. A
+// region with the smaller share would take them for free ones. So the configuration is not offered while such a lease is in flight.
+func (a *Account) NeedsOldShare(r *Region) bool {
 	if h := a.holding(r.Name); h != nil && h.Leased && h.Lease.Covers(a.Share(r.Name)) {
-		return false
+		return false // its log has these slots already
 	}
 	c := a.split.counts
 	return c.share(c[len(c)-1].config.Version, r.Name, 0).Burst < c.share(r.Confirmed, r.Name, 0).Burst
@@ -159,7 +158,7 @@ func (l *Ledger) overtakesLease(r *Region) bool {
 		if a.sliding() == 0 {
 			continue
 		}
-		if h := a.holding(r.Name); h != nil && h.Flight != nil && !h.Flight.Release && a.needsOldShare(r) {
+		if h := a.holding(r.Name); h != nil && h.Flight != nil && !h.Flight.Release && a.NeedsOldShare(r) {
 			return true
 		}
 	}

@@ -367,9 +367,6 @@ func TestASmallerShareDoesNotOvertakeALease(t *testing.T) {
 	if err := s.do(Offer{Region: "us", Version: s.Current().Version}); !errors.Is(err, ErrInFlight) {
 		t.Errorf("the offer while the lease is on its way: have %v, want %v", err, ErrInFlight)
 	}
-	if err := s.do(s.lease("eu", 30, 10)); !errors.Is(err, ErrInFlight) {
-		t.Errorf("another first lease, which would delay the offer: have %v, want %v", err, ErrInFlight)
-	}
 	s.must(s.confirmed("us", 17))
 	s.must(s.lease("us", 35, 5)) // a later lease needs no share, and delays nothing
 	s.adopt("us")

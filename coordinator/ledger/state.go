@@ -36,6 +36,7 @@ type AccountState struct {
 	Held    []Holding
 	Returns []Return
 	Base    quota.Tokens
+	OldFill quota.Micros
 	Unseen  string // the limit for whose unseen keys it stands, "" for that of a key
 	Owner   string
 	Memory  Memory
@@ -66,7 +67,7 @@ func (r Region) clone() Region {
 
 // state shares the leases with the account.
 func (a *Account) state() AccountState {
-	return AccountState{a.Key, a.split.Limit, a.level, a.at, a.held, a.returns, a.base, a.unseen, a.owner, a.Memory}
+	return AccountState{a.Key, a.split.Limit, a.level, a.at, a.held, a.returns, a.base, a.oldFill, a.unseen, a.owner, a.Memory}
 }
 
 // Snapshot returns a copy of the state. It costs time in the number of accounts
@@ -118,7 +119,7 @@ func Restore(s State) (*Ledger, error) {
 		acct := l.newAccount(a.Key, &split{Limit: a.Limit}, a.Unseen)
 		acct.split = l.splits.next(acct)
 		acct.level, acct.at, acct.base, acct.owner = a.Level, a.At, a.Base, a.Owner
-		acct.Memory = a.Memory
+		acct.oldFill, acct.Memory = a.OldFill, a.Memory
 		acct.held, acct.returns = slices.Clone(a.Held), slices.Clone(a.Returns)
 		if a.Unseen == "" {
 			l.accounts[a.Key] = acct

@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -95,5 +97,40 @@ func TestEditsWaitForRegionsThatLookForTheLeader(t *testing.T) {
 	d.wait(reconnectTime(quota.DefaultTiming()).Duration())
 	if !d.term.RolledOut(d.at(), d.l) {
 		t.Error("edits wait for regions that are away")
+	}
+}
+
+// An edit lowers a sliding window. First leases of it would delay the new rules, so they wait. But the rules can lack room
+// for as long as a region is away, and no user must wait for that.
+func TestFirstLeasesWaitOnlyForRulesThatHaveRoom(t *testing.T) {
+	shop := func(perUser int, teamShare string) []quota.Source {
+		return []quota.Source{{Name: "shop.yaml", Text: fmt.Sprintf(`domain: shop
+descriptors:
+  - {key: user, rate_limit: {unit: minute, requests_per_unit: %d, quota: {algorithm: sliding_window_log}}}
+  - {key: team, rate_limit: {unit: second, requests_per_unit: 1000, quota: {standing_share: %s}}}
+`, perUser, teamShare)}}
+	}
+	const ann, bob = "shop|user=ann##log+60", "shop|user=bob##log+60"
+	for teamShare, wantLease := range map[string]bool{"0.1": false, "0.9": true} {
+		d := newDesk(t, shop(600, "0.1"), "eu", "us")
+		d.sync("eu", uses(greedy(ann))) // this lease stays on its way
+		d.round()
+		most := quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(900), Per: quota.Second}, Burst: quota.Whole(900)}
+		if err := errors.Join(d.commit(
+			ledger.Assign{Region: "us", Session: d.session("us"), Key: "shop|team=red", Lease: most},
+			ledger.SetRules{Sources: shop(500, teamShare)},
+		)...); err != nil {
+			t.Fatal(err)
+		}
+		offers, _, _ := d.term.Next(d.at(), d.l)
+		d.term.Done(d.at(), d.l, offers, d.commit(offers...))
+		if d.l.Region("eu").Offered == d.l.Current().Version {
+			t.Fatalf("teams with a share of %s: the rules were offered", teamShare)
+		}
+		d.sync("eu", uses(greedy(bob)))
+		d.round()
+		if have := has(d.ops, func(a ledger.Assign) bool { return a.Key == bob }); have != wantLease {
+			t.Errorf("teams with a share of %s: a new user gets a lease: have %t, want %t", teamShare, have, wantLease)
+		}
 	}
 }

@@ -45,7 +45,7 @@ func (t *Term) closeOp(now quota.Micros, op ledger.Op, err error, unknown bool) 
 		}
 	case ledger.Offer:
 		if r := t.regions[op.Region]; r != nil {
-			r.offering = false
+			r.offering, r.noRoom = false, errors.Is(err, ledger.ErrNoRoom)
 			if err != nil || unknown {
 				r.offerAt = now + offerAge
 			} else {

@@ -32,6 +32,7 @@ type region struct {
 	adopting bool   // Adopted is open
 	pushed   uint64 // the newest configuration that was pushed
 	offering bool   // Offer is open
+	noRoom   bool   // the last one was refused, because a pool has no room for a new share
 	offerAt  quota.Micros
 	// offeredAt is when the last offer was made.
 	offeredAt quota.Micros

@@ -126,7 +126,8 @@ func (t *Term) division(now quota.Micros, l *ledger.Ledger, e *entry) *division 
 		if lr.Session != nil {
 			s.lost = a.Lost(lr.Session.Incarnation)
 		}
-		s.adopting = limit.Window > 0 && a.Adopting(lr)
+		// Leases that would delay an offer wait for it, unless it has to wait for room anyway.
+		s.adopting = limit.Window > 0 && (a.Adopting(lr) || a.NeedsOldShare(lr) && !r.noRoom)
 		s.holding, s.held = a.Holding(lr.Name)
 		s.full = l.Full(lr.Name, !opened) && !a.CountsFor(lr.Name)
 		s.mustStayAwake = s.mustStayAwake || s.full

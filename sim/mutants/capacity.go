@@ -171,7 +171,7 @@ var capacityMutants = []Mutant{
 		Breaks: "An account is deleted because a lowered limit makes its pool full. The next one gets the spent tokens again.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/account.go",
-			Old:  "clock-a.at < mayLast(a.fillTime())",
+			Old:  "clock-a.at < mayLast(max(a.oldFill, a.sliding()))",
 			New:  "false",
 		}},
 		Test: Test{"coordinator/ledger", "TestAnAccountOutlivesItsHigherLimit"},

@@ -31,7 +31,7 @@ var shareMutants = []Mutant{
 		Breaks: "A share grows before other regions have confirmed that theirs have shrunk.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/config.go",
-			Old:  "	if !l.fits(r, op.Version) {\n		return ErrNoRoom\n	}\n",
+			Old:  "	case !l.fits(r, op.Version):\n		return ErrNoRoom\n",
 			New:  "",
 		}},
 	}, {

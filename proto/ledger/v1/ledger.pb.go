@@ -2261,7 +2261,9 @@ type AccountState struct {
 	// owner is the first region that had more than its standing share.
 	Owner string `protobuf:"bytes,9,opt,name=owner,proto3" json:"owner,omitempty"`
 	// memory is that of a window.
-	Memory        *Memory `protobuf:"bytes,10,opt,name=memory,proto3" json:"memory,omitempty"`
+	Memory *Memory `protobuf:"bytes,10,opt,name=memory,proto3" json:"memory,omitempty"`
+	// old_fill_us is how long the slowest of the higher limits that the account has had takes to fill.
+	OldFillUs     int64 `protobuf:"varint,11,opt,name=old_fill_us,json=oldFillUs,proto3" json:"old_fill_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2364,6 +2366,13 @@ func (x *AccountState) GetMemory() *Memory {
 		return x.Memory
 	}
 	return nil
+}
+
+func (x *AccountState) GetOldFillUs() int64 {
+	if x != nil {
+		return x.OldFillUs
+	}
+	return 0
 }
 
 // Memory says what customers can still spend of a window.
@@ -2988,7 +2997,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x0econfig_version\x18\x02 \x01(\x04R\rconfigVersion\x12)\n" +
 	"\x06origin\x18\x03 \x01(\v2\x11.ledger.v1.OriginR\x06origin\x12+\n" +
 	"\asources\x18\x04 \x03(\v2\x11.ledger.v1.SourceR\asources\x12\x1c\n" +
-	"\tforgotten\x18\x05 \x01(\bR\tforgotten\"\xb5\x02\n" +
+	"\tforgotten\x18\x05 \x01(\bR\tforgotten\"\xd5\x02\n" +
 	"\fAccountState\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12&\n" +
 	"\x05limit\x18\x02 \x01(\v2\x10.ledger.v1.LimitR\x05limit\x12\x14\n" +
@@ -3000,7 +3009,8 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x06unseen\x18\b \x01(\tR\x06unseen\x12\x14\n" +
 	"\x05owner\x18\t \x01(\tR\x05owner\x12)\n" +
 	"\x06memory\x18\n" +
-	" \x01(\v2\x11.ledger.v1.MemoryR\x06memory\"v\n" +
+	" \x01(\v2\x11.ledger.v1.MemoryR\x06memory\x12\x1e\n" +
+	"\vold_fill_us\x18\v \x01(\x03R\toldFillUs\"v\n" +
 	"\x06Memory\x12#\n" +
 	"\x04most\x18\x01 \x03(\v2\x0f.ledger.v1.MostR\x04most\x12\x14\n" +
 	"\x05whole\x18\x02 \x01(\x03R\x05whole\x12\x14\n" +
