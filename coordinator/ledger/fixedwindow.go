@@ -168,7 +168,7 @@ func (a *Account) adoptWindow(next *split, shared quota.Tokens) {
 	}
 	a.split = next
 	m.Least = min(m.Least, next.Sum.Burst)
-	// A gain never takes Whole above what the memory allows. Else a lower limit could take less than a higher one brings back.
+	// A gain never takes Whole above a.whole(). Otherwise a limit that is lowered and raised again could gain more than it has lost.
 	change := min(a.whole()-before, max(0, a.whole()-m.Whole))
 	m.Whole += change
 	a.level += change

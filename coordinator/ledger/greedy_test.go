@@ -19,6 +19,7 @@ func TestEditsGiveNoMoreThanTheHighestLimit(t *testing.T) {
 	}
 	for algorithm, key := range map[string]quota.Key{"token_bucket": "api|user=bob", "fixed_window": bobs(7), "sliding_window_log": "api|user=bob##log+60"} {
 		t.Run(algorithm, func(t *testing.T) {
+			gotAll := 0
 			for seed := range seeds {
 				g := &greedy{random: rand.New(rand.NewPCG(seed, 0)), algorithm: algorithm, key: key}
 				g.driver = foundWith(t, g.anyRules())
@@ -28,6 +29,12 @@ func TestEditsGiveNoMoreThanTheHighestLimit(t *testing.T) {
 						t.Fatalf("seed %d, step %d: %v tokens of %v", seed, step, g.spent, g.highest)
 					}
 				}
+				if g.spent == g.highest {
+					gotAll++
+				}
+			}
+			if gotAll == 0 {
+				t.Error("no customer got the whole limit, so none could have got more")
 			}
 		})
 	}

@@ -69,6 +69,9 @@ func (r recall) run() {
 	if most == 0 {
 		r.Fatal("no share was recalled")
 	}
+	if took >= timing.WakeAfter {
+		r.Fatalf("the recall was not over after %v, when the shares wake", timing.WakeAfter)
+	}
 	r.ReportMetric(float64(most), "recalls")
 	r.ReportMetric(took.Seconds(), "s/recall") // since the failures
 }

@@ -82,7 +82,7 @@ type Report struct {
 }
 
 // Request returns the next sync. If the previous one is still open, the keeper gives it up. Read now
-// and s right before the call, and send the request right after it.
+// right after s. Send the request soon, because the time for its answer counts from now.
 //
 // Before the call, wait as long as Settles says. If the request says Drop, first end its Session in
 // the store (Store.Drop), then wait for bucket.PrefetchSpan on the store's clock, until nobody uses

@@ -23,7 +23,7 @@ const (
 	// repeatAfter is when to ask again for assignments that could not be applied: by then the
 	// coordinator repeats them.
 	repeatAfter = 300 * quota.Second / 1000
-	// The store's clock is read again if that took slowReading, up to maxReadings times in all. The keeper
+	// The store's clock is read again if that took slowReading or longer, up to maxReadings times in all. The keeper
 	// allows clocks to differ by 250 ms.
 	slowReading = 200 * time.Millisecond
 	maxReadings = 3
