@@ -82,7 +82,7 @@ var windowMutants = []Mutant{
 			Old:  "return m.Limit - m.Shares",
 			New:  "return m.Limit",
 		}},
-		Test: Test{"sim", "TestWindowsAfterAnyEdits"},
+		Test: Test{"coordinator/ledger", "TestAWindowAfterSeveralEdits"},
 	}, {
 		Name:   "key-without-its-window",
 		Breaks: "All windows have the same key, which is never refilled.",
