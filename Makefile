@@ -77,7 +77,7 @@ test: redis promtool ## vet and run the tests, with the race detector where it m
 long: redis ## run what `make test` shortens or leaves out, on a machine that does nothing else (long)
 	QUORATE_LONG=1 $(GO) test -count=1 -p 1 -timeout 60m ./cmd/quorate-sim ./coordinator/ledger ./proto ./sim/faults ./sim/report
 	QUORATE_LONG=1 LINEARIZABLE_FOR=2m $(GO) test -count=1 -timeout 60m -run 'Linearizable|WallClock' ./coordinator
-	$(GO) test -count=1 -timeout 60m ./sim -seeds 5000
+	QUORATE_LONG=1 $(GO) test -count=1 -timeout 60m ./sim -seeds 5000
 	FASTTIME_FOR=1h $(GO) test -count=1 -timeout 60m -run RandomFaults ./sim/fasttime
 	$(GO) test -count=1 -timeout 60m ./sim/model -wide
 

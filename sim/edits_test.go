@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -25,7 +26,13 @@ import (
 //	carol N                             carol has a rule of her own; 0 removes it
 //	forgive bob                         what he has used is forgiven
 //	lose REGION                         its Redis loses all data
+//	cut REGION DURATION [in=]           it reaches no coordinator for so long, from now or from a later time
+//	outage REGION DURATION [in=]        its Redis does not answer
+//	kill REGION [in=]                   one of its agents crashes and starts again
+//	elect [in=]                         another coordinator leads
 //	wait DURATION
+//
+// The first command also takes regions=A,B and agents=N. Five seconds pass after each command, and use takes five more.
 func TestEdits(t *testing.T) {
 	transcript.Test(t, "testdata/edits/*.txt", func(s *transcript.Story) func(transcript.Command) {
 		e := &edits{Story: s, name: "customer"}
@@ -132,7 +139,7 @@ func (e *edits) run(c transcript.Command) {
 				e.quota += setting[0] + ": " + setting[1] + ", "
 			}
 		}
-		e.begin()
+		e.begin(strings.Split(cmp.Or(c.Args["regions"], "eu,us"), ","), int(e.Number(cmp.Or(c.Args["agents"], "1"))))
 	case "use":
 		n := e.Number(c.Words[2])
 		for part := uint64(1); part <= 50; part++ {
@@ -178,6 +185,8 @@ func (e *edits) run(c transcript.Command) {
 		e.edit(ledger.SetLimits{Set: []ledger.KeyLimit{{KeyLimit: quota.KeyLimit{Key: rules.Renamed(k, 0), Reset: e.resets}}}})
 	case "lose":
 		e.w.region(c.Words[1]).reset(true)
+	case "cut", "outage", "kill", "elect":
+		e.w.loop.After(quota.MicrosOf(e.Duration(cmp.Or(c.Args["in"], "0s"))), func() { e.fail(c.Words) })
 	case "wait":
 		e.pass(quota.MicrosOf(e.Duration(c.Words[1])))
 	default:
@@ -185,6 +194,21 @@ func (e *edits) run(c transcript.Command) {
 	}
 	e.pass(5 * quota.Second)
 	e.Say("bob has %d, ann has %d", e.left(0), e.left(1))
+}
+
+// fail begins a failure.
+func (e *edits) fail(words []string) {
+	switch w := e.w; words[0] {
+	case "cut":
+		w.net.Cut(words[1], nodeName)
+		w.loop.After(quota.MicrosOf(e.Duration(words[2])), func() { w.net.Heal(words[1], nodeName) })
+	case "outage":
+		w.region(words[1]).outage(quota.MicrosOf(e.Duration(words[2])), false)
+	case "kill":
+		w.region(words[1]).agents[0].kill()
+	case "elect":
+		w.elect()
+	}
 }
 
 func (e *edits) rules() []quota.Source {
@@ -195,10 +219,10 @@ func (e *edits) rules() []quota.Source {
 	return []quota.Source{{Text: text}}
 }
 
-func (e *edits) begin() {
+func (e *edits) begin(regions []string, agents int) {
 	p := Plan{Name: "edits", Duration: 1, Timing: quota.DefaultTiming(), Rules: e.rules()}
-	for _, r := range []string{"eu", "us"} {
-		p.Regions = append(p.Regions, Region{Name: r, Weight: 1, Agents: 1})
+	for _, r := range regions {
+		p.Regions = append(p.Regions, Region{Name: r, Weight: 1, Agents: agents})
 	}
 	p.Faults.Network.Delay, p.Faults.Log.Commit = quota.Second/50, quota.Second/100
 	for _, customer := range []string{"bob", "ann"} {
@@ -253,6 +277,9 @@ func (e *edits) left(customer int) int64 {
 	sum := w.pool(acct)
 	for _, r := range w.regions {
 		adoption, _ := r.adoption()
+		if adoption == nil {
+			continue // its agent is starting
+		}
 		now := r.time()
 		_, v := r.store.Take(now, []bucket.Ask{{Key: k, Standing: adoption.StandingAt(k, now, r.agents[0].wall())}})
 		sum += v[0].Level

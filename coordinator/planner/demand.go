@@ -3,7 +3,6 @@ package planner
 import (
 	"math"
 
-	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -30,7 +29,8 @@ type demand struct {
 	levelAt      quota.Micros // the last report with requests: others repeat an old level
 	epoch        quota.Epoch
 	credited     quota.Tokens // tokens that came with assignments confirmed since
-	exact        bool         // credited is all that the bucket holds, see confirm
+	exact        bool         // credited replaces level, see confirm
+	doubtful     bool         // the bucket may hold more than counted says, see unknown
 
 	confirmedAt    quota.Micros // when the lease was last confirmed
 	confirmedEpoch quota.Epoch
@@ -81,12 +81,12 @@ func scaleOf(l quota.Limit) scale {
 // matter.
 func (s scale) refillsSlowly() bool { return s.perSecond <= 2 }
 
-// observe adds a report of the region.
-func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, s scale) {
+// observe adds a report of the region. assigned is the epoch of its newest lease, confirmed or not, and 0 without one.
+func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned quota.Epoch, s scale) {
 	d.agent, d.reportedAt = agent, now
 	// Undecided leaves out requests that an earlier report has counted, and that were denied since.
 	d.waiting = max(0, d.waiting+u.Undecided-u.Denied)
-	d.observeLevel(now, u, s)
+	d.observeLevel(now, u, assigned, s)
 	if u.Largest >= d.largest || now-d.largestAt > s.idleAfter {
 		d.largest, d.largestAt = u.Largest, now
 	}
@@ -112,11 +112,12 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, s scale)
 	}
 }
 
-// observeLevel takes what a report says of the bucket. A report without requests repeats an old level, unless tokens
-// were given back and count. And the report of one agent may be from before the lease that another one has seen.
-func (d *demand) observeLevel(now quota.Micros, u quota.Usage, s scale) {
+// observeLevel takes what a report says of the bucket. A report without requests repeats the level that its agent saw last, unless
+// tokens were given back. And the report of one agent may be from before the lease that another one has seen.
+func (d *demand) observeLevel(now quota.Micros, u quota.Usage, assigned quota.Epoch, s scale) {
 	repeats := u.Admitted <= 0 && u.Denied <= 0 && u.Largest <= 0 && (u.Level == d.said || !s.dividesTokens)
-	outdated := u.Epoch < d.epoch && now-d.confirmedAt < routeAge
+	onShare := u.Epoch == 0 && assigned == 0 // the epoch is 0 before a lease, and again after its end
+	outdated := !onShare && u.Epoch < d.epoch && now-d.confirmedAt < routeAge
 	d.said = u.Level
 	if d.levelAt > 0 && (repeats || outdated) {
 		return
@@ -124,16 +125,37 @@ func (d *demand) observeLevel(now quota.Micros, u quota.Usage, s scale) {
 	if s.dividesTokens {
 		d.levelAt = now
 	}
-	if d.level, d.burst = u.Level, u.Burst; u.Epoch != d.epoch {
+	switch {
+	case u.Epoch == assigned:
+		d.doubtful = onShare && u.Burst == 0 // an agent without its store has seen no bucket
+	case u.Epoch < d.epoch, u.Epoch > d.epoch && u.Epoch < d.confirmedEpoch && d.credited > 0:
+		d.doubtful = true // the report is of an older lease, and lacks the tokens that newer ones have brought
+	}
+	if d.level, d.burst = u.Level, u.Burst; u.Epoch != d.epoch || onShare {
 		d.epoch, d.credited, d.exact = u.Epoch, 0, false
 	}
+}
+
+// counted returns the tokens of the last report, and what assignments have changed since.
+func (d *demand) counted() quota.Tokens {
+	if d.exact {
+		return d.credited
+	}
+	return d.level + d.credited
+}
+
+// unknown reports whether the bucket has to count as full, because its level is in doubt and no report is to be expected:
+// the region has paused, or has told a new leader nothing. A recall corrects a guess that is too high. A guess that is too low stays,
+// and no other region gets the tokens.
+func (d *demand) unknown(now quota.Micros) bool {
+	return d.doubtful && (d.reportedAt == 0 || now-d.lastRequest >= pauseAge)
 }
 
 // assume fills in for reports that a new leader does not have yet: the region uses the
 // whole rate of its lease, and its bucket is full. It weighs only 50 ms, so the first
 // real report outweighs it.
-func (d *demand) assume(now quota.Micros, rate quota.Rate, has quota.Tokens) {
-	d.credited = has
+func (d *demand) assume(now quota.Micros, rate quota.Rate) {
+	d.doubtful = true
 	const w = 0.05
 	d.asked = arrivals{count: rate.PerSecond() * w, covered: w, elapsed: w, at: now}
 	d.lastRequest, d.reportedAt, d.levelAt = now, now, now
@@ -143,13 +165,17 @@ func (d *demand) assume(now quota.Micros, rate quota.Rate, has quota.Tokens) {
 // refill adds what the bucket has gained by its lease since the last report, before the lease changes.
 func (d *demand) refill(now quota.Micros, lease quota.Capacity) {
 	d.level, _ = lease.Refill(min(d.level, lease.Burst), now-d.levelAt)
+	if d.exact {
+		d.credited, _ = lease.Refill(min(d.credited, lease.Burst), now-d.levelAt)
+	}
 	d.levelAt = now
 }
 
 // confirm adds the credit of an assignment that the region has confirmed, because its next
 // report may come much later. A region returns the tokens that no longer fit into its bucket. So
-// if it has returned any, the bucket is full.
-func (d *demand) confirm(now quota.Micros, h ledger.Holding, answer quota.Applied) {
+// if it has returned any, the bucket is full. s is the region before the confirmation.
+func (d *demand) confirm(now quota.Micros, s *allocation, answer quota.Applied) {
+	h := s.holding
 	d.confirmedAt = now // older reports may be from before the lease
 	d.refused = d.refused && h.Flight.Credit < max(d.largest, d.waiting)
 	d.slotLimit, d.confirmedEpoch, d.nextFree = h.Flight.Lease.Burst, h.Epoch, 0
@@ -159,7 +185,10 @@ func (d *demand) confirm(now quota.Micros, h ledger.Holding, answer quota.Applie
 	switch {
 	case d.epoch >= h.Epoch:
 	case answer.Surrendered > 0:
-		d.credited, d.exact = h.Flight.Lease.Burst, true
+		d.credited, d.exact, d.doubtful = h.Flight.Lease.Burst, true, false
+	case d.unknown(now), d.counted()+h.Flight.Credit > s.arriving().Burst:
+		// The bucket was full at most, and now holds no more than its new burst. Keep this number, or the same tokens are recalled again.
+		d.credited, d.exact, d.doubtful = min(max(d.counted(), s.lease().Burst)+h.Flight.Credit, s.arriving().Burst), true, false
 	default:
 		d.credited += h.Flight.Credit
 	}

@@ -103,7 +103,7 @@ func TestRetryStormIsCapped(t *testing.T) {
 	s := limitPer(60, 60*quota.Second)
 	var d demand
 	for i := range 200 {
-		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Denied: 1000 * quota.Token, Largest: quota.Token}, "a", s)
+		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Denied: 1000 * quota.Token, Largest: quota.Token}, "a", 0, s)
 	}
 	if have := d.rate(d.reportedAt, &region{}, s); have > 2.2 {
 		t.Errorf("10,000 denials a second count as %.1f, want at most twice the limit of 1", have)
@@ -151,7 +151,7 @@ func TestWish(t *testing.T) {
 				Window:   100 * time.Millisecond,
 				Admitted: quota.Tokens(tt.admitted * float64(quota.Token) / 10), Denied: quota.Tokens(tt.denied * float64(quota.Token) / 10),
 				Largest: quota.Tokens(tt.largest) * quota.Token, Level: quota.Tokens(tt.level) * quota.Token, Burst: quota.Tokens(tt.burst) * quota.Token,
-			}, "a", s)
+			}, "a", 0, s)
 		}
 		w := d.wish(d.reportedAt, &region{}, quota.Capacity{Burst: quota.Tokens(tt.burst) * quota.Token}, true, s)
 		if have := float64(w.part[rate]) / float64(quota.Token); have < tt.rate[0]-0.01 || have > tt.rate[1]+0.01 || w.part[burst] < tt.least || w.part[burst] > tt.top {
@@ -166,7 +166,7 @@ func TestWishIsCalmerFarAway(t *testing.T) {
 	s := limitPer(200, quota.Second)
 	var d demand
 	for i := range 600 {
-		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Admitted: 5 * quota.Token, Largest: quota.Token, Burst: 28 * quota.Token}, "a", s)
+		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Admitted: 5 * quota.Token, Largest: quota.Token, Burst: 28 * quota.Token}, "a", 0, s)
 	}
 	lease := quota.Capacity{Burst: 28 * quota.Token}
 	near, far := d.wish(d.reportedAt, &region{}, lease, true, s), d.wish(d.reportedAt, &region{lag: quota.Second / 5}, lease, true, s)
@@ -178,7 +178,7 @@ func TestWishIsCalmerFarAway(t *testing.T) {
 func TestRateZeroDoesNotDivide(t *testing.T) {
 	s := scaleOf(quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: 7 * quota.Token}})
 	var d demand
-	d.observe(1, quota.Usage{Admitted: quota.Token, Largest: quota.Token}, "a", s)
+	d.observe(1, quota.Usage{Admitted: quota.Token, Largest: quota.Token}, "a", 0, s)
 	if have := d.wish(2, &region{}, quota.Capacity{}, false, s).part; have != (part{0, 7}) {
 		t.Errorf("have %v, want all of it", have)
 	}

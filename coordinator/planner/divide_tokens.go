@@ -65,14 +65,11 @@ func (s *allocation) countTokens(now quota.Micros, d *demand) {
 	lease := s.lease()
 	level := lease.Burst // without a report, assume a full bucket
 	s.unchangedFor = never
-	if d != nil && d.reportedAt > 0 {
+	if d != nil {
 		level, s.unchangedFor = d.level, now-d.confirmedAt
 		// A lease that has ended has no epoch any more, but what came with its end counts.
 		if d.epoch < max(s.holding.Epoch, d.confirmedEpoch) {
-			if d.exact {
-				level = 0
-			}
-			level += d.credited
+			level = d.counted()
 		} else if s.inFlight() {
 			n := max(0, level.Floor()) // the report says that the assignment has arrived
 			s.has, s.reported, s.exact = n, n, max(0, level)
@@ -80,6 +77,9 @@ func (s *allocation) countTokens(now quota.Micros, d *demand) {
 		}
 		if !s.neverRefills { // refunds can bring more than the burst
 			level, _ = lease.Refill(min(level, lease.Burst), now-d.levelAt)
+		}
+		if d.unknown(now) {
+			level = max(level, lease.Burst)
 		}
 	}
 	s.reported = max(0, level.Floor())

@@ -21,8 +21,8 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 		ops, due = t.regions[lr.Name].dueOps(ops, now, l, lr, t.timing)
 		again = min(again, due)
 	}
-	// Offer and Adopted change the standing shares, so plans made from the present state would be
-	// wrong.
+	// Offer and Adopted change the standing shares, and EndSession wakes them. So plans made from the present
+	// state would be wrong.
 	if !slices.ContainsFunc(ops, changesShares) {
 		ops = t.planDue(ops, now, l)
 	}
@@ -39,7 +39,7 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 
 func changesShares(op ledger.Op) bool {
 	switch op.(type) {
-	case ledger.Offer, ledger.Adopted:
+	case ledger.Offer, ledger.Adopted, ledger.EndSession:
 		return true
 	}
 	return false
@@ -89,7 +89,7 @@ func (t *Term) plan(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, e *entr
 				if div.scale.dividesTokens && d.epoch < f.epoch { // else the last report is from after the change
 					d.refill(now, s.lease())
 				}
-				d.confirm(now, s.holding, *f.applied)
+				d.confirm(now, s, *f.applied)
 				if div.limit.Window > 0 { // the answer says how many slots are in use
 					d.burst = s.holding.Flight.Lease.Burst
 					d.level = d.burst - f.applied.InUse

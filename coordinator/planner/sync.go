@@ -127,9 +127,16 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	e.reportedAt = now
 	r.noteReported(agent, u.Key)
 	d := e.ensureDemand(r.name)
-	d.observe(now, u, agent, scaleOf(limit))
+	var h ledger.Holding
+	if a := l.Account(u.Key); a != nil {
+		h, _ = a.Holding(r.name)
+	}
+	d.observe(now, u, agent, h.Epoch, scaleOf(limit))
+	if r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt {
+		d.doubtful = true // the failure that ended the last session has held the report back
+	}
 	switch {
-	case mayNeedMore(u) || leaseLost(l, u.Key, d):
+	case mayNeedMore(u) || leaseLost(limit, h, d):
 		t.schedule.reported(e, now)
 	case e.short:
 		t.schedule.planBy(e, now+retryAge)
@@ -142,16 +149,11 @@ func mayNeedMore(u quota.Usage) bool {
 }
 
 // leaseLost reports whether the region's store has lost the lease of a key.
-func leaseLost(l *ledger.Ledger, k quota.Key, d *demand) bool {
-	a := l.Account(k)
-	if a == nil {
-		return false
+func leaseLost(limit quota.Limit, h ledger.Holding, d *demand) bool {
+	if limit.Window > 0 {
+		return h.Leased && d.lostSlots(h.Epoch)
 	}
-	h, held := a.Holding(d.region)
-	if a.Limit().Window > 0 {
-		return held && h.Leased && d.lostSlots(h.Epoch)
-	}
-	return held && h.Leased && d.lostLease(h.Epoch, h.Lease)
+	return h.Leased && d.lostLease(h.Epoch, h.Lease)
 }
 
 // wrongCluster reports whether the agent belongs to another cluster.

@@ -28,7 +28,7 @@ type Term struct {
 // session gets a full lifetime from now, because the last leader may have renewed it a moment ago.
 // A session that is marked silent was not renewed since the mark, so that time is subtracted.
 func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
-	const now = quota.Micros(0) // so a report at a later time is a real one: see countTokens
+	const now = quota.Micros(0) // so a report at a later time is a real one: see demand.unknown
 	t := &Term{
 		timing: timing, number: number, regions: map[string]*region{},
 		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: map[quota.Key]quota.Micros{},
@@ -46,7 +46,7 @@ func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 		for _, h := range a.Holdings() {
 			t.regions[h.Region].track(a.Key, h, true)
 			if h.Leased {
-				e.ensureDemand(h.Region).assume(now, a.Limit().Steady(h.Lease), h.Lease.Burst)
+				e.ensureDemand(h.Region).assume(now, a.Limit().Steady(h.Lease))
 			}
 		}
 		return true
@@ -73,6 +73,7 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 			t.regions[lr.Name] = r
 			r.startSession(lr.Session, now+lifetime(t.timing))
 		} else if id != r.session {
+			t.doubtFlights(r)
 			r.startSession(lr.Session, now+lifetime(t.timing))
 			r.sessionOpenedAt, r.answerStored, r.storeWorkedAt = now, now, now // no share has slept before
 			t.schedule.planAllBy(now, l)
@@ -89,6 +90,17 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 	if l.Current().Version != t.version || versions != t.versions {
 		t.version, t.versions = l.Current().Version, versions
 		t.schedule.planAllBy(now, l)
+	}
+}
+
+// doubtFlights notes that a session ends before the region has confirmed some assignments. Their tokens may have arrived.
+func (t *Term) doubtFlights(r *region) {
+	for k := range r.flights {
+		if e := t.schedule.entries[k]; e != nil {
+			if d := e.demand(r.name); d != nil {
+				d.doubtful = true
+			}
+		}
 	}
 }
 
@@ -125,6 +137,9 @@ func (t *Term) division(now quota.Micros, l *ledger.Ledger, e *entry) *division 
 		}
 		if lr.Session != nil {
 			s.lost = a.Lost(lr.Session.Incarnation)
+			if d := e.demand(lr.Name); d != nil && d.epoch > lr.Session.Epochs {
+				d.epoch = 0 // of an earlier session: the report would seem to be newer than the next lease
+			}
 		}
 		// Leases that would delay an offer wait for it, unless it has to wait for room anyway.
 		s.adopting = limit.Window > 0 && (a.Adopting(lr) || a.NeedsOldShare(lr) && !r.noRoom)

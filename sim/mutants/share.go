@@ -159,6 +159,24 @@ var shareMutants = []Mutant{
 		}},
 		Test: Test{"sim/report", "TestPeopleAreServedWithEverySeed"},
 	}, {
+		Name:   "credit-outlives-its-lease",
+		Breaks: "After a lease has ended, the planner counts its tokens for ever. So the region gets none from others.",
+		Edits: []Edit{{
+			File: "coordinator/planner/demand.go",
+			Old:  "u.Epoch != d.epoch || onShare",
+			New:  "u.Epoch != d.epoch",
+		}},
+		Test: Test{"sim", "TestEdits"},
+	}, {
+		Name:   "epoch-of-an-earlier-session",
+		Breaks: "A report from an earlier session seems newer than a lease, so the planner overlooks the tokens of that lease.",
+		Edits: []Edit{{
+			File: "coordinator/planner/term.go",
+			Old:  "d.epoch > lr.Session.Epochs",
+			New:  "false",
+		}},
+		Test: Test{"coordinator/planner", "TestHowManyTokensARegionHas"},
+	}, {
 		Name:   "late-assignment-forgotten",
 		Breaks: "An assignment that is committed after the leader has given it up is never sent to its region, and nobody takes it back.",
 		Edits: []Edit{{

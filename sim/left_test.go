@@ -1,0 +1,79 @@
+package sim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/transcript"
+)
+
+// Whatever has happened before, a customer can use what he has left, in any region. The planner has to guess where
+// his tokens are, and with a limit by the month no refill hides a wrong guess.
+func TestWhatIsLeftCanBeUsedAnywhere(t *testing.T) {
+	seeds := uint64(40)
+	if os.Getenv("QUORATE_LONG") != "" {
+		seeds = 1500
+	}
+	for _, algorithm := range []string{"token_bucket", "fixed_window"} {
+		for seed := range seeds {
+			t.Run(fmt.Sprint(algorithm, "/", seed), func(t *testing.T) {
+				t.Parallel()
+				comeBackOften(t, rand.New(rand.NewPCG(seed, 0)), algorithm)
+			})
+		}
+	}
+}
+
+// comeBackOften plays a random story with the commands of TestEdits. If it fails, its text can be a file in testdata/edits.
+func comeBackOften(t *testing.T, r *rand.Rand, algorithm string) {
+	regions := []string{"eu", "us", "ap", "sa"}[:2+r.IntN(3)]
+	oneOf := func(all ...string) string { return all[r.IntN(len(all))] }
+	e, story := &edits{Story: &transcript.Story{T: t}, name: "customer"}, ""
+	do := func(format string, args ...any) {
+		c := transcript.Command{Line: fmt.Sprintf(format, args...), Args: map[string]string{}}
+		for word := range strings.FieldsSeq(c.Line) {
+			if name, value, ok := strings.Cut(word, "="); ok {
+				c.Args[name] = value
+			} else {
+				c.Words = append(c.Words, word)
+			}
+		}
+		story += "\n" + c.Line
+		e.run(c)
+	}
+	use := func(percent int64) (denied int64) {
+		before, want := e.used(), max(0, e.left(0)-1)*percent/100 // the last token can be in parts
+		do("use %s %d", oneOf(regions...), want)
+		return want - (e.used() - before).Floor()
+	}
+	mustUse := func(percent int64) {
+		if denied := use(percent); denied > 0 {
+			t.Fatalf("%d are denied and %d are left, after%s", denied, e.left(0), story)
+		}
+	}
+	tenth := oneOf("10", "100", "10000")
+	do("limit %s0/%s algorithm=%s regions=%s agents=%d", tenth, oneOf("hour", "day", "month"), algorithm, strings.Join(regions, ","), 1+r.IntN(3))
+	for range 4 {
+		mustUse([]int64{1, 10, 20, 25, 33, 50}[r.IntN(6)])
+		began, entries := e.w.loop.Now(), e.w.truth.Index()
+		do("wait %s", oneOf("1s", "2m", "291s", "6m"))                                                    // idle leases end after 5 minutes
+		if more := int(e.w.truth.Index()-entries) - int((e.w.loop.Now()-began)/quota.Second); more > 50 { // one a second is for the clock
+			t.Fatalf("%d log entries without a request, after%s", more, story)
+		}
+		switch region := oneOf(regions...); r.IntN(6) {
+		case 0:
+			do("%s", oneOf("lose "+region, "rule "+tenth, "rule "+tenth+"00"))
+		case 1, 2, 3: // a failure before the next requests, or among them
+			do("%s in=%dms", oneOf("cut "+region+" 15s", "cut "+region+" 70s", "outage "+region+" 15s", "kill "+region, "elect"), r.IntN(10_000))
+			use([]int64{0, 66}[r.IntN(2)])
+		default:
+			continue
+		}
+		do("wait 90s")
+	}
+	mustUse(100)
+}
