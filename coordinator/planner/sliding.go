@@ -53,6 +53,9 @@ func (t *division) slidingWish(now quota.Micros, s *allocation, d *demand, r *re
 	if d.overload < 0.1 {
 		expected = max(expected, float64(s.inUse+d.waits(now))) // that is exact, and the rate is an estimate
 	}
+	if now-d.lastRequest >= horizon {
+		expected = min(expected, float64(s.inUse)) // it has paused, and its rate fades only within minutes
+	}
 	want := max(1, expected+slotDeviations*math.Sqrt(d.requestCost()*expected))
 	s.wish = wish{low: d.denies(now) || d.level < d.burst/4, level: max(d.level.Floor(), 0), waiting: d.waits(now)}
 	if largest := tokens(d.largest); largest <= float64(t.scale.burst) && now-d.largestAt <= t.scale.idleAfter {
@@ -68,7 +71,7 @@ func (t *division) slidingWish(now quota.Micros, s *allocation, d *demand, r *re
 // the next one is free. It says that when it confirms an assignment. A busy region tells the first with
 // its reports, and if its slots become free every second, nobody needs the second.
 func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
-	if d.nextFree == 0 {
+	if d.nextFree == 0 || d.burst == 0 && d.level == 0 { // the second is the report of an agent without its store
 		return d.reportedAt > d.confirmedAt
 	}
 	return now >= d.nextFree && now-d.confirmedAt >= max(quota.Second, window/60)
