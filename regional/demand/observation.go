@@ -22,6 +22,7 @@ type Observation struct {
 	Level  quota.Tokens // after the decision
 	Burst  quota.Tokens // of the capacity in force
 	Epoch  quota.Epoch  // of the lease in force, 0 without one
+	At     quota.Micros // the store's clock at the decision, 0 if unknown
 	// Blind says that the store did not answer: Level, Burst and Epoch are unknown.
 	Blind bool
 	// Place, if set, saves looking up a key that is observed often.

@@ -27,6 +27,7 @@ type entry struct {
 	usage    quota.Usage
 	since    quota.Micros // start of the window of usage
 	touched  quota.Micros
+	levelAt  quota.Micros // the store's clock for the level in usage
 	dirty    bool
 	dropped  bool // forgotten; it may still be in the dirty list
 	reported bool // it was reported, so a last empty report is due
@@ -160,11 +161,15 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 		urgent = !e.denying
 		e.denying, e.denied = true, true
 	}
-	u.Largest, u.Refused = max(u.Largest, o.Cost-o.Owed), !o.Admitted && !o.Enough
+	u.Largest = max(u.Largest, o.Cost-o.Owed)
+	if e.overtaken(o) {
+		return urgent
+	}
+	u.Refused = !o.Admitted && !o.Enough
 	if o.Blind {
 		return false // not urgent: a sync needs the store, too
 	}
-	u.Level, u.Burst, u.Epoch = o.Level, o.Burst, o.Epoch
+	u.Level, u.Burst, u.Epoch, e.levelAt = o.Level, o.Burst, o.Epoch, o.At
 	switch {
 	case o.Level < o.Burst/2:
 		urgent = urgent || !e.low
@@ -174,6 +179,18 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 		e.low = false
 	}
 	return urgent
+}
+
+// overtaken reports whether a later decision was observed before o. Concurrent requests come in any order, and with the level of
+// an earlier one the coordinator would send no tokens to those that wait.
+func (e *entry) overtaken(o *Observation) bool {
+	switch {
+	case o.At == 0 || o.Blind:
+		return false
+	case o.At == e.levelAt: // one call to the store has decided both
+		return o.Admitted && o.Cost > 0 && o.Epoch == e.usage.Epoch && o.Level >= e.usage.Level
+	}
+	return o.At < e.levelAt && e.levelAt-o.At < quota.Second // else the store's clock has gone back
 }
 
 // report returns the usage of this window and starts the next one.

@@ -252,3 +252,26 @@ func TestUndecidedRequestsAreKnown(t *testing.T) {
 		}
 	}
 }
+
+// A request waits at an empty bucket. Then another one is observed, which was admitted and has left 5 tokens.
+func TestTheLevelIsThatOfTheLastDecision(t *testing.T) {
+	const at = 100 * quota.Second
+	for _, tt := range []struct {
+		reason string
+		at     quota.Micros
+		want   quota.Tokens
+	}{
+		{"it was decided earlier", at - 1, 0},
+		{"in the same call", at, 0},
+		{"later", at + 1, 5 * quota.Token},
+		{"from prefetched tokens", 0, 5 * quota.Token},
+		{"after the clock was set back", at - 30*quota.Second, 5 * quota.Token},
+	} {
+		tr := New(Config{})
+		tr.Observe(Observation{Key: "k", Cost: quota.Token, Waits: true, Burst: 45 * quota.Token, At: at})
+		tr.Observe(Observation{Key: "k", Cost: quota.Token, Admitted: true, Level: 5 * quota.Token, Burst: 45 * quota.Token, At: tt.at})
+		if u := tr.Collect(quota.Second)[0]; u.Level != tt.want || u.Refused != (tt.want == 0) || u.Admitted != 2*quota.Token {
+			t.Errorf("%s: have %+v, want the level %v", tt.reason, u, tt.want)
+		}
+	}
+}

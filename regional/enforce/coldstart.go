@@ -107,9 +107,9 @@ func (it *item) pause(passes bool) time.Duration {
 }
 
 // noteDenials notes the items that the last take denied. If the next request for a key may wait for
-// a lease, or get an advance, it must ask the store. So no copy may deny the key. And if a copy has
-// denied, this request may do neither.
-func (e *Enforcer) noteDenials(t *task, copied bool) {
+// a lease, or get an advance, it must ask the store. So no copy may deny the key. cold reports whether
+// there is such a key.
+func (e *Enforcer) noteDenials(t *task) (cold bool) {
 	shadow := t.shadow || e.cfg.ShadowMode
 	passes := shadow || !t.p.over()
 	for _, i := range t.p.asking {
@@ -122,13 +122,13 @@ func (e *Enforcer) noteDenials(t *task, copied bool) {
 			e.elsewhere.set(t.now, it)
 			e.cold.noteDenial(t.now, it, shadow, passes)
 			it.patience = max(0, min(it.patience, it.limit.ColdStartWait-t.waited))
-			if copied {
-				it.patience, it.firstLease = 0, false
-			} else if it.patience > 0 || it.advance() > 0 {
+			if it.patience > 0 || it.advance() > 0 {
 				e.copies.drop(it.ask.Key)
+				cold = true
 			}
 		}
 	}
+	return cold
 }
 
 // asleep reports whether the region's standing share sleeps. Then the region has less than its

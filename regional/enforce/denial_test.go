@@ -288,3 +288,15 @@ func TestMemoryDeniesOnlyWhatTheStoreDenies(t *testing.T) {
 		}
 	})
 }
+
+// The copy of a cold key exists for a moment, until the request that made it has dropped it. Another request may find it then.
+func TestACopyKeepsNoRequestFromItsLease(t *testing.T) {
+	w := newWorld(t, denialRules, copying)
+	empty := bucket.Balance{Holding: bucket.OnNothing}
+	w.e.copies.add(&denial{key: "api|leased=a", at: w.now, cost: quota.Token, bucket: empty}, w.e.copies.invalidations.Load())
+	w.onAwait = func(k quota.Key) error {
+		w.grant(k, 1, 10, 10, 10*quota.Token)
+		return nil
+	}
+	w.want("it waits for the lease", false, w.decide(1, d("leased=a")))
+}

@@ -416,7 +416,10 @@ func (e *Enforcer) take(ctx context.Context, t *task) error {
 		if res.Admitted {
 			return nil
 		}
-		e.noteDenials(t, res.Copied)
+		if cold := e.noteDenials(t); cold && res.Copied { // it has found the copy before that was dropped
+			p.askAgain(t.shadow)
+			return e.take(ctx, t)
+		}
 		if !t.shadow && p.over() {
 			return nil
 		}

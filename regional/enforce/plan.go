@@ -99,6 +99,7 @@ type item struct {
 	elsewhereKnown bool          // elsewhere is from the coordinator, and not assumed
 	nextFree       time.Duration // how long until a slot of its sliding window is free in any region, 0 if unknown
 	v              bucket.Verdict
+	answeredAt     quota.Micros // the store's clock for v, 0 if a copy has answered
 }
 
 // plan matches a request and prepares what to ask. plannedAt is that of the request's earlier plan,
@@ -350,7 +351,7 @@ func (p *plan) record(res *TakeResult, connected bool) {
 			if res.Copied && v.Holding == 0 {
 				continue // the copy of another bucket has denied
 			}
-			it.asked, it.over, it.v, it.connected = true, !v.Admitted, *v, connected
+			it.asked, it.over, it.v, it.answeredAt, it.connected = true, !v.Admitted, *v, res.Now, connected
 			c.over = c.over || it.over
 		}
 		denied = denied || c.over
@@ -391,7 +392,7 @@ func (it *item) demand(charged bool) (o demand.Observation, wanted bool) {
 	a := &it.ask
 	o = demand.Observation{
 		Key: a.Key, Admitted: charged, Cost: a.Cost, Owed: min(a.Debt, a.Cost),
-		Level: it.v.Level, Burst: it.v.Capacity.Burst, Epoch: it.v.Epoch,
+		Level: it.v.Level, Burst: it.v.Capacity.Burst, Epoch: it.v.Epoch, At: it.answeredAt,
 	}
 	switch {
 	case a.Cost < 0:
