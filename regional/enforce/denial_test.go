@@ -292,8 +292,9 @@ func TestMemoryDeniesOnlyWhatTheStoreDenies(t *testing.T) {
 // The copy of a cold key exists for a moment, until the request that made it has dropped it. Another request may find it then.
 func TestACopyKeepsNoRequestFromItsLease(t *testing.T) {
 	w := newWorld(t, denialRules, copying)
+	key, _ := w.e.copies.find(w.now, []byte("api|leased=a"), false) // the first search drops all copies
 	empty := bucket.Balance{Holding: bucket.OnNothing}
-	w.e.copies.add(&denial{key: "api|leased=a", at: w.now, cost: quota.Token, bucket: empty}, w.e.copies.invalidations.Load())
+	w.e.copies.add(&denial{key: key, at: w.now, cost: quota.Token, bucket: empty}, w.e.copies.invalidations.Load())
 	w.onAwait = func(k quota.Key) error {
 		w.grant(k, 1, 10, 10, 10*quota.Token)
 		return nil
