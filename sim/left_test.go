@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/transcript"
 )
 
-// Whatever has happened before, a customer can use what he has left, in any region. The planner has to guess where
+// Whatever has happened before, a customer can use nearly all that he has left, in any region. The planner has to guess where
 // his tokens are, and with a limit by the month no refill hides a wrong guess.
 func TestWhatIsLeftCanBeUsedAnywhere(t *testing.T) {
 	seeds := uint64(30)

@@ -29,7 +29,7 @@ type demand struct {
 	levelAt      quota.Micros // the last report with requests: others repeat an old level
 	epoch        quota.Epoch
 	credited     quota.Tokens // tokens that came with assignments confirmed since
-	exact        bool         // credited replaces level, see confirm
+	exact        bool         // credited replaces level, see counted
 	doubtful     bool         // the bucket may hold more than counted says, see unknown
 
 	confirmedAt    quota.Micros // when the lease was last confirmed
@@ -145,7 +145,7 @@ func (d *demand) counted() quota.Tokens {
 }
 
 // unknown reports whether the bucket has to count as full, because its level is in doubt and no report is to be expected:
-// the region has paused, or has told a new leader nothing. A recall corrects a guess that is too high. A guess that is too low stays,
+// the region has paused, or has not reported to a new leader. A recall corrects a guess that is too high. A guess that is too low stays,
 // and no other region gets the tokens.
 func (d *demand) unknown(now quota.Micros) bool {
 	return d.doubtful && (d.reportedAt == 0 || now-d.lastRequest >= pauseAge)

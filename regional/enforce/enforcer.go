@@ -416,7 +416,7 @@ func (e *Enforcer) take(ctx context.Context, t *task) error {
 		if res.Admitted {
 			return nil
 		}
-		if cold := e.noteDenials(t); cold && res.Copied { // it has found the copy before that was dropped
+		if cold := e.noteDenials(t); cold && res.Copied { // only a request that the store has denied may wait
 			p.askAgain(t.shadow)
 			return e.take(ctx, t)
 		}
