@@ -27,7 +27,7 @@ type entry struct {
 	usage    quota.Usage
 	since    quota.Micros // start of the window of usage
 	touched  quota.Micros
-	levelAt  quota.Micros // the store's clock for the level in usage
+	levelAt  quota.Micros // the store's clock at its last decision in usage
 	dirty    bool
 	dropped  bool // forgotten; it may still be in the dirty list
 	reported bool // it was reported, so a last empty report is due
@@ -157,19 +157,24 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 	case o.Waited:
 		u.Undecided -= before - u.Admitted
 	}
-	if !o.Admitted && !o.Enough {
+	refused := !o.Admitted && !o.Enough
+	if refused {
 		urgent = !e.denying
 		e.denying, e.denied = true, true
 	}
 	u.Largest = max(u.Largest, o.Cost-o.Owed)
 	if e.overtaken(o) {
+		u.Refused = u.Refused || refused && o.Waits
 		return urgent
 	}
-	u.Refused = !o.Admitted && !o.Enough
+	u.Refused = refused
 	if o.Blind {
 		return false // not urgent: a sync needs the store, too
 	}
-	u.Level, u.Burst, u.Epoch, e.levelAt = o.Level, o.Burst, o.Epoch, o.At
+	u.Level, u.Burst, u.Epoch = o.Level, o.Burst, o.Epoch
+	if o.At != 0 {
+		e.levelAt = o.At
+	}
 	switch {
 	case o.Level < o.Burst/2:
 		urgent = urgent || !e.low
@@ -187,8 +192,8 @@ func (e *entry) overtaken(o *Observation) bool {
 	switch {
 	case o.At == 0 || o.Blind:
 		return false
-	case o.At == e.levelAt: // one call to the store has decided both
-		return o.Admitted && o.Cost > 0 && o.Epoch == e.usage.Epoch && o.Level >= e.usage.Level
+	case o.At == e.levelAt: // probably one call to the store has decided both, so the earlier one has left more
+		return o.Cost > 0 && o.Epoch == e.usage.Epoch && (o.Level > e.usage.Level || o.Admitted && o.Level == e.usage.Level)
 	}
 	return o.At < e.levelAt && e.levelAt-o.At < quota.Second // else the store's clock has gone back
 }

@@ -275,3 +275,23 @@ func TestTheLevelIsThatOfTheLastDecision(t *testing.T) {
 		}
 	}
 }
+
+// A request waits, and the decisions on others are observed in another order than the store has made them.
+func TestAWaitingRequestIsReportedInAnyOrder(t *testing.T) {
+	const at, token = 100 * quota.Second, quota.Token
+	waits := Observation{Cost: token, Waits: true, At: at}
+	for reason, observed := range map[string][]Observation{
+		"a copy denies in between":           {waits, {Cost: token}, {Cost: token, Admitted: true, Level: 5 * token, At: at - 1}},
+		"an earlier denial of the same call": {waits, {Cost: 10 * token, Level: 5 * token, At: at}},
+		"a later request has taken the rest": {{Cost: token, Admitted: true, At: at + 1}, {Cost: 10 * token, Waits: true, Level: token, At: at}},
+	} {
+		tr := New(Config{})
+		for _, o := range observed {
+			o.Key, o.Burst = "k", 45*token
+			tr.Observe(o)
+		}
+		if u := tr.Collect(quota.Second)[0]; u.Level != 0 || !u.Refused {
+			t.Errorf("%s: have %+v, want a denial at an empty bucket", reason, u)
+		}
+	}
+}

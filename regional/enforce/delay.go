@@ -140,7 +140,7 @@ func (e *Enforcer) denyLate(ctx context.Context, now time.Duration, s *snapshot,
 	s.saw(res.Now)
 	connected := e.connected(res.Now)
 	for i, it := range items {
-		it.looked(res.Verdicts[i], connected)
+		it.looked(res.Verdicts[i], res.Now, connected)
 		if it.tooLate(p.maxDelay) {
 			e.cold.noteDenial(now, it, false, false)
 			counts[i].over = true

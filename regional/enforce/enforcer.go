@@ -418,7 +418,7 @@ func (e *Enforcer) take(ctx context.Context, t *task) error {
 		}
 		if cold := e.noteDenials(t); cold && res.Copied { // only a request that the store has denied may wait
 			p.askAgain(t.shadow)
-			return e.take(ctx, t)
+			return e.take(ctx, t) // only once: now the store answers
 		}
 		if !t.shadow && p.over() {
 			return nil

@@ -71,7 +71,7 @@ func (e *Enforcer) look(ctx context.Context, s *snapshot, p *plan) error {
 	connected := e.connected(res.Now)
 	for i, v := range res.Verdicts {
 		it := &p.items[i]
-		it.looked(v, connected)
+		it.looked(v, res.Now, connected)
 		it.firstLease = connected && !it.leased() && !it.holdsAll()
 		it.advanced = !it.v.Admitted && it.advance() > 0
 		it.over = !it.v.Admitted && !it.advanced
@@ -80,8 +80,8 @@ func (e *Enforcer) look(ctx context.Context, s *snapshot, p *plan) error {
 }
 
 // looked judges the cost by the verdict on a look.
-func (it *item) looked(v bucket.Verdict, connected bool) {
-	it.asked, it.connected = true, connected
+func (it *item) looked(v bucket.Verdict, at quota.Micros, connected bool) {
+	it.asked, it.answeredAt, it.connected = true, at, connected
 	it.v = bucket.Judge(&it.ask, balanceOf(&v), false)
 }
 
