@@ -19,6 +19,7 @@ import (
 //
 //	limit N/UNIT [algorithm=] [share=]  the first rule, in the regions eu and us
 //	use REGION N                        bob makes requests with this cost together, if they are admitted
+//	ask REGION N                        bob makes one request with this cost
 //	return REGION N                     bob gets back what he has not needed
 //	rule N                              the limit of the rule changes
 //	key NAME                            the rule is for another key, as after a typing error
@@ -31,6 +32,7 @@ import (
 //	kill REGION [in=]                   one of its agents crashes and starts again
 //	elect [in=]                         another coordinator leads
 //	wait DURATION
+//	used                                says what was admitted so far, and takes no time
 //
 // The first command also takes regions=A,B and agents=N. Five seconds pass after each command, and use takes five more.
 func TestEdits(t *testing.T) {
@@ -148,6 +150,8 @@ func (e *edits) run(c transcript.Command) {
 			}
 			e.pass(quota.Second / 10)
 		}
+	case "ask":
+		e.w.request(e.w.region(c.Words[1]), 0, uint32(e.Number(c.Words[2])), "")
 	case "return":
 		_, k := e.key(0)
 		r := e.w.region(c.Words[1])
@@ -187,6 +191,9 @@ func (e *edits) run(c transcript.Command) {
 		e.w.region(c.Words[1]).reset(true)
 	case "cut", "outage", "kill", "elect":
 		e.w.loop.After(quota.MicrosOf(e.Duration(cmp.Or(c.Args["in"], "0s"))), func() { e.fail(c.Words) })
+	case "used":
+		e.Say("bob has used %d", e.used().Floor())
+		return
 	case "wait":
 		e.pass(quota.MicrosOf(e.Duration(c.Words[1])))
 	default:

@@ -74,10 +74,41 @@ func comeBackOften(t *testing.T, r *rand.Rand, algorithm string) {
 		case 1, 2, 3: // a failure before the next requests, or among them
 			do("%s in=%dms", oneOf("cut "+region+" 15s", "cut "+region+" 70s", "outage "+region+" 15s", "kill "+region, "elect"), r.IntN(10_000))
 			use([]int64{0, 66}[r.IntN(2)])
+			if r.IntN(3) == 0 {
+				do("ask %s %d", region, e.limit/uint64(2+r.IntN(4)))
+			}
 		default:
 			continue
 		}
 		do("wait 90s")
 	}
 	mustUse(100)
+}
+
+// Bob asks for more than he has left, and that is denied. His small requests are still admitted, in every region.
+func TestALargeRequestDoesNotBlockSmallOnes(t *testing.T) {
+	for _, algorithm := range []string{"token_bucket", "fixed_window", "sliding_window_log"} {
+		for _, then := range []string{"retries", "wait 0s", "wait 20s", "wait 90s"} {
+			for _, small := range []string{"use eu 50", "use eu 20000", "use us 50"} {
+				e := &edits{Story: &transcript.Story{T: t}, name: "customer"}
+				do := func(line string) {
+					e.run(transcript.Command{Line: line, Words: strings.Fields(line), Args: map[string]string{"algorithm": algorithm}})
+				}
+				do("limit 100000/day")
+				do("use eu 60000")
+				do("ask us 50000")
+				if then == "retries" {
+					for i := range quota.Micros(10) {
+						e.w.loop.After(i*quota.Second, func() { e.w.request(e.w.region("us"), 0, 50_000, "") })
+					}
+				} else {
+					do(then)
+				}
+				do(small)
+				if denied := 60_000 + int64(e.Number(strings.Fields(small)[2])) - e.used().Floor(); denied != 0 {
+					t.Errorf("%s, %s, %s: %d are denied", algorithm, then, small, denied)
+				}
+			}
+		}
+	}
 }

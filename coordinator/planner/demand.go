@@ -274,6 +274,16 @@ type wish struct {
 	waiting     int64 // tokens for which requests wait now
 }
 
+// largestCost returns the cost of the largest request for which the region needs room, or 0. A region that
+// has paused needs none: the others would miss these tokens.
+func (d *demand) largestCost(now quota.Micros, s scale) int64 {
+	cost := ceilTokens(d.largest)
+	if cost > s.burst || now-d.largestAt > s.idleAfter || now-d.lastRequest >= horizon {
+		return 0
+	}
+	return cost
+}
+
 // wish returns what the region needs. lease is its lease, or its share if it has none.
 // The rate follows the arrivals, and the burst is large enough for their noise. The level
 // then corrects the rate: if the bucket is more than half full, the rate is too large, and
@@ -291,11 +301,8 @@ func (d *demand) wish(now quota.Micros, r *region, lease quota.Capacity, leased 
 		damping = max(damping, min(minArrivals*cost/max(asked, 1e-9), s.fillTime))
 	}
 	need := max(1, burstDeviations*math.Sqrt(cost*damping*min(asked, s.perSecond)))
-	recent := now-d.largestAt <= s.idleAfter && (!s.dividesTokens || now-d.lastRequest < horizon)
-	if largest := tokens(d.largest); largest <= float64(s.burst) && recent {
-		need = max(need, largest)
-		w.largestCost = int64(math.Ceil(largest))
-	}
+	w.largestCost = d.largestCost(now, s)
+	need = max(need, float64(w.largestCost))
 	if !s.dividesTokens && w.waiting > 0 { // tokens travel only with more burst
 		need = max(need, tokens(lease.Burst-d.level+d.waiting))
 	}

@@ -100,6 +100,9 @@ func (s *allocation) expectRequests(now quota.Micros, d *demand, asked float64) 
 	s.paused = silence >= pauseAge && (!d.emptied || silence >= horizon)
 	if silence >= pauseAge {
 		s.want = max(int64(math.Ceil(min(asked, d.requestCost()/seconds(silence))*seconds(horizon))), s.largestCost)
+		if silence >= horizon {
+			s.want = min(s.want, 1) // a part of a large request is of no use
+		}
 		if !s.paused {
 			s.need = s.want
 		}
@@ -275,6 +278,9 @@ func (t *division) recall(lack int64) (some bool) {
 		if lack <= 0 || !s.assignable() || !s.canGive() || s.fromPool > 0 {
 			continue
 		}
+		if (neededNow || s.paused) && s.has > s.target { // what is little for this region may be all that another one needs
+			s.target = max(min(s.target, s.has-s.has/10), s.floor()[burst])
+		}
 		if s.has-s.target < max(1, s.target/10, worth) {
 			t.deferred = t.deferred || s.has > 0 // its target falls when it pauses
 			continue
@@ -369,9 +375,9 @@ func (t *division) burstIn(turn int, s *allocation) int64 {
 		return s.part[burst]
 	case turn == 1:
 		return 0
-	case turn == 2 && s.active && s.leased():
+	case turn == 2 && s.leased():
 		room, cur := int64(s.lease().Rate.PerSecond()*t.scale.fillTime), s.cur()[burst]
-		if room-cur < min(t.scale.burst/7, room/4) { // a smaller difference is not worth a change
+		if !s.active || room-cur < min(t.scale.burst/7, room/4) { // a smaller difference is not worth a change
 			return min(room, cur)
 		}
 		return room

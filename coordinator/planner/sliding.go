@@ -56,12 +56,10 @@ func (t *division) slidingWish(now quota.Micros, s *allocation, d *demand, r *re
 	if now-d.lastRequest >= horizon {
 		expected = min(expected, float64(s.inUse)) // it has paused, and its rate fades only within minutes
 	}
-	want := max(1, expected+slotDeviations*math.Sqrt(d.requestCost()*expected))
 	s.wish = wish{low: d.denies(now) || d.level < d.burst/4, level: max(d.level.Floor(), 0), waiting: d.waits(now)}
-	if largest := tokens(d.largest); largest <= float64(t.scale.burst) && now-d.largestAt <= t.scale.idleAfter {
-		want = max(want, largest)
-		s.largestCost = int64(math.Ceil(largest))
-	}
+	s.largestCost = d.largestCost(now, t.scale)
+	cost := float64(max(1, s.largestCost))
+	want := max(cost, expected+slotDeviations*math.Sqrt(cost*expected))
 	n := int64(math.Ceil(min(want, float64(t.scale.burst))))
 	s.part = part{n, n}
 	s.lostLease = s.leased() && d.lostSlots(s.holding.Epoch)
@@ -71,7 +69,7 @@ func (t *division) slidingWish(now quota.Micros, s *allocation, d *demand, r *re
 // the next one is free. It says that when it confirms an assignment. A busy region tells the first with
 // its reports, and if its slots become free every second, nobody needs the second.
 func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
-	if d.nextFree == 0 || d.burst == 0 && d.level == 0 { // the second is the report of an agent without its store
+	if d.nextFree == 0 || d.burst == 0 && d.level == 0 { // an agent without its store may know neither burst nor level
 		return d.reportedAt > d.confirmedAt
 	}
 	return now >= d.nextFree && now-d.confirmedAt >= max(quota.Second, window/60)
@@ -138,6 +136,9 @@ func (t *division) divideFreeSlots(left int64) {
 	}
 	for _, s := range near {
 		s.part[burst] = max(s.inUse, s.floor()[burst]) + s.growth[burst]
+		if left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
+			s.largestCost = 1 // all free slots are too few, so this request gets no turn: smaller ones can use them
+		}
 	}
 }
 
@@ -228,7 +229,7 @@ func (t *division) fillSlots(ops []ledger.Op) []ledger.Op {
 		if to > s.goal[burst] && s.growth[burst] <= 0 {
 			more = s.goal[burst] - s.slotLimit // it has enough slots, and may use more of them
 		}
-		if s.active && more > 0 && (more >= band || s.low && more >= max(1, band/10)) || s.leased() && !s.holding.Lease.Covers(s.share) {
+		if s.active && more > 0 && (more >= band || s.low && (s.misses || more >= band/10)) || s.leased() && !s.holding.Lease.Covers(s.share) {
 			ops = append(ops, t.assignSlots(s, max(to, s.floor()[burst])))
 		}
 	}
