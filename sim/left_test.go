@@ -104,7 +104,11 @@ func TestALargeRequestDoesNotBlockSmallOnes(t *testing.T) {
 				} else {
 					do(then)
 				}
+				entries := e.w.truth.Index()
 				do(small)
+				if n := e.w.truth.Index() - entries; n > 120 {
+					t.Errorf("%s, %s, %s: %d log entries, so tokens go back and forth", algorithm, then, small, n)
+				}
 				if denied := 60_000 + int64(e.Number(strings.Fields(small)[2])) - e.used().Floor(); denied != 0 {
 					t.Errorf("%s, %s, %s: %d are denied", algorithm, then, small, denied)
 				}

@@ -51,6 +51,9 @@ type scale struct {
 	// dividesTokens is set if tokens are divided, and not only their rate: see quota.Limit.CountsTokens
 	// and divide_tokens.go.
 	dividesTokens bool
+	// savesSlots is set for sliding windows of up to a minute: a region can save up free slots for a large request. In
+	// longer ones, the small requests of other regions would be denied for too long.
+	savesSlots bool
 }
 
 func scaleOf(l quota.Limit) scale {
@@ -66,6 +69,7 @@ func scaleOf(l quota.Limit) scale {
 		s.fillTime = float64(s.burst) / s.perSecond
 	}
 	s.dividesTokens = l.Window == 0 && l.CountsTokens()
+	s.savesSlots = l.Window > 0 && l.Window <= 60*quota.Second
 	// These times grow with the fill time: requests for a limit by the hour can be minutes
 	// apart.
 	s.memory = quota.Micros(min(max(s.fillTime/8, 5), 300) * float64(quota.Second))
@@ -270,15 +274,15 @@ type wish struct {
 	part              // rate and burst
 	low         bool  // it is running out of tokens
 	level       int64 // whole tokens in its bucket
-	largestCost int64 // largest cost of one request lately, 0 if unknown
+	largestCost int64 // largest cost of one request lately, 0 if none is expected
 	waiting     int64 // tokens for which requests wait now
 }
 
-// largestCost returns the cost of the largest request for which the region needs room, or 0. A region that
-// has paused needs none: the others would miss these tokens.
+// largestCost returns the cost of the largest request for which the region needs room. It is 0 if that request
+// can never be admitted, if it was long ago, or if the region had no request within the horizon and saves no slots.
 func (d *demand) largestCost(now quota.Micros, s scale) int64 {
 	cost := ceilTokens(d.largest)
-	if cost > s.burst || now-d.largestAt > s.idleAfter || now-d.lastRequest >= horizon {
+	if cost > s.burst || now-d.largestAt > s.idleAfter || !s.savesSlots && now-d.lastRequest >= horizon {
 		return 0
 	}
 	return cost

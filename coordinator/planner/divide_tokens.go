@@ -101,7 +101,7 @@ func (s *allocation) expectRequests(now quota.Micros, d *demand, asked float64) 
 	if silence >= pauseAge {
 		s.want = max(int64(math.Ceil(min(asked, d.requestCost()/seconds(silence))*seconds(horizon))), s.largestCost)
 		if silence >= horizon {
-			s.want = min(s.want, 1) // a part of a large request is of no use
+			s.want = min(s.want, 1) // less than one request is expected, and a part of its cost is of no use
 		}
 		if !s.paused {
 			s.need = s.want
@@ -261,7 +261,11 @@ func (t *division) recall(lack int64) (some bool) {
 	if lack <= 0 {
 		return false
 	}
+	smallest := t.scale.burst // target of a region that runs low: what is little for another one may be all that it needs
 	for _, s := range t.allocations {
+		if s.runsLow() {
+			smallest = min(smallest, s.target)
+		}
 		if n := s.returning(); n > 0 {
 			lack, some = lack-n, true
 		}
@@ -278,10 +282,7 @@ func (t *division) recall(lack int64) (some bool) {
 		if lack <= 0 || !s.assignable() || !s.canGive() || s.fromPool > 0 {
 			continue
 		}
-		if (neededNow || s.paused) && s.has > s.target { // what is little for this region may be all that another one needs
-			s.target = max(min(s.target, s.has-s.has/10), s.floor()[burst])
-		}
-		if s.has-s.target < max(1, s.target/10, worth) {
+		if s.has-s.target < max(1, min(s.target, smallest)/10, worth) {
 			t.deferred = t.deferred || s.has > 0 // its target falls when it pauses
 			continue
 		}
@@ -343,7 +344,7 @@ func (t *division) tooSoon(s *allocation, dim int) bool {
 //   - what regions need for the tokens that they have or get now. A region that returns tokens has
 //     only this;
 //   - what active regions need for the noise of their arrivals;
-//   - room for what their rates bring in the time in which the limit fills, because a full bucket wastes
+//   - room for what the rate of each lease brings in the time in which the limit fills, because a full bucket wastes
 //     its rate;
 //   - what they have already.
 func (t *division) setBursts(left int64) {

@@ -127,6 +127,13 @@ func (t *division) divideFreeSlots(left int64) {
 	if left < 0 {
 		return
 	}
+	moreMayBeFree := slices.ContainsFunc(near, func(s *allocation) bool { return s.freed && s.leased() })
+	for _, s := range near {
+		// If some slots are free but too few for its largest request, plan for the region's small ones.
+		if !t.scale.savesSlots && !moreMayBeFree && left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
+			s.largestCost, s.waiting = 1, 0
+		}
+	}
 	for _, now := range []bool{true, false} {
 		for i, n := range t.split(near, left, func(s *allocation) fairshare.Claim {
 			return fairshare.Claim{Weight: s.weight, Floor: s.growth[burst], Want: s.moreSlots(now)}
@@ -136,9 +143,6 @@ func (t *division) divideFreeSlots(left int64) {
 	}
 	for _, s := range near {
 		s.part[burst] = max(s.inUse, s.floor()[burst]) + s.growth[burst]
-		if left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
-			s.largestCost = 1 // all free slots are too few, so this request gets no turn: smaller ones can use them
-		}
 	}
 }
 

@@ -61,7 +61,8 @@ type Usage struct {
 	// Undecided is the part of Admitted that only waits for a lease. It is below 0 if requests were
 	// admitted now that earlier reports have counted. It is shown to people.
 	Undecided Tokens
-	// Refused says that the last request found too few tokens: it waits for a lease, or was denied.
+	// Refused says that the last request found too few tokens: it waits for a lease, or was denied. Of concurrent
+	// requests it can be an earlier one that still waits.
 	Refused bool
 	// Largest is the most that a bucket had to hold for a single request: its cost,
 	// less what the limit lets it owe.

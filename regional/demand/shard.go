@@ -27,7 +27,7 @@ type entry struct {
 	usage    quota.Usage
 	since    quota.Micros // start of the window of usage
 	touched  quota.Micros
-	levelAt  quota.Micros // the store's clock at its last decision in usage
+	levelAt  quota.Micros // when the store made the newest decision that was observed
 	dirty    bool
 	dropped  bool // forgotten; it may still be in the dirty list
 	reported bool // it was reported, so a last empty report is due
