@@ -261,7 +261,8 @@ func (t *division) recall(lack int64) (some bool) {
 	if lack <= 0 {
 		return false
 	}
-	smallest := t.scale.burst // target of a region that runs low: what is little for another one may be all that it needs
+	// smallest is the lowest target among the regions that run low. A few tokens may be all that such a region needs.
+	smallest := t.scale.burst
 	for _, s := range t.allocations {
 		if s.runsLow() {
 			smallest = min(smallest, s.target)
