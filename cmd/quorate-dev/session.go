@@ -76,7 +76,7 @@ func (s *session) run(ctx context.Context) error {
 // update applies the documents if they have changed. It prints problems of the documents, and
 // returns only errors of the program.
 func (s *session) update(ctx context.Context) error {
-	sources, err := rulefiles.Read(s.paths...)
+	sources, err := rulefiles.Reread(s.read, s.paths...)
 	problem := ""
 	if err != nil {
 		problem = err.Error()

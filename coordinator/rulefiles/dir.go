@@ -27,8 +27,8 @@ func (d Dir) Watch(ctx context.Context, log *slog.Logger) <-chan struct{} {
 }
 
 // Read reads the documents. Their names are the same on all nodes, wherever the directory is.
-func (d Dir) Read([]quota.Source) ([]quota.Source, error) {
-	sources, err := Read(d.Path)
+func (d Dir) Read(inForce []quota.Source) ([]quota.Source, error) {
+	sources, err := Reread(inForce, d.Path)
 	for i := range sources {
 		sources[i].Name = filepath.Base(sources[i].Name)
 	}

@@ -8,7 +8,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -17,6 +19,11 @@ import (
 // ErrNoDocuments means that a directory has no rule document, for example because a volume is not
 // mounted yet.
 var ErrNoDocuments = errors.New("no *.yaml or *.yml in it; to have no rules, keep a document with a domain and no descriptors")
+
+var errChanging = errors.New("the files change each time they are read")
+
+// attempts is how often files are read again because they have changed meanwhile.
+const attempts = 5
 
 // Read reads rule documents. A path can be a file or a directory. From a directory it reads every
 // *.yaml and *.yml, sorted by name. The name of a document is its path.
@@ -39,6 +46,24 @@ func Read(paths ...string) ([]quota.Source, error) {
 	return r.sources, nil
 }
 
+// Reread is like Read, for a caller that watches the files. If the texts differ from the old ones,
+// it reads until they stay the same for a moment. Somebody may still be writing, and the first half
+// of a file can be a valid document that lacks rules.
+func Reread(old []quota.Source, paths ...string) ([]quota.Source, error) {
+	sources, err := Read(paths...)
+	if slices.EqualFunc(sources, old, func(a, b quota.Source) bool { return a.Text == b.Text }) {
+		return sources, err
+	}
+	for range attempts {
+		time.Sleep(quietTime)
+		last := sources
+		if sources, err = Read(paths...); slices.Equal(sources, last) {
+			return sources, err
+		}
+	}
+	return nil, fmt.Errorf("read rules: %s: %w", strings.Join(paths, ", "), errChanging)
+}
+
 // reader collects documents.
 type reader struct {
 	sources []quota.Source
@@ -49,7 +74,7 @@ type reader struct {
 // the hidden directory ..data, which is a link itself. Kubernetes replaces that link to change the
 // files. So directory skips hidden names, and reads again if the link has changed meanwhile.
 func (r *reader) directory(dir string) error {
-	for range 5 {
+	for range attempts {
 		before, _ := os.Readlink(filepath.Join(dir, "..data"))
 		once := *r
 		err := once.documents(dir)
@@ -58,7 +83,7 @@ func (r *reader) directory(dir string) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%s changes each time it is read", dir)
+	return fmt.Errorf("%s: %w", dir, errChanging)
 }
 
 func (r *reader) documents(dir string) error {

@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -76,6 +78,52 @@ func TestK42KubernetesVolumeIsReadOnce(t *testing.T) {
 	if err != nil || len(sources) != 2 || sources[0].Name != filepath.Join(dir, "a.yaml") || sources[1].Name != filepath.Join(dir, "b.yml") {
 		t.Errorf("have %v, %v, want a.yaml and b.yml", sources, err)
 	}
+}
+
+// A poll can come at any time, also while somebody writes a file.
+func TestHalfOfAFileIsNotRead(t *testing.T) {
+	const line = "a line\n"
+	old := []quota.Source{{Name: "a.yaml", Text: "old"}}
+	whole := []quota.Source{{Name: "a.yaml", Text: strings.Repeat(line, 4)}}
+	for _, c := range []struct {
+		name      string
+		lines     int
+		old, want []quota.Source
+		err       error
+	}{
+		{"the writer finishes", 4, old, whole, nil},
+		{"there are no rules yet", 4, nil, whole, nil},
+		{"the writer goes on", 40, old, nil, errChanging},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			dir := tree(t, map[string]string{"a.yaml": ""})
+			written := make(chan struct{})
+			go func() {
+				defer close(written)
+				for i := range c.lines {
+					time.Sleep(quietTime/2 + time.Millisecond) // never at the moment of a read
+					if err := os.WriteFile(filepath.Join(dir, "a.yaml"), []byte(strings.Repeat(line, i+1)), 0o600); err != nil {
+						t.Error(err)
+					}
+				}
+			}()
+			have, err := Dir{Path: dir}.Read(c.old)
+			if !slices.Equal(have, c.want) || !errors.Is(err, c.err) {
+				t.Errorf("%s: have %q, %v, want %q, %v", c.name, have, err, c.want, c.err)
+			}
+			<-written
+		})
+	}
+}
+
+func TestOnlyAChangeIsReadTwice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := Dir{Path: tree(t, map[string]string{"a.yaml": "a"})}
+		want, start := []quota.Source{{Name: "a.yaml", Text: "a"}}, time.Now()
+		if have, err := dir.Read(want); err != nil || !slices.Equal(have, want) || time.Since(start) > 0 {
+			t.Errorf("have %q, %v after %v, want %q at once", have, err, time.Since(start), want)
+		}
+	})
 }
 
 func TestWatch(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
-// quietTime is how long there must be no event before the files are read. Editors write a file in
+// quietTime is how long files must stay the same before they are used. Editors write a file in
 // several steps.
 const quietTime = 150 * time.Millisecond
 
