@@ -54,7 +54,8 @@ type allocation struct {
 	idleFor    quota.Micros // time since the last request
 	usedLately bool         // there were requests lately
 	active     bool         // and the region needs more than its share, or has a lease
-	misses     bool         // it has a request and too few tokens, see demand.misses
+	asks       bool         // it has refused a request a moment ago, see demand.asks
+	misses     bool         // and still has too few tokens for it
 	denies     bool         // it has denied some of its last requests
 	wish
 	slots           // of a sliding window

@@ -16,13 +16,15 @@ type demand struct {
 	overload    float64      // the same, over the last requests
 	lastRequest quota.Micros // when a request was last reported, -never at first
 	emptied     bool         // after it, the bucket had too little for another one
-	refused     bool         // it waits for tokens, or was denied
 	waiting     quota.Tokens // for which requests wait
 	resumedAt   quota.Micros // when requests began again after a pause
 	reportedAt  quota.Micros // the last report
 
 	largest   quota.Tokens // largest cost of one request lately
 	largestAt quota.Micros
+	refused   quota.Tokens // cost of a request that waits for tokens or was denied, 0 if there is none
+	refusedAt quota.Micros
+	supplied  bool // the tokens for it have arrived
 
 	said         quota.Tokens // the level in the last report
 	level, burst quota.Tokens // of the region's bucket at levelAt
@@ -51,8 +53,8 @@ type scale struct {
 	// dividesTokens is set if tokens are divided, and not only their rate: see quota.Limit.CountsTokens
 	// and divide_tokens.go.
 	dividesTokens bool
-	// savesSlots is set for sliding windows of up to a minute: a region can save up free slots for a large request. In
-	// longer ones, the small requests of other regions would be denied for too long.
+	// savesSlots is set for sliding windows of up to a minute: a region keeps free slots for its largest request also
+	// during a pause. In longer ones, other regions would miss them for too long.
 	savesSlots bool
 }
 
@@ -81,9 +83,9 @@ func scaleOf(l quota.Limit) scale {
 	return s
 }
 
-// refillsSlowly reports whether the next token can be half a second or more away. Then single tokens
-// matter.
-func (s scale) refillsSlowly() bool { return s.perSecond <= 2 }
+// refillsSlowly reports whether the tokens for a request of this cost take half a second or more. Then single
+// requests matter.
+func (s scale) refillsSlowly(cost float64) bool { return s.perSecond <= 2*cost }
 
 // observe adds a report of the region. assigned is the epoch of its newest lease, confirmed or not, and 0 without one.
 func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned quota.Epoch, s scale) {
@@ -104,15 +106,24 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		if s.dividesTokens && now-d.lastRequest >= pauseAge {
 			d.overload = 0 // who pauses does not always ask for more than there is
 		}
-		f := math.Exp(-asked / d.requestCost() / overloadMemory)
-		d.overload = d.overload*f + denied/asked*(1-f)
 		if now-d.lastRequest >= horizon {
 			d.resumedAt = now
 		}
 	}
+	// Requests that wait are left out. Otherwise a region in which all of them wait in vain would not be overloaded.
+	if decided := tokens(max(0, u.Admitted-u.Undecided)) + denied; decided > 0 {
+		f := math.Exp(-decided / d.requestCost() / overloadMemory)
+		d.overload = d.overload*f + denied/decided*(1-f)
+	}
 	if asked > 0 || u.Largest > 0 {
 		d.levelAt = now
-		d.lastRequest, d.emptied, d.refused = now, u.Level < max(u.Largest, quota.Token), u.Refused
+		d.lastRequest, d.emptied = now, u.Level < max(u.Largest, quota.Token)
+		// Smaller requests that are admitted meanwhile do not help the one that was refused.
+		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {
+			d.refused, d.refusedAt, d.supplied = u.Refused, now, false
+		} else {
+			d.supplied = u.Level >= d.refused
+		}
 	}
 }
 
@@ -181,7 +192,7 @@ func (d *demand) refill(now quota.Micros, lease quota.Capacity) {
 func (d *demand) confirm(now quota.Micros, s *allocation, answer quota.Applied) {
 	h := s.holding
 	d.confirmedAt = now // older reports may be from before the lease
-	d.refused = d.refused && h.Flight.Credit < max(d.largest, d.waiting)
+	d.supplied = d.supplied || h.Flight.Credit >= max(d.refused, d.waiting)
 	d.slotLimit, d.confirmedEpoch, d.nextFree = h.Flight.Lease.Burst, h.Epoch, 0
 	if answer.NextFree > 0 {
 		d.nextFree = now + quota.MicrosOf(answer.NextFree)
@@ -221,7 +232,7 @@ func (d *demand) needsMore(now quota.Micros, share quota.Tokens) bool {
 	if now-d.lastRequest > routeAge {
 		return false
 	}
-	return share == 0 || d.level < d.burst/2 || d.denies(now) || d.largest > share || d.refused
+	return share == 0 || d.level < d.burst/2 || d.denies(now) || d.largest > share || d.refused > 0 && !d.supplied
 }
 
 // waits returns the tokens for which requests wait. If the region denies many requests, the limit is probably used up
@@ -233,11 +244,17 @@ func (d *demand) waits(now quota.Micros) int64 {
 	return ceilTokens(d.waiting)
 }
 
-// misses reports whether a request of the region waits for tokens, or was denied a moment ago. If the region
+// asks reports whether a request of the region waits for tokens, or was denied a moment ago. If the region
 // denies many requests, the limit is probably used up everywhere, and single tokens need not be moved.
-func (d *demand) misses(now quota.Micros) bool {
-	return d.refused && now-d.lastRequest < pauseAge && d.overload < 0.3
+func (d *demand) asks(now quota.Micros) bool {
+	return d.refused > 0 && now-d.refusedAt < pauseAge && !d.overloaded()
 }
+
+// overloaded reports whether the region has denied many of its last requests.
+func (d *demand) overloaded() bool { return d.overload >= 0.3 }
+
+// misses reports whether the region asks, and has not got the tokens yet.
+func (d *demand) misses(now quota.Micros) bool { return d.asks(now) && !d.supplied }
 
 // denies reports whether the region has denied more than 1 % of its requests lately.
 func (d *demand) denies(now quota.Micros) bool { return d.denied.read(now) > 0.01 }
@@ -274,9 +291,21 @@ type wish struct {
 	part              // rate and burst
 	low         bool  // it is running out of tokens
 	level       int64 // whole tokens in its bucket
-	largestCost int64 // largest cost of one request lately, 0 if none is expected
+	largestCost int64 // cost of the largest request to plan for, 0 if none is expected; see nextCost
 	waiting     int64 // tokens for which requests wait now
 }
+
+// nextCost returns for how large a request the region needs tokens, in whole tokens. A request that it has now comes
+// before a larger one that may come again.
+func (d *demand) nextCost(now quota.Micros) int64 {
+	if d.asks(now) {
+		return ceilTokens(d.refused)
+	}
+	return ceilTokens(d.largest)
+}
+
+// withMargin returns a little more than the cost of a request, because small requests can take tokens before it comes again.
+func withMargin(cost int64) int64 { return cost + cost/16 }
 
 // largestCost returns the cost of the largest request for which the region needs room. It is 0 if that request
 // can never be admitted, if it was long ago, or if the region had no request within the horizon and saves no slots.

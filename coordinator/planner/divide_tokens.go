@@ -94,7 +94,7 @@ func (s *allocation) countTokens(now quota.Micros, d *demand) {
 func (s *allocation) expectRequests(now quota.Micros, d *demand, asked float64) {
 	silence := now - d.lastRequest
 	if silence < horizon {
-		s.largestCost = max(1, int64(math.Ceil(tokens(d.largest))))
+		s.largestCost = max(1, d.nextCost(now))
 	}
 	// If the bucket is empty, requests may be waiting for tokens, and these are not reported again.
 	s.paused = silence >= pauseAge && (!d.emptied || silence >= horizon)
@@ -172,7 +172,7 @@ func (t *division) topUp() (lack int64) {
 
 // setTargets divides the tokens that are left, in four turns: what requests wait for, what active
 // regions need soon, what paused regions want, and then more for all of these. If some region is not active, a part is
-// kept for it. Shares that cannot sleep keep their tokens. The winner gets enough for its largest
+// kept for it. Shares that cannot sleep keep their tokens. The winner gets enough for its next
 // request.
 func (t *division) setTargets(left int64, winner *allocation) {
 	near, total := t.reachable(), left
@@ -180,7 +180,7 @@ func (t *division) setTargets(left int64, winner *allocation) {
 	for _, s := range near {
 		s.target = min(s.has, s.floor()[burst])
 		if s == winner {
-			s.target = max(s.target, s.largestCost)
+			s.target = max(s.target, min(withMargin(s.largestCost), (s.largestCost+left)/2)) // others keep half of the rest
 		}
 		if s.active {
 			asking++
@@ -220,12 +220,12 @@ func (s *allocation) wantIn(turn int) int64 {
 	return s.want
 }
 
-// tokenTurn returns the region whose turn it is to get enough tokens for its largest request, nil if
+// tokenTurn returns the region whose turn it is to get enough tokens for its next request, nil if
 // all regions get enough. Regions that have a request now come before those that expect one.
 func (t *division) tokenTurn(left int64) *allocation {
 	asking := func(now bool) (all []*allocation) {
 		for _, s := range t.reachable() {
-			if s.active && !s.paused && s.largestCost <= left && (s.misses || !now) {
+			if s.active && !s.paused && s.largestCost <= left && (s.asks || !now) {
 				all = append(all, s)
 			}
 		}
@@ -261,23 +261,30 @@ func (t *division) recall(lack int64) (some bool) {
 	if lack <= 0 {
 		return false
 	}
-	// smallest is the lowest target among the regions that run low. A few tokens may be all that such a region needs.
+	// smallest is the least that helps a region that runs low: its target, or what it lacks for a request.
 	smallest := t.scale.burst
 	for _, s := range t.allocations {
 		if s.runsLow() {
 			smallest = min(smallest, s.target)
+			if s.misses && s.has < s.largestCost && s.largestCost <= s.target {
+				smallest = min(smallest, s.target-s.has)
+			}
 		}
 		if n := s.returning(); n > 0 {
 			lack, some = lack-n, true
 		}
 	}
 	worth := int64(math.Ceil(t.scale.perSecond * seconds(recallTime)))
+	// Regions keep tokens for requests that may come, unless another one denies a request for which the refill is too slow.
+	starves := slices.ContainsFunc(t.allocations, func(s *allocation) bool {
+		return s.runsLow() && (s.misses || s.denies) && s.largestCost <= s.target && s.largestCost-s.has > worth
+	})
 	neededNow := t.anyMisses()
 	if neededNow {
 		worth = 1
 	}
 	for _, s := range t.allocations {
-		if s.target = max(s.target, s.floor()[burst]); !neededNow && !s.paused {
+		if s.target = max(s.target, s.floor()[burst]); !neededNow && !s.paused && !starves {
 			s.target = max(s.target, s.part[burst])
 		}
 		if lack <= 0 || !s.assignable() || !s.canGive() || s.fromPool > 0 {

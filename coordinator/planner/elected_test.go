@@ -28,7 +28,7 @@ func TestTokensOfARegionThatWasAwayAfterAnElection(t *testing.T) {
 				if asks > 0 {
 					n := min(asks, level[r]-level[r]%quota.Token)
 					level[r], spent = level[r]-n, spent+n
-					u = []quota.Usage{{Key: c.key, Window: time.Second, Admitted: n, Denied: asks - n, Refused: n < asks, Largest: quota.Token, Level: level[r], Burst: lease[r], Epoch: epoch[r]}}
+					u = []quota.Usage{{Key: c.key, Window: time.Second, Admitted: n, Denied: asks - n, Refused: min(asks-n, quota.Token), Largest: quota.Token, Level: level[r], Burst: lease[r], Epoch: epoch[r]}}
 				}
 				for i := 0; i < 3; i++ {
 					resp := d.sync(r, uses(u...))

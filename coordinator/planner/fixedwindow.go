@@ -43,7 +43,7 @@ func (t *Term) fixedWindowWishes(now quota.Micros, div *division, e *entry) {
 		}
 		s.waiting = d.waits(now)
 		s.expectRequests(now, d, d.rate(now, t.regions[s.region], div.scale))
-		s.misses = d.misses(now)
+		s.asks, s.misses = d.asks(now), d.misses(now)
 		s.low = d.denies(now) || s.has < s.largestCost
 	}
 }

@@ -12,7 +12,7 @@ import (
 func TestAssignmentsThatAreCommittedLate(t *testing.T) {
 	d := newDesk(t, document(100, "minute", 100, "0.9"), "ap", "eu", "us")
 	d.sync("us", uses(quota.Usage{
-		Key: shop, Window: 100 * time.Millisecond, Admitted: 30 * quota.Token, Denied: 10 * quota.Token, Refused: true,
+		Key: shop, Window: 100 * time.Millisecond, Admitted: 30 * quota.Token, Denied: 10 * quota.Token, Refused: quota.Token,
 		Largest: quota.Token, Burst: 30 * quota.Token,
 	}))
 	ops, _, _ := d.term.Next(d.at(), d.l)

@@ -19,6 +19,7 @@ type slots struct {
 	slotLimit int64 // how many it may have in use when it admits a request
 	inUse     int64 // how many may be in use
 	freed     bool  // fewer may be in use, and only the region knows how many
+	overrun   bool  // it denies requests of a large limit, and not only a few large ones
 }
 
 // slotDeviations is for how many standard deviations of the arrivals in a window a region gets
@@ -57,7 +58,11 @@ func (t *division) slidingWish(now quota.Micros, s *allocation, d *demand, r *re
 		expected = min(expected, float64(s.inUse)) // it has paused, and its rate fades only within minutes
 	}
 	s.wish = wish{low: d.denies(now) || d.level < d.burst/4, level: max(d.level.Floor(), 0), waiting: d.waits(now)}
+	s.overrun = s.denies && !t.scale.refillsSlowly(d.requestCost()) || d.overloaded() && s.active && !t.scale.refillsSlowly(1)
 	s.largestCost = d.largestCost(now, t.scale)
+	if next := d.nextCost(now); s.asks && next <= t.scale.burst {
+		s.largestCost = next
+	}
 	cost := float64(max(1, s.largestCost))
 	want := max(cost, expected+slotDeviations*math.Sqrt(cost*expected))
 	n := int64(math.Ceil(min(want, float64(t.scale.burst))))
@@ -95,11 +100,13 @@ func (t *division) decideSliding(ops []ledger.Op, e *entry) ([]ledger.Op, shorta
 			left -= s.fair[burst]
 		}
 	}
-	if t.scale.refillsSlowly() || !slices.ContainsFunc(t.allocations, func(s *allocation) bool { return s.denies }) {
+	overrun := slices.ContainsFunc(t.allocations, func(s *allocation) bool { return s.overrun })
+	if !overrun {
 		t.divideFreeSlots(left)
 	}
 	t.setFair(burst, left, nil)
-	if winner := t.burstTurn(); winner != nil {
+	// A turn can take all free slots from the others. A request that only may come is not worth that.
+	if winner := t.burstTurn(); winner != nil && (overrun || winner.asks || winner.denies) {
 		t.setFair(burst, left, winner)
 	}
 	t.addSurplus(burst, left-t.newcomerReserve(burst))
@@ -117,7 +124,7 @@ func (t *division) decideSliding(ops []ledger.Op, e *entry) ([]ledger.Op, shorta
 // for requests that may come. No region has to give back slots in use: until they are free, it would deny
 // requests although others have free slots. Where demand is uneven, slots change hands as they become free.
 // But then a region that asks for much more than its part gets more than its part. So if some region
-// denies requests of a large limit, slots are divided by fair parts instead.
+// is overrun, slots are divided by fair parts instead.
 func (t *division) divideFreeSlots(left int64) {
 	near := t.reachable()
 	for _, s := range near {
@@ -129,8 +136,8 @@ func (t *division) divideFreeSlots(left int64) {
 	}
 	moreMayBeFree := slices.ContainsFunc(near, func(s *allocation) bool { return s.freed && s.leased() })
 	for _, s := range near {
-		// If some slots are free but too few for its largest request, plan for the region's small ones.
-		if !t.scale.savesSlots && !moreMayBeFree && left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
+		// If some slots are free but too few for its next request, plan for the region's small ones.
+		if !moreMayBeFree && left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
 			s.largestCost, s.waiting = 1, 0
 		}
 	}
@@ -149,8 +156,8 @@ func (t *division) divideFreeSlots(left int64) {
 // moreSlots returns how many slots the region needs besides those in use: now, or for requests that may come.
 func (s *allocation) moreSlots(now bool) int64 {
 	switch {
-	case now && s.misses:
-		return max(s.largestCost, s.waiting)
+	case now && s.asks:
+		return max(withMargin(s.largestCost), s.waiting)
 	case !now && s.active:
 		return s.part[burst] - s.inUse
 	}

@@ -145,7 +145,7 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 
 // mayNeedMore reports whether a region may need more than it has.
 func mayNeedMore(u quota.Usage) bool {
-	return u.Denied > 0 || u.Refused || (u.Admitted > 0 || u.Largest > 0) && (u.Level < u.Burst/2 || u.Largest > u.Burst)
+	return u.Denied > 0 || u.Refused > 0 || (u.Admitted > 0 || u.Largest > 0) && (u.Level < u.Burst/2 || u.Largest > u.Burst)
 }
 
 // leaseLost reports whether the region's store has lost the lease of a key.

@@ -175,7 +175,7 @@ func (t *Term) setWishes(now quota.Micros, div *division, e *entry) {
 		s.idleFor = min(s.idleFor, now-d.lastRequest)
 		s.usedLately = now-d.lastRequest < div.scale.idleAfter
 		s.active = s.usedLately && !s.full && (s.held || d.needsMore(now, s.share.Burst))
-		s.misses, s.denies = d.misses(now), s.active && d.overload > 0.02
+		s.asks, s.misses, s.denies = d.asks(now), d.misses(now), s.active && d.overload > 0.02
 		s.wish = d.wish(now, t.regions[s.region], s.lease(), s.leased(), div.scale)
 		if div.scale.dividesTokens {
 			s.expectRequests(now, d, d.rate(now, t.regions[s.region], div.scale))

@@ -61,9 +61,9 @@ type Usage struct {
 	// Undecided is the part of Admitted that only waits for a lease. It is below 0 if requests were
 	// admitted now that earlier reports have counted. It is shown to people.
 	Undecided Tokens
-	// Refused says that the last request found too few tokens: it waits for a lease, or was denied. Of concurrent
-	// requests it can be an earlier one that still waits.
-	Refused bool
+	// Refused is what the bucket has to hold for the smallest request that found too few tokens: it waits for a
+	// lease, or was denied. It is 0 if there was none, or if the bucket has held that much since.
+	Refused Tokens
 	// Largest is the most that a bucket had to hold for a single request: its cost,
 	// less what the limit lets it owe.
 	Largest Tokens

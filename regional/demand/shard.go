@@ -1,6 +1,7 @@
 package demand
 
 import (
+	"cmp"
 	"container/list"
 	"slices"
 	"sync"
@@ -162,12 +163,18 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 		urgent = !e.denying
 		e.denying, e.denied = true, true
 	}
-	u.Largest = max(u.Largest, o.Cost-o.Owed)
-	if e.overtaken(o) {
-		u.Refused = u.Refused || refused && o.Waits
+	needs, overtaken := o.Cost-o.Owed, e.overtaken(o)
+	u.Largest = max(u.Largest, needs)
+	switch {
+	case refused && (o.Waits || !overtaken):
+		needs = max(needs, 1) // also a request that costs nothing needs a bucket that is not empty
+		u.Refused = min(needs, cmp.Or(u.Refused, needs))
+	case !overtaken && max(needs, o.Level, 1) >= u.Refused:
+		u.Refused = 0
+	}
+	if overtaken {
 		return urgent
 	}
-	u.Refused = refused
 	if o.Blind {
 		return false // not urgent: a sync needs the store, too
 	}
@@ -203,7 +210,7 @@ func (e *entry) report(now quota.Micros) quota.Usage {
 	u := e.usage
 	u.Window = (now - e.since).Duration()
 	// If more was given back than admitted, the rest lowers the next report.
-	e.usage.Admitted, e.usage.Denied, e.usage.Largest, e.usage.Undecided = min(u.Admitted, 0), 0, 0, 0
+	e.usage.Admitted, e.usage.Denied, e.usage.Largest, e.usage.Refused, e.usage.Undecided = min(u.Admitted, 0), 0, 0, 0, 0
 	u.Admitted = max(u.Admitted, 0)
 	e.since, e.touched, e.dirty, e.reported = now, now, false, true
 	e.denying, e.denied = e.denied, false
@@ -213,7 +220,10 @@ func (e *entry) report(now quota.Micros) quota.Usage {
 // restore adds a report that was not delivered.
 func (e *entry) restore(u quota.Usage, now quota.Micros) {
 	if !e.dirty && !e.reported {
-		e.usage.Level, e.usage.Burst, e.usage.Epoch, e.usage.Refused = u.Level, u.Burst, u.Epoch, u.Refused
+		e.usage.Level, e.usage.Burst, e.usage.Epoch = u.Level, u.Burst, u.Epoch
+	}
+	if u.Refused > 0 && (!e.dirty || max(e.usage.Largest, e.usage.Level) < u.Refused) {
+		e.usage.Refused = cmp.Or(e.usage.Refused, u.Refused)
 	}
 	e.usage.Admitted = min(e.usage.Admitted+u.Admitted, quota.MaxTokens)
 	e.usage.Denied = min(e.usage.Denied+u.Denied, quota.MaxTokens)

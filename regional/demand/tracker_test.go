@@ -65,7 +65,7 @@ func TestCollectSumsAWindow(t *testing.T) {
 	}
 	have := tr.Collect(6 * quota.Second)
 	want := []quota.Usage{
-		{Key: "a", Window: time.Second, Admitted: 4 * quota.Token, Denied: 7 * quota.Token, Refused: true, Largest: 7 * quota.Token, Level: 6 * quota.Token, Burst: 10 * quota.Token, Epoch: 3},
+		{Key: "a", Window: time.Second, Admitted: 4 * quota.Token, Denied: 7 * quota.Token, Refused: 7 * quota.Token, Largest: 7 * quota.Token, Level: 6 * quota.Token, Burst: 10 * quota.Token, Epoch: 3},
 		{Key: "b", Window: time.Second, Admitted: quota.Token, Largest: quota.Token, Level: quota.Token, Burst: 2 * quota.Token, Epoch: 3},
 	}
 	if !slices.Equal(have, want) {
@@ -270,7 +270,7 @@ func TestTheLevelIsThatOfTheLastDecision(t *testing.T) {
 		tr := New(Config{})
 		tr.Observe(Observation{Key: "k", Cost: quota.Token, Waits: true, Burst: 45 * quota.Token, At: at})
 		tr.Observe(Observation{Key: "k", Cost: quota.Token, Admitted: true, Level: 5 * quota.Token, Burst: 45 * quota.Token, At: tt.at})
-		if u := tr.Collect(quota.Second)[0]; u.Level != tt.want || u.Refused != (tt.want == 0) || u.Admitted != 2*quota.Token {
+		if u := tr.Collect(quota.Second)[0]; u.Level != tt.want || (u.Refused > 0) != (tt.want == 0) || u.Admitted != 2*quota.Token {
 			t.Errorf("%s: have %+v, want the level %v", tt.reason, u, tt.want)
 		}
 	}
@@ -290,8 +290,34 @@ func TestAWaitingRequestIsReportedInAnyOrder(t *testing.T) {
 			o.Key, o.Burst = "k", 45*token
 			tr.Observe(o)
 		}
-		if u := tr.Collect(quota.Second)[0]; u.Level != 0 || !u.Refused {
+		if u := tr.Collect(quota.Second)[0]; u.Level != 0 || u.Refused == 0 {
 			t.Errorf("%s: have %+v, want a denial at an empty bucket", reason, u)
+		}
+	}
+}
+
+func TestTheSmallestRefusedCostIsReported(t *testing.T) {
+	const token = quota.Token
+	large, medium := Observation{Cost: 50 * token, Level: 5 * token}, Observation{Cost: 10 * token, Level: 5 * token}
+	for _, c := range []struct {
+		reason   string
+		observed []Observation
+		want     quota.Tokens
+	}{
+		{"a larger one does not hide it", []Observation{large, medium, large}, 10 * token},
+		{"nor does a smaller one that is admitted", []Observation{medium, {Cost: token, Admitted: true, Level: 4 * token}}, 10 * token},
+		{"its retry is admitted", []Observation{medium, {Cost: 10 * token, Admitted: true}}, 0},
+		{"its tokens have come", []Observation{medium, {Cost: token, Admitted: true, Level: 10 * token}}, 0},
+		{"it costs nothing", []Observation{{}}, 1},
+	} {
+		tr := New(Config{})
+		for _, o := range c.observed {
+			o.Key, o.Burst = "k", 100*token
+			tr.Observe(o)
+		}
+		tr.Return(tr.Collect(quota.Second)) // the first report is lost
+		if have := tr.Collect(2 * quota.Second)[0].Refused; have != c.want {
+			t.Errorf("%s: have %v, want %v", c.reason, have, c.want)
 		}
 	}
 }

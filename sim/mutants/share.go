@@ -136,7 +136,7 @@ var shareMutants = []Mutant{
 		Breaks: "A region whose tokens went elsewhere does not get one for a request that only looks.",
 		Edits: []Edit{{
 			File: "coordinator/planner/sync.go",
-			Old:  "u.Denied > 0 || u.Refused || ",
+			Old:  "u.Denied > 0 || u.Refused > 0 || ",
 			New:  "u.Denied > 0 || ",
 		}},
 		Test: Test{"sim", "TestALookFindsWhatALargeChargeLeftElsewhere"},

@@ -197,7 +197,7 @@ func FromUsage(u quota.Usage) *Usage {
 		AdmittedMicrotokens: int64(saturate(u.Admitted, 0)), DeniedMicrotokens: int64(saturate(u.Denied, 0)),
 		LargestMicrotokens: int64(saturate(u.Largest, 0)), LevelMicrotokens: int64(saturate(u.Level, -quota.MaxTokens)),
 		BurstMicrotokens: int64(saturate(u.Burst, 0)), Epoch: uint64(u.Epoch),
-		UndecidedMicrotokens: int64(saturate(u.Undecided, -quota.MaxTokens)), Refused: u.Refused,
+		UndecidedMicrotokens: int64(saturate(u.Undecided, -quota.MaxTokens)), RefusedMicrotokens: int64(saturate(u.Refused, 0)),
 	}
 }
 
@@ -218,6 +218,7 @@ func ToUsage(m *Usage) (u quota.Usage, err error) {
 		{"admitted_microtokens", m.GetAdmittedMicrotokens(), 0, &u.Admitted},
 		{"denied_microtokens", m.GetDeniedMicrotokens(), 0, &u.Denied},
 		{"largest_microtokens", m.GetLargestMicrotokens(), 0, &u.Largest},
+		{"refused_microtokens", m.GetRefusedMicrotokens(), 0, &u.Refused},
 		{"level_microtokens", m.GetLevelMicrotokens(), -quota.MaxTokens, &u.Level},
 		{"burst_microtokens", m.GetBurstMicrotokens(), 0, &u.Burst},
 		{"undecided_microtokens", m.GetUndecidedMicrotokens(), -quota.MaxTokens, &u.Undecided},
@@ -230,7 +231,7 @@ func ToUsage(m *Usage) (u quota.Usage, err error) {
 	if err != nil {
 		return quota.Usage{}, err
 	}
-	u.Epoch, u.Refused = quota.Epoch(epoch), m.GetRefused()
+	u.Epoch = quota.Epoch(epoch)
 	return u, nil
 }
 

@@ -301,10 +301,11 @@ type Usage struct {
 	// undecided is the part of admitted that only waits for a lease. It is below 0 if requests were
 	// admitted now that earlier messages have counted. It is shown to people.
 	UndecidedMicrotokens int64 `protobuf:"zigzag64,9,opt,name=undecided_microtokens,json=undecidedMicrotokens,proto3" json:"undecided_microtokens,omitempty"`
-	// refused says that the last request found too few tokens: it waits for a lease, or was denied.
-	Refused       bool `protobuf:"varint,10,opt,name=refused,proto3" json:"refused,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// refused is what the bucket has to hold for the smallest request that found too few tokens: it waits
+	// for a lease, or was denied. It is 0 if there was none, or if the bucket has held that much since.
+	RefusedMicrotokens int64 `protobuf:"varint,11,opt,name=refused_microtokens,json=refusedMicrotokens,proto3" json:"refused_microtokens,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Usage) Reset() {
@@ -400,11 +401,11 @@ func (x *Usage) GetUndecidedMicrotokens() int64 {
 	return 0
 }
 
-func (x *Usage) GetRefused() bool {
+func (x *Usage) GetRefusedMicrotokens() int64 {
 	if x != nil {
-		return x.Refused
+		return x.RefusedMicrotokens
 	}
-	return false
+	return 0
 }
 
 type Applied struct {
@@ -1540,7 +1541,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x11burst_microtokens\x18\x02 \x01(\x03R\x10burstMicrotokens\"9\n" +
 	"\vIncarnation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
-	"\breplaces\x18\x02 \x01(\tR\breplaces\"\x88\x03\n" +
+	"\breplaces\x18\x02 \x01(\tR\breplaces\"\xa5\x03\n" +
 	"\x05Usage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1b\n" +
 	"\twindow_us\x18\x02 \x01(\x03R\bwindowUs\x121\n" +
@@ -1550,9 +1551,9 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x11level_microtokens\x18\x06 \x01(\x03R\x10levelMicrotokens\x12+\n" +
 	"\x11burst_microtokens\x18\a \x01(\x03R\x10burstMicrotokens\x12\x14\n" +
 	"\x05epoch\x18\b \x01(\x04R\x05epoch\x123\n" +
-	"\x15undecided_microtokens\x18\t \x01(\x12R\x14undecidedMicrotokens\x12\x18\n" +
-	"\arefused\x18\n" +
-	" \x01(\bR\arefused\"\xd4\x01\n" +
+	"\x15undecided_microtokens\x18\t \x01(\x12R\x14undecidedMicrotokens\x12/\n" +
+	"\x13refused_microtokens\x18\v \x01(\x03R\x12refusedMicrotokensJ\x04\b\n" +
+	"\x10\v\"\xd4\x01\n" +
 	"\aApplied\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\x12\x14\n" +
