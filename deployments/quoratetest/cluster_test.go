@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -80,39 +79,6 @@ func TestOneRegionAlone(t *testing.T) {
 	}
 	if err := c.Wait(canceled()); err != nil {
 		t.Errorf("wait: have %v of a cluster that runs", err)
-	}
-}
-
-// A client that asks in two regions in turn reads what is left in both together.
-func TestRemainingCountsDownOverTwoRegions(t *testing.T) {
-	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 1000}}]\n"})
-	remaining := func(i, cost int) int {
-		resp, err := http.Get(fmt.Sprintf("%s/v1/check?domain=shop&user=ann&hits=%d", c.Regions[i%2].URL, cost))
-		if err != nil {
-			t.Fatal(err)
-		}
-		resp.Body.Close()
-		n, err := strconv.Atoi(resp.Header.Get("X-RateLimit-Remaining"))
-		if err != nil || resp.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %v", resp.Status, err)
-		}
-		return n
-	}
-	const used = 600
-	for i := range 12 {
-		remaining(i, used/12)
-	}
-	// The regions hear of each other with their next reports.
-	for i := 0; ; i++ {
-		a, b := remaining(0, 1), remaining(1, 1)
-		left := 1000 - used - 2*(i+1)
-		if max(a-left, left-a, b-left, left-b) <= 10 {
-			return
-		}
-		if i == 150 {
-			t.Fatalf("%d are left, and the regions say %d and %d", left, a, b)
-		}
-		time.Sleep(50 * time.Millisecond)
 	}
 }
 

@@ -2,7 +2,8 @@
 // processes that talk through proxies. Raft uses TCP and disks, and every region has its own
 // redis-server. The package has only tests; they run in a World of package live.
 //
-// Every test checks:
+// people_test.go and people_faults_test.go check that users below their limits are admitted. The other
+// tests check:
 //
 //   - the Bound, over the whole run. The auditor sees only requests and answers: no window has more
 //     than B + R*W (check.Report.Certain is 0). If a policy of a rule gives up the Bound, the test

@@ -75,64 +75,6 @@ func (s *scene) put(document string) time.Duration {
 	return time.Since(began)
 }
 
-// An operator lowers a daily limit to a tenth. Who has never sent a request has the whole
-// new limit, also where both regions had a part of it.
-func TestALoweredLimitIsThereForNewUsers(t *testing.T) {
-	t.Parallel()
-	daily := func(n int) string {
-		return document(fmt.Sprintf("- key: user\n  rate_limit: {unit: day, requests_per_unit: %d}\n", n))
-	}
-	s := open(t, daily(100), live.Options{Regions: twoRegions()})
-	s.put(daily(10))
-	tr := s.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: "user", Value: "new"}}},
-		quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(10), Per: 86400 * quota.Second}, Burst: quota.Whole(10)})
-	loads := s.offer(tr, 10, "eu")
-	took := s.until("10 requests are admitted", patience, func() error {
-		if n := tr.Tally().Counts.Admitted; n < quota.Whole(10) {
-			return fmt.Errorf("admitted %v", n)
-		}
-		return nil
-	})
-	t.Logf("10 of 10 requests were admitted after %v; %v were denied before", took.Round(time.Millisecond), tr.Tally().Counts.Denied)
-	stop(loads)
-	s.bound(tr)
-}
-
-// A customer who has used up his plan buys a larger one, and goes on at once.
-func TestARaisedLimitIsThereAtOnce(t *testing.T) {
-	t.Parallel()
-	algorithms := []string{"fixed_window", "token_bucket"}
-	plan := func(n int) (document string) {
-		document = "domain: shop\ndescriptors:\n"
-		for _, a := range algorithms {
-			document += fmt.Sprintf("- key: %s\n  rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: %[1]s, standing_share: 0}}\n", a, n)
-		}
-		return document
-	}
-	s := open(t, plan(10), live.Options{Regions: twoRegions()})
-	var tracks []*live.Track
-	for _, a := range algorithms {
-		tr := s.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: a, Value: "ann"}}},
-			quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(30), Per: 30 * 86400 * quota.Second}, Burst: quota.Whole(30)})
-		defer stop(s.offer(tr, 10, "eu"))
-		tracks = append(tracks, tr)
-	}
-	for _, n := range []int{10, 30} {
-		s.put(plan(n))
-		for i, tr := range tracks {
-			s.until(fmt.Sprintf("%s: %d requests are admitted", algorithms[i], n), patience, func() error {
-				if have := tr.Tally().Counts.Admitted; have < quota.Whole(uint64(n)) {
-					return fmt.Errorf("admitted %v", have)
-				}
-				return nil
-			})
-		}
-	}
-	for _, tr := range tracks {
-		s.bound(tr)
-	}
-}
-
 // A rule counts for every agent of a region from the moment that the region is said to
 // have adopted it: an agent that still decided by the rules before would admit what no
 // rule counts there, and nobody would know of it.

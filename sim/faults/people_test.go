@@ -1,7 +1,13 @@
+// What users meet while nothing fails. people_faults_test.go has the same with failures.
+
 package faults
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,63 +17,123 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// What people do who are far below their limits: none of their requests is denied. The
-// scenarios in sim/testdata/people have the same in virtual time, where the wait for a first
-// lease is as long as by default.
-func TestNobodyBelowTheLimitIsDenied(t *testing.T) {
+// A page has more requests than the region's standing share, and all of them are admitted.
+func TestANewUserOpensAPage(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(
-		"- key: page\n  rate_limit: {unit: minute, requests_per_unit: 100, quota: {cold_start_wait: 5s}}\n",
-		"- key: team\n  rate_limit: {unit: minute, requests_per_unit: 400, quota: {cold_start_wait: 5s}}\n",
-		"- key: day\n  rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}\n",
-	), live.Options{Regions: twoRegions()})
-	s.admits("a page that makes 32 requests", s.user("page", "ann", 100, minute), "us", 32, 1)
-	s.admits("a first request that costs three quarters of the limit", s.user("team", "new", 400, minute), "us", 1, 300)
+	s := open(t, document(limited("page", 100, "minute", waits), limited("day", 20, "day", waits)), live.Options{})
+	s.admits("a page", s.user("page", "ann", 100, minute), "us", 32, 1)
+	s.admits("a page that needs a whole day's limit", s.user("day", "ann", 20, day), "us", 20, 1)
+}
 
-	eu := s.Region("eu")
-	session := s.metric(eu.Agent(0), "quorate_session_number")
-	s.must("restart Redis empty", eu.Redis().Restart(false))
-	s.until("the region has a new session", patience, func() error {
-		if have := s.metric(eu.Agent(0), "quorate_session_number"); have <= session {
-			return fmt.Errorf("it has session %v", have)
-		}
-		return nil
-	})
-	for i := range 20 {
-		s.admits("the first request after a restart of Redis", s.user("day", fmt.Sprint("user", i), 100, day), "eu", 1, 1)
-	}
+// The first request of a team costs more than the region's standing share.
+func TestAFirstRequestIsLarge(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("team", 400, "minute", waits)), live.Options{Regions: twoRegions()})
+	s.admits("three quarters of the limit", s.user("team", "new", 400, minute), "us", 1, 300)
 }
 
 // Half of a daily budget is used in one region, which then goes home. The other half can be
 // used elsewhere, to the last request.
 func TestADailyBudgetGoesWhereItIsUsed(t *testing.T) {
 	t.Parallel()
-	s := open(t, document("- key: team\n  rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}\n"),
-		live.Options{Regions: twoRegions()})
+	s := open(t, document(limited("team", 100, "day", waits)), live.Options{Regions: twoRegions()})
 	team := s.user("team", "one", 100, day)
 	s.admits("half of the budget", team, "us", 50, 1)
 	s.admits("the other half", team, "eu", 50, 1)
 	s.bound(team)
 }
 
-// A region that reaches no coordinator goes on with its part of each limit, however small.
-func TestACutOffRegionServesItsUsers(t *testing.T) {
+// An operator lowers a daily limit to a tenth. A user who has never sent a request has the whole new limit.
+func TestALoweredLimitIsThereForNewUsers(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(
-		"- key: login\n  rate_limit: {unit: minute, requests_per_unit: 5}\n",
-		"- key: page\n  rate_limit: {unit: minute, requests_per_unit: 100}\n",
-	), live.Options{Regions: twoRegions()})
-	eu := s.Region("eu")
-	eu.Cut()
-	s.forgotten("cut off", "eu")
-	for i := range 20 {
-		user := fmt.Sprint("user", i)
-		s.admits("two logins", s.user("login", user, 5, minute), "eu", 2, 1)
-		s.admits("a page", s.user("page", user, 100, minute), "eu", 32, 1)
+	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	s.put(document(limited("user", 10, "day", waits)))
+	user := s.user("user", "new", 10, day)
+	s.admits("the new limit", user, "eu", 10, 1)
+	s.denies("one more", user, "eu")
+}
+
+// A customer who has used up a monthly plan buys a larger one, and has the difference at once.
+func TestARaisedLimitIsThereAtOnce(t *testing.T) {
+	t.Parallel()
+	algorithms := []string{"fixed_window", "token_bucket"}
+	plan := func(n int) string {
+		var rules []string
+		for _, a := range algorithms {
+			rules = append(rules, limited(a, n, "month", waits, "algorithm: "+a))
+		}
+		return document(rules...)
+	}
+	s := open(t, plan(100), live.Options{Regions: twoRegions()})
+	for _, a := range algorithms {
+		s.admits(a+": the small plan", s.user(a, "ann", 100, month), "eu", 10, 10)
+	}
+	s.put(plan(1000))
+	for _, a := range algorithms {
+		ann := s.user(a, "ann", 1000, month)
+		s.admits(a+": the difference", ann, "eu", 90, 10)
+		s.denies(a+": one more", ann, "eu")
 	}
 }
 
-const minute, day = 60 * quota.Second, 86400 * quota.Second
+// Envoy waits for 20 ms, and the first lease takes longer. The agent answers in time, as on_cold_start says.
+func TestACallerCannotWaitForTheFirstLease(t *testing.T) {
+	t.Parallel()
+	policy := func(name string) string {
+		return limited(name, 100, "minute", waits, "standing_share: 0", "on_cold_start: "+name)
+	}
+	s := open(t, document(policy("admit"), policy("deny")), live.Options{Regions: twoRegions(), Delay: oneWay(75 * time.Millisecond)})
+	for name, want := range map[string]live.Counts{
+		"admit": {Offered: quota.Token, Admitted: quota.Token},
+		"deny":  {Offered: quota.Token, Denied: quota.Token},
+	} {
+		s.forSomeUser(name+": an answer in time", func(user string) error {
+			tr := s.user(name, user, 100, minute)
+			if have := s.send(live.LoadSpec{Region: "us", Track: tr, Cost: 1, Timeout: 20 * time.Millisecond}, 1); have != want {
+				return fmt.Errorf("have %+v, want %+v", have, want)
+			}
+			return nil
+		})
+	}
+}
+
+// A client that asks in two regions in turn reads what is left in both together.
+func TestRemainingIsOfTheWholeLimit(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("user", 1000, "day", waits)), live.Options{Regions: twoRegions()})
+	used := 0
+	// near makes one request. Its answer may leave out so many requests of the other region.
+	near := func(missing int) error {
+		header, err := s.check(both[used%2], "user", "ann")
+		s.must("a request below the limit", err)
+		used++
+		have, err := strconv.Atoi(header.Get("X-RateLimit-Remaining"))
+		if left := 1000 - used; err != nil || have < left || have > left+missing {
+			return fmt.Errorf("%d are left, and the answer says %q", left, header.Get("X-RateLimit-Remaining"))
+		}
+		return nil
+	}
+	for range 6 {
+		s.must("the first requests", near(3))
+	}
+	for _, region := range both {
+		s.admits("300 requests", s.user("user", "ann", 1000, day), region, 6, 50)
+		used += 300
+	}
+	for range both {
+		s.until("a region has heard of the other one", patience, func() error { return near(10) })
+	}
+}
+
+// waits lets requests wait for a first lease on a busy machine, too. The scenarios in sim/testdata/people have the default.
+const waits = "cold_start_wait: 5s"
+
+// limited is a rule of so many requests in a unit of time. The words are keys of its quota block.
+func limited(key string, n int, unit string, words ...string) string {
+	return fmt.Sprintf("- key: %s\n  rate_limit: {unit: %s, requests_per_unit: %d, quota: {%s}}\n", key, unit, n, strings.Join(words, ", "))
+}
+
+const minute, day, month = 60 * quota.Second, 86400 * quota.Second, 30 * 86400 * quota.Second
 
 // user begins the audit of one user, who may make n requests per period.
 func (s *scene) user(key, value string, n uint64, period quota.Micros) *live.Track {
@@ -78,16 +144,65 @@ func (s *scene) user(key, value string, n uint64, period quota.Micros) *live.Tra
 // admits sends so many requests within 100 ms, and fails the test unless all are admitted.
 func (s *scene) admits(what string, tr *live.Track, region string, requests int, cost uint32) {
 	s.t.Helper()
-	all, before := quota.Whole(uint64(requests)*uint64(cost)), tr.Tally().Counts
-	load := s.load(live.LoadSpec{Region: region, Track: tr, Cost: cost, Demand: workload.Burst(requests, 0, 100*time.Millisecond), Timeout: patience})
-	s.until(what+" is answered", patience, func() error {
-		if c := tr.Tally().Counts; c.Admitted+c.Denied+c.Failed+c.Dropped < all+before.Admitted {
-			return fmt.Errorf("have %+v", c)
+	if c := s.send(live.LoadSpec{Region: region, Track: tr, Cost: cost, Timeout: patience}, requests); c.Admitted != c.Offered {
+		s.t.Errorf("%s: have %+v, want all admitted", what, c)
+	}
+}
+
+// denies sends one request, and fails the test unless it is denied.
+func (s *scene) denies(what string, tr *live.Track, region string) {
+	s.t.Helper()
+	if c := s.send(live.LoadSpec{Region: region, Track: tr, Cost: 1, Timeout: patience}, 1); c.Denied != c.Offered {
+		s.t.Errorf("%s: have %+v, want it denied", what, c)
+	}
+}
+
+// send sends so many requests within 100 ms, and returns their results.
+func (s *scene) send(spec live.LoadSpec, requests int) live.Counts {
+	s.t.Helper()
+	all, before := quota.Whole(uint64(requests)*uint64(spec.Cost)), spec.Track.Tally().Counts
+	spec.Demand = workload.Burst(requests, 0, 100*time.Millisecond)
+	load := s.load(spec)
+	s.until("all requests are sent", patience, func() error {
+		if sent := spec.Track.Tally().Counts.Offered - before.Offered; sent < all {
+			return fmt.Errorf("have %v of %v", sent, all)
 		}
 		return nil
 	})
 	load.Stop()
-	if c := tr.Tally().Counts; c.Admitted != all+before.Admitted {
-		s.t.Errorf("%s: have %+v after %+v, want all admitted", what, c, before)
+	c := spec.Track.Tally().Counts
+	return live.Counts{
+		Offered: all, Admitted: c.Admitted - before.Admitted, Denied: c.Denied - before.Denied,
+		Failed: c.Failed - before.Failed, Dropped: c.Dropped - before.Dropped,
 	}
+}
+
+// check makes one request over HTTP. It returns an error unless the request is admitted.
+func (s *scene) check(region, key, value string) (http.Header, error) {
+	answer, err := client.Get(fmt.Sprintf("http://%s/v1/check?domain=shop&%s=%s", s.Region(region).Agent(0).HTTPAddr(), key, value))
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if answer.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s", answer.Status, body)
+	}
+	return answer.Header, err
+}
+
+// callers is how many requests the client can make at a time without new connections.
+const callers = 200
+
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: callers}, Timeout: patience}
+
+// forSomeUser tries new users until one succeeds. It is for what depends on milliseconds: on a busy machine
+// some users fail, and with a bug all of them do.
+func (s *scene) forSomeUser(what string, try func(user string) error) {
+	s.t.Helper()
+	n := 0
+	s.until(what, patience, func() error {
+		n++
+		return try(fmt.Sprint("user", n))
+	})
 }

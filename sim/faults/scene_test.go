@@ -93,8 +93,7 @@ func open(t *testing.T, document string, opts live.Options) *scene {
 // rule is a key-only rule of the domain shop, of so many requests a second. The
 // words are further keys of its quota block.
 func rule(key string, rate int, words ...string) string {
-	return fmt.Sprintf("- key: %s\n  rate_limit: {unit: second, requests_per_unit: %d, quota: {%s}}\n",
-		key, rate, strings.Join(words, ", "))
+	return limited(key, rate, "second", words...)
 }
 
 func document(rules ...string) string {

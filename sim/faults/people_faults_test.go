@@ -1,0 +1,133 @@
+// What users below their limits meet when something fails.
+
+package faults
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/quorate/quorate/sim/live"
+	"github.com/quorate/quorate/sim/netproxy"
+)
+
+// The buckets of a new Redis are empty. When the region has a new session, first requests get tokens from the coordinators.
+func TestFirstRequestsAfterRedisHasRestarted(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	s.losesSession("eu", func() { s.must("restart Redis empty", s.Region("eu").Redis().Restart(false)) })
+	for i := range 20 {
+		s.admits("a first request", s.user("user", fmt.Sprint(i), 100, day), "eu", 1, 1)
+	}
+}
+
+// A region that reaches no coordinator goes on with its part of each limit, however small.
+func TestACutOffRegionServesItsUsers(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("login", 5, "minute"), limited("page", 100, "minute")), live.Options{Regions: twoRegions()})
+	s.Region("eu").Cut()
+	s.forgotten("cut off", "eu")
+	for i := range 20 {
+		user := fmt.Sprint("user", i)
+		s.admits("two logins", s.user("login", user, 5, minute), "eu", 2, 1)
+		s.admits("a page", s.user("page", user, 100, minute), "eu", 32, 1)
+	}
+}
+
+// Redis answers later than redis_timeout. The agent has no tokens of a daily limit in memory, so it waits longer.
+func TestASlowRedisDeniesNobody(t *testing.T) {
+	t.Parallel()
+	s := openWithSlowRedis(t, document(limited("user", 100, "day")))
+	s.forSomeUser("ten requests in a row are admitted", func(user string) error {
+		for range 10 {
+			if _, err := s.check("eu", "user", user); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// The clock of Redis was an hour ahead for a moment. That costs one new incarnation, and one line in the log.
+func TestTheClockOfRedisWasAhead(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	eu := s.Region("eu")
+	s.losesSession("eu", func() {
+		// A test cannot set the clock of one process. So it writes the latest time that the scripts would have seen.
+		ahead := strconv.FormatInt(time.Now().Add(time.Hour).UnixMicro(), 10)
+		_, err := eu.Redis().Do("HSET", "quorate:state", "hwm", ahead)
+		s.must("write the high-water mark", err)
+	})
+	for i := range 20 {
+		s.admits("a first request", s.user("user", fmt.Sprint(i), 100, day), "eu", 1, 1)
+	}
+	log, err := os.ReadFile(eu.Agent(0).Log())
+	s.must("read the agent's log", err)
+	lines, steps := bytes.Count(log, []byte("Redis went back")), s.metric(eu.Agent(0), "quorate_store_clock_steps_total")
+	if lines != 1 || steps != 1 {
+		t.Errorf("have %d log lines and %v counted steps, want one of each", lines, steps)
+	}
+}
+
+// 5000 new users need a lease at once, and Redis answers later than redis_timeout. All of them get one.
+func TestManyNewUsersWhileRedisIsSlow(t *testing.T) {
+	t.Parallel()
+	s := openWithSlowRedis(t, document(limited("user", 10, "hour", "standing_share: 0", "cold_start_wait: 0s")))
+	var denied []string
+	for i := range 5000 {
+		denied = append(denied, fmt.Sprint(i))
+	}
+	s.until("every user is admitted", patience, func() error {
+		var mu sync.Mutex
+		var calls errgroup.Group
+		calls.SetLimit(callers)
+		users := denied
+		denied = nil
+		for _, user := range users {
+			calls.Go(func() error {
+				_, err := s.check("eu", "user", user)
+				if err != nil {
+					mu.Lock()
+					defer mu.Unlock()
+					denied = append(denied, user)
+				}
+				return err
+			})
+		}
+		if err := calls.Wait(); err != nil {
+			return fmt.Errorf("%d are denied, the first with %w", len(denied), err)
+		}
+		return nil
+	})
+}
+
+// openWithSlowRedis starts a World in which the Redis of eu answers after 30 ms. redis_timeout has its default of 25 ms.
+func openWithSlowRedis(t *testing.T, document string) *scene {
+	t.Helper()
+	s := open(t, document, live.Options{Regions: twoRegions(), StoreLinks: true, RedisTimeout: 25 * time.Millisecond})
+	s.Region("eu").Agent(0).StoreLink().SetDelay(oneWay(15 * time.Millisecond))
+	return s
+}
+
+func oneWay(d time.Duration) netproxy.Delay { return netproxy.Delay{Min: d, Max: d} }
+
+// losesSession causes a fault, and waits until the region has a new session.
+func (s *scene) losesSession(region string, fault func()) {
+	s.t.Helper()
+	session := func() float64 { return s.metric(s.Region(region).Agent(0), "quorate_session_number") }
+	before := session()
+	fault()
+	s.until("the region has a new session", patience, func() error {
+		if have := session(); have <= before {
+			return fmt.Errorf("it has session %v", have)
+		}
+		return nil
+	})
+}
