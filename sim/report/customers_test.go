@@ -14,14 +14,14 @@ import (
 )
 
 // Customers who stay below their limits are served, whatever their limits are, and however they use
-// them over the regions. The scenarios in people are such customers, and these are random ones. On
-// the mean, a thousandth of their requests may be denied.
+// them over the regions. The scenarios in people are such customers, and these are random ones. No
+// request may be denied, except with sliding windows: 0.1 % for an average customer.
 func TestRandomCustomersAreServed(t *testing.T) {
 	many := uint64(50)
 	if os.Getenv("QUORATE_LONG") != "" {
 		many = 1000
 	}
-	for _, algorithm := range []string{"token_bucket", "fixed_window", "sliding_window_log"} {
+	for algorithm, most := range map[string]float64{"token_bucket": 0, "fixed_window": 0, "sliding_window_log": 0.001} {
 		t.Run(algorithm, func(t *testing.T) {
 			t.Parallel()
 			sum, served := 0.0, 0
@@ -58,7 +58,7 @@ func TestRandomCustomersAreServed(t *testing.T) {
 			}
 			mean := sum / float64(served)
 			t.Logf("%s: of the requests of %d customers %.2g %% are denied, and %.2g %% of the unluckiest one's", algorithm, served, 100*mean, 100*worst)
-			if mean > 0.001 {
+			if mean > most {
 				file := filepath.Join(t.ArtifactDir(), "customer.yaml")
 				t.Errorf("that is too much; the worst is %s: %v", file, os.WriteFile(file, []byte(text), 0o600))
 			}
