@@ -109,6 +109,17 @@ func TestASlowAnswerIsNoDenial(t *testing.T) {
 	}
 }
 
+// An operator whose Redis is slow sets a long redis_timeout. The connection must not give up before that.
+func TestALongBudgetIsWaitedFor(t *testing.T) {
+	p := newProxy(t, shared.Addr())
+	s := openAt(t, p.url(), func(c *Config) { c.Timeout = 0 }) // the default
+	st := state(t, s)
+	p.delay.Store(int64(300 * time.Millisecond))
+	if res := take(t, s, of(st, ask("k", 1, full(per(10, quota.Second, 10))))); !res.Admitted {
+		t.Errorf("have %+v", res)
+	}
+}
+
 // A longer wait ends before the caller's deadline, so that on_store_failure is heard.
 func TestALongerWaitEndsBeforeTheDeadline(t *testing.T) {
 	if have := beforeDeadline(t.Context(), time.Second); have != time.Second {

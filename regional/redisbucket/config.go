@@ -35,7 +35,7 @@ type Config struct {
 	// DialTimeout bounds a connection attempt. Default 500 ms.
 	DialTimeout time.Duration
 	// Timeout bounds each read and each write, and the wait for a pooled
-	// connection. Default 250 ms. A shorter deadline of the context wins.
+	// connection. Default 250 ms, or Budget if that is longer. A shorter deadline of the context wins.
 	Timeout time.Duration
 	// Budget bounds a whole Take, with all waiting, because a request waits for it. Default 25 ms. A
 	// shorter deadline of the context wins.
@@ -123,7 +123,7 @@ func (c Config) withDefaults() Config {
 	or(&c.Budget, 25*time.Millisecond)
 	or(&c.Patience, 250*time.Millisecond)
 	c.Patience = max(c.Patience, c.Budget)
-	or(&c.Timeout, 250*time.Millisecond)
+	or(&c.Timeout, max(250*time.Millisecond, c.Budget))
 	or(&c.CheckEvery, time.Second)
 	or(&c.Probe, 500*time.Millisecond)
 	or(&c.WakeAfter, quota.DefaultTiming().WakeAfter)

@@ -169,7 +169,7 @@ func refused(err error) bool {
 
 func TestAPausedServerFailsFastAndRecovers(t *testing.T) {
 	r := redistest.Run(t)
-	s := openAt(t, r.URL(), func(c *Config) { c.Timeout, c.DialTimeout = 0, 0 }) // the defaults
+	s := openAt(t, r.URL(), func(c *Config) { c.Timeout, c.DialTimeout = 250*time.Millisecond, 0 })
 	st := state(t, s)
 	t1 := of(st, ask("k", 1, full(per(1000, quota.Second, 1000))))
 	take(t, s, t1)

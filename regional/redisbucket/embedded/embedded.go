@@ -65,7 +65,7 @@ func (s *Server) Config(cfg redisbucket.Config) redisbucket.Config {
 	if cfg.Timeout == 0 {
 		// The server interprets scripts in Go, on the client's processor, so it is slow. And without
 		// a network a short timeout would detect nothing.
-		cfg.Timeout = time.Second
+		cfg.Timeout = max(time.Second, cfg.Budget)
 	}
 	if cfg.Budget == 0 {
 		cfg.Budget = cfg.Timeout
