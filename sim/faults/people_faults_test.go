@@ -13,24 +13,25 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/netproxy"
 )
 
 // The buckets of a new Redis are empty. When the region has a new session, first requests get tokens from the coordinators.
 func TestFirstRequestsAfterRedisHasRestarted(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	s := open(t, document(limited("user", 100, "day", longWait)), tolerant())
 	s.losesSession("eu", func() { s.must("restart Redis empty", s.Region("eu").Redis().Restart(false)) })
 	for i := range 20 {
 		s.admits("a first request", s.user("user", fmt.Sprint(i), 100, day), "eu", 1, 1)
 	}
 }
 
-// A region that reaches no coordinator goes on with its part of each limit, however small.
+// A region that reaches no coordinator goes on with its part of each limit, also of 5 a minute.
 func TestACutOffRegionServesItsUsers(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("login", 5, "minute"), limited("page", 100, "minute")), live.Options{Regions: twoRegions()})
+	opts := tolerant()
+	opts.Timing = timing() // sessions end soon
+	s := open(t, document(limited("login", 5, "minute"), limited("page", 100, "minute")), opts)
 	s.Region("eu").Cut()
 	s.forgotten("cut off", "eu")
 	for i := range 20 {
@@ -41,24 +42,30 @@ func TestACutOffRegionServesItsUsers(t *testing.T) {
 }
 
 // Redis answers later than redis_timeout. The agent has no tokens of a daily limit in memory, so it waits longer.
-func TestASlowRedisDeniesNobody(t *testing.T) {
+func TestRedisAnswersSlowly(t *testing.T) {
 	t.Parallel()
 	s := openWithSlowRedis(t, document(limited("user", 100, "day")))
-	s.forSomeUser("ten requests in a row are admitted", func(user string) error {
-		for range 10 {
-			if _, err := s.check("eu", "user", user); err != nil {
+	s.forSomeUser("ten requests in a row are admitted and counted", func(user string) error {
+		for i := range 10 {
+			header, err := s.check("eu", user)
+			if err != nil {
 				return err
+			}
+			if have := header.Get("X-RateLimit-Remaining"); have != fmt.Sprint(99-i) {
+				return fmt.Errorf("after %d of 100 requests, %q remain", i+1, have)
 			}
 		}
 		return nil
 	})
 }
 
-// The clock of Redis was an hour ahead for a moment. That costs one new incarnation, and one line in the log.
+// The clock of Redis was an hour ahead for a moment. That costs one new incarnation, and the log says why.
 func TestTheClockOfRedisWasAhead(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	s := open(t, document(limited("user", 100, "day", longWait)), tolerant())
 	eu := s.Region("eu")
+	incarnations := func() float64 { return s.metric(eu.Agent(0), "quorate_store_incarnations_total") }
+	before := incarnations()
 	s.losesSession("eu", func() {
 		// A test cannot set the clock of one process. So it writes the latest time that the scripts would have seen.
 		ahead := strconv.FormatInt(time.Now().Add(time.Hour).UnixMicro(), 10)
@@ -71,38 +78,45 @@ func TestTheClockOfRedisWasAhead(t *testing.T) {
 	log, err := os.ReadFile(eu.Agent(0).Log())
 	s.must("read the agent's log", err)
 	lines, steps := bytes.Count(log, []byte("Redis went back")), s.metric(eu.Agent(0), "quorate_store_clock_steps_total")
-	if lines != 1 || steps != 1 {
-		t.Errorf("have %d log lines and %v counted steps, want one of each", lines, steps)
+	if begun := incarnations() - before; begun != 1 || lines != 1 || steps != 1 {
+		t.Errorf("have %v new incarnations, %d log lines about the clock and %v counted steps, want one of each", begun, lines, steps)
 	}
 }
 
 // 5000 new users need a lease at once, and Redis answers later than redis_timeout. All of them get one.
+// The test is not parallel, because it keeps the machine busy.
 func TestManyNewUsersWhileRedisIsSlow(t *testing.T) {
-	t.Parallel()
 	s := openWithSlowRedis(t, document(limited("user", 10, "hour", "standing_share: 0", "cold_start_wait: 0s")))
-	var denied []string
-	for i := range 5000 {
-		denied = append(denied, fmt.Sprint(i))
+	const users = 5000
+	var pending []string
+	for i := range users {
+		pending = append(pending, fmt.Sprint(i))
 	}
 	s.until("every user is admitted", patience, func() error {
 		var mu sync.Mutex
 		var calls errgroup.Group
 		calls.SetLimit(callers)
-		users := denied
-		denied = nil
-		for _, user := range users {
+		asking := pending
+		pending = nil
+		for _, user := range asking {
 			calls.Go(func() error {
-				_, err := s.check("eu", "user", user)
+				_, err := s.check("eu", user)
 				if err != nil {
 					mu.Lock()
 					defer mu.Unlock()
-					denied = append(denied, user)
+					pending = append(pending, user)
 				}
 				return err
 			})
 		}
 		if err := calls.Wait(); err != nil {
-			return fmt.Errorf("%d are denied, the first with %w", len(denied), err)
+			return fmt.Errorf("%d are denied, the first with %w", len(pending), err)
+		}
+		return nil
+	})
+	s.until("every user has a lease", patience, func() error {
+		if n := s.metric(s.Region("eu").Agent(0), "quorate_assignments_total", `result="applied"`); n < users {
+			return fmt.Errorf("have %v of %d", n, users)
 		}
 		return nil
 	})
@@ -111,7 +125,9 @@ func TestManyNewUsersWhileRedisIsSlow(t *testing.T) {
 // openWithSlowRedis starts a World in which the Redis of eu answers after 30 ms. redis_timeout has its default of 25 ms.
 func openWithSlowRedis(t *testing.T, document string) *scene {
 	t.Helper()
-	s := open(t, document, live.Options{Regions: twoRegions(), StoreLinks: true, RedisTimeout: 25 * time.Millisecond})
+	opts := tolerant()
+	opts.StoreLinks, opts.RedisTimeout = true, 25*time.Millisecond
+	s := open(t, document, opts)
 	s.Region("eu").Agent(0).StoreLink().SetDelay(oneWay(15 * time.Millisecond))
 	return s
 }

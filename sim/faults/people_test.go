@@ -17,54 +17,62 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// A page has more requests than the region's standing share, and all of them are admitted.
+// longWait lets requests wait for a first lease on a busy machine, too. The scenarios in sim/testdata/people have the default.
+const longWait = "cold_start_wait: 5s"
+
+// tolerant returns the options of two regions in which a busy machine does not look like a failure of Redis or of
+// the coordinators.
+func tolerant() live.Options {
+	return live.Options{Regions: twoRegions(), Timing: quota.DefaultTiming(), RedisTimeout: 5 * time.Second}
+}
+
+// A page has more requests than the region's standing share of 45, and all of them are admitted.
 func TestANewUserOpensAPage(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("page", 100, "minute", waits), limited("day", 20, "day", waits)), live.Options{})
-	s.admits("a page", s.user("page", "ann", 100, minute), "us", 32, 1)
+	s := open(t, document(limited("page", 100, "minute", longWait), limited("day", 20, "day", longWait)), tolerant())
+	s.admits("a page", s.user("page", "ann", 100, minute), "us", 60, 1)
 	s.admits("a page that needs a whole day's limit", s.user("day", "ann", 20, day), "us", 20, 1)
 }
 
 // The first request of a team costs more than the region's standing share.
 func TestAFirstRequestIsLarge(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("team", 400, "minute", waits)), live.Options{Regions: twoRegions()})
+	s := open(t, document(limited("team", 400, "minute", longWait)), tolerant())
 	s.admits("three quarters of the limit", s.user("team", "new", 400, minute), "us", 1, 300)
 }
 
-// Half of a daily budget is used in one region, which then goes home. The other half can be
-// used elsewhere, to the last request.
+// Half of a daily budget is used in one region. The other half can be used in another one, to the last request.
 func TestADailyBudgetGoesWhereItIsUsed(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("team", 100, "day", waits)), live.Options{Regions: twoRegions()})
+	s := open(t, document(limited("team", 100, "day", longWait)), tolerant())
 	team := s.user("team", "one", 100, day)
 	s.admits("half of the budget", team, "us", 50, 1)
 	s.admits("the other half", team, "eu", 50, 1)
-	s.bound(team)
+	s.denies("one more", team, "us")
 }
 
 // An operator lowers a daily limit to a tenth. A user who has never sent a request has the whole new limit.
 func TestALoweredLimitIsThereForNewUsers(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("user", 100, "day", waits)), live.Options{Regions: twoRegions()})
-	s.put(document(limited("user", 10, "day", waits)))
+	s := open(t, document(limited("user", 100, "day", longWait)), tolerant())
+	s.put(document(limited("user", 10, "day", longWait)))
 	user := s.user("user", "new", 10, day)
 	s.admits("the new limit", user, "eu", 10, 1)
 	s.denies("one more", user, "eu")
 }
 
-// A customer who has used up a monthly plan buys a larger one, and has the difference at once.
+// A customer has used up 100 a month, buys 1000 a month, and has 900 more at once.
 func TestARaisedLimitIsThereAtOnce(t *testing.T) {
 	t.Parallel()
 	algorithms := []string{"fixed_window", "token_bucket"}
 	plan := func(n int) string {
 		var rules []string
 		for _, a := range algorithms {
-			rules = append(rules, limited(a, n, "month", waits, "algorithm: "+a))
+			rules = append(rules, limited(a, n, "month", longWait, "algorithm: "+a))
 		}
 		return document(rules...)
 	}
-	s := open(t, plan(100), live.Options{Regions: twoRegions()})
+	s := open(t, plan(100), tolerant())
 	for _, a := range algorithms {
 		s.admits(a+": the small plan", s.user(a, "ann", 100, month), "eu", 10, 10)
 	}
@@ -80,9 +88,11 @@ func TestARaisedLimitIsThereAtOnce(t *testing.T) {
 func TestACallerCannotWaitForTheFirstLease(t *testing.T) {
 	t.Parallel()
 	policy := func(name string) string {
-		return limited(name, 100, "minute", waits, "standing_share: 0", "on_cold_start: "+name)
+		return limited(name, 100, "minute", longWait, "standing_share: 0", "on_cold_start: "+name)
 	}
-	s := open(t, document(policy("admit"), policy("deny")), live.Options{Regions: twoRegions(), Delay: oneWay(75 * time.Millisecond)})
+	far := tolerant()
+	far.Delay = oneWay(75 * time.Millisecond)
+	s := open(t, document(policy("admit"), policy("deny")), far)
 	for name, want := range map[string]live.Counts{
 		"admit": {Offered: quota.Token, Admitted: quota.Token},
 		"deny":  {Offered: quota.Token, Denied: quota.Token},
@@ -100,33 +110,33 @@ func TestACallerCannotWaitForTheFirstLease(t *testing.T) {
 // A client that asks in two regions in turn reads what is left in both together.
 func TestRemainingIsOfTheWholeLimit(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(limited("user", 1000, "day", waits)), live.Options{Regions: twoRegions()})
-	used := 0
-	// near makes one request. Its answer may leave out so many requests of the other region.
-	near := func(missing int) error {
-		header, err := s.check(both[used%2], "user", "ann")
+	s := open(t, document(limited("user", 1000, "day", longWait)), tolerant())
+	left := 1000
+	// ask makes one request. Remaining may be too high by late: requests of the other region that are not known yet.
+	ask := func(region string, late int) error {
+		header, err := s.check(region, "ann")
+		left--
 		s.must("a request below the limit", err)
-		used++
-		have, err := strconv.Atoi(header.Get("X-RateLimit-Remaining"))
-		if left := 1000 - used; err != nil || have < left || have > left+missing {
-			return fmt.Errorf("%d are left, and the answer says %q", left, header.Get("X-RateLimit-Remaining"))
+		remaining := header.Get("X-RateLimit-Remaining")
+		if have, err := strconv.Atoi(remaining); err != nil || have < left || have > left+late {
+			return fmt.Errorf("%d are left, and %s says %q", left, region, remaining)
 		}
 		return nil
 	}
-	for range 6 {
-		s.must("the first requests", near(3))
+	for i := range 6 {
+		s.must("the first requests", ask(both[i%2], 3))
 	}
 	for _, region := range both {
-		s.admits("300 requests", s.user("user", "ann", 1000, day), region, 6, 50)
-		used += 300
+		s.admits("300 tokens", s.user("user", "ann", 1000, day), region, 6, 50)
+		left -= 300
 	}
-	for range both {
-		s.until("a region has heard of the other one", patience, func() error { return near(10) })
+	for _, region := range both {
+		s.until("a region has heard of the other one", patience, func() error {
+			<-time.After(patience / 150) // so that the tokens last
+			return ask(region, 10)
+		})
 	}
 }
-
-// waits lets requests wait for a first lease on a busy machine, too. The scenarios in sim/testdata/people have the default.
-const waits = "cold_start_wait: 5s"
 
 // limited is a rule of so many requests in a unit of time. The words are keys of its quota block.
 func limited(key string, n int, unit string, words ...string) string {
@@ -177,9 +187,9 @@ func (s *scene) send(spec live.LoadSpec, requests int) live.Counts {
 	}
 }
 
-// check makes one request over HTTP. It returns an error unless the request is admitted.
-func (s *scene) check(region, key, value string) (http.Header, error) {
-	answer, err := client.Get(fmt.Sprintf("http://%s/v1/check?domain=shop&%s=%s", s.Region(region).Agent(0).HTTPAddr(), key, value))
+// check makes one request of a user over HTTP. It returns an error unless the request is admitted.
+func (s *scene) check(region, user string) (http.Header, error) {
+	answer, err := client.Get(fmt.Sprintf("http://%s/v1/check?domain=shop&user=%s", s.Region(region).Agent(0).HTTPAddr(), user))
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +207,7 @@ const callers = 200
 var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: callers}, Timeout: patience}
 
 // forSomeUser tries new users until one succeeds. It is for what depends on milliseconds: on a busy machine
-// some users fail, and with a bug all of them do.
+// some users fail. So it finds only bugs that hit every user.
 func (s *scene) forSomeUser(what string, try func(user string) error) {
 	s.t.Helper()
 	n := 0

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,10 +66,8 @@ func open(t *testing.T, document string, opts live.Options) *scene {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
-	opts.Timing, opts.Rules, opts.Dir = timing(), document, t.TempDir()
-	if opts.Raft == (coordinator.RaftTimeouts{}) {
-		opts.Raft = raft(election)
-	}
+	opts.Timing, opts.Raft = cmp.Or(opts.Timing, timing()), cmp.Or(opts.Raft, raft(election))
+	opts.Rules, opts.Dir = document, t.TempDir()
 	if opts.Regions == nil {
 		opts.Regions = []live.RegionSpec{{Name: "ap"}, {Name: "eu"}, {Name: "us"}}
 	}
