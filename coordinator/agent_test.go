@@ -159,7 +159,7 @@ func (a *agent) handle(resp quota.SyncResponse, req quota.SyncRequest, sent time
 				a.req.Applied = nil
 			}
 			a.session, a.deadline, a.req.Cluster = resp.Session, sent.Add(a.timing.Usable()), resp.Cluster
-			a.req.Stored = resp.Seq
+			a.req.Stored = resp.Receipt
 			a.req.Applied = nil
 		}
 		if resp.Config != nil {

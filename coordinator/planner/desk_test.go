@@ -131,7 +131,7 @@ func (d *desk) sync(region string, change ...func(*quota.SyncRequest)) quota.Syn
 	}
 	resp := d.term.Answer(d.at(), d.at(), d.l, req)
 	if resp.Session != 0 {
-		d.kept[req.Agent] = resp.Seq
+		d.kept[req.Agent] = resp.Receipt
 	}
 	return resp
 }

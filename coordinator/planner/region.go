@@ -52,7 +52,7 @@ type agent struct {
 	name   string
 	heard  quota.Micros
 	config uint64 // the version that it decides by; 0 if not reported in this session
-	// answer is the number of the last answer that renewed the session, made at answeredAt.
+	// answer is the receipt of the last answer that renewed the session, made at answeredAt.
 	answer     uint64
 	answeredAt quota.Micros
 	// reported has the keys that the agent has reported since it last got quota.Elsewhere.
@@ -92,7 +92,7 @@ func (r *region) startSession(s *ledger.Session, until quota.Micros) {
 	r.flights = map[quota.Key]*flight{}
 }
 
-// heardAgent notes a sync of an agent: which configuration it decides by, and the number of the last
+// heardAgent notes a sync of an agent: which configuration it decides by, and the receipt of the last
 // answer that the region has stored.
 func (r *region) heardAgent(now quota.Micros, name string, config, stored uint64) {
 	i, ok := slices.BinarySearchFunc(r.agents, name, func(a agent, n string) int { return cmp.Compare(a.name, n) })
@@ -107,10 +107,10 @@ func (r *region) heardAgent(now quota.Micros, name string, config, stored uint64
 }
 
 // renewed notes the answer that renews the session.
-func (r *region) renewed(now quota.Micros, name string, seq uint64) {
+func (r *region) renewed(now quota.Micros, name string, receipt uint64) {
 	for i := range r.agents {
 		if a := &r.agents[i]; a.name == name {
-			a.answer, a.answeredAt = seq, now
+			a.answer, a.answeredAt = receipt, now
 		}
 	}
 }

@@ -18,8 +18,8 @@ import (
 //	the leader has made it ─── Wake*(1-2*rho) ──▶ B may use them until here
 //
 // This is safe, because the leader counts from when it made the answer, and the region from when it
-// stored the answer, which is later. The next request of the region says that it has stored the
-// answer.
+// stored the answer, which is later. The next request of the region says which answer it has
+// stored.
 
 // trust returns until when, on the leader's clock, all sleeping shares sleep for certain. This time
 // does not advance while it is unknown for some region. It does not advance either while an account

@@ -65,6 +65,26 @@ func TestTrustCountsFromTheOldestAnswerThatARegionHasStored(t *testing.T) {
 	want("the others have stored the third", d.trusts("eu"), third)
 }
 
+// The network repeats a request, and it is answered again: by the same leader, or by the next one. The region has
+// stored only the first answer, so its shares wake earlier than the second answer suggests.
+func TestARepeatedRequestGivesNoMoreTrust(t *testing.T) {
+	for _, elect := range []bool{false, true} {
+		d := newDesk(t, large, "ap", "eu")
+		first := d.now
+		answer := d.sync("ap")
+		d.wait(time.Second)
+		if elect {
+			d.elect()
+		}
+		d.sync("ap", func(r *quota.SyncRequest) { r.Seq, r.Stored = answer.Seq, 1 })
+		d.sync("ap", func(r *quota.SyncRequest) { r.Stored = answer.Receipt })
+		d.sync("eu")
+		if have := d.trusts("eu"); have > first+sure {
+			t.Errorf("new leader %v: eu may use the shares of ap for %v too long", elect, (have - first - sure).Duration())
+		}
+	}
+}
+
 // A new leader does not know what the regions have stored. Until it does, nobody gets more time,
 // and no session opens: it would have none.
 func TestANewLeaderTrustsNobodyBeforeAllHaveStoredAnAnswer(t *testing.T) {

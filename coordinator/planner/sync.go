@@ -226,8 +226,9 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		return refuse(quota.RefusedBusy, "region %s does not give back what belongs to others; its session ends", r.name)
 	}
 	r.until = max(r.until, checked+lifetime(t.timing))
-	r.renewed(now, req.Agent, req.Seq)
-	resp.Session, resp.TTL = s.ID, t.timing.TTL
+	t.receipt++
+	r.renewed(now, req.Agent, t.receipt)
+	resp.Session, resp.TTL, resp.Receipt = s.ID, t.timing.TTL, t.receipt
 	resp.Trust = max(0, t.trust(now, l)-checked).Duration()
 	// Before the first offer, a change of the rules can still void lr.First.
 	resp.First = lr.First == req.Incarnation.ID && lr.Offered > 0

@@ -18,6 +18,7 @@ type Term struct {
 	version     uint64       // of the newest configuration
 	versions    uint64       // a sum that changes when a region's configuration does
 	asleepUntil quota.Micros // see trust
+	receipt     uint64       // of the last answer; its high bits are the term, so no other leader uses it
 	// resetsUsed is when keys that have a new name since a reset were last used.
 	resetsUsed map[quota.Key]quota.Micros
 	// clockReadAt is when Clock was last called, and stood how long it has stood still in total.
@@ -30,7 +31,7 @@ type Term struct {
 func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 	const now = quota.Micros(0) // so a report at a later time is a real one: see demand.unknown
 	t := &Term{
-		timing: timing, number: number, regions: map[string]*region{},
+		timing: timing, number: number, receipt: number << 40, regions: map[string]*region{},
 		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: map[quota.Key]quota.Micros{},
 	}
 	t.observe(now, l)

@@ -255,7 +255,7 @@ func (r *toy) keep(now quota.Micros, sent quota.Micros, resp quota.SyncResponse,
 	}
 	r.trust = max(r.trust, sent+quota.MicrosOf(timing.Sure(resp.Trust)))
 	r.deadline = max(r.deadline, min(sent+quota.MicrosOf(timing.Usable()), r.trust))
-	r.wake, r.stored = now+quota.MicrosOf(timing.WakeAfter), resp.Seq
+	r.wake, r.stored = now+quota.MicrosOf(timing.WakeAfter), resp.Receipt
 }
 
 func (r *toy) apply(now quota.Micros, a quota.Assignment) {

@@ -115,7 +115,7 @@ type SyncRequest struct {
 	Incarnation Incarnation
 	// Session is the session the region's Redis knows, 0 for none.
 	Session SessionID
-	// Stored is the number of the last answer to this agent that has renewed the session
+	// Stored is the Receipt of the last answer to this agent that has renewed the session
 	// in the region's store, 0 for none.
 	Stored uint64
 	// Drop asks to end Session at once and to open another: the agent does not
@@ -152,6 +152,9 @@ type SyncResponse struct {
 	// Trust is how long after the request was sent the sleeping shares of all other
 	// regions sleep for certain.
 	Trust time.Duration
+	// Receipt is a number that no other answer has. The agent returns it in SyncRequest.Stored. Seq
+	// would not do: a repeated request is answered twice.
+	Receipt uint64
 	// First says that the incarnation of the request is the first that the
 	// region ever had, so its buckets start full.
 	First bool

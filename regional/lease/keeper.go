@@ -40,7 +40,8 @@ type Keeper struct {
 
 	renewed *sync        // the last sync whose answer renewed the session
 	usable  quota.Micros // how long leases are usable after renewed was sent
-	stored  uint64       // the last answer whose renewal is in the store
+	receipt uint64       // of the answer to renewed
+	stored  uint64       // the receipt of the last answer whose renewal is in the store
 
 	schedule schedule
 }
@@ -119,7 +120,7 @@ func (k *Keeper) Request(now Clock, s bucket.State, r Report) quota.SyncRequest 
 // Stored says that the renewal of the last answer is in the store.
 func (k *Keeper) Stored() {
 	if k.renewed != nil {
-		k.stored = k.renewed.seq
+		k.stored = k.receipt
 	}
 }
 
@@ -279,7 +280,7 @@ func (k *Keeper) judge(now Clock, s *sync, r quota.SyncResponse) (Effects, error
 	}
 	timing := k.cfg.Timing
 	timing.TTL = r.TTL
-	k.renewed, k.usable = s, quota.MicrosOf(timing.Usable())
+	k.renewed, k.usable, k.receipt = s, quota.MicrosOf(timing.Usable()), r.Receipt
 	e := Effects{
 		Incarnation: s.incarnation,
 		Renew: &Renew{

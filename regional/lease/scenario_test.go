@@ -146,7 +146,7 @@ func (s *stage) away(args map[string]string) {
 }
 
 func (s *stage) response(args map[string]string) quota.SyncResponse {
-	r := quota.SyncResponse{Seq: s.keeper.seq, Cluster: "c1", TTL: 10 * time.Second, Trust: 50 * time.Second, Agents: 1}
+	r := quota.SyncResponse{Seq: s.keeper.seq, Receipt: 100 + s.keeper.seq, Cluster: "c1", TTL: 10 * time.Second, Trust: 50 * time.Second, Agents: 1}
 	for k, v := range args {
 		switch k {
 		case "seq":

@@ -307,6 +307,7 @@ func TestARenewalPutsOffWhenSharesWake(t *testing.T) {
 func TestOnlyAnAnswerInTheStoreIsSaidToBeStored(t *testing.T) {
 	store := newMemory()
 	var lost atomic.Uint64 // the answer that does not get into the store
+	receipt := func(r quota.SyncRequest) uint64 { return 100 + r.Seq }
 	c := startCoordinator(t, func(r quota.SyncRequest) (*quota.SyncResponse, error) {
 		switch {
 		case r.StoreAway:
@@ -316,6 +317,7 @@ func TestOnlyAnAnswerInTheStoreIsSaidToBeStored(t *testing.T) {
 		}
 		resp := session(1)
 		resp.TTL = time.Second // so that the next sync comes soon
+		resp.Receipt = receipt(r)
 		return resp, nil
 	})
 	startOn(t, store, quota.DefaultTiming(), c.addr)
@@ -323,17 +325,17 @@ func TestOnlyAnAnswerInTheStoreIsSaidToBeStored(t *testing.T) {
 	if first.Stored != 0 {
 		t.Errorf("first sync: have %+v", first)
 	}
-	if second := c.next(t, "second sync", any1); second.Stored != first.Seq {
-		t.Errorf("second sync: have %d stored, want %d", second.Stored, first.Seq)
+	if second := c.next(t, "second sync", any1); second.Stored != receipt(first) {
+		t.Errorf("second sync: have %d stored, want %d", second.Stored, receipt(first))
 	}
 	c.next(t, "question without the store", func(r quota.SyncRequest) bool { return r.StoreAway })
 	store.setDown(false)
 	third := c.next(t, "sync with the store back", func(r quota.SyncRequest) bool { return !r.StoreAway })
-	if third.Stored != first.Seq {
-		t.Errorf("third sync: have %d stored, want %d: answer %d is not", third.Stored, first.Seq, lost.Load())
+	if third.Stored != receipt(first) {
+		t.Errorf("third sync: have %d stored, want %d: answer %d is not", third.Stored, receipt(first), lost.Load())
 	}
-	if next := c.next(t, "the one after", any1); next.Stored != third.Seq {
-		t.Errorf("after a renewal: have %d stored, want %d", next.Stored, third.Seq)
+	if next := c.next(t, "the one after", any1); next.Stored != receipt(third) {
+		t.Errorf("after a renewal: have %d stored, want %d", next.Stored, receipt(third))
 	}
 }
 

@@ -191,7 +191,7 @@ func (r *region) take(now quota.Micros, resp quota.SyncResponse) error {
 		if r.req.Session != 0 && resp.Session != r.req.Session {
 			return fmt.Errorf("region %s has lost its session, so the figures would mean something else", r.req.Region)
 		}
-		r.req.Session, r.req.Stored, r.req.Cluster = resp.Session, resp.Seq, resp.Cluster
+		r.req.Session, r.req.Stored, r.req.Cluster = resp.Session, resp.Receipt, resp.Cluster
 	}
 	if resp.Config != nil {
 		r.req.Config = resp.Config.Version

@@ -63,7 +63,7 @@ func ToRequest(m *SyncRequest) (quota.SyncRequest, error) {
 	r := quota.SyncRequest{
 		Seq: m.GetSeq(), Cluster: m.GetCluster(), Region: m.GetRegion(), Agent: m.GetAgent(),
 		Incarnation: quota.Incarnation{ID: m.GetIncarnation().GetId(), Replaces: m.GetIncarnation().GetReplaces()},
-		Drop:        m.GetDrop(), Leaving: m.GetLeaving(), StoreAway: m.GetStoreAway(),
+		Drop:        m.GetDrop(), Leaving: m.GetLeaving(), StoreAway: m.GetStoreAway(), Stored: m.GetStored(),
 	}
 	var err error
 	if r.Session, err = ToSession(m.GetSession()); err != nil {
@@ -71,9 +71,6 @@ func ToRequest(m *SyncRequest) (quota.SyncRequest, error) {
 	}
 	if r.Config, err = exact("config", m.GetConfig()); err != nil {
 		return quota.SyncRequest{}, err
-	}
-	if r.Stored = m.GetStored(); r.Stored >= r.Seq && r.Stored > 0 {
-		return quota.SyncRequest{}, malformed("stored", "%d is no answer before request %d", r.Stored, r.Seq)
 	}
 	epoch, err := exact("epoch", m.GetEpoch())
 	if err != nil {
@@ -118,7 +115,7 @@ func toActivity(m *Activity) *quota.Activity {
 // FromResponse encodes r.
 func FromResponse(r quota.SyncResponse) *SyncResponse {
 	m := &SyncResponse{
-		Seq: r.Seq, Cluster: r.Cluster, Session: uint64(r.Session), TtlUs: r.TTL.Microseconds(), TrustUs: r.Trust.Microseconds(),
+		Seq: r.Seq, Cluster: r.Cluster, Session: uint64(r.Session), TtlUs: r.TTL.Microseconds(), TrustUs: r.Trust.Microseconds(), Receipt: r.Receipt,
 		First: r.First, Agents: int32(min(max(r.Agents, 0), math.MaxInt32)),
 	}
 	if r.Config != nil {
@@ -146,7 +143,7 @@ func FromResponse(r quota.SyncResponse) *SyncResponse {
 // of a newer coordinator is kept as it is: its message is for people.
 func ToResponse(m *SyncResponse) (quota.SyncResponse, error) {
 	r := quota.SyncResponse{
-		Seq: m.GetSeq(), Cluster: m.GetCluster(), First: m.GetFirst(), Agents: int(m.GetAgents()),
+		Seq: m.GetSeq(), Cluster: m.GetCluster(), First: m.GetFirst(), Agents: int(m.GetAgents()), Receipt: m.GetReceipt(),
 	}
 	if m.GetAgents() < 0 {
 		return quota.SyncResponse{}, malformed("agents", "%d is negative", m.GetAgents())

@@ -29,7 +29,7 @@ var (
 		},
 	}
 	response = quota.SyncResponse{
-		Seq: 7, Cluster: "c1", Session: 3, TTL: 10 * time.Second, Trust: 50 * time.Second, First: true, Agents: 2,
+		Seq: 7, Cluster: "c1", Session: 3, TTL: 10 * time.Second, Trust: 50 * time.Second, Receipt: 1 << 41, First: true, Agents: 2,
 		Config: &quota.Config{
 			Version: 9, Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api"}},
 			Shares: quota.Shares{{Region: "eu", Weight: 0}, {Region: "us", Weight: quota.MaxWeight}},
@@ -103,7 +103,6 @@ func TestDecodingRefusesWhatNoPeerSends(t *testing.T) {
 		"nil usage":                   func(m *SyncRequest) { m.Usage[0] = nil },
 		"applied in no session":       func(m *SyncRequest) { m.Applied[0].Session = 0 },
 		"applied no epoch":            func(m *SyncRequest) { m.Applied[0].Epoch = 0 },
-		"has stored what is to come":  func(m *SyncRequest) { m.Stored = 7 },
 		"negative surrender":          func(m *SyncRequest) { m.Applied[0].SurrenderedMicrotokens = -1 },
 		"negative slots in use":       func(m *SyncRequest) { m.Applied[0].InUseMicrotokens = -1 },
 		"a slot that was free before": func(m *SyncRequest) { m.Applied[0].NextFreeUs = -1 },

@@ -642,7 +642,7 @@ type SyncRequest struct {
 	Leaving bool       `protobuf:"varint,9,opt,name=leaving,proto3" json:"leaving,omitempty"`
 	Usage   []*Usage   `protobuf:"bytes,10,rep,name=usage,proto3" json:"usage,omitempty"`
 	Applied []*Applied `protobuf:"bytes,11,rep,name=applied,proto3" json:"applied,omitempty"`
-	// stored is the seq of the last answer with which this agent has renewed the session in
+	// stored is the receipt of the last answer with which this agent has renewed the session in
 	// the region's store.
 	Stored uint64 `protobuf:"varint,12,opt,name=stored,proto3" json:"stored,omitempty"`
 	// store_away says that the agent does not reach the region's store. It asks only which
@@ -1397,7 +1397,10 @@ type SyncResponse struct {
 	// elsewhere is what clients see, and whether requests wait for tokens. It admits none.
 	Elsewhere []*Elsewhere `protobuf:"bytes,12,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`
 	// look asks how much the region has left of some keys. The answer is a message with seq 0.
-	Look          [][]byte `protobuf:"bytes,13,rep,name=look,proto3" json:"look,omitempty"`
+	Look [][]byte `protobuf:"bytes,13,rep,name=look,proto3" json:"look,omitempty"`
+	// receipt is a number that no other answer has, also if a request is repeated. The agent returns
+	// it in stored.
+	Receipt       uint64 `protobuf:"varint,14,opt,name=receipt,proto3" json:"receipt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1523,6 +1526,13 @@ func (x *SyncResponse) GetLook() [][]byte {
 	return nil
 }
 
+func (x *SyncResponse) GetReceipt() uint64 {
+	if x != nil {
+		return x.Receipt
+	}
+	return 0
+}
+
 var File_quorate_v1_lease_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_lease_proto_rawDesc = "" +
@@ -1630,7 +1640,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\freset_number\x18\x04 \x01(\x04R\vresetNumber\"P\n" +
 	"\aRefusal\x12+\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x17.quorate.v1.RefusalCodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xbe\x03\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xd8\x03\n" +
 	"\fSyncResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x18\n" +
@@ -1645,7 +1655,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	" \x01(\x03R\atrustUs\x12*\n" +
 	"\x06asleep\x18\v \x01(\v2\x12.quorate.v1.AsleepR\x06asleep\x123\n" +
 	"\telsewhere\x18\f \x03(\v2\x15.quorate.v1.ElsewhereR\telsewhere\x12\x12\n" +
-	"\x04look\x18\r \x03(\fR\x04look*\xa2\x01\n" +
+	"\x04look\x18\r \x03(\fR\x04look\x12\x18\n" +
+	"\areceipt\x18\x0e \x01(\x04R\areceipt*\xa2\x01\n" +
 	"\vRefusalCode\x12\x1c\n" +
 	"\x18REFUSAL_CODE_UNSPECIFIED\x10\x00\x12\x1f\n" +
 	"\x1bREFUSAL_CODE_UNKNOWN_REGION\x10\x01\x12\x1d\n" +
