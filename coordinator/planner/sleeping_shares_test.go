@@ -77,7 +77,9 @@ func TestARepeatedRequestGivesNoMoreTrust(t *testing.T) {
 			d.elect()
 		}
 		d.sync("ap", func(r *quota.SyncRequest) { r.Seq, r.Stored = answer.Seq, 1 })
-		d.sync("ap", func(r *quota.SyncRequest) { r.Stored = answer.Receipt })
+		for range 50 { // more answers than the first leader has made
+			d.sync("ap", func(r *quota.SyncRequest) { r.Stored = answer.Receipt })
+		}
 		d.sync("eu")
 		if have := d.trusts("eu"); have > first+sure {
 			t.Errorf("new leader %v: eu may use the shares of ap for %v too long", elect, (have - first - sure).Duration())

@@ -18,7 +18,7 @@ type Term struct {
 	version     uint64       // of the newest configuration
 	versions    uint64       // a sum that changes when a region's configuration does
 	asleepUntil quota.Micros // see trust
-	receipt     uint64       // of the last answer; its high bits are the term, so no other leader uses it
+	receipt     uint64       // of the last answer; its high bits are the term, so leaders of other terms use other ones
 	// resetsUsed is when keys that have a new name since a reset were last used.
 	resetsUsed map[quota.Key]quota.Micros
 	// clockReadAt is when Clock was last called, and stood how long it has stood still in total.

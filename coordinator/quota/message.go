@@ -152,8 +152,8 @@ type SyncResponse struct {
 	// Trust is how long after the request was sent the sleeping shares of all other
 	// regions sleep for certain.
 	Trust time.Duration
-	// Receipt is a number that no other answer has. The agent returns it in SyncRequest.Stored. Seq
-	// would not do: a repeated request is answered twice.
+	// Receipt identifies an answer that renews the session. The agent returns it in SyncRequest.Stored.
+	// A repeated request gets two answers with the same Seq, but with different receipts.
 	Receipt uint64
 	// First says that the incarnation of the request is the first that the
 	// region ever had, so its buckets start full.

@@ -40,7 +40,7 @@ type Keeper struct {
 
 	renewed *sync        // the last sync whose answer renewed the session
 	usable  quota.Micros // how long leases are usable after renewed was sent
-	receipt uint64       // of the answer to renewed
+	receipt uint64       // the receipt of the last answer that renewed the session
 	stored  uint64       // the receipt of the last answer whose renewal is in the store
 
 	schedule schedule
