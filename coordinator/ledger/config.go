@@ -422,10 +422,9 @@ func (a *Account) adopt(next *split) {
 		}
 		a.base = max(a.base, min(a.base+dropped, a.split.Limit.Burst))
 	}
-	if a.sliding() > 0 {
-		a.base = max(a.base, a.split.Limit.Burst) // a lower limit takes only what has no room any more
-	} else if next.Excess < a.split.Excess {
+	if a.sliding() > 0 || next.Excess < a.split.Excess {
 		// Regions that were away have used their part of a higher limit until now. A raised limit must not bring these tokens again.
+		// And a lower limit takes only those slots of a sliding window that have no room any more.
 		a.base = max(a.base, a.split.Limit.Burst+a.split.Excess)
 	}
 	had, has := max(a.base, a.split.Limit.Burst), max(a.base, next.Limit.Burst)

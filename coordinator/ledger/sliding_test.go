@@ -451,3 +451,32 @@ func TestSlotsOfARegionThatWasAway(t *testing.T) {
 		t.Errorf("one window later the pool has only %v", level)
 	}
 }
+
+// A region is away while a limit of 100 is lowered, and goes on with its 30 slots. If the limit is raised again, these
+// may be in use, even if the region is back by then. They are free one window later.
+func TestARaisedLimitDoesNotFreeTheSlotsOfAnOldShare(t *testing.T) {
+	limit := func(n int) []quota.Source { return []quota.Source{{Name: "api.yaml", Text: slidingDocument(n, 0.9)}} }
+	for _, back := range []bool{false, true} {
+		d := foundWith(t, limit(100))
+		key := func(user string) quota.Key { return userKey(t, user) + "##log+1" }
+		d.must(EndSession{Region: "eu", Session: d.session("eu")}, SetRules{Sources: limit(10)})
+		d.adopt("ap")
+		d.adopt("us")
+		d.now += 3600 * quota.Second
+		lease := quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: quota.Whole(3)}
+		d.must(Assign{Region: "us", Session: d.session("us"), Key: key("bob"), Lease: lease})
+		if back {
+			d.must(OpenSession{Region: "eu", Incarnation: "eu-1"})
+			d.adopt("eu")
+		}
+		d.must(SetRules{Sources: limit(100)})
+		for _, a := range []*Account{d.Account(key("bob")), d.Opening(key("eve"))} {
+			if have, most := a.Level(d.Clock()), quota.Whole(100-30-3-3); have > most {
+				t.Errorf("back %v: the pool of %s has %v free slots, want at most %v", back, a.Key, have, most)
+			}
+			if have, want := a.Level(d.Clock()+2*quota.Second), a.Pool().Burst; have != want {
+				t.Errorf("back %v: a window later the pool of %s has %v free slots, want %v", back, a.Key, have, want)
+			}
+		}
+	}
+}

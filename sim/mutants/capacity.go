@@ -162,8 +162,8 @@ var capacityMutants = []Mutant{
 		Breaks: "A raised limit brings the tokens that a region has just spent of its old share, which it kept while it was away.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/config.go",
-			Old:  "else if next.Excess < a.split.Excess {",
-			New:  "else if false {",
+			Old:  " || next.Excess < a.split.Excess {",
+			New:  " {",
 		}},
 		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotBringAnOldShareAgain"},
 	}, {
