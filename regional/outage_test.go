@@ -198,17 +198,17 @@ func TestAMissingRightIsNamed(t *testing.T) {
 	c := startCoordinator(t, "domain: api\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 5}}]")
 	r := redistest.Run(t)
 	line := strings.Replace(redisbucket.ACL("agent", "quorate:", false), ">PASSWORD", ">pw", 1)
-	for _, l := range []string{line, "ACL SETUSER agent -hdel"} {
+	for _, l := range []string{line, "ACL SETUSER agent -zrem"} {
 		if _, err := r.Do(strings.Fields(l)...); err != nil {
 			t.Fatal(err)
 		}
 	}
 	a := startAgent(t, r.URL(), func(cfg *Config) { cfg.RedisAccess = redisbucket.Access{Username: "agent", Password: "pw"} }, c.addr)
-	eventually(t, "the right is named in the log", func() bool { return strings.Contains(a.log.String(), "ACL SETUSER agent +hdel") })
+	eventually(t, "the right is named in the log", func() bool { return strings.Contains(a.log.String(), "ACL SETUSER agent +zrem") })
 	if len(a.NotReady()) == 0 {
 		t.Error("it is ready")
 	}
-	if _, err := r.Do("ACL", "SETUSER", "agent", "+hdel"); err != nil {
+	if _, err := r.Do("ACL", "SETUSER", "agent", "+zrem"); err != nil {
 		t.Fatal(err)
 	}
 	a.ready(t)

@@ -181,7 +181,7 @@ func (a *agent) life(name string) quota.Micros {
 	if err != nil || len(keys) != 1 {
 		a.t.Fatalf("have the records %q of %s, %v", keys, name, err)
 	}
-	ttl, err := a.s.client.Load().HGet(a.t.Context(), keys[0], "ttl").Int64()
+	ttl, err := a.s.client.Load().HGet(a.t.Context(), "test:ttl", keys[0]).Int64()
 	if err != nil {
 		a.t.Fatal(err)
 	}

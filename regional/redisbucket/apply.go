@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -117,67 +115,4 @@ func applyArgs(incarnation string, ask *bucket.ApplyAsk) []any {
 		int64(a.Lease.Rate.Tokens), int64(a.Lease.Rate.Per), int64(a.Lease.Burst), int64(a.Credit), flag(a.Release),
 		st.Config, string(a.Key),
 	}, bucket.ModeStanding, st)
-}
-
-// bucketFields are the fields of a bucket that Read reads.
-var bucketFields = []string{"level", "at", "inc", "lease", "prefetched", "spent"}
-
-// Read returns the record of key as it is stored, without refilling it; ok is
-// false when there is none.
-func (s *Store) Read(ctx context.Context, key quota.Key) (rec bucket.Record, ok bool, err error) {
-	var fields []any
-	if s.cluster != nil {
-		fields, err = s.cluster.readBucket(ctx, key)
-	} else {
-		err = s.guard(ctx, "read", func(c *redis.Client) error {
-			fields, err = c.HMGet(ctx, s.bucketKey(key), bucketFields...).Result()
-			return err
-		})
-	}
-	if err != nil {
-		return rec, false, err
-	}
-	if len(fields) != len(bucketFields) || fields[0] == nil {
-		return rec, false, nil
-	}
-	text := func(i int) string { t, _ := fields[i].(string); return t }
-	level, err1 := strconv.ParseInt(text(0), 10, 64)
-	at, err2 := strconv.ParseInt(text(1), 10, 64)
-	rec = bucket.Record{Level: quota.Tokens(level), At: quota.Micros(at), Incarnation: text(2)}
-	err = errors.Join(err1, err2)
-	if slot := text(4); slot != "" {
-		_, bad := fmt.Sscanf(slot, "%d %d", &rec.Prefetched, &rec.PrefetchedUntil)
-		err = errors.Join(err, bad)
-	}
-	if spent := text(5); spent != "" {
-		n, bad := strconv.ParseInt(spent, 10, 64)
-		rec.Spent, err = quota.Tokens(n), errors.Join(err, bad)
-	}
-	if lease := text(3); lease != "" {
-		err = errors.Join(err, parseLease(lease, &rec))
-	}
-	if err != nil {
-		return rec, false, fmt.Errorf("read bucket %q: %w", key, err)
-	}
-	return rec, true, nil
-}
-
-// parseLease reads the lease field of a record, as apply.lua writes it.
-func parseLease(text string, rec *bucket.Record) error {
-	words := strings.Fields(text)
-	if len(words) != 7 {
-		return fmt.Errorf("lease field %q has %d words instead of 7", text, len(words))
-	}
-	var n [7]int64
-	for i, w := range words {
-		v, err := strconv.ParseInt(w, 10, 64)
-		if err != nil {
-			return fmt.Errorf("lease field %q: %w", text, err)
-		}
-		n[i] = v
-	}
-	rec.Session, rec.Epoch = quota.SessionID(n[0]), quota.Epoch(n[1])
-	rec.Lease = quota.Capacity{Rate: quota.Rate{Tokens: quota.Tokens(n[2]), Per: quota.Micros(n[3])}, Burst: quota.Tokens(n[4])}
-	rec.Surrendered, rec.Released, rec.Leaving = quota.Tokens(n[5]), n[6] == 1, n[6] == 2
-	return nil
 }

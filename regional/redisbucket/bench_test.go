@@ -52,12 +52,25 @@ func BenchmarkTakeParallel(b *testing.B) {
 	loop(b, s, of(state(b, s), ask("k", 1, full(per(1000, quota.Second, quota.MaxWhole)))), true)
 }
 
+// BenchmarkTakeManyKeys is 30 of 10,000 buckets in each call, so redis_us/op is mostly what records cost.
+func BenchmarkTakeManyKeys(b *testing.B) {
+	s := openAt(b, shared.URL(), nil)
+	st, share := state(b, s), full(per(1000, 3600*quota.Second, 1_000_000))
+	asks := make([]bucket.Ask, 10_000)
+	for i := range asks {
+		asks[i] = ask(quota.Key(fmt.Sprintf("api|user=%d", i)), 1, share)
+	}
+	resetStats(b)
+	for from := 0; b.Loop(); from = (from + 30) % (len(asks) - 30) {
+		take(b, s, of(st, asks[from:from+30]...))
+	}
+	reportRedisTime(b)
+}
+
 func loop(b *testing.B, s *Store, t enforce.Take, parallel bool) {
 	b.Helper()
 	b.ReportAllocs()
-	if _, err := shared.Do("CONFIG", "RESETSTAT"); err != nil {
-		b.Fatal(err)
-	}
+	resetStats(b)
 	one := func() {
 		if _, err := s.Take(context.Background(), t); err != nil {
 			b.Error(err)
@@ -76,6 +89,19 @@ func loop(b *testing.B, s *Store, t enforce.Take, parallel bool) {
 		}
 	}
 	b.StopTimer()
+	reportRedisTime(b)
+}
+
+func resetStats(b *testing.B) {
+	b.Helper()
+	if _, err := shared.Do("CONFIG", "RESETSTAT"); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// reportRedisTime reports how long the server needed for a script call since resetStats.
+func reportRedisTime(b *testing.B) {
+	b.Helper()
 	info, err := shared.Do("INFO", "commandstats")
 	if err != nil {
 		b.Fatal(err)

@@ -158,12 +158,12 @@ func TestCommandBudgetOfADecision(t *testing.T) {
 		over   bool
 		want   map[string]int
 	}{
-		{"one limit", []string{"user"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 2, "hset": 1, "pexpire": 1}},
-		{"two descriptors", []string{"user", "ip"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 3, "hset": 2, "pexpire": 2}},
-		{"two limits of one rule", []string{"two"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 3, "hset": 2, "pexpire": 2}},
-		{"the same descriptor twice", []string{"user", "user"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 2, "hset": 1, "pexpire": 1}},
-		{"a denial writes nothing", []string{"user", "spent"}, true, map[string]int{"evalsha": 1, "time": 1, "hmget": 3}},
-		{"a shadow rule beside it", []string{"user", "dark"}, false, map[string]int{"evalsha": 2, "time": 2, "hmget": 4, "hset": 2, "pexpire": 2}},
+		{"one limit", []string{"user"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 1, "get": 1, "set": 1}},
+		{"two descriptors", []string{"user", "ip"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 1, "get": 2, "set": 2}},
+		{"two limits of one rule", []string{"two"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 1, "get": 2, "set": 2}},
+		{"the same descriptor twice", []string{"user", "user"}, false, map[string]int{"evalsha": 1, "time": 1, "hmget": 1, "get": 1, "set": 1}},
+		{"a denial writes nothing", []string{"user", "spent"}, true, map[string]int{"evalsha": 1, "time": 1, "hmget": 1, "get": 2}},
+		{"a shadow rule beside it", []string{"user", "dark"}, false, map[string]int{"evalsha": 2, "time": 2, "hmget": 2, "get": 2, "set": 2}},
 		{"nothing to count", []string{"zero", "free", "nobody"}, true, map[string]int{}},
 	} {
 		before := executed(t, r)

@@ -2,9 +2,7 @@ package redisbucket
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/redis/go-redis/v9"
 
@@ -88,25 +86,13 @@ func (c *clustered) apply(ctx context.Context, incarnation string, asks []bucket
 	return cmds, nil
 }
 
-// readBucket is Store.Read for a cluster. It returns the region's time and incarnation.
-func (c *clustered) readBucket(ctx context.Context, key quota.Key) (fields []any, err error) {
-	p := partitionOf(key)
-	err = c.guard(ctx, "read", p, func() error {
-		fields, err = c.client.HMGet(ctx, c.bucketKey(key), bucketFields...).Result()
-		return err
-	})
-	v := c.view.Load()
-	if err != nil || v == nil || len(fields) != len(bucketFields) || fields[1] == nil {
-		return fields, err
+// inRegion returns a record of partition p with the region's time and incarnation.
+func (c *clustered) inRegion(p int, rec bucket.Record) bucket.Record {
+	if v := c.view.Load(); v != nil {
+		rec.At -= v.parts[p].high
+		if rec.Incarnation == v.parts[p].incarnation {
+			rec.Incarnation = v.incarnation
+		}
 	}
-	text, _ := fields[1].(string)
-	at, err := strconv.ParseInt(text, 10, 64)
-	if err != nil {
-		return nil, errors.Join(enforce.ErrStoreDown, err)
-	}
-	fields[1] = strconv.FormatInt(at-int64(v.parts[p].high), 10)
-	if fields[2] == v.parts[p].incarnation {
-		fields[2] = v.incarnation
-	}
-	return fields, nil
+	return rec
 }

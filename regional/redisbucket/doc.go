@@ -10,10 +10,13 @@
 //	<prefix>state           hash: incarnation, session, deadline, versions
 //	<prefix>config          the adopted configuration, as its adopter encoded it
 //	<prefix>config:prev     the one before it
-//	<prefix>b:{<key>}       hash: level, at, inc; prefetched = "tokens until";
-//	                        and with a lease: life, see leased, and
-//	                        lease = "session epoch rate per burst surrendered released"
+//	<prefix>b:{<key>}       string: "level at incarnation", and those of these fields that it needs:
+//	                        |prefetched=tokens until
+//	                        |lease=session epoch rate per burst surrendered released
 //	                        (released is 2 while the lease of a sliding window is leaving)
+//	                        |life=milliseconds, see leased
+//	                        |spent=tokens, of a fixed window
+//	                        |log=..., of a sliding window: see window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
 //
@@ -52,7 +55,7 @@
 //
 //	<prefix>{<tag>}state    as above, and node, of
 //	<prefix>{<tag>}b:<key>  the buckets of the keys whose hash is that partition's: as
-//	                        above, and refunded, the time of the last refund
+//	                        above, and the fields refunded and given: see refund.lua
 //	<prefix>{0}config...    the configuration, in partition 0 alone (its tag may be another number)
 //
 // Each partition has a copy of the region's state. The copies need no consensus:

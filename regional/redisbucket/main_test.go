@@ -156,14 +156,15 @@ func eventually(tb testing.TB, what string, ok func() bool) {
 }
 
 // withTestClock puts a clock that the test sets in the place of TIME, and a field
-// of the record in the place of its lifetime. Only tests can: no argument of a
-// script is a time.
+// of the hash test:ttl in the place of a record's lifetime. Only tests can: no argument
+// of a script is a time.
 func withTestClock(source string) string {
 	for _, r := range [][2]string{
 		{"redis.call('TIME')", "redis.call('HMGET', 'test:clock', 's', 'us')"},
-		{"call('PEXPIRE', key, ttl)", "call('HSET', key, 'ttl', ttl)"},
-		{"call('PEXPIRE', key, r[2], 'NX')", "call('HSETNX', key, 'ttl', r[2])"},
-		{"call('PERSIST', key)", "call('HDEL', key, 'ttl')"},
+		{"call('PEXPIRE', key, fields.life, 'NX')", "call('HSETNX', 'test:ttl', key, fields.life)"},
+		{"call('SET', key, text, ...)", `call('SET', key, text)
+			local option, ttl = ...
+			if ttl then call('HSET', 'test:ttl', key, ttl) elseif not option then call('HDEL', 'test:ttl', key) end`},
 	} {
 		source = strings.ReplaceAll(source, r[0], r[1])
 	}

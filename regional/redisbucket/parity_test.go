@@ -392,11 +392,15 @@ func (w *twins) compare() {
 // compareLife compares how long a record lives. One that is kept has no lifetime, until its
 // session is over.
 func (w *twins) compareLife(key quota.Key) {
-	fields, err := w.real.client.Load().HMGet(w.ctx, w.real.bucketKey(key), "ttl", "life").Result()
+	fields, err := w.real.client.Load().HMGet(w.ctx, "test:ttl", w.real.bucketKey(key)).Result()
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	ttl, life := fields[0], fields[1]
+	life, err := storedField(w.real, key, "life")
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	ttl := fields[0]
 	left, kept := w.ref.Life(key), w.ref.Kept(key)
 	if kept && ttl == nil {
 		ttl = life

@@ -34,10 +34,10 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		sc.all = append(sc.all, s)
 		return s
 	}
-	sc.take = one(here, "region", "bucket", "window", "take")
-	sc.charge = one(here, "region", "bucket", "window", "charge")
-	sc.apply = one(here, "region", "bucket", "window", "apply")
-	sc.tidy = one(here, "tidy")
+	sc.take = one(here, "region", "record", "bucket", "window", "take")
+	sc.charge = one(here, "region", "record", "bucket", "window", "charge")
+	sc.apply = one(here, "region", "record", "bucket", "window", "apply")
+	sc.tidy = one(here, "record", "tidy")
 	sc.incarnate = one(arrive, "incarnate")
 	sc.state = one("state")
 	sc.renew = one(here, "renew")
@@ -49,7 +49,7 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		sc.part = one("part")
 		sc.seal = one("seal")
 		sc.version = one(here, "version")
-		sc.refund = one(here, "region", "bucket", "window", "refund")
+		sc.refund = one(here, "region", "record", "bucket", "window", "refund")
 	}
 	return sc
 }

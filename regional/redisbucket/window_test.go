@@ -65,7 +65,7 @@ func TestLongWindowsEqualReference(t *testing.T) {
 
 // compareLog compares what is stored of a sliding window.
 func (w *twins) compareLog(key quota.Key) {
-	text, err := w.real.client.Load().HGet(w.ctx, w.real.bucketKey(key), "log").Result()
+	text, err := storedField(w.real, key, "log")
 	if err != nil {
 		w.t.Fatal(err)
 	}

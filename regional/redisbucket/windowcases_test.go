@@ -54,7 +54,7 @@ func (r *inRedis) take(cost uint64) (bool, bucket.Verdict) {
 }
 
 func (r *inRedis) life() quota.Micros {
-	ms, err := r.s.client.Load().HGet(context.Background(), r.s.bucketKey(sliding), "ttl").Int64()
+	ms, err := r.s.client.Load().HGet(context.Background(), "test:ttl", r.s.bucketKey(sliding)).Int64()
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -7,7 +7,7 @@
 --   -3 older epoch, -4 applied, but more is prefetched than the lease allows, -5 other configuration.
 local _, sender, epoch, rate, per, burst, credit, release, version, name = unpack(ARGV)
 local s = share(11)
-local key, level, at, found, void, last, surrendered, f, free = KEYS[2]
+local key, level, at, fields, last, surrendered, f, free = KEYS[2]
 local prefetched, till = 0, 0
 if s.sliding then
   f = frame(key, s, burst + 0, credit + 0)
@@ -15,7 +15,7 @@ if s.sliding then
   free = awaits(f, 1)
   last, surrendered = f.last, part > 0 and math.min(f.sum, MAX - 1000000) + 1000000 - part or f.sum
 else
-  level, _, at, _, _, _, _, _, found, void, last, _, surrendered, prefetched, till = look(key, s)
+  level, _, at, _, _, _, _, _, _, fields, last, _, surrendered, prefetched, till = look(key, s)
 end
 -- Whether agents have prefetched more than the lease allows.
 local function unsettled() return high < till and prefetched > burst + 0 end
@@ -49,17 +49,17 @@ end
 if release == '0' then lease = rate .. ' ' .. per .. ' ' .. burst
 elseif s.lasts > 0 then lease = int(s.burst) .. ' 0 ' .. int(prefetched) end -- the share, and what was spent
 local ttl = lifetime(s, level, s.rate, s.per, s.burst, true, 0)
--- Drop the unspent time: at a higher rate it would give too many tokens.
-call('HSET', key, 'level', int(level), 'at', int(at), 'inc', inc, 'life', ttl, 'lease',
-  session .. ' ' .. epoch .. ' ' .. lease .. ' ' .. int(surrendered) .. ' ' .. release)
-if void and not found then call('HDEL', key, 'prefetched', 'spent') end -- of another incarnation
+fields.lease = session .. ' ' .. epoch .. ' ' .. lease .. ' ' .. int(surrendered) .. ' ' .. release
+-- Both writes drop the unspent time: at a higher rate it would give too many tokens.
 if release == '1' or s.lasts > 0 then
+  fields.life = nil
+  write(key, level, at, inc, fields, 'PX', ttl)
   call('ZREM', KEYS[3], name)
-  call('PEXPIRE', key, ttl)
 else
   -- A missing record counts as a share that is awake. So this one gets its lifetime only when the
   -- session is over: see tidy.lua.
-  call('PERSIST', key)
+  fields.life = ttl
+  write(key, level, at, inc, fields)
   call('ZADD', KEYS[3], session, name)
 end
 return { unsettled() and -4 or 1, surrendered }

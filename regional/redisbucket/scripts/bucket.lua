@@ -81,57 +81,58 @@ end
 -- fixed is look for a fixed window: see fixedBalance in package bucket. In the place of the prefetched
 -- tokens it returns what was spent.
 local function fixed(key, s)
-  local r = call('HMGET', key, 'level', 'at', 'inc', 'lease', 'spent')
-  local found, now, level, spent, kept, void, last, surrendered = r[3] == inc, now, s.base, 0, false, false, nil, nil
+  local had, at, of, fields = read(key)
+  local found, now, level, spent, kept, last, surrendered = of == inc, now, s.base, 0, false, nil, nil
   local epoch, leased, lper, wide
   local returned = 0 -- what was spent before a release, and given back since
   if found then
-    if r[4] then
+    level, at, spent = had + 0, at + 0, (fields.spent or 0) + 0
+    if fields.lease then
       local ses, back, released
-      ses, epoch, leased, lper, wide, back, released = string.match(r[4], '^(%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d)$')
+      ses, epoch, leased, lper, wide, back, released = string.match(fields.lease, '^(%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d)$')
       if session ~= '0' and ses == session then last, surrendered = epoch + 0, back end
       kept = session == '0' or floor(session / 100000) == floor(ses / 100000) -- quota.SessionID.Life
-      if kept and released == '1' and leased + 0 <= s.burst then returned = math.max(0, wide - (r[5] or 0)) end
+      if kept and released == '1' and leased + 0 <= s.burst then returned = math.max(0, wide - spent) end
       kept = kept and released == '0'
-      void = released == '0' and not kept
     end
-    level, spent = r[1] + 0, (r[5] or 0) + 0
-    if r[2] + 0 <= s.since and not kept then level = math.min(level, s.base + returned) end
+    if at <= s.since and not kept then level = math.min(level, s.base + returned) end
     if not kept then level = math.min(level, s.burst + returned) end
-    now = math.max(now, r[2] + 0)
+    now = math.max(now, at)
+  else
+    fields = {}
   end
-  void = not found and (r[4] or r[5])
   if not live and s.mode > '1' then
-    return level, 0, now, s.mode == '2' and DENIED or ALLOWED, s.rate, s.per, s.burst, 0, found, void, last, 0, surrendered, spent, 0
+    return level, 0, now, s.mode == '2' and DENIED or ALLOWED, s.rate, s.per, s.burst, 0, found, fields, last, 0, surrendered, spent, 0
   elseif kept then
-    return level, 0, now, live and LEASE or HOLD, leased + 0, lper + 0, wide + 0, last or 0, found, void, last, 0, surrendered, spent, 0
+    return level, 0, now, live and LEASE or HOLD, leased + 0, lper + 0, wide + 0, last or 0, found, fields, last, 0, surrendered, spent, 0
   elseif s.burst <= 0 then
-    return level, 0, now, NOTHING, 0, s.per, 0, 0, found, void, last, 0, surrendered, spent, 0
+    return level, 0, now, NOTHING, 0, s.per, 0, 0, found, fields, last, 0, surrendered, spent, 0
   end
-  return level, 0, now, STANDING, s.rate, s.per, s.burst, 0, found, void, last, 0, surrendered, spent, 0
+  return level, 0, now, STANDING, s.rate, s.per, s.burst, 0, found, fields, last, 0, surrendered, spent, 0
 end
 
 -- look reads and refills the bucket of key, with the standing share s. It returns
 --   level, unspent, and the time they refer to;
 --   holding, and the rate, per, burst and epoch in force;
---   for a write: found: there is a record of this incarnation; void: it has a lease of an older
---     session whose shares have all woken; last: the epoch of its lease if that is of the region's
---     session; asleep: how long the standing share still sleeps, math.huge with a lease of the
---     region's session;
+--   for a write: found: there is a record of this incarnation; fields: its named fields that can
+--     still be in force; last: the epoch of its lease if that is of the region's session; asleep: how
+--     long the standing share still sleeps, math.huge with a lease of the region's session;
 --   for apply: surrendered, the lease's stored answer;
 --   the prefetched tokens, and until when they count.
 local function look(key, s)
   if s.lasts > 0 then return fixed(key, s) end
   local now, mode, rate, per, burst = now, s.mode, s.rate, s.per, s.burst
-  local r = call('HMGET', key, 'level', 'at', 'inc', 'lease', 'prefetched')
-  local found, lease, last, surrendered = r[3] == inc, r[4], nil, nil
+  local level, at, of, fields = read(key)
+  local found = of == inc
+  if found then level, at = level + 0, at + 0 else fields = {} end
+  local lease, last, surrendered = fields.lease, nil, nil
   local prefetched, till = 0, 0
-  if found and r[5] then
-    prefetched, till = string.match(r[5], '^(%d+) (%d+)$')
+  if fields.prefetched then
+    prefetched, till = string.match(fields.prefetched, '^(%d+) (%d+)$')
     prefetched, till = prefetched + 0, till + 0
   end
   local mine, held, wake, lrate, lburst = false, false, 0, 0, 0
-  if found and lease then
+  if lease then
     local ses, epoch, leased, lper, wide, back, released = string.match(lease, '^(%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d)$')
     mine = session ~= '0' and ses == session
     if mine then last, surrendered = epoch + 0, back end
@@ -139,11 +140,10 @@ local function look(key, s)
       leased, lper, wide, held = leased + 0, lper + 0, wide + 0, mine
       lrate, lburst = inperiod(leased, lper, per), wide
       if mine and (live or mode == '1' and lrate >= rate and lburst >= burst) then
-        local at = r[2] + 0
         if now < at then now = at end
-        local level, unspent = accrue(r[1] + 0, at, now, leased, lper, wide, prefetched, till)
+        local level, unspent = accrue(level, at, now, leased, lper, wide, prefetched, till)
         return level, unspent, now, live and LEASE or HOLD, leased, lper, wide, last,
-          found, false, last, math.huge, surrendered, prefetched, till
+          found, fields, last, math.huge, surrendered, prefetched, till
       end
       -- This includes a lease that covers the share, because the share may grow.
       wake, lrate, lburst = wakes(mine), math.min(lrate, rate), math.min(lburst, burst)
@@ -151,7 +151,7 @@ local function look(key, s)
   end
 
   local asleep = math.max(0, wake - high)
-  local void = lease and not mine and high >= wakes(false)
+  if lease and not mine and high >= wakes(false) then fields.lease, fields.life = nil, nil end -- all its shares have woken
   if asleep > 0 then rate, burst = lrate, lburst end
   if held then asleep = math.huge end
   local holding = STANDING
@@ -159,10 +159,9 @@ local function look(key, s)
   elseif not live and mode == '3' then holding = ALLOWED
   elseif burst <= 0 then holding, rate, burst = NOTHING, 0, 0 end
   if not found then
-    local level = refill(s.base, now - s.from, rate, per, burst)
-    return level, 0, now, holding, rate, per, burst, 0, false, lease or r[5], nil, 0, nil, prefetched, till
+    level = refill(s.base, now - s.from, rate, per, burst)
+    return level, 0, now, holding, rate, per, burst, 0, false, fields, nil, 0, nil, prefetched, till
   end
-  local level, at = r[1] + 0, r[2] + 0
   if now < at then now = at end
   -- The share may have been smaller before since, and may have cut more.
   if at < s.since then
@@ -180,7 +179,7 @@ local function look(key, s)
   if level > burst then level = burst end
   local unspent
   level, unspent = accrue(level, at, now, rate, per, burst, prefetched, till)
-  return level, unspent, now, holding, rate, per, burst, 0, found, void, last, asleep, surrendered, prefetched, till
+  return level, unspent, now, holding, rate, per, burst, 0, found, fields, last, asleep, surrendered, prefetched, till
 end
 
 -- Microseconds until a bucket is full, 20 years if it never is.
@@ -213,20 +212,13 @@ local function spend(spent, was, level)
   return math.min(spent + (math.min(was, 0) - math.min(level, 0)), MAX)
 end
 
--- store writes a bucket. fresh: there is no record of this incarnation. void: the record has fields
--- that can never be in force again. ttl and kept: see lifetime. spent is for a fixed window.
-local function store(key, level, at, fresh, void, ttl, kept, spent)
-  if spent then call('HSET', key, 'spent', int(spent)) end
+-- store writes a bucket. fields: see look. ttl and kept: see lifetime. spent is for a fixed window.
+local function store(key, level, at, fields, ttl, kept, spent)
+  if spent then fields.spent = int(spent) end
   if kept then
-    call('HSET', key, 'level', int(level), 'at', int(at), 'life', ttl)
-    return
-  end
-  if fresh then
-    call('HSET', key, 'level', int(level), 'at', int(at), 'inc', inc)
+    fields.life = ttl
+    write(key, level, at, inc, fields, 'KEEPTTL')
   else
-    call('HSET', key, 'level', int(level), 'at', int(at))
+    write(key, level, at, inc, fields, 'PX', ttl)
   end
-  if void and fresh then call('HDEL', key, 'lease', 'prefetched')
-  elseif void then call('HDEL', key, 'lease') end
-  call('PEXPIRE', key, ttl)
 end

@@ -10,10 +10,10 @@ for i = 2, #KEYS do
     occupy(f, f.at, tokens)
     keep(f)
   else
-    local was, unspent, at, _, rate, per, burst, _, found, void, last, asleep, _, spent = look(key, s)
+    local was, unspent, at, _, rate, per, burst, _, _, fields, last, asleep, _, spent = look(key, s)
     local level = math.max(was - tokens, -MAX)
     local ttl, kept = lifetime(s, level, rate, per, burst, last, asleep)
-    store(key, level, at - unspent, not found, void, ttl, kept, s.lasts > 0 and spend(spent, was, level))
+    store(key, level, at - unspent, fields, ttl, kept, s.lasts > 0 and spend(spent, was, level))
   end
 end
 return { 1 }

@@ -14,5 +14,6 @@ end
 -- If the clock is further behind what the region has seen, it is wrong, or it was before.
 local BEHIND = 1000000 -- bucket.MaxBehind
 
--- Writes an integer without exponent or fraction.
-local function int(x) return format('%.0f', x) end
+-- Writes an integer without exponent or fraction. %d is faster, but has only 32 bits in a 32-bit Redis.
+local WHOLE = format('%d', MAX) == '9007199254740991' and '%d' or '%.0f'
+local function int(x) return format(WHOLE, x) end

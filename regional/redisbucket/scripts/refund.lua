@@ -40,25 +40,24 @@ for i = 2, #KEYS do
       keep(f)
     end
   else
-    local level, unspent, at, _, rate, per, burst, epoch, found, void, last, asleep, _, spent = look(key, s)
+    local level, unspent, at, _, rate, per, burst, epoch, found, fields, last, asleep, _, spent = look(key, s)
     -- If the clock is behind the time of the charge, it is not known what was gained since.
     if found and epoch == leased + 0 and now >= charged then
       local gained = 0
       if rate > 0 and per > 0 then gained = widediv(rate, now - charged, per) + 1 end -- the fraction it had
-      local marks = call('HMGET', key, 'refunded', 'given')
-      local other = marks[1]
+      local other = fields.refunded
       if not other or other + 0 < charged then
         gained = math.max(0, gained - math.max(0, burst - before))
       end
       tokens = s.lasts > 0 and math.min(tokens, spent) or math.min(tokens - gained, burst - level)
-      if marks[2] and marks[2] + 0 >= charged then tokens = 0 end
+      if fields.given and fields.given + 0 >= charged then tokens = 0 end
       if tokens > 0 then
         n = n + 1
         level = level + tokens
         if level >= burst then unspent = 0 end
-        call('HSET', key, 'refunded', int(now))
+        fields.refunded = int(now)
         local ttl, kept = lifetime(s, level, rate, per, burst, last, asleep)
-        store(key, level, at - unspent, false, void, ttl, kept, s.lasts > 0 and spent - tokens)
+        store(key, level, at - unspent, fields, ttl, kept, s.lasts > 0 and spent - tokens)
       end
     end
   end

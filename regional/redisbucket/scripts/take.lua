@@ -65,7 +65,7 @@ local function prefetch(level, w, want)
   if part < floor(gain / 2) then return 0, 0 end
   local g = math.min(want, level - floor(w[7] / 2), part - prefetched, gain - prefetched)
   if g <= 0 or g < floor(want / 4) then return 0, 0 end
-  w.prefetched = int(prefetched + g) .. ' ' .. int(open and earlier.till or ends)
+  w[4].prefetched = int(prefetched + g) .. ' ' .. int(open and earlier.till or ends)
   return g, ends - t
 end
 
@@ -105,9 +105,9 @@ while a <= words do
     key = before + i
     local s = shares[ARGV[a] + 0]
     a = a + 1
-    local unspent, at, holding, rate, per, burst, epoch, found, void, last, asleep, prefetched, till, f, _
+    local unspent, at, holding, rate, per, burst, epoch, found, fields, last, asleep, prefetched, till, f, _
     if not s.sliding then
-      level[i], unspent, at, holding, rate, per, burst, epoch, found, void, last, asleep, _, prefetched, till = look(KEYS[key], s)
+      level[i], unspent, at, holding, rate, per, burst, epoch, found, fields, last, asleep, _, prefetched, till = look(KEYS[key], s)
     else
       f, sliding = frame(KEYS[key], s), true
       level[i], unspent, at, holding, rate, per, burst, epoch, found = f.level, 0, 0, f.holding, 0, f.length, f.burst, f.epoch, f.found
@@ -129,7 +129,7 @@ while a <= words do
       reply[n + 1], reply[n + 2], reply[n + 3], reply[n + 4] = rate, per, burst, epoch
       n = n + 4
     end
-    writes[i] = { level[i], at - unspent, not found, void, rate, per, burst, s, last, holding, asleep, unspent }
+    writes[i] = { level[i], at - unspent, not found, fields, rate, per, burst, s, last, holding, asleep, unspent }
     if s.lasts > 0 then writes[i].spent = prefetched elseif held then writes[i].held = held end
     if prefetches and prefetched then writes[i].earlier = { at = at, prefetched = prefetched, till = till } end
     if f then
@@ -182,9 +182,8 @@ while a <= words do
       keep(w.f)
     elseif level[i] ~= w[1] or w[13] then
       local ttl, kept = lifetime(w[8], level[i], w[5], w[6], w[7], w[9], w[11])
-      store(KEYS[before + i], level[i], w[2], w[3], w[4], ttl, kept, w.spent)
-      if w.prefetched then call('HSET', KEYS[before + i], 'prefetched', w.prefetched) end
-      if w[14] and apart then call('HSET', KEYS[before + i], 'given', int(high)) end
+      if w[14] and apart then w[4].given = int(high) end
+      store(KEYS[before + i], level[i], w[2], w[4], ttl, kept, w.spent)
     end
   end
   before = before + buckets

@@ -1,6 +1,6 @@
 -- Sliding windows, for the scripts that touch buckets: see Log in package bucket.
 --
--- The record of such a bucket has no level. Its field log says what uses the slots:
+-- The record of such a bucket has the level 0. Its field log says what uses the slots:
 --
 --   sum newest cost time cost;time cost;...
 --
@@ -61,14 +61,15 @@ end
 -- s.since, the slots that others may have used count as in use: see slidingBalance and unknownSlots
 -- in package bucket. burst and credit are those of a lease to apply, if there is one.
 local function frame(key, s, burst, credit)
-  local r = call('HMGET', key, 'at', 'inc', 'lease', 'log')
-  local found, lease, since = r[2] == inc, r[3], s.since
+  local _, at, of, fields = read(key)
+  local found, since = of == inc, s.since
+  local lease = found and fields.lease
   local f = { key = key, length = s.per, at = now, found = found, lease = lease, sum = 0, newest = 0, cost = 0, others = '' }
   if found then
-    local sum, newest, cost, others = string.match(r[4], '^(%d+) (%d+) (%d+) (.*)$')
-    f.at, f.sum, f.newest, f.cost, f.others = math.max(now, r[1] + 0), sum + 0, newest + 0, cost + 0, others
+    local sum, newest, cost, others = string.match(fields.log, '^(%d+) (%d+) (%d+) (.*)$')
+    f.at, f.sum, f.newest, f.cost, f.others = math.max(now, at + 0), sum + 0, newest + 0, cost + 0, others
   end
-  local unknown = not found or r[1] + 0 < since
+  local unknown = not found or at + 0 < since
   if unknown and f.at < since then f.at = since end
   -- Drop the entries that are older than the window.
   local limit, from = f.at - f.length, 1
@@ -85,7 +86,7 @@ local function frame(key, s, burst, credit)
   if not live and s.mode == '2' then f.holding = DENIED
   elseif not live and s.mode == '3' then f.holding = ALLOWED
   elseif s.burst <= 0 then f.holding, f.burst = NOTHING, 0 end
-  if found and lease and session ~= '0' then
+  if lease and session ~= '0' then
     local ses, epoch, burst, released = string.match(lease, '^(%d+) (%d+) %d+ %d+ (%d+) %d+ (%d)$')
     if ses == session then
       f.last = epoch + 0
@@ -106,17 +107,11 @@ end
 
 -- keep writes a bucket. lease is the text of a new lease, nil if it does not change.
 local function keep(f, lease)
-  local key, leased = f.key, lease or f.last
-  call('HSET', key, 'level', '0', 'at', int(f.at), 'inc', inc,
-    'log', int(f.sum) .. ' ' .. int(f.newest) .. ' ' .. int(f.cost) .. ' ' .. f.others)
-  if lease then
-    call('HSET', key, 'lease', lease)
-  elseif f.lease and not f.last then
-    call('HDEL', key, 'lease') -- of an older session: it can never be in force again
-  end
+  lease = lease or f.last and f.lease -- one of an older session can never be in force again
+  local log = int(f.sum) .. ' ' .. int(f.newest) .. ' ' .. int(f.cost) .. ' ' .. f.others
   -- The record lives until all slots are free, and an hour longer with a lease.
   local life = f.at - now + over(f) + 1000000
-  if leased then life = life + 3600000000 end
+  if lease then life = life + 3600000000 end
   local ttl = int(math.ceil(math.min(life, 630720000000000) / 1000))
-  call('PEXPIRE', key, ttl)
+  write(f.key, 0, f.at, inc, { lease = lease, log = log }, 'PX', ttl)
 end
