@@ -43,5 +43,14 @@ var adapterMutants = []Mutant{
 			New:  "if false {",
 		}},
 		Test: Test{"regional", "TestRedisGetsBackTheRulesThatItLost"},
+	}, {
+		Name:   "record-of-a-lease-expires",
+		Breaks: "A decision gives the record of a lease a lifetime in Redis. When the record is gone, a sleeping share counts as awake.",
+		Edits: []Edit{{
+			File: "regional/redisbucket/scripts/bucket.lua",
+			Old:  "fields, 'KEEPTTL')",
+			New:  "fields, 'PX', ttl)",
+		}},
+		Test: Test{"regional/redisbucket", "TestRecordsGetALifetimeAfterTheirSession"},
 	},
 }

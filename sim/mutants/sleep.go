@@ -175,5 +175,23 @@ var sleepMutants = []Mutant{
 			New:  "",
 		}},
 		Test: Test{"coordinator/planner", "TestNoShareIsPutToSleepWhereAgentsDoNotHearOfIt"},
+	}, {
+		Name:   "two-answers-one-receipt",
+		Breaks: "The answers to a repeated request have the same receipt. So the leader thinks that a share sleeps for longer than it does.",
+		Edits: []Edit{{
+			File: "coordinator/planner/sync.go",
+			Old:  "	t.receipt++\n",
+			New:  "	t.receipt = t.number<<40 + req.Seq\n",
+		}},
+		Test: Test{"coordinator/planner", "TestARepeatedRequestGivesNoMoreTrust"},
+	}, {
+		Name:   "receipts-begin-again",
+		Breaks: "A new leader takes the receipt of an earlier leader for one of its own.",
+		Edits: []Edit{{
+			File: "coordinator/planner/term.go",
+			Old:  " receipt: number << 40,",
+			New:  "",
+		}},
+		Test: Test{"coordinator/planner", "TestARepeatedRequestGivesNoMoreTrust"},
 	},
 }

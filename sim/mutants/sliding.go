@@ -91,5 +91,14 @@ var slidingMutants = []Mutant{
 			New:  "		if false {\n",
 		}},
 		Test: Test{"regional/bucket", "TestALeaseIsAppliedByTheConfigurationInForce"},
+	}, {
+		Name:   "old-slots-come-again",
+		Breaks: "A sliding window is lowered while a region is away, and raised again. The slots that this region has used count as free.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/config.go",
+			Old:  "	if a.sliding() > 0 || next.Excess",
+			New:  "	if a.sliding() > 0 {\n		a.base = max(a.base, a.split.Limit.Burst)\n	} else if next.Excess",
+		}},
+		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotFreeTheSlotsOfAnOldShare"},
 	},
 }
