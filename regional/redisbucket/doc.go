@@ -14,7 +14,7 @@
 //	                        |prefetched=tokens until
 //	                        |lease=session epoch rate per burst surrendered released
 //	                        (released is 2 while the lease of a sliding window is leaving)
-//	                        |life=milliseconds, see leased
+//	                        |life=milliseconds that it lives after the session of its lease
 //	                        |spent=tokens, of a fixed window
 //	                        |log=..., of a sliding window: see window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
@@ -55,7 +55,8 @@
 //
 //	<prefix>{<tag>}state    as above, and node, of
 //	<prefix>{<tag>}b:<key>  the buckets of the keys whose hash is that partition's: as
-//	                        above, and the fields refunded and given: see refund.lua
+//	                        above, and |refunded=, the time of the last refund, and |given=, the
+//	                        last time when a request gave tokens back
 //	<prefix>{0}config...    the configuration, in partition 0 alone (its tag may be another number)
 //
 // Each partition has a copy of the region's state. The copies need no consensus:

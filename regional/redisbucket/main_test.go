@@ -164,7 +164,7 @@ func withTestClock(source string) string {
 		{"call('PEXPIRE', key, fields.life, 'NX')", "call('HSETNX', 'test:ttl', key, fields.life)"},
 		{"call('SET', key, text, ...)", `call('SET', key, text)
 			local option, ttl = ...
-			if ttl then call('HSET', 'test:ttl', key, ttl) elseif not option then call('HDEL', 'test:ttl', key) end`},
+			if option == 'PX' then call('HSET', 'test:ttl', key, ttl) elseif option ~= 'KEEPTTL' then call('HDEL', 'test:ttl', key) end`},
 	} {
 		source = strings.ReplaceAll(source, r[0], r[1])
 	}

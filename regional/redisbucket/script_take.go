@@ -42,7 +42,7 @@ type bucketParams struct {
 	settle   bool
 }
 
-// words returns the parameters in the order in which share in bucket.lua names them. later is added to
+// words returns the parameters in the order in which share in region.lua names them. later is added to
 // times.
 func (p *bucketParams) words(later quota.Micros) [13]int64 {
 	st, debt := &p.standing, int64(p.debt)

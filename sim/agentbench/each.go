@@ -29,17 +29,16 @@ local levels, ok = {}, 1
 for i = 2, #KEYS do
   local a = 3 + (i - 2) * 4
   local cost, rate, per, burst = ARGV[a] + 0, ARGV[a + 1] + 0, ARGV[a + 2] + 0, ARGV[a + 3] + 0
-  local r = redis.call('HMGET', KEYS[i], 'level', 'at')
+  local had, at = string.match(redis.call('GET', KEYS[i]) or '', '(%S+) (%S+)')
   local level = burst
-  if r[1] then level = math.min(burst, r[1] + math.floor((now - r[2]) * rate / per)) end
+  if had then level = math.min(burst, had + math.floor((now - at) * rate / per)) end
   if level < cost then ok = 0 end
   levels[i - 1] = level
 end
 if ok == 1 then
   for i = 2, #KEYS do
     local level = levels[i - 1] - ARGV[3 + (i - 2) * 4]
-    redis.call('HSET', KEYS[i], 'level', string.format('%.0f', level), 'at', string.format('%.0f', now))
-    redis.call('PEXPIRE', KEYS[i], 60000)
+    redis.call('SET', KEYS[i], string.format('%d %d', level, now), 'PX', '60000')
     levels[i - 1] = level
   end
 end

@@ -81,8 +81,8 @@ end
 -- fixed is look for a fixed window: see fixedBalance in package bucket. In the place of the prefetched
 -- tokens it returns what was spent.
 local function fixed(key, s)
-  local had, at, of, fields = read(key)
-  local found, now, level, spent, kept, last, surrendered = of == inc, now, s.base, 0, false, nil, nil
+  local had, at, incarnation, fields = read(key)
+  local found, now, level, spent, kept, last, surrendered = incarnation == inc, now, s.base, 0, false, nil, nil
   local epoch, leased, lper, wide
   local returned = 0 -- what was spent before a release, and given back since
   if found then
@@ -114,16 +114,17 @@ end
 -- look reads and refills the bucket of key, with the standing share s. It returns
 --   level, unspent, and the time they refer to;
 --   holding, and the rate, per, burst and epoch in force;
---   for a write: found: there is a record of this incarnation; fields: its named fields that can
---     still be in force; last: the epoch of its lease if that is of the region's session; asleep: how
---     long the standing share still sleeps, math.huge with a lease of the region's session;
+--   for a write: found: there is a record of this incarnation; fields: its named fields, which the
+--     caller may change and passes to store; last: the epoch of its lease if that is of the region's
+--     session; asleep: how long the standing share still sleeps, math.huge with a lease of the
+--     region's session;
 --   for apply: surrendered, the lease's stored answer;
 --   the prefetched tokens, and until when they count.
 local function look(key, s)
   if s.lasts > 0 then return fixed(key, s) end
   local now, mode, rate, per, burst = now, s.mode, s.rate, s.per, s.burst
-  local level, at, of, fields = read(key)
-  local found = of == inc
+  local level, at, incarnation, fields = read(key)
+  local found = incarnation == inc
   if found then level, at = level + 0, at + 0 else fields = {} end
   local lease, last, surrendered = fields.lease, nil, nil
   local prefetched, till = 0, 0
@@ -151,7 +152,8 @@ local function look(key, s)
   end
 
   local asleep = math.max(0, wake - high)
-  if lease and not mine and high >= wakes(false) then fields.lease, fields.life = nil, nil end -- all its shares have woken
+  -- A lease of an older session does not matter any more when the shares of that session have woken.
+  if lease and not mine and high >= wakes(false) then fields.lease, fields.life = nil, nil end
   if asleep > 0 then rate, burst = lrate, lburst end
   if held then asleep = math.huge end
   local holding = STANDING

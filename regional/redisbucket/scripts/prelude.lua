@@ -15,5 +15,5 @@ end
 local BEHIND = 1000000 -- bucket.MaxBehind
 
 -- Writes an integer without exponent or fraction. %d is faster, but has only 32 bits in a 32-bit Redis.
-local WHOLE = format('%d', MAX) == '9007199254740991' and '%d' or '%.0f'
-local function int(x) return format(WHOLE, x) end
+local INTEGER = format('%d', MAX) == '9007199254740991' and '%d' or '%.0f'
+local function int(x) return format(INTEGER, x) end

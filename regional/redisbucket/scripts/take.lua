@@ -65,7 +65,8 @@ local function prefetch(level, w, want)
   if part < floor(gain / 2) then return 0, 0 end
   local g = math.min(want, level - floor(w[7] / 2), part - prefetched, gain - prefetched)
   if g <= 0 or g < floor(want / 4) then return 0, 0 end
-  w[4].prefetched = int(prefetched + g) .. ' ' .. int(open and earlier.till or ends)
+  local fields = w[4]
+  fields.prefetched = int(prefetched + g) .. ' ' .. int(open and earlier.till or ends)
   return g, ends - t
 end
 
@@ -182,8 +183,9 @@ while a <= words do
       keep(w.f)
     elseif level[i] ~= w[1] or w[13] then
       local ttl, kept = lifetime(w[8], level[i], w[5], w[6], w[7], w[9], w[11])
-      if w[14] and apart then w[4].given = int(high) end
-      store(KEYS[before + i], level[i], w[2], w[4], ttl, kept, w.spent)
+      local fields = w[4]
+      if w[14] and apart then fields.given = int(high) end
+      store(KEYS[before + i], level[i], w[2], fields, ttl, kept, w.spent)
     end
   end
   before = before + buckets

@@ -61,8 +61,8 @@ end
 -- s.since, the slots that others may have used count as in use: see slidingBalance and unknownSlots
 -- in package bucket. burst and credit are those of a lease to apply, if there is one.
 local function frame(key, s, burst, credit)
-  local _, at, of, fields = read(key)
-  local found, since = of == inc, s.since
+  local _, at, incarnation, fields = read(key)
+  local found, since = incarnation == inc, s.since
   local lease = found and fields.lease
   local f = { key = key, length = s.per, at = now, found = found, lease = lease, sum = 0, newest = 0, cost = 0, others = '' }
   if found then
