@@ -12,7 +12,8 @@ import (
 
 // The customers of the swarm mostly ask for more than their limits, so its own check of wrong denials seldom applies. Here
 // they ask for half of their limits in the same worlds: without faults from the first request on, and after the faults have
-// ended. Each time less than 0.1 % of all requests may be denied wrongly, and 5 % of one customer's.
+// ended. In both cases less than 0.1 % of all requests may be denied wrongly. One customer may lose 5 % of his requests, one
+// more, and what the regions still owe for him.
 func TestHalfOfALimitIsServedInRandomWorlds(t *testing.T) {
 	seeds := uint64(40)
 	if os.Getenv("QUORATE_LONG") != "" {
@@ -50,7 +51,7 @@ func withoutFaults(p *Plan, load []Load, _ bool) (from quota.Micros) {
 	return p.Start
 }
 
-// afterFaults keeps the world's faults and storms for a minute. Then it waits for another one, in which sleeping shares wake.
+// afterFaults keeps the world's faults and storms for a minute. The measurement begins a minute later, when sleeping shares have woken.
 func afterFaults(p *Plan, load []Load, fixed bool) (from quota.Micros) {
 	p.Heal, p.Final = 60*quota.Second, load
 	if fixed && p.Faults.Edits > 0 {
@@ -98,15 +99,14 @@ func serveHalf(t *testing.T, seed uint64, prepare func(p *Plan, load []Load, fix
 	p.Duration = from + 60*quota.Second
 
 	w := build()
-	all := make([]served, len(keys))
+	before, all := make([]served, len(keys)), make([]served, len(keys))
 	w.loop.Run(from)
 	for k, a := range w.audit.keys {
-		all[k] = served{offered: -a.offered, wrong: -a.wrong}
+		before[k] = served{offered: a.offered, wrong: a.wrong}
 	}
 	w.loop.Run(p.Duration)
 	for k, a := range w.audit.keys {
-		all[k].offered += a.offered
-		all[k].wrong += a.wrong
+		all[k] = served{offered: a.offered - before[k].offered, wrong: a.wrong - before[k].wrong}
 		for _, owed := range a.owedAtStart {
 			all[k].owed += owed
 		}

@@ -55,8 +55,9 @@
 //
 //	<prefix>{<tag>}state    as above, and node, of
 //	<prefix>{<tag>}b:<key>  the buckets of the keys whose hash is that partition's: as
-//	                        above, and |refunded=, the time of the last refund, and |given=, the
-//	                        last time when a request gave tokens back
+//	                        above, and two more fields:
+//	                        |refunded=time of the last refund
+//	                        |given=time when a request last gave tokens back
 //	<prefix>{0}config...    the configuration, in partition 0 alone (its tag may be another number)
 //
 // Each partition has a copy of the region's state. The copies need no consensus:
