@@ -354,7 +354,7 @@ func (a *Account) confirm(h *Holding, op Confirm, incarnation string) {
 	region, before, surrendered, lost := h.Region, a.Reserved(h.Region).Burst, op.Surrendered, quota.Tokens(0)
 	lease, release := h.Flight.Lease, h.Flight.Release
 	if a.sliding() > 0 {
-		surrendered, lost = h.FreeSlots(op.InUse), a.find(incarnation)
+		surrendered, lost = h.freeSlots(op.InUse), a.find(incarnation)
 		if inUse := min(op.InUse, before+lost); inUse > lease.Burst {
 			lease.Burst, release = inUse, false
 		}

@@ -165,10 +165,10 @@ func (l *Ledger) overtakesLease(r *Region) bool {
 	return false
 }
 
-// FreeSlots returns how many slots the region gives back that are certainly free, when it confirms an
+// freeSlots returns how many slots the region gives back that are certainly free, when it confirms an
 // assignment and inUse of its slots are in use. A standing share gives back none: it may have grown lately,
 // by slots that other regions still use.
-func (h *Holding) FreeSlots(inUse quota.Tokens) quota.Tokens {
+func (h *Holding) freeSlots(inUse quota.Tokens) quota.Tokens {
 	if !h.Leased {
 		return 0
 	}

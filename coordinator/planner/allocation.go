@@ -7,15 +7,16 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// division is the working copy of one key's account while the key is planned. The operations
-// of the plan are applied to it at once, as the ledger will apply them.
+// division is one key while it is planned. The operations of the plan are applied at once to a copy of its account.
 type division struct {
+	account     *ledger.Draft
 	key         quota.Key
 	limit       quota.Limit
 	orphaned    bool
-	exists      bool         // the account exists
-	fixedWindow bool         // there is no refill, see fixedwindow.go
-	level       quota.Tokens // of the pool
+	exists      bool           // the account exists
+	fixedWindow bool           // there is no refill, see fixedwindow.go
+	pool        quota.Capacity // negative while regions have to give capacity back
+	level       quota.Tokens   // of the pool
 	scale       scale
 	allocations []*allocation
 	inReach     []*allocation // see reachable
@@ -39,12 +40,11 @@ type allocation struct {
 	held             bool // holding is set
 	holding          ledger.Holding
 	session          quota.SessionID
+	incarnation      string // of the session
 	// reachable is set if the region would probably confirm an assignment.
 	reachable bool
 	adopting  bool // the region may be adopting another share, and gets no slots of a sliding window before it has
 	lostLease bool // the region's store has lost its lease
-	// lost is how many slots of a sliding window it had when its last session ended, until it says how many are in use.
-	lost quota.Tokens
 	// mustStayAwake keeps the share from sleeping: an agent does not reach the region's store, or
 	// may not have read yet that there is a session, or the region can get nothing else.
 	mustStayAwake bool
@@ -144,86 +144,66 @@ func (t *division) reachable() []*allocation {
 	return t.inReach
 }
 
-// pool returns the capacity that no region has. It is negative while regions have to give
-// capacity back.
-func (t *division) pool() quota.Capacity {
-	p := t.limit.Capacity
-	for _, s := range t.allocations {
-		p = p.Sub(s.reserved())
-	}
-	return p
+// read reads from the account what an operation for a region has changed.
+func (t *division) read(s *allocation) {
+	s.holding, s.held = t.account.Holding(s.region)
+	t.pool, t.level = t.account.Pool(), t.account.Level()
 }
 
 // fits reports whether the pool has enough to raise region s to c.
 func (t *division) fits(c quota.Capacity, s *allocation) bool {
-	growth, pool := c.Sub(s.reserved()), t.pool()
+	growth, pool := c.Sub(s.reserved()), t.pool
 	return growth.Rate.Tokens <= max(pool.Rate.Tokens, 0) && growth.Burst <= max(pool.Burst, 0)
 }
 
 // spare returns what the pool can give away, in whole tokens of burst.
 func (t *division) spare() part {
-	p := t.pool()
+	p := t.pool
 	return part{max(int64(p.Rate.Tokens), 0), max(p.Burst, 0).Floor()}
 }
 
 // total returns the whole limit.
 func (t *division) total() part { return part{int64(t.limit.Rate.Tokens), t.scale.burst} }
 
-// clamp cuts the level to the burst of the pool.
-func (t *division) clamp() { t.level = min(t.level, max(t.pool().Burst, 0)) }
-
-// confirm applies a region's confirmation as the ledger will.
-func (t *division) confirm(s *allocation, answer quota.Applied) {
-	if t.limit.Window > 0 {
-		t.confirmSlots(s, answer.InUse)
-		return
+// confirm plans the end of an assignment that the region has answered.
+func (t *division) confirm(s *allocation, answer quota.Applied) ledger.Confirm {
+	op := ledger.Confirm{
+		Region: s.region, Session: s.session, Key: t.key, Epoch: s.holding.Epoch, Surrendered: answer.Surrendered, InUse: answer.InUse,
 	}
-	before := s.reserved().Burst
-	if s.holding.Flight.Release {
-		s.held, s.holding = false, ledger.Holding{}
-	} else {
-		s.holding.Lease, s.holding.Leased, s.holding.Flight = s.holding.Flight.Lease, true, nil
-	}
-	if !t.fixedWindow {
-		answer.Surrendered = min(answer.Surrendered, max(before-s.reserved().Burst, 0))
-	}
-	t.level += answer.Surrendered
-	t.clamp()
+	t.account.Confirm(op, s.incarnation)
+	t.read(s)
+	return op
 }
 
 // assign plans a lease. If the burst grows, credit fills the growth as far as the pool has
 // tokens. If tokens are divided, the credit is only what the region should get, plus what no
 // longer fits into the smaller pool.
 func (t *division) assign(s *allocation, p part, credit bool) ledger.Assign {
-	op := ledger.Assign{Region: s.region, Session: s.session, Key: t.key, Prev: s.holding.Epoch, Lease: t.capacity(s, p)}
+	op := ledger.Assign{Lease: t.capacity(s, p)}
 	growth := op.Lease.Burst - s.reserved().Burst
 	if credit && growth > 0 {
 		op.Credit = max(0, min(t.level, growth))
 		if t.scale.dividesTokens {
-			kept := max(0, t.pool().Burst-growth)
+			kept := max(0, t.pool.Burst-growth)
 			op.Credit = min(op.Credit, max(quota.Whole(uint64(s.fromPool)), t.level-kept))
 		}
 	}
-	t.send(s, &ledger.Flight{Lease: op.Lease, Credit: op.Credit})
-	return op
+	return t.send(s, op)
 }
 
 // release plans the end of a lease. If this wakes the share, the share gets tokens from the pool, credit at most.
 func (t *division) release(s *allocation, credit quota.Tokens) ledger.Assign {
-	op := ledger.Assign{
-		Region: s.region, Session: s.session, Key: t.key, Prev: s.holding.Epoch,
-		Lease: s.share, Release: true, Credit: max(0, min(t.level, credit, s.share.Burst-s.reserved().Burst)),
-	}
-	t.send(s, &ledger.Flight{Lease: s.share, Credit: op.Credit, Release: true})
-	return op
+	credit = max(0, min(t.level, credit, s.share.Burst-s.reserved().Burst))
+	return t.send(s, ledger.Assign{Lease: s.share, Release: true, Credit: credit})
 }
 
-// send applies an assignment as the ledger will.
-func (t *division) send(s *allocation, f *ledger.Flight) {
-	s.held, s.holding.Flight = true, f
+// send plans an assignment for a region, and returns it with all its fields.
+func (t *division) send(s *allocation, op ledger.Assign) ledger.Assign {
+	op.Region, op.Session, op.Key, op.Prev = s.region, s.session, t.key, s.holding.Epoch
+	t.account.Assign(op)
 	t.exists = true
-	t.level -= f.Credit
-	t.clamp()
+	t.read(s)
+	return op
 }
 
 // capacity turns p into a lease for region s. It is limited to what the pool can add, and is at
@@ -231,7 +211,7 @@ func (t *division) send(s *allocation, f *ledger.Flight) {
 func (t *division) capacity(s *allocation, p part) quota.Capacity {
 	c := quota.Capacity{Rate: quota.Rate{Tokens: quota.Tokens(max(p[rate], 0)), Per: t.limit.Rate.Per}, Burst: quota.Whole(uint64(max(p[burst], 0)))}
 	most := s.reserved()
-	spare := t.pool()
+	spare := t.pool
 	c.Rate.Tokens = min(c.Rate.Tokens, most.Rate.Tokens+max(spare.Rate.Tokens, 0))
 	c.Burst = min(c.Burst, most.Burst+max(spare.Burst, 0))
 	if s.canSleep {

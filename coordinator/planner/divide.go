@@ -153,7 +153,7 @@ const smallLackAge = 10 * quota.Second
 func (s shortage) any() bool { return s.some[rate] || s.some[burst] }
 
 func (t *division) shortage() (short shortage) {
-	pool := t.pool()
+	pool := t.pool
 	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -pool.Rate.Tokens}, Burst: -pool.Burst})
 	for dim, coming := range t.spare() {
 		lack := max(debt[dim], 0)

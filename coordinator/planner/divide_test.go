@@ -1,6 +1,9 @@
 package planner
 
 import (
+	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -16,7 +19,7 @@ func TestLargeRequestsTakeTurns(t *testing.T) {
 	limit := quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 100 * quota.Token, Per: quota.Second}, Burst: 100 * quota.Token}}
 	wants := []float64{80, 15, 5}
 	divided := func(turn uint64, largestCost int64) *division {
-		div := &division{limit: limit, scale: scaleOf(limit), turn: turn}
+		div := &division{limit: limit, scale: scaleOf(limit), turn: turn, pool: limit.Capacity}
 		for i, w := range wants {
 			div.allocations = append(div.allocations, &allocation{
 				region: string(rune('a' + i)), weight: 1, reachable: true, active: true,
@@ -58,63 +61,94 @@ func of(rate float64, burst uint64) quota.Capacity {
 	return quota.Capacity{Rate: quota.Rate{Tokens: quota.Tokens(rate * float64(quota.Token)), Per: quota.Second}, Burst: quota.Whole(burst)}
 }
 
-// leased is a region that wants twice its lease.
-func leased(region string, weight int64, lease, share quota.Capacity) *allocation {
-	s := &allocation{region: region, weight: weight, reachable: true, active: true, share: share, nextShare: share, held: true}
-	s.holding = ledger.Holding{Region: region, Epoch: 1, Lease: lease, Leased: true}
-	s.wish = wish{part: part{int64(lease.Rate.Tokens) * 2, 2 * lease.Burst.Floor()}, low: true}
-	return s
+// member is a region of a key that is divided by hand. Without a lease it has not adopted any rules yet.
+type member struct {
+	region string
+	weight int64
+	lease  quota.Capacity
+}
+
+// dividing returns a key of which each region wants twice its lease. The regions got their leases under the first limit, and the
+// second one is in force.
+func dividing(t *testing.T, first, limit quota.Capacity, standing float64, regions ...member) *division {
+	const key = "api|user=bob"
+	d := &desk{t: t, l: ledger.New(), no: 1}
+	must := func(ops ...ledger.Op) {
+		if err := errors.Join(d.commit(ops...)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var shares quota.Shares
+	for _, m := range regions {
+		shares = append(shares, quota.Share{Region: m.region, Weight: m.weight})
+	}
+	must(ledger.Found{Cluster: "test", Shares: shares})
+	for _, m := range regions {
+		must(ledger.OpenSession{Region: m.region, Incarnation: m.region})
+	}
+	leased := slices.DeleteFunc(slices.Clone(regions), func(m member) bool { return m.lease.IsZero() })
+	setRules := func(name string, c quota.Capacity) {
+		must(ledger.SetRules{Sources: []quota.Source{{Name: name, Text: fmt.Sprintf(
+			"domain: api\ndescriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: %d, quota: {burst: %d, standing_share: %g}}}]",
+			c.Rate.Tokens.Floor(), c.Burst.Floor(), standing)}}})
+		for _, m := range leased {
+			must(ledger.Offer{Region: m.region, Version: d.l.Current().Version}, ledger.Adopted{Region: m.region, Version: d.l.Current().Version})
+		}
+	}
+	setRules("first", first)
+	setRules("second", first)                                                                          // the ledger keeps no share any more for regions that have missed the first rules
+	slices.SortStableFunc(leased, func(a, b member) int { return int(a.lease.Burst - b.lease.Burst) }) // some may be smaller than their shares
+	for _, m := range leased {
+		session := d.l.Region(m.region).Session.ID
+		must(ledger.Assign{Region: m.region, Session: session, Key: key, Lease: m.lease}, ledger.Confirm{Region: m.region, Session: session, Key: key, Epoch: 1})
+	}
+	setRules("third", limit)
+	div := NewTerm(2, d.l, quota.DefaultTiming()).division(storeAwayAge, d.l, &entry{key: key})
+	for _, s := range div.allocations {
+		if s.reachable, s.active = true, s.leased(); s.active {
+			s.wish = wish{part: part{2 * s.cur()[rate], 2 * s.cur()[burst]}, low: true}
+		}
+	}
+	return div
+}
+
+// replan plans a key some times, and confirms each assignment.
+func (t *division) replan(times int) {
+	for range times {
+		t.decide(nil, 0, &entry{})
+		for _, s := range t.allocations {
+			if s.inFlight() {
+				t.confirm(s, quota.Applied{})
+			}
+		}
+	}
 }
 
 // What a dead band leaves with everybody may be, in sum, what a region needs before it
 // may adopt its share, or what a lowered limit has too little. That is recalled.
 func TestRoomIsMadeThoughNobodyHasMuchTooMuch(t *testing.T) {
-	joining := func(region string, weight int64, next quota.Capacity) *allocation {
-		return &allocation{region: region, weight: weight, reachable: true, share: of(0, 0), nextShare: next}
-	}
-	for _, tt := range []struct {
-		reason string
-		limit  quota.Capacity
-		shares []*allocation
-	}{
-		{"a region waits for its first configuration, whose share does not fit", of(20, 40), []*allocation{
-			leased("ap", 3, of(7.332712, 14), of(1.5, 3)), leased("eu", 2, of(4.746772, 10), of(1, 2)),
-			joining("sa", 2, of(1, 2)), leased("us", 3, of(7.125, 14), of(1.5, 3)),
-		}},
-		{"it misses burst", of(1000, 1000), []*allocation{
-			leased("ap", 1, of(320, 333), of(10, 10)), leased("eu", 1, of(320, 333), of(10, 10)),
-			joining("sa", 1, of(10, 10)), leased("us", 1, of(320, 333), of(10, 10)),
-		}},
-		{"a limit was lowered a little", of(990, 990), []*allocation{
-			leased("ap", 1, of(334, 334), of(10, 10)), leased("eu", 1, of(333, 333), of(10, 10)), leased("us", 1, of(333, 333), of(10, 10)),
-		}},
+	for reason, div := range map[string]*division{
+		"a region waits for its first configuration, whose share does not fit": dividing(t, of(20, 40), of(20, 40), 0.3,
+			member{"ap", 3, of(7.332712, 14)}, member{"eu", 2, of(4.746772, 10)}, member{region: "sa", weight: 2}, member{"us", 3, of(7.125, 14)}),
+		"it misses burst": dividing(t, of(1000, 1000), of(1000, 1000), 0.04,
+			member{"ap", 1, of(320, 333)}, member{"eu", 1, of(320, 333)}, member{region: "sa", weight: 1}, member{"us", 1, of(320, 333)}),
+		"a limit was lowered a little": dividing(t, of(1000, 1000), of(990, 990), 0.03,
+			member{"ap", 1, of(334, 334)}, member{"eu", 1, of(333, 333)}, member{"us", 1, of(333, 333)}),
 	} {
-		div := &division{key: "k", limit: quota.Limit{Capacity: tt.limit}, exists: true, allocations: tt.shares}
-		div.scale = scaleOf(div.limit)
 		if div.overcommitted() == [2]bool{} {
-			t.Fatalf("%s: there is room already", tt.reason)
+			t.Fatalf("%s: there is room already", reason)
 		}
-		for range 5 {
-			div.decide(nil, 0, &entry{})
-			for _, s := range div.allocations {
-				if s.inFlight() {
-					div.confirm(s, quota.Applied{})
-				}
-			}
-		}
+		div.replan(5)
 		if div.overcommitted() != [2]bool{} {
-			t.Errorf("%s: the pool is still %v", tt.reason, div.pool())
+			t.Errorf("%s: the pool is still %v", reason, div.pool)
 		}
 	}
 }
 
 // What is free is kept for a share that does not fit yet, however much a busy region lacks.
 func TestBusyRegionsDoNotTakeTheRoomOfOneThatJoins(t *testing.T) {
-	joins := &allocation{region: "ap", weight: 3, reachable: true, nextShare: of(20, 20)}
-	div := &division{key: "k", limit: quota.Limit{Capacity: of(200, 200)}, exists: true, allocations: []*allocation{
-		joins, leased("sa", 1, of(100, 100), of(6, 6)), leased("us", 3, of(82, 82), of(20, 20)),
-	}}
-	div.scale = scaleOf(div.limit)
+	div := dividing(t, of(200, 200), of(200, 200), 0.24, member{region: "ap", weight: 3}, member{"sa", 1, of(100, 100)}, member{"us", 3, of(82, 82)})
+	joins := div.allocations[0]
 	div.divide()
 	free := div.spare()
 	for dim := range free {
@@ -128,20 +162,9 @@ func TestBusyRegionsDoNotTakeTheRoomOfOneThatJoins(t *testing.T) {
 // It may also be what a small region lacks for good (seed 303390): three regions have 4.8
 // % too much, which is a third of the part of the fourth.
 func TestASmallRegionIsNotShortOfWhatOthersHaveALittleTooMuch(t *testing.T) {
-	share := func(weight float64) quota.Capacity { return of(weight/4, 1) }
-	div := &division{key: "k", limit: quota.Limit{Capacity: of(60, 60)}, exists: true, allocations: []*allocation{
-		leased("ap", 1, of(4.988484, 7), share(1)), leased("eu", 2, of(15.717576, 15), share(2)),
-		leased("sa", 3, of(23.576364, 23), share(3)), leased("us", 2, of(15.717576, 15), share(2)),
-	}}
-	div.scale = scaleOf(div.limit)
-	for range 3 {
-		div.decide(nil, 0, &entry{})
-		for _, s := range div.allocations {
-			if s.inFlight() {
-				div.confirm(s, quota.Applied{})
-			}
-		}
-	}
+	div := dividing(t, of(60, 60), of(60, 60), 0.14,
+		member{"ap", 1, of(4.988484, 7)}, member{"eu", 2, of(15.717576, 15)}, member{"sa", 3, of(23.576364, 23)}, member{"us", 2, of(15.717576, 15)})
+	div.replan(3)
 	if have := div.allocations[0].holding.Lease.Rate.PerSecond(); have < 7.4 {
 		t.Errorf("ap has %.2f a second, and 7.5 is its part", have)
 	}

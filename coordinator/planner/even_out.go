@@ -29,7 +29,7 @@ func (t *division) evenOut(ops []ledger.Op) (_ []ledger.Op, done bool) {
 			least, most = min(least, part), max(most, part)
 		}
 	}
-	fill(t.level, t.pool().Burst)
+	fill(t.level, t.pool.Burst)
 	for _, s := range t.allocations {
 		fill(s.exact, s.share.Burst)
 	}

@@ -134,7 +134,7 @@ func (t *division) fixedWindowDue(now quota.Micros, l *ledger.Ledger, e *entry) 
 }
 
 // poolFull reports whether the pool is full, as it is if there has never been a request.
-func (t *division) poolFull() bool { return t.level >= max(t.pool().Burst, 0) }
+func (t *division) poolFull() bool { return t.level >= max(t.pool.Burst, 0) }
 
 // held reports whether some region has a lease, or an assignment in flight.
 func (t *division) held() bool {

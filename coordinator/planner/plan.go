@@ -84,7 +84,6 @@ func (t *Term) plan(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, e *entr
 	before := len(ops)
 	for _, s := range div.allocations {
 		if f := t.regions[s.region].flights[e.key]; s.inFlight() && f.applied != nil {
-			ops = append(ops, ledger.Confirm{Region: s.region, Session: s.session, Key: e.key, Epoch: f.epoch, Surrendered: f.applied.Surrendered, InUse: f.applied.InUse})
 			if d := e.demand(s.region); d != nil {
 				if div.scale.dividesTokens && d.epoch < f.epoch { // else the last report is from after the change
 					d.refill(now, s.lease())
@@ -98,7 +97,7 @@ func (t *Term) plan(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, e *entr
 			if f.applied.NextFree > 0 {
 				t.pushElsewhere(now, e)
 			}
-			div.confirm(s, *f.applied)
+			ops = append(ops, div.confirm(s, *f.applied))
 		}
 	}
 	t.setWishes(now, div, e)
@@ -155,7 +154,7 @@ func (t *division) due(now quota.Micros, l *ledger.Ledger, e *entry) quota.Micro
 	if t.held() {
 		return now + t.scale.idleAfter
 	}
-	pool := t.pool()
+	pool := t.pool
 	wait, ok := pool.TimeTo(t.level, max(pool.Burst, 0))
 	if !ok || wait == 0 { // a full pool of a window can still remember something
 		return now + t.scale.idleAfter

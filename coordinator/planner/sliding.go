@@ -168,7 +168,7 @@ func (s *allocation) moreSlots(now bool) int64 {
 // back.
 func (t *division) missingSlots() int64 {
 	missing := -t.freeSlots()
-	if pool := t.pool().Burst; pool < 0 {
+	if pool := t.pool.Burst; pool < 0 {
 		missing += ceilTokens(-pool)
 	}
 	for _, s := range t.allocations {
@@ -251,7 +251,7 @@ func (t *division) fillSlots(ops []ledger.Op) []ledger.Op {
 // not only when they would have moved out of the window.
 func (t *division) findLost(ops []ledger.Op) []ledger.Op {
 	for _, s := range t.allocations {
-		if s.lost > 0 && s.assignable() && !s.adopting {
+		if s.assignable() && !s.adopting && t.account.Lost(s.incarnation) > 0 {
 			ops = append(ops, t.assignSlots(s, s.cur()[burst]))
 		}
 	}
@@ -284,24 +284,5 @@ func (t *division) repairSlots(ops []ledger.Op) []ledger.Op {
 // large as its growth.
 func (t *division) assignSlots(s *allocation, n int64) ledger.Assign {
 	lease := quota.Capacity{Rate: quota.Rate{Per: t.limit.Rate.Per}, Burst: quota.Whole(uint64(max(n, 0)))}.Max(s.share)
-	op := ledger.Assign{Region: s.region, Session: s.session, Key: t.key, Prev: s.holding.Epoch, Lease: lease}
-	op.Credit = max(0, lease.Burst-s.reserved().Burst)
-	t.send(s, &ledger.Flight{Lease: lease, Credit: op.Credit})
-	return op
-}
-
-// confirmSlots is confirm for a sliding window. Package ledger says why a region may keep more than
-// its new lease.
-func (t *division) confirmSlots(s *allocation, inUse quota.Tokens) {
-	before, free, f := s.reserved().Burst, s.holding.FreeSlots(inUse), s.holding.Flight
-	lease := f.Lease
-	lease.Burst = max(lease.Burst, min(inUse, before+s.lost))
-	if f.Release && lease == f.Lease {
-		s.held, s.holding = false, ledger.Holding{}
-	} else {
-		s.holding.Lease, s.holding.Leased, s.holding.Flight = lease, true, nil
-	}
-	gives := before - s.reserved().Burst
-	t.level += min(free, max(gives, 0)) + s.lost + min(gives, 0)
-	s.lost = 0
+	return t.send(s, ledger.Assign{Lease: lease, Credit: max(0, lease.Burst-s.reserved().Burst)})
 }

@@ -111,18 +111,15 @@ const first = 10_000
 
 // division returns how a key is divided among the regions, nil if there is no limit for it.
 func (t *Term) division(now quota.Micros, l *ledger.Ledger, e *entry) *division {
-	a, opened := l.Account(e.key), true
-	if a == nil {
-		a, opened = l.Opening(e.key), false
-	}
+	a, opened := l.Draft(e.key), l.Account(e.key) != nil
 	if a == nil {
 		return nil
 	}
 	limit, cur := a.Limit(), l.Current()
-	div := &division{key: e.key, limit: limit, scale: scaleOf(limit), allocations: make([]*allocation, 0, len(l.Regions()))}
+	div := &division{account: a, pool: a.Pool(), key: e.key, limit: limit, scale: scaleOf(limit), allocations: make([]*allocation, 0, len(l.Regions()))}
 	all := make([]allocation, len(l.Regions()))
 	div.turn = fairshare.Rank(string(e.key), strconv.FormatInt(int64(now/turnLength(div.scale)), 10))
-	div.exists, div.orphaned, div.fixedWindow, div.level = opened, a.Orphaned(), a.InFixedWindow(), a.Level(l.Clock())
+	div.exists, div.orphaned, div.fixedWindow, div.level = opened, a.Orphaned(), a.InFixedWindow(), a.Level()
 	for i, lr := range l.Regions() {
 		r, s := t.regions[lr.Name], &all[i]
 		*s = allocation{
@@ -137,7 +134,7 @@ func (t *Term) division(now quota.Micros, l *ledger.Ledger, e *entry) *division 
 			s.weight *= first
 		}
 		if lr.Session != nil {
-			s.lost = a.Lost(lr.Session.Incarnation)
+			s.incarnation = lr.Session.Incarnation
 			if d := e.demand(lr.Name); d != nil && d.epoch > lr.Session.Epochs {
 				d.epoch = 0 // of an earlier session: the report would seem to be newer than the next lease
 			}

@@ -15,7 +15,7 @@ var slidingMutants = []Mutant{
 		Breaks: "After a confirmation all slots that the region has lost are free, even those that are still in use.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/account.go",
-			Old:  "surrendered, lost = h.FreeSlots(op.InUse), a.find(incarnation)",
+			Old:  "surrendered, lost = h.freeSlots(op.InUse), a.find(incarnation)",
 			New:  "surrendered, lost = before, a.find(incarnation)",
 		}},
 		Test: Test{"coordinator/ledger", "TestAShareThatShrinksWhileALeaseIsReleased"},
