@@ -65,7 +65,7 @@ func (l *local) refund(now quota.Micros, it *item, agents int64) {
 	it.v = bucket.Judge(&a, b, true)
 	it.v.Uncharged = lost
 	d.burst = max(d.burst, b.Capacity.Burst)
-	d.level, d.at = it.v.Level, now-it.v.Unspent
+	d.level, d.at = it.v.Level, max(d.at, now-it.v.Unspent)
 	if d.sliding {
 		d.log = d.log.Refund(-a.Cost)
 	}

@@ -319,7 +319,7 @@ func (l *local) charge(now quota.Micros, it *item, agents int64) {
 			l.owes()
 		}
 	}
-	d.level, d.at = v.Level, now-v.Unspent
+	d.level, d.at = v.Level, max(d.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
 	if d.sliding = it.ask.Standing.Sliding; d.sliding {
 		d.log = d.log.Admit(now, it.ask.Standing.Rate.Per, it.ask.Cost-v.Uncharged)
 	}

@@ -422,3 +422,21 @@ func TestDebtsOfOneAgentWhileAnotherHasLeases(t *testing.T) {
 		t.Errorf("with a new session %v are due, and %v without", due[1], due[0])
 	}
 }
+
+// A request that has waited for the store is decided after younger ones. The time between them is not refilled again.
+func TestFallbackTimeDoesNotGoBack(t *testing.T) {
+	w := newWorld(t, fallbackRules)
+	w.fail = ErrStoreDown
+	w.decide(1, d("user=a"))
+	admitted, began := 0, w.now
+	for range 20 {
+		for _, at := range []time.Duration{500 * time.Millisecond, 300 * time.Millisecond} {
+			if w.now = began + at; !w.decide(1, d("user=a")).Over {
+				admitted++
+			}
+		}
+	}
+	if admitted != 5 {
+		t.Errorf("in half a second: admitted %d, want 5", admitted)
+	}
+}
