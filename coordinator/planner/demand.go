@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // demand is what the planner knows about one region's requests for one key.
@@ -17,6 +18,7 @@ type demand struct {
 	lastRequest quota.Micros // when a request was last reported, -never at first
 	emptied     bool         // after it, the bucket had too little for another one
 	waiting     quota.Tokens // for which requests wait
+	waitingAt   quota.Micros // when the last of them began to
 	resumedAt   quota.Micros // when requests began again after a pause
 	reportedAt  quota.Micros // the last report
 
@@ -91,7 +93,9 @@ func (s scale) refillsSlowly(cost float64) bool { return s.perSecond <= 2*cost }
 func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned quota.Epoch, s scale) {
 	d.agent, d.reportedAt = agent, now
 	// Undecided leaves out requests that an earlier report has counted, and that were denied since.
-	d.waiting = max(0, d.waiting+u.Undecided-u.Denied)
+	if d.waiting = max(0, d.stillWaiting(now)+u.Undecided-u.Denied); u.Undecided > 0 {
+		d.waitingAt = now
+	}
 	d.observeLevel(now, u, assigned, s)
 	if u.Largest >= d.largest || now-d.largestAt > s.idleAfter {
 		d.largest, d.largestAt = u.Largest, now
@@ -192,7 +196,7 @@ func (d *demand) refill(now quota.Micros, lease quota.Capacity) {
 func (d *demand) confirm(now quota.Micros, s *allocation, answer quota.Applied) {
 	h := s.holding
 	d.confirmedAt = now // older reports may be from before the lease
-	d.supplied = d.supplied || h.Flight.Credit >= max(d.refused, d.waiting)
+	d.supplied = d.supplied || h.Flight.Credit >= max(d.refused, d.stillWaiting(now))
 	d.slotLimit, d.confirmedEpoch, d.nextFree = h.Flight.Lease.Burst, h.Epoch, 0
 	if answer.NextFree > 0 {
 		d.nextFree = now + quota.MicrosOf(answer.NextFree)
@@ -241,7 +245,16 @@ func (d *demand) waits(now quota.Micros) int64 {
 	if d.denies(now) {
 		return 0
 	}
-	return ceilTokens(d.waiting)
+	return ceilTokens(d.stillWaiting(now))
+}
+
+// stillWaiting returns the tokens of the requests that can still be waiting. If their agent has crashed, or a report was lost,
+// nobody says that they have ended.
+func (d *demand) stillWaiting(now quota.Micros) quota.Tokens {
+	if now-d.waitingAt > quota.MicrosOf(rules.MaxColdStartWait) {
+		return 0
+	}
+	return d.waiting
 }
 
 // asks reports whether a request of the region waits for tokens, or was denied a moment ago. If the region
@@ -337,7 +350,7 @@ func (d *demand) wish(now quota.Micros, r *region, lease quota.Capacity, leased 
 	w.largestCost = d.largestCost(now, s)
 	need = max(need, float64(w.largestCost))
 	if !s.dividesTokens && w.waiting > 0 { // tokens travel only with more burst
-		need = max(need, tokens(lease.Burst-d.level+d.waiting))
+		need = max(need, tokens(lease.Burst-d.level+d.stillWaiting(now)))
 	}
 	need = math.Ceil(min(need, float64(s.burst)))
 	w.low = d.denies(now) || d.level < min(d.burst/2, quota.Tokens(need/3*float64(quota.Token)))

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -181,5 +182,17 @@ func TestRateZeroDoesNotDivide(t *testing.T) {
 	d.observe(1, quota.Usage{Admitted: quota.Token, Largest: quota.Token}, "a", 0, s)
 	if have := d.wish(2, &region{}, quota.Capacity{}, false, s).part; have != (part{0, 7}) {
 		t.Errorf("have %v, want all of it", have)
+	}
+}
+
+// An agent that crashes never says that its waiting requests have ended.
+func TestRequestsDoNotWaitForEver(t *testing.T) {
+	d, s := &demand{}, scaleOf(quota.Limit{Capacity: of(10, 10)})
+	report := func(at quota.Micros, undecided quota.Tokens) int64 {
+		d.observe(at, quota.Usage{Window: time.Second, Admitted: undecided, Undecided: undecided}, "a", 0, s)
+		return d.waits(at)
+	}
+	if have := []int64{report(quota.Second, 8*quota.Token), report(3*quota.Second, 0), report(7*quota.Second, quota.Token)}; !slices.Equal(have, []int64{8, 8, 1}) {
+		t.Errorf("so many tokens are waited for after 0, 2 and 6 seconds: have %v, want 8, 8 and 1", have)
 	}
 }
