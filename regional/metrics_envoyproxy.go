@@ -52,7 +52,7 @@ func (m *envoyproxyMetrics) decided(req *enforce.Request, d *enforce.Decision, l
 			continue
 		}
 		add(m.within)
-		if float64(s.Remaining) < (1-nearLimit)*float64(s.Limit.RequestsPerUnit) {
+		if !s.Partial && float64(s.Remaining) < (1-nearLimit)*float64(s.Limit.RequestsPerUnit) {
 			add(m.near)
 		}
 	}

@@ -139,9 +139,11 @@ type Status struct {
 	// and when nothing was asked (Replaced, NotAsked, a shadow rule while the store is away).
 	Limit *rules.Limit
 	// Remaining is what is left of Limit in all regions, as far as this region knows, in whole
-	// tokens. If the store or the coordinator is away, it is what is left of this region's part. If
-	// Over, it is 0 unless the request costs more than what is left.
+	// tokens. If Over, it is 0 unless the request costs more than what is left.
 	Remaining uint32
+	// Partial says that the descriptor was admitted, and nobody here knows what is left of the whole limit, because the store
+	// or the coordinator is away. Remaining and Reset are then about the part of this region or agent.
+	Partial bool
 	// WindowSeconds is the length of the fixed window in which Limit has counted the request, 0 for
 	// a limit without windows.
 	WindowSeconds uint32

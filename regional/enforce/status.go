@@ -139,6 +139,7 @@ func (it *item) status() Status {
 		}
 	} else {
 		s.Reset = it.more(left).Duration()
+		s.Partial = it.local || !it.connected && (it.v.Holding == bucket.Allowed || it.v.Capacity.Burst < it.limit.Burst)
 	}
 	s.Remaining = uint32(min(max(left.Floor(), 0), math.MaxUint32))
 	return s

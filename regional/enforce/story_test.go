@@ -100,6 +100,8 @@ func (s *story) ask(c transcript.Command) {
 	}
 	if st := dec.Statuses[0]; dec.Over {
 		s.Say("%sdenied%s: %s, come back in %v", count, waited, st.Reason, dec.Retry.Round(time.Millisecond))
+	} else if st.Partial {
+		s.Say("%sadmitted%s: %s, nobody here knows what is left", count, waited, st.Reason)
 	} else {
 		s.Say("%sadmitted%s: %s, %d left", count, waited, st.Reason, st.Remaining)
 	}

@@ -14,6 +14,9 @@
 // that a shaped limit has admitted. It is absent if there is nothing to wait for, and it is the only
 // field that is not in seconds. X-RateLimit-Explain says why every descriptor was answered as it was.
 //
+// If nobody here knows what is left of the whole limit (enforce.Status.Partial), Remaining, Reset and the item of RateLimit are left
+// out. A part of the limit would make clients slow down without need.
+//
 // All numbers are whole and never negative. Times are rounded up, so that a client that waits exactly
 // that long is served. On a denial they are at least 1.
 package headers
@@ -95,17 +98,21 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		if style.Epoch {
 			reset = epoch(now.Add(until(*bind)))
 		}
-		out = append(out,
-			Header{Limit, strconv.FormatUint(uint64(bind.Limit.RequestsPerUnit), 10)},
-			Header{Remaining, strconv.FormatUint(uint64(bind.Remaining), 10)},
-			Header{Reset, strconv.FormatInt(reset, 10)})
+		out = append(out, Header{Limit, strconv.FormatUint(uint64(bind.Limit.RequestsPerUnit), 10)})
+		if !bind.Partial {
+			out = append(out, Header{Remaining, strconv.FormatUint(uint64(bind.Remaining), 10)}, Header{Reset, strconv.FormatInt(reset, 10)})
+		}
 		if d.Over {
 			out = append(out, Header{XRetry, strconv.FormatInt(RetrySeconds(d), 10)})
 		}
 	}
 	if style.IETF {
-		if limits, policies := structured(d); limits != "" {
-			out = append(out, Header{RateLimit, limits}, Header{Policy, policies})
+		limits, policies := structured(d)
+		if limits != "" {
+			out = append(out, Header{RateLimit, limits})
+		}
+		if policies != "" {
+			out = append(out, Header{Policy, policies})
 		}
 	}
 	if style.Delay && d.Delay > 0 && !d.Over {
@@ -256,19 +263,17 @@ next:
 		}
 		items = append(items, item{name, s})
 	}
-	var r, p strings.Builder
-	for i, it := range items {
-		if i > 0 {
-			r.WriteString(", ")
-			p.WriteString(", ")
-		}
+	var r, p []string
+	for _, it := range items {
 		name := quoted(it.name)
-		r.WriteString(name + ";r=" + strconv.FormatUint(uint64(it.status.Remaining), 10) +
-			";t=" + strconv.FormatInt(Seconds(until(*it.status)), 10))
-		p.WriteString(name + ";q=" + strconv.FormatUint(uint64(it.status.Limit.RequestsPerUnit), 10) +
-			";w=" + strconv.FormatInt(cmp.Or(int64(it.status.WindowSeconds), max(1, Seconds(it.status.Limit.Rate.Per.Duration()))), 10))
+		if !it.status.Partial {
+			r = append(r, name+";r="+strconv.FormatUint(uint64(it.status.Remaining), 10)+
+				";t="+strconv.FormatInt(Seconds(until(*it.status)), 10))
+		}
+		p = append(p, name+";q="+strconv.FormatUint(uint64(it.status.Limit.RequestsPerUnit), 10)+
+			";w="+strconv.FormatInt(cmp.Or(int64(it.status.WindowSeconds), max(1, Seconds(it.status.Limit.Rate.Per.Duration()))), 10))
 	}
-	return r.String(), p.String()
+	return strings.Join(r, ", "), strings.Join(p, ", ")
 }
 
 // same reports whether two statuses of one rule are about one limit. Each descriptor has its own

@@ -54,6 +54,10 @@ func TestRender(t *testing.T) {
 		"nothing asked for, nothing said": {
 			d: enforce.Decision{Statuses: []enforce.Status{{Rule: perUser, Limit: minute}}},
 		},
+		"nobody knows what is left": {
+			d: enforce.Decision{Statuses: []enforce.Status{{Rule: perUser, Limit: minute, Remaining: 7, Partial: true}}}, style: Full(),
+			want: "X-RateLimit-Limit: 100\nRateLimit-Policy: \"per-user\";q=100;w=60\n",
+		},
 		"no rule counted": {
 			d: enforce.Decision{Statuses: []enforce.Status{{Reason: enforce.NoRule}}}, style: Full(), want: "X-RateLimit-Reason: no_rule\n",
 		},

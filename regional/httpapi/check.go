@@ -83,7 +83,9 @@ func (cfg *Config) answer(w http.ResponseWriter, r *http.Request, req enforce.Re
 func allowed(d enforce.Decision) Allowed {
 	a := Allowed{Allowed: true, Reason: enforce.NoRule, DelayMS: headers.Milliseconds(d.Delay)}
 	if bind := headers.Binding(d); bind != nil {
-		a.Rule, a.Reason, a.Remaining = bind.Rule.ID, bind.Reason, &bind.Remaining
+		if a.Rule, a.Reason = bind.Rule.ID, bind.Reason; !bind.Partial {
+			a.Remaining = &bind.Remaining
+		}
 		return a
 	}
 	for i := range d.Statuses {
