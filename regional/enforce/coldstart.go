@@ -197,18 +197,19 @@ type Wait struct {
 	// Most is how long to wait at most.
 	Most time.Duration
 
-	enforcer *Enforcer
-	turn     task
+	enforcer   *Enforcer
+	turn       task
+	looksAgain bool // what it waits for can come without an assignment to this agent
 }
 
 // Resume asks the store once more, and returns the same as Begin. waited is how long the request
 // has waited. applied says whether the assignments for its keys have come. The request may wait again
-// only if they have, or if another agent of the region may have applied them.
+// only if they have, if another agent of the region may have applied them, or for the reasons of first_moments.go.
 func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (Decision, *Wait, error) {
 	w.enforcer.cold.leave(w.Keys)
 	t := w.turn
-	t.now, t.waited = t.now+waited, t.waited+waited
-	applied = applied || w.enforcer.agents() > 1 && waited >= w.Most // else the caller has no more time
+	t.now, t.waited, t.refreshed = t.now+waited, t.waited+waited, false
+	applied = applied || w.looksAgain && waited >= w.Most // else the caller has no more time
 	t.mayWait = applied && ctx.Err() == nil
 	t.p.waited, t.p.now = true, t.now
 	if ctx.Err() == nil {
@@ -233,10 +234,11 @@ func (e *Enforcer) wait(t *task) *Wait {
 	if len(keys) == 0 || !e.cold.enter(keys) {
 		return nil
 	}
-	if e.agents() > 1 {
+	others := e.agents() > 1
+	if others {
 		most = min(most, lookAgain)
 	}
-	return &Wait{Keys: keys, Most: most, enforcer: e, turn: *t}
+	return &Wait{Keys: keys, Most: most, enforcer: e, turn: *t, looksAgain: others}
 }
 
 // coldKeys returns the keys that deny and how long to wait for all of them. It returns no keys if

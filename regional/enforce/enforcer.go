@@ -90,6 +90,8 @@ type Enforcer struct {
 	copies  *copies
 	repeats *repeats
 
+	newStoreUntil atomic.Int64 // until when requests wait for the session of a new store
+
 	refreshing chan struct{} // holds a token while a refresh runs
 	refreshed  atomic.Int64  // when a refresh last changed nothing, 0 for never
 }
@@ -166,6 +168,9 @@ func (e *Enforcer) Adoption() *lease.Adoption {
 // says how many agents share the standing share when the store is away.
 func (e *Enforcer) SetView(v View) {
 	was := e.view.Swap(&v)
+	if id := was.Region.Incarnation; id != "" && id != v.Region.Incarnation {
+		e.newStoreUntil.Store(int64(v.At + firstMoments))
+	}
 	renewed := was.Region.Deadline <= v.Now && v.Region.Deadline > v.Now
 	if renewed || was.Region.Session != v.Region.Session || was.Region.Incarnation != v.Region.Incarnation {
 		e.copies.clear(false)
@@ -241,6 +246,7 @@ type task struct {
 	p         *plan
 	mayWait   bool
 	refreshed bool // its view was stale once
+	away      bool // the store has failed, and is not asked again: it may have charged the request
 	shadow    bool // its enforced rules are decided, its shadow rules are next
 	waited    time.Duration
 }
@@ -248,6 +254,9 @@ type task struct {
 // run decides a request, or returns a Wait. It asks for the enforced rules first, and then for the
 // shadow rules.
 func (e *Enforcer) run(ctx context.Context, t *task, into *Decision) (w *Wait, err error) {
+	if t.away {
+		return e.waitOrDecideAway(ctx, t, into), nil
+	}
 	if !t.shadow {
 		if !t.p.over() { // else it is denied whatever the store would say
 			err = e.take(ctx, t)
@@ -294,6 +303,9 @@ func (e *Enforcer) run(ctx context.Context, t *task, into *Decision) (w *Wait, e
 // advance.
 func (e *Enforcer) denied(ctx context.Context, t *task) (*Wait, error) {
 	w := e.wait(t)
+	if w == nil && !e.connected(t.s.now()) {
+		w = e.waitForSession(t)
+	}
 	advances := w == nil && ctx.Err() == nil && t.p.advances()
 	e.observe(t, w != nil || advances)
 	if advances {
@@ -326,20 +338,35 @@ func (e *Enforcer) failed(ctx context.Context, t *task, err error, into *Decisio
 	if errors.Is(err, ErrStale) && !t.refreshed && e.refresh(ctx, t.now, t.s) == nil {
 		t.s, t.refreshed = e.snap.Load(), true
 		t.p = e.plan(t.s, t.now, &t.req, t.p.plannedAt)
-		t.p.late = true
+		t.p.late, t.p.waited = true, t.waited > 0
 		return e.run(ctx, t, into)
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		*into = Decision{}
 		return nil, fmt.Errorf("decide: %w", ctx.Err())
 	}
+	if errors.Is(err, ErrStale) && e.patient(t.now, t.p) {
+		if w := e.waitForSession(t); w != nil {
+			return w, nil
+		}
+	}
 	t.p.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded)
 	if t.p.notAsked = errors.Is(err, errOwing); !t.p.notAsked {
 		e.cfg.Failed(err)
 		e.local.fail(t.now, t.p.blocked, e.noneAsleep(t.now))
 	}
+	return e.waitOrDecideAway(ctx, t, into), nil
+}
+
+// waitOrDecideAway is decideAway for a request that may wait for the agent's own buckets.
+func (e *Enforcer) waitOrDecideAway(ctx context.Context, t *task, into *Decision) *Wait {
+	if ctx.Err() == nil {
+		if w := e.waitForRefill(t); w != nil {
+			return w
+		}
+	}
 	e.decideAway(t, into)
-	return nil, nil
+	return nil
 }
 
 // decideAway answers a request without the store, by the newest rules.
@@ -385,6 +412,7 @@ var errOwing = errors.New("local debt is not settled yet")
 func (e *Enforcer) take(ctx context.Context, t *task) error {
 	p := t.p
 	if !t.shadow && e.local.owing.Load() && e.local.owesAny(p) {
+		p.gather(false)
 		return errOwing
 	}
 	if !t.shadow && p.shaped && p.maxDelay > 0 {

@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -80,19 +81,32 @@ func (l *local) fail(now, waited time.Duration, noneAsleep bool) {
 // patient reports whether the plan would be denied without the store, which has not answered lately.
 // Then it is worth waiting longer for a slow store.
 func (e *Enforcer) patient(now time.Duration, p *plan) bool {
+	_, wait := e.untilLocalTokens(now, p)
+	return wait > 0
+}
+
+// untilLocalTokens returns when the outage began, and how long it takes until the last take would be admitted without the store.
+func (e *Enforcer) untilLocalTokens(now time.Duration, p *plan) (since, wait time.Duration) {
 	l := e.local
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, i := range p.asking {
-		c := &p.counts[i]
-		for j := c.first; j < c.first+c.n; j++ {
-			it := &p.items[j]
-			if it.ask.Cost > 0 && !it.ask.Settle && !l.verdict(quota.MicrosOf(now), it, e.agents(), it.limit.OnStoreFailure).Admitted {
-				return true
+	for it := range p.askedItems() {
+		if it.ask.Cost <= 0 || it.ask.Settle {
+			continue
+		}
+		v := l.verdict(quota.MicrosOf(max(now, l.since)), it, e.agents(), it.limit.OnStoreFailure)
+		if v.Admitted {
+			continue
+		}
+		retry := cmp.Or(v.Retry, bucket.Forever).Duration()
+		if v.Holding == bucket.OnNothing && !l.asleep.complete { // the coordinator may soon say that the share is awake
+			if soon, ok := it.ask.Standing.TimeTo(0, it.ask.Cost*quota.Tokens(e.agents())); ok {
+				retry = max(lookAgain/2, l.since+soon.Duration()-now)
 			}
 		}
+		wait = max(wait, retry)
 	}
-	return false
+	return l.since, wait
 }
 
 // up says that the store answered.

@@ -71,7 +71,7 @@ descriptors:
 `, c.Word(2), c.Word(1), c.Args["quota"])
 	if s.w == nil {
 		s.w = newWorld(s, "domain: api\ndescriptors: []\n")
-		s.w.onAwait = s.await
+		s.w.onAwait, s.w.waitsWithoutStore = s.await, true
 	}
 	s.whole = int64(s.Number(c.Word(1)))
 	s.w.shares = quota.Shares{{Region: "eu", Weight: 1}}

@@ -45,8 +45,10 @@ type world struct {
 	// onAwait plays the coordinator while a request waits.
 	// An error says that no lease arrives.
 	onAwait func(k quota.Key) error
-	seen    []demand.Observation
-	debts   bool // regions may be in debt
+	// waitsWithoutStore lets callers wait during an outage. Otherwise they have no time then.
+	waitsWithoutStore bool
+	seen              []demand.Observation
+	debts             bool // regions may be in debt
 }
 
 const start = 1000 * quota.Second
@@ -194,6 +196,9 @@ func (w *world) Observe(o demand.Observation) bool {
 func (w *world) Await(ctx context.Context, keys []quota.Key, limit time.Duration) (waited time.Duration, applied bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if !w.waitsWithoutStore && w.e.local.down.Load() {
+		return 0, false
+	}
 	began := w.now
 	for _, k := range keys {
 		w.waited = append(w.waited, k)

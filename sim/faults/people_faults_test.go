@@ -20,7 +20,7 @@ import (
 func TestFirstRequestsAfterRedisHasRestarted(t *testing.T) {
 	t.Parallel()
 	s := open(t, document(limited("user", 100, "day", longWait)), tolerant())
-	s.losesSession("eu", func() { s.must("restart Redis empty", s.Region("eu").Redis().Restart(false)) })
+	s.must("restart Redis empty", s.Region("eu").Redis().Restart(false))
 	for i := range 20 {
 		s.admits("a first request", s.user("user", fmt.Sprint(i), 100, day), "eu", 1, 1)
 	}

@@ -14,4 +14,4 @@ events:
   - {at: 80s, do: reset, region: us}
   - {at: 80s, do: back, region: us}
 duration: 2m
-wrong_denials: 30
+wrong_denials: 0

@@ -2,8 +2,8 @@ name: Redis restarts and has lost everything
 about: |
   30 users in each of two regions make 40 requests a minute, and may make 60.
   The Redis of one region loses its data. Nobody knows what was left there, so
-  it counts as used, and users are denied until more has come: for two seconds,
-  or for eleven if no agent has seen the old Redis go.
+  it counts as used, and some users are denied until more has come. With this
+  seed no agent has seen the old Redis go, so all are denied for eleven seconds.
 rules: |
   domain: shop
   descriptors:
