@@ -48,6 +48,7 @@ type tally struct {
 	wrong           quota.Tokens // the wrong part of denied, see check.Reference
 	finalOffered    quota.Tokens // while liveness is measured
 	finalWrong      quota.Tokens // the wrong part of what was denied then
+	served          served
 	references      references
 	admitted        map[string]quota.Tokens // by region
 	final           map[string]quota.Tokens // by region, while liveness is measured
@@ -142,6 +143,7 @@ func (w *World) reservedRate(r *region) quota.Rate {
 func (a *audit) offered(r *region, k int, win rules.Window, cost quota.Tokens) {
 	t := a.keys[k]
 	t.offered += cost
+	a.servedAt(k).offered += cost
 	if a.w.measures() {
 		t.finalOffered += cost
 	}
@@ -190,6 +192,7 @@ func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason s
 		return
 	}
 	t.wrong += cost
+	a.servedAt(k).wrong += cost
 	if a.w.measures() {
 		t.finalWrong += cost
 	}

@@ -28,8 +28,22 @@ var ends = map[string]struct {
 	"day":    {86400 * quota.Second, 12 * 3600 * quota.Second, 0.6},
 }
 
-// Draw draws the plan of a seed: with Long for every LongEvery-th seed, else with Swarm.
+// Draw draws the plan of a seed: with Long for every LongEvery-th seed, else with Swarm. In every tenth world the customers stay
+// below their limits, and every twentieth begins with a single region.
 func Draw(seed uint64) Plan {
+	switch seed % halfEvery {
+	case 7:
+		return withoutFaults(seed)
+	case 13:
+		return alone(seed)
+	case 17:
+		return afterFaults(seed)
+	}
+	return withLowerStart(stormy(seed), seed)
+}
+
+// stormy draws a world whose customers ask for more than their limits.
+func stormy(seed uint64) Plan {
 	if seed%LongEvery == 0 {
 		return withLoweredLimits(Long(seed), seed)
 	}

@@ -35,6 +35,17 @@ func withLoweredLimits(p Plan, seed uint64) Plan {
 	return p
 }
 
+// withLowerStart lets every fourth world with edits begin with a lower limit. So edits raise it, and bring new tokens.
+func withLowerStart(p Plan, seed uint64) Plan {
+	r := rand.New(rand.NewPCG(seed, 0x5a15e))
+	if r.IntN(4) != 0 || p.Faults.Edits == 0 {
+		return p
+	}
+	p.Lower, p.Edited[0] = slices.Clone(p.Rules), p.Rules
+	p.Lower[0].Text = lowered(p.Lower[0].Text, []int{2, 10}[r.IntN(2)])
+	return p
+}
+
 // lowered returns a document with a part of each limit, at least 1.
 func lowered(text string, parts int) string {
 	return limitNumber.ReplaceAllStringFunc(text, func(s string) string {

@@ -17,7 +17,9 @@ type Plan struct {
 	Regions []Region
 	// Rules are the documents the cluster begins with.
 	Rules []quota.Source
-	// Edited are documents by which an edit may replace the rules. Their limits are the same.
+	// Lower, if set, takes their place until the first edit. The auditor knows only Rules.
+	Lower []quota.Source
+	// Edited are documents by which an edit may replace the rules. Their limits are not higher.
 	Edited [][]quota.Source
 	// Keys are the identities in requests. All are audited.
 	Keys []Key
@@ -39,6 +41,8 @@ type Plan struct {
 	Deadline quota.Micros
 	// WrongDenials is how many tokens may be wrongly denied over all keys, nil for any number.
 	WrongDenials *quota.Tokens
+	// Served is from when on all customers ask for half of their limits, 0 for never: see checkServed.
+	Served quota.Micros
 	// KeepLeases adds every change of a lease to the report.
 	KeepLeases bool
 	Timing     quota.Timing // zero for quota.DefaultTiming()

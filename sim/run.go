@@ -87,6 +87,7 @@ func (r Report) Broken() bool { return len(r.Violations) > 0 }
 //	          there decides by older ones.
 //	Denials   No more tokens are wrongly denied than Plan.WrongDenials, see check.Reference. After
 //	          healing, it is at most a fifth of what customers below the limit of a token bucket ask for.
+//	          From Plan.Served on, it is at most 5 % of what each customer asks for, with any algorithm.
 //	Liveness  Three TTLs after healing, every region gets 95 % of its fair share, less what it
 //	          owed then. A fixed window that begins later admits 90 % of what is requested,
 //	          less the standing shares of regions that may have no requests.
@@ -126,6 +127,7 @@ func (w *World) report() Report {
 			w.count("overshoot within the worst case")
 		}
 		r.Keys = append(r.Keys, k)
+		w.checkServed(i)
 		if w.healed {
 			w.checkLiveness(i)
 			w.checkFinalDenials(i)

@@ -40,7 +40,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		58462:  "a region that had used its part of an old sliding window, an account opened meanwhile, and the old limit again",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
 	} {
-		r, err := Run(Draw(seed), seed)
+		r, err := Run(stormy(seed), seed)
 		if err != nil {
 			t.Fatal(err)
 		}

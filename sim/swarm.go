@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -89,6 +90,17 @@ func swarm(seed uint64) Plan {
 		}
 	}
 	return withFixedWindows(p, seed, 6, windowed("minute"))
+}
+
+// alone draws a world that begins with one region and the default standing share. Another region joins after a while.
+func alone(seed uint64) Plan {
+	p := Swarm(seed)
+	p.Regions = p.Regions[:2]
+	elsewhere := func(l Load) bool { return l.Region != p.Regions[0].Name && l.Region != p.Regions[1].Name }
+	p.Load, p.Final = slices.DeleteFunc(p.Load, elsewhere), slices.DeleteFunc(p.Final, elsewhere)
+	p.Rules[0].Text = standingShare.ReplaceAllString(p.Rules[0].Text, "")
+	p.Events = append(p.Events, Event{At: quota.Micros(10+seed%41) * quota.Second, Kind: Join, Region: p.Regions[1].Name})
+	return p
 }
 
 // largeShares draws how much of the limit is in standing shares, with a random source of its own,

@@ -116,7 +116,11 @@ func assemble(p Plan, seed uint64) (*World, error) {
 	w.net = netsim.New(&w.loop, w.rand, p.Faults.Network)
 	w.log = replog.New(&w.loop, w.rand, p.Faults.Log)
 	w.log.Committed = w.committed
-	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares()}, ledger.SetRules{Sources: p.Rules}}})
+	first := p.Rules
+	if p.Lower != nil {
+		first = p.Lower
+	}
+	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares()}, ledger.SetRules{Sources: first}}})
 	for _, r := range p.Regions {
 		w.regions = append(w.regions, w.newRegion(r))
 	}

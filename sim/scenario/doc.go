@@ -81,6 +81,7 @@
 //	         limits: 5s, nonsense: 0.5}    # limits: a key has a temporary limit, which is lower
 //	edits:                         # the changes of limit, which may lower it;
 //	  - {standing_share: 0.5}      # with rules, whole documents
+//	begins_with: |                 # a document with lower limits, in force until the first edit
 //
 // At the end everything may heal, to check that every region gets its fair share again within three
 // TTLs:
@@ -94,6 +95,8 @@
 //	wrong_denials: 0               # tokens that may be denied although one central bucket
 //	                               # had them; default: any number. Not checked with
 //	                               # real processes, because the machine may be busy
+//	served_from: 0s                # from then on, no key may lose more than 5 % of its
+//	                               # requests and one more to wrong denials
 //
 // Some faults are possible only with real processes. `quorate-sim live` plays the whole scenario; a
 // run in virtual time ignores this part:

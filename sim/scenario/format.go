@@ -19,6 +19,9 @@ func Format(p sim.Plan, seed uint64) string {
 	b.line("name: %s", quote(p.Name))
 	b.line("seed: %d", seed)
 	b.text("rules", p.Rules)
+	if p.Lower != nil {
+		b.text("begins_with", p.Lower)
+	}
 	b.line("keys:")
 	for _, k := range p.Keys {
 		var entries []string
@@ -49,6 +52,9 @@ func Format(p sim.Plan, seed uint64) string {
 	b.line("duration: %v", (p.Duration - p.Start).Duration())
 	if p.WrongDenials != nil {
 		b.line("wrong_denials: %d", p.WrongDenials.Floor())
+	}
+	if p.Served > 0 {
+		b.line("served_from: %v", (p.Served - p.Start).Duration())
 	}
 	b.loads("load", p, p.Load)
 	if len(p.Events) > 0 {

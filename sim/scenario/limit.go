@@ -52,6 +52,11 @@ func (r *reader) limits(f field, there map[string]field, p *sim.Plan) []group {
 			text.KeyProblem("`rules` need `keys`: whom requests are for")
 		}
 		r.edits(there["edits"], set, p)
+		if lower, ok := there["begins_with"]; ok {
+			if first := r.document(lower, &p.Lower); first != nil && set != nil {
+				r.compare(lower, set, first, p)
+			}
+		}
 		return groups
 	}
 	f.Problem("`limit` is missing, or `rules` and `keys`")

@@ -83,10 +83,11 @@ func (r *reader) scenario(f field, s *Scenario) {
 				f.Problem("%v", err)
 			}
 		},
-		"deadline": r.micros(&p.Deadline),
-		"settle":   func(f field) { p.Start = duration(f) },
-		"duration": func(f field) { p.Duration = duration(f) },
-		"heal":     func(f field) { p.Heal = duration(f) },
+		"served_from": r.micros(&p.Served),
+		"deadline":    r.micros(&p.Deadline),
+		"settle":      func(f field) { p.Start = duration(f) },
+		"duration":    func(f field) { p.Duration = duration(f) },
+		"heal":        func(f field) { p.Heal = duration(f) },
 		"network": func(f field) {
 			n := &p.Faults.Network
 			r.mapping(f, keys{
@@ -106,7 +107,7 @@ func (r *reader) scenario(f field, s *Scenario) {
 			r.mapping(f, keys{"drift_ppm": func(f field) { p.Faults.DriftPPM = whole(f, 0, maxDriftPPM) }})
 		},
 		"faults": func(f field) { r.faults(f, p) },
-		"limit":  later, "rules": later, "keys": later, "edits": later, "load": later, "final": later, "events": later, "live": later,
+		"limit":  later, "rules": later, "keys": later, "edits": later, "begins_with": later, "load": later, "final": later, "events": later, "live": later,
 	})
 	if there == nil {
 		return
@@ -127,6 +128,9 @@ func (r *reader) scenario(f field, s *Scenario) {
 			h.Problem("`heal` must be after the start and before the end")
 		}
 		p.Heal += p.Start
+	}
+	if _, ok := there["served_from"]; ok {
+		p.Served += p.Start
 	}
 	p.Duration += p.Start
 	groups := r.limits(f, there, p)
