@@ -133,12 +133,12 @@ func TestDenialsSayWhy(t *testing.T) {
 			entry Entry
 			want  map[string]string
 		}{
-			{"the region is out of tokens, and the value stays unsaid", Entry{Key: "secret", Value: "hunter2"}, map[string]string{
-				"rule": "shop/secret", "decision": "over", "request_denied": "true", "reason": "coordinator_unreachable", "scope": "region",
+			{"the limit is used up, and the value stays unsaid", Entry{Key: "secret", Value: "hunter2"}, map[string]string{
+				"rule": "shop/secret", "decision": "over", "request_denied": "true", "reason": "global_exhausted", "scope": "world",
 				"source": "standing_share", "descriptor": "[secret]", "retry_after": "100ms",
 			}},
 			{"the rule allows the value, and a limit has a name", Entry{Key: "path", Value: "/a"}, map[string]string{
-				"rule": "shop/path", "decision": "over", "request_denied": "true", "reason": "coordinator_unreachable", "scope": "region",
+				"rule": "shop/path", "decision": "over", "request_denied": "true", "reason": "global_exhausted", "scope": "world",
 				"source": "standing_share", "descriptor": "[path=/a]", "limit": "burst", "retry_after": "100ms",
 			}},
 			{"a limit that admits nobody", Entry{Key: "zero", Value: "1"}, map[string]string{

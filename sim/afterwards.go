@@ -16,7 +16,9 @@ import (
 // The auditor checks these promises for them:
 //
 //	Bound, Tokens  hold for what is admitted less what is given back, each when it happens.
-//	               Tokens that are given back count only if a bucket has room for them. A
+//	               Tokens that are given back count only if a bucket has room for them. During
+//	               an overflow it can have room that a central bucket lacks, and they may
+//	               exceed the Bound. A
 //	               settlement counts with the tokens that it reports as charged.
 //	               A debt is a level below zero, also in the sums of Tokens. It ends when it
 //	               is paid or when the store is reset. The debts of all regions may exceed
@@ -170,6 +172,9 @@ func (a *audit) givenBack(by *agent, k int, at moment, cost quota.Tokens, d enfo
 		t.inForce.GiveBack(now, given)
 	}
 	t.givenBack += given
+	if acct := a.w.truth.Draft(name); acct != nil && !acct.InFixedWindow() && a.w.truth.Overflow(&acct.Account) > 0 {
+		t.intoOverflow += given
+	}
 }
 
 // settled counts a settlement that charges.

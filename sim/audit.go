@@ -31,9 +31,10 @@ type audit struct {
 
 	firstWrong string // describes the first wrong denial
 
-	clock  quota.Micros // the ledger's, after the last entry
-	term   uint64       // of the last entry
-	config uint64       // the newest configuration after it
+	clock      quota.Micros // the ledger's, after the last entry
+	term       uint64       // of the last entry
+	proposedAt quota.Micros // when the newest entry of that term was proposed, on its leader's clock
+	config     uint64       // the newest configuration after it
 }
 
 // tally is the audit of one key.
@@ -56,6 +57,7 @@ type tally struct {
 	// givenBack was refunded, uncharged was settled and not charged, and blind was admitted without
 	// the store.
 	givenBack, uncharged, blind quota.Tokens
+	intoOverflow                quota.Tokens // the part of givenBack that came while the key had an overflow
 }
 
 // LeaseChange is a lease that a region has applied.
@@ -257,6 +259,9 @@ func (a *audit) entry(b ledger.Batch, res ledger.Result) {
 	clock := w.truth.Clock()
 	if clock < a.clock || b.Term != a.term && clock != a.clock {
 		w.violate("I6", "the ledger clock went from %d to %d in term %d, after one of term %d", a.clock, clock, b.Term, a.term)
+	}
+	if b.Term > a.term || b.At+b.Stood > a.proposedAt {
+		a.proposedAt = b.At + b.Stood
 	}
 	a.clock, a.term = clock, max(b.Term, a.term)
 	all := false

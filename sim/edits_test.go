@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 
@@ -25,6 +26,8 @@ import (
 //	key NAME                            the rule is for another key, as after a typing error
 //	bob N                               bob has a limit of his own; 0 ends it
 //	carol N                             carol has a rule of her own; 0 removes it
+//	plan N [rule=]                      bob has a rule of his own; 0 removes it. The same edit can change the general rule
+//	share S                             the standing_share of the rules changes
 //	forgive bob                         what he has used is forgiven
 //	lose REGION                         its Redis loses all data
 //	cut REGION DURATION [in=]           it reaches no coordinator for so long, from now or from a later time
@@ -104,6 +107,55 @@ func TestWindowsAfterAnyEdits(t *testing.T) {
 	}
 }
 
+// A customer moves between rules while these are raised and lowered. He never has more than the highest limit.
+func TestACustomerWhoChangesRulesGetsNoMore(t *testing.T) {
+	seeds := uint64(40)
+	if os.Getenv("QUORATE_LONG") != "" {
+		seeds = 3000
+	}
+	for seed := range seeds {
+		r := rand.New(rand.NewPCG(seed, 1))
+		e := &edits{Story: &transcript.Story{T: t}, name: "customer"}
+		args := map[string]string{"algorithm": []string{"token_bucket", "fixed_window"}[seed%2]}
+		var story []string
+		do := func(format string, values ...any) {
+			line := fmt.Sprintf(format, values...)
+			story = append(story, line+" rule="+args["rule"])
+			e.run(transcript.Command{Line: line, Words: strings.Fields(line), Args: args})
+		}
+		size := func() uint64 { return []uint64{1000, 3000, 10_000}[r.IntN(3)] }
+		do("limit %d/month", size())
+		highest := e.limit
+		for range 10 {
+			switch region := []string{"us", "eu"}[r.IntN(2)]; r.IntN(9) {
+			case 0, 1:
+				do("rule %d", size())
+			case 2, 3:
+				args["rule"] = fmt.Sprint([]uint64{e.limit, size()}[r.IntN(2)])
+				do("plan %d", size()*r.Uint64N(2))
+			case 4: // too little for an account
+				do("ask us %d", cmp.Or(e.plan, e.limit)/50)
+				do("ask eu %d", cmp.Or(e.plan, e.limit)/50)
+			case 5:
+				do("ask %s %d", region, size()/5)
+			case 6:
+				e.w.request(e.w.region(region), 1, uint32(e.limit/5), "") // the ledger hears of the window
+				do("wait 1s")
+			case 7:
+				do("share %g", []float64{0.1, 0.5, 0.9}[r.IntN(3)])
+			case 8:
+				do("bob %d", size())
+				highest = 10_000
+				do("bob 0")
+			}
+			highest = max(highest, e.limit, e.plan)
+			if have := e.used().Floor() + e.left(0); have > int64(highest)+1 { // a month refills a token in four minutes
+				t.Fatalf("seed %d: bob has used %v and has %d, together more than %d:\n%s", seed, e.used(), e.left(0), highest, strings.Join(story, "\n"))
+			}
+		}
+	}
+}
+
 // One customer who has used up a sliding window does not keep the rules from a region whose share grows.
 func TestAFullWindowDelaysNoRules(t *testing.T) {
 	e := &edits{Story: &transcript.Story{T: t}, name: "customer"}
@@ -126,7 +178,7 @@ type edits struct {
 	resets      uint64
 	name        string // of the key in the rule
 	unit, quota string
-	carol       uint64
+	carol, plan uint64
 	returned    quota.Tokens
 }
 
@@ -175,6 +227,14 @@ func (e *edits) run(c transcript.Command) {
 	case "carol":
 		e.carol = e.Number(c.Words[1])
 		e.edit(ledger.SetRules{Sources: e.rules()})
+	case "plan":
+		if e.plan = e.Number(c.Words[1]); c.Args["rule"] != "" {
+			e.limit = e.Number(c.Args["rule"])
+		}
+		e.edit(ledger.SetRules{Sources: e.rules()})
+	case "share":
+		e.quota = standingShare.ReplaceAllString(e.quota, "") + "standing_share: " + c.Words[1] + ", "
+		e.edit(ledger.SetRules{Sources: e.rules()})
 	case "bob":
 		n, k := e.Number(c.Words[1]), e.w.keys[0]
 		one := []ledger.KeyLimit{{KeyLimit: quota.KeyLimit{Key: k.rule.SingleKey(k.Domain, k.Entries, 0), Per: k.first.Rate.Per, Requests: int64(n)}}}
@@ -222,6 +282,9 @@ func (e *edits) rules() []quota.Source {
 	text := fmt.Sprintf("domain: shop\ndescriptors:\n  - key: %s\n    rate_limit: {unit: %s, requests_per_unit: %d, quota: {%s}}\n", e.name, e.unit, e.limit, e.quota)
 	if e.carol > 0 {
 		text += fmt.Sprintf("  - key: customer\n    value: carol\n    rate_limit: {unit: %s, requests_per_unit: %d}\n", e.unit, e.carol)
+	}
+	if e.plan > 0 {
+		text += fmt.Sprintf("  - key: %s\n    value: bob\n    rate_limit: {unit: %s, requests_per_unit: %d, quota: {%s}}\n", e.name, e.unit, e.plan, e.quota)
 	}
 	return []quota.Source{{Text: text}}
 }
@@ -281,7 +344,7 @@ func (e *edits) left(customer int) int64 {
 	if acct == nil {
 		acct = w.truth.Opening(k)
 	}
-	sum := w.pool(acct)
+	sum := w.pool(acct) + w.overflow(acct, acct.Limit().Rate)
 	for _, r := range w.regions {
 		adoption, _ := r.adoption()
 		if adoption == nil {

@@ -120,7 +120,7 @@ func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 // endLowered checks what was measured since a lowered limit came into force. It is called before anything else changes.
 func (w *World) endLowered() {
 	for i, t := range w.audit.keys {
-		if m := t.inForce; m != nil && m.Worst() < 0 && w.counts["store clocks frozen"] == 0 {
+		if m := t.inForce; m != nil && m.Worst() < -t.intoOverflow && w.counts["store clocks frozen"] == 0 {
 			w.violate("Bound", "%v tokens more of %s than its lowered limit in some window", -m.Worst(), w.keys[i].key)
 		}
 		t.inForce, t.settled, t.recalled = nil, 0, 0

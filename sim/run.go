@@ -117,7 +117,7 @@ func (w *World) report() Report {
 			Key: w.keys[i].key, Offered: t.offered, Denied: t.denied, WrongDenials: t.wrong,
 			Regions: t.admitted, Limit: w.keys[i].limit, MaxDebt: w.keys[i].debt(), GivenBack: t.givenBack, Uncharged: t.uncharged,
 		}
-		t.sum(&k, w.maxDebts(i))
+		t.sum(&k, w.maxDebts(i)+t.intoOverflow)
 		switch allowed := w.allowed(i); {
 		case k.Overshoot > allowed && allowed == 0:
 			w.violate("Bound", "%v tokens more of %s than its bound in some window", k.Overshoot, k.Key)

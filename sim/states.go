@@ -47,6 +47,7 @@ var states = map[string]state{
 	"assignments applied again":                                     reached,
 	"assignments that the store refused":                            reached,
 	"credits that travelled":                                        reached,
+	"overflows":                                                     reached,
 	"surrenders":                                                    reached,
 	"releases":                                                      reached,
 	"configurations adopted":                                        reached,

@@ -31,7 +31,7 @@ func (w *World) checkTokens() {
 		}
 		for _, win := range w.windows(k) {
 			sum, ok := w.spendable(k, win)
-			sum -= w.owed(k)
+			sum -= w.owed(k) + w.audit.keys[i].intoOverflow
 			headroom := w.audit.keys[i].headroom(win, w.loop.Now())
 			if k.debt() == 0 {
 				headroom = max(0, headroom)
@@ -81,7 +81,7 @@ func (w *World) spendable(of *key, win rules.Window) (sum quota.Tokens, ok bool)
 	if acct == nil || w.counts["store clocks frozen"] > 0 {
 		return 0, false
 	}
-	sum = w.pool(acct)
+	sum = w.pool(acct) + w.overflow(acct, of.limit.Rate)
 	for _, r := range w.regions {
 		adoption, charged := r.adoption()
 		if !charged {
@@ -113,6 +113,24 @@ func (w *World) pool(acct *ledger.Account) quota.Tokens {
 		}
 	}
 	return level
+}
+
+// overflow returns the overflow that an entry would find if it were proposed now. The ledger knows it only as of its last entry, and
+// the regions may have refilled since.
+func (w *World) overflow(acct *ledger.Account, rate quota.Rate) quota.Tokens {
+	overflow := w.truth.Overflow(acct)
+	if acct.InFixedWindow() {
+		return overflow
+	}
+	for _, l := range w.leaders {
+		if overflow > 0 && l.term == w.truth.Term() && l.memory != nil {
+			w.count("overflows")
+			since := l.now() - w.audit.proposedAt
+			refilled, _ := quota.Capacity{Rate: rate, Burst: overflow}.Refill(1, since+since/50+1)
+			return overflow - refilled
+		}
+	}
+	return 0
 }
 
 // spendable returns the most that one agent of the region could spend at once.

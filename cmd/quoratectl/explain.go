@@ -215,6 +215,9 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	}
 	a := e.Account
 	pool := a.Pool.of(a.Limit) + ", level " + a.PoolLevel.String()
+	if a.Overflow > 0 {
+		pool += ", and " + a.Overflow.String() + " more since the limit was raised"
+	}
 	if !e.AccountOpen {
 		pool += " (no account: every region serves its standing share)"
 	}

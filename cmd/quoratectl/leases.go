@@ -25,6 +25,7 @@ type account struct {
 	LimitUntil *string  `json:"limit_until"` // null if the limit is that of the rule
 	Pool       capacity `json:"pool"`
 	PoolLevel  tokens   `json:"pool_level_tokens"`
+	Overflow   tokens   `json:"overflow_tokens,omitempty"`
 	Holders    []holder `json:"holders"`
 }
 
@@ -54,7 +55,7 @@ type inFlight struct {
 func toAccount(a *quoratev1.Account) account {
 	out := account{
 		Key: a.GetKey(), Domain: a.GetDomain(), Descriptor: a.GetDescriptor_(), Limit: toCapacity(a.GetLimit()), LimitUntil: until(a.GetLimitUntilS()),
-		Pool: toCapacity(a.GetPool()), PoolLevel: tokens(a.GetPoolLevelMicrotokens()), Holders: []holder{},
+		Pool: toCapacity(a.GetPool()), PoolLevel: tokens(a.GetPoolLevelMicrotokens()), Overflow: tokens(a.GetOverflowMicrotokens()), Holders: []holder{},
 	}
 	for _, h := range a.GetHolders() {
 		to := holder{

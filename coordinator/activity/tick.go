@@ -118,6 +118,7 @@ func (e *entry) read(now quota.Micros, led *ledger.Ledger, regions []string) {
 			e.spent += max(0, p.burst-level)
 		}
 	}
+	e.spent = max(0, e.spent-led.Overflow(a))
 }
 
 // windowOver reports whether the key is that of a fixed window that has ended. The next one has used nothing yet.

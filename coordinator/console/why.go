@@ -363,7 +363,7 @@ func details(l *quoratev1.ExplainedLimit) []detail {
 		}
 	}
 	if c, err := quoratev1.ToCapacity(l.GetAccount().GetPool()); err == nil && l.GetAccountOpen() {
-		all = append(all, detail{"free", c.String() + ", " + quota.Tokens(l.GetAccount().GetPoolLevelMicrotokens()).String() + " tokens"})
+		all = append(all, detail{"free", c.String() + ", " + quota.Tokens(l.GetAccount().GetPoolLevelMicrotokens()+l.GetAccount().GetOverflowMicrotokens()).String() + " tokens"})
 	}
 	return all
 }

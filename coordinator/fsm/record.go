@@ -43,11 +43,14 @@ func fromEdit(e *ledger.Edit) *ledgerv1.Record {
 }
 
 func fromAccount(a *ledger.AccountState) *ledgerv1.Record {
-	limit := &ledgerv1.Limit{Capacity: fromCapacity(a.Limit.Capacity), Standing: a.Limit.Standing, WindowUs: int64(a.Limit.Window)}
+	limit := &ledgerv1.Limit{Capacity: fromCapacity(a.Limit.Capacity), Standing: a.Limit.Standing, Alone: a.Limit.Alone, WindowUs: int64(a.Limit.Window)}
 	for _, r := range slices.Sorted(maps.Keys(a.Limit.Weights)) {
 		limit.Weights = append(limit.Weights, &ledgerv1.Share{Region: r, Weight: a.Limit.Weights[r]})
 	}
-	m := &ledgerv1.AccountState{Key: []byte(a.Key), Limit: limit, Level: int64(a.Level), AtUs: int64(a.At), Base: int64(a.Base), OldFillUs: int64(a.OldFill), Unseen: a.Unseen, Owner: a.Owner, Memory: fromMemory(a.Memory)}
+	m := &ledgerv1.AccountState{Key: []byte(a.Key), Limit: limit, Level: int64(a.Level), AtUs: int64(a.At), Base: int64(a.Base), OldFillUs: int64(a.OldFill), Unseen: a.Unseen, Owner: a.Owner, Memory: fromMemory(a.Memory), DoubtUntilUs: int64(a.DoubtUntil)}
+	if o := a.Overflow; o != (ledger.Overflow{}) {
+		m.Overflow = &ledgerv1.Overflow{Tokens: int64(o.Tokens), AtUs: int64(o.At), Term: o.Term}
+	}
 	for _, h := range a.Held {
 		held := &ledgerv1.Holding{Region: h.Region, Epoch: uint64(h.Epoch), Lease: fromCapacity(h.Lease), Leased: h.Leased, Began: int64(h.Began)}
 		if f := h.Flight; f != nil {
@@ -120,10 +123,13 @@ func toAccount(m *ledgerv1.AccountState) ledger.AccountState {
 	a := ledger.AccountState{
 		Key: quota.Key(m.GetKey()),
 		Limit: quota.Limit{
-			Capacity: toCapacity(m.GetLimit().GetCapacity()), Standing: m.GetLimit().GetStanding(), Window: quota.Micros(m.GetLimit().GetWindowUs()),
+			Capacity: toCapacity(m.GetLimit().GetCapacity()), Standing: m.GetLimit().GetStanding(), Alone: m.GetLimit().GetAlone(), Window: quota.Micros(m.GetLimit().GetWindowUs()),
 		},
 		Level: quota.Tokens(m.GetLevel()), At: quota.Micros(m.GetAtUs()), Base: quota.Tokens(m.GetBase()), OldFill: quota.Micros(m.GetOldFillUs()), Unseen: m.GetUnseen(), Owner: m.GetOwner(),
-		Memory: toMemory(m.GetMemory()),
+		Memory: toMemory(m.GetMemory()), DoubtUntil: quota.Micros(m.GetDoubtUntilUs()),
+	}
+	if o := m.GetOverflow(); o != nil {
+		a.Overflow = ledger.Overflow{Tokens: quota.Tokens(o.GetTokens()), At: quota.Micros(o.GetAtUs()), Term: o.GetTerm()}
 	}
 	for _, w := range m.GetLimit().GetWeights() {
 		if a.Limit.Weights == nil {

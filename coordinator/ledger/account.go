@@ -12,9 +12,10 @@ type Account struct {
 	Key   quota.Key
 	split *split // shared by the accounts of one limit
 	// The pool's bucket: its level at the ledger time at. Pool computes its capacity.
-	level quota.Tokens
-	at    quota.Micros
-	held  []Holding // sorted by region; only regions with a lease, or with one in flight
+	level    quota.Tokens
+	at       quota.Micros
+	overflow Overflow
+	held     []Holding // sorted by region; only regions with a lease, or with one in flight
 	// returns are sorted by time. They are never changed in place, so that snapshots may share them.
 	returns []Return
 	// base is the part of the burst whose tokens stay when the limit changes. Above it, a higher limit brings tokens,
@@ -22,6 +23,8 @@ type Account struct {
 	base quota.Tokens
 	// oldFill is the longest fillTime of the higher limits that the account has had.
 	oldFill quota.Micros
+	// doubtUntil is until when the account has no overflow: see doubt. In a fixed window it counts until the window is over.
+	doubtUntil quota.Micros
 	// keepFor is how long after at an agent may still be in the fixed window that the key names, or in any that began before at
 	// if the account is for unseen keys. It is 0 for accounts without a memory.
 	keepFor quota.Micros
@@ -212,7 +215,8 @@ func (a *Account) hold(h Holding) *Holding {
 // change runs f, which changes leases or the limit, and keeps the pool within its burst (I3). Time that has
 // not become tokens yet is lost: at a higher rate it would give too many. The level is negative while regions owe
 // tokens. They cannot owe more than they have: the rest is spent.
-func (a *Account) change(clock quota.Micros, f func()) {
+func (a *Account) change(now moment, f func()) {
+	clock := now.clock
 	if a.remembers() {
 		a.at = clock
 		f()
@@ -220,10 +224,12 @@ func (a *Account) change(clock quota.Micros, f func()) {
 	}
 	a.refill(clock)
 	a.at = clock
+	a.drain(now)
 	f()
 	if a.sliding() > 0 {
 		a.balance(clock, "")
 	}
+	a.fillPool()
 	a.level = min(a.level, max(a.Pool().Burst, 0))
 	if least := a.Pool().Burst - a.split.Limit.Burst; a.level < least {
 		a.base = max(a.base, a.split.Limit.Burst) + least - a.level
@@ -234,7 +240,7 @@ func (a *Account) change(clock quota.Micros, f func()) {
 // change changes an account and updates the ledger's sums.
 func (l *Ledger) change(a *Account, f func()) {
 	l.uncount(a)
-	a.change(l.clock, f)
+	a.change(l.now(), f)
 	l.count(a)
 }
 
@@ -376,7 +382,7 @@ func (l *Ledger) drop(op Drop) error {
 	if a == nil {
 		return nil
 	}
-	if !a.Idle(l.clock) {
+	if !l.Idle(a) {
 		return ErrNotIdle
 	}
 	l.uncount(a)
@@ -384,9 +390,21 @@ func (l *Ledger) drop(op Drop) error {
 	return nil
 }
 
-// Idle reports whether the account may be dropped: its fixed window is over, or no region has a lease and the
-// pool is full (I7).
-func (a *Account) Idle(clock quota.Micros) bool {
+// Idle reports whether an account may be dropped (I7). A new one would get the overflow of the unseen keys, so the key must
+// not have spent that.
+func (l *Ledger) Idle(a *Account) bool {
+	if !a.idle(l.clock) {
+		return false
+	}
+	u := l.unseenLike(a)
+	if u == a {
+		u = l.unseen[a.split.limitID()]
+	}
+	return u == nil || l.Overflow(a) >= l.Overflow(u)
+}
+
+// idle reports whether the account's fixed window is over, or no region has a lease and the pool is full.
+func (a *Account) idle(clock quota.Micros) bool {
 	return a.over(clock) || len(a.held) == 0 && a.full(clock)
 }
 

@@ -392,8 +392,8 @@ func (l *Ledger) finishRollout() {
 // adopt gives the account a new split. Leases keep their value, converted to the period of the new
 // limit, and the pool takes the difference. When a limit is raised, the pool gets the extra tokens at
 // once, because nobody can have spent them. When it is lowered again, it gives them back, and regions may have to
-// return some. Slots of a sliding window that may be in use come one window later.
-func (a *Account) adopt(next *split) {
+// return some. Slots of a sliding window that may be in use come one window later. For used, see resplit.
+func (a *Account) adopt(next *split, used bool) {
 	if per := next.Limit.Rate.Per; per != a.split.Limit.Rate.Per {
 		for i := range a.held {
 			h := &a.held[i]
@@ -405,6 +405,7 @@ func (a *Account) adopt(next *split) {
 			}
 		}
 	}
+	a.noteOrphan(next)
 	if a.remembers() {
 		a.adoptWindow(next, a.inShares())
 		return
@@ -420,7 +421,7 @@ func (a *Account) adopt(next *split) {
 				dropped += max(0, s.Burst-next.share(s.Region).Burst)
 			}
 		}
-		a.base = max(a.base, min(a.base+dropped, a.split.Limit.Burst))
+		a.lose(dropped - a.overflow.Tokens) // the overflow stands for the empty part of the shares
 	}
 	if a.sliding() > 0 || next.Excess < a.split.Excess {
 		// Regions that were away have used their part of a higher limit until now. A raised limit must not bring these tokens again.
@@ -428,15 +429,27 @@ func (a *Account) adopt(next *split) {
 		a.base = max(a.base, a.split.Limit.Burst+a.split.Excess)
 	}
 	had, has := max(a.base, a.split.Limit.Burst), max(a.base, next.Limit.Burst)
+	overflow := a.overflow.Tokens
 	a.level += has - had
+	a.level, a.overflow.Tokens = a.level+overflow, 0
 	if a.unseen != "" && a.level < 0 { // regions may have spent these tokens, and will not return them
 		a.base, a.level = max(a.base, next.Limit.Burst)-a.level, 0
 	}
-	grew := next.Sum.Burst > a.split.Sum.Burst
+	grew, limit := next.Sum.Burst > a.split.Sum.Burst, next.Limit.Capacity
+	lowered := !limit.Covers(a.split.Limit.In(limit.Rate.Per)) || !next.counts.lowered(limit).IsZero()
 	a.split = next
-	// Shares grow without tokens. So these tokens of a higher limit are lost, and a lower one must not take them again.
-	if lost := a.level - max(a.Pool().Burst, 0); grew && lost > 0 && a.sliding() == 0 {
-		a.base = max(a.base, min(a.base+lost, next.Limit.Burst))
+	// The pool may have too little room now. Shares that regions adopt grow without tokens, so the tokens stay as overflow. Other
+	// shares bring their own. And a region that has a higher limit can refill faster than the ledger counts.
+	beyond := max(0, a.level-max(a.Pool().Burst, 0))
+	if !grew {
+		beyond = min(beyond, overflow)
+	}
+	switch {
+	case a.sliding() > 0:
+	case lowered || grew && !used || a.at < a.doubtUntil:
+		a.lose(beyond)
+	default:
+		a.overflow.Tokens = beyond
 	}
 }
 

@@ -25,7 +25,7 @@
 //	I3 Pool        The pool's tokens never exceed its burst. It gains only tokens that nobody can
 //	               have spent: by its rate, from regions that return them, and from capacity
 //	               that is new. Capacity that goes takes its tokens with it: then the pool can owe
-//	               some, until regions return them.
+//	               some, until regions return them. New tokens that do not fit are Overflow.
 //	I4 One change  At most one assignment is in flight for each account and region. While a region
 //	               may be using one of several configurations, its largest share counts.
 //	I5 Sessions    A region has at most one session, all its leases belong to it except those of

@@ -103,9 +103,15 @@ func (a *Account) inShare(region string) quota.Tokens {
 	return min(share, quota.Whole(uint64((share.Part(a.Least, sum) + quota.Token - 1).Floor())))
 }
 
-// inShares returns the standing shares of all regions, as they were when these got leases.
+// inShares returns the tokens that came with the standing shares of all regions. Shares that have grown in the window
+// have got none. But unseen keys can be in a window that has just begun.
 func (a *Account) inShares() quota.Tokens {
 	sum := a.split.Sum.Burst
+	for _, s := range a.split.Shares {
+		if a.unseen == "" && a.doubtUntil == 0 && a.holding(s.Region) == nil {
+			sum += a.inShare(s.Region) - s.Burst
+		}
+	}
 	for i := range a.held {
 		sum += a.held[i].Began - a.Share(a.held[i].Region).Burst
 	}

@@ -52,7 +52,9 @@ func (a *Account) digest() uint64 {
 	for _, m := range a.Most {
 		b = appendInts(b, int64(m.Limit), int64(m.Shares))
 	}
-	b = appendCapacity(appendInts(b, int64(a.Whole), int64(a.Least), int64(a.Window)), a.split.Sum)
+	b = appendInts(b, int64(a.Whole), int64(a.Least), int64(a.Window))
+	b = binary.AppendUvarint(appendInts(b, int64(a.overflow.Tokens), int64(a.overflow.At)), a.overflow.Term)
+	b = appendCapacity(appendInts(b, int64(a.doubtUntil)), a.split.Sum)
 	d := sha256.Sum256(b)
 	return binary.LittleEndian.Uint64(d[:])
 }

@@ -159,7 +159,7 @@ func TestWhatIsInUseStaysWithItsRegion(t *testing.T) {
 	if _, held := s.Account(s.key).Holding("us"); held {
 		t.Error("us holds a lease still")
 	}
-	if !s.Account(s.key).Idle(s.Clock()) {
+	if !s.Idle(s.Account(s.key)) {
 		t.Error("the account is not idle")
 	}
 }
@@ -202,7 +202,7 @@ func TestAnEndedSessionBlocksItsPlacesForAWindow(t *testing.T) {
 	}
 	s.tick(quota.Second + 19_999)
 	s.want("a microsecond before", 31, 60, 3)
-	if s.Account(s.key).Idle(s.Clock()) {
+	if s.Idle(s.Account(s.key)) {
 		t.Error("an account that waits for what is in use is idle")
 	}
 	s.tick(1)

@@ -29,17 +29,19 @@ type State struct {
 // AccountState is one account. Limit is the limit it last had, needed only
 // where no rule counts the key any more.
 type AccountState struct {
-	Key     quota.Key
-	Limit   quota.Limit
-	Level   quota.Tokens
-	At      quota.Micros
-	Held    []Holding
-	Returns []Return
-	Base    quota.Tokens
-	OldFill quota.Micros
-	Unseen  string // the limit for whose unseen keys it stands, "" for that of a key
-	Owner   string
-	Memory  Memory
+	Key        quota.Key
+	Limit      quota.Limit
+	Level      quota.Tokens
+	At         quota.Micros
+	Held       []Holding
+	Returns    []Return
+	Base       quota.Tokens
+	OldFill    quota.Micros
+	Unseen     string // the limit for whose unseen keys it stands, "" for that of a key
+	Owner      string
+	Memory     Memory
+	Overflow   Overflow
+	DoubtUntil quota.Micros
 }
 
 // state returns all but the accounts, the history and the hash.
@@ -67,7 +69,7 @@ func (r Region) clone() Region {
 
 // state shares the leases with the account.
 func (a *Account) state() AccountState {
-	return AccountState{a.Key, a.split.Limit, a.level, a.at, a.held, a.returns, a.base, a.oldFill, a.unseen, a.owner, a.Memory}
+	return AccountState{a.Key, a.split.Limit, a.level, a.at, a.held, a.returns, a.base, a.oldFill, a.unseen, a.owner, a.Memory, a.overflow, a.doubtUntil}
 }
 
 // Snapshot returns a copy of the state. It costs time in the number of accounts
@@ -119,7 +121,7 @@ func Restore(s State) (*Ledger, error) {
 		acct := l.newAccount(a.Key, &split{Limit: a.Limit}, a.Unseen)
 		acct.split = l.splits.next(acct)
 		acct.level, acct.at, acct.base, acct.owner = a.Level, a.At, a.Base, a.Owner
-		acct.oldFill, acct.Memory = a.OldFill, a.Memory
+		acct.oldFill, acct.Memory, acct.overflow, acct.doubtUntil = a.OldFill, a.Memory, a.Overflow, a.DoubtUntil
 		acct.held, acct.returns = slices.Clone(a.Held), slices.Clone(a.Returns)
 		if a.Unseen == "" {
 			l.accounts[a.Key] = acct

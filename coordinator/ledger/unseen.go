@@ -19,7 +19,8 @@ import (
 // shares become smaller, its pool gets their capacity without tokens, and then refills.
 //
 // A single key that has a limit of its own also has such an account of its own. It begins as a copy of that of
-// the key's rule. When the limit is removed, it follows the key back to the rule, until it is full.
+// the key's rule. When the limit is removed, it follows the key back to the rule, until it is full. The account of a new
+// rule begins as a copy, too, if another rule has counted its keys.
 
 // resplit gives every account its split anew, after the rules or the shares that regions may be using
 // have changed. used is false if there is a new configuration. Then no region can have adopted shares that have
@@ -39,7 +40,7 @@ func (l *Ledger) resplit(used bool) {
 		if next.value != a.split.value {
 			at, unused := a.at, a.sliding() > 0 && len(a.held) == 0 && a.Level(l.clock) >= max(a.Pool().Burst, 0)
 			l.change(a, func() {
-				if a.adopt(next); a.remembers() || unused {
+				if a.adopt(next, used); a.remembers() || unused {
 					a.at = at // nobody has used the window because of an edit
 				}
 			})
@@ -50,8 +51,9 @@ func (l *Ledger) resplit(used bool) {
 	if !used {
 		l.keepAllUnseen()
 	}
-	for id, u := range l.unseen {
+	for _, u := range l.unseen {
 		next := l.splits.next(u)
+		l.checkKeys(u, next)
 		if u.remembers() && next.value == u.split.value {
 			u.split = next // it remembers the last change
 		} else {
@@ -65,7 +67,9 @@ func (l *Ledger) resplit(used bool) {
 				}
 			})
 		}
-		if (u.Orphaned() || id != u.split.limitID() && !l.hadOwn(u.Key)) && u.Idle(l.clock) {
+	}
+	for id, u := range l.unseen {
+		if (u.Orphaned() || id != u.split.limitID() && !l.hadOwn(u.Key)) && l.Idle(u) {
 			l.uncount(u)
 			delete(l.unseen, id)
 		}
@@ -103,11 +107,15 @@ func (l *Ledger) keepUnseen(k quota.Key) {
 			l.uncount(u)
 		}
 		u = l.newAccount(k, t, id)
-		if was := l.unseen[t.idOf(t.Rule)]; t.Only != "" && was != nil && rules.ResetOf(k) == 0 {
+		switch was, counted := l.unseenBefore(t); {
+		case rules.ResetOf(k) > 0:
+		case was != nil:
 			// The old split stays, because adoptUnseen needs it.
 			own := *was
 			own.Key, own.unseen = k, id
 			u = &own
+		case counted:
+			u.doubt(l.clock)
 		}
 		l.unseen[id] = u
 	default:
@@ -115,6 +123,20 @@ func (l *Ledger) keepUnseen(k quota.Key) {
 		u.Key = k
 	}
 	l.count(u)
+}
+
+// unseenBefore returns the account that stood for the keys of a new limit until now, nil if there is none. counted says that
+// an older rule counts them.
+func (l *Ledger) unseenBefore(t *split) (was *Account, counted bool) {
+	if was = l.unseen[t.idOf(t.Rule)]; t.Only != "" && was != nil {
+		return was, true
+	}
+	for _, e := range slices.Backward(t.counts[:len(t.counts)-1]) {
+		if e.limit != nil {
+			return l.unseen[t.idOf(e.rule.ID)], true
+		}
+	}
+	return nil, false
 }
 
 // hadOwn reports whether some region may still use a limit of its own for a key.
@@ -125,17 +147,17 @@ func (l *Ledger) hadOwn(k quota.Key) bool {
 
 // adoptUnseen gives the account of a limit's unseen keys a new split.
 func (a *Account) adoptUnseen(next *split, used bool) {
+	a.noteOrphan(next)
 	was := a.split.Sum.Burst
-	freed := max(0, was-next.Sum.Burst)
+	freed := max(0, was-next.Sum.Burst-max(0, next.Excess-a.split.Excess)) // regions that are away use the rest
 	if used {
 		freed = 0
 	}
 	if !a.remembers() {
 		a.level += freed
-		a.adopt(next)
+		a.adopt(next, used)
 		return
 	}
-	freed = max(0, freed-max(0, next.Excess-a.split.Excess)) // regions that are away use the rest
 	for i := range a.Most {
 		if m := &a.Most[i]; m.Shares == was { // and not more at an earlier time
 			m.Shares -= freed
@@ -177,6 +199,9 @@ func (l *Ledger) open(k quota.Key, t *split) *Account {
 	}
 	a := l.newAccount(k, t, "")
 	u := l.unseenLike(a)
+	if u != nil && l.clock < u.doubtUntil {
+		a.doubtUntil = u.doubtUntil
+	}
 	switch {
 	case u == nil:
 	case a.InFixedWindow():
@@ -184,13 +209,13 @@ func (l *Ledger) open(k quota.Key, t *split) *Account {
 	case u.over(l.clock):
 	case a.sliding() > 0:
 		a.base = max(a.base, u.Most[0].Limit)
-		a.change(u.at, func() { a.level = u.Whole }) // the other slots return one window after the edit
+		a.change(moment{clock: u.at}, func() { a.level = u.Whole }) // the other slots return one window after the edit
 	default:
 		now := *u // its base as it is now, and not at the last edit
 		now.refill(l.clock)
-		if a.base = now.base; !u.Idle(l.clock) {
-			a.level, a.at, a.returns = u.level, u.at, u.returns
-			a.change(l.clock, func() {})
+		if a.base = now.base; !u.idle(l.clock) || u.overflow.Tokens > 0 {
+			a.level, a.at, a.returns, a.overflow = u.level, u.at, u.returns, u.overflow
+			a.change(l.now(), func() {})
 		}
 	}
 	return a

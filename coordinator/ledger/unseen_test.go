@@ -31,11 +31,7 @@ func TestAShareThatGrowsWaitsForRoomInUnseenKeysToo(t *testing.T) {
 // Shares that were spent and then taken away must not come back as a full pool.
 func TestAnAccountOpensWithoutTheTokensOfShrunkShares(t *testing.T) {
 	const tok = quota.Token
-	d := found(t)
-	d.must(SetRules{Sources: documents[3]}) // standing 0.6 of 200
-	for _, r := range []string{"ap", "eu", "us"} {
-		d.adopt(r)
-	}
+	d := foundWith(t, documents[3]) // standing 0.6 of 200
 	d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(200, "second", 0)}}})
 	for _, r := range []string{"ap", "eu", "us"} {
 		d.adopt(r)

@@ -17,6 +17,9 @@ func (t *division) decide(ops []ledger.Op, now quota.Micros, e *entry) ([]ledger
 	if t.orphaned {
 		return t.releaseAll(ops), shortage{}
 	}
+	if recalled := t.recallRoom(ops); len(recalled) > len(ops) {
+		return recalled, shortage{}
+	}
 	if t.fixedWindow {
 		return t.decideFixedWindow(ops, now, e)
 	}
@@ -31,6 +34,35 @@ func (t *division) decide(ops []ledger.Op, now quota.Micros, e *entry) ([]ledger
 	ops = t.shrink(ops, short, credit)
 	ops = t.grow(ops, credit)
 	return t.repair(ops), short
+}
+
+// recallRoom recalls the empty part of the regions' buckets after a limit was raised. The pool has the tokens for it, and
+// no room: see ledger.Overflow. This comes first, because a region that has all of the burst expects no more tokens. A limit whose tokens are not divided fills within seconds anyway.
+func (t *division) recallRoom(ops []ledger.Op) []ledger.Op {
+	overflow := t.account.Overflow()
+	if overflow < quota.Token || !t.scale.dividesTokens || !t.busy() {
+		return ops
+	}
+	var all quota.Tokens
+	for _, s := range t.reachable() {
+		all += s.reserved().Burst
+	}
+	for _, s := range t.reachable() {
+		if !s.assignable() || !s.canGive() || all == 0 {
+			continue
+		}
+		if s.mustStayAwake { // only for a moment
+			t.deferred = true
+			continue
+		}
+		// A region that has not reported the key counts as full, but it has its part of the empty room, too.
+		to := s.cur()
+		to[burst] = max(s.floor()[burst], min(s.has, to[burst]-ceilTokens(overflow.Part(s.reserved().Burst, all))))
+		if to[burst] < s.cur()[burst] {
+			ops = append(ops, t.assign(s, to, false))
+		}
+	}
+	return ops
 }
 
 // releaseAll ends all leases. If this wakes a share, it waits until there is room for the share.

@@ -108,7 +108,7 @@ func (t *Term) plan(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, e *entr
 		return ops
 	}
 	e.forgetIdle(now, div.scale)
-	if a := l.Account(e.key); a != nil && a.Idle(l.Clock()) && !div.busy() && (!div.fixedWindow || now-e.reportedAt >= forgetAge || div.poolFull()) {
+	if a := l.Account(e.key); a != nil && l.Idle(a) && !div.busy() && (!div.fixedWindow || now-e.reportedAt >= forgetAge || div.poolFull()) {
 		return append(ops, ledger.Drop{Key: e.key})
 	}
 	if !div.exists && !div.busy() && now >= e.unsureUntil {

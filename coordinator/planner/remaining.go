@@ -93,7 +93,7 @@ func (t *Term) tokensOutside(now quota.Micros, l *ledger.Ledger, r *region, e *e
 	if a == nil {
 		return 0, false
 	}
-	have, most := a.Level(l.Clock()), a.Limit().Burst
+	have, most := a.Level(l.Clock())+l.Overflow(a), a.Limit().Burst
 	for _, lr := range l.Regions() {
 		s := allocation{share: a.Share(lr.Name), canSleep: a.Sleeps(), neverRefills: a.InFixedWindow()}
 		s.holding, s.held = a.Holding(lr.Name)

@@ -12,6 +12,8 @@ type Limit struct {
 	// Standing is the fraction of the limit that the regions have as standing shares, in parts per
 	// million (0 … PPM).
 	Standing int64
+	// Alone takes the place of Standing while there is only one region, if it is larger.
+	Alone int64
 	// Weights overrides the weights of the share table for this limit, by region
 	// (1 … MaxWeight, or 0 for no standing share); nil means no override.
 	Weights map[string]int64

@@ -53,10 +53,14 @@ func (l Limit) WeightOf(region string, table Shares) (weight, total int64) {
 func (l Limit) StandingShare(region string, table Shares) Capacity {
 	none := Capacity{Rate: Rate{Per: l.Rate.Per}}
 	weight, total := l.WeightOf(region, table)
-	if weight <= 0 || l.Standing <= 0 || l.Burst <= 0 {
+	standing := l.Standing
+	if len(table) == 1 {
+		standing = max(standing, l.Alone)
+	}
+	if weight <= 0 || standing <= 0 || l.Burst <= 0 {
 		return none
 	}
-	part, _ := mulDiv(l.Burst, l.Standing, PPM)
+	part, _ := mulDiv(l.Burst, standing, PPM)
 	f, _ := mulDiv(part, weight, total)
 	f -= f % Token
 	if f <= 0 {

@@ -96,7 +96,7 @@ func countLeft(v View, m *quoratev1.ExplainedLimit, k quota.Key, left map[string
 	if acct == nil {
 		return
 	}
-	sum, all := acct.Level(v.Ledger.Clock()), true
+	sum, all := acct.Level(v.Ledger.Clock())+v.Ledger.Overflow(acct), true
 	for _, d := range m.GetDemand() {
 		level, known := left[d.GetRegion()][k]
 		if all = all && known; !known {

@@ -68,7 +68,7 @@ func accountOf(v View, acct *ledger.Account) *quoratev1.Account {
 	m := nameOf(acct.Key)
 	m.Limit = quoratev1.FromCapacity(acct.Limit().Capacity)
 	m.Pool = quoratev1.FromCapacity(acct.Pool())
-	m.PoolLevelMicrotokens = int64(acct.Level(v.Ledger.Clock()))
+	m.PoolLevelMicrotokens, m.OverflowMicrotokens = int64(acct.Level(v.Ledger.Clock())), int64(v.Ledger.Overflow(acct))
 	if acct.HasOwnLimit() {
 		for _, l := range limitsOf(v.Ledger.Current(), acct.Key) {
 			m.LimitUntilS = max(m.LimitUntilS, l.Until)

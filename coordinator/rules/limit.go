@@ -19,6 +19,9 @@ const (
 	// DefaultWindowStanding is the default standing_share of fixed and sliding windows. It is
 	// small, because other regions cannot use these shares.
 	DefaultWindowStanding = 100_000
+	// fillsSoon is how long a bucket may take to fill, so that a single region has all of it by default. Of slower ones the
+	// coordinators keep their part. Otherwise a Redis that loses its data would leave customers nothing for a long time.
+	fillsSoon = 60 * quota.Second
 	// DefaultColdStartWait is the default of cold_start_wait.
 	DefaultColdStartWait = 500 * time.Millisecond
 	// MaxColdStartWait bounds cold_start_wait: no caller should wait longer.
@@ -155,6 +158,9 @@ func (b *builder) limit(f field, known []string) (parsed parsedLimit, ok bool) {
 	case rated:
 		l.bucket(q.Get("burst"))
 		l.checkDebt(q.Get("max_debt"))
+		if fill, ok := l.TimeTo(0, l.Burst); ok && fill <= fillsSoon && !q.Get("standing_share").Exists() {
+			l.Alone = quota.PPM
+		}
 	}
 	if l.InFixedWindows() {
 		if !multiplier.Exists() {

@@ -208,3 +208,48 @@ func escapeLabel(text, separators string) string {
 	}
 	return b.String()
 }
+
+// GainsKeysSince reports whether the rule may count keys that it did not count in an older set. A new rule gains none if
+// all its keys have the same past: it has a single key, or no limit has counted any of them.
+func (r *Rule) GainsKeysSince(old *Set) bool {
+	path, was, gains := r.node.path(), old.domains[r.Domain], false
+	if was == nil {
+		return false
+	}
+	for _, n := range path {
+		same := was.exact[Entry{n.key, n.value}]
+		if same == nil {
+			return slices.ContainsFunc(path, (*node).open) && old.domains[r.Domain].mayCount(path)
+		}
+		gains = gains || same.share != n.share || same.hash != n.hash || n.open() && !n.parent.keepsChildren(was, n.key)
+		was = same
+	}
+	return gains
+}
+
+// open reports whether the node accepts more than one value.
+func (n *node) open() bool { return n.value == "" || n.pieces != nil }
+
+// mayCount reports whether a limit below n may count requests that follow a path of another set.
+func (n *node) mayCount(path []*node) bool {
+	if len(path) == 0 {
+		return n.rule != nil && len(n.rule.Limits) > 0
+	}
+	step := path[0]
+	if !step.open() {
+		c := n.child(Entry{step.key, step.value})
+		return c != nil && c.mayCount(path[1:])
+	}
+	return slices.ContainsFunc(n.children, func(c *node) bool { return c.key == step.key && c.mayCount(path[1:]) })
+}
+
+// keepsChildren reports whether n has all children with a key that an older node had, and its patterns in the same order.
+func (n *node) keepsChildren(old *node, key string) bool {
+	for _, c := range old.children {
+		if c.key == key && n.exact[Entry{key, c.value}] == nil {
+			return false
+		}
+	}
+	patterns := slices.DeleteFunc(slices.Clone(n.wild[key]), func(c *node) bool { return old.exact[Entry{key, c.value}] == nil })
+	return slices.EqualFunc(patterns, old.wild[key], func(a, b *node) bool { return a.value == b.value })
+}

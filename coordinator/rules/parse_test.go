@@ -38,7 +38,11 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 	}
 	plain := func(n, per int64) quota.Limit {
 		tokens := quota.Whole(uint64(n))
-		return quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: tokens, Per: quota.Micros(per) * quota.Second}, Burst: tokens}, Standing: DefaultStanding}
+		l := quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: tokens, Per: quota.Micros(per) * quota.Second}, Burst: tokens}, Standing: DefaultStanding}
+		if per <= 60 {
+			l.Alone = quota.PPM
+		}
+		return l
 	}
 	daily := careful
 	daily.Capacity = plain(250, 86400).Capacity

@@ -231,13 +231,14 @@ func (s *Set) singleFor(r *Rule, domain string, entries []Entry) *Rule {
 
 // allowing returns the limit with another number of requests. The burst stays the same multiple of it.
 //
-// The standing shares of the regions do not grow. If they did, they would grow without tokens, because nobody
-// knows what is spent. As it is, the coordinators have all that is added, and can give it to the region that needs
+// The standing shares of the regions do not grow, because they would grow without tokens. So the coordinators have all that is added, and can give it to the region that needs
 // it at once.
 func (l Limit) allowing(requests uint32) Limit {
 	was, burst := uint64(l.RequestsPerUnit), uint64(l.Burst/quota.Token)
 	if uint64(requests) > was {
-		l.Standing = (l.Standing*int64(was) + int64(requests) - 1) / int64(requests)
+		for _, part := range []*int64{&l.Standing, &l.Alone} {
+			*part = (*part*int64(was) + int64(requests) - 1) / int64(requests)
+		}
 	}
 	l.RequestsPerUnit, l.Burst = requests, quota.Whole(uint64(requests))
 	if l.windowed() {

@@ -26,8 +26,13 @@ func TestK34ARaisedLimitIsInForceAtOnce(t *testing.T) {
 	}
 	w.adopt(userLimit("hour", 20))
 	dec := w.want("no burst for nothing", true, w.decide(1, d("user=a")))
-	if s := dec.Statuses[0]; s.Limit.RequestsPerUnit != 20 || s.Retry != 3*time.Minute {
-		t.Errorf("have %+v, want 20 an hour", s)
+	if s := dec.Statuses[0]; s.Limit.RequestsPerUnit != 20 || s.Retry != time.Second {
+		t.Errorf("have %+v, want 20 an hour, and a moment to wait: the coordinators have the new tokens", s)
+	}
+	w.now += coldFor
+	w.connect(1)
+	if s := w.decide(1, d("user=a")).Statuses[0]; s.Retry < 2*time.Minute {
+		t.Errorf("have %+v, want the time of the refill, because no tokens have come", s)
 	}
 	admitted := 0
 	for range 60 {

@@ -63,7 +63,7 @@ func (c *cold) noteDenial(now time.Duration, it *item, shadow, passes bool) {
 	if !it.connected || it.holdsAll() {
 		return // nobody can be asked, or there is no more to get
 	}
-	leased := it.leased()
+	leased := it.leased() || it.holdsBurst(1) // a share of the whole limit is as good as a lease
 	enough := leased && (shadow || it.v.Retry.Duration() < retryGuess && it.leftOfLimit() < it.worthWaiting())
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -234,7 +234,7 @@ func TestMaxDelay(t *testing.T) {
 		t.Errorf("the store was asked %d times", w.takes)
 	}
 	w.delayed("a denial has its own reason", -1, w.within(999*ms, 10, d("user=a")))
-	if dec := w.within(999*ms, 6, d("user=a")); !dec.Over || dec.Statuses[0].Reason != LeaseEmpty {
+	if dec := w.within(999*ms, 6, d("user=a")); !dec.Over || dec.Statuses[0].Reason != GlobalExhausted {
 		t.Errorf("too few tokens: have %+v", dec)
 	}
 	if dec := w.within(400*ms, 6, d("user=a")); !dec.Over || dec.Retry != 100*ms || dec.Statuses[0].Reason != DelayTooLong {

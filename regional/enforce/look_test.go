@@ -41,7 +41,7 @@ func TestLookSaysWhatDecideWillDo(t *testing.T) {
 		for range 3 {
 			ahead := w.look(d("user=a"))
 			if ahead.Over != (i >= 6) || !ahead.Over && ahead.Statuses[0].Reason != StandingShare ||
-				ahead.Over && (ahead.Statuses[0].Reason != LeaseEmpty || ahead.Retry != 10*time.Second) {
+				ahead.Over && (ahead.Statuses[0].Reason != GlobalExhausted || ahead.Retry != 10*time.Second) {
 				t.Fatalf("before request %d: have %+v", i+1, ahead)
 			}
 		}

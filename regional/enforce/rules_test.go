@@ -335,7 +335,7 @@ descriptors:
 `)
 	w.decide(1, d("a=x"), d("b=x"), d("c=x"), d("d=x"))
 	for i, want := range []bucket.Mode{bucket.ModeStanding, bucket.ModeHold, bucket.ModeDeny, bucket.ModeAllow} {
-		if have := w.asked[0][i]; have.Mode != want || have.Standing.Burst != 90*quota.Token {
+		if have := w.asked[0][i]; have.Mode != want || have.Standing.Burst != 100*quota.Token {
 			t.Errorf("ask %d: have %+v", i, have)
 		}
 	}

@@ -177,7 +177,7 @@ func (it *item) reason() Reason {
 		return LeaseEmpty
 	case it.v.Holding == bucket.OnStanding && !it.over:
 		return StandingShare
-	case it.connected && it.usedUp():
+	case it.connected && it.usedUp(), it.v.Holding == bucket.OnStanding && it.v.Capacity.Burst >= it.limit.Burst:
 		return GlobalExhausted
 	case it.connected:
 		return LeaseEmpty
@@ -198,12 +198,12 @@ func (it *item) holdsNearlyAll() bool {
 }
 
 // holdsAll reports whether the region can get no more of the limit, not even its last tokens. Of a fixed window it can also
-// get the standing shares that others do not use.
+// get the standing shares that others do not use. And a share of the whole limit may have grown lately: then the coordinators have the new tokens.
 func (it *item) holdsAll() bool {
 	if it.window != (rules.Window{}) {
 		return it.v.Capacity.Burst >= it.limit.Burst
 	}
-	return it.holdsBurst(1) && it.holdsNearlyAll()
+	return it.holdsBurst(1) && it.holdsNearlyAll() && (it.leased() || it.limit.Window > 0 || it.ask.Standing.Base >= it.ask.Standing.Burst)
 }
 
 // holdsBurst reports whether the region has at least this part of the burst that it can get. Floats

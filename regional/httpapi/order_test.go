@@ -26,7 +26,7 @@ descriptors:
 		{"GET", "/v1/check?tier=paid&domain=shop&api_key=k3", 200, ""},
 		{"GET", "/v1/check?domain=shop&api_key=k3&tier=paid", 200, ""},
 		{"GET", "/v1/check?domain=shop&descriptor=tier%3Dpaid%26api_key%3Dk3", 200, ""},
-		{"GET", "/v1/check?hits=0&tier=paid&api_key=k3&domain=shop", 429, "coordinator_unreachable"},
+		{"GET", "/v1/check?hits=0&tier=paid&api_key=k3&domain=shop", 429, "global_exhausted"},
 		{"POST", "/v1/settle?tier=paid&api_key=k3&domain=shop&estimate=2&actual=0", 200, ""},
 		{"GET", "/v1/check?domain=shop&api_key=k3&tier=paid&hits=2", 200, ""},
 		{"GET", "/v1/check?domain=shop&api_key=k3&tier=free", 200, "no_rule"},

@@ -26,6 +26,18 @@ func TestFirstRequestsAfterRedisHasRestarted(t *testing.T) {
 	}
 }
 
+// A single region needs no coordinator for any part of a limit by the minute.
+func TestASingleRegionHasItsWholeLimit(t *testing.T) {
+	t.Parallel()
+	opts := tolerant()
+	opts.Regions, opts.Timing = opts.Regions[:1], timing()
+	s := open(t, document(limited("page", 100, "minute")), opts)
+	region := opts.Regions[0].Name
+	s.Region(region).Cut()
+	s.forgotten("cut off", region)
+	s.admits("the whole limit", s.user("page", "ann", 100, minute), region, 1, 100)
+}
+
 // A region that reaches no coordinator goes on with its part of each limit, also of 5 a minute.
 func TestACutOffRegionServesItsUsers(t *testing.T) {
 	t.Parallel()

@@ -84,6 +84,17 @@ func TestARaisedLimitIsThereAtOnce(t *testing.T) {
 	}
 }
 
+// The same for a customer whom the regions have served from their standing shares, so that the coordinators have never heard of her.
+func TestARaisedLimitIsThereForEverybody(t *testing.T) {
+	t.Parallel()
+	s := open(t, document(limited("user", 100, "month", longWait)), tolerant())
+	s.admits("a little of the small plan", s.user("user", "ann", 100, month), "eu", 1, 10)
+	s.put(document(limited("user", 1000, "month", longWait)))
+	ann := s.user("user", "ann", 1000, month)
+	s.admits("the rest of the large plan", ann, "eu", 98, 10)
+	s.admits("up to its last token, which may still be on its way", ann, "us", 1, 9)
+}
+
 // Envoy waits for 20 ms, and the first lease takes longer. The agent answers in time, as on_cold_start says.
 func TestACallerCannotWaitForTheFirstLease(t *testing.T) {
 	t.Parallel()

@@ -63,7 +63,7 @@ func Find(name string) (Mutant, bool) {
 // All returns every mutant, grouped by the rules that they break.
 func All() []Mutant {
 	var all []Mutant
-	for _, some := range [][]Mutant{capacityMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, adapterMutants} {
+	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, adapterMutants} {
 		all = append(all, some...)
 	}
 	return all

@@ -39,7 +39,7 @@ var shareMutants = []Mutant{
 		Breaks: "After shares have shrunk, new accounts open with a full pool, though the tokens of the shares may be spent.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/unseen.go",
-			Old:  "if a.base = now.base; !u.Idle(l.clock) {",
+			Old:  "if a.base = now.base; !u.idle(l.clock) || u.overflow.Tokens > 0 {",
 			New:  "if a.base = now.base; false {",
 		}},
 	}, {

@@ -2263,7 +2263,10 @@ type AccountState struct {
 	// memory is that of a window.
 	Memory *Memory `protobuf:"bytes,10,opt,name=memory,proto3" json:"memory,omitempty"`
 	// old_fill_us is how long the slowest of the higher limits that the account has had takes to fill.
-	OldFillUs     int64 `protobuf:"varint,11,opt,name=old_fill_us,json=oldFillUs,proto3" json:"old_fill_us,omitempty"`
+	OldFillUs int64     `protobuf:"varint,11,opt,name=old_fill_us,json=oldFillUs,proto3" json:"old_fill_us,omitempty"`
+	Overflow  *Overflow `protobuf:"bytes,12,opt,name=overflow,proto3" json:"overflow,omitempty"`
+	// doubt_until_us is until when the account has no overflow, because other rules have counted its keys.
+	DoubtUntilUs  int64 `protobuf:"varint,13,opt,name=doubt_until_us,json=doubtUntilUs,proto3" json:"doubt_until_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2375,6 +2378,81 @@ func (x *AccountState) GetOldFillUs() int64 {
 	return 0
 }
 
+func (x *AccountState) GetOverflow() *Overflow {
+	if x != nil {
+		return x.Overflow
+	}
+	return nil
+}
+
+func (x *AccountState) GetDoubtUntilUs() int64 {
+	if x != nil {
+		return x.DoubtUntilUs
+	}
+	return 0
+}
+
+// Overflow is tokens for which the pool has no room. They shrink from at_us on, and end with the term.
+type Overflow struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tokens        int64                  `protobuf:"varint,1,opt,name=tokens,proto3" json:"tokens,omitempty"`
+	AtUs          int64                  `protobuf:"varint,2,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Overflow) Reset() {
+	*x = Overflow{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Overflow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Overflow) ProtoMessage() {}
+
+func (x *Overflow) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Overflow.ProtoReflect.Descriptor instead.
+func (*Overflow) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *Overflow) GetTokens() int64 {
+	if x != nil {
+		return x.Tokens
+	}
+	return 0
+}
+
+func (x *Overflow) GetAtUs() int64 {
+	if x != nil {
+		return x.AtUs
+	}
+	return 0
+}
+
+func (x *Overflow) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
 // Memory says what customers can still spend of a window.
 type Memory struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2388,7 +2466,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2400,7 +2478,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2413,7 +2491,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Memory) GetMost() []*Most {
@@ -2455,7 +2533,7 @@ type Most struct {
 
 func (x *Most) Reset() {
 	*x = Most{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2467,7 +2545,7 @@ func (x *Most) String() string {
 func (*Most) ProtoMessage() {}
 
 func (x *Most) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2480,7 +2558,7 @@ func (x *Most) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Most.ProtoReflect.Descriptor instead.
 func (*Most) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Most) GetLimit() int64 {
@@ -2509,7 +2587,7 @@ type Return struct {
 
 func (x *Return) Reset() {
 	*x = Return{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2521,7 +2599,7 @@ func (x *Return) String() string {
 func (*Return) ProtoMessage() {}
 
 func (x *Return) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2534,7 +2612,7 @@ func (x *Return) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Return.ProtoReflect.Descriptor instead.
 func (*Return) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Return) GetAtUs() int64 {
@@ -2566,14 +2644,16 @@ type Limit struct {
 	// weights are sorted by region. They are absent if the rule has none.
 	Weights []*Share `protobuf:"bytes,3,rep,name=weights,proto3" json:"weights,omitempty"`
 	// window_us is the length of a sliding window, 0 for a bucket.
-	WindowUs      int64 `protobuf:"varint,4,opt,name=window_us,json=windowUs,proto3" json:"window_us,omitempty"`
+	WindowUs int64 `protobuf:"varint,4,opt,name=window_us,json=windowUs,proto3" json:"window_us,omitempty"`
+	// alone takes the place of standing while there is only one region, if it is larger.
+	Alone         int64 `protobuf:"varint,5,opt,name=alone,proto3" json:"alone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Limit) Reset() {
 	*x = Limit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2585,7 +2665,7 @@ func (x *Limit) String() string {
 func (*Limit) ProtoMessage() {}
 
 func (x *Limit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2598,7 +2678,7 @@ func (x *Limit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limit.ProtoReflect.Descriptor instead.
 func (*Limit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Limit) GetCapacity() *Capacity {
@@ -2629,6 +2709,13 @@ func (x *Limit) GetWindowUs() int64 {
 	return 0
 }
 
+func (x *Limit) GetAlone() int64 {
+	if x != nil {
+		return x.Alone
+	}
+	return 0
+}
+
 type Holding struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
@@ -2644,7 +2731,7 @@ type Holding struct {
 
 func (x *Holding) Reset() {
 	*x = Holding{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2656,7 +2743,7 @@ func (x *Holding) String() string {
 func (*Holding) ProtoMessage() {}
 
 func (x *Holding) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2669,7 +2756,7 @@ func (x *Holding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holding.ProtoReflect.Descriptor instead.
 func (*Holding) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Holding) GetRegion() string {
@@ -2725,7 +2812,7 @@ type Flight struct {
 
 func (x *Flight) Reset() {
 	*x = Flight{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2737,7 +2824,7 @@ func (x *Flight) String() string {
 func (*Flight) ProtoMessage() {}
 
 func (x *Flight) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2750,7 +2837,7 @@ func (x *Flight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flight.ProtoReflect.Descriptor instead.
 func (*Flight) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Flight) GetLease() *Capacity {
@@ -2787,7 +2874,7 @@ type End struct {
 
 func (x *End) Reset() {
 	*x = End{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2799,7 +2886,7 @@ func (x *End) String() string {
 func (*End) ProtoMessage() {}
 
 func (x *End) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2812,7 +2899,7 @@ func (x *End) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use End.ProtoReflect.Descriptor instead.
 func (*End) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *End) GetRecords() uint64 {
@@ -2997,7 +3084,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x0econfig_version\x18\x02 \x01(\x04R\rconfigVersion\x12)\n" +
 	"\x06origin\x18\x03 \x01(\v2\x11.ledger.v1.OriginR\x06origin\x12+\n" +
 	"\asources\x18\x04 \x03(\v2\x11.ledger.v1.SourceR\asources\x12\x1c\n" +
-	"\tforgotten\x18\x05 \x01(\bR\tforgotten\"\xd5\x02\n" +
+	"\tforgotten\x18\x05 \x01(\bR\tforgotten\"\xac\x03\n" +
 	"\fAccountState\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12&\n" +
 	"\x05limit\x18\x02 \x01(\v2\x10.ledger.v1.LimitR\x05limit\x12\x14\n" +
@@ -3010,7 +3097,13 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x05owner\x18\t \x01(\tR\x05owner\x12)\n" +
 	"\x06memory\x18\n" +
 	" \x01(\v2\x11.ledger.v1.MemoryR\x06memory\x12\x1e\n" +
-	"\vold_fill_us\x18\v \x01(\x03R\toldFillUs\"v\n" +
+	"\vold_fill_us\x18\v \x01(\x03R\toldFillUs\x12/\n" +
+	"\boverflow\x18\f \x01(\v2\x13.ledger.v1.OverflowR\boverflow\x12$\n" +
+	"\x0edoubt_until_us\x18\r \x01(\x03R\fdoubtUntilUs\"K\n" +
+	"\bOverflow\x12\x16\n" +
+	"\x06tokens\x18\x01 \x01(\x03R\x06tokens\x12\x13\n" +
+	"\x05at_us\x18\x02 \x01(\x03R\x04atUs\x12\x12\n" +
+	"\x04term\x18\x03 \x01(\x04R\x04term\"v\n" +
 	"\x06Memory\x12#\n" +
 	"\x04most\x18\x01 \x03(\v2\x0f.ledger.v1.MostR\x04most\x12\x14\n" +
 	"\x05whole\x18\x02 \x01(\x03R\x05whole\x12\x14\n" +
@@ -3022,12 +3115,13 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x06Return\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\tR\x04from\"\x9d\x01\n" +
+	"\x04from\x18\x03 \x01(\tR\x04from\"\xb3\x01\n" +
 	"\x05Limit\x12/\n" +
 	"\bcapacity\x18\x01 \x01(\v2\x13.ledger.v1.CapacityR\bcapacity\x12\x1a\n" +
 	"\bstanding\x18\x02 \x01(\x03R\bstanding\x12*\n" +
 	"\aweights\x18\x03 \x03(\v2\x10.ledger.v1.ShareR\aweights\x12\x1b\n" +
-	"\twindow_us\x18\x04 \x01(\x03R\bwindowUs\"\xbb\x01\n" +
+	"\twindow_us\x18\x04 \x01(\x03R\bwindowUs\x12\x14\n" +
+	"\x05alone\x18\x05 \x01(\x03R\x05alone\"\xbb\x01\n" +
 	"\aHolding\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12)\n" +
@@ -3055,7 +3149,7 @@ func file_ledger_v1_ledger_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_ledger_proto_rawDescData
 }
 
-var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
+var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Entry)(nil),        // 0: ledger.v1.Entry
 	(*Op)(nil),           // 1: ledger.v1.Op
@@ -3086,13 +3180,14 @@ var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*ConfigState)(nil),  // 26: ledger.v1.ConfigState
 	(*EditState)(nil),    // 27: ledger.v1.EditState
 	(*AccountState)(nil), // 28: ledger.v1.AccountState
-	(*Memory)(nil),       // 29: ledger.v1.Memory
-	(*Most)(nil),         // 30: ledger.v1.Most
-	(*Return)(nil),       // 31: ledger.v1.Return
-	(*Limit)(nil),        // 32: ledger.v1.Limit
-	(*Holding)(nil),      // 33: ledger.v1.Holding
-	(*Flight)(nil),       // 34: ledger.v1.Flight
-	(*End)(nil),          // 35: ledger.v1.End
+	(*Overflow)(nil),     // 29: ledger.v1.Overflow
+	(*Memory)(nil),       // 30: ledger.v1.Memory
+	(*Most)(nil),         // 31: ledger.v1.Most
+	(*Return)(nil),       // 32: ledger.v1.Return
+	(*Limit)(nil),        // 33: ledger.v1.Limit
+	(*Holding)(nil),      // 34: ledger.v1.Holding
+	(*Flight)(nil),       // 35: ledger.v1.Flight
+	(*End)(nil),          // 36: ledger.v1.End
 }
 var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Entry.ops:type_name -> ledger.v1.Op
@@ -3125,7 +3220,7 @@ var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	24, // 27: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
 	26, // 28: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
 	28, // 29: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
-	35, // 30: ledger.v1.Record.end:type_name -> ledger.v1.End
+	36, // 30: ledger.v1.Record.end:type_name -> ledger.v1.End
 	27, // 31: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
 	3,  // 32: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
 	25, // 33: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
@@ -3134,21 +3229,22 @@ var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	12, // 36: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
 	16, // 37: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
 	20, // 38: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
-	32, // 39: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
-	33, // 40: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
-	31, // 41: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
-	29, // 42: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
-	30, // 43: ledger.v1.Memory.most:type_name -> ledger.v1.Most
-	19, // 44: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
-	21, // 45: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
-	19, // 46: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
-	34, // 47: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
-	19, // 48: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	33, // 39: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
+	34, // 40: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
+	32, // 41: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
+	30, // 42: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
+	29, // 43: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
+	31, // 44: ledger.v1.Memory.most:type_name -> ledger.v1.Most
+	19, // 45: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
+	21, // 46: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
+	19, // 47: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
+	35, // 48: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
+	19, // 49: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
+	50, // [50:50] is the sub-list for method output_type
+	50, // [50:50] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_ledger_proto_init() }
@@ -3188,7 +3284,7 @@ func file_ledger_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_ledger_proto_rawDesc), len(file_ledger_v1_ledger_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   36,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

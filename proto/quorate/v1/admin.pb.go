@@ -1978,9 +1978,11 @@ type Account struct {
 	PoolLevelMicrotokens int64                  `protobuf:"varint,6,opt,name=pool_level_microtokens,json=poolLevelMicrotokens,proto3" json:"pool_level_microtokens,omitempty"`
 	Holders              []*LeaseHolder         `protobuf:"bytes,7,rep,name=holders,proto3" json:"holders,omitempty"`
 	// limit_until_s is set if the limit is a temporary one of this key. It is a Unix time.
-	LimitUntilS   int64 `protobuf:"varint,8,opt,name=limit_until_s,json=limitUntilS,proto3" json:"limit_until_s,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	LimitUntilS int64 `protobuf:"varint,8,opt,name=limit_until_s,json=limitUntilS,proto3" json:"limit_until_s,omitempty"`
+	// overflow_microtokens are tokens of a raised limit that the coordinators keep besides those of the pool.
+	OverflowMicrotokens int64 `protobuf:"varint,9,opt,name=overflow_microtokens,json=overflowMicrotokens,proto3" json:"overflow_microtokens,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *Account) Reset() {
@@ -2065,6 +2067,13 @@ func (x *Account) GetHolders() []*LeaseHolder {
 func (x *Account) GetLimitUntilS() int64 {
 	if x != nil {
 		return x.LimitUntilS
+	}
+	return 0
+}
+
+func (x *Account) GetOverflowMicrotokens() int64 {
+	if x != nil {
+		return x.OverflowMicrotokens
 	}
 	return 0
 }
@@ -3918,7 +3927,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\vholds_lease\x18\a \x01(\bR\n" +
 	"holdsLease\x12\x16\n" +
 	"\x06asleep\x18\b \x01(\bR\x06asleep\x121\n" +
-	"\told_share\x18\t \x01(\v2\x14.quorate.v1.CapacityR\boldShare\"\xb6\x02\n" +
+	"\told_share\x18\t \x01(\v2\x14.quorate.v1.CapacityR\boldShare\"\xe9\x02\n" +
 	"\aAccount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -3929,7 +3938,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x04pool\x18\x05 \x01(\v2\x14.quorate.v1.CapacityR\x04pool\x124\n" +
 	"\x16pool_level_microtokens\x18\x06 \x01(\x03R\x14poolLevelMicrotokens\x121\n" +
 	"\aholders\x18\a \x03(\v2\x17.quorate.v1.LeaseHolderR\aholders\x12\"\n" +
-	"\rlimit_until_s\x18\b \x01(\x03R\vlimitUntilS\"l\n" +
+	"\rlimit_until_s\x18\b \x01(\x03R\vlimitUntilS\x121\n" +
+	"\x14overflow_microtokens\x18\t \x01(\x03R\x13overflowMicrotokens\"l\n" +
 	"\x12ListLeasesResponse\x12/\n" +
 	"\baccounts\x18\x01 \x03(\v2\x13.quorate.v1.AccountR\baccounts\x12%\n" +
 	"\x0etotal_accounts\x18\x02 \x01(\x03R\rtotalAccounts\"/\n" +
