@@ -431,8 +431,8 @@ func (a *Account) adopt(next *split, used bool) {
 	had, has := max(a.base, a.split.Limit.Burst), max(a.base, next.Limit.Burst)
 	overflow := a.overflow.Tokens
 	a.level += has - had
-	a.level, a.overflow.Tokens = a.level+overflow, 0
-	if a.unseen != "" && a.level < 0 { // regions may have spent these tokens, and will not return them
+	a.level, a.overflow.Tokens = a.level+overflow, 0 // a lower limit takes the overflow first
+	if a.unseen != "" && a.level < 0 {               // regions may have spent these tokens, and will not return them
 		a.base, a.level = max(a.base, next.Limit.Burst)-a.level, 0
 	}
 	grew, limit := next.Sum.Burst > a.split.Sum.Burst, next.Limit.Capacity

@@ -18,7 +18,7 @@ type demand struct {
 	lastRequest quota.Micros // when a request was last reported, -never at first
 	emptied     bool         // after it, the bucket had too little for another one
 	waiting     quota.Tokens // for which requests wait
-	waitingAt   quota.Micros // when the last of them began to
+	waitingAt   quota.Micros // when the youngest of these requests was reported
 	resumedAt   quota.Micros // when requests began again after a pause
 	reportedAt  quota.Micros // the last report
 

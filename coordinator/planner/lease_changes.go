@@ -37,7 +37,8 @@ func (t *division) decide(ops []ledger.Op, now quota.Micros, e *entry) ([]ledger
 }
 
 // recallRoom recalls the empty part of the regions' buckets after a limit was raised. The pool has the tokens for it, and
-// no room: see ledger.Overflow. This comes first, because a region that has all of the burst expects no more tokens. A limit whose tokens are not divided fills within seconds anyway.
+// no room: see ledger.Overflow. This comes first, because a region that has all of the burst expects no more tokens.
+// A limit whose tokens are not divided fills within seconds anyway.
 func (t *division) recallRoom(ops []ledger.Op) []ledger.Op {
 	overflow := t.account.Overflow()
 	if overflow < quota.Token || !t.scale.dividesTokens || !t.busy() {
