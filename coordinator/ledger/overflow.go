@@ -16,7 +16,8 @@ import (
 // refill. While there is any, the pool is full and gains nothing. So all tokens together do not grow, and are never
 // more than the limit.
 //
-// This needs the most time that can have passed. Nobody knows that between two leaders, so an overflow ends with its term.
+// For this the ledger must know how much time has passed at most. It does not know that after a change of the leader, so an
+// overflow ends with its term.
 type Overflow struct {
 	Tokens quota.Tokens
 	At     quota.Micros // a time of Ledger.Elapsed

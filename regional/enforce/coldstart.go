@@ -204,7 +204,7 @@ type Wait struct {
 
 // Resume asks the store once more, and returns the same as Begin. waited is how long the request
 // has waited. applied says whether the assignments for its keys have come. The request may wait again
-// only if they have, if another agent of the region may have applied them, or for the reasons of first_moments.go.
+// only if they have, if another agent of the region may have applied them, or just after a failure of the store (first_moments.go).
 func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (Decision, *Wait, error) {
 	w.enforcer.cold.leave(w.Keys)
 	t := w.turn
