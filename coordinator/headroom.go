@@ -19,12 +19,29 @@ import (
 //
 // Keys without an account are left out, because standing shares bound them. Sliding windows
 // are left out, because a report does not say in which of two windows a token was admitted.
+//
+// A refund, a debt or a changed limit lets a key have more than its bucket says. Then the
+// bucket begins anew, because the Bound holds from any moment on.
 type headroom struct {
-	worst   quota.Tokens
-	seen    bool
-	buckets map[quota.Key]*bucket
-	last    map[agentName]*repeats
+	worst    quota.Tokens
+	seen     bool
+	buckets  map[quota.Key]*bucket
+	suspects map[quota.Key]suspect
+	last     map[agentName]*repeats
 }
+
+// suspect is a bucket below zero. It does not count yet, because another agent may still report a refund.
+type suspect struct {
+	level quota.Tokens
+	since quota.Micros
+}
+
+const (
+	// suspectFor is how long until all agents have reported what they had decided.
+	suspectFor = 5 * quota.Second
+	// maxSuspects is enough for an alarm.
+	maxSuspects = 100
+)
 
 // repeats are charges that an agent may repeat, see report.
 type repeats struct {
@@ -65,7 +82,7 @@ const (
 // the reports after it (Seq 0), so this is subtracted.
 func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest, fresh bool) {
 	if h.buckets == nil {
-		h.buckets, h.last = map[quota.Key]*bucket{}, map[agentName]*repeats{}
+		h.buckets, h.suspects, h.last = map[quota.Key]*bucket{}, map[quota.Key]suspect{}, map[agentName]*repeats{}
 	}
 	if len(h.buckets) > 2*l.Len()+1024 {
 		for k := range h.buckets {
@@ -87,15 +104,18 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 	}
 	last.at = now
 	for _, u := range req.Usage {
+		admitted := u.Admitted - u.Undecided // requests that wait may still be denied
 		if _, known := last.usage[u.Key]; known || last.room.Take(u.Key) {
-			last.usage[u.Key] += u.Admitted
+			last.usage[u.Key] += admitted
 		}
-		admitted := u.Admitted
 		if fresh {
 			admitted = max(0, admitted-before[u.Key])
 		}
-		a := l.Account(u.Key)
-		if a == nil || a.Limit().Window > 0 {
+		a, excused := l.Account(u.Key), u.GaveBack || admitted < 0 || u.Level < 0
+		if excused {
+			delete(h.suspects, u.Key)
+		}
+		if excused || a == nil || a.Limit().Window > 0 {
 			delete(h.buckets, u.Key)
 			continue
 		}
@@ -106,12 +126,36 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 			h.buckets[a.Key] = b // not u.Key, which would take memory of its own
 		}
 		level := b.charge(now, a.Capacity(), a.Pool(), admitted, quota.MicrosOf(u.Window))
-		if admitted > 0 && (!h.seen || level < h.worst) {
-			h.worst, h.seen = level, true
+		if admitted > 0 {
+			h.note(now, a.Key, level)
+		}
+	}
+	for k, s := range h.suspects {
+		if now-s.since >= suspectFor {
+			h.count(s.level)
+			delete(h.suspects, k)
 		}
 	}
 	if req.Leaving {
 		delete(h.last, id)
+	}
+}
+
+// note takes the level of a bucket that was just charged.
+func (h *headroom) note(now quota.Micros, k quota.Key, level quota.Tokens) {
+	switch s, known := h.suspects[k]; {
+	case level >= 0:
+		h.count(level)
+	case known:
+		h.suspects[k] = suspect{min(level, s.level), s.since}
+	case len(h.suspects) < maxSuspects:
+		h.suspects[k] = suspect{level, now}
+	}
+}
+
+func (h *headroom) count(level quota.Tokens) {
+	if !h.seen || level < h.worst {
+		h.worst, h.seen = level, true
 	}
 }
 
@@ -144,11 +188,10 @@ func (b *bucket) refill(now quota.Micros) {
 	b.level, b.at = level, now-unspent
 }
 
-// change replaces the limit. Tokens that are spent stay spent.
+// change replaces the limit, and begins anew.
 func (b *bucket) change(to *quota.Capacity) {
-	spent := b.full() - b.level
 	b.limit = to
-	b.level = b.full() - spent
+	b.level = b.full()
 }
 
 // full returns the level of the full bucket.

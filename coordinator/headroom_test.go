@@ -73,8 +73,8 @@ func TestHeadroomOfCorrectRegionsStaysAboveZero(t *testing.T) {
 				}
 			}
 		}
-		if h.worst < 0 {
-			t.Fatalf("seed %d: headroom %v", seed, h.worst)
+		if h.worst < 0 || len(h.suspects) > 0 {
+			t.Fatalf("seed %d: headroom %v, suspects %v", seed, h.worst, h.suspects)
 		}
 	}
 }
@@ -87,6 +87,52 @@ func TestHeadroomShowsABrokenBound(t *testing.T) {
 	}
 	if !h.seen || h.worst >= 0 {
 		t.Errorf("have %v, want below zero", h.worst)
+	}
+}
+
+// The bucket has 400 tokens: the burst, and the refill of reportDelay.
+func TestHeadroomRaisesNoFalseAlarm(t *testing.T) {
+	const much = 300 * quota.Token
+	for _, tt := range []struct {
+		reason  string
+		reports []quota.Usage
+		broken  bool
+	}{
+		{"too much", []quota.Usage{{Admitted: much}, {Admitted: much}}, true},
+		{"a request waits in vain", []quota.Usage{{Admitted: much}, {Admitted: much, Undecided: much}, {Denied: much}}, false},
+		{"a request waits, and is too much", []quota.Usage{{Admitted: much}, {Admitted: much, Undecided: much}, {Undecided: -much}}, true},
+		{"a refund is spent again", []quota.Usage{{Admitted: much}, {GaveBack: true}, {Admitted: much}}, false},
+		{"another agent reports the refund later", []quota.Usage{{Admitted: much}, {Admitted: much}, {GaveBack: true}}, false},
+		{"too much after a refund", []quota.Usage{{GaveBack: true}, {Admitted: much}, {Admitted: much}}, true},
+		{"a debt", []quota.Usage{{Admitted: much}, {Admitted: much, Level: -much}}, false},
+	} {
+		l := opened(t)
+		var h headroom
+		for i, u := range tt.reports {
+			u.Key = ada
+			h.report(0, l, quota.SyncRequest{Region: "eu", Agent: fmt.Sprint(i), Usage: []quota.Usage{u}}, false)
+			if h.worst < 0 {
+				t.Errorf("%s: alarm before the other agents have reported", tt.reason)
+			}
+		}
+		h.report(suspectFor, l, quota.SyncRequest{Region: "eu", Agent: "0"}, false)
+		if broken := h.worst < 0; broken != tt.broken {
+			t.Errorf("%s: headroom %v", tt.reason, h.worst)
+		}
+	}
+}
+
+// A customer has used 4000 of 10,000 a day, and still has 1000 when the limit is lowered to that.
+func TestHeadroomAllowsForALoweredBudget(t *testing.T) {
+	perDay := func(n uint64) quota.Capacity {
+		return quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(n), Per: 86400 * quota.Second}, Burst: quota.Whole(n)}
+	}
+	old, low := perDay(10_000), perDay(1000)
+	b := bucket{limit: &old, newer: &old, level: old.Burst}
+	b.charge(0, &old, old, quota.Whole(4000), time100ms)
+	b.charge(quota.Second, &low, low, quota.Token, time100ms)
+	if level := b.charge(2*changeDelay, &low, low, quota.Whole(999), time100ms); level < 0 {
+		t.Errorf("headroom %v", level)
 	}
 }
 

@@ -61,6 +61,8 @@ type Usage struct {
 	// Undecided is the part of Admitted that only waits for a lease. It is below 0 if requests were
 	// admitted now that earlier reports have counted. It is shown to people.
 	Undecided Tokens
+	// GaveBack says that more was given back than admitted. So earlier reports have counted too much.
+	GaveBack bool
 	// Refused is what the bucket has to hold for the smallest request that found too few tokens: it waits for a
 	// lease, or was denied. It is 0 if there was none, or if the bucket has held that much since.
 	Refused Tokens
@@ -195,8 +197,8 @@ type Level struct {
 
 // Asleep says of which keys a region must not use its standing share.
 type Asleep struct {
-	// Session is the region's session. With the same session as before the keys are those
-	// that came since, and with another one, or none, they are all.
+	// Session is the region's session. With the same session and rules as before the keys are those
+	// that came since. Otherwise they are all.
 	Session SessionID
 	// Epoch is that of the last assignment that is taken into account.
 	Epoch Epoch

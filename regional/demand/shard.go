@@ -71,7 +71,7 @@ func (s *shard) evict() {
 	keep := (e.dirty || e.reported) && len(s.lastReports) < s.max
 	if keep {
 		u := e.usage
-		u.Window = (s.now - e.since).Duration()
+		u.Window, u.GaveBack = (s.now - e.since).Duration(), u.GaveBack || u.Admitted < 0
 		s.lastReports = append(s.lastReports, u)
 		s.changed.Add(1)
 	}
@@ -211,7 +211,7 @@ func (e *entry) report(now quota.Micros) quota.Usage {
 	u.Window = (now - e.since).Duration()
 	// If more was given back than admitted, the rest lowers the next report.
 	e.usage.Admitted, e.usage.Denied, e.usage.Largest, e.usage.Refused, e.usage.Undecided = min(u.Admitted, 0), 0, 0, 0, 0
-	u.Admitted = max(u.Admitted, 0)
+	u.Admitted, u.GaveBack, e.usage.GaveBack = max(u.Admitted, 0), u.GaveBack || u.Admitted < 0, false
 	e.since, e.touched, e.dirty, e.reported = now, now, false, true
 	e.denying, e.denied = e.denied, false
 	return u
@@ -228,5 +228,6 @@ func (e *entry) restore(u quota.Usage, now quota.Micros) {
 	e.usage.Admitted = min(e.usage.Admitted+u.Admitted, quota.MaxTokens)
 	e.usage.Denied = min(e.usage.Denied+u.Denied, quota.MaxTokens)
 	e.usage.Largest, e.usage.Undecided = max(e.usage.Largest, u.Largest), e.usage.Undecided+u.Undecided
+	e.usage.GaveBack = e.usage.GaveBack || u.GaveBack
 	e.since = min(e.since, now-quota.MicrosOf(u.Window))
 }

@@ -132,7 +132,7 @@ func merge(sorted []quota.Usage) []quota.Usage {
 		if n := len(out); n > 0 && out[n-1].Key == u.Key {
 			old := out[n-1]
 			u.Admitted, u.Denied = min(u.Admitted+old.Admitted, quota.MaxTokens), min(u.Denied+old.Denied, quota.MaxTokens)
-			u.Undecided += old.Undecided
+			u.Undecided, u.GaveBack = u.Undecided+old.Undecided, u.GaveBack || old.GaveBack
 			u.Largest, u.Window = max(u.Largest, old.Largest), max(u.Window, old.Window)
 			out[n-1] = u
 			continue

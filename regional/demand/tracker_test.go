@@ -83,7 +83,7 @@ func TestRefundsLowerTheDemand(t *testing.T) {
 		tr.Observe(hit("a", tt.admitted, true, 9, 10))
 		tr.Observe(hit("a", -tt.back, true, 9, 10))
 		have := tr.Collect(quota.Micros(i+1) * quota.Second)
-		if len(have) != 1 || have[0].Admitted != quota.Tokens(tt.want)*quota.Token || have[0].Largest < 0 {
+		if len(have) != 1 || have[0].Admitted != quota.Tokens(tt.want)*quota.Token || have[0].Largest < 0 || have[0].GaveBack != (tt.back > tt.admitted) {
 			t.Errorf("report %d: have %+v, want %d", i, have, tt.want)
 		}
 	}

@@ -195,6 +195,7 @@ func FromUsage(u quota.Usage) *Usage {
 		LargestMicrotokens: int64(saturate(u.Largest, 0)), LevelMicrotokens: int64(saturate(u.Level, -quota.MaxTokens)),
 		BurstMicrotokens: int64(saturate(u.Burst, 0)), Epoch: uint64(u.Epoch),
 		UndecidedMicrotokens: int64(saturate(u.Undecided, -quota.MaxTokens)), RefusedMicrotokens: int64(saturate(u.Refused, 0)),
+		GaveBack: u.GaveBack,
 	}
 }
 
@@ -228,7 +229,7 @@ func ToUsage(m *Usage) (u quota.Usage, err error) {
 	if err != nil {
 		return quota.Usage{}, err
 	}
-	u.Epoch = quota.Epoch(epoch)
+	u.Epoch, u.GaveBack = quota.Epoch(epoch), m.GetGaveBack()
 	return u, nil
 }
 

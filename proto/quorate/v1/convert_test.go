@@ -18,7 +18,7 @@ var (
 		Session: 3, Drop: true, Config: 9, Leaving: true, Stored: 6, StoreAway: true, Epoch: 8,
 		Usage: []quota.Usage{{
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
-			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6,
+			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
 		}},
 		Applied: []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
 		Age:     time.Hour,

@@ -304,8 +304,10 @@ type Usage struct {
 	// refused is what the bucket has to hold for the smallest request that found too few tokens: it waits
 	// for a lease, or was denied. It is 0 if there was none, or if the bucket has held that much since.
 	RefusedMicrotokens int64 `protobuf:"varint,11,opt,name=refused_microtokens,json=refusedMicrotokens,proto3" json:"refused_microtokens,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// gave_back says that more was given back than admitted. So earlier messages have counted too much.
+	GaveBack      bool `protobuf:"varint,12,opt,name=gave_back,json=gaveBack,proto3" json:"gave_back,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Usage) Reset() {
@@ -406,6 +408,13 @@ func (x *Usage) GetRefusedMicrotokens() int64 {
 		return x.RefusedMicrotokens
 	}
 	return 0
+}
+
+func (x *Usage) GetGaveBack() bool {
+	if x != nil {
+		return x.GaveBack
+	}
+	return false
 }
 
 type Applied struct {
@@ -1551,7 +1560,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x11burst_microtokens\x18\x02 \x01(\x03R\x10burstMicrotokens\"9\n" +
 	"\vIncarnation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
-	"\breplaces\x18\x02 \x01(\tR\breplaces\"\xa5\x03\n" +
+	"\breplaces\x18\x02 \x01(\tR\breplaces\"\xc2\x03\n" +
 	"\x05Usage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1b\n" +
 	"\twindow_us\x18\x02 \x01(\x03R\bwindowUs\x121\n" +
@@ -1562,7 +1571,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x11burst_microtokens\x18\a \x01(\x03R\x10burstMicrotokens\x12\x14\n" +
 	"\x05epoch\x18\b \x01(\x04R\x05epoch\x123\n" +
 	"\x15undecided_microtokens\x18\t \x01(\x12R\x14undecidedMicrotokens\x12/\n" +
-	"\x13refused_microtokens\x18\v \x01(\x03R\x12refusedMicrotokensJ\x04\b\n" +
+	"\x13refused_microtokens\x18\v \x01(\x03R\x12refusedMicrotokens\x12\x1b\n" +
+	"\tgave_back\x18\f \x01(\bR\bgaveBackJ\x04\b\n" +
 	"\x10\v\"\xd4\x01\n" +
 	"\aApplied\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
