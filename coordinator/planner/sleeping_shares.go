@@ -87,7 +87,8 @@ func asleep(l *ledger.Ledger, lr *ledger.Region, req quota.SyncRequest) *quota.A
 	a := &quota.Asleep{}
 	if s := lr.Session; s != nil {
 		a.Session, a.Epoch = s.ID, s.Epochs
-		if req.Session == s.ID {
+		// Other rules have other shares. So a share can begin to sleep without an assignment.
+		if req.Session == s.ID && req.Config == l.Current().Version {
 			after = req.Epoch
 		}
 	}

@@ -295,7 +295,9 @@ func TestWhichSharesSleep(t *testing.T) {
 	}
 	ask := func(known quota.Asleep) quota.Asleep {
 		t.Helper()
-		resp := d.sync("us", func(r *quota.SyncRequest) { r.StoreAway, r.Session, r.Epoch = true, known.Session, known.Epoch })
+		resp := d.sync("us", func(r *quota.SyncRequest) {
+			r.StoreAway, r.Session, r.Epoch, r.Config = true, known.Session, known.Epoch, d.l.Current().Version
+		})
 		if resp.Asleep == nil || resp.Session != 0 {
 			t.Fatalf("have %+v", resp)
 		}
@@ -329,6 +331,35 @@ func TestWhichSharesSleep(t *testing.T) {
 	part := ask(quota.Asleep{Session: known.Session, Epoch: 4})
 	check("more than one answer has room for", part, 4+maxAsleep, true, many[:maxAsleep]...)
 	check("the rest", ask(part), 9+maxAsleep, false, many[maxAsleep:]...)
+}
+
+// A lease that covers the share of a lowered limit is smaller than the share when the limit is raised again.
+func TestARaisedLimitPutsAShareToSleep(t *testing.T) {
+	d := newDesk(t, large, "eu", "us")
+	var known quota.Asleep
+	config := d.l.Current().Version
+	ask := func() []quota.Key {
+		resp := d.sync("us", func(r *quota.SyncRequest) {
+			r.StoreAway, r.Session, r.Epoch, r.Config = true, known.Session, known.Epoch, config
+		})
+		known, config = *resp.Asleep, d.l.Current().Version
+		return known.Keys
+	}
+	// us is away when the limit is lowered, and has the old rules when it is back.
+	d.commit(ledger.EndSession{Region: "us", Session: d.session("us")}, ledger.SetRules{Sources: document(100, "second", 100, "0.9")})
+	d.commit(ledger.Offer{Region: "eu", Version: config + 1}, ledger.Adopted{Region: "eu", Version: config + 1})
+	d.commit(ledger.OpenSession{Region: "us", Incarnation: "us-store"})
+	share := d.l.Opening(shop).Share("us")
+	if errs := d.commit(ledger.Assign{Region: "us", Session: d.session("us"), Key: shop, Lease: share}); errs[0] != nil {
+		t.Fatal(errs[0])
+	}
+	if keys := ask(); len(keys) != 0 {
+		t.Fatalf("by the lower limit %v sleep", keys)
+	}
+	d.commit(ledger.SetRules{Sources: large})
+	if keys := ask(); !slices.Equal(keys, []quota.Key{shop}) {
+		t.Errorf("by the raised limit %v sleep, want %v", keys, shop)
+	}
 }
 
 // Without a session all shares are the region's, but for those that others have not given back.

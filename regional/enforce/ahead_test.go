@@ -16,6 +16,9 @@ func (w *world) ahead(doc string, shares quota.Shares) {
 	if err := w.e.SetAhead(c); err != nil {
 		w.t.Fatal(err)
 	}
+	if known, _, _ := w.e.Away(); known.Session != 0 {
+		w.e.SetAsleep(known) // no other share sleeps by them
+	}
 }
 
 func TestNewRulesCountWhileTheStoreIsAway(t *testing.T) {

@@ -165,6 +165,7 @@ func (e *Enforcer) degrade(now time.Duration, p *plan) {
 
 // SetAhead passes newer rules than the region has adopted. They count until the store answers. Then the
 // region returns to its own rules until it has adopted these. The next outage also begins with its own rules.
+// Other shares can sleep by the newer rules, so call SetAsleep afterwards.
 func (e *Enforcer) SetAhead(c quota.Config) error {
 	s := e.snap.Load()
 	if s == nil {
@@ -178,6 +179,7 @@ func (e *Enforcer) SetAhead(c quota.Config) error {
 	defer e.local.mu.Unlock()
 	if e.local.down.Load() {
 		e.local.ahead.Store(&snapshot{Adoption: a})
+		e.local.asleep.newRules = true
 	}
 	return nil
 }

@@ -27,6 +27,7 @@ type sleepingShares struct {
 	awakeFrom   time.Duration // when all shares are awake, on the monotonic clock
 	known       quota.Asleep  // the coordinator's last answer
 	complete    bool          // the coordinator has named all keys
+	newRules    bool          // they have come, and the keys that sleep by them have not
 	keys        map[quota.Key]bool
 	sessionOpen bool // an answer since the last setTime said so
 	allAwake    bool // all shares are awake at the next setTime
@@ -42,15 +43,16 @@ func (s *sleepingShares) fail(since time.Duration, noneAsleep bool) {
 
 // update stores an answer of the coordinator.
 func (s *sleepingShares) update(answer quota.Asleep) {
-	if answer.Session == 0 {
-		s.known, s.sessionOpen, s.allAwake = answer, false, len(answer.Keys) == 0
-		return
-	}
-	if s.keys == nil || answer.Session != s.known.Session {
+	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
 		s.keys = make(map[quota.Key]bool, len(answer.Keys))
 	}
 	for _, k := range answer.Keys {
 		s.keys[k] = true
+	}
+	s.newRules = false
+	if answer.Session == 0 {
+		s.known, s.sessionOpen, s.allAwake = answer, false, len(answer.Keys) == 0
+		return
 	}
 	s.known, s.complete = quota.Asleep{Session: answer.Session, Epoch: answer.Epoch}, !answer.More
 	s.sessionOpen, s.allAwake = true, false
@@ -72,7 +74,7 @@ func (s *sleepingShares) setTime(now time.Duration) {
 
 // awakeAt returns when a share is awake, on the monotonic clock. This may be in the past.
 func (s *sleepingShares) awakeAt(k quota.Key) time.Duration {
-	if s.complete && !s.keys[k] && !s.alone {
+	if s.complete && !s.newRules && !s.keys[k] && !s.alone {
 		return s.emptyFrom
 	}
 	return s.awakeFrom

@@ -94,6 +94,24 @@ func TestAShareSleepsAsLongAsTheSessionIsOpen(t *testing.T) {
 	})
 }
 
+// Newer rules can put a share to sleep that was awake. The agent may hear of it only after the session has ended.
+func TestASharePutToSleepByNewRulesIsNotServed(t *testing.T) {
+	w := awayWorld(t)
+	w.lose()
+	newer := func() {
+		a := w.e.Adoption()
+		if err := w.e.SetAhead(quota.Config{Version: a.Version + 1, Sources: []quota.Source{{Name: "a.yaml", Text: fallbackRules}}, Shares: a.Shares}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w.see([]glimpse{
+		{"none sleeps", time.Second, func() { w.tell(1, 7, false) }, "a", 10},
+		{"the rules have come, and the keys not yet", 2 * time.Second, newer, "a", 0},
+		{"others still use it", 3 * time.Second, func() { w.tell(0, 0, false, "a") }, "a", 0},
+		{"it was awake all the time", 3 * time.Second, nil, "b", 10},
+	})
+}
+
 // Without an answer all shares wake when the region's own would.
 func TestWithoutTheCoordinatorAllSharesWakeTogether(t *testing.T) {
 	w := awayWorld(t)

@@ -158,10 +158,18 @@ var sleepMutants = []Mutant{
 		Breaks: "An agent without its store uses standing shares that sleep.",
 		Edits: []Edit{{
 			File: "regional/enforce/store_down_sleeping.go",
-			Old:  "	if s.complete && !s.keys[k] && !s.alone {\n",
+			Old:  "	if s.complete && !s.newRules && !s.keys[k] && !s.alone {\n",
 			New:  "	if s.awakeFrom >= 0 {\n",
 		}},
 		Test: Test{"regional/enforce", "TestASleepingShareIsNotServedFromMemory"},
+	}, {
+		Name:   "falls-asleep-by-new-rules",
+		Breaks: "A raised limit puts a share to sleep, and an agent without its store is not told.",
+		Edits: []Edit{{
+			File: "coordinator/planner/sleeping_shares.go",
+			Old:  " && req.Config == l.Current().Version",
+		}},
+		Test: Test{"coordinator/planner", "TestARaisedLimitPutsAShareToSleep"},
 	}, {
 		Name:   "falls-asleep-in-the-dark",
 		Breaks: "A share is put to sleep while an agent without its store uses it.",
