@@ -61,7 +61,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 		fmt.Fprintf(c.ErrOrStderr(), "no difference to rules version %d\n", e.version)
 		return nil
 	}
-	if len(e.gone) > 0 {
+	if e.loses() {
 		fmt.Fprintln(c.ErrOrStderr(), e.loss(a.GetLostKeys()))
 	}
 	result.draw(c.ErrOrStderr())

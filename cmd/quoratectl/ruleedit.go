@@ -26,7 +26,15 @@ type ruleEdit struct {
 	sources []quota.Source // all documents after the edit
 	changes []rules.Change
 	gone    []string // limits that disappear
+	lowered []string // budgets that are lowered
 	kept    []string // domains that the edit does not change
+}
+
+func newRuleEdit(version uint64, sources []quota.Source, old, new *rules.Set) ruleEdit {
+	return ruleEdit{
+		version: version, sources: sources,
+		changes: rules.Diff(old, new), gone: rules.Gone(old, new), lowered: rules.LoweredBudgets(old, new),
+	}
 }
 
 // readRules reads documents and fails if they are not valid.
@@ -52,16 +60,16 @@ func (t *tool) editRules(ctx context.Context, docs []document, given *rules.Set,
 	if prune {
 		current = nil
 	}
-	e := ruleEdit{version: version}
-	if e.sources, err = rules.Merge(current, forStorage(docs)); err != nil {
-		return e, cli.Fail(cli.Usage, fmt.Errorf("merge the documents with the rules of the cluster: %w", err),
+	sources, err := rules.Merge(current, forStorage(docs))
+	if err != nil {
+		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("merge the documents with the rules of the cluster: %w", err),
 			"Give all documents, and --prune to replace all.")
 	}
-	new, err := rules.Accepted(e.sources)
+	new, err := rules.Accepted(sources)
 	if err != nil {
-		return e, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err), "")
+		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err), "")
 	}
-	e.changes, e.gone = rules.Diff(old, new), rules.Gone(old, new)
+	e := newRuleEdit(version, sources, old, new)
 	e.kept = slices.DeleteFunc(new.Domains(), given.HasDomain)
 	return e, nil
 }
@@ -142,9 +150,19 @@ func drawChanges(w io.Writer, changes []change) error {
 	return output.Columns(w, nil, rows)
 }
 
-// loss says which limits disappear, and how many keys with an account lose theirs.
+// loses reports whether limits disappear, or customers lose tokens that a rollback does not bring back.
+func (e ruleEdit) loses() bool { return len(e.gone)+len(e.lowered) > 0 }
+
+// loss says what is lost, in a line for each kind. keys is how many keys with an account lose their limit.
 func (e ruleEdit) loss(keys int64) string {
-	return fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d", some(e.gone), keys)
+	var lines []string
+	if len(e.gone) > 0 {
+		lines = append(lines, fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d", some(e.gone), keys))
+	}
+	if len(e.lowered) > 0 {
+		lines = append(lines, fmt.Sprintf("budgets that are lowered: %s; if you raise them again, customers must wait for the refill", some(e.lowered)))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // some lists the first names.
@@ -163,9 +181,9 @@ func (t *tool) preview(ctx context.Context, e ruleEdit) (*quoratev1.ApplyRulesRe
 		&quoratev1.PreviewRulesRequest{Sources: quoratev1.FromSources(e.sources)})
 }
 
-// confirm asks before limits disappear. Without a terminal it refuses. It returns the preview of a dry run.
+// confirm asks before something is lost. Without a terminal it refuses. It returns the preview of a dry run.
 func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1.ApplyRulesResponse, error) {
-	asks := len(e.gone) > 0 && !o.yes
+	asks := e.loses() && !o.yes
 	if !o.dryRun && !asks {
 		return nil, nil
 	}

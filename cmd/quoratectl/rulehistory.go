@@ -118,7 +118,7 @@ func (t *tool) rulesRollback() *cobra.Command {
 			}
 			return t.applyEdit(c, o, func() (ruleEdit, error) {
 				version, _, old, err := t.currentRules(c.Context())
-				return ruleEdit{version: version, sources: sources, changes: rules.Diff(old, set), gone: rules.Gone(old, set)}, err
+				return newRuleEdit(version, sources, old, set), err
 			})
 		},
 	}

@@ -51,7 +51,7 @@ func (o outstanding) String() string {
 	var waits []string
 	old := slices.DeleteFunc(slices.Clone(o.Regions), func(r string) bool { return slices.Contains(o.WithoutRedis, r) })
 	if len(old) > 0 {
-		waits = append(waits, "the old limits still hold in "+strings.Join(old, ", "))
+		waits = append(waits, "not yet in force in "+strings.Join(old, ", "))
 	}
 	if len(o.WithoutRedis) > 0 {
 		waits = append(waits, strings.Join(o.WithoutRedis, ", ")+" without Redis: lower limits are in force there, higher ones are not")
@@ -76,7 +76,8 @@ func (t *tool) rulesApply() *cobra.Command {
 		Use: "apply FILE|DIR...", Short: "Apply rule documents; each replaces the one with the same domain",
 		Long: "Applies rule documents and prints the changes. A document replaces the one with the same domain;\n" +
 			"the names of the files do not matter. Documents of other domains stay, unless you give --prune.\n" +
-			"If one document has a mistake, nothing changes. It asks before a limit disappears; without a terminal, say --yes.\n\n" +
+			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
+			"bucket by the day or longer is lowered. Without a terminal, say --yes.\n\n" +
 			"If the coordinators were started with --rules, they take all rules from a folder or from servers, and\n" +
 			"refuse apply. diff --prune DIR shows what a folder would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
@@ -111,7 +112,7 @@ type applyOptions struct {
 func (o *applyOptions) addFlags(c *cobra.Command) {
 	c.Flags().Uint64Var(&o.version, "if-version", 0, "apply only if the rules are still at this version (see rules get)")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "let the cluster check the documents and print the changes, but change nothing")
-	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before limits disappear")
+	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before a limit disappears or a budget is lowered")
 	messageFlag(c, &o.message)
 }
 
@@ -159,7 +160,7 @@ func (t *tool) printApplied(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRule
 		if err := drawChanges(w, result.Changes); err != nil {
 			return err
 		}
-		if len(e.gone) > 0 {
+		if e.loses() {
 			fmt.Fprintln(w, e.loss(a.GetLostKeys()))
 		}
 		result.draw(w)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // ChangeKind says what happened to a rule.
@@ -76,6 +78,25 @@ func Gone(old, new *Set) (gone []string) {
 		}
 	}
 	return gone
+}
+
+// LoweredBudgets returns the token buckets that need a day or more to fill, and have a smaller burst in new. Such an edit
+// cannot be undone: if the limit is raised again, only the refill brings the tokens back.
+func LoweredBudgets(old, new *Set) (lowered []string) {
+	const day = 24 * 60 * 60 * quota.Second
+	has := new.limitsByID()
+	for _, r := range old.Rules() {
+		for _, was := range r.Limits {
+			now := has[limitID(r, was)]
+			if now == nil || was.windowed() || now.windowed() || now.Burst >= was.Burst {
+				continue
+			}
+			if fill, _ := was.TimeTo(0, was.Burst); fill >= day {
+				lowered = append(lowered, fmt.Sprintf("%s from %s to %s", limitID(r, was), was.Burst, now.Burst))
+			}
+		}
+	}
+	return lowered
 }
 
 // limitID names a limit for people.
