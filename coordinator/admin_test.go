@@ -314,6 +314,34 @@ func TestOverridesAreExplained(t *testing.T) {
 	}
 }
 
+func TestARaisedLimitIsExplained(t *testing.T) {
+	perDay := func(n int) string {
+		return fmt.Sprintf("domain: api\ndescriptors:\n  - key: user\n    rate_limit: {unit: day, requests_per_unit: %d}\n", n)
+	}
+	c := newCluster(t, 1)
+	client, ctx := admin(t, c.leader()), context.Background()
+	eu, us := newAgent(t, c, "eu", "eu-1"), newAgent(t, c, "us", "us-1")
+	for _, limit := range []int{100, 200} {
+		c.rules(perDay(limit))
+		eventually(t, "both adopt the rules", func() bool {
+			eu.must()
+			us.must()
+			rules, err := client.GetRules(ctx, &quoratev1.GetRulesRequest{})
+			return err == nil && len(rules.GetOutstanding().GetRegions()) == 0
+		})
+	}
+	resp, err := client.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: []*quoratev1.Entry{{Key: "user", Value: "ada"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The overflow shrinks by one token in eight minutes.
+	a := resp.GetLimits()[0].GetAccount()
+	pool, overflow := quota.Tokens(a.GetPoolLevelMicrotokens()), quota.Tokens(a.GetOverflowMicrotokens())
+	if pool != 20*quota.Token || overflow <= 89*quota.Token || overflow > 90*quota.Token {
+		t.Errorf("have %s tokens in the pool and an overflow of %s, want 20 and 90", pool, overflow)
+	}
+}
+
 func TestWindowsAreExplained(t *testing.T) {
 	c := newCluster(t, 1)
 	c.rules(`domain: api

@@ -216,10 +216,10 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	a := e.Account
 	pool := a.Pool.of(a.Limit) + ", level " + a.PoolLevel.String()
 	if a.Overflow > 0 {
-		pool += ", and " + a.Overflow.String() + " more since the limit was raised"
+		pool += ", and " + a.Overflow.String() + " more because the limit was raised"
 	}
 	if !e.AccountOpen {
-		pool += " (no account: every region serves its standing share)"
+		pool += " (no leases: every region serves its standing share)"
 	}
 	left := "unknown: some region does not answer"
 	if e.Left != nil {

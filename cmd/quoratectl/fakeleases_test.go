@@ -63,7 +63,7 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 	}
 	if q.GetEntries()[0].GetKey() == "partner" {
 		away := &quoratev1.LeaseHolder{Region: "ap", StandingShare: perMinute(45, 45), OldShare: perMinute(450, 450)}
-		account := &quoratev1.Account{Key: "api|partner=acme", Limit: alice.GetLimit(), Holders: []*quoratev1.LeaseHolder{away}}
+		account := &quoratev1.Account{Key: "api|partner=acme", Limit: alice.GetLimit(), OverflowMicrotokens: 90_000_000, Holders: []*quoratev1.LeaseHolder{away}}
 		a.Limits = []*quoratev1.ExplainedLimit{{Rule: "api/partner", Account: account, Algorithm: "leaky_bucket", Shape: true}}
 	}
 	return a, nil
