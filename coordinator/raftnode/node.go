@@ -112,8 +112,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return err
 	})
 	switch {
-	case err != nil && state.err != nil: // it may only be of a newer version
-		return nil, fmt.Errorf("open raft node: %w: restore the state: %w", ErrDataDir, state.err)
+	case err != nil && state.err != nil:
+		return nil, fmt.Errorf("open raft node: %w", state.refusal())
 	case err != nil:
 		return nil, fmt.Errorf("open raft node: %w; replace this node: start it with an empty data directory, and run `quoratectl cluster replace %s`",
 			err, cfg.Node)

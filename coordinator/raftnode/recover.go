@@ -58,11 +58,15 @@ func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err erro
 	_, trans := raft.NewInmemTransport("")
 	defer trans.Close()
 	var last raft.Configuration
+	state := &restoreGuard{FSM: cfg.FSM, fail: func(error) {}}
 	err = restore(cfg.DataDir, func() (err error) {
-		last, err = raft.GetConfiguration(conf, cfg.FSM, bolt, bolt, snaps, trans)
+		last, err = raft.GetConfiguration(conf, state, bolt, bolt, snaps, trans)
 		return err
 	})
-	if err != nil {
+	switch {
+	case err != nil && state.err != nil:
+		return r, fmt.Errorf("recover: %w", state.refusal())
+	case err != nil:
 		return r, fmt.Errorf("recover: %w; recover another node, or start new nodes with a backup", err)
 	}
 	asking := &stream{cfg: cfg, directories: directories, ctx: ctx}

@@ -45,6 +45,34 @@ func TestDamagedSnapshotSaysWhatToDo(t *testing.T) {
 	}
 }
 
+// otherVersion is a state machine that does not understand any snapshot.
+type otherVersion struct{ list }
+
+func (*otherVersion) Restore(r io.ReadCloser) error {
+	return errors.Join(errors.New("unknown format"), r.Close())
+}
+
+func TestASnapshotOfAnotherVersionSaysWhatToDo(t *testing.T) {
+	c := newCluster(t, 1)
+	m := c.members[0]
+	c.propose("a")
+	if err := m.node.raft.Snapshot().Error(); err != nil {
+		t.Fatal(err)
+	}
+	c.stop(m)
+	m.cfg.FSM = &otherVersion{}
+	_, opened := Open(t.Context(), m.cfg)
+	_, recovered := Recover(t.Context(), m.cfg, false)
+	for _, err := range []error{opened, recovered} {
+		if !errors.Is(err, ErrDataDir) || !strings.Contains(err.Error(), "start that version again") || strings.Contains(err.Error(), "damaged") {
+			t.Errorf("have %v, want %v and what to do", err, ErrDataDir)
+		}
+	}
+	if err := m.open(t.Context()); err != nil || !strings.Contains(m.list.text(), "a") {
+		t.Errorf("the old version has %q, %v", m.list.text(), err)
+	}
+}
+
 func TestPartialSnapshotsAreDeleted(t *testing.T) {
 	c := newCluster(t, 1)
 	m := c.members[0]
