@@ -107,6 +107,28 @@ func TestWindowsAfterAnyEdits(t *testing.T) {
 	}
 }
 
+// When a bucket is lowered, a customer has at least the new limit minus what he has used, and no more than he had.
+func TestWhatALoweredBucketLeaves(t *testing.T) {
+	for seed := range uint64(40) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		e := &edits{Story: &transcript.Story{T: t}, name: "customer"}
+		do := func(format string, args ...any) {
+			line := fmt.Sprintf(format, args...)
+			e.run(transcript.Command{Line: line, Words: strings.Fields(line)})
+		}
+		do("limit 10000/month")
+		for range r.IntN(4) {
+			do("use %s %d", []string{"us", "eu"}[r.IntN(2)], 1+r.IntN(3000))
+		}
+		had, lower := e.left(0), 1+r.Int64N(9999)
+		do("rule %d", lower)
+		const rounding = 1 // the refill of some seconds, and parts of tokens
+		if have, used := e.left(0), e.used().Floor(); have < lower-used-rounding || have > min(had+rounding, lower) {
+			t.Errorf("seed %d: bob has used %d and had %d. With a limit of %d he has %d", seed, used, had, lower, have)
+		}
+	}
+}
+
 // A customer moves between rules while these are raised and lowered. He never has more than the highest limit.
 func TestACustomerWhoChangesRulesGetsNoMore(t *testing.T) {
 	seeds := uint64(40)
