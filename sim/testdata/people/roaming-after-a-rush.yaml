@@ -1,8 +1,9 @@
 name: a key that has used up its burst elsewhere, in a region that is cut off
 about: |
-  An API key may make 600 requests a minute. It makes 550 at once in eu and stays
-  busy there, so eu has both the rate and the tokens of us. us is cut off, and the
-  key is used there too. us denies it for nearly a minute, until its share wakes.
+  An API key may make 600 requests a minute. It makes 550 at once in eu and
+  stays busy there, so eu has both the rate and the tokens of us. us is cut
+  off, and the key is used there too. us denies it for nearly a minute, until
+  its share wakes.
 limit: {rate: 600, unit: minute}
 regions: [ap, eu, us]
 network: {delay: 75ms}
