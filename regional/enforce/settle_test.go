@@ -308,7 +308,7 @@ func TestARefundWithoutTheStoreLeavesNoNegativeDebt(t *testing.T) {
 	w.decide(1, d("user=a"))
 	w.afterwards(10, 15, d("user=a"))
 	w.now += time.Second
-	w.e.SetAsleep(quota.Asleep{Session: 1})
+	w.tell(1, 0, false)
 	w.now += 4 * time.Second
 	w.afterwards(10, 8, d("user=a"))
 	w.now += 10 * time.Second

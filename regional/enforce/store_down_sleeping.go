@@ -27,6 +27,7 @@ type sleepingShares struct {
 	awakeFrom   time.Duration // when all shares are awake, on the monotonic clock
 	known       quota.Asleep  // the coordinator's last answer
 	complete    bool          // the coordinator has named all keys
+	asked       bool          // Away was called in this outage
 	newRules    bool          // they have come, and the keys that sleep by them have not
 	keys        map[quota.Key]bool
 	sessionOpen bool // an answer since the last setTime said so
@@ -46,8 +47,11 @@ func (s *sleepingShares) update(answer quota.Asleep) {
 	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
 		s.keys = make(map[quota.Key]bool, len(answer.Keys))
 	}
-	for _, k := range answer.Keys {
-		s.keys[k] = true
+	// Without a session the answer has all overdrawn keys, also those whose share has never slept here.
+	if answer.Session != 0 || s.newRules {
+		for _, k := range answer.Keys {
+			s.keys[k] = true
+		}
 	}
 	s.newRules = false
 	if answer.Session == 0 {
@@ -91,6 +95,7 @@ func (e *Enforcer) Away() (known quota.Asleep, config uint64, ok bool) {
 	}
 	e.local.mu.Lock()
 	defer e.local.mu.Unlock()
+	e.local.asleep.asked = true
 	return e.local.asleep.known, config, true
 }
 
@@ -104,11 +109,12 @@ func (e *Enforcer) Alone(now time.Duration) bool {
 	return e.local.asleep.alone && now < e.local.asleep.awakeFrom
 }
 
-// SetAsleep tells the enforcer what the coordinator has answered to Away.
+// SetAsleep tells the enforcer what the coordinator has answered to the last call of Away. It ignores the answer if that call
+// was in an earlier outage: the answer leaves out the keys that were known then.
 func (e *Enforcer) SetAsleep(s quota.Asleep) {
 	e.local.mu.Lock()
 	defer e.local.mu.Unlock()
-	if e.local.down.Load() {
+	if e.local.down.Load() && e.local.asleep.asked {
 		e.local.asleep.update(s)
 	}
 }

@@ -20,6 +20,7 @@ func (w *world) tell(session quota.SessionID, epoch quota.Epoch, more bool, user
 	for _, u := range users {
 		s.Keys = append(s.Keys, key(w, d("user="+u)))
 	}
+	w.e.Away()
 	w.e.SetAsleep(s)
 }
 
@@ -110,6 +111,28 @@ func TestASharePutToSleepByNewRulesIsNotServed(t *testing.T) {
 		{"others still use it", 3 * time.Second, func() { w.tell(0, 0, false, "a") }, "a", 0},
 		{"it was awake all the time", 3 * time.Second, nil, "b", 10},
 	})
+}
+
+// The store answers once while a question is on its way. The answer has only the keys that were not known when it was asked.
+func TestAnAnswerOfAnEarlierOutageIsIgnored(t *testing.T) {
+	w := awayWorld(t)
+	w.lose()
+	w.tell(1, 7, false, "asleep")
+	known, _, _ := w.e.Away()
+	w.fail = nil
+	w.decide(1, d("user=other"))
+	w.lose()
+	w.see([]glimpse{
+		{"nothing has come since", time.Second, func() { w.e.SetAsleep(known) }, "asleep", 0},
+		{"it has asked again", 2 * time.Second, func() { w.tell(1, 7, false, "asleep") }, "awake", 10},
+	})
+}
+
+func TestAShareThatHasNeverSleptIsServedWhileOthersAreOverdrawn(t *testing.T) {
+	w := awayWorld(t)
+	w.lose()
+	w.tell(1, 7, false)
+	w.see([]glimpse{{"the session has ended", 12 * time.Second, func() { w.tell(0, 0, false, "a") }, "a", 10}})
 }
 
 // Without an answer all shares wake when the region's own would.

@@ -205,7 +205,7 @@ func TestK66LongOutageIsNotChargedToTheTimeAfter(t *testing.T) {
 	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
-	w.e.SetAsleep(quota.Asleep{Session: 1}) // no share sleeps
+	w.tell(1, 0, false) // no share sleeps
 	admitted := 0
 	for range 300 {
 		w.now += 100 * time.Millisecond
@@ -249,7 +249,7 @@ func TestFallbackAfterALeaseThatHasEndedAllIsCharged(t *testing.T) {
 	w.connect(1)
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
-	w.e.SetAsleep(quota.Asleep{Session: 1}) // no share sleeps
+	w.tell(1, 0, false) // no share sleeps
 	admitted := quota.Tokens(0)
 	for i := range 300 {
 		w.now += 100 * time.Millisecond
@@ -366,7 +366,7 @@ func TestAnotherAgentFindsTheStoreFirst(t *testing.T) {
 	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
-	w.e.SetAsleep(quota.Asleep{Session: 1}) // no share sleeps
+	w.tell(1, 0, false) // no share sleeps
 	for range 6000 {
 		w.now += 100 * time.Millisecond
 		w.decide(1, d("user=a"))
@@ -393,7 +393,7 @@ func TestDebtsOfOneAgentWhileAnotherHasLeases(t *testing.T) {
 		k := key(w, d("user=a"))
 		w.fail = ErrStoreDown
 		w.decide(1, d("user=a"))
-		w.e.SetAsleep(quota.Asleep{Session: 1})
+		w.tell(1, 0, false)
 		for n := range 6000 {
 			w.now += 100 * time.Millisecond
 			if n%50 == 0 {

@@ -171,6 +171,14 @@ var sleepMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/planner", "TestARaisedLimitPutsAShareToSleep"},
 	}, {
+		Name:   "answer-of-an-earlier-outage",
+		Breaks: "An agent whose store has answered once takes the keys that have fallen asleep lately for all that sleep.",
+		Edits: []Edit{{
+			File: "regional/enforce/store_down_sleeping.go",
+			Old:  " && e.local.asleep.asked",
+		}},
+		Test: Test{"regional/enforce", "TestAnAnswerOfAnEarlierOutageIsIgnored"},
+	}, {
 		Name:   "falls-asleep-in-the-dark",
 		Breaks: "A share is put to sleep while an agent without its store uses it.",
 		Edits: []Edit{{
