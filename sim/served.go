@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -29,8 +30,11 @@ func withoutFaults(seed uint64) Plan {
 func afterFaults(seed uint64) Plan {
 	p, load, fixed := halfLoad(seed)
 	p.Heal, p.Final = 60*quota.Second, load
-	if p.Served = p.Heal + 60*quota.Second; fixed && p.Faults.Edits > 0 {
+	switch p.Served = p.Heal + 60*quota.Second; {
+	case fixed && p.Faults.Edits > 0:
 		p.Served = p.Heal + 300*quota.Second // the ledger remembers the old shares: see beginsAfter there
+	case fixed && p.Faults.Resets > 0:
+		p.Served += lease.Skew // a window that begins so soon after a loss of data lacks that region's share
 	}
 	p.Duration = p.Served + 60*quota.Second
 	return p
