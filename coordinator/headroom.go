@@ -21,7 +21,7 @@ import (
 // are left out, because a report does not say in which of two windows a token was admitted.
 //
 // A refund, a debt or a changed limit lets a key have more than its bucket says. Then the
-// bucket begins anew, because the Bound holds from any moment on.
+// bucket begins anew. So keys that often have refunds or debts are hardly checked.
 type headroom struct {
 	worst    quota.Tokens
 	seen     bool
@@ -111,11 +111,8 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 		if fresh {
 			admitted = max(0, admitted-before[u.Key])
 		}
-		a, excused := l.Account(u.Key), u.GaveBack || admitted < 0 || u.Level < 0
-		if excused {
-			delete(h.suspects, u.Key)
-		}
-		if excused || a == nil || a.Limit().Window > 0 {
+		a := l.Account(u.Key)
+		if a == nil || a.Limit().Window > 0 {
 			delete(h.buckets, u.Key)
 			continue
 		}
@@ -126,7 +123,11 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 			h.buckets[a.Key] = b // not u.Key, which would take memory of its own
 		}
 		level := b.charge(now, a.Capacity(), a.Pool(), admitted, quota.MicrosOf(u.Window))
-		if admitted > 0 {
+		switch borrowed := admitted > 0 && u.Level < 0; {
+		case u.GaveBack || admitted < 0 || borrowed:
+			b.level = b.full()
+			delete(h.suspects, u.Key)
+		case admitted > 0:
 			h.note(now, a.Key, level)
 		}
 	}

@@ -104,6 +104,7 @@ func TestHeadroomRaisesNoFalseAlarm(t *testing.T) {
 		{"a refund is spent again", []quota.Usage{{Admitted: much}, {GaveBack: true}, {Admitted: much}}, false},
 		{"another agent reports the refund later", []quota.Usage{{Admitted: much}, {Admitted: much}, {GaveBack: true}}, false},
 		{"too much after a refund", []quota.Usage{{GaveBack: true}, {Admitted: much}, {Admitted: much}}, true},
+		{"too much while another region owes", []quota.Usage{{Admitted: much}, {Admitted: much}, {Denied: much, Level: -1}}, true},
 		{"a debt", []quota.Usage{{Admitted: much}, {Admitted: much, Level: -much}}, false},
 	} {
 		l := opened(t)
