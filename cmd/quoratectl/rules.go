@@ -77,7 +77,7 @@ func (t *tool) rulesApply() *cobra.Command {
 		Long: "Applies rule documents and prints the changes. A document replaces the one with the same domain;\n" +
 			"the names of the files do not matter. Documents of other domains stay, unless you give --prune.\n" +
 			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
-			"bucket by the day or longer is lowered. Without a terminal, say --yes.\n\n" +
+			"bucket is lowered that takes a day or more to fill. Without a terminal, say --yes.\n\n" +
 			"If the coordinators were started with --rules, they take all rules from a folder or from servers, and\n" +
 			"refuse apply. diff --prune DIR shows what a folder would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",

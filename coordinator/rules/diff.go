@@ -88,11 +88,11 @@ func LoweredBudgets(old, new *Set) (lowered []string) {
 	for _, r := range old.Rules() {
 		for _, was := range r.Limits {
 			now := has[limitID(r, was)]
-			if now == nil || was.windowed() || now.windowed() || now.Burst >= was.Burst {
+			if now == nil || r.Shadow || was.windowed() || now.windowed() || now.Burst >= was.Burst {
 				continue
 			}
-			if fill, _ := was.TimeTo(0, was.Burst); fill >= day {
-				lowered = append(lowered, fmt.Sprintf("%s from %s to %s", limitID(r, was), was.Burst, now.Burst))
+			if fill, ok := was.TimeTo(0, was.Burst); !ok || fill >= day {
+				lowered = append(lowered, fmt.Sprintf("%s from %s to %s tokens", limitID(r, was), was.Burst, now.Burst))
 			}
 		}
 	}

@@ -132,9 +132,10 @@ func TestLoweredBudgets(t *testing.T) {
 	}
 	const window = ", quota: {algorithm: fixed_window}"
 	for _, tt := range []struct{ reason, old, new, want string }{
-		{"by the day", "unit: day, requests_per_unit: 7", "unit: day, requests_per_unit: 6", "a/user from 7 to 6"},
-		{"to nothing", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 0", "a/user from 1000 to 0"},
-		{"only the burst", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 1000, quota: {burst: 10}", "a/user from 1000 to 10"},
+		{"by the day", "unit: day, requests_per_unit: 7", "unit: day, requests_per_unit: 6", "a/user from 7 to 6 tokens"},
+		{"to nothing", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 0", "a/user from 1000 to 0 tokens"},
+		{"only the burst", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 1000, quota: {burst: 10}", "a/user from 1000 to 10 tokens"},
+		{"a credit that takes centuries to refill", "unit: month, requests_per_unit: 1, quota: {burst: 10000}", "unit: month, requests_per_unit: 1, quota: {burst: 100}", "a/user from 10000 to 100 tokens"},
 		{"raised", "unit: day, requests_per_unit: 6", "unit: day, requests_per_unit: 7", ""},
 		{"by the hour it is soon full again", "unit: hour, requests_per_unit: 7", "unit: hour, requests_per_unit: 6", ""},
 		{"a small burst is soon full again", "unit: day, requests_per_unit: 900, quota: {burst: 9}", "unit: day, requests_per_unit: 900, quota: {burst: 5}", ""},
