@@ -36,7 +36,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		49452:  "a lease with the new slots of a standing share, which rules without that share had overtaken",
 		54352:  "shares of a fixed window that grew under leases, and a limit that was lowered and raised around their release",
 		42380:  "an account that nonsense had opened, and a lowered limit: the check expected the planner to know it",
-		20665:  "a limit was raised while Redis was away, so a share began to sleep, and the agent was not told",
+		20665:  "a limit was raised while Redis was away, so a share began to sleep, and the agent did not know it",
 		47166:  "a repeated request: the region stored the first answer, and the leader counted from the second",
 		58462:  "a region that had used its part of an old sliding window, an account opened meanwhile, and the old limit again",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",

@@ -28,7 +28,7 @@ type sleepingShares struct {
 	known       quota.Asleep  // the coordinator's last answer
 	complete    bool          // the coordinator has named all keys
 	asked       bool          // Away was called in this outage
-	newRules    bool          // they have come, and the keys that sleep by them have not
+	newRules    bool          // the rules have changed since the last answer, so any share may sleep
 	keys        map[quota.Key]bool
 	sessionOpen bool // an answer since the last setTime said so
 	allAwake    bool // all shares are awake at the next setTime

@@ -164,7 +164,7 @@ var sleepMutants = []Mutant{
 		Test: Test{"regional/enforce", "TestASleepingShareIsNotServedFromMemory"},
 	}, {
 		Name:   "falls-asleep-by-new-rules",
-		Breaks: "A raised limit puts a share to sleep, and an agent without its store is not told.",
+		Breaks: "A raised limit puts a share to sleep, and an agent without its store does not know it.",
 		Edits: []Edit{{
 			File: "coordinator/planner/sleeping_shares.go",
 			Old:  " && req.Config == l.Current().Version",
