@@ -378,3 +378,34 @@ func TestAnAgentCanRestartWithItsName(t *testing.T) {
 		t.Errorf("20 s after the restart: have %+v, want 5 requests a second", c)
 	}
 }
+
+func TestRatesAreWhatWasDecided(t *testing.T) {
+	const key = "shop|day=ann"
+	l := start(t)
+	check := func(when string, wantAdmitted, wantDenied float64) {
+		t.Helper()
+		if admitted, denied, ok := l.Rates(l.now, key, "us"); !ok || !about(admitted, wantAdmitted) || !about(denied, wantDenied) {
+			t.Errorf("%s: have %v admitted, %v denied, %v; want %v and %v", when, admitted, denied, ok, wantAdmitted, wantDenied)
+		}
+	}
+	busy := map[string][]quota.Usage{"us": {used(key, 2, 500)}}
+	l.pass(2, busy)
+	if _, _, ok := l.Rates(l.now, key, "us"); ok {
+		t.Error("a new leader knows the last ten seconds")
+	}
+	l.pass(10, busy)
+	check("a client that retries at once", 2, 500)
+	if _, _, ok := l.Rates(l.now, key, "eu"); ok {
+		t.Error("a region without a report has rates")
+	}
+	l.pass(5, nil)
+	check("before the next report is due", 2, 500)
+	l.pass(12, nil)
+	check("after a pause", 0, 0)
+
+	waits := used(key, 80, 0)
+	waits.Undecided = waits.Admitted
+	l.pass(1, map[string][]quota.Usage{"us": {waits}})
+	l.pass(1, map[string][]quota.Usage{"us": {used(key, 0, 80)}})
+	check("a request that has waited in vain", 0, 8)
+}

@@ -137,6 +137,30 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 	return v
 }
 
+// Rates returns the tokens a second that a region has admitted and denied of a key, as the average of ten
+// seconds. ok is false if the Log has not counted all of them.
+func (l *Log) Rates(now quota.Micros, k quota.Key, region string) (admitted, denied float64, ok bool) {
+	const (
+		seconds = 10
+		late    = 6 * quota.Second // a region with few requests reports them so much later
+	)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	e := l.keys[nameOf(k)]
+	if e == nil {
+		return 0, 0, false
+	}
+	i := slices.IndexFunc(e.places, func(p *place) bool { return p.region == region && p.counts != nil })
+	if i < 0 {
+		return 0, 0, false
+	}
+	to := max(e.places[i].at, now-late)
+	from := quota.Micros(secondOf(to)-seconds) * quota.Second
+	admitted, denied = e.places[i].counts.sum(seconds+1, secondOf(to))
+	span := (to - from).Duration().Seconds()
+	return admitted / span, denied / span, e.whole <= from
+}
+
 // chart shows a key, and keeps it as long as somebody looks at it. It returns the first second of its lists.
 func (l *Log) chart(now quota.Micros, k quota.Key, from, to int64) (*Chart, int64) {
 	e := l.busiest

@@ -144,8 +144,8 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 		said := &quoratev1.RegionDemand{Region: r.Name, ReportedUs: -1}
 		for _, d := range demand {
 			if d.Region == r.Name {
-				said.ArrivalsPerS, said.DeniedPerS = d.PerSecond, d.PerSecond*d.Denied
-				said.AdmittedPerS = d.PerSecond - said.DeniedPerS
+				said.AdmittedPerS, said.DeniedPerS = rates(v, k, d)
+				said.ArrivalsPerS = said.AdmittedPerS + said.DeniedPerS
 				said.LevelMicrotokens, said.ReportedUs = int64(d.Level), int64(d.Quiet)
 				h, held := shown.Holding(r.Name)
 				said.LevelBeforeLease = held && h.Flight == nil && d.Epoch < h.Epoch
@@ -155,6 +155,15 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 		m.Demand = append(m.Demand, said)
 	}
 	return m
+}
+
+// rates returns the tokens a second that a region admits and denies. The planner's estimate is the second choice: it
+// counts requests that wait as admitted, and soon forgets which ones were denied.
+func rates(v View, k quota.Key, d planner.Demand) (admitted, denied float64) {
+	if admitted, denied, ok := v.Activity.Rates(v.Now, k, d.Region); ok {
+		return admitted, denied
+	}
+	return d.PerSecond * (1 - d.Denied), d.PerSecond * d.Denied
 }
 
 func contactOf(all []planner.Contact, region string) planner.Contact {

@@ -50,6 +50,8 @@ type Node interface {
 type View struct {
 	Ledger *ledger.Ledger
 	Term   *planner.Term
+	// Activity has what the regions have admitted and denied lately.
+	Activity *activity.Log
 	// Now is the leader's time since its term began.
 	Now quota.Micros
 	// Timing has the times of the lease protocol.

@@ -92,7 +92,8 @@ func (n *node) apply(op ledger.Op) ledger.Result {
 }
 
 func (n *node) view() View {
-	return View{Ledger: n.ledger, Term: planner.NewTerm(n.ledger.Term(), n.ledger, quota.DefaultTiming()), Timing: quota.DefaultTiming()}
+	timing := quota.DefaultTiming()
+	return View{Ledger: n.ledger, Term: planner.NewTerm(n.ledger.Term(), n.ledger, timing), Activity: activity.New(), Timing: timing}
 }
 
 func (n *node) Activity(activity.Question) (activity.View, error) {
