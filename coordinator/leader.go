@@ -106,7 +106,8 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 	}
 	t := newTerm(n, number)
 	ops := []ledger.Op{ledger.Lead{Node: n.cfg.Node, Address: n.cfg.GRPCAdvertise}}
-	if n.cluster() == "" {
+	founds := n.cluster() == ""
+	if founds {
 		ops = append(ops, n.cfg.founding()...)
 	}
 	res, err := t.commit(ctx, ops)
@@ -115,6 +116,9 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if b := n.cfg.Restore; founds && b != nil {
+		n.log.Info("the new cluster has begun with the backup", "cluster", b.Cluster)
 	}
 	t.startPlanner()
 	return t, nil

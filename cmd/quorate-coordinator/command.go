@@ -150,8 +150,10 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		}
 		_, never := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
 		switch {
+		case unreadable == nil && never == nil: // it has been started before
+			log.Info("the data directory is not empty. If it has a cluster, the backup in the setting `restore` is not used")
 		case unreadable == nil:
-		case never == nil: // it has been started before
+		case never == nil:
 			log.Warn("the backup in the setting `restore` cannot be read. Only a new cluster needs it: otherwise remove the setting", slog.Any("error", unreadable))
 		default:
 			err = errors.Join(err, fmt.Errorf("restore %s: %w", o.Restore, unreadable))

@@ -45,18 +45,24 @@ type Document struct {
 // Format is the format of new backups.
 const Format = 1
 
-// ErrInvalid means that a backup cannot be used.
-var ErrInvalid = errors.New("invalid backup")
+// The reasons why a backup cannot be used.
+var (
+	ErrInvalid      = errors.New("invalid backup")
+	ErrOtherVersion = errors.New("another version of quorate has made this backup")
+)
 
 // Read reads and checks a backup.
 func Read(text []byte) (*Backup, error) {
 	var b Backup
-	if err := json.Unmarshal(text, &b); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
+	err := json.Unmarshal(text, &b) // it goes on after a field of another type, so the format is known then
 	switch {
-	case b.Format != Format:
-		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d", ErrInvalid, b.Format, Format)
+	case b.Format != Format && b.Format != 0:
+		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
+			"Or start without it, and apply the documents that the file has under \"rules\"", ErrOtherVersion, b.Format, Format)
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
+	case b.Format == 0:
+		return nil, fmt.Errorf("%w: it names no format", ErrInvalid)
 	case b.Cluster == "":
 		return nil, fmt.Errorf("%w: it names no cluster", ErrInvalid)
 	}

@@ -9,9 +9,9 @@ import (
 func TestRead(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"format": 1, "cluster": "c", "rules": [{"name": "a.yaml", "text": "domain: a\ndescriptors: []\n"}]}`: "",
-		`{"format": 2, "cluster": "c"}`: "this version reads format 1",
-		`{"format": 1}`:                 "it names no cluster",
-		`domain: a`:                     "invalid character",
+		`{"cluster": "c"}`: "it names no format",
+		`{"format": 1}`:    "it names no cluster",
+		`domain: a`:        "invalid character",
 		`{"format": 1, "cluster": "c", "rules": [{"name": "a.yaml", "text": "domain: [a"}]}`: "a.yaml",
 	} {
 		b, err := Read([]byte(text))
@@ -20,6 +20,14 @@ func TestRead(t *testing.T) {
 			t.Errorf("%s: have %v, %v", text, b, err)
 		case want != "" && (!errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), want)):
 			t.Errorf("%s: have %v, want it to say %q", text, err, want)
+		}
+	}
+}
+
+func TestABackupOfAnotherVersion(t *testing.T) {
+	for _, text := range []string{`{"format": 2, "cluster": "c"}`, `{"regions": ["us"], "format": 2}`} {
+		if _, err := Read([]byte(text)); !errors.Is(err, ErrOtherVersion) || !strings.Contains(err.Error(), "Restore it with the version") {
+			t.Errorf("%s: have %v, want it to say what to do", text, err)
 		}
 	}
 }

@@ -105,5 +105,5 @@ func (f *restoreGuard) Restore(r io.ReadCloser) error {
 // refusal says what to do about a snapshot that is complete, and that the state machine has refused.
 func (f *restoreGuard) refusal() error {
 	return fmt.Errorf("%w: restore the state: %w. If another version of quorate wrote this snapshot, start that version again: the data is unchanged. "+
-		"To change the version, take a backup, and start all nodes with empty data directories and --restore", ErrDataDir, f.err)
+		"To change the version, take a backup while the old one runs, and start all nodes with empty data directories and --restore", ErrDataDir, f.err)
 }
