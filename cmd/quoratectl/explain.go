@@ -221,7 +221,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	if !e.AccountOpen {
 		pool += " (no leases: every region serves its standing share)"
 	}
-	left := "unknown: some region does not answer"
+	left := "unknown: some region has not answered; try again in a few seconds"
 	if e.Left != nil {
 		left = fmt.Sprintf("%s of %s", e.Left, a.Limit.Burst)
 	}
@@ -247,7 +247,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		if h.OldShare != nil {
 			share = h.OldShare.String() + " of the old limit"
 		}
-		row := []string{h.Region, h.lease(), share, h.inFlight()}
+		row := []string{h.Region, h.lease(a.Limit), share, h.inFlight(a.Limit)}
 		i := slices.IndexFunc(e.Demand, func(d demand) bool { return d.Region == h.Region })
 		if i < 0 || e.Demand[i].ReportedMS == nil {
 			reason := ""

@@ -76,24 +76,24 @@ func toAccount(a *quoratev1.Account) account {
 }
 
 // lease returns the lease as text. It is empty if the region has none.
-func (h holder) lease() string {
+func (h holder) lease(limit capacity) string {
 	if !h.HoldsLease {
 		return ""
 	}
-	return h.Lease.String()
+	return h.Lease.of(limit)
 }
 
 // inFlight returns the assignment in flight as text. It is empty if there is none.
-func (h holder) inFlight() string {
+func (h holder) inFlight(limit capacity) string {
 	switch f := h.InFlight; {
 	case f == nil:
 		return ""
 	case f.Release:
 		return "release"
 	case f.Credit == 0:
-		return f.Lease.String()
+		return f.Lease.of(limit)
 	default:
-		return f.Lease.String() + " with " + f.Credit.String()
+		return f.Lease.of(limit) + " with " + f.Credit.String()
 	}
 }
 
@@ -130,7 +130,7 @@ func (t *tool) leasesLs() *cobra.Command {
 						rows = append(rows, append(head, "", "", "", ""))
 					}
 					for _, h := range one.Holders {
-						rows = append(rows, append(head[:4:4], h.Region, h.lease(), strconv.FormatUint(h.Epoch, 10), h.inFlight()))
+						rows = append(rows, append(head[:4:4], h.Region, h.lease(one.Limit), strconv.FormatUint(h.Epoch, 10), h.inFlight(one.Limit)))
 					}
 				}
 				return output.Columns(w, []string{"KEY", "LIMIT", "POOL", "LEVEL", "REGION", "LEASE", "EPOCH", "IN FLIGHT"}, rows)

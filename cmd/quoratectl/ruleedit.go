@@ -153,14 +153,16 @@ func drawChanges(w io.Writer, changes []change) error {
 // loses reports whether limits disappear, or customers lose tokens that a rollback does not bring back.
 func (e ruleEdit) loses() bool { return len(e.gone)+len(e.lowered) > 0 }
 
-// loss says what is lost, in a line for each kind. keys is how many keys with an account lose their limit.
+// loss says what is lost. keys is how many keys with an account lose their limit.
 func (e ruleEdit) loss(keys int64) string {
 	var lines []string
 	if len(e.gone) > 0 {
 		lines = append(lines, fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d", some(e.gone), keys))
 	}
 	if len(e.lowered) > 0 {
-		lines = append(lines, fmt.Sprintf("budgets that are lowered: %s; if you raise them again, customers must wait for the refill", some(e.lowered)))
+		lines = append(lines, "budgets that are lowered: "+some(e.lowered),
+			"Customers who have used more than the new limit may still have tokens left. Customers with a temporary limit lose tokens, too.",
+			"A rollback brings no tokens back: only the refill does, or `quoratectl limits reset` for one customer.")
 	}
 	return strings.Join(lines, "\n")
 }
@@ -194,6 +196,9 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 	if !logging.Terminal(c.InOrStdin()) {
 		return nil, cli.Fail(cli.No, fmt.Errorf("nothing has changed; %s", e.loss(a.GetLostKeys())), "If that is what you want, add --yes.")
 	}
+	if err := drawChanges(c.ErrOrStderr(), toChanges(e.changes)); err != nil {
+		return nil, err
+	}
 	fmt.Fprintf(c.ErrOrStderr(), "%s\nApply? [y/N] ", e.loss(a.GetLostKeys()))
 	answer := make(chan string, 1)
 	go func() { // until there is an answer, or the process ends
@@ -202,8 +207,7 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 		answer <- strings.ToLower(text)
 	}()
 	select {
-	case <-c.Context().Done():
-		return nil, c.Context().Err()
+	case <-c.Context().Done(): // Ctrl-C is a no
 	case text := <-answer:
 		if text == "y" || text == "yes" {
 			return nil, nil
