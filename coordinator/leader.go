@@ -118,7 +118,7 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 		return nil, err
 	}
 	if b := n.cfg.Restore; founds && b != nil {
-		n.log.Info("the new cluster has begun with the backup", "cluster", b.Cluster)
+		n.log.Info("the new cluster has begun with the backup", slog.String("cluster", b.Cluster))
 	}
 	t.startPlanner()
 	return t, nil

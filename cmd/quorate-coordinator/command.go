@@ -148,14 +148,13 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		if unreadable == nil {
 			cfg.Restore, unreadable = backup.Read(text)
 		}
-		_, never := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
-		switch {
-		case unreadable == nil && never == nil: // it has been started before
+		_, noLog := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
+		switch startedBefore := noLog == nil; {
+		case startedBefore && unreadable == nil:
 			log.Info("the data directory is not empty. If it has a cluster, the backup in the setting `restore` is not used")
-		case unreadable == nil:
-		case never == nil:
+		case startedBefore:
 			log.Warn("the backup in the setting `restore` cannot be read. Only a new cluster needs it: otherwise remove the setting", slog.Any("error", unreadable))
-		default:
+		case unreadable != nil:
 			err = errors.Join(err, fmt.Errorf("restore %s: %w", o.Restore, unreadable))
 		}
 	}

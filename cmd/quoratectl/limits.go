@@ -119,8 +119,8 @@ func (t *tool) limitsSet() *cobra.Command {
 		Long: "Gives one customer another limit for a time. All regions follow within seconds, and go back to the rule\n" +
 			"by themselves when the time is over. The period is that of the rule, and the burst grows with the\n" +
 			"limit. Everything else in the rule stays.\n" +
-			"After a token bucket was lowered, a higher limit brings fewer tokens at once. explain shows what the\n" +
-			"customer has left, and limits reset gives him all.\n" +
+			"If you lower the rule of a token bucket, before or after this command, the customer can have fewer\n" +
+			"tokens than his limit. limits reset fills his bucket, and forgives what he has used.\n" +
 			"In a sliding window, some of the additional requests of a higher limit may come one window later.\n" +
 			"The command then says when, and limits reset gives them now.",
 		Example: "  quoratectl limits set --domain shop user=bob 200/minute --for 3d --reason 'big sale until Friday'\n" +

@@ -161,7 +161,7 @@ func (e ruleEdit) loss(keys int64) string {
 	}
 	if len(e.lowered) > 0 {
 		lines = append(lines, "budgets that are lowered: "+some(e.lowered),
-			"Customers who have used more than the new limit may still have tokens left. Customers with a temporary limit lose tokens, too.",
+			"Customers may still have tokens left, even if they have used more than the new limit. A temporary limit does not protect a customer from losing tokens.",
 			"A rollback brings no tokens back: only the refill does, or `quoratectl limits reset` for one customer.")
 	}
 	return strings.Join(lines, "\n")

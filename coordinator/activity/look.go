@@ -137,12 +137,12 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 	return v
 }
 
-// Rates returns the tokens a second that a region has admitted and denied of a key, as the average of ten
-// seconds. ok is false if the Log has not counted all of them.
+// Rates returns the tokens a second that a region has admitted and denied of a key, as the average of about
+// ten seconds. ok is false if the Log has not counted the key for that long.
 func (l *Log) Rates(now quota.Micros, k quota.Key, region string) (admitted, denied float64, ok bool) {
 	const (
 		seconds = 10
-		late    = 6 * quota.Second // a region with few requests reports them so much later
+		late    = 6 * quota.Second // the next report can take this long
 	)
 	l.mu.Lock()
 	defer l.mu.Unlock()

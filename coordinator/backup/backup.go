@@ -54,11 +54,11 @@ var (
 // Read reads and checks a backup.
 func Read(text []byte) (*Backup, error) {
 	var b Backup
-	err := json.Unmarshal(text, &b) // it goes on after a field of another type, so the format is known then
+	err := json.Unmarshal(text, &b) // it reads the format even if another field has a wrong type
 	switch {
 	case b.Format != Format && b.Format != 0:
 		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
-			"Or start without it, and apply the documents that the file has under \"rules\"", ErrOtherVersion, b.Format, Format)
+			"Or start a new cluster, and enter the rules, temporary limits and regions by hand: the file has them as JSON", ErrOtherVersion, b.Format, Format)
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
 	case b.Format == 0:
