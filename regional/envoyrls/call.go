@@ -18,7 +18,8 @@ import (
 type call struct {
 	request  enforce.Request
 	entries  []rules.Entry // of all descriptors
-	bad      error         // the request has an invalid limit: rules.ErrOverride
+	parts    parts         // of the message, also those that were not kept
+	bad      error         // the request is invalid: rules.ErrOverride or enforce.ErrTooManyDescriptors
 	decision enforce.Decision
 	reply    []byte
 	size     int // of the request in bytes

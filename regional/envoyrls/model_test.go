@@ -20,6 +20,9 @@ import (
 
 // toRequest is what call.read has to make of a message.
 func toRequest(m *rls.RateLimitRequest) (enforce.Request, error) {
+	if err := partsOf(m).check(); err != nil {
+		return enforce.Request{}, err
+	}
 	r := enforce.Request{Domain: m.GetDomain(), Hits: m.GetHitsAddend(), LooksFirst: true}
 	for i, d := range m.GetDescriptors() {
 		to := enforce.Descriptor{Refund: d.GetIsNegativeHits()}

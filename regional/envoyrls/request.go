@@ -1,6 +1,7 @@
 package envoyrls
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -11,35 +12,40 @@ import (
 // read reads an envoy.service.ratelimit.v3.RateLimitRequest as package proto does: the last of
 // several equal fields counts, messages of the same field are merged, unknown fields are skipped. But text
 // that is not UTF-8 is no error: see field.text.
-// An error says that the bytes are no such message.
+// An error says that the bytes are no such message. Of a request with too many parts it keeps only the first ones,
+// and of several equal texts it copies only the last.
 //
 // hits_addend of a request counts as at least 1. hits_addend of a descriptor may be 0, which charges
 // nothing (case K23). Negative hits are given back (case K24).
 func (c *call) read(m []byte) (err error) {
 	r := &c.request
-	domain := r.Domain // of the previous request
+	was := r.Domain // of the previous request
+	var domain field
 	*r = enforce.Request{Descriptors: r.Descriptors[:0], LooksFirst: true}
-	c.entries, c.bad, c.size = c.entries[:0], nil, len(m)
+	c.entries, c.parts, c.bad, c.size = c.entries[:0], parts{}, nil, len(m)
 	for f := (field{}); len(m) > 0 && err == nil; {
 		if m, err = f.cut(m); err != nil {
 			return err
 		}
 		switch f.tag {
 		case requestDomain:
-			r.Domain = f.text(domain)
+			domain = f
 		case requestDescriptors:
 			err = c.readDescriptor(f.bytes)
 		case requestHitsAddend:
 			r.Hits = uint32(f.n)
 		}
 	}
+	r.Domain, c.bad = domain.text(was), cmp.Or(c.parts.check(), c.bad)
 	return err
 }
 
 func (c *call) readDescriptor(m []byte) (err error) {
 	var d enforce.Descriptor
 	var o override
-	first := len(c.entries)
+	var hits uint64
+	first, hasHits := len(c.entries), false
+	c.parts.descriptors++
 	for f := (field{}); len(m) > 0 && err == nil; {
 		if m, err = f.cut(m); err != nil {
 			return err
@@ -51,13 +57,18 @@ func (c *call) readDescriptor(m []byte) (err error) {
 			o.given = true
 			err = o.read(f.bytes)
 		case descriptorHitsAddend:
-			if d.Hits == nil {
-				d.Hits = new(uint64)
-			}
-			err = readWrapper(f.bytes, d.Hits)
+			hasHits = true
+			err = readWrapper(f.bytes, &hits)
 		case descriptorIsNegativeHits:
 			d.Refund = f.n != 0
 		}
+	}
+	if !c.parts.allowed() {
+		return err
+	}
+	if hasHits {
+		d.Hits = new(uint64)
+		*d.Hits = hits
 	}
 	if d.Entries = c.entries[first:len(c.entries):len(c.entries)]; o.given && err == nil {
 		var bad error
@@ -70,23 +81,27 @@ func (c *call) readDescriptor(m []byte) (err error) {
 }
 
 func (c *call) readEntry(m []byte) (err error) {
-	var was, e rules.Entry
-	if n := len(c.entries); n < cap(c.entries) {
-		was = c.entries[:n+1][n] // of the previous request
-	}
-	for f := (field{}); len(m) > 0 && err == nil; {
+	var key, value field
+	for f := (field{}); len(m) > 0; {
 		if m, err = f.cut(m); err != nil {
 			return err
 		}
 		switch f.tag {
 		case entryKey:
-			e.Key = f.text(was.Key)
+			key = f
 		case entryValue:
-			e.Value = f.text(was.Value)
+			value = f
 		}
 	}
-	c.entries = append(c.entries, e)
-	return err
+	if c.parts.entries++; !c.parts.allowed() {
+		return nil
+	}
+	var was rules.Entry
+	if n := len(c.entries); n < cap(c.entries) {
+		was = c.entries[:n+1][n] // of the previous request
+	}
+	c.entries = append(c.entries, rules.Entry{Key: key.text(was.Key), Value: value.text(was.Value)})
+	return nil
 }
 
 // override is a descriptor's own limit.

@@ -41,9 +41,6 @@ func everything() *rls.RateLimitRequest {
 // that another request was in before. Only text that is not UTF-8 is read differently.
 func FuzzRead(f *testing.F) {
 	usual := marshalled(f, everything())
-	in := func(number protowire.Number, m ...byte) []byte {
-		return protowire.AppendBytes(protowire.AppendTag(nil, number, protowire.BytesType), m)
-	}
 	descriptor := func(m ...byte) []byte { return in(2, m...) }
 	limit := func(requests, unit byte) []byte { return in(2, 1<<3, requests, 2<<3, unit) }
 	for _, m := range [][]byte{
@@ -81,6 +78,11 @@ func FuzzRead(f *testing.F) {
 		{9<<3 | 4},
 		{9<<3 | 6, 0},
 		{9<<3 | 7, 0},
+		slices.Repeat(descriptor(), enforce.MaxDescriptors),
+		slices.Repeat(descriptor(limit(1, 99)...), enforce.MaxDescriptors+1),
+		slices.Concat(slices.Repeat(descriptor(), enforce.MaxDescriptors+1), descriptor(0xff)), // too many, and then no message
+		descriptor(slices.Repeat(in(1), maxEntries)...),
+		descriptor(slices.Repeat(in(1), maxEntries+1)...),
 		slices.Repeat([]byte{9<<3 | 3}, 10_001),
 		slices.Concat(slices.Repeat([]byte{9<<3 | 3}, 10_001), slices.Repeat([]byte{9<<3 | 4}, 10_001)),
 	} {
@@ -100,6 +102,9 @@ func sameAsProto(t *testing.T, c *call, m []byte) {
 	var message rls.RateLimitRequest
 	err := proto.Unmarshal(m, &message)
 	failed := c.read(m)
+	if kept := (parts{len(c.request.Descriptors), len(c.entries)}); !kept.allowed() {
+		t.Fatalf("have kept %+v", kept)
+	}
 	if err != nil && strings.Contains(err.Error(), "invalid UTF-8") { // see TestEveryValueIsDecided
 		return
 	}

@@ -146,9 +146,12 @@ func (s *Server) Stop(ctx context.Context) {
 	}
 }
 
-// JSON answers a request in protobuf's JSON mapping. The error is ErrBadMessage, rules.ErrOverride or
-// one of Decide.
+// JSON answers a request in protobuf's JSON mapping. The error is ErrBadMessage, rules.ErrOverride,
+// enforce.ErrTooManyDescriptors or one of Decide.
 func (s *Server) JSON(ctx context.Context, body []byte) (text []byte, over bool, err error) {
+	if err := partsOfJSON(body).check(); err != nil {
+		return nil, false, err
+	}
 	var m rls.RateLimitRequest
 	if err := protojson.Unmarshal(valid(body), &m); err != nil {
 		return nil, false, fmt.Errorf("%w: %w", ErrBadMessage, err)
