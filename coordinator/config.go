@@ -46,6 +46,9 @@ type Config struct {
 	InitialCluster string
 	// Regions has the initial weight of each region, the same on all nodes of a new cluster. Later it does not matter.
 	Regions map[string]int64
+	// ClusterVersion is the version of a new cluster, the same on all its nodes. Zero means the newest, or that of
+	// the backup in Restore. Agents of an older release need an older one. Later it does not matter.
+	ClusterVersion quota.ClusterVersion
 	// Restore, when set, lets a new cluster go on in the place of a lost one, with the regions of the backup. All
 	// nodes need it. Later it does not matter.
 	Restore *backup.Backup
@@ -115,6 +118,7 @@ func (c Config) Validate() error {
 	if c.Restore != nil {
 		validateRegions("restore", c.Restore.Regions, bad)
 	}
+	c.validateVersion(bad)
 	if c.Timing != (quota.Timing{}) {
 		if err := c.Timing.Validate(); err != nil {
 			bad("timing: %w", err)
@@ -128,6 +132,15 @@ func (c Config) Validate() error {
 		bad("drain: %s is negative", c.Drain)
 	}
 	return errors.Join(problems...)
+}
+
+func (c Config) validateVersion(bad func(string, ...any)) {
+	switch v := c.foundingVersion(); {
+	case v > quota.NewestVersion:
+		bad("cluster-version: %d is unknown, give one from %d to %d", v, quota.FirstVersion, quota.NewestVersion)
+	case c.Restore != nil && v < c.Restore.Version.OrFirst():
+		bad("cluster-version: %d is older than version %d of the backup, and a version is never lowered; remove the setting", v, c.Restore.Version)
+	}
 }
 
 func (c Config) validateTLS(bad func(string, ...any)) {
@@ -234,14 +247,28 @@ func sharesOf(weights map[string]int64) quota.Shares {
 	return out
 }
 
+// foundingVersion returns the version of a new cluster.
+func (c Config) foundingVersion() quota.ClusterVersion {
+	switch {
+	case c.ClusterVersion != 0:
+		return c.ClusterVersion
+	case c.Restore != nil:
+		return c.Restore.Version.OrFirst()
+	}
+	return quota.NewestVersion
+}
+
 // founding returns the first operations of a new cluster.
 func (c Config) founding() []ledger.Op {
 	b := c.Restore
 	if b == nil {
-		return []ledger.Op{ledger.Found{Cluster: rand.Text(), Shares: sharesOf(c.Regions), After: ledger.Numbers{}.Later(time.Now())}}
+		return []ledger.Op{ledger.Found{
+			Cluster: rand.Text(), Shares: sharesOf(c.Regions), After: ledger.Numbers{}.Later(time.Now()), Version: c.foundingVersion(),
+		}}
 	}
 	ops := []ledger.Op{ledger.Found{
 		Cluster: b.Cluster, Shares: sharesOf(b.Regions), After: ledger.Numbers{Config: b.Config, Session: quota.SessionID(b.Session)}.Later(time.Now()),
+		Version: c.foundingVersion(),
 	}}
 	if len(b.Rules) > 0 {
 		ops = append(ops, ledger.SetRules{Sources: b.Sources(), Origin: c.origin("from a backup", "all rules")})
@@ -252,8 +279,16 @@ func (c Config) founding() []ledger.Op {
 	return ops
 }
 
-// foundingText says with what this node would begin a new cluster.
+// foundingText says with what this node would begin a new cluster. Nodes compare it, and those that know only the
+// first version do not name it.
 func (c Config) foundingText() string {
+	if v := c.foundingVersion(); v > quota.FirstVersion {
+		return fmt.Sprintf("%s at --cluster-version %d", c.foundingContent(), v)
+	}
+	return c.foundingContent()
+}
+
+func (c Config) foundingContent() string {
 	if c.Restore != nil {
 		text, err := json.Marshal(c.Restore)
 		return fmt.Sprintf("a backup of cluster %s (%.4x)", c.Restore.Cluster, sha256.Sum256(fmt.Append(text, err)))

@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/xds"
@@ -36,6 +37,7 @@ type options struct {
 	DataDir        string           `key:"data_dir" usage:"directory for log and snapshots; each node needs its own"`
 	InitialCluster string           `key:"initial_cluster" usage:"the nodes of a new cluster as NODE=HOST:PORT,… with their raft addresses, the same on all of them; a node that comes later finds the cluster by it"`
 	Regions        map[string]int64 `key:"regions" usage:"regions of a new cluster with their weights, as us=1,eu=1; the same on all nodes; use quoratectl regions to change them later"`
+	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; 1 admits agents of release 0.1.0; use quoratectl cluster upgrade to raise it later (default: the newest, or that of the backup)"`
 	Restore        string           `key:"restore" usage:"backup of a lost cluster, from quoratectl cluster backup; a new cluster goes on in its place; all of its nodes need the file"`
 	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
 	RulesShared    bool             `key:"rules_shared" usage:"all nodes have the same directory of rules, like a ConfigMap: then it counts also if it has changed while they did not run"`
@@ -140,6 +142,11 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		AdminAddr: o.AdminAddr, Reflection: o.Reflection, ServerTLS: server, ClientTLS: client,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
+	}
+	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
+		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown, give one from %d to %d", o.ClusterVersion, quota.FirstVersion, quota.NewestVersion))
+	} else {
+		cfg.ClusterVersion = quota.ClusterVersion(o.ClusterVersion)
 	}
 	rules, wrong := ruleSource(o.Rules, o.RulesShared, files)
 	cfg.Rules, err = rules, errors.Join(err, wrong)

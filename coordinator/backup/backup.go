@@ -21,6 +21,8 @@ type Backup struct {
 	Regions map[string]int64 `json:"regions"` // weights by name
 	Rules   []Document       `json:"rules"`
 	Limits  []Limit          `json:"limits,omitempty"`
+	// Version is the cluster version. Zero means quota.FirstVersion.
+	Version quota.ClusterVersion `json:"cluster_version,omitempty"`
 }
 
 // Limit is the temporary limit of a single key, or a reset of it: see quota.KeyLimit.

@@ -3,7 +3,6 @@ package fsm
 import (
 	"encoding/hex"
 	"errors"
-	"flag"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -18,10 +17,18 @@ import (
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files; only for a new format number")
-
 // everyOp has every operation with every field set.
 func everyOp() ledger.Batch {
+	b := firstOps()
+	found := b.Ops[0].(ledger.Found)
+	found.Version = quota.DialectVersion
+	b.Ops[0] = found
+	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}})
+	return b
+}
+
+// firstOps has the operations and fields of cluster version 1.
+func firstOps() ledger.Batch {
 	lease := quota.Capacity{Rate: quota.Rate{Tokens: 7, Per: 8}, Burst: 9}
 	origin := ledger.Origin{Time: "2026-12-23T15:00:00Z", Who: "operator/ann", Proven: true, Message: "why", Change: "what"}
 	return ledger.Batch{Term: 3, At: 4, Stood: 17, Ops: []ledger.Op{
@@ -92,29 +99,20 @@ func TestEveryOperationSurvivesTheEntry(t *testing.T) {
 
 // The bytes of format 1 are on disks: they never change.
 func TestEntryBytesAreCompatibleForEver(t *testing.T) {
-	data, err := Encode(everyOp())
+	data, err := Encode(firstOps())
 	if err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "entry-1.hex", data)
 	batch, err := Decode(fromGolden(t, "entry-1.hex"))
-	if err != nil || !reflect.DeepEqual(batch, everyOp()) {
+	if err != nil || !reflect.DeepEqual(batch, firstOps()) {
 		t.Errorf("decode the golden entry: have %+v, %v", batch, err)
 	}
 }
 
+// golden compares bytes with a frozen sample. Nothing rewrites these files.
 func golden(t *testing.T, name string, have []byte) {
 	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		var b strings.Builder
-		for i := 0; i < len(have); i += 32 {
-			b.WriteString(hex.EncodeToString(have[i:min(i+32, len(have))]) + "\n")
-		}
-		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
 	if want := fromGolden(t, name); string(have) != string(want) {
 		t.Errorf("%s: the bytes on disk have changed:\nhave %x\nwant %x", name, have, want)
 	}

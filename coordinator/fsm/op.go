@@ -13,7 +13,11 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 	case ledger.Found:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Found{Found: &ledgerv1.Found{
 			Cluster: op.Cluster, Shares: fromShares(op.Shares),
-			AfterConfig: op.After.Config, AfterSession: uint64(op.After.Session),
+			AfterConfig: op.After.Config, AfterSession: uint64(op.After.Session), Version: fromVersion(op.Version),
+		}}}, nil
+	case ledger.Upgrade:
+		return &ledgerv1.Op{Kind: &ledgerv1.Op_Upgrade{Upgrade: &ledgerv1.Upgrade{
+			Version: fromVersion(op.Version), Origin: fromOrigin(op.Origin),
 		}}}, nil
 	case ledger.Lead:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Lead{Lead: &ledgerv1.Lead{Node: op.Node, Address: op.Address}}}, nil
@@ -72,10 +76,14 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 	switch k := m.GetKind().(type) {
 	case *ledgerv1.Op_Found:
+		version, err := toVersion(k.Found.GetVersion())
 		return ledger.Found{
-			Cluster: k.Found.GetCluster(), Shares: toShares(k.Found.GetShares()),
+			Cluster: k.Found.GetCluster(), Shares: toShares(k.Found.GetShares()), Version: version,
 			After: ledger.Numbers{Config: k.Found.GetAfterConfig(), Session: quota.SessionID(k.Found.GetAfterSession())},
-		}, nil
+		}, err
+	case *ledgerv1.Op_Upgrade:
+		version, err := toVersion(k.Upgrade.GetVersion())
+		return ledger.Upgrade{Version: version, Origin: toOrigin(k.Upgrade.GetOrigin())}, err
 	case *ledgerv1.Op_Lead:
 		return ledger.Lead{Node: k.Lead.GetNode(), Address: k.Lead.GetAddress()}, nil
 	case *ledgerv1.Op_OpenSession:

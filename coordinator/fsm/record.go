@@ -15,6 +15,7 @@ func fromHeader(s ledger.State) *ledgerv1.Record {
 		Format: Format, Index: s.Index, Term: s.Term, AtUs: int64(s.At), ClockUs: int64(s.Clock),
 		Cluster: s.Cluster, Leader: &ledgerv1.Lead{Node: s.Leader.Node, Address: s.Leader.Address},
 		Sessions: uint64(s.Sessions), StateHash: s.Hash[:], Limits: s.Limits, StoodUs: int64(s.Stood), IdleUs: int64(s.Idle),
+		Version: fromVersion(s.Version),
 	}}}
 }
 
@@ -80,6 +81,10 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 		}
 		if len(h.GetStateHash()) != len(s.Hash) {
 			return fmt.Errorf("%w: state hash of %d bytes", ErrCorrupt, len(h.GetStateHash()))
+		}
+		var err error
+		if s.Version, err = toVersion(h.GetVersion()); err != nil {
+			return err
 		}
 		s.Index, s.Term, s.At, s.Clock = h.GetIndex(), h.GetTerm(), quota.Micros(h.GetAtUs()), quota.Micros(h.GetClockUs())
 		s.Stood, s.Idle = quota.Micros(h.GetStoodUs()), quota.Micros(h.GetIdleUs())

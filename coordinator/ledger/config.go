@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -46,7 +45,7 @@ func (c *Config) Rules() *rules.Set {
 // finish computes what follows from the documents and limits.
 func (c *Config) finish() {
 	c.rules = c.documents.With(c.KeyLimits())
-	c.hash = sha256.Sum256(encode(encode(nil, reflect.ValueOf(c.Sources)), reflect.ValueOf(c.Limits)))
+	c.hash = sha256.Sum256(appendList(appendList(nil, c.Sources, appendSource), c.Limits, appendKeyLimit))
 }
 
 // Current returns the newest configuration.

@@ -3,31 +3,88 @@ package ledger
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"reflect"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
+
+// Snapshots have the state hash, and nodes of different releases compare it. So the bytes that this file appends for
+// a state never change. A new field goes through appendLater.
 
 // Hash returns the hash of the whole state (I8). It costs time in the number of
 // regions and configurations, not of accounts, rules and edits: each account's digest is
 // added up as it changes, and rules and the history are hashed when there is an edit.
 func (l *Ledger) Hash() [32]byte {
-	s := l.state()
 	var b []byte
-	for i := range s.Configs {
-		c := &s.Configs[i]
+	for _, c := range l.configs {
 		b = append(b, c.hash[:]...)
-		c.Sources, c.Limits = nil, nil
 	}
-	b = binary.BigEndian.AppendUint64(encode(b, reflect.ValueOf(s)), l.sum)
-	return sha256.Sum256(append(b, l.edits.hash[:]...))
+	b = appendInts(appendUints(b, l.index, l.term), int64(l.at), int64(l.clock), int64(l.stood), int64(l.idle))
+	b = appendText(appendText(appendText(b, l.cluster), l.leader.Node), l.leader.Address)
+	b = appendUints(b, uint64(l.sessions), l.limits)
+	b = appendList(appendList(b, l.regions, appendRegion), l.configs, appendConfig)
+	// Two empty lists and an empty hash stand in the place of State.Accounts, State.Edits and State.Hash.
+	b = append(appendUints(b, 0, 0, sha256.Size), make([]byte, sha256.Size)...)
+	b = append(binary.BigEndian.AppendUint64(b, l.sum), l.edits.hash[:]...)
+	return sha256.Sum256(appendLater(b, "version", int64(l.version)))
+}
+
+// appendLater appends a field that cluster version 1 does not have. It counts only when it is set, so a state that
+// does not use it keeps its hash. Call it after the other fields of the struct, with a name that no other field has.
+func appendLater(b []byte, name string, value int64) []byte {
+	if value == 0 {
+		return b
+	}
+	// No varint is written with these two bytes, so they cannot be taken for the start of the next field.
+	return appendInts(appendText(append(b, 0x80, 0), name), value)
+}
+
+func appendRegion(b []byte, r *Region) []byte {
+	b = appendBool(appendText(b, r.Name), r.Session != nil)
+	if s := r.Session; s != nil {
+		b = appendBool(appendText(appendUints(b, uint64(s.ID)), s.Incarnation), s.Silent)
+		b = appendUints(appendInts(b, int64(s.SilentSince)), uint64(s.Epochs))
+	}
+	b = appendUints(appendBool(appendText(b, r.First), r.Late), r.Confirmed, r.Offered)
+	return appendList(b, r.Earlier, binary.AppendUvarint)
+}
+
+// appendConfig appends empty lists in the place of the documents and limits, which are in c.hash.
+func appendConfig(b []byte, c *Config) []byte {
+	b = appendList(appendUints(b, c.Version, c.RulesVersion, 0), c.Shares, func(b []byte, s quota.Share) []byte {
+		return appendInts(appendText(b, s.Region), s.Weight)
+	})
+	return appendUints(b, 0)
+}
+
+func appendSource(b []byte, s quota.Source) []byte { return appendText(appendText(b, s.Name), s.Text) }
+
+func appendKeyLimit(b []byte, k KeyLimit) []byte {
+	b = appendUints(appendInts(appendText(b, string(k.Key)), k.Requests, int64(k.Per)), k.Reset)
+	return appendOrigin(appendInts(b, k.Until), k.Origin)
+}
+
+func appendOrigin(b []byte, o Origin) []byte {
+	b = appendBool(appendText(appendText(b, o.Time), o.Who), o.Proven)
+	return appendText(appendText(b, o.Message), o.Change)
+}
+
+func appendEdit(b []byte, e Edit) []byte {
+	b = appendOrigin(appendUints(b, e.Rules, e.Config), e.Origin)
+	return appendBool(appendList(b, e.Sources, appendSource), e.Forgotten)
+}
+
+func appendLimit(b []byte, l quota.Limit) []byte {
+	b = appendInts(appendCapacity(b, l.Capacity), l.Standing, l.Alone)
+	b = appendList(b, slices.Sorted(maps.Keys(l.Weights)), func(b []byte, region string) []byte {
+		return appendInts(appendText(b, region), l.Weights[region])
+	})
+	return appendInts(b, int64(l.Window))
 }
 
 // digest is the account's part in the state hash. It includes the sum of the standing shares,
-// to check that a restored ledger computes the same ones. It hashes what encode appends for these
-// values, but is several times faster.
+// to check that a restored ledger computes the same ones.
 func (a *Account) digest() uint64 {
 	b := appendText(make([]byte, 0, 512), string(a.Key))
 	b = append(b, a.split.limit...)
@@ -81,42 +138,17 @@ func appendBool(b []byte, v bool) []byte {
 	return append(b, 0)
 }
 
-// encode appends a value in one unambiguous form. Of a struct it appends all exported fields.
-func encode(b []byte, v reflect.Value) []byte {
-	switch v.Kind() {
-	case reflect.Bool:
-		return appendBool(b, v.Bool())
-	case reflect.Int64:
-		return binary.AppendVarint(b, v.Int())
-	case reflect.Uint64, reflect.Uint8:
-		return binary.AppendUvarint(b, v.Uint())
-	case reflect.String:
-		return appendText(b, v.String())
-	case reflect.Pointer:
-		if v.IsNil() {
-			return append(b, 0)
-		}
-		return encode(append(b, 1), v.Elem())
-	case reflect.Slice, reflect.Array:
-		b = binary.AppendUvarint(b, uint64(v.Len()))
-		for i := range v.Len() {
-			b = encode(b, v.Index(i))
-		}
-	case reflect.Map:
-		b = binary.AppendUvarint(b, uint64(v.Len()))
-		keys := v.MapKeys()
-		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
-		for _, k := range keys {
-			b = encode(encode(b, k), v.MapIndex(k))
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if f := v.Field(i); f.CanInterface() {
-				b = encode(b, f)
-			}
-		}
-	default:
-		panic("encode " + v.Type().String())
+func appendUints(b []byte, all ...uint64) []byte {
+	for _, n := range all {
+		b = binary.AppendUvarint(b, n)
+	}
+	return b
+}
+
+func appendList[T any](b []byte, all []T, one func([]byte, T) []byte) []byte {
+	b = binary.AppendUvarint(b, uint64(len(all)))
+	for _, v := range all {
+		b = one(b, v)
 	}
 	return b
 }

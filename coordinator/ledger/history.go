@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"crypto/sha256"
-	"reflect"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -16,9 +15,9 @@ const (
 	maxHistoryBytes = 2 * rules.MaxBytes
 )
 
-// Edit is one edit of the rules or of a region.
+// Edit is one edit of the rules or of a region, or an upgrade of the cluster.
 type Edit struct {
-	Rules     uint64 // the version of the rules that it made, 0 for an edit of a region
+	Rules     uint64 // the version of the rules that it made, 0 for other edits
 	Config    uint64 // the version of the configuration that it made
 	Origin    Origin
 	Sources   []quota.Source // the documents of this version of the rules
@@ -36,7 +35,7 @@ func newEdits(all []Edit) edits {
 	if len(all) == 0 {
 		return edits{}
 	}
-	return edits{all, sha256.Sum256(encode(nil, reflect.ValueOf(all)))}
+	return edits{all, sha256.Sum256(appendList(nil, all, appendEdit))}
 }
 
 // History returns the last edits, oldest first. Read only.

@@ -16,6 +16,7 @@ type Ledger struct {
 	stood, idle quota.Micros
 
 	cluster string
+	version quota.ClusterVersion // zero for quota.FirstVersion, which is neither stored nor hashed
 	leader  Lead
 
 	sessions quota.SessionID // the last one given out
@@ -153,6 +154,8 @@ func (l *Ledger) apply(op Op) error {
 		return l.removeRegion(op)
 	case Found:
 		return l.found(op)
+	case Upgrade:
+		return l.upgrade(op)
 	case Lead:
 		l.leader = op
 		return nil
@@ -225,7 +228,7 @@ func (l *Ledger) found(op Found) error {
 	if l.cluster != "" {
 		return ErrFounded
 	}
-	if op.Cluster == "" {
+	if op.Cluster == "" || op.Version > quota.NewestVersion {
 		return ErrInvalid
 	}
 	for _, s := range op.Shares {
@@ -234,6 +237,7 @@ func (l *Ledger) found(op Found) error {
 		}
 	}
 	l.cluster = op.Cluster
+	l.raise(op.Version)
 	if op.After != (Numbers{}) {
 		l.skip(op.After)
 	}

@@ -22,6 +22,13 @@ type Found struct {
 	Cluster string
 	Shares  quota.Shares
 	After   Numbers
+	Version quota.ClusterVersion // zero means quota.FirstVersion
+}
+
+// Upgrade raises the cluster version. It changes nothing in a cluster that has this version, or a later one.
+type Upgrade struct {
+	Version quota.ClusterVersion
+	Origin  Origin
 }
 
 // Lead publishes where the leader of the batch's term serves gRPC.
@@ -132,6 +139,7 @@ type Adopted struct {
 }
 
 func (Found) op()        {}
+func (Upgrade) op()      {}
 func (Lead) op()         {}
 func (OpenSession) op()  {}
 func (EndSession) op()   {}

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"reflect"
 	"slices"
 	"strconv"
 
@@ -34,6 +33,16 @@ type share struct {
 	quota.Capacity
 	// Excess is the burst that a region which is away may be using beyond its share: see usable.
 	Excess quota.Tokens
+}
+
+// encode returns all exported fields in one unambiguous form. It is never stored.
+func (t *split) encode() string {
+	b := appendText(appendText(appendText(nil, t.Rule), t.Only), t.Name)
+	b = appendBool(appendBool(appendBool(appendLimit(b, t.Limit), t.Orphaned), t.Windowed), t.Override)
+	b = appendList(b, t.Shares, func(b []byte, s share) []byte {
+		return appendInts(appendCapacity(appendText(b, s.Region), s.Capacity), int64(s.Excess))
+	})
+	return string(appendInts(appendCapacity(b, t.Sum), int64(t.Excess)))
 }
 
 // share returns the standing share that the ledger counts for a region.
@@ -225,8 +234,8 @@ func (t *splits) finish(k quota.Key, next *split, all counts) *split {
 			next.Sum = next.Sum.Add(c)
 		}
 	}
-	next.limit = encode(nil, reflect.ValueOf(next.Limit))
-	next.value = string(encode(nil, reflect.ValueOf(next)))
+	next.limit = appendLimit(nil, next.Limit)
+	next.value = next.encode()
 	if !next.Override {
 		return next
 	}

@@ -24,6 +24,8 @@ type State struct {
 	Edits       []Edit         // the history, oldest first
 	// Hash is the hash of the ledger that the state was taken from.
 	Hash [32]byte
+	// Version is the cluster version, and zero for quota.FirstVersion.
+	Version quota.ClusterVersion
 }
 
 // AccountState is one account. Limit is the limit it last had, needed only
@@ -48,7 +50,7 @@ type AccountState struct {
 func (l *Ledger) state() State {
 	s := State{
 		Index: l.index, Term: l.term, At: l.at, Clock: l.clock, Stood: l.stood, Idle: l.idle,
-		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits,
+		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits, Version: l.version,
 	}
 	for _, r := range l.regions {
 		s.Regions = append(s.Regions, r.clone())
@@ -93,6 +95,7 @@ func Restore(s State) (*Ledger, error) {
 	l.stood, l.idle = s.Stood, s.Idle
 	l.cluster, l.leader, l.sessions = s.Cluster, s.Leader, s.Sessions
 	l.limits = s.Limits
+	l.raise(s.Version)
 	l.edits = newEdits(s.Edits)
 	if len(s.Configs) == 0 {
 		return nil, fmt.Errorf("restore ledger: no configuration")

@@ -17,7 +17,7 @@ func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*
 	b := backup.Backup{Format: backup.Format, Cluster: a.node.Status().Cluster, Regions: map[string]int64{}}
 	if err := a.read(ctx, func(v View) {
 		c := v.Ledger.Current()
-		b.Config = c.Version
+		b.Config, b.Version = c.Version, v.Ledger.Version()
 		for _, s := range c.Sources {
 			b.Rules = append(b.Rules, backup.Document{Name: s.Name, Text: s.Text})
 		}

@@ -23,7 +23,7 @@ var shareMutants = []Mutant{
 		Breaks: "When only the standing shares of a limit change, its accounts keep their pools.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/split.go",
-			Old:  "	next.value = string(encode(nil, reflect.ValueOf(next)))\n",
+			Old:  "	next.value = next.encode()\n",
 			New:  "	next.value = string(next.limit)\n",
 		}},
 	}, {

@@ -3,7 +3,8 @@
 // Every later version must read these files. So the number and the meaning of a
 // field never change; a new meaning needs a new format number and a new message. A
 // reader refuses unknown formats, operations, records and fields. If it ignored
-// them, nodes could have different states.
+// them, nodes could have different states. So a new operation or field is written
+// only in a cluster whose version says that all its nodes know it.
 //
 // Amounts are micro-tokens. Times are microseconds, and each field says of which
 // clock.
@@ -132,6 +133,7 @@ type Op struct {
 	//	*Op_Offer
 	//	*Op_Adopted
 	//	*Op_SetLimits
+	//	*Op_Upgrade
 	Kind          isOp_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -309,6 +311,15 @@ func (x *Op) GetSetLimits() *SetLimits {
 	return nil
 }
 
+func (x *Op) GetUpgrade() *Upgrade {
+	if x != nil {
+		if x, ok := x.Kind.(*Op_Upgrade); ok {
+			return x.Upgrade
+		}
+	}
+	return nil
+}
+
 type isOp_Kind interface {
 	isOp_Kind()
 }
@@ -373,6 +384,10 @@ type Op_SetLimits struct {
 	SetLimits *SetLimits `protobuf:"bytes,15,opt,name=set_limits,json=setLimits,proto3,oneof"`
 }
 
+type Op_Upgrade struct {
+	Upgrade *Upgrade `protobuf:"bytes,16,opt,name=upgrade,proto3,oneof"`
+}
+
 func (*Op_Found) isOp_Kind() {}
 
 func (*Op_Lead) isOp_Kind() {}
@@ -403,13 +418,17 @@ func (*Op_Adopted) isOp_Kind() {}
 
 func (*Op_SetLimits) isOp_Kind() {}
 
+func (*Op_Upgrade) isOp_Kind() {}
+
 type Found struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Cluster string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	Shares  []*Share               `protobuf:"bytes,2,rep,name=shares,proto3" json:"shares,omitempty"`
 	// after are the last numbers of a cluster that this one replaces.
-	AfterConfig   uint64 `protobuf:"varint,3,opt,name=after_config,json=afterConfig,proto3" json:"after_config,omitempty"`
-	AfterSession  uint64 `protobuf:"varint,4,opt,name=after_session,json=afterSession,proto3" json:"after_session,omitempty"`
+	AfterConfig  uint64 `protobuf:"varint,3,opt,name=after_config,json=afterConfig,proto3" json:"after_config,omitempty"`
+	AfterSession uint64 `protobuf:"varint,4,opt,name=after_session,json=afterSession,proto3" json:"after_session,omitempty"`
+	// version is the cluster version. It is absent for version 1.
+	Version       uint32 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -472,6 +491,66 @@ func (x *Found) GetAfterSession() uint64 {
 	return 0
 }
 
+func (x *Found) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+// Upgrade raises the cluster version.
+type Upgrade struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Origin        *Origin                `protobuf:"bytes,2,opt,name=origin,proto3" json:"origin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Upgrade) Reset() {
+	*x = Upgrade{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Upgrade) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Upgrade) ProtoMessage() {}
+
+func (x *Upgrade) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Upgrade.ProtoReflect.Descriptor instead.
+func (*Upgrade) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Upgrade) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Upgrade) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
 type Lead struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
@@ -482,7 +561,7 @@ type Lead struct {
 
 func (x *Lead) Reset() {
 	*x = Lead{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[3]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -494,7 +573,7 @@ func (x *Lead) String() string {
 func (*Lead) ProtoMessage() {}
 
 func (x *Lead) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[3]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -507,7 +586,7 @@ func (x *Lead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lead.ProtoReflect.Descriptor instead.
 func (*Lead) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Lead) GetNode() string {
@@ -534,7 +613,7 @@ type OpenSession struct {
 
 func (x *OpenSession) Reset() {
 	*x = OpenSession{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[4]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -546,7 +625,7 @@ func (x *OpenSession) String() string {
 func (*OpenSession) ProtoMessage() {}
 
 func (x *OpenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[4]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -559,7 +638,7 @@ func (x *OpenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSession.ProtoReflect.Descriptor instead.
 func (*OpenSession) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *OpenSession) GetRegion() string {
@@ -586,7 +665,7 @@ type EndSession struct {
 
 func (x *EndSession) Reset() {
 	*x = EndSession{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[5]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -598,7 +677,7 @@ func (x *EndSession) String() string {
 func (*EndSession) ProtoMessage() {}
 
 func (x *EndSession) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[5]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -611,7 +690,7 @@ func (x *EndSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndSession.ProtoReflect.Descriptor instead.
 func (*EndSession) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *EndSession) GetRegion() string {
@@ -639,7 +718,7 @@ type MarkSilent struct {
 
 func (x *MarkSilent) Reset() {
 	*x = MarkSilent{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[6]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +730,7 @@ func (x *MarkSilent) String() string {
 func (*MarkSilent) ProtoMessage() {}
 
 func (x *MarkSilent) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[6]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +743,7 @@ func (x *MarkSilent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkSilent.ProtoReflect.Descriptor instead.
 func (*MarkSilent) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *MarkSilent) GetRegion() string {
@@ -703,7 +782,7 @@ type Assign struct {
 
 func (x *Assign) Reset() {
 	*x = Assign{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[7]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -715,7 +794,7 @@ func (x *Assign) String() string {
 func (*Assign) ProtoMessage() {}
 
 func (x *Assign) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[7]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -728,7 +807,7 @@ func (x *Assign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assign.ProtoReflect.Descriptor instead.
 func (*Assign) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Assign) GetRegion() string {
@@ -794,7 +873,7 @@ type Confirm struct {
 
 func (x *Confirm) Reset() {
 	*x = Confirm{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[8]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -806,7 +885,7 @@ func (x *Confirm) String() string {
 func (*Confirm) ProtoMessage() {}
 
 func (x *Confirm) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[8]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -819,7 +898,7 @@ func (x *Confirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirm.ProtoReflect.Descriptor instead.
 func (*Confirm) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Confirm) GetRegion() string {
@@ -873,7 +952,7 @@ type Drop struct {
 
 func (x *Drop) Reset() {
 	*x = Drop{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[9]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -885,7 +964,7 @@ func (x *Drop) String() string {
 func (*Drop) ProtoMessage() {}
 
 func (x *Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[9]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -898,7 +977,7 @@ func (x *Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drop.ProtoReflect.Descriptor instead.
 func (*Drop) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Drop) GetKey() []byte {
@@ -919,7 +998,7 @@ type SetRules struct {
 
 func (x *SetRules) Reset() {
 	*x = SetRules{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[10]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -931,7 +1010,7 @@ func (x *SetRules) String() string {
 func (*SetRules) ProtoMessage() {}
 
 func (x *SetRules) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[10]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -944,7 +1023,7 @@ func (x *SetRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRules.ProtoReflect.Descriptor instead.
 func (*SetRules) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{10}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetRules) GetSources() []*Source {
@@ -980,7 +1059,7 @@ type SetLimits struct {
 
 func (x *SetLimits) Reset() {
 	*x = SetLimits{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[11]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -992,7 +1071,7 @@ func (x *SetLimits) String() string {
 func (*SetLimits) ProtoMessage() {}
 
 func (x *SetLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[11]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1005,7 +1084,7 @@ func (x *SetLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLimits.ProtoReflect.Descriptor instead.
 func (*SetLimits) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{11}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetLimits) GetConfig() uint64 {
@@ -1045,7 +1124,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1057,7 +1136,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1070,7 +1149,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{12}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1126,7 +1205,7 @@ type AddRegion struct {
 
 func (x *AddRegion) Reset() {
 	*x = AddRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1138,7 +1217,7 @@ func (x *AddRegion) String() string {
 func (*AddRegion) ProtoMessage() {}
 
 func (x *AddRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1151,7 +1230,7 @@ func (x *AddRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRegion.ProtoReflect.Descriptor instead.
 func (*AddRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{13}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AddRegion) GetRegion() string {
@@ -1185,7 +1264,7 @@ type DrainRegion struct {
 
 func (x *DrainRegion) Reset() {
 	*x = DrainRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +1276,7 @@ func (x *DrainRegion) String() string {
 func (*DrainRegion) ProtoMessage() {}
 
 func (x *DrainRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +1289,7 @@ func (x *DrainRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRegion.ProtoReflect.Descriptor instead.
 func (*DrainRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *DrainRegion) GetRegion() string {
@@ -1238,7 +1317,7 @@ type RemoveRegion struct {
 
 func (x *RemoveRegion) Reset() {
 	*x = RemoveRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1250,7 +1329,7 @@ func (x *RemoveRegion) String() string {
 func (*RemoveRegion) ProtoMessage() {}
 
 func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1263,7 +1342,7 @@ func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRegion.ProtoReflect.Descriptor instead.
 func (*RemoveRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *RemoveRegion) GetRegion() string {
@@ -1303,7 +1382,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1315,7 +1394,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1328,7 +1407,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Origin) GetTime() string {
@@ -1376,7 +1455,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1388,7 +1467,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1401,7 +1480,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Offer) GetRegion() string {
@@ -1428,7 +1507,7 @@ type Adopted struct {
 
 func (x *Adopted) Reset() {
 	*x = Adopted{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1440,7 +1519,7 @@ func (x *Adopted) String() string {
 func (*Adopted) ProtoMessage() {}
 
 func (x *Adopted) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1453,7 +1532,7 @@ func (x *Adopted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopted.ProtoReflect.Descriptor instead.
 func (*Adopted) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Adopted) GetRegion() string {
@@ -1482,7 +1561,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1494,7 +1573,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1507,7 +1586,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Capacity) GetRate() int64 {
@@ -1541,7 +1620,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1553,7 +1632,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1566,7 +1645,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Source) GetName() string {
@@ -1593,7 +1672,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +1684,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1697,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Share) GetRegion() string {
@@ -1655,7 +1734,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1667,7 +1746,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1680,7 +1759,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Record) GetKind() isRecord_Kind {
@@ -1802,15 +1881,17 @@ type Header struct {
 	// limits is the oldest configuration whose limits still count.
 	Limits uint64 `protobuf:"varint,10,opt,name=limits,proto3" json:"limits,omitempty"`
 	// stood_us is the last stood_us of this term. idle_us is the sum over all terms.
-	StoodUs       int64 `protobuf:"varint,11,opt,name=stood_us,json=stoodUs,proto3" json:"stood_us,omitempty"`
-	IdleUs        int64 `protobuf:"varint,12,opt,name=idle_us,json=idleUs,proto3" json:"idle_us,omitempty"`
+	StoodUs int64 `protobuf:"varint,11,opt,name=stood_us,json=stoodUs,proto3" json:"stood_us,omitempty"`
+	IdleUs  int64 `protobuf:"varint,12,opt,name=idle_us,json=idleUs,proto3" json:"idle_us,omitempty"`
+	// version is the cluster version. It is absent for version 1.
+	Version       uint32 `protobuf:"varint,13,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1822,7 +1903,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1835,7 +1916,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Header) GetFormat() uint32 {
@@ -1922,6 +2003,13 @@ func (x *Header) GetIdleUs() int64 {
 	return 0
 }
 
+func (x *Header) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
 type RegionState struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -1937,7 +2025,7 @@ type RegionState struct {
 
 func (x *RegionState) Reset() {
 	*x = RegionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1949,7 +2037,7 @@ func (x *RegionState) String() string {
 func (*RegionState) ProtoMessage() {}
 
 func (x *RegionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1962,7 +2050,7 @@ func (x *RegionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionState.ProtoReflect.Descriptor instead.
 func (*RegionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RegionState) GetName() string {
@@ -2027,7 +2115,7 @@ type SessionState struct {
 
 func (x *SessionState) Reset() {
 	*x = SessionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2039,7 +2127,7 @@ func (x *SessionState) String() string {
 func (*SessionState) ProtoMessage() {}
 
 func (x *SessionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2052,7 +2140,7 @@ func (x *SessionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionState.ProtoReflect.Descriptor instead.
 func (*SessionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SessionState) GetId() uint64 {
@@ -2103,7 +2191,7 @@ type ConfigState struct {
 
 func (x *ConfigState) Reset() {
 	*x = ConfigState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2203,7 @@ func (x *ConfigState) String() string {
 func (*ConfigState) ProtoMessage() {}
 
 func (x *ConfigState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2216,7 @@ func (x *ConfigState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigState.ProtoReflect.Descriptor instead.
 func (*ConfigState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ConfigState) GetVersion() uint64 {
@@ -2182,7 +2270,7 @@ type EditState struct {
 
 func (x *EditState) Reset() {
 	*x = EditState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2194,7 +2282,7 @@ func (x *EditState) String() string {
 func (*EditState) ProtoMessage() {}
 
 func (x *EditState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2207,7 +2295,7 @@ func (x *EditState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditState.ProtoReflect.Descriptor instead.
 func (*EditState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *EditState) GetRulesVersion() uint64 {
@@ -2273,7 +2361,7 @@ type AccountState struct {
 
 func (x *AccountState) Reset() {
 	*x = AccountState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2285,7 +2373,7 @@ func (x *AccountState) String() string {
 func (*AccountState) ProtoMessage() {}
 
 func (x *AccountState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2298,7 +2386,7 @@ func (x *AccountState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountState.ProtoReflect.Descriptor instead.
 func (*AccountState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AccountState) GetKey() []byte {
@@ -2404,7 +2492,7 @@ type Overflow struct {
 
 func (x *Overflow) Reset() {
 	*x = Overflow{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2416,7 +2504,7 @@ func (x *Overflow) String() string {
 func (*Overflow) ProtoMessage() {}
 
 func (x *Overflow) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2429,7 +2517,7 @@ func (x *Overflow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Overflow.ProtoReflect.Descriptor instead.
 func (*Overflow) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Overflow) GetTokens() int64 {
@@ -2466,7 +2554,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2478,7 +2566,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2491,7 +2579,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Memory) GetMost() []*Most {
@@ -2533,7 +2621,7 @@ type Most struct {
 
 func (x *Most) Reset() {
 	*x = Most{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2545,7 +2633,7 @@ func (x *Most) String() string {
 func (*Most) ProtoMessage() {}
 
 func (x *Most) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2558,7 +2646,7 @@ func (x *Most) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Most.ProtoReflect.Descriptor instead.
 func (*Most) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Most) GetLimit() int64 {
@@ -2587,7 +2675,7 @@ type Return struct {
 
 func (x *Return) Reset() {
 	*x = Return{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2599,7 +2687,7 @@ func (x *Return) String() string {
 func (*Return) ProtoMessage() {}
 
 func (x *Return) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2612,7 +2700,7 @@ func (x *Return) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Return.ProtoReflect.Descriptor instead.
 func (*Return) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Return) GetAtUs() int64 {
@@ -2653,7 +2741,7 @@ type Limit struct {
 
 func (x *Limit) Reset() {
 	*x = Limit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2665,7 +2753,7 @@ func (x *Limit) String() string {
 func (*Limit) ProtoMessage() {}
 
 func (x *Limit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2678,7 +2766,7 @@ func (x *Limit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limit.ProtoReflect.Descriptor instead.
 func (*Limit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Limit) GetCapacity() *Capacity {
@@ -2731,7 +2819,7 @@ type Holding struct {
 
 func (x *Holding) Reset() {
 	*x = Holding{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2831,7 @@ func (x *Holding) String() string {
 func (*Holding) ProtoMessage() {}
 
 func (x *Holding) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2844,7 @@ func (x *Holding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holding.ProtoReflect.Descriptor instead.
 func (*Holding) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Holding) GetRegion() string {
@@ -2812,7 +2900,7 @@ type Flight struct {
 
 func (x *Flight) Reset() {
 	*x = Flight{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2824,7 +2912,7 @@ func (x *Flight) String() string {
 func (*Flight) ProtoMessage() {}
 
 func (x *Flight) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2837,7 +2925,7 @@ func (x *Flight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flight.ProtoReflect.Descriptor instead.
 func (*Flight) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Flight) GetLease() *Capacity {
@@ -2874,7 +2962,7 @@ type End struct {
 
 func (x *End) Reset() {
 	*x = End{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2886,7 +2974,7 @@ func (x *End) String() string {
 func (*End) ProtoMessage() {}
 
 func (x *End) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2899,7 +2987,7 @@ func (x *End) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use End.ProtoReflect.Descriptor instead.
 func (*End) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *End) GetRecords() uint64 {
@@ -2926,7 +3014,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x13\n" +
 	"\x05at_us\x18\x03 \x01(\x03R\x04atUs\x12\x1f\n" +
 	"\x03ops\x18\x04 \x03(\v2\r.ledger.v1.OpR\x03ops\x12\x19\n" +
-	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\x8b\x06\n" +
+	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\xbb\x06\n" +
 	"\x02Op\x12(\n" +
 	"\x05found\x18\x01 \x01(\v2\x10.ledger.v1.FoundH\x00R\x05found\x12%\n" +
 	"\x04lead\x18\x02 \x01(\v2\x0f.ledger.v1.LeadH\x00R\x04lead\x12;\n" +
@@ -2947,13 +3035,18 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x05offer\x18\r \x01(\v2\x10.ledger.v1.OfferH\x00R\x05offer\x12.\n" +
 	"\aadopted\x18\x0e \x01(\v2\x12.ledger.v1.AdoptedH\x00R\aadopted\x125\n" +
 	"\n" +
-	"set_limits\x18\x0f \x01(\v2\x14.ledger.v1.SetLimitsH\x00R\tsetLimitsB\x06\n" +
-	"\x04kind\"\x93\x01\n" +
+	"set_limits\x18\x0f \x01(\v2\x14.ledger.v1.SetLimitsH\x00R\tsetLimits\x12.\n" +
+	"\aupgrade\x18\x10 \x01(\v2\x12.ledger.v1.UpgradeH\x00R\aupgradeB\x06\n" +
+	"\x04kind\"\xad\x01\n" +
 	"\x05Found\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12(\n" +
 	"\x06shares\x18\x02 \x03(\v2\x10.ledger.v1.ShareR\x06shares\x12!\n" +
 	"\fafter_config\x18\x03 \x01(\x04R\vafterConfig\x12#\n" +
-	"\rafter_session\x18\x04 \x01(\x04R\fafterSession\"4\n" +
+	"\rafter_session\x18\x04 \x01(\x04R\fafterSession\x12\x18\n" +
+	"\aversion\x18\x05 \x01(\rR\aversion\"N\n" +
+	"\aUpgrade\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
+	"\x06origin\x18\x02 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"4\n" +
 	"\x04Lead\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\"G\n" +
@@ -3043,7 +3136,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\aaccount\x18\x04 \x01(\v2\x17.ledger.v1.AccountStateH\x00R\aaccount\x12\"\n" +
 	"\x03end\x18\x05 \x01(\v2\x0e.ledger.v1.EndH\x00R\x03end\x12*\n" +
 	"\x04edit\x18\x06 \x01(\v2\x14.ledger.v1.EditStateH\x00R\x04editB\x06\n" +
-	"\x04kind\"\xc4\x02\n" +
+	"\x04kind\"\xde\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\rR\x06format\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
@@ -3058,7 +3151,8 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x06limits\x18\n" +
 	" \x01(\x04R\x06limits\x12\x19\n" +
 	"\bstood_us\x18\v \x01(\x03R\astoodUs\x12\x17\n" +
-	"\aidle_us\x18\f \x01(\x03R\x06idleUs\"\xd0\x01\n" +
+	"\aidle_us\x18\f \x01(\x03R\x06idleUs\x12\x18\n" +
+	"\aversion\x18\r \x01(\rR\aversion\"\xd0\x01\n" +
 	"\vRegionState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\asession\x18\x02 \x01(\v2\x17.ledger.v1.SessionStateR\asession\x12\x14\n" +
@@ -3149,102 +3243,105 @@ func file_ledger_v1_ledger_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_ledger_proto_rawDescData
 }
 
-var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Entry)(nil),        // 0: ledger.v1.Entry
 	(*Op)(nil),           // 1: ledger.v1.Op
 	(*Found)(nil),        // 2: ledger.v1.Found
-	(*Lead)(nil),         // 3: ledger.v1.Lead
-	(*OpenSession)(nil),  // 4: ledger.v1.OpenSession
-	(*EndSession)(nil),   // 5: ledger.v1.EndSession
-	(*MarkSilent)(nil),   // 6: ledger.v1.MarkSilent
-	(*Assign)(nil),       // 7: ledger.v1.Assign
-	(*Confirm)(nil),      // 8: ledger.v1.Confirm
-	(*Drop)(nil),         // 9: ledger.v1.Drop
-	(*SetRules)(nil),     // 10: ledger.v1.SetRules
-	(*SetLimits)(nil),    // 11: ledger.v1.SetLimits
-	(*KeyLimit)(nil),     // 12: ledger.v1.KeyLimit
-	(*AddRegion)(nil),    // 13: ledger.v1.AddRegion
-	(*DrainRegion)(nil),  // 14: ledger.v1.DrainRegion
-	(*RemoveRegion)(nil), // 15: ledger.v1.RemoveRegion
-	(*Origin)(nil),       // 16: ledger.v1.Origin
-	(*Offer)(nil),        // 17: ledger.v1.Offer
-	(*Adopted)(nil),      // 18: ledger.v1.Adopted
-	(*Capacity)(nil),     // 19: ledger.v1.Capacity
-	(*Source)(nil),       // 20: ledger.v1.Source
-	(*Share)(nil),        // 21: ledger.v1.Share
-	(*Record)(nil),       // 22: ledger.v1.Record
-	(*Header)(nil),       // 23: ledger.v1.Header
-	(*RegionState)(nil),  // 24: ledger.v1.RegionState
-	(*SessionState)(nil), // 25: ledger.v1.SessionState
-	(*ConfigState)(nil),  // 26: ledger.v1.ConfigState
-	(*EditState)(nil),    // 27: ledger.v1.EditState
-	(*AccountState)(nil), // 28: ledger.v1.AccountState
-	(*Overflow)(nil),     // 29: ledger.v1.Overflow
-	(*Memory)(nil),       // 30: ledger.v1.Memory
-	(*Most)(nil),         // 31: ledger.v1.Most
-	(*Return)(nil),       // 32: ledger.v1.Return
-	(*Limit)(nil),        // 33: ledger.v1.Limit
-	(*Holding)(nil),      // 34: ledger.v1.Holding
-	(*Flight)(nil),       // 35: ledger.v1.Flight
-	(*End)(nil),          // 36: ledger.v1.End
+	(*Upgrade)(nil),      // 3: ledger.v1.Upgrade
+	(*Lead)(nil),         // 4: ledger.v1.Lead
+	(*OpenSession)(nil),  // 5: ledger.v1.OpenSession
+	(*EndSession)(nil),   // 6: ledger.v1.EndSession
+	(*MarkSilent)(nil),   // 7: ledger.v1.MarkSilent
+	(*Assign)(nil),       // 8: ledger.v1.Assign
+	(*Confirm)(nil),      // 9: ledger.v1.Confirm
+	(*Drop)(nil),         // 10: ledger.v1.Drop
+	(*SetRules)(nil),     // 11: ledger.v1.SetRules
+	(*SetLimits)(nil),    // 12: ledger.v1.SetLimits
+	(*KeyLimit)(nil),     // 13: ledger.v1.KeyLimit
+	(*AddRegion)(nil),    // 14: ledger.v1.AddRegion
+	(*DrainRegion)(nil),  // 15: ledger.v1.DrainRegion
+	(*RemoveRegion)(nil), // 16: ledger.v1.RemoveRegion
+	(*Origin)(nil),       // 17: ledger.v1.Origin
+	(*Offer)(nil),        // 18: ledger.v1.Offer
+	(*Adopted)(nil),      // 19: ledger.v1.Adopted
+	(*Capacity)(nil),     // 20: ledger.v1.Capacity
+	(*Source)(nil),       // 21: ledger.v1.Source
+	(*Share)(nil),        // 22: ledger.v1.Share
+	(*Record)(nil),       // 23: ledger.v1.Record
+	(*Header)(nil),       // 24: ledger.v1.Header
+	(*RegionState)(nil),  // 25: ledger.v1.RegionState
+	(*SessionState)(nil), // 26: ledger.v1.SessionState
+	(*ConfigState)(nil),  // 27: ledger.v1.ConfigState
+	(*EditState)(nil),    // 28: ledger.v1.EditState
+	(*AccountState)(nil), // 29: ledger.v1.AccountState
+	(*Overflow)(nil),     // 30: ledger.v1.Overflow
+	(*Memory)(nil),       // 31: ledger.v1.Memory
+	(*Most)(nil),         // 32: ledger.v1.Most
+	(*Return)(nil),       // 33: ledger.v1.Return
+	(*Limit)(nil),        // 34: ledger.v1.Limit
+	(*Holding)(nil),      // 35: ledger.v1.Holding
+	(*Flight)(nil),       // 36: ledger.v1.Flight
+	(*End)(nil),          // 37: ledger.v1.End
 }
 var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Entry.ops:type_name -> ledger.v1.Op
 	2,  // 1: ledger.v1.Op.found:type_name -> ledger.v1.Found
-	3,  // 2: ledger.v1.Op.lead:type_name -> ledger.v1.Lead
-	4,  // 3: ledger.v1.Op.open_session:type_name -> ledger.v1.OpenSession
-	5,  // 4: ledger.v1.Op.end_session:type_name -> ledger.v1.EndSession
-	6,  // 5: ledger.v1.Op.mark_silent:type_name -> ledger.v1.MarkSilent
-	7,  // 6: ledger.v1.Op.assign:type_name -> ledger.v1.Assign
-	8,  // 7: ledger.v1.Op.confirm:type_name -> ledger.v1.Confirm
-	9,  // 8: ledger.v1.Op.drop:type_name -> ledger.v1.Drop
-	10, // 9: ledger.v1.Op.set_rules:type_name -> ledger.v1.SetRules
-	13, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
-	14, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
-	15, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
-	17, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
-	18, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
-	11, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
-	21, // 16: ledger.v1.Found.shares:type_name -> ledger.v1.Share
-	19, // 17: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
-	20, // 18: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
-	16, // 19: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
-	12, // 20: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
-	12, // 21: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
-	16, // 22: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
-	16, // 23: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
-	16, // 24: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
-	16, // 25: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
-	23, // 26: ledger.v1.Record.header:type_name -> ledger.v1.Header
-	24, // 27: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
-	26, // 28: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
-	28, // 29: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
-	36, // 30: ledger.v1.Record.end:type_name -> ledger.v1.End
-	27, // 31: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
-	3,  // 32: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
-	25, // 33: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
-	20, // 34: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
-	21, // 35: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
-	12, // 36: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
-	16, // 37: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
-	20, // 38: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
-	33, // 39: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
-	34, // 40: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
-	32, // 41: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
-	30, // 42: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
-	29, // 43: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
-	31, // 44: ledger.v1.Memory.most:type_name -> ledger.v1.Most
-	19, // 45: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
-	21, // 46: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
-	19, // 47: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
-	35, // 48: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
-	19, // 49: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
-	50, // [50:50] is the sub-list for method output_type
-	50, // [50:50] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	4,  // 2: ledger.v1.Op.lead:type_name -> ledger.v1.Lead
+	5,  // 3: ledger.v1.Op.open_session:type_name -> ledger.v1.OpenSession
+	6,  // 4: ledger.v1.Op.end_session:type_name -> ledger.v1.EndSession
+	7,  // 5: ledger.v1.Op.mark_silent:type_name -> ledger.v1.MarkSilent
+	8,  // 6: ledger.v1.Op.assign:type_name -> ledger.v1.Assign
+	9,  // 7: ledger.v1.Op.confirm:type_name -> ledger.v1.Confirm
+	10, // 8: ledger.v1.Op.drop:type_name -> ledger.v1.Drop
+	11, // 9: ledger.v1.Op.set_rules:type_name -> ledger.v1.SetRules
+	14, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
+	15, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
+	16, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
+	18, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
+	19, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
+	12, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
+	3,  // 16: ledger.v1.Op.upgrade:type_name -> ledger.v1.Upgrade
+	22, // 17: ledger.v1.Found.shares:type_name -> ledger.v1.Share
+	17, // 18: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
+	20, // 19: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
+	21, // 20: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
+	17, // 21: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
+	13, // 22: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
+	13, // 23: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
+	17, // 24: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
+	17, // 25: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
+	17, // 26: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
+	17, // 27: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
+	24, // 28: ledger.v1.Record.header:type_name -> ledger.v1.Header
+	25, // 29: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
+	27, // 30: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
+	29, // 31: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
+	37, // 32: ledger.v1.Record.end:type_name -> ledger.v1.End
+	28, // 33: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
+	4,  // 34: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
+	26, // 35: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
+	21, // 36: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
+	22, // 37: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
+	13, // 38: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
+	17, // 39: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
+	21, // 40: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
+	34, // 41: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
+	35, // 42: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
+	33, // 43: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
+	31, // 44: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
+	30, // 45: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
+	32, // 46: ledger.v1.Memory.most:type_name -> ledger.v1.Most
+	20, // 47: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
+	22, // 48: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
+	20, // 49: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
+	36, // 50: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
+	20, // 51: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
+	52, // [52:52] is the sub-list for method output_type
+	52, // [52:52] is the sub-list for method input_type
+	52, // [52:52] is the sub-list for extension type_name
+	52, // [52:52] is the sub-list for extension extendee
+	0,  // [0:52] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_ledger_proto_init() }
@@ -3268,9 +3365,10 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Op_Offer)(nil),
 		(*Op_Adopted)(nil),
 		(*Op_SetLimits)(nil),
+		(*Op_Upgrade)(nil),
 	}
-	file_ledger_v1_ledger_proto_msgTypes[10].OneofWrappers = []any{}
-	file_ledger_v1_ledger_proto_msgTypes[22].OneofWrappers = []any{
+	file_ledger_v1_ledger_proto_msgTypes[11].OneofWrappers = []any{}
+	file_ledger_v1_ledger_proto_msgTypes[23].OneofWrappers = []any{
 		(*Record_Header)(nil),
 		(*Record_Region)(nil),
 		(*Record_Config)(nil),
@@ -3284,7 +3382,7 @@ func file_ledger_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_ledger_proto_rawDesc), len(file_ledger_v1_ledger_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   37,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2896,9 +2896,13 @@ type NodeStatusResponse struct {
 	// waiting are the nodes that ask this leader to be admitted.
 	Waiting []*WaitingNode `protobuf:"bytes,15,rep,name=waiting,proto3" json:"waiting,omitempty"`
 	// missing are the nodes without which a new cluster does not start.
-	Missing       []string `protobuf:"bytes,16,rep,name=missing,proto3" json:"missing,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Missing []string `protobuf:"bytes,16,rep,name=missing,proto3" json:"missing,omitempty"`
+	// cluster_version is the version of the cluster, and protocol the newest one that this node knows. Absent
+	// means 1.
+	ClusterVersion uint32 `protobuf:"varint,17,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
+	Protocol       uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *NodeStatusResponse) Reset() {
@@ -3041,6 +3045,20 @@ func (x *NodeStatusResponse) GetMissing() []string {
 		return x.Missing
 	}
 	return nil
+}
+
+func (x *NodeStatusResponse) GetClusterVersion() uint32 {
+	if x != nil {
+		return x.ClusterVersion
+	}
+	return 0
+}
+
+func (x *NodeStatusResponse) GetProtocol() uint32 {
+	if x != nil {
+		return x.Protocol
+	}
+	return 0
 }
 
 type ActivityRequest struct {
@@ -3998,7 +4016,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xb9\x04\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xfe\x04\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -4017,7 +4035,9 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x1aworst_headroom_microtokens\x18\r \x01(\x03H\x00R\x18worstHeadroomMicrotokens\x88\x01\x01\x12\x1a\n" +
 	"\baccounts\x18\x0e \x01(\x03R\baccounts\x121\n" +
 	"\awaiting\x18\x0f \x03(\v2\x17.quorate.v1.WaitingNodeR\awaiting\x12\x18\n" +
-	"\amissing\x18\x10 \x03(\tR\amissingB\x1d\n" +
+	"\amissing\x18\x10 \x03(\tR\amissing\x12'\n" +
+	"\x0fcluster_version\x18\x11 \x01(\rR\x0eclusterVersion\x12\x1a\n" +
+	"\bprotocol\x18\x12 \x01(\rR\bprotocolB\x1d\n" +
 	"\x1b_worst_headroom_microtokens\"a\n" +
 	"\x0fActivityRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +

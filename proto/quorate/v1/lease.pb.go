@@ -663,7 +663,9 @@ type SyncRequest struct {
 	// age_us is how long the agent had run when it sent the message. It shows how long the message took.
 	AgeUs int64 `protobuf:"varint,16,opt,name=age_us,json=ageUs,proto3" json:"age_us,omitempty"`
 	// levels answer look.
-	Levels        []*Level `protobuf:"bytes,17,rep,name=levels,proto3" json:"levels,omitempty"`
+	Levels []*Level `protobuf:"bytes,17,rep,name=levels,proto3" json:"levels,omitempty"`
+	// protocol is the newest cluster version that the agent knows. Absent means 1.
+	Protocol      uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -815,6 +817,13 @@ func (x *SyncRequest) GetLevels() []*Level {
 		return x.Levels
 	}
 	return nil
+}
+
+func (x *SyncRequest) GetProtocol() uint32 {
+	if x != nil {
+		return x.Protocol
+	}
+	return 0
 }
 
 // Level is what the region's bucket has left of a key, for people.
@@ -1409,7 +1418,9 @@ type SyncResponse struct {
 	Look [][]byte `protobuf:"bytes,13,rep,name=look,proto3" json:"look,omitempty"`
 	// receipt is a number that no other answer has, also if a request is repeated. The agent returns
 	// it in stored.
-	Receipt       uint64 `protobuf:"varint,14,opt,name=receipt,proto3" json:"receipt,omitempty"`
+	Receipt uint64 `protobuf:"varint,14,opt,name=receipt,proto3" json:"receipt,omitempty"`
+	// protocol is the newest cluster version that the coordinator knows. Absent means 1.
+	Protocol      uint32 `protobuf:"varint,15,opt,name=protocol,proto3" json:"protocol,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1542,6 +1553,13 @@ func (x *SyncResponse) GetReceipt() uint64 {
 	return 0
 }
 
+func (x *SyncResponse) GetProtocol() uint32 {
+	if x != nil {
+		return x.Protocol
+	}
+	return 0
+}
+
 var File_quorate_v1_lease_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_lease_proto_rawDesc = "" +
@@ -1590,7 +1608,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\twindow_us\x18\x01 \x01(\x03R\bwindowUs\x12\x1b\n" +
 	"\tanswer_us\x18\x02 \x01(\x03R\banswerUs\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12.\n" +
-	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\"\x9b\x04\n" +
+	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\"\xb7\x04\n" +
 	"\vSyncRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x16\n" +
@@ -1610,7 +1628,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x05epoch\x18\x0e \x01(\x04R\x05epoch\x120\n" +
 	"\bactivity\x18\x0f \x01(\v2\x14.quorate.v1.ActivityR\bactivity\x12\x15\n" +
 	"\x06age_us\x18\x10 \x01(\x03R\x05ageUs\x12)\n" +
-	"\x06levels\x18\x11 \x03(\v2\x11.quorate.v1.LevelR\x06levels\";\n" +
+	"\x06levels\x18\x11 \x03(\v2\x11.quorate.v1.LevelR\x06levels\x12\x1a\n" +
+	"\bprotocol\x18\x12 \x01(\rR\bprotocol\";\n" +
 	"\x05Level\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\"\xc3\x01\n" +
@@ -1650,7 +1669,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\freset_number\x18\x04 \x01(\x04R\vresetNumber\"P\n" +
 	"\aRefusal\x12+\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x17.quorate.v1.RefusalCodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xd8\x03\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xf4\x03\n" +
 	"\fSyncResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x18\n" +
@@ -1666,7 +1685,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x06asleep\x18\v \x01(\v2\x12.quorate.v1.AsleepR\x06asleep\x123\n" +
 	"\telsewhere\x18\f \x03(\v2\x15.quorate.v1.ElsewhereR\telsewhere\x12\x12\n" +
 	"\x04look\x18\r \x03(\fR\x04look\x12\x18\n" +
-	"\areceipt\x18\x0e \x01(\x04R\areceipt*\xa2\x01\n" +
+	"\areceipt\x18\x0e \x01(\x04R\areceipt\x12\x1a\n" +
+	"\bprotocol\x18\x0f \x01(\rR\bprotocol*\xa2\x01\n" +
 	"\vRefusalCode\x12\x1c\n" +
 	"\x18REFUSAL_CODE_UNSPECIFIED\x10\x00\x12\x1f\n" +
 	"\x1bREFUSAL_CODE_UNKNOWN_REGION\x10\x01\x12\x1d\n" +

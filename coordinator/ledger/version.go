@@ -1,0 +1,25 @@
+package ledger
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// Version returns the cluster version. It is at least quota.FirstVersion.
+func (l *Ledger) Version() quota.ClusterVersion { return l.version.OrFirst() }
+
+func (l *Ledger) upgrade(op Upgrade) error {
+	if l.cluster == "" || op.Version > quota.NewestVersion {
+		return ErrInvalid
+	}
+	if l.raise(op.Version) {
+		l.record(Edit{Origin: op.Origin})
+	}
+	return nil
+}
+
+// raise sets the version if that is later than the present one, and reports whether it was.
+func (l *Ledger) raise(to quota.ClusterVersion) bool {
+	if to <= l.Version() {
+		return false
+	}
+	l.version = to
+	return true
+}

@@ -1,0 +1,39 @@
+package quota
+
+// ClusterVersion says what a cluster may write to its log and send to its agents. All its coordinators and agents
+// must know it. It only grows, and only when an operator raises it.
+//
+// The newest version that a build knows is also its protocol number. Where a version is stored or sent, zero
+// stands for FirstVersion.
+type ClusterVersion uint32
+
+const (
+	// FirstVersion is that of release 0.1.0.
+	FirstVersion ClusterVersion = iota + 1
+	// DialectVersion adds the envoyproxy dialect of rules.
+	DialectVersion
+
+	// NewestVersion is the last one that this build knows. A new cluster begins with it.
+	NewestVersion = ClusterVersion(len(versionChanges) - 1)
+)
+
+// versionChanges says what each version changes, in words for the operator who decides about an upgrade.
+var versionChanges = [...][]string{
+	DialectVersion: {
+		"Rules may use the envoyproxy dialect, and the keys that come with it.",
+		"Rules from xDS get that dialect: a cost above 1 counts also when it is denied, with at most one period of debt.",
+		"Limits from xDS by the day or longer become fixed windows, and their keys begin to count anew.",
+	},
+}
+
+// Changes says what an upgrade from the version before changes, one sentence each. It is empty for a version that this
+// build does not know. Read only.
+func (v ClusterVersion) Changes() []string {
+	if v > NewestVersion {
+		return nil
+	}
+	return versionChanges[v]
+}
+
+// OrFirst returns the version that a stored or received number stands for.
+func (v ClusterVersion) OrFirst() ClusterVersion { return max(v, FirstVersion) }
