@@ -234,6 +234,10 @@ const (
 	RefusedWrongCluster
 	// RefusedBusy: the answer could not be given in time; ask again.
 	RefusedBusy
+	// RefusedNoRules: the cluster waits for its first rules.
+	RefusedNoRules
+	// RefusedTooOld: the agent does not know the cluster's version.
+	RefusedTooOld
 )
 
 // Refusal is the coordinator's reason for giving no session, in words for an operator.

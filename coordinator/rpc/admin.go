@@ -332,7 +332,7 @@ func (a adminService) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) 
 	resp := &quoratev1.NodeStatusResponse{
 		Node: s.Node, Cluster: s.Cluster, Role: s.Role, Leader: s.Leader, LeaderAddress: s.LeaderAddress,
 		Term: s.Term, AppliedIndex: s.Applied, CommitIndex: s.Commit, StateHash: hex.EncodeToString(s.Hash[:]),
-		Version: s.Version, Ready: s.Ready, Accounts: int64(s.Accounts), Missing: s.Missing,
+		Version: s.Version, Ready: s.Ready, Accounts: int64(s.Accounts), Missing: s.Missing, RulesProblem: s.RulesProblem,
 	}
 	if s.HeadroomOK {
 		h := int64(s.Headroom)

@@ -76,6 +76,9 @@ type Status struct {
 	// that has got reports.
 	Headroom   quota.Tokens
 	HeadroomOK bool
+	// RulesProblem says why the rules of the node's source are not in force. It is empty if they are, or if the
+	// node has no source.
+	RulesProblem string
 }
 
 // Member is one member of the cluster: a node with its data directory. Answers is set at a leader that the

@@ -2901,8 +2901,11 @@ type NodeStatusResponse struct {
 	// means 1.
 	ClusterVersion uint32 `protobuf:"varint,17,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
 	Protocol       uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// rules_problem says why the rules of the node's source are not in force. It is empty if they are, or if the
+	// node has no source.
+	RulesProblem  string `protobuf:"bytes,19,opt,name=rules_problem,json=rulesProblem,proto3" json:"rules_problem,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *NodeStatusResponse) Reset() {
@@ -3059,6 +3062,13 @@ func (x *NodeStatusResponse) GetProtocol() uint32 {
 		return x.Protocol
 	}
 	return 0
+}
+
+func (x *NodeStatusResponse) GetRulesProblem() string {
+	if x != nil {
+		return x.RulesProblem
+	}
+	return ""
 }
 
 type ActivityRequest struct {
@@ -4016,7 +4026,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xfe\x04\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xa3\x05\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -4037,7 +4047,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\awaiting\x18\x0f \x03(\v2\x17.quorate.v1.WaitingNodeR\awaiting\x12\x18\n" +
 	"\amissing\x18\x10 \x03(\tR\amissing\x12'\n" +
 	"\x0fcluster_version\x18\x11 \x01(\rR\x0eclusterVersion\x12\x1a\n" +
-	"\bprotocol\x18\x12 \x01(\rR\bprotocolB\x1d\n" +
+	"\bprotocol\x18\x12 \x01(\rR\bprotocol\x12#\n" +
+	"\rrules_problem\x18\x13 \x01(\tR\frulesProblemB\x1d\n" +
 	"\x1b_worst_headroom_microtokens\"a\n" +
 	"\x0fActivityRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +

@@ -256,7 +256,8 @@ func (x *VersionChange) GetText() string {
 // UpgradeObstacle is a part of the cluster that does not know the new version, or cannot be asked.
 type UpgradeObstacle struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// kind is coordinator, agent or region.
+	// kind is coordinator, agent or region. It is leader if the leader is too new to know all agents, which passes
+	// within seconds.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	// region is that of an agent.

@@ -32,6 +32,8 @@ const (
 	RefusalCode_REFUSAL_CODE_SECOND_STORE   RefusalCode = 2
 	RefusalCode_REFUSAL_CODE_WRONG_CLUSTER  RefusalCode = 3
 	RefusalCode_REFUSAL_CODE_BUSY           RefusalCode = 4
+	RefusalCode_REFUSAL_CODE_NO_RULES       RefusalCode = 5
+	RefusalCode_REFUSAL_CODE_TOO_OLD        RefusalCode = 6
 )
 
 // Enum value maps for RefusalCode.
@@ -42,6 +44,8 @@ var (
 		2: "REFUSAL_CODE_SECOND_STORE",
 		3: "REFUSAL_CODE_WRONG_CLUSTER",
 		4: "REFUSAL_CODE_BUSY",
+		5: "REFUSAL_CODE_NO_RULES",
+		6: "REFUSAL_CODE_TOO_OLD",
 	}
 	RefusalCode_value = map[string]int32{
 		"REFUSAL_CODE_UNSPECIFIED":    0,
@@ -49,6 +53,8 @@ var (
 		"REFUSAL_CODE_SECOND_STORE":   2,
 		"REFUSAL_CODE_WRONG_CLUSTER":  3,
 		"REFUSAL_CODE_BUSY":           4,
+		"REFUSAL_CODE_NO_RULES":       5,
+		"REFUSAL_CODE_TOO_OLD":        6,
 	}
 )
 
@@ -1686,13 +1692,15 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\telsewhere\x18\f \x03(\v2\x15.quorate.v1.ElsewhereR\telsewhere\x12\x12\n" +
 	"\x04look\x18\r \x03(\fR\x04look\x12\x18\n" +
 	"\areceipt\x18\x0e \x01(\x04R\areceipt\x12\x1a\n" +
-	"\bprotocol\x18\x0f \x01(\rR\bprotocol*\xa2\x01\n" +
+	"\bprotocol\x18\x0f \x01(\rR\bprotocol*\xd7\x01\n" +
 	"\vRefusalCode\x12\x1c\n" +
 	"\x18REFUSAL_CODE_UNSPECIFIED\x10\x00\x12\x1f\n" +
 	"\x1bREFUSAL_CODE_UNKNOWN_REGION\x10\x01\x12\x1d\n" +
 	"\x19REFUSAL_CODE_SECOND_STORE\x10\x02\x12\x1e\n" +
 	"\x1aREFUSAL_CODE_WRONG_CLUSTER\x10\x03\x12\x15\n" +
-	"\x11REFUSAL_CODE_BUSY\x10\x042F\n" +
+	"\x11REFUSAL_CODE_BUSY\x10\x04\x12\x19\n" +
+	"\x15REFUSAL_CODE_NO_RULES\x10\x05\x12\x18\n" +
+	"\x14REFUSAL_CODE_TOO_OLD\x10\x062F\n" +
 	"\x05Lease\x12=\n" +
 	"\x04Sync\x12\x17.quorate.v1.SyncRequest\x1a\x18.quorate.v1.SyncResponse(\x010\x01B7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
 
