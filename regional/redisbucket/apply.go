@@ -37,7 +37,7 @@ func (s *Store) Apply(ctx context.Context, incarnation string, asks []bucket.App
 		if err != nil {
 			return nil, err
 		}
-		return applications(asks, cmds, nil)
+		return s.applications(asks, cmds, nil)
 	}
 	cmds := make([]redis.Cmder, len(asks))
 	for i := range asks {
@@ -47,11 +47,14 @@ func (s *Store) Apply(ctx context.Context, incarnation string, asks []bucket.App
 	down := s.call(ctx, "apply", func(c *redis.Client) error {
 		return s.flush(ctx, c.WithTimeout(max(applyTimeout, s.cfg.Timeout)), s.scripts.apply, cmds)
 	})
-	return applications(asks, cmds, down)
+	return s.applications(asks, cmds, down)
 }
 
+// overUnreadable is the code of apply.lua for an assignment that has replaced an unreadable record.
+const overUnreadable = 2
+
 // applications reads the replies to asks; down is the error if all calls failed.
-func applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down error) ([]quota.Applied, error) {
+func (s *Store) applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down error) ([]quota.Applied, error) {
 	applied := make([]quota.Applied, 0, len(asks))
 	var problems []error
 	for i := range asks {
@@ -66,9 +69,12 @@ func applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down error) ([]quo
 			}
 		case len(reply) == 0:
 			// Never sent.
-		case reply[0] != 1:
+		case reply[0] != 1 && reply[0] != overUnreadable:
 			problems = append(problems, fmt.Errorf("apply assignment %d of %q: %w", a.Epoch, a.Key, refusal(reply[0])))
 		default:
+			if reply[0] == overUnreadable {
+				s.noteUnreadable(a.Key)
+			}
 			answer := quota.Applied{Key: a.Key, Session: a.Session, Epoch: a.Epoch}
 			if asks[i].Standing.Sliding {
 				answer.InUse, answer.NextFree = quota.Tokens(reply[1]), quota.Micros(reply[2]).Duration()

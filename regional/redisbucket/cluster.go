@@ -174,8 +174,7 @@ func (c *clustered) check(ctx context.Context) error {
 		return c.identifyNode(ctx, cn, false)
 	})
 	if err != nil {
-		c.s.metrics.failed("identify", reason(err))
-		return fmt.Errorf("identify in regional store: %w: %w", enforce.ErrStoreDown, err)
+		return c.s.failure("identify", err)
 	}
 	c.s.checked.Store(int64(time.Since(c.s.start)))
 	return nil
@@ -205,8 +204,7 @@ func (c *clustered) guard(ctx context.Context, op string, p int, f func() error)
 	if unreachable(err) || redirected(err) {
 		c.client.ReloadState(ctx)
 	}
-	c.s.metrics.failed(op, reason(err))
-	return fmt.Errorf("%s in regional store: %w: %w", op, enforce.ErrStoreDown, err)
+	return c.s.failure(op, err)
 }
 
 // run sends a script to a partition. The script is refused if the incarnation is not the view's.
@@ -259,8 +257,7 @@ func (c *clustered) each(ctx context.Context, sc *script, first int, argv func(p
 			if unreachable(err) || redirected(err) {
 				c.client.ReloadState(ctx)
 			}
-			c.s.metrics.failed(sc.name, reason(err))
-			return nil, fmt.Errorf("%s in partition %d of regional store: %w: %w", sc.name, p, enforce.ErrStoreDown, err)
+			return nil, c.s.failure(sc.name, fmt.Errorf("partition %d: %w", p, err))
 		}
 	}
 	c.s.metrics.seconds.WithLabelValues(sc.name).Observe(time.Since(began).Seconds())

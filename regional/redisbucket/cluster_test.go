@@ -75,6 +75,11 @@ func TestCluster(t *testing.T) {
 				t.Errorf("have %v", err)
 			}
 		}},
+		{"data without a layout goes on", func(t *testing.T, c *redistest.Cluster) { testNoLayout(t, c.URL()) }},
+		{"a newer layout is refused", func(t *testing.T, c *redistest.Cluster) { testNewerLayout(t, c.URL()) }},
+		{"an unreadable record", func(t *testing.T, c *redistest.Cluster) {
+			testUnreadable(t, c.URL(), kinds["fixed window"], damages["garbage"])
+		}},
 		{"K52 keys in all slots are counted", testK52},
 		{"K26 what a denied request was charged is given back", testK26},
 		{"a refund is bounded", testRefunds},

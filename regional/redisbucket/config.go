@@ -18,6 +18,7 @@ import (
 	"github.com/sony/gobreaker/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -147,6 +148,7 @@ type Store struct {
 	tripped atomic.Int64 // breakers that are not closed
 	scripts scripts
 	metrics metrics
+	damage  damage
 
 	lanes   []lane
 	flushes sync.WaitGroup // flushes under way
@@ -165,7 +167,8 @@ type Store struct {
 
 	mu      sync.Mutex
 	history history
-	warned  bool // about the eviction policy
+	warned  bool                 // about the eviction policy
+	refused bucket.UnknownLayout // the last one that was logged
 	closed  bool
 }
 

@@ -7,7 +7,7 @@
 // script is one file in scripts/. The scripts compute the same as package bucket, to the
 // micro-token; a test compares the two on random histories.
 //
-//	<prefix>state           hash: incarnation, session, deadline, versions
+//	<prefix>state           hash: layout, incarnation, session, deadline, versions
 //	<prefix>config          the adopted configuration, as its adopter encoded it
 //	<prefix>config:prev     the one before it
 //	<prefix>b:{<key>}       string: "level at incarnation", and those of these fields that it needs:
@@ -19,6 +19,9 @@
 //	                        |log=..., of a sliding window: see window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
+//
+// This is layout 1: see layout.go. A record that does not have this form harms no other key: see
+// unreadable.go.
 //
 // A region's Redis is a single server, a primary that sentinels watch, or a
 // cluster (see Schemes). The invariants hold for all of them:

@@ -12,6 +12,7 @@ type metrics struct {
 	open         prometheus.Gauge
 	incarnations prometheus.Counter
 	clockSteps   prometheus.Counter
+	unreadable   prometheus.Counter
 }
 
 func newMetrics(reg prometheus.Registerer) metrics {
@@ -45,9 +46,13 @@ func newMetrics(reg prometheus.Registerer) metrics {
 			Name: "quorate_store_clock_steps_total",
 			Help: "How often this agent found the clock of the regional store more than a second behind what the region had seen. Each time all leases are void and buckets begin empty: check the time synchronisation of that machine.",
 		}),
+		unreadable: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_store_unreadable_records_total",
+			Help: "How often this agent met a record in the regional store that it cannot read. What the region held of that key is lost, and other keys are not affected. The log names the key: find out what else writes to this Redis.",
+		}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.seconds, m.errors, m.takes, m.calls, m.open, m.incarnations, m.clockSteps)
+		reg.MustRegister(m.seconds, m.errors, m.takes, m.calls, m.open, m.incarnations, m.clockSteps, m.unreadable)
 	}
 	return m
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/sony/gobreaker/v2"
 
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -135,6 +136,12 @@ func (s *Store) call(ctx context.Context, op string, f func(c *redis.Client) err
 	if demoted(err) || unreachable(err) && s.breaker.State() == gobreaker.StateOpen {
 		s.replaceClient(c, err)
 	}
+	return s.failure(op, err)
+}
+
+// failure counts and returns the error of a call that had no usable answer.
+func (s *Store) failure(op string, err error) error {
+	err = s.explainLayout(err)
 	s.metrics.failed(op, reason(err))
 	return fmt.Errorf("%s in regional store: %w: %w", op, enforce.ErrStoreDown, err)
 }
@@ -182,6 +189,8 @@ func reason(err error) string {
 		return "not_usable"
 	case errors.Is(err, errRights):
 		return "not_permitted"
+	case errors.As(err, new(bucket.UnknownLayout)):
+		return "unknown_layout"
 	}
 	return "error"
 }

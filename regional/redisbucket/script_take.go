@@ -14,6 +14,7 @@ type call struct {
 	incarnation string
 	config      uint64
 	to          target
+	store       *Store
 
 	params []bucketParams
 	keys   []string
@@ -94,6 +95,7 @@ func (c *call) add(g *group) bool {
 
 // compose writes the arguments of the call.
 func (c *call) compose(s *Store) {
+	c.store = s
 	c.params, c.keys, c.nums = c.params[:0], c.keys[:0], c.nums[:0]
 	for _, g := range c.groups {
 		c.nums = append(c.nums, int64(len(g.asks)), 0, 0)
@@ -188,6 +190,10 @@ func (c *call) answer(reply []int64) bool {
 			if left[i], reply, ok = balance(reply, &g.asks[i].Standing); !ok {
 				return false
 			}
+			if left[i].Holding == unreadable {
+				left[i].Holding = bucket.OnNothing
+				c.store.noteUnreadable(g.asks[i].Key)
+			}
 			sliding = sliding || left[i].Fresh > 0
 		}
 		for from := 0; from < len(g.waiters); {
@@ -232,6 +238,9 @@ func charged(buckets []bucket.Balance, asks []bucket.Ask, n int) []bucket.Balanc
 	r.Charge(asks, after, n)
 	return after
 }
+
+// unreadable is the holding of a bucket whose record cannot be read. It does not leave this package.
+const unreadable bucket.Holding = 32
 
 // Flags that a reply adds to the holding.
 const (

@@ -3,24 +3,27 @@
 -- ARGV: what the first lines name. rate, per and burst are those of the lease, version is that of the
 --   standing share's configuration, and name is the key without prefix.
 -- Reply: {code, surrendered}, or of a sliding window {code, slots in use, how long until the first of
---   them is free}. Codes: 1 applied, 0 other incarnation, -1 other session, -2 deadline passed,
---   -3 older epoch, -4 applied, but more is prefetched than the lease allows, -5 other configuration.
+--   them is free}. Codes: 1 applied, 2 applied in the place of a record that could not be read,
+--   0 other incarnation, -1 other session, -2 deadline passed, -3 older epoch, -4 applied, but more
+--   is prefetched than the lease allows, -5 other configuration.
 local _, sender, epoch, rate, per, burst, credit, release, version, name = unpack(ARGV)
 local s = share(11)
-local key, level, at, fields, last, surrendered, f, free = KEYS[2]
+local key, level, at, holding, fields, last, surrendered, f, free = KEYS[2]
 local prefetched, till = 0, 0
 if s.sliding then
   f = frame(key, s, burst + 0, credit + 0)
+  holding = f.holding
+  if holding == UNREADABLE then occupy(f, f.at, MAX) end -- any number of slots may be in use
   local part = math.fmod(f.sum, 1000000) -- slots in use count in whole tokens
   free = awaits(f, 1)
   last, surrendered = f.last, part > 0 and math.min(f.sum, MAX - 1000000) + 1000000 - part or f.sum
 else
-  level, _, at, _, _, _, _, _, _, fields, last, _, surrendered, prefetched, till = look(key, s)
+  level, _, at, holding, _, _, _, _, _, fields, last, _, surrendered, prefetched, till = look(key, s)
 end
 -- Whether agents have prefetched more than the lease allows.
 local function unsettled() return high < till and prefetched > burst + 0 end
 
-local reply
+local applied, reply = holding == UNREADABLE and 2 or 1
 if session == '0' or session ~= sender then reply = { -1, 0 }
 elseif last and last == epoch + 0 and last > 0 then reply = { unsettled() and -4 or 1, surrendered + 0, free }
 elseif not live then reply = { -2, 0 }
@@ -31,7 +34,7 @@ if f then
   if config ~= version then return { -5, 0 } end
   if release == '1' and surrendered > burst + 0 then release = '2' end -- leaving
   keep(f, session .. ' ' .. epoch .. ' ' .. rate .. ' ' .. per .. ' ' .. burst .. ' 0 ' .. release)
-  return { 1, surrendered, free }
+  return { applied, surrendered, free }
 end
 
 local room, lease = burst + 0, '0 0 0'
@@ -62,4 +65,4 @@ else
   write(key, level, at, inc, fields)
   call('ZADD', KEYS[3], session, name)
 end
-return { unsettled() and -4 or 1, surrendered }
+return { unsettled() and -4 or applied, surrendered }

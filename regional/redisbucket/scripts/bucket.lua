@@ -2,6 +2,7 @@
 
 -- What a bucket is on, with the numbers of bucket.Holding.
 local LEASE, STANDING, NOTHING, HOLD, DENIED, ALLOWED = 1, 2, 3, 4, 5, 6
+local UNREADABLE = 32 -- see unreadable.go
 
 -- floor(a*b/c) and the remainder, for a*b beyond 2^53, 0 <= a, b < 2^53 and
 -- 0 < c <= 2^49, like quota's mulDiv: (MAX, 0) when the quotient exceeds MAX.
@@ -78,10 +79,14 @@ local function inperiod(rate, per, other)
   return q
 end
 
+-- unreadable is look for a record that cannot be read: a bucket that has nothing and gains nothing.
+local function unreadable(s) return 0, 0, now, UNREADABLE, 0, s.per, 0, 0, true, {}, nil, 0, nil, 0, 0 end
+
 -- fixed is look for a fixed window: see fixedBalance in package bucket. In the place of the prefetched
 -- tokens it returns what was spent.
 local function fixed(key, s)
   local had, at, incarnation, fields = read(key)
+  if had == false then return unreadable(s) end
   local found, now, level, spent, kept, last, surrendered = incarnation == inc, now, s.base, 0, false, nil, nil
   local epoch, leased, lper, wide
   local returned = 0 -- what was spent before a release, and given back since
@@ -124,6 +129,7 @@ local function look(key, s)
   if s.lasts > 0 then return fixed(key, s) end
   local now, mode, rate, per, burst = now, s.mode, s.rate, s.per, s.burst
   local level, at, incarnation, fields = read(key)
+  if level == false then return unreadable(s) end
   local found = incarnation == inc
   if found then level, at = level + 0, at + 0 else fields = {} end
   local lease, last, surrendered = fields.lease, nil, nil

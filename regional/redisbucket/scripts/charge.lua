@@ -1,4 +1,5 @@
--- Charges what was admitted while the store was away. Levels may go below zero.
+-- Charges what was admitted while the store was away. Levels may go below zero. A record that cannot
+-- be read stays as it is.
 -- KEYS: state, bucket...
 -- ARGV: incarnation, then per bucket: tokens, standing share.
 -- Reply: {1}; {0} other incarnation.
@@ -8,12 +9,12 @@ for i = 2, #KEYS do
   if s.sliding then
     local f = frame(key, s)
     occupy(f, f.at, tokens)
-    keep(f)
+    if f.holding ~= UNREADABLE then keep(f) end
   else
-    local was, unspent, at, _, rate, per, burst, _, _, fields, last, asleep, _, spent = look(key, s)
+    local was, unspent, at, holding, rate, per, burst, _, _, fields, last, asleep, _, spent = look(key, s)
     local level = math.max(was - tokens, -MAX)
     local ttl, kept = lifetime(s, level, rate, per, burst, last, asleep)
-    store(key, level, at - unspent, fields, ttl, kept, s.lasts > 0 and spend(spent, was, level))
+    if holding ~= UNREADABLE then store(key, level, at - unspent, fields, ttl, kept, s.lasts > 0 and spend(spent, was, level)) end
   end
 end
 return { 1 }

@@ -11,6 +11,7 @@ local new, run, replid, after, region, keeps = unpack(ARGV)
 local inc, ran, repl, ended, least, config, since, prev, prevsince, hwm, owner =
   unpack(call('HMGET', KEYS[1], 'inc', 'run', 'repl', 'session', 'min', 'cfg', 'cfgsince', 'prev', 'prevsince', 'hwm', 'region'))
 if owner and owner ~= region then return { '', 0, owner, 0 } end
+if not layout then call('HSET', KEYS[1], 'layout', LAYOUT) end
 local now, ahead = clock(), 0
 if inc and (keeps == '2' or ran == run and (repl == replid or keeps == '1')) then
   ahead = hwm - now

@@ -5,6 +5,10 @@ local call = redis.call
 local MAX = 9007199254740991
 local apart = false -- whether the keys of a request may be on different servers: see here.lua
 
+-- The layout that these scripts read and write, and their answer to data of another one: see layout.go.
+local LAYOUT = '1'
+local function refuse(layout) return redis.error_reply('LAYOUT ' .. layout) end
+
 -- The only clock. Read it once in each script: it goes on while the script runs.
 local function clock()
   local t = redis.call('TIME')

@@ -4,17 +4,31 @@
 --
 -- Most records have no named fields. doc.go lists them. No value contains a |.
 
+-- The value of each known field, and the position after it. A later release may add fields of other
+-- names without a new layout.
+local WHOLE = '^(%-?%d+)()'
+local FORMS = {
+  prefetched = '^(%d+ %d+)()', lease = '^(%d+ %d+ %d+ %d+ %d+ %d+ %d)()', log = '^(%d+ %d+ %d+ [0-9 ;]*)()',
+  life = WHOLE, spent = WHOLE, refunded = WHOLE, given = WHOLE,
+}
+
 -- read returns the level, time, incarnation and named fields of a record, all as text. It returns
--- nothing if there is no record.
+-- nothing if there is no record, and false if the key holds anything else: see unreadable.go.
 local function read(key)
-  local text = call('GET', key)
+  local text = redis.pcall('GET', key)
   if not text then return end
-  local level, at, incarnation, from = string.match(text, '^(%S+) (%S+) ([^|]*)()')
+  if text.err then
+    if string.find(text.err, 'WRONGTYPE', 1, true) then return false end
+    error(text)
+  end
+  local level, at, incarnation, from = string.match(text, '^(%-?%d+) (%-?%d+) ([^| ]+)()')
+  if not level or #level > 17 or #at > 16 then return false end -- more digits than MAX has
   local fields = {}
   while from <= #text do
     local name, first = string.match(text, '^|(%a+)=()', from)
-    from = string.find(text, '|', first, true) or #text + 1
-    fields[name] = string.sub(text, first, from - 1)
+    if not name then return false end
+    fields[name], from = string.match(text, FORMS[name] or '^([^|]*)()', first)
+    if not from then return false end
   end
   return level, at, incarnation, fields
 end

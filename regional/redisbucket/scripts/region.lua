@@ -1,6 +1,7 @@
 -- Reads the region, for the scripts that touch buckets. KEYS[1] is its state, and ARGV[1] the
 -- incarnation that the caller knows.
-local inc, session, deadline, config, hwm = unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'cfg', 'hwm'))
+local inc, session, deadline, config, hwm, layout = unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'cfg', 'hwm', 'layout'))
+if layout and layout ~= LAYOUT then return refuse(layout) end
 if inc ~= ARGV[1] then return { 0 } end
 local now = clock()
 deadline, hwm = deadline + 0, hwm + 0

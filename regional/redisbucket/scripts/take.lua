@@ -8,7 +8,7 @@
 --   for each run the number of requests, and the cost of one request in each bucket.
 -- Reply: {0} if stale. Else {1, now, then for each set:
 --   for each bucket: holding, level before all requests, unspent time. holding is negative without
---     a record. What follows depends on the bucket:
+--     a record, and 32 if the record cannot be read. What follows depends on the bucket:
 --     if prefetched tokens take up a part of the burst (holding + 8): that part, or what was spent of
 --       a fixed window;
 --     if the standing share sleeps (holding + 16): rate and burst in force;
@@ -179,9 +179,10 @@ while a <= words do
   -- All results of this set are computed. From here on, only the server can fail.
   for i = 1, buckets do
     local w = writes[i]
-    if (level[i] ~= w[1] or w[13]) and w.f then
+    local changed = (level[i] ~= w[1] or w[13]) and w[10] ~= UNREADABLE
+    if changed and w.f then
       keep(w.f)
-    elseif level[i] ~= w[1] or w[13] then
+    elseif changed then
       local ttl, kept = lifetime(w[8], level[i], w[5], w[6], w[7], w[9], w[11])
       local fields = w[4]
       if w[14] and apart then fields.given = int(high) end

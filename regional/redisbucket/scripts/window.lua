@@ -37,7 +37,9 @@ local function giveback(f, cost)
     cost, f.cost, f.sum = cost - n, f.cost - n, f.sum - n
     if f.cost == 0 then
       local others, t, had = string.match(f.others, '^(.-)(%d+) (%d+);$')
-      f.others, f.newest, f.cost = others or '', (t or 0) + 0, (had or 0) + 0
+      if t then f.others, f.newest, f.cost = others, t + 0, had + 0
+      elseif f.sum > 0 then f.cost = f.sum -- the entries do not add up, and the loop must end
+      else f.newest = 0 end
     end
   end
 end
@@ -61,13 +63,16 @@ end
 -- s.since, the slots that others may have used count as in use: see slidingBalance and unknownSlots
 -- in package bucket. burst and credit are those of a lease to apply, if there is one.
 local function frame(key, s, burst, credit)
-  local _, at, incarnation, fields = read(key)
+  local level, at, incarnation, fields = read(key)
   local found, since = incarnation == inc, s.since
   local lease = found and fields.lease
   local f = { key = key, length = s.per, at = now, found = found, lease = lease, sum = 0, newest = 0, cost = 0, others = '' }
-  if found then
-    local sum, newest, cost, others = string.match(fields.log, '^(%d+) (%d+) (%d+) (.*)$')
-    f.at, f.sum, f.newest, f.cost, f.others = math.max(now, at + 0), sum + 0, newest + 0, cost + 0, others
+  if level == false or found and not fields.log then
+    f.found, f.holding, f.level, f.burst, f.epoch = true, UNREADABLE, 0, 0, 0
+    return f
+  elseif found then
+    local sum, newest, cost, others = string.match(fields.log, '^(%d+) (%d+) (%d+) ()')
+    f.at, f.sum, f.newest, f.cost, f.others = math.max(now, at + 0), sum + 0, newest + 0, cost + 0, string.sub(fields.log, others)
   end
   local unknown = not found or at + 0 < since
   if unknown and f.at < since then f.at = since end

@@ -1,0 +1,158 @@
+package redisbucket
+
+import (
+	"bytes"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// stateKeyOf returns the key of the state that decides on key.
+func stateKeyOf(s *Store, key quota.Key) string {
+	if s.cluster != nil {
+		return s.cluster.parts[partitionOf(key)].stateKey
+	}
+	return s.stateKey
+}
+
+func TestDataWithoutALayoutGoesOn(t *testing.T) { testNoLayout(t, shared.URL()) }
+
+func testNoLayout(t *testing.T, url string) {
+	first, share := openAt(t, url, nil), kinds["token bucket"]
+	st := connected(t, first)
+	take(t, first, of(st, ask("k", 4, share)))
+	do(t, first, "HDEL", stateKeyOf(first, "k"), "layout")
+	take(t, first, of(st, ask("k", 1, share)))
+
+	second := openAt(t, url, func(c *Config) { c.Prefix = first.cfg.Prefix })
+	now := state(t, second)
+	left := take(t, second, of(now, ask("k", 0, share))).Verdicts[0].Level / quota.Token
+	if layout := do(t, second, "HGET", stateKeyOf(second, "k"), "layout"); layout != "1" || now.Incarnation != st.Incarnation || now.Session != st.Session || left != 5 {
+		t.Errorf("have layout %v, %d left and %+v, want 1, 5 and %+v", layout, left, now, st)
+	}
+}
+
+func TestANewerLayoutIsRefused(t *testing.T) { testNewerLayout(t, shared.URL()) }
+
+func testNewerLayout(t *testing.T, url string) {
+	var log bytes.Buffer
+	running, share := openAt(t, url, logInto(&log)), kinds["token bucket"]
+	st, ctx := connected(t, running), t.Context()
+	take(t, running, of(st, ask("k", 4, share)))
+	stateKey := stateKeyOf(running, "k")
+	do(t, running, "HSET", stateKey, "layout", "2", "run", "of another server") // layout 1 would begin anew
+	stored := func() [2]any {
+		return [2]any{do(t, running, "DUMP", stateKey), do(t, running, "DUMP", running.recordKey("k"))}
+	}
+	before := stored()
+
+	_, takeErr := running.Take(ctx, of(st, ask("k", 1, share)))
+	_, applyErr := running.Apply(ctx, st.Incarnation, []bucket.ApplyAsk{{Assignment: quota.Assignment{Key: "k", Session: 5, Epoch: 1}, Standing: share}})
+	for op, err := range map[string]error{"take": takeErr, "apply": applyErr} {
+		if !errors.Is(err, enforce.ErrStoreDown) {
+			t.Errorf("%s: have %v", op, err)
+		}
+	}
+	_, runningErr := running.State(ctx)
+	_, startingErr := openAt(t, url, func(c *Config) { c.Prefix = running.cfg.Prefix }).State(ctx)
+	for op, err := range map[string]error{
+		"state": runningErr, "the first state": startingErr, "renew": running.Renew(ctx, st.Incarnation, 6, st.Now+day, st.Now+day),
+	} {
+		if !errors.Is(err, bucket.UnknownLayout("2")) || !errors.Is(err, enforce.ErrStoreDown) {
+			t.Errorf("%s: have %v", op, err)
+		}
+	}
+	if after := stored(); after != before {
+		t.Errorf("the data %q has become %q", before, after)
+	}
+	if strings.Count(log.String(), "upgrade this agent") != 1 {
+		t.Errorf("the log is:\n%s", log.String())
+	}
+	do(t, running, "DEL", stateKey)
+}
+
+const layoutRules = `
+domain: shop
+descriptors:
+  - {key: user, rate_limit: {unit: second, requests_per_unit: 1}}
+  - {key: token, hash_value: true, rate_limit: {unit: second, requests_per_unit: 1}}
+  - {key: token, value: "sk-*", hash_value: true, rate_limit: {unit: second, requests_per_unit: 1}}
+  - {key: path, value: "/img/*", share_threshold: true, rate_limit: {unit: second, requests_per_unit: 1}}
+  - key: org
+    descriptors:
+      - {key: seat, rate_limit: {unit: minute, requests_per_unit: 1, name: seats}}
+  - {key: hour, rate_limit: {unit: hour, requests_per_unit: 100, quota: {algorithm: fixed_window}}}
+  - {key: month, rate_limit: {unit: month, requests_per_unit: 100, quota: {algorithm: fixed_window, align: calendar, time_zone: Europe/Berlin}}}
+  - {key: slide, rate_limit: {unit: minute, requests_per_unit: 100, quota: {algorithm: sliding_window_log}}}
+`
+
+// These are the names under which released agents count. With another name, every customer would begin
+// anew. So rows are added, and never changed.
+func TestNamesOfLayout1(t *testing.T) {
+	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: layoutRules}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defaultPrefix := func(c *Config) { c.Prefix = "" }
+	single, parted := openAt(t, shared.URL(), defaultPrefix), openAt(t, "redis+cluster://"+shared.Addr(), defaultPrefix)
+	keyOf := func(pairs ...string) quota.Key {
+		var entries []rules.Entry
+		for i := 0; i < len(pairs); i += 2 {
+			entries = append(entries, rules.Entry{Key: pairs[i], Value: pairs[i+1]})
+		}
+		rule := set.Match("shop", entries)
+		if l := &rule.Limits[0]; l.InFixedWindows() {
+			return rule.WindowKey("shop", entries, 0, l.WindowAt(quota.Micros(time.Date(2026, 3, 15, 12, 30, 0, 0, time.UTC).UnixMicro())))
+		}
+		return rule.Key("shop", entries, 0)
+	}
+	override, err := rules.NewOverride(50, rules.UnitMinute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, overridden := set.Overridden("shop", []rules.Entry{{Key: "user", Value: "ann"}}, override)
+	for _, tt := range []struct {
+		why       string
+		have      quota.Key
+		want, tag string
+	}{
+		{"a value", keyOf("user", "ann"), "shop|user=ann", "110"},
+		{"no value", keyOf("user", ""), "shop|user", "51"},
+		{"escapes", keyOf("user", "a b|c=d#{e}*%é"), "shop|user=a%20b%7Cc%3Dd%23%7Be%7D%2A%25%C3%A9", "12"},
+		{"the longest plain value", keyOf("user", strings.Repeat("x", 256)), "shop|user=" + strings.Repeat("x", 256), "118"},
+		{"a long value", keyOf("user", strings.Repeat("x", 257)), "shop|user==15eb95a462ee20bd91a415ae2d4aed34", "72"},
+		{"a secret", keyOf("token", "secret"), "shop|token==2bb80d537b1da3e38bd30361aa855686", "122"},
+		{"a secret of a pattern", keyOf("token", "sk-1"), "shop|token=sk-*=0f2c10bf3d128c719c6bfa4ecbae94b7", "8"},
+		{"a shared pattern", keyOf("path", "/img/a.png"), "shop|path=/img/*", "152"},
+		{"two entries", keyOf("org", "acme", "seat", "7"), "shop|org=acme|seat=7", "61"},
+		{"a named limit", rules.Identity{Domain: "shop", Parts: []rules.Part{{Key: "user", Value: "ann"}}, Limit: "daily"}.Key(), "shop|user=ann#daily", "110"},
+		{"a fixed window", keyOf("hour", "ann"), "shop|hour=ann##1773576000+3600", "41"},
+		{"a calendar month", keyOf("month", "ann"), "shop|month=ann##1772319600+2674800", "103"},
+		{"a sliding window", keyOf("slide", "ann"), "shop|slide=ann##log+60", "48"},
+		{"an override", overridden, "shop|user=ann##override+60+50", "110"},
+		{"a reset", rules.Renamed(keyOf("user", "ann"), 17), "shop|user=ann#*17", "110"},
+	} {
+		if have, want := single.recordKey(tt.have), "quorate:b:{"+tt.want+"}"; have != want {
+			t.Errorf("%s: have %s, want %s", tt.why, have, want)
+		}
+		if have, want := parted.recordKey(tt.have), "quorate:{"+tt.tag+"}b:"+tt.want; have != want {
+			t.Errorf("%s, in a cluster: have %s, want %s", tt.why, have, want)
+		}
+	}
+	for have, want := range map[string]string{
+		strings.Join([]string{single.stateKey, single.configKey, single.prevKey, single.leasedKey}, " "): "quorate:state quorate:config quorate:config:prev quorate:leased",
+		strings.Join(append(parted.cluster.configKeys(), parted.cluster.parts[0].leasedKey), " "):        "quorate:{10}state quorate:{10}config quorate:{10}config:prev quorate:{10}leased",
+		strings.Join(tags[:], " "): "10 18 113 342 29 21 3 122 69 61 72 162 50 58 153 43 11 19 112 343 28 20 2 123 68 60 73 163 51 59 152 42 " +
+			"12 102 111 119 133 23 1 9 173 63 70 78 52 142 49 41 13 103 110 118 132 22 0 8 172 62 71 79 53 143 48 40",
+	} {
+		if have != want {
+			t.Errorf("have %s, want %s", have, want)
+		}
+	}
+}
