@@ -43,7 +43,7 @@ func New(cfg Config) (*Node, error) {
 	n.log = n.cfg.Logger
 	n.metrics = newMetrics(n.cfg.Registerer, n)
 	server := rpc.Config{
-		AnswerTimeout: n.cfg.Timing.Answer * 3 / 4, Reflection: n.cfg.Reflection, TLS: n.cfg.ServerTLS,
+		AnswerTimeout: n.cfg.Timing.Answer * 3 / 4, Reflection: n.cfg.Reflection, TLS: n.cfg.ServerTLS, AnonymousTLS: n.cfg.GRPCTLS,
 		Logger: n.log, Registerer: n.cfg.Registerer,
 	}
 	if n.cfg.Rules != nil {
@@ -180,12 +180,12 @@ func (n *Node) open(ctx context.Context) error {
 
 func (n *Node) raftConfig() raftnode.Config {
 	servers, _ := raftnode.ParseCluster(n.cfg.InitialCluster) // checked by Validate
-	return raftnode.Config{
+	return n.cfg.withAnonymousTLS(raftnode.Config{
 		Node: n.cfg.Node, DataDir: n.cfg.DataDir, Bind: n.cfg.RaftAddr, Advertise: n.cfg.RaftAdvertise,
 		InitialCluster: servers, Founding: n.cfg.foundingText(), Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
 		ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS, Dial: n.cfg.DialRaft, Listen: n.cfg.Listen,
 		FSM: n.fsm, Cluster: n.cluster, Logger: n.log,
-	}
+	})
 }
 
 // Recovered is the state of a node that goes on alone.

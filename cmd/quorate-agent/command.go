@@ -62,6 +62,10 @@ type options struct {
 	HTTPKey    string `key:"http_tls_key" usage:"PEM file with the key of that certificate"`
 	HTTPCA     string `key:"http_tls_ca" usage:"PEM file with the CA that must have signed the certificates of clients of http_addr"`
 
+	OldCert string `key:"coordinator_tls_cert" deprecated:"tls_cert" usage:"PEM file with this agent's certificate for the coordinators; needs no identity"`
+	OldKey  string `key:"coordinator_tls_key" deprecated:"tls_key" usage:"PEM file with the key of that certificate"`
+	OldCA   string `key:"coordinator_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA of the coordinators, whose certificates must name their hosts; turns TLS on"`
+
 	DrainDelay time.Duration `key:"drain_delay" usage:"how long to serve after SIGTERM or Ctrl-C while /readyz fails, so that load balancers notice: two of their polling intervals, as 5s (default: 0s, stop at once)"`
 	Drain      time.Duration `key:"drain" usage:"how long a shutdown waits for requests in flight"`
 
@@ -167,7 +171,17 @@ func (o options) config(files *tlsfiles.Store) (regional.Config, error) {
 // agent. If the agent has no name yet, it takes that of the certificate, with a random part, because
 // several agents can share a certificate.
 func (o *options) coordinatorTLS(files *tlsfiles.Store) (*tls.Config, error) {
-	own, client, err := files.Mutual(tlsfiles.Files{Cert: o.Cert, Key: o.Key, CA: o.CA})
+	named := tlsfiles.Files{Cert: o.Cert, Key: o.Key, CA: o.CA}
+	if old := (tlsfiles.Files{Cert: o.OldCert, Key: o.OldKey, CA: o.OldCA}); old != (tlsfiles.Files{}) {
+		if named != (tlsfiles.Files{}) {
+			return nil, errors.New("tls_* and coordinator_tls_* are both set, keep tls_*")
+		}
+		if !files.Identifies(old) {
+			return files.Anonymous(old)
+		}
+		named = old
+	}
+	own, client, err := files.Mutual(named)
 	if err != nil || client == nil {
 		return nil, err
 	}
@@ -180,7 +194,7 @@ func (o *options) coordinatorTLS(files *tlsfiles.Store) (*tls.Config, error) {
 	}
 	if id.Role != identity.Agent || id.Region != o.Region || !id.Is(o.Agent) {
 		return nil, fmt.Errorf("tls_cert: %s is the certificate of %s, and this is agent %s of region %s",
-			o.Cert, id, o.Agent, o.Region)
+			named.Cert, id, o.Agent, o.Region)
 	}
 	return client, nil
 }

@@ -53,6 +53,8 @@ type options struct {
 	Key  string `key:"tls_key" usage:"PEM file with the key of that certificate"`
 	CA   string `key:"tls_ca" usage:"PEM file with the CA that has signed the certificates of all nodes, agents and operators"`
 
+	Deprecated deprecatedTLS
+
 	Heartbeat time.Duration `key:"raft_heartbeat" usage:"how long a follower waits for the leader before an election; 5s across regions"`
 	Apply     time.Duration `key:"raft_apply" usage:"how long a change may take before its outcome counts as unknown"`
 	Stall     time.Duration `key:"raft_stall" usage:"stop the node if a disk write or a commit takes longer (default: 5 times raft_heartbeat, at least 10s)"`
@@ -118,7 +120,7 @@ func (o options) node(log *slog.Logger) (*coordinator.Node, error) {
 	if err != nil {
 		return nil, cli.Fail(cli.Usage, err, whatToDo)
 	}
-	if open := tlsfiles.Exposed(o.RaftAddr, o.GRPCAddr); cfg.ServerTLS == nil && len(open) > 0 {
+	if open := tlsfiles.Exposed(o.Deprecated.uncovered(o.RaftAddr, o.GRPCAddr)...); cfg.ServerTLS == nil && len(open) > 0 {
 		log.Warn("there is no TLS: whoever reaches these addresses can change all limits. "+
 			"Use certificates (quoratectl certs init), or listen on 127.0.0.1 only", "addresses", open)
 	}
@@ -150,6 +152,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	}
 	rules, wrong := ruleSource(o.Rules, o.RulesShared, files)
 	cfg.Rules, err = rules, errors.Join(err, wrong)
+	err = errors.Join(err, o.Deprecated.secure(&cfg, files))
 	if o.Restore != "" {
 		text, unreadable := os.ReadFile(o.Restore)
 		if unreadable == nil {

@@ -37,6 +37,8 @@ type Config struct {
 	// ServerTLS and ClientTLS, both or neither, make all connections mutual TLS. A node's certificate
 	// must name the node, see package identity.
 	ServerTLS, ClientTLS *tls.Config
+	// AnonymousTLS says that certificates name no node: each one that ServerTLS accepts is good for any.
+	AnonymousTLS bool
 	// Dial opens a connection to another node. The default uses TCP and resolves the name at
 	// each call.
 	Dial func(network, address string, timeout time.Duration) (net.Conn, error)

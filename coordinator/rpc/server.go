@@ -47,6 +47,9 @@ type Config struct {
 	// TLS, when set, makes the server use TLS. It must verify the certificates of clients. They say
 	// who calls, and so what the caller may do. Without TLS everybody may do everything.
 	TLS *tls.Config
+	// AnonymousTLS, in place of TLS, is for certificates that do not say who calls. Every client that
+	// it accepts may do everything.
+	AnonymousTLS *tls.Config
 	// Rules names the source that the rules come from, "" if operators apply them.
 	Rules      string
 	Logger     *slog.Logger
@@ -101,6 +104,8 @@ func New(cfg Config, node Node) *Server {
 		}
 		options = append(options, grpc.Creds(credentials.NewTLS(cfg.TLS)))
 		options = append(options, s.roleCheck()...)
+	} else if cfg.AnonymousTLS != nil {
+		options = append(options, grpc.Creds(credentials.NewTLS(cfg.AnonymousTLS)))
 	}
 	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive))...)
 	quoratev1.RegisterLeaseServer(s.grpc, leaseService{Server: s})

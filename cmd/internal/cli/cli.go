@@ -95,7 +95,11 @@ func flagError(c *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	if errors.As(err, &unknown) {
 		var names []string
-		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				names = append(names, f.Name)
+			}
+		})
 		if near := rules.Nearest(unknown.GetSpecifiedName(), names); near != "" {
 			return Fail(Usage, err, fmt.Sprintf("Did you mean --%s?", near))
 		}

@@ -14,6 +14,7 @@ import (
 // field is one setting.
 type field struct {
 	key, usage string
+	successor  string // the key that replaces this one, "" unless it is deprecated
 	secret     secrecy
 	value      reflect.Value // in the settings struct
 	origin     string        // where the value comes from
@@ -41,7 +42,7 @@ func fieldsOf(v reflect.Value) []*field {
 		key, tagged := t.Tag.Lookup("key")
 		switch {
 		case tagged:
-			f := &field{key: key, usage: t.Tag.Get("usage"), value: v.Field(i), origin: "default"}
+			f := &field{key: key, usage: t.Tag.Get("usage"), successor: t.Tag.Get("deprecated"), value: v.Field(i), origin: "default"}
 			switch s := t.Tag.Get("secret"); s {
 			case "":
 			case "true":

@@ -77,6 +77,7 @@ func (s *Settings) Bind(flags *pflag.FlagSet) {
 		if f.secret != hidden {
 			usage := f.usage + " (env " + f.env() + ")"
 			flag := flags.VarPF(&flagValue{field: f, texts: &f.given}, f.flag(), "", usage)
+			flag.Hidden = f.successor != ""
 			if f.typeName() == "bool" {
 				flag.NoOptDefVal = "true"
 			}
@@ -161,6 +162,11 @@ func (s *Settings) Load() error {
 	all = append(all, s.applyEnv(env)...)
 	all = append(all, s.applyFlags()...)
 	all = append(all, s.applyForeign()...)
+	for _, f := range s.fields {
+		if f.successor != "" && f.origin != "default" {
+			s.warnings = append(s.warnings, fmt.Sprintf("%s (%s) is deprecated: it keeps working, and %s replaces it", f.key, f.origin, f.successor))
+		}
+	}
 	if len(all) > 0 {
 		return all
 	}
@@ -168,8 +174,8 @@ func (s *Settings) Load() error {
 }
 
 // Warnings returns the warnings of the last Load. They name environment variables that are probably
-// misspelt, and variables of another program that have no effect here. Unknown variables are not
-// errors, because Kubernetes sets some with the same prefix.
+// misspelt, variables of another program that have no effect here, and deprecated settings. Unknown
+// variables are not errors, because Kubernetes sets some with the same prefix.
 func (s *Settings) Warnings() []string { return s.warnings }
 
 func (s *Settings) applyEnv(env map[string]string) (all Problems) {
