@@ -1,0 +1,98 @@
+package rules
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// releases has a folder in testdata/stored for each release, with the SHA-256 of its files. The folder has documents with every
+// key and every odd form that the release accepts. Its file `meaning` is what the code of that release made of them.
+// Nothing in a folder ever changes: a later release gets a folder of its own.
+var releases = map[string]string{
+	"2816024": "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
+}
+
+// corpus returns the documents of a release, and their meaning.
+func corpus(t *testing.T, release string) (sources []quota.Source, meaning string) {
+	t.Helper()
+	dir := filepath.Join("testdata", "stored", release)
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sum := sha256.New()
+	for _, f := range files {
+		text, err := os.ReadFile(filepath.Join(dir, f.Name()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sum.Write(text)
+		if f.Name() == "meaning" {
+			meaning = string(text)
+		} else {
+			sources = append(sources, quota.Source{Name: f.Name(), Text: string(text)})
+		}
+	}
+	if have := fmt.Sprintf("%x", sum.Sum(nil)); have != releases[release] {
+		t.Errorf("the files in %s are frozen, and have changed: their SHA-256 is %s", dir, have)
+	}
+	return sources, meaning
+}
+
+// meaningOf writes all that release 2816024 knows of rules, in numbers.
+func meaningOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range append(set.Unmatched(), set.Rules()...) {
+		fmt.Fprintf(&b, "%s:%d %q name %q replaces %q flags %v metadata %#v\n", r.File, r.Line, r.ID, r.Name, r.Replaces, []bool{
+			r.Unlimited, r.Shadow, r.QuotaMode, r.DetailedMetric, r.ValueToMetric, r.DenialLogValues, r.HashValue, r.ShareThreshold, r.NoOverride,
+		}, r.Metadata)
+		var entries []Entry
+		for _, n := range r.node.path() {
+			entries = append(entries, Entry{n.key, n.value})
+		}
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "  %s: %d/%dx%d rate %d/%d burst %d window %d shares %d %d %v debt %d hits %d algorithm %d %d %q policies %d %d %d wait %d flags %v\n",
+				r.WindowKey(r.Domain, entries, i, l.AnyWindow()), l.RequestsPerUnit, l.Multiplier, l.Unit, l.Rate.Tokens, l.Rate.Per, l.Burst, l.Window,
+				l.Standing, l.Alone, l.Weights, l.MaxDebt, l.HitsPerRequest, l.Algorithm, l.Align, l.TimeZone,
+				l.OnDisconnect, l.OnStoreFailure, l.OnColdStart, l.ColdStartWait, []bool{l.Settle, l.AsksFirst, l.Shape})
+		}
+	}
+	return b.String()
+}
+
+func TestStoredRulesKeepTheirMeaning(t *testing.T) {
+	for release := range releases {
+		sources, want := corpus(t, release)
+		set, err := Accepted(sources)
+		if err != nil {
+			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
+		}
+		have := strings.Split(meaningOf(set), "\n")
+		for i, line := range strings.Split(want, "\n") {
+			if i >= len(have) || have[i] != line {
+				t.Fatalf("rules of %s mean something else:\nhave %s\nwant %s", release, have[min(i, len(have)-1)], line)
+			}
+		}
+	}
+}
+
+// These documents are too large for the corpus.
+func TestStoredRulesOfTheLargestSize(t *testing.T) {
+	const head = "domain: large\n#"
+	aliases := "domain: aliases\ndescriptors:\n  - key: k\n    metadata:\n      a: &a [" + strings.Repeat("1,", 1000) + "]\n      b: [" + strings.Repeat("*a,", 99) + "]\n"
+	for reason, text := range map[string]string{
+		"4 MiB":                          head + strings.Repeat("x", 4<<20-len(head)),
+		"aliases that are 99,000 values": aliases,
+		"merges that are 32 deep":        strings.Repeat("{<<: ", 32) + "{domain: merges}" + strings.Repeat("}", 32),
+	} {
+		if _, err := Accepted([]quota.Source{{Text: text}}); err != nil {
+			t.Errorf("%s: %v", reason, err)
+		}
+	}
+}
