@@ -100,7 +100,7 @@ func (s *Server) explainTyped(r *http.Request, text string) (*quoratev1.ExplainR
 	if err != nil {
 		return nil, err
 	}
-	set, err := rules.Parse(quoratev1.ToSources(documents.GetSources()))
+	set, err := rules.Accepted(quoratev1.ToSources(documents.GetSources()))
 	if err != nil {
 		return nil, fmt.Errorf("read the rules: %w", err)
 	}

@@ -4,7 +4,7 @@ import "strings"
 
 var descriptorKeys = []string{
 	"key", "value", "rate_limit", "rate_limits", "shadow_mode", "quota_mode", "detailed_metric",
-	"value_to_metric", "denial_log_values", "share_threshold", "hash_value", "allow_override", "metadata", "descriptors",
+	"value_to_metric", "denial_log_values", "share_threshold", "hash_value", "allow_override", "dialect", "metadata", "descriptors",
 }
 
 // descriptors reads a list of descriptors into the children of parent.
@@ -31,7 +31,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		Shadow: fields.Get("shadow_mode").Bool(), QuotaMode: fields.Get("quota_mode").Bool(),
 		DetailedMetric: fields.Get("detailed_metric").Bool(), ValueToMetric: n.valued,
 		DenialLogValues: fields.Get("denial_log_values").Bool(), HashValue: n.hash, ShareThreshold: n.share,
-		NoOverride: b.noOverride, Metadata: metadata(fields.Get("metadata")),
+		NoOverride: b.noOverride, Metadata: metadata(fields.Get("metadata")), dialect: b.dialect(fields, b.documentDialect),
 	}
 	if override.Exists() {
 		rule.NoOverride = !override.Bool()
@@ -58,6 +58,9 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	}
 	if override.Exists() && !limit.Exists() && !limits.Exists() {
 		override.KeyProblem("`allow_override` needs a limit beside it; put it beside `domain` for requests that no rule matches")
+	}
+	if dialect := fields.Get("dialect"); dialect.Exists() && !limit.Exists() && !limits.Exists() {
+		dialect.KeyProblem("`dialect` needs a limit beside it; put it beside `domain` for all rules of the document")
 	}
 	if sound && n.key != "" {
 		if first := parent.exact[Entry{n.key, n.value}]; first != nil {

@@ -139,6 +139,9 @@ func (r *Rule) facts() facts {
 	if r.NoOverride {
 		f = append(f, fact{"allow_override", "false"})
 	}
+	if r.dialect == DialectEnvoyproxy {
+		f = append(f, fact{"dialect", r.dialect.String()})
+	}
 	var shared, hashed []string
 	for _, n := range r.node.path() {
 		if n.share {
@@ -226,7 +229,7 @@ func prefixOf(limit string) string {
 // notable reports whether a new rule or limit is described with this fact. The others are mostly defaults.
 func (f fact) notable() bool {
 	switch f.name {
-	case "limit", "allow_override":
+	case "limit", "allow_override", "dialect":
 		return true
 	case "algorithm":
 		return f.value != "" && f.value != TokenBucket.String()

@@ -5,8 +5,10 @@
 // `unit_multiplier` and `rate_limits`, among others. If one document has a mistake,
 // all are refused, and the error lists every problem with file and line.
 //
-// Two things must hold:
+// Three things must hold:
 //
+//   - What a release has stored is read for ever, with the same meaning (vet.go). A new key needs a newer
+//     version of the cluster (needs.go).
 //   - Different requests have different keys. No separator in a value can make a
 //     request count in the bucket of another one.
 //   - The coordinator sees keys only. Set.LimitOf finds for a key the limit that the
@@ -28,6 +30,8 @@
 // is a part of the key, so the coordinator and every agent can read it there. Such a key has
 // its own bucket for all regions together. It has no standing shares, because nobody knew
 // the limit before the request. Regions serve it from leases only.
+//
+// The dialect of a document or a rule chooses defaults of its limits (dialect.go).
 //
 // A Set never changes after Parse and may be shared.
 package rules

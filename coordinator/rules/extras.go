@@ -35,9 +35,6 @@ func (b *builder) quota(f field, l *Limit) strictyaml.Fields {
 	l.Standing = millionths(q.Get("standing_share"))
 	if !q.Get("standing_share").Exists() {
 		l.Standing = DefaultStanding
-		if l.windowed() {
-			l.Standing = DefaultWindowStanding
-		}
 	}
 	for key, to := range map[string]*quota.Tokens{"burst": &l.Burst, "max_debt": &l.MaxDebt} {
 		v, ok := q.Get(key).Whole(0, quota.MaxWhole)

@@ -51,7 +51,7 @@ type parsedLimit struct {
 }
 
 func (b *builder) singleLimit(rule *Rule, f field) {
-	l, ok := b.limit(f, limitKeys)
+	l, ok := b.limit(rule, f, limitKeys)
 	if !ok {
 		return
 	}
@@ -75,7 +75,7 @@ func (b *builder) listedLimits(rule *Rule, f field) {
 	var all []parsedLimit
 	lines := map[string]int{}
 	for _, item := range items {
-		l, ok := b.limit(item, listedLimitKeys)
+		l, ok := b.limit(rule, item, listedLimitKeys)
 		if !ok {
 			continue
 		}
@@ -113,8 +113,8 @@ func (r *Rule) replace(limits []parsedLimit) {
 	}
 }
 
-// limit reads one limit. It returns ok = false if f is not a mapping.
-func (b *builder) limit(f field, known []string) (parsed parsedLimit, ok bool) {
+// limit reads one limit of a rule. It returns ok = false if f is not a mapping.
+func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit, ok bool) {
 	fields := f.Mapping(known...)
 	if !f.IsMapping() {
 		return parsed, false
@@ -152,6 +152,8 @@ func (b *builder) limit(f field, known []string) (parsed parsedLimit, ok bool) {
 	if timed && multiplied {
 		l.period(multiplier)
 	}
+	b.chooseAlgorithm(rule, l, q)
+	l.CountsDenied = rule.dialect.countsDenied(l)
 	switch {
 	case l.windowed():
 		l.window(q)
@@ -189,6 +191,9 @@ func (l *Limit) windowed() bool { return l.InFixedWindows() || l.Algorithm == Sl
 func (l *Limit) window(q strictyaml.Fields) {
 	if l.Algorithm == SlidingWindow {
 		l.Window = l.Rate.Per
+	}
+	if !q.Get("standing_share").Exists() {
+		l.Standing = DefaultWindowStanding
 	}
 	l.Burst = quota.Whole(uint64(l.RequestsPerUnit))
 	if f := q.Get("burst"); f.Exists() {
@@ -264,6 +269,18 @@ func (l *Limit) MostDebt() quota.Tokens {
 		return quota.MaxTokens
 	}
 	return mostDebt(l.Rate)
+}
+
+// SpentDebt returns how far below zero a cost that is already spent may take the bucket of a region: max_debt if
+// there is one, the requests of one period with CountsDenied, and else MostDebt. A sliding window has no debts.
+func (l *Limit) SpentDebt() quota.Tokens {
+	switch {
+	case l.MaxDebt > 0 || l.Window > 0:
+		return l.MaxDebt
+	case l.CountsDenied:
+		return quota.Whole(uint64(l.RequestsPerUnit))
+	}
+	return l.MostDebt()
 }
 
 // mostDebt returns the largest max_debt of a limit with the rate r, see DebtTerm.

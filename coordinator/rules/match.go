@@ -3,6 +3,8 @@ package rules
 import (
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // Set is the rules of all documents. It is immutable and safe for concurrent
@@ -12,6 +14,7 @@ type Set struct {
 	names   []string // of the domains, sorted
 	rules   []*Rule  // in document order
 	doubts  []Problem
+	needs   quota.ClusterVersion
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
 	// EntriesOf. It is nil if there are none.
 	single map[*Rule]map[string]*Rule

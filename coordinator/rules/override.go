@@ -216,5 +216,6 @@ func (r *Rule) override(o Override) *Limit {
 	l.Rate = quota.Rate{Tokens: l.Burst, Per: o.per}
 	l.MaxDebt = min(l.MaxDebt, mostDebt(l.Rate))
 	l.Settle = l.Settle && l.MaxDebt > 0
+	l.CountsDenied = r.dialect.countsDenied(l)
 	return l
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
@@ -32,15 +34,25 @@ type (
 // Parse reads rule documents. A file may hold several, separated by `---`, each
 // with a domain of its own. The error is of type Problems and lists everything that is
 // wrong in all files, up to strictyaml.MaxProblems.
-func Parse(sources []quota.Source) (*Set, error) { return parse(sources, false) }
+//
+// Parse is for new input: a later release may refuse more.
+func Parse(sources []quota.Source) (*Set, error) {
+	set, _, err := DialectQuorate.Parse(sources)
+	return set, err
+}
 
-// Accepted reads rule documents that Parse has accepted, maybe on another machine. It
-// does not look up time zones, so the result is the same on every machine. Do not call
-// Limit.WindowAt on this set: it has no time zones.
-func Accepted(sources []quota.Source) (*Set, error) { return parse(sources, true) }
+// Accepted reads rule documents that Parse has accepted, maybe on another machine or in an earlier
+// release. It never gets stricter: see vet.go. It does not look up time zones, so the result is the same
+// on every machine. Do not call Limit.WindowAt on this set: it has no time zones.
+func Accepted(sources []quota.Source) (*Set, error) { return (&builder{anywhere: true}).read(sources) }
 
-func parse(sources []quota.Source, accepted bool) (*Set, error) {
-	b := &builder{set: &Set{domains: map[string]*node{}}, accepted: accepted}
+// AcceptedHere is Accepted with the time zones of this machine, for those who decide requests. It fails if one
+// is not known here.
+func AcceptedHere(sources []quota.Source) (*Set, error) { return new(builder).read(sources) }
+
+// read reads the documents. A builder reads only once.
+func (b *builder) read(sources []quota.Source) (*Set, error) {
+	b.set, b.unnamed = &Set{domains: map[string]*node{}}, map[string][]*yaml.Node{}
 	b.UnknownKey = unknownKey
 	if b.checkSources(sources) {
 		for _, src := range sources {
@@ -96,10 +108,14 @@ func (b *builder) checkReplaced() {
 type builder struct {
 	strictyaml.Reader
 	set      *Set
-	accepted bool   // Parse has accepted the documents before
-	file     string // the present one
-	// noOverride is the document's default for rules without allow_override.
-	noOverride bool
+	anywhere bool    // time zones are not looked up
+	outer    Dialect // of documents that name none
+	// unnamed has these documents, by file.
+	unnamed map[string][]*yaml.Node
+	file    string // the present one
+	// noOverride and documentDialect are the document's defaults for rules without allow_override and dialect.
+	noOverride      bool
+	documentDialect Dialect
 }
 
 // checkSources checks the names and the total size of the files before they are parsed.
@@ -133,7 +149,7 @@ func (b *builder) source(src quota.Source) {
 }
 
 // documentKeys are the keys of a document. The name has no meaning; Envoy Gateway writes it.
-var documentKeys = []string{"name", "domain", "allow_override", "descriptors"}
+var documentKeys = []string{"name", "domain", "dialect", "allow_override", "descriptors"}
 
 // document reads one domain.
 func (b *builder) document(doc field) {
@@ -151,6 +167,10 @@ func (b *builder) document(doc field) {
 		doc.Problem("`domain` is missing; name the domain that your gateway sends")
 	}
 	b.noOverride = override.Exists() && !override.Bool()
+	b.documentDialect = b.dialect(fields, b.outer)
+	if !fields.Get("dialect").Exists() {
+		b.unnamed[b.file] = append(b.unnamed[b.file], doc.Value)
+	}
 	fields.Get("name").Text()
 	root := &node{key: domain, file: b.file, line: at.Line}
 	if first := b.set.domains[domain]; first != nil {
@@ -162,7 +182,9 @@ func (b *builder) document(doc field) {
 		b.descriptors(descriptors, domain, root, 1)
 	}
 	root.hides = root.hiddenKeys()
-	root.unmatched = &Rule{ID: root.id(domain) + "#override", Domain: domain, NoOverride: b.noOverride, File: b.file, Line: at.Line, node: root}
+	root.unmatched = &Rule{
+		ID: root.id(domain) + "#override", Domain: domain, NoOverride: b.noOverride, File: b.file, Line: at.Line, node: root, dialect: b.documentDialect,
+	}
 }
 
 // place returns where n was defined, for a message about this file.

@@ -45,6 +45,7 @@ type Rule struct {
 	Line int
 
 	node      *node
+	dialect   Dialect
 	encodings []encoding // by depth; nil if no descriptor has a pattern or hash_value
 	metric    []bool     // by depth, whether metrics show the value; nil if they show none
 }
@@ -77,6 +78,9 @@ type Limit struct {
 	// AsksFirst (settle: false) says that requests state costs which they have not spent yet. Without
 	// it, costs count as spent if the clients look first: see package enforce.
 	AsksFirst bool
+	// CountsDenied says that a cost of more than one hit is charged also if the request is denied, because a gateway may
+	// tell it after the work. SpentDebt bounds it. It excludes Settle and AsksFirst.
+	CountsDenied bool
 	// HitsPerRequest is how many hits of a request count as one of RequestsPerUnit: 0 for one, or a power
 	// of ten up to a million. So a token can be divided exactly.
 	HitsPerRequest int64

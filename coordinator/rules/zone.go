@@ -30,7 +30,7 @@ func (b *builder) zone(f field, l *Limit) {
 		return
 	}
 	l.TimeZone = name
-	if b.accepted {
+	if b.anywhere {
 		return
 	}
 	zone, err := time.LoadLocation(name)
@@ -47,7 +47,7 @@ func (b *builder) fixedWindow(zone, length field, l *Limit) {
 	if l.TimeZone == "" {
 		l.TimeZone = utc
 	}
-	if l.windows == nil && (!b.accepted || l.TimeZone == utc) {
+	if l.windows == nil && (!b.anywhere || l.TimeZone == utc) {
 		l.windows = &windows{zone: time.UTC}
 	}
 	if l.Rate.Per == 0 {

@@ -20,7 +20,7 @@ type documents struct {
 	set     *rules.Set
 }
 
-// parse is rules.Parse, which does not read the same documents again.
+// parse is rules.AcceptedHere, which does not read the same documents again.
 func parse(sources []quota.Source) (*rules.Set, error) {
 	parsed.Lock()
 	defer parsed.Unlock()
@@ -28,7 +28,7 @@ func parse(sources []quota.Source) (*rules.Set, error) {
 	if i := slices.IndexFunc(parsed.last, same); i >= 0 {
 		return parsed.last[i].set, nil
 	}
-	set, err := rules.Parse(sources)
+	set, err := rules.AcceptedHere(sources)
 	if err == nil {
 		const kept = 3 // the present rules, those before, and the next ones
 		parsed.last = slices.Insert(parsed.last, 0, documents{sources, set})
