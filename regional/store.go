@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/regional/uplink"
 )
 
-// Store is a region's store as an agent uses it, safe for concurrent use.
+// Store is a region's store as an agent uses it, safe for concurrent use. If several agents share it, it should
+// also be an enforce.TallyStore.
 type Store interface {
 	enforce.Store
 	uplink.Store

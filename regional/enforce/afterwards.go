@@ -1,12 +1,9 @@
 package enforce
 
 import (
-	"sync"
-	"sync/atomic"
-	"time"
+	"context"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // Some costs are known only when the work is done, as the tokens of a language model. Gateways ask with
@@ -14,77 +11,79 @@ import (
 // wire a charge looks like any request with many hits. The looks tell the difference: if a rule has one for
 // each charge, the hits that requests state are already spent. They are charged whatever the bucket holds.
 // The answer is a denial if they were more than what was left, in case nothing was spent yet.
+// looks.go counts the looks and charges of the whole region.
 //
 // Other gateways state the size of a request before its work, and for an empty one that is 0, too. There
 // denied requests must take nothing. Their zeros are few, and `settle: false` is for rules where they are not.
+//
+// Some gateways ask with a cost of 1 before, and never look. Their rules have to say so: see denied_costs.go.
 
-// looksLast is how long a rule stays looked at. It is longer than the work after a look.
-const looksLast = time.Hour
-
-// looks has the rules that were looked at, by ID.
-type looks struct{ rules sync.Map }
-
-// looked counts the looks at a rule and its charges since the first look. Other agents see some of both, so
-// half as many looks as charges are enough.
-type looked struct {
-	looks, charges atomic.Int64
-	last           atomic.Int64 // time of the last look
+// statesCost reports whether the request says what descriptor i costs, and that is more than nothing.
+func (r *Request) statesCost(i int) bool {
+	d := &r.Descriptors[i]
+	return !d.Refund && (d.Hits != nil && *d.Hits > 0 || d.Hits == nil && r.Hits > 0)
 }
 
-// remembered is about how many looks and charges are remembered, so that a gateway can change its ways.
-const remembered = 1000
-
-func (l *looks) saw(r *rules.Rule, now time.Duration) {
-	at, ok := l.rules.Load(r.ID)
-	if !ok {
-		at, _ = l.rules.LoadOrStore(r.ID, &looked{})
-	}
-	k := at.(*looked)
-	k.last.Store(int64(now))
-	if k.looks.Load() < remembered {
-		k.looks.Add(1)
-	}
+// looksAt reports whether descriptor i of the request is a look.
+func (r *Request) looksAt(i int) bool {
+	d := &r.Descriptors[i]
+	return !d.Refund && d.Hits != nil && *d.Hits == 0
 }
 
-// spent counts a charge, and reports whether its cost is already spent.
-func (l *looks) spent(r *rules.Rule, now time.Duration) bool {
-	at, ok := l.rules.Load(r.ID)
-	if !ok {
-		return false
-	}
-	k := at.(*looked)
-	looks, charges := k.looks.Load(), k.charges.Add(1)
-	if charges >= remembered && k.charges.CompareAndSwap(charges, charges/2) {
-		k.looks.Add(-looks / 2)
-	}
-	return 2*looks >= charges && now-time.Duration(k.last.Load()) < looksLast
-}
-
-// markSpent marks the counts of a request whose costs are already spent.
+// markSpent marks the counts of a request whose costs are already spent, as far as this agent knows.
 func (p *plan) markSpent(l *looks, req *Request) {
 	for i := range p.descriptors {
-		d, hits := &p.descriptors[i], req.Descriptors[i].Hits
-		switch {
-		case d.count < 0 || req.Descriptors[i].Refund:
-		case hits != nil && *hits == 0:
-			l.saw(d.rule, p.now)
-		case hits != nil || req.Hits > 0:
+		switch d := &p.descriptors[i]; {
+		case d.count < 0:
+		case req.looksAt(i):
+			l.at(d.rule).look(p.now)
+		case req.statesCost(i):
 			c := &p.counts[d.count]
-			c.spent = l.spent(d.rule, p.now) || c.spent
+			c.spent = l.charge(d.rule, p.now) || c.spent
 		}
 	}
 }
 
-// owe lets a bucket owe what is already spent, and lets a look see it. max_debt of the rule bounds the
-// debt. A sliding window has no debts, so it charges what is free.
-func (it *item) owe(spent bool) {
-	if it.ask.Settle = it.ask.Settle || spent; it.ask.Debt > 0 {
+// dependsOnLooks reports whether looks decide what a denial does to a count. They do not if its limits have `settle`.
+func (p *plan) dependsOnLooks(c *count) bool {
+	l := p.items[c.first].limit
+	return c.n > 1 || !l.Settle && !l.AsksFirst
+}
+
+// shareLooks tells the other agents of the looks of a request, if they need them. This comes before the answer, so that
+// they know when the charge comes.
+func (e *Enforcer) shareLooks(ctx context.Context, t *task) {
+	if e.looks.store == nil || !t.req.LooksFirst || e.local.down.Load() {
 		return
 	}
-	switch {
-	case it.limit.Window == 0:
-		it.ask.Debt = it.limit.MostDebt()
-	case !spent:
+	for i := range t.p.descriptors {
+		if d := &t.p.descriptors[i]; d.count >= 0 && t.req.looksAt(i) && t.p.dependsOnLooks(&t.p.counts[d.count]) {
+			e.looks.publish(ctx, d.rule, t.now, e.agents())
+		}
+	}
+}
+
+// learnSpent marks the costs of a request that were denied, and that the looks at other agents show to be spent.
+func (e *Enforcer) learnSpent(ctx context.Context, t *task) {
+	if e.looks.store == nil || !t.req.LooksFirst || e.local.down.Load() {
+		return
+	}
+	for i := range t.p.descriptors {
+		d := &t.p.descriptors[i]
+		if d.count < 0 || d.rule.Shadow != t.shadow || !t.req.statesCost(i) {
+			continue
+		}
+		if c := &t.p.counts[d.count]; !c.charged && !c.countsDenied(t.p.items[c.first].limit) && t.p.dependsOnLooks(c) {
+			c.spent = c.spent || e.looks.spentInRegion(ctx, d.rule, t.now)
+		}
+	}
+}
+
+// owe lets a bucket owe what is already spent, and lets a look see it. A sliding window has no debts, so it charges
+// what is free.
+func (it *item) owe(spent bool) {
+	it.ask.Settle, it.ask.Debt = it.ask.Settle || spent, it.limit.SpentDebt()
+	if it.limit.Window > 0 && !spent {
 		it.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}
 }

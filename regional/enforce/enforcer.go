@@ -16,7 +16,7 @@ import (
 
 // Config sets up an Enforcer. Store is required.
 type Config struct {
-	Store  Store
+	Store  Store  // should be a TallyStore if the region has several agents
 	Demand Demand // may be nil
 	// Leases lets requests wait for a larger lease of their key. If it is nil, no request waits.
 	Leases Leases
@@ -132,6 +132,8 @@ func New(cfg Config) *Enforcer {
 		cold:       newCold(cfg.MaxWaiting),
 		refreshing: make(chan struct{}, 1),
 	}
+	e.looks.store, _ = cfg.Store.(TallyStore)
+	e.looks.failed = cfg.Failed
 	if cfg.Copies {
 		e.copies, e.repeats = &copies{Store: cfg.Store}, newRepeats()
 		e.cfg.Store = e.copies
@@ -258,9 +260,7 @@ func (e *Enforcer) run(ctx context.Context, t *task, into *Decision) (w *Wait, e
 		return e.waitOrDecideAway(ctx, t, into), nil
 	}
 	if !t.shadow {
-		if !t.p.over() { // else it is denied whatever the store would say
-			err = e.take(ctx, t)
-		}
+		err = e.takeOrCount(ctx, t)
 		if t.p.paused && err == nil {
 			if w = e.wait(t); w != nil {
 				e.observe(t, true)
@@ -289,6 +289,7 @@ func (e *Enforcer) run(ctx context.Context, t *task, into *Decision) (w *Wait, e
 			return w, nil
 		}
 	}
+	e.shareLooks(ctx, t)
 	e.answer(t.s, t.p, &t.req, into)
 	if into.Prefetched {
 		e.repeats.keep(t)
@@ -321,7 +322,7 @@ func (e *Enforcer) denied(ctx context.Context, t *task) (*Wait, error) {
 // the decision. An error here does not fail the request. The tokens may have been charged, so do not
 // try again.
 func (e *Enforcer) countShadows(ctx context.Context, t *task) *Wait {
-	if err := e.take(ctx, t); err != nil {
+	if err := e.takeOrCount(ctx, t); err != nil {
 		e.cfg.Failed(err)
 		t.p.retained = true
 		return nil
@@ -357,6 +358,16 @@ func (e *Enforcer) rules(req *Request) (*snapshot, error) {
 // errOwing sends a request to the fallback although the store may be back: tokens for its key were
 // admitted while the store was away, and are not charged yet. The record still shows them.
 var errOwing = errors.New("local debt is not settled yet")
+
+// takeOrCount is take, and then charges the costs that count although they were denied.
+func (e *Enforcer) takeOrCount(ctx context.Context, t *task) error {
+	if t.shadow || !t.p.over() { // else it is denied whatever the store would say
+		if err := e.take(ctx, t); err != nil {
+			return err
+		}
+	}
+	return e.countDenied(ctx, t)
+}
 
 // take asks the store for the shadow rules or for the others. If some of them deny and the request
 // can pass without them, it asks again for the rest. Only the last call charges anything.

@@ -84,7 +84,8 @@ type item struct {
 	window         rules.Window // the fixed window, if the limit has one; left is the rest of its time
 	left           quota.Micros
 	ask            bucket.Ask
-	copied         copied // the copies of its bucket
+	wholeCost      quota.Tokens // not 0 if ask has only the rest of the cost: see denied_costs.go
+	copied         copied       // the copies of its bucket
 	asked          bool
 	over           bool
 	waited         bool          // it was over when the request began to wait

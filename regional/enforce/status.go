@@ -12,6 +12,7 @@ import (
 
 // answer turns a finished plan into the answer to its request. It uses the memory of into.
 func (e *Enforcer) answer(s *snapshot, p *plan, req *Request, into *Decision) {
+	p.restoreCosts()
 	if req.LooksFirst {
 		p.denyOverdrawn()
 	}

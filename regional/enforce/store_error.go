@@ -52,5 +52,6 @@ func (e *Enforcer) decideAway(t *task, into *Decision) {
 		t.p.notAsked, t.p.outOfTime = notAsked, outOfTime
 	}
 	e.degrade(t.now, t.p)
+	e.local.countDenied(t.now, t.p, e.agents())
 	e.answer(t.s, t.p, &t.req, into)
 }

@@ -32,6 +32,7 @@ type Store struct {
 	swept    quota.Micros
 	replaced string // the incarnation that ended because the clock went back
 	stopped  atomic.Bool
+	tallies  map[string]tally // by the ID of the rule
 }
 
 func clock() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
@@ -42,7 +43,7 @@ const sweepEvery = 10 * quota.Second
 // New returns an empty store. The coordinator says whether it is the region's first. If the region
 // had another one before, buckets start empty.
 func New() *Store {
-	s := &Store{bucket: bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter)), swept: clock()}
+	s := &Store{bucket: bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter)), swept: clock(), tallies: map[string]tally{}}
 	s.bucket.Incarnate(s.swept, newIncarnation())
 	return s
 }
@@ -76,6 +77,7 @@ func (s *Store) Empty() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.replaced, s.bucket = s.bucket.State(s.swept).Incarnation, New().bucket
+	clear(s.tallies)
 }
 
 // answers returns an error if the store does not answer.
@@ -115,6 +117,7 @@ func (s *Store) now() quota.Micros {
 	if now-s.swept >= sweepEvery {
 		s.swept = now
 		s.bucket.Sweep(now)
+		s.sweepTallies(now)
 	}
 	return now
 }

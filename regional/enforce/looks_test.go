@@ -1,0 +1,150 @@
+package enforce
+
+import (
+	"context"
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+// tallies is a region with several agents, whose store has tallies.
+type tallies struct {
+	*world
+	agents []*Enforcer
+	sums   map[string]Tally
+	last   map[string]time.Duration
+	calls  int
+	broken error
+}
+
+func newTallies(t *testing.T, doc string, agents int) *tallies {
+	r := &tallies{world: newWorld(t, doc), sums: map[string]Tally{}, last: map[string]time.Duration{}}
+	for range agents {
+		e := New(Config{Store: r, Wall: r.wall, Copies: true})
+		e.Adopt(r.e.Adoption())
+		e.SetView(View{Region: r.store.State(r.time()).Region, Now: r.time(), At: r.now, Agents: agents})
+		r.agents = append(r.agents, e)
+	}
+	return r
+}
+
+func (r *tallies) AddTally(_ context.Context, rule string, more Tally) (Tally, time.Duration, error) {
+	if r.calls++; r.broken != nil {
+		return Tally{}, 0, r.broken
+	}
+	if r.now-r.last[rule] >= TallyLife {
+		delete(r.sums, rule)
+	}
+	if more.Looks > 0 {
+		r.last[rule] = r.now
+	} else if r.sums[rule].Looks == 0 {
+		return Tally{}, 0, nil
+	}
+	r.sums[rule] = r.sums[rule].Add(more)
+	return r.sums[rule], r.now - r.last[rule], nil
+}
+
+// ask asks an agent as Envoy does, 50 µs after the last request.
+func (r *tallies) ask(agent int, ds ...Descriptor) (admitted bool) {
+	r.now += 50 * time.Microsecond
+	r.e = r.agents[agent]
+	return !r.gateway(0, ds...).Over
+}
+
+// answers returns how many of some requests pass if each is looked at, and then charged.
+func (r *tallies) answers(n int, entries string, cost uint64, looks, charges func() int) (admitted int) {
+	for range n {
+		if r.ask(looks(), d(entries, 0)) {
+			admitted++
+			r.ask(charges(), d(entries, cost))
+		}
+	}
+	return admitted
+}
+
+func agent(i int) func() int { return func() int { return i } }
+
+// The limits are 1000 an hour.
+func TestLooksAtOneAgentAndChargesAtAnother(t *testing.T) {
+	for cost, want := range map[uint64]int{300: 4, 5000: 1} {
+		for _, key := range []string{"team", "window", "log"} {
+			r := newTallies(t, afterwardsRules, 2)
+			if have := r.answers(200, key+"=a", cost, agent(0), agent(1)); have != want {
+				t.Errorf("%s, answers of %d: have %d admitted, want %d", key, cost, have, want)
+			}
+		}
+	}
+}
+
+// Whoever gets which call, and however fast they come, no charge is lost.
+func TestLooksHoldForTheRegion(t *testing.T) {
+	for seed := range uint64(6) {
+		random, agents := rand.New(rand.NewPCG(seed, 0)), 2+int(seed)
+		r := newTallies(t, afterwardsRules, agents)
+		lookers := 1 + random.IntN(agents-1)
+		looks, charges := func() int { return random.IntN(lookers) }, func() int { return lookers + random.IntN(agents-lookers) }
+		const teams = 1000
+		for team := range teams {
+			if have := r.answers(5, "team="+time.Duration(team).String(), 300, looks, charges); have != 4 {
+				t.Fatalf("seed %d: team %d has got %d answers, want 4", seed, team, have)
+			}
+		}
+		if r.calls > teams/2 {
+			t.Errorf("seed %d: %d calls for %d looks", seed, r.calls, 5*teams)
+		}
+	}
+}
+
+func TestOrdinaryRequestsNeedNoTally(t *testing.T) {
+	r := newTallies(t, afterwardsRules, 2)
+	for range 2000 {
+		r.ask(0, d("team=without a cost"))
+		r.ask(1, d("asks=a", 0))
+		r.ask(1, d("asks=a", 600))
+	}
+	for range 100 {
+		r.ask(1, d("team=admitted", 10))
+	}
+	if r.calls != 0 {
+		t.Errorf("have %d calls, want none", r.calls)
+	}
+	for range time.Second / (50 * time.Microsecond) {
+		r.ask(1, d("team=admitted", 10))
+	}
+	if level := r.tokens("team=admitted"); r.calls != 10 || level < 0 {
+		t.Errorf("a second of denials has cost %d calls and left %d tokens, want 10 calls and no debt", r.calls, level)
+	}
+}
+
+func TestFewLooksInTheRegionAreNone(t *testing.T) {
+	r := newTallies(t, afterwardsRules, 2)
+	for i := range 1000 {
+		size := uint64(min(i%50, 1)) // one upload in 50 is empty, and they all come to the first agent
+		r.ask(i%2, d("team=small", size))
+	}
+	if r.ask(1, d("team=large", 1001)) || !r.ask(1, d("team=large", 1000)) {
+		t.Error("a denied upload has taken tokens")
+	}
+}
+
+func TestLooksAtAnotherAgentGetOld(t *testing.T) {
+	r := newTallies(t, afterwardsRules, 2)
+	r.answers(50, "team=a", 300, agent(0), agent(1))
+	r.now += TallyLife
+	r.connect(1)
+	if r.ask(1, d("team=b", 1001)) || !r.ask(1, d("team=b", 1000)) {
+		t.Error("a denied request has taken tokens")
+	}
+}
+
+func TestAnAgentKnowsItsOwnLooksWithoutTallies(t *testing.T) {
+	r := newTallies(t, afterwardsRules, 2)
+	r.broken = ErrStoreDown
+	if have := r.answers(200, "team=a", 300, agent(0), agent(0)); have != 4 || r.calls != 1 {
+		t.Errorf("have %d admitted and %d calls, want 4 and 1", have, r.calls)
+	}
+	r.broken, r.now = nil, r.now+publishEvery
+	if have := r.answers(200, "team=b", 300, agent(0), agent(1)); have != 4 {
+		t.Errorf("afterwards: have %d admitted, want 4", have)
+	}
+}
