@@ -29,6 +29,8 @@ type agent struct {
 	// keeps makes the agent apply no assignment that makes a lease smaller. It collects them in kept.
 	keeps bool
 	kept  []quota.Assignment
+	// old makes the agent name no protocol number, as those of release 0.1.0.
+	old bool
 
 	mu       sync.Mutex
 	req      quota.SyncRequest // what the next request says
@@ -122,7 +124,11 @@ func (a *agent) attempt(usage []quota.Usage) error {
 	req.Session, req.Usage = a.session, usage
 	a.mu.Unlock()
 	sent := time.Now()
-	if err := a.stream.Send(quoratev1.FromRequest(req)); err != nil && !errors.Is(err, io.EOF) {
+	m := quoratev1.FromRequest(req)
+	if a.old {
+		m.Protocol = 0
+	}
+	if err := a.stream.Send(m); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
 	timeout := time.NewTimer(a.timing.Answer)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/fsm"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rpc"
 )
@@ -44,7 +45,7 @@ func New(cfg Config) (*Node, error) {
 	n.metrics = newMetrics(n.cfg.Registerer, n)
 	server := rpc.Config{
 		AnswerTimeout: n.cfg.Timing.Answer * 3 / 4, Reflection: n.cfg.Reflection, TLS: n.cfg.ServerTLS, AnonymousTLS: n.cfg.GRPCTLS,
-		Logger: n.log, Registerer: n.cfg.Registerer,
+		Versions: versions{n}, Logger: n.log, Registerer: n.cfg.Registerer,
 	}
 	if n.cfg.Rules != nil {
 		n.rules = newRuleSync(n)
@@ -185,6 +186,7 @@ func (n *Node) raftConfig() raftnode.Config {
 		InitialCluster: servers, Founding: n.cfg.foundingText(), Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
 		ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS, Dial: n.cfg.DialRaft, Listen: n.cfg.Listen,
 		FSM: n.fsm, Cluster: n.cluster, Logger: n.log,
+		Protocol: uint32(quota.NewestVersion), Version: func() uint32 { return uint32(versions{n}.Cluster()) },
 	})
 }
 

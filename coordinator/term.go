@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -137,6 +138,9 @@ func (t *term) commit(ctx context.Context, ops []ledger.Op) (res ledger.Result, 
 	m.proposals.WithLabelValues(outcomeApplied).Inc()
 	m.commitSeconds.Observe(time.Since(started).Seconds())
 	m.operations(res.Errs)
+	if slices.ContainsFunc(ops, func(op ledger.Op) bool { _, is := op.(ledger.Upgrade); return is }) {
+		t.node.checkRules() // the source may give other rules at the new version
+	}
 	return res, nil
 }
 

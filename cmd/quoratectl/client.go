@@ -24,6 +24,8 @@ var (
 	errNoEndpoints = errors.New("no endpoint to ask")
 	errNoLeader    = errors.New("the cluster has no leader at the moment")
 	errFollower    = errors.New("it does not lead") // and has said who does
+
+	errUnknownRequest = errors.New("the server does not know this request")
 )
 
 // maxMessage bounds the bytes of a message. A list of many leases is large.
@@ -44,6 +46,13 @@ type adminCall[Q, A any] = func(quoratev1.AdminClient, context.Context, Q, ...gr
 // ask calls the leader. It tries one endpoint after the other, and a follower says where the leader
 // is. If there is no leader, it tries again until the timeout.
 func ask[Q, A any](ctx context.Context, t *tool, e effect, call adminCall[Q, A], q Q) (A, error) {
+	return askService(ctx, t, e, quoratev1.NewAdminClient, call, q)
+}
+
+// askService is ask for a method of any service.
+func askService[C, Q, A any](
+	ctx context.Context, t *tool, e effect, client func(grpc.ClientConnInterface) C, call func(C, context.Context, Q, ...grpc.CallOption) (A, error), q Q,
+) (A, error) {
 	ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(ctx, quoratev1.UserHeader, userAndHost()), t.Timeout)
 	defer cancel()
 	var none A
@@ -76,7 +85,7 @@ func ask[Q, A any](ctx context.Context, t *tool, e effect, call adminCall[Q, A],
 		if e == reads && len(t.Endpoints) > 1 {
 			attempt, done = context.WithTimeout(ctx, max(share, t.Timeout/2))
 		}
-		answer, err := call(quoratev1.NewAdminClient(conn), attempt, q)
+		answer, err := call(client(conn), attempt, q)
 		done()
 		_ = conn.Close() // an error does not matter after the answer
 		if err == nil {
@@ -227,7 +236,7 @@ func refusal(err error) error {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return cli.Fail(cli.NotPermitted, text, "")
 	case codes.Unimplemented:
-		return cli.Fail(cli.Unavailable, errors.New("the server does not know this request"), "Is it a coordinator, and of this version?")
+		return cli.Fail(cli.Unavailable, errUnknownRequest, "Is it a coordinator, and of this version?")
 	}
 	return cli.Fail(cli.Unavailable, fmt.Errorf("server error (%s): %w", s.Code(), text), "")
 }

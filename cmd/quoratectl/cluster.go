@@ -24,8 +24,8 @@ import (
 )
 
 func (t *tool) clusterCommand() *cobra.Command {
-	return cli.Group("cluster", "Look at the coordinators, add and remove them",
-		t.clusterStatus(), t.clusterAdd(), t.clusterReplace(), t.clusterRemove(), t.clusterStepDown(), t.clusterBackup())
+	return cli.Group("cluster", "Look at the coordinators, add, remove and upgrade them",
+		t.clusterStatus(), t.clusterAdd(), t.clusterReplace(), t.clusterRemove(), t.clusterStepDown(), t.clusterBackup(), t.clusterUpgrade())
 }
 
 // node is the status of one endpoint. Scripts depend on the JSON names.
@@ -46,6 +46,10 @@ type node struct {
 	Accounts      int64    `json:"accounts"`
 	Version       string   `json:"version"`
 	Members       []member `json:"members"`
+	// ClusterVersion is the version of the cluster as the node has it, and Protocol the newest one that the node
+	// knows. Both are 0 if it does not answer.
+	ClusterVersion uint32 `json:"cluster_version"`
+	Protocol       uint32 `json:"protocol"`
 	// Waiting are the nodes that ask this leader to be admitted.
 	Waiting []waiting `json:"waiting"`
 	// Missing are the nodes without which a new cluster does not start.
@@ -82,6 +86,7 @@ type clusterStatus struct {
 	// without a leader.
 	FailureTolerance int    `json:"failure_tolerance"`
 	Nodes            []node `json:"nodes"`
+	clusterVersion
 }
 
 func (t *tool) clusterStatus() *cobra.Command {
@@ -168,6 +173,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) node {
 	n.Node, n.Cluster, n.Role, n.Leader, n.LeaderAddress = a.GetNode(), a.GetCluster(), a.GetRole(), a.GetLeader(), a.GetLeaderAddress()
 	n.Term, n.AppliedIndex, n.CommitIndex = a.GetTerm(), a.GetAppliedIndex(), a.GetCommitIndex()
 	n.StateHash, n.Accounts, n.Version = a.GetStateHash(), a.GetAccounts(), a.GetVersion()
+	n.ClusterVersion, n.Protocol = max(a.GetClusterVersion(), 1), max(a.GetProtocol(), 1)
 	if a.WorstHeadroomMicrotokens != nil {
 		h := tokens(a.GetWorstHeadroomMicrotokens())
 		n.WorstHeadroom = &h
@@ -184,7 +190,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) node {
 
 // judge compares the answers of the nodes and lists the problems.
 func judge(nodes []node) clusterStatus {
-	s := clusterStatus{Problems: []string{}, Nodes: nodes}
+	s := clusterStatus{Problems: []string{}, Nodes: nodes, clusterVersion: versionOf(nodes)}
 	bad := func(format string, args ...any) { s.Problems = append(s.Problems, fmt.Sprintf(format, args...)) }
 	var newest *node // the reachable node in the highest term
 	clusters, hashes := map[string]bool{}, map[uint64]map[string]bool{}
@@ -319,6 +325,9 @@ func (s clusterStatus) draw(w io.Writer) error {
 	header := []string{"ENDPOINT", "NODE", "ROLE", "READY", "TERM", "APPLIED", "STATE", "ACCOUNTS", "HEADROOM", "VERSION"}
 	if err := output.Columns(w, header, rows); err != nil {
 		return err
+	}
+	if s.ClusterVersion > 0 {
+		fmt.Fprintf(w, "\ncluster %s", s.describe())
 	}
 	if s.Healthy {
 		_, err := fmt.Fprintf(w, "\nhealthy: leader %s, %s, %s more may fail\n", s.Leader, plural(s.Voters, "voter"), strconv.Itoa(s.FailureTolerance))

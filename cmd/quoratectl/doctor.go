@@ -75,6 +75,9 @@ func (t *tool) examine(ctx context.Context) []check {
 			"Start the missing nodes, or look at their logs"),
 		checkTolerance(s), checkVersions(s.Nodes),
 	}
+	if s.ClusterVersion > 0 {
+		all = append(all, result("cluster", s.describe(), nil, ""))
+	}
 	regions, err := ask(ctx, t, reads, quoratev1.AdminClient.ListRegions, &quoratev1.ListRegionsRequest{})
 	if err != nil {
 		all = append(all, result("regions", "", []string{"unknown yet: " + err.Error()}, "Repair the coordinators first"))

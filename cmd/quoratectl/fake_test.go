@@ -29,21 +29,22 @@ type fakeCluster struct {
 	starting bool   // all nodes are
 	hanging  map[string]bool
 	// refuse, when set, is what every call but NodeStatus gets.
-	refuse  error
-	broken  bool // the nodes disagree and have seen the bound broken
-	version uint64
-	sources []*quoratev1.Source
-	edits   []*quoratev1.Edit
-	past    map[uint64][]*quoratev1.Source // the documents of each version
-	drains  int                            // so many readers of the regions find that eu is not drained yet, and one less
-	lags    int                            // how often GetRules says that eu is missing
-	removed string                         // a region
-	rivals  int                            // so many readers of the rules find that somebody edits them right afterwards
-	nodes   map[string]*fakeNode
-	limits  []*quoratev1.TemporaryLimit
-	members []*quoratev1.Member
-	waiting []*quoratev1.WaitingNode
-	stop    chan struct{} // closed at the end, for calls that hang
+	refuse   error
+	broken   bool // the nodes disagree and have seen the bound broken
+	version  uint64
+	sources  []*quoratev1.Source
+	edits    []*quoratev1.Edit
+	past     map[uint64][]*quoratev1.Source // the documents of each version
+	drains   int                            // so many readers of the regions find that eu is not drained yet, and one less
+	lags     int                            // how often GetRules says that eu is missing
+	removed  string                         // a region
+	rivals   int                            // so many readers of the rules find that somebody edits them right afterwards
+	nodes    map[string]*fakeNode
+	limits   []*quoratev1.TemporaryLimit
+	members  []*quoratev1.Member
+	waiting  []*quoratev1.WaitingNode
+	versions fakeVersions
+	stop     chan struct{} // closed at the end, for calls that hang
 }
 
 type fakeNode struct {
@@ -74,7 +75,7 @@ func startCluster() (*fakeCluster, error) {
 			{ConfigVersion: 9, Time: "2026-12-02T10:00:00Z", Who: "bob@laptop", Change: "region eu: weight 2"},
 		},
 	}
-	c.limits = firstLimits()
+	c.limits, c.versions.cluster = firstLimits(), 1
 	c.past = map[uint64][]*quoratev1.Source{3: c.sources}
 	// Each cluster has an address of its own, so that nobody takes the port of a node that has stopped.
 	// All addresses have the same length, because columns of golden tables depend on it.
@@ -87,6 +88,7 @@ func startCluster() (*fakeCluster, error) {
 		}
 		n := &fakeNode{cluster: c, name: name, address: l.Addr().String(), server: grpc.NewServer(grpc.MaxRecvMsgSize(16 << 20))} // as the coordinator's
 		quoratev1.RegisterAdminServer(n.server, n)
+		quoratev1.RegisterClusterServer(n.server, fakeUpgrades{node: n})
 		c.nodes[name] = n
 		c.members = append(c.members, &quoratev1.Member{Id: name + "/D1", Node: name, RaftAddress: name + ":7601", Voter: true, Answers: true})
 		go n.server.Serve(l) //nolint:errcheck // ends with close
@@ -144,6 +146,8 @@ func (c *fakeCluster) set(word string, args ...string) error {
 		var err error
 		c.drains, err = strconv.Atoi(args[0])
 		return err
+	case word == "old": // these nodes, or the agent e1, know only version 1
+		c.versions.old = args
 	case word == "break":
 		c.broken = true
 	case word == "refuse" && len(args) == 2:
@@ -394,6 +398,9 @@ func (n *fakeNode) NodeStatus(ctx context.Context, _ *quoratev1.NodeStatusReques
 	a := &quoratev1.NodeStatusResponse{
 		Node: n.name, Cluster: "c1", Role: "follower", Leader: c.leader, Term: 4, AppliedIndex: 120, CommitIndex: 120,
 		StateHash: "00c0ffee00c0ffee", Version: "v0.1.0", Ready: c.leader != "", Accounts: 1,
+	}
+	if !slices.Contains(c.versions.old, n.name) {
+		a.ClusterVersion, a.Protocol = c.versions.cluster, 2
 	}
 	for _, m := range c.members {
 		a.Members = append(a.Members, &quoratev1.Member{Id: m.GetId(), Node: m.GetNode(), RaftAddress: m.GetRaftAddress(), Voter: true, Answers: c.leader == n.name && m.GetAnswers()})

@@ -101,7 +101,7 @@ func (n *Node) agree(m Server, purpose string) error {
 		return fmt.Errorf("%w: node %s has --initial-cluster %s, this node %s; give all nodes the same list", ErrMismatch, m.Node, h.Members, want)
 	}
 	if h.Founding != n.cfg.Founding {
-		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions and --restore",
+		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions, --restore and --cluster-version",
 			ErrMismatch, m.Node, h.Founding, n.cfg.Founding)
 	}
 	same, err := n.stream.directories.same(h.Node, h.Directory, purpose == purposeJoin)

@@ -49,6 +49,10 @@ type Config struct {
 	FSM raft.FSM
 	// Cluster returns the cluster id in the replicated state, "" if it has none yet.
 	Cluster func() string
+	// Protocol is the newest cluster version that this node knows, and Version returns the one in the replicated
+	// state. A node whose protocol is below the version takes no part. Zero and nil mean 1.
+	Protocol uint32
+	Version  func() uint32
 	// SnapshotThreshold is the number of entries after which a snapshot is taken. Default 4096.
 	SnapshotThreshold uint64
 	// SnapshotInterval is how often the node checks this. Default 1 min.
@@ -194,6 +198,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.Cluster == nil {
 		c.Cluster = func() string { return "" }
+	}
+	if c.Version == nil {
+		c.Version = func() uint32 { return 1 }
 	}
 	if c.Dial == nil {
 		c.Dial = net.DialTimeout

@@ -15,6 +15,8 @@ type hello struct {
 	Version int    `json:"v"`
 	Purpose string `json:"purpose,omitempty"` // of the dialer
 	Node    string `json:"node"`
+	// Protocol is the newest cluster version that the node knows. Absent means 1.
+	Protocol uint32 `json:"protocol,omitempty"`
 	// Directory is the id of the node's data directory, and Address is where others dial it.
 	Directory string `json:"directory,omitempty"`
 	Address   string `json:"address,omitempty"`

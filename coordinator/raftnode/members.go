@@ -53,9 +53,10 @@ type callers struct {
 }
 
 type caller struct {
-	id      raft.ServerID
-	address string
-	at      time.Time
+	id       raft.ServerID
+	address  string
+	at       time.Time
+	protocol uint32
 }
 
 func (c *callers) add(h hello) {
@@ -64,7 +65,7 @@ func (c *callers) add(h hello) {
 	if c.last == nil {
 		c.last = map[string]caller{}
 	}
-	c.last[h.Node] = caller{memberID(h.Node, h.Directory), h.Address, time.Now()}
+	c.last[h.Node] = caller{memberID(h.Node, h.Directory), h.Address, time.Now(), h.Protocol}
 }
 
 // all returns the nodes that still ask, sorted by name.
@@ -235,6 +236,9 @@ func (n *Node) Add(node string) error {
 	if i < 0 {
 		return fmt.Errorf("%w: no node %s asks to be admitted. Start it with an empty data directory and the raft addresses of this cluster in --initial-cluster",
 			ErrMember, node)
+	}
+	if why := n.cfg.tooOld(node, asking[i].protocol); why != "" {
+		return fmt.Errorf("%w: %s", ErrMember, why)
 	}
 	id, address := asking[i].id, asking[i].address
 	err := n.changeMembers(func(t time.Duration) raft.IndexFuture {

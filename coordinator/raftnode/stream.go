@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -142,9 +143,11 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		return c, err
 	}
 	mine := hello{Node: s.cfg.Node, Directory: s.directories.own, Cluster: s.cfg.Cluster(), Members: clusterText(s.cfg.InitialCluster), Founding: s.cfg.Founding}
+	mine.Protocol = s.cfg.Protocol
 	if mine.Refused = s.objection(h, mine, peer); mine.Refused == "" && h.Purpose != purposeRaft {
-		s.answer(h, &mine)
+		s.answer(h, &mine) // also for a node that is too old, so that Add can say why it is not admitted
 	}
+	mine.Refused = cmp.Or(mine.Refused, s.cfg.tooOld(h.Node, h.Protocol))
 	if mine.You == newcomer {
 		same, err := s.directories.same(h.Node, h.Directory, h.Purpose == purposeJoin)
 		if err != nil {
@@ -249,6 +252,7 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 		c = t
 	}
 	mine.Node, mine.Directory, mine.Address, mine.Cluster = s.cfg.Node, s.directories.own, s.cfg.Advertise, s.cfg.Cluster()
+	mine.Protocol = s.cfg.Protocol
 	if err := writeHello(c, mine); err != nil {
 		return fail(err)
 	}
@@ -258,6 +262,9 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 	}
 	if h.Refused != "" {
 		return fail(fmt.Errorf("%w: %s", ErrRefused, h.Refused))
+	}
+	if why := s.cfg.tooOld(h.Node, h.Protocol); why != "" && mine.Purpose == purposeRaft {
+		return fail(errors.New(why))
 	}
 	c.SetDeadline(time.Time{})
 	return c, h, nil

@@ -40,6 +40,9 @@ var callers = map[string][]identity.Role{
 	quoratev1.Admin_RemoveNode_FullMethodName:   operators,
 	quoratev1.Admin_StepDown_FullMethodName:     operators,
 
+	quoratev1.Cluster_Upgrade_FullMethodName:        operators,
+	quoratev1.Cluster_PreviewUpgrade_FullMethodName: readers,
+
 	quoratev1.Admin_SetLimit_FullMethodName:    support,
 	quoratev1.Admin_ResetLimit_FullMethodName:  support,
 	quoratev1.Admin_RemoveLimit_FullMethodName: support,

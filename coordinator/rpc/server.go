@@ -50,6 +50,9 @@ type Config struct {
 	// AnonymousTLS, in place of TLS, is for certificates that do not say who calls. Every client that
 	// it accepts may do everything.
 	AnonymousTLS *tls.Config
+	// Versions is needed to refuse agents that are too old, and for the Cluster service. Without it the cluster
+	// stays at the first version.
+	Versions Versions
 	// Rules names the source that the rules come from, "" if operators apply them.
 	Rules      string
 	Logger     *slog.Logger
@@ -110,6 +113,7 @@ func New(cfg Config, node Node) *Server {
 	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive))...)
 	quoratev1.RegisterLeaseServer(s.grpc, leaseService{Server: s})
 	quoratev1.RegisterAdminServer(s.grpc, adminService{Server: s})
+	quoratev1.RegisterClusterServer(s.grpc, clusterService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
 		reflection.Register(s.grpc)

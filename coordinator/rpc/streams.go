@@ -25,6 +25,10 @@ const (
 // agentID names an agent.
 type agentID struct{ region, agent string }
 
+func (a agentID) compare(b agentID) int {
+	return cmp.Or(cmp.Compare(a.region, b.region), cmp.Compare(a.agent, b.agent))
+}
+
 // streams are the open Sync streams.
 type streams struct {
 	mu   sync.Mutex
@@ -40,10 +44,11 @@ type stream struct {
 	id     agentID // known after the first request
 	region string  // that it counts for, "" if unknown
 	// refused says why the last sync was refused, empty if it was not.
-	refused string
-	expires time.Time // of the agent's certificate, zero without TLS
-	out     *outbox
-	cancel  context.CancelCauseFunc
+	refused  string
+	protocol quota.ClusterVersion // of the agent, known with id
+	expires  time.Time            // of the agent's certificate, zero without TLS
+	out      *outbox
+	cancel   context.CancelCauseFunc
 }
 
 func (s *streams) add(st *stream) {
@@ -68,10 +73,10 @@ func (s *streams) join(st *stream, region string) error {
 }
 
 // identify makes st the stream of an agent. An older stream of the same agent gets no more pushes.
-func (s *streams) identify(st *stream, id agentID) {
+func (s *streams) identify(st *stream, id agentID, protocol quota.ClusterVersion) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st.id = id
+	st.id, st.protocol = id, protocol
 	if s.open[st] { // not if the stream has ended meanwhile
 		s.byAgent[id] = st
 	}
@@ -88,8 +93,7 @@ func (s *streams) setRefused(st *stream, why string) {
 func (s *streams) list() (refused []*quoratev1.RefusedAgent, certificates []*quoratev1.AgentCertificate) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	byName := func(a, b agentID) int { return cmp.Or(cmp.Compare(a.region, b.region), cmp.Compare(a.agent, b.agent)) }
-	for _, id := range slices.SortedFunc(maps.Keys(s.byAgent), byName) {
+	for _, id := range slices.SortedFunc(maps.Keys(s.byAgent), agentID.compare) {
 		st := s.byAgent[id]
 		if st.refused != "" {
 			refused = append(refused, &quoratev1.RefusedAgent{Region: id.region, Agent: id.agent, Reason: st.refused})
@@ -99,6 +103,17 @@ func (s *streams) list() (refused []*quoratev1.RefusedAgent, certificates []*quo
 		}
 	}
 	return refused, certificates
+}
+
+// protocols returns the protocol numbers of all agents that are connected.
+func (s *streams) protocols() map[agentID]quota.ClusterVersion {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := make(map[agentID]quota.ClusterVersion, len(s.byAgent))
+	for id, st := range s.byAgent {
+		all[id] = st.protocol
+	}
+	return all
 }
 
 // remove removes a stream. It returns its agent, and whether the agent has no newer stream.

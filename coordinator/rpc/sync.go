@@ -116,6 +116,19 @@ func (l leaseService) serveRequests(ctx context.Context, rpc syncServer, st *str
 	}
 }
 
+// refuseOld answers an agent that does not know the cluster's version. It returns nil for a report. Agents of every
+// release log the message.
+func (l leaseService) refuseOld(st *stream, seq uint64, version quota.ClusterVersion) *quota.SyncResponse {
+	if seq == 0 {
+		return nil
+	}
+	why := fmt.Sprintf("the agent is too old: it knows cluster version %d, and the cluster has version %d. Start it with a newer release of quorate",
+		st.protocol, version)
+	l.streams.setRefused(st, why)
+	l.metrics.syncs.WithLabelValues("refused").Inc()
+	return &quota.SyncResponse{Seq: seq, Refusal: &quota.Refusal{Code: quota.RefusedTooOld, Message: why}}
+}
+
 // answer answers one request. If the leader has no answer in time, the answer is a refusal. Reports
 // (Seq 0) get none.
 func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncRequest) (*quota.SyncResponse, error) {
@@ -132,10 +145,13 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 		if err := l.streams.join(st, id.region); err != nil {
 			return nil, err
 		}
-		l.streams.identify(st, id)
+		l.streams.identify(st, id, quota.ClusterVersion(m.GetProtocol()).OrFirst())
 	} else if st.id != id {
 		return nil, fmt.Errorf("%w: the stream of agent %s of region %s carries a request of agent %s of region %s",
 			quoratev1.ErrMalformed, st.id.agent, st.id.region, req.Agent, req.Region)
+	}
+	if version := l.version(); st.protocol < version {
+		return l.refuseOld(st, req.Seq, version), nil
 	}
 	if len(req.Levels) > 0 {
 		l.looks.answer(id.region, req.Levels)

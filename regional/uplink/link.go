@@ -46,6 +46,8 @@ type link struct {
 type received struct {
 	at   lease.Clock
 	resp quota.SyncResponse
+	// protocol is the newest cluster version that the coordinator knows.
+	protocol quota.ClusterVersion
 }
 
 // redirect is a follower's answer: the leader is at to.
@@ -114,7 +116,7 @@ func (l *link) read() {
 		if err != nil {
 			err = fmt.Errorf("receive from %s: %w", l.endpoint, classify(err))
 		}
-		l.enqueue(received{l.now(), resp}, err)
+		l.enqueue(received{l.now(), resp, quota.ClusterVersion(m.GetProtocol()).OrFirst()}, err)
 		if err != nil {
 			return
 		}

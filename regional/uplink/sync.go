@@ -265,6 +265,7 @@ func (u *Uplink) send(l *link, req quota.SyncRequest) error {
 
 // answer lets the keeper judge one message and does what it allows.
 func (u *Uplink) answer(ctx context.Context, m received) error {
+	u.last.CoordinatorProtocol = m.protocol
 	e, err := u.keeper.Response(m.at, m.resp)
 	if e.Ahead != nil {
 		if err := u.cfg.Local.Ahead(*e.Ahead); err != nil {

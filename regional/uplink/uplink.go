@@ -143,6 +143,8 @@ type Status struct {
 	Problem     string          `json:"problem,omitempty"`
 	// UnknownRegion says that the coordinators did not know the region when they last answered.
 	UnknownRegion bool `json:"unknown_region,omitempty"`
+	// CoordinatorProtocol is the newest cluster version that the coordinator knew when it last answered.
+	CoordinatorProtocol quota.ClusterVersion `json:"coordinator_protocol,omitempty"`
 }
 
 // New returns a loop that is not running.

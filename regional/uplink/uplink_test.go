@@ -425,6 +425,9 @@ func TestRefusalIsToldToPeople(t *testing.T) {
 	if p := a.Status().Problem; p == "" {
 		t.Error("no problem in the status")
 	}
+	if have := a.Status().CoordinatorProtocol; have != quota.NewestVersion {
+		t.Errorf("have the coordinator's protocol %d, want %d", have, quota.NewestVersion)
+	}
 }
 
 func TestWrongPortIsToldToPeople(t *testing.T) {

@@ -22,7 +22,7 @@ const MaxKeyBytes = 64 << 10
 // epochs and versions are stored by scripts, so they stay below it like amounts.
 const maxExact = uint64(quota.MaxTokens)
 
-// FromRequest encodes r. Counts of r.Usage saturate at quota.MaxTokens: an
+// FromRequest encodes r, with the protocol number of this build. Counts of r.Usage saturate at quota.MaxTokens: an
 // absurd demand report must not cost the region the renewal it travels with.
 func FromRequest(r quota.SyncRequest) *SyncRequest {
 	m := &SyncRequest{
@@ -30,6 +30,7 @@ func FromRequest(r quota.SyncRequest) *SyncRequest {
 		Incarnation: &Incarnation{Id: r.Incarnation.ID, Replaces: r.Incarnation.Replaces},
 		Session:     uint64(r.Session), Drop: r.Drop, Config: r.Config, Leaving: r.Leaving,
 		Stored: r.Stored, StoreAway: r.StoreAway, Epoch: uint64(r.Epoch), AgeUs: r.Age.Microseconds(),
+		Protocol: uint32(quota.NewestVersion),
 	}
 	for _, u := range r.Usage {
 		m.Usage = append(m.Usage, FromUsage(u))
@@ -112,11 +113,11 @@ func toActivity(m *Activity) *quota.Activity {
 	return a
 }
 
-// FromResponse encodes r.
+// FromResponse encodes r, with the protocol number of this build.
 func FromResponse(r quota.SyncResponse) *SyncResponse {
 	m := &SyncResponse{
 		Seq: r.Seq, Cluster: r.Cluster, Session: uint64(r.Session), TtlUs: r.TTL.Microseconds(), TrustUs: r.Trust.Microseconds(), Receipt: r.Receipt,
-		First: r.First, Agents: int32(min(max(r.Agents, 0), math.MaxInt32)),
+		First: r.First, Agents: int32(min(max(r.Agents, 0), math.MaxInt32)), Protocol: uint32(quota.NewestVersion),
 	}
 	if r.Config != nil {
 		m.Config = FromConfig(*r.Config)

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// fakeVersions are the versions of a fakeCluster. All that is not old knows version 2.
+type fakeVersions struct {
+	cluster uint32
+	old     []string
+}
+
+type fakeUpgrades struct {
+	quoratev1.UnimplementedClusterServer
+	node *fakeNode
+}
+
+func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUpgradeRequest) (*quoratev1.UpgradeResponse, error) {
+	if err := f.node.lead(ctx); err != nil {
+		return nil, err
+	}
+	defer f.node.cluster.mu.Unlock()
+	v := f.node.cluster.versions
+	if slices.Contains(v.old, f.node.name) {
+		return nil, status.Error(codes.Unimplemented, "unknown service")
+	}
+	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 2}
+	if v.cluster == 1 {
+		a.Changes = []*quoratev1.VersionChange{{Version: 2, Text: "One thing changes."}, {Version: 2, Text: "So does another."}}
+	}
+	for _, name := range v.old {
+		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 1, Reason: "knows only version 1"}
+		if name == "e1" {
+			o.Kind, o.Region = "agent", "eu"
+		}
+		a.Obstacles = append(a.Obstacles, o)
+	}
+	return a, nil
+}
+
+func (f fakeUpgrades) Upgrade(ctx context.Context, q *quoratev1.UpgradeRequest) (*quoratev1.UpgradeResponse, error) {
+	a, err := f.PreviewUpgrade(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	f.node.cluster.mu.Lock()
+	defer f.node.cluster.mu.Unlock()
+	f.node.cluster.versions.cluster, a.Changed = q.GetVersion(), true
+	return a, nil
+}

@@ -1,0 +1,218 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/logging"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// upgrade is the result of `cluster upgrade`. Scripts depend on the JSON names.
+type upgrade struct {
+	From      uint32          `json:"from"`
+	To        uint32          `json:"to"`
+	Changed   bool            `json:"changed"`
+	DryRun    bool            `json:"dry_run"`
+	Changes   []versionChange `json:"changes"`
+	Obstacles []obstacle      `json:"obstacles"`
+}
+
+type versionChange struct {
+	Version uint32 `json:"version"`
+	Text    string `json:"text"`
+}
+
+// obstacle is a part of the cluster that does not know the new version, or cannot be asked.
+type obstacle struct {
+	Kind     string `json:"kind"` // coordinator, agent, region or leader
+	Name     string `json:"name"`
+	Region   string `json:"region"`   // of an agent
+	Protocol uint32 `json:"protocol"` // 0 if it is unknown
+	Reason   string `json:"reason"`
+}
+
+func toUpgrade(a *quoratev1.UpgradeResponse) upgrade {
+	u := upgrade{From: a.GetFrom(), To: a.GetTo(), Changed: a.GetChanged(), Changes: []versionChange{}, Obstacles: []obstacle{}}
+	for _, c := range a.GetChanges() {
+		u.Changes = append(u.Changes, versionChange{c.GetVersion(), c.GetText()})
+	}
+	for _, o := range a.GetObstacles() {
+		u.Obstacles = append(u.Obstacles, obstacle{o.GetKind(), o.GetName(), o.GetRegion(), o.GetProtocol(), o.GetReason()})
+	}
+	return u
+}
+
+type upgradeOptions struct {
+	to          uint32
+	yes, dryRun bool
+	message     string
+}
+
+func (t *tool) clusterUpgrade() *cobra.Command {
+	var o upgradeOptions
+	c := &cobra.Command{
+		Use: "upgrade", Short: "Raise the cluster's version, when all coordinators and agents run a newer release", Args: cobra.NoArgs,
+		Long: "A newer release behaves like the one before it until you raise the cluster's version. This command checks that all\n" +
+			"coordinators and the agents of all regions know the new version, lists what will change, and asks.\n\n" +
+			"A version cannot be lowered. Afterwards the cluster refuses coordinators and agents that do not know it.\n" +
+			"Exit code 1 means that the version was not raised, because something is in the way or the answer was no.",
+		Example: "  quoratectl cluster upgrade --dry-run\n  quoratectl cluster upgrade --yes",
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := t.load(); err != nil {
+				return err
+			}
+			u, err := t.upgrade(c, o)
+			if err != nil {
+				return err
+			}
+			u.DryRun = o.dryRun
+			if err := t.print(c, u, u.draw); err != nil {
+				return err
+			}
+			if len(u.Obstacles) > 0 {
+				return cli.Answer(cli.No)
+			}
+			return nil
+		},
+	}
+	c.Flags().Uint32Var(&o.to, "to", 0, "the version to go to (default: the newest that the leader knows)")
+	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "check and list what would change, and change nothing")
+	messageFlag(c, &o.message)
+	return c
+}
+
+func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (upgrade, error) {
+	u, err := t.previewUpgrade(c, o.to)
+	switch {
+	case errors.Is(err, errUnknownRequest):
+		return u, t.oldLeader(c.Context())
+	case err != nil:
+		return u, err
+	case o.to != 0 && o.to < u.From:
+		return u, cli.Usagef("--to %d: the cluster has version %d, and a version cannot be lowered", o.to, u.From)
+	case o.dryRun || u.From == u.To || len(u.Obstacles) > 0:
+		return u, nil
+	}
+	if !o.yes {
+		if err := u.confirm(c); err != nil {
+			return u, err
+		}
+	}
+	// The request names the version that was shown: another leader may know a later one.
+	a, err := askService(c.Context(), t, changes, quoratev1.NewClusterClient, quoratev1.ClusterClient.Upgrade,
+		&quoratev1.UpgradeRequest{Version: u.To, Message: o.message})
+	return toUpgrade(a), err
+}
+
+// maxNewLeader is how long previewUpgrade waits for a leader to know all agents.
+const maxNewLeader = 15 * time.Second
+
+func (t *tool) previewUpgrade(c *cobra.Command, to uint32) (upgrade, error) {
+	waiting, cancel := context.WithTimeout(c.Context(), maxNewLeader)
+	defer cancel()
+	for {
+		a, err := askService(c.Context(), t, reads, quoratev1.NewClusterClient, quoratev1.ClusterClient.PreviewUpgrade,
+			&quoratev1.PreviewUpgradeRequest{Version: to})
+		u := toUpgrade(a)
+		if !slices.ContainsFunc(u.Obstacles, func(o obstacle) bool { return o.Kind == "leader" }) || !sleep(waiting, 500*time.Millisecond) {
+			return u, err
+		}
+	}
+}
+
+// oldLeader names the coordinators that are too old to be asked for an upgrade.
+func (t *tool) oldLeader(ctx context.Context) error {
+	var old []string
+	for _, n := range t.askAll(ctx).Nodes {
+		if n.Protocol == 1 {
+			old = append(old, n.Node)
+		}
+	}
+	if len(old) == 0 {
+		return cli.Fail(cli.Unavailable, errUnknownRequest, "Are all --endpoints coordinators?")
+	}
+	return cli.Fail(cli.No, fmt.Errorf("nothing has changed; coordinators that know only cluster version 1: %s", strings.Join(old, ", ")),
+		"Start all coordinators and agents with a newer release first, one after the other.")
+}
+
+// confirm shows the changes and asks. Without a terminal it refuses.
+func (u upgrade) confirm(c *cobra.Command) error {
+	fmt.Fprint(c.ErrOrStderr(), u.list())
+	if !logging.Terminal(c.InOrStdin()) {
+		return cli.Fail(cli.No, errors.New("nothing has changed; an upgrade cannot be undone"), "If that is what you want, add --yes.")
+	}
+	fmt.Fprint(c.ErrOrStderr(), "This cannot be undone, and older releases cannot join the cluster afterwards.\nUpgrade? [y/N] ")
+	if !saysYes(c) {
+		return cli.Fail(cli.No, errors.New("nothing has changed"), "")
+	}
+	return nil
+}
+
+func (u upgrade) list() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "from cluster version %d to %d:\n", u.From, u.To)
+	for _, c := range u.Changes {
+		fmt.Fprintf(&b, "  - %s\n", c.Text)
+	}
+	return b.String()
+}
+
+func (u upgrade) draw(w io.Writer) error {
+	var b strings.Builder
+	switch {
+	case u.From == u.To:
+		fmt.Fprintf(&b, "cluster version %d: no change\n", u.From)
+	case u.Changed:
+		fmt.Fprintf(&b, "%scluster version %d: upgraded\n", u.list(), u.To)
+	case len(u.Obstacles) == 0:
+		fmt.Fprintf(&b, "%sall coordinators and agents know version %d; dry run, nothing has changed\n", u.list(), u.To)
+	default:
+		fmt.Fprintf(&b, "%snot possible yet, nothing has changed:\n", u.list())
+	}
+	for _, o := range u.Obstacles {
+		if o.Region != "" {
+			o.Name += " of region " + o.Region
+		}
+		fmt.Fprintf(&b, "  %s %s %s\n", o.Kind, o.Name, o.Reason)
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// clusterVersion is what `cluster status` and `doctor` say about the version. Scripts depend on the JSON names.
+type clusterVersion struct {
+	// ClusterVersion is 0 if no node with a cluster answers.
+	ClusterVersion uint32 `json:"cluster_version"`
+	// UpgradeTo is a later version that all nodes which answer know, 0 if there is none.
+	UpgradeTo uint32 `json:"upgrade_to"`
+}
+
+func versionOf(nodes []node) (v clusterVersion) {
+	var protocols []uint32
+	for _, n := range nodes {
+		if n.Cluster != "" {
+			v.ClusterVersion, protocols = max(v.ClusterVersion, n.ClusterVersion), append(protocols, n.Protocol)
+		}
+	}
+	if len(protocols) > 0 && slices.Min(protocols) > v.ClusterVersion {
+		v.UpgradeTo = slices.Min(protocols)
+	}
+	return v
+}
+
+func (v clusterVersion) describe() string {
+	if v.UpgradeTo == 0 {
+		return fmt.Sprintf("version %d", v.ClusterVersion)
+	}
+	return fmt.Sprintf("version %d, and %d is available: see quoratectl cluster upgrade --dry-run", v.ClusterVersion, v.UpgradeTo)
+}

@@ -1,0 +1,135 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// Versions is what a Server needs to know about the cluster version. Its methods are called concurrently.
+type Versions interface {
+	// Cluster returns the version in this node's state. It is called for every message of an agent.
+	Cluster() quota.ClusterVersion
+	// Members asks all members for their protocol numbers, and returns them by Member.ID. A member that does
+	// not answer is missing. Only a leader is asked this.
+	Members() map[string]uint32
+}
+
+// version returns the cluster version as far as this node knows.
+func (s *Server) version() quota.ClusterVersion {
+	if s.cfg.Versions == nil {
+		return quota.FirstVersion
+	}
+	return s.cfg.Versions.Cluster()
+}
+
+// ticksToFind is how long all agents need to find a new leader, in Timing.Tick.
+const ticksToFind = 5
+
+type clusterService struct {
+	quoratev1.UnimplementedClusterServer
+	*Server
+}
+
+// PreviewUpgrade implements quoratev1.ClusterServer.
+func (c clusterService) PreviewUpgrade(ctx context.Context, req *quoratev1.PreviewUpgradeRequest) (*quoratev1.UpgradeResponse, error) {
+	return c.preview(ctx, req.GetVersion())
+}
+
+// Upgrade implements quoratev1.ClusterServer.
+func (c clusterService) Upgrade(ctx context.Context, req *quoratev1.UpgradeRequest) (*quoratev1.UpgradeResponse, error) {
+	resp, err := c.preview(ctx, req.GetVersion())
+	if err != nil || resp.GetFrom() == resp.GetTo() || len(resp.GetObstacles()) > 0 {
+		return resp, err
+	}
+	change := fmt.Sprintf("cluster version %d → %d", resp.GetFrom(), resp.GetTo())
+	origin, err := c.origin(ctx, change, req.GetMessage())
+	if err == nil {
+		err = c.node.Edit(ctx, ledger.Upgrade{Version: quota.ClusterVersion(resp.GetTo()), Origin: origin}, func(View, ledger.Result) { resp.Changed = true })
+	}
+	err = c.toStatus(err)
+	c.logChange(ctx, change, "done", err)
+	return resp, err
+}
+
+// preview returns what an upgrade would change, and what is in its way.
+func (c clusterService) preview(ctx context.Context, wanted uint32) (*quoratev1.UpgradeResponse, error) {
+	if c.cfg.Versions == nil {
+		return nil, status.Error(codes.Unimplemented, "this coordinator cannot raise the cluster version")
+	}
+	to := cmp.Or(quota.ClusterVersion(wanted), quota.NewestVersion)
+	if to > quota.NewestVersion {
+		return nil, status.Errorf(codes.FailedPrecondition, "the leader knows cluster version %d, and not %d: start all coordinators with a newer release of quorate",
+			quota.NewestVersion, to)
+	}
+	var from quota.ClusterVersion
+	var agents []*quoratev1.UpgradeObstacle
+	if err := c.node.Read(ctx, func(v View) { from, agents = v.Ledger.Version(), agentObstacles(v, c.streams.protocols(), to) }); err != nil {
+		return nil, c.toStatus(err)
+	}
+	resp := &quoratev1.UpgradeResponse{From: uint32(from), To: uint32(max(from, to))}
+	if from >= to {
+		return resp, nil
+	}
+	for v := from + 1; v <= to; v++ {
+		for _, text := range v.Changes() {
+			resp.Changes = append(resp.Changes, &quoratev1.VersionChange{Version: uint32(v), Text: text})
+		}
+	}
+	resp.Obstacles = append(memberObstacles(c.node.Status().Members, c.cfg.Versions.Members(), to), agents...)
+	return resp, nil
+}
+
+func tooOld(protocol quota.ClusterVersion) string {
+	return fmt.Sprintf("knows only version %d: start it with a newer release", protocol)
+}
+
+// memberObstacles returns the coordinators that do not know a version, or do not say so.
+func memberObstacles(members []Member, protocols map[string]uint32, to quota.ClusterVersion) (all []*quoratev1.UpgradeObstacle) {
+	for _, m := range members {
+		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: m.Node, Protocol: protocols[m.ID]}
+		switch protocol := quota.ClusterVersion(o.GetProtocol()); {
+		case protocol >= to:
+			continue
+		case protocol == 0:
+			o.Reason = "does not answer: start it, or remove it with quoratectl cluster remove " + m.Node
+		default:
+			o.Reason = tooOld(protocol)
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// agentObstacles returns the agents that do not know a version, and the regions whose agents cannot be asked.
+func agentObstacles(v View, agents map[agentID]quota.ClusterVersion, to quota.ClusterVersion) (all []*quoratev1.UpgradeObstacle) {
+	if v.Now < quota.MicrosOf(ticksToFind*v.Timing.Tick) {
+		return []*quoratev1.UpgradeObstacle{{
+			Kind: "leader", Name: v.Ledger.Leader().Node, Reason: "is new, and may not know all agents yet: try again in a few seconds",
+		}}
+	}
+	connected := map[string]bool{}
+	for _, id := range slices.SortedFunc(maps.Keys(agents), agentID.compare) {
+		connected[id.region] = true
+		if protocol := agents[id]; protocol < to {
+			all = append(all, &quoratev1.UpgradeObstacle{Kind: "agent", Name: id.agent, Region: id.region, Protocol: uint32(protocol), Reason: tooOld(protocol)})
+		}
+	}
+	for _, s := range v.Ledger.Current().Shares {
+		if !connected[s.Region] {
+			all = append(all, &quoratev1.UpgradeObstacle{
+				Kind: "region", Name: s.Region, Reason: "has no agent that is connected: start one, or remove the region with quoratectl regions rm " + s.Region,
+			})
+		}
+	}
+	return all
+}
