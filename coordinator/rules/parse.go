@@ -37,7 +37,7 @@ type (
 //
 // Parse is for new input: a later release may refuse more.
 func Parse(sources []quota.Source) (*Set, error) {
-	set, _, err := DialectQuorate.Parse(sources)
+	set, _, err := Dialect("").Parse(sources)
 	return set, err
 }
 

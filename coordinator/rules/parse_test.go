@@ -86,7 +86,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			RequestsPerUnit: 100, Unit: UnitMinute, Multiplier: 1, ColdStartWait: DefaultColdStartWait, Algorithm: SlidingWindow,
 		}}},
 		{ID: "shop/internal=true", Domain: "shop", Unlimited: true},
-		{ID: "closed/anyone", Domain: "closed", Limits: []Limit{
+		{ID: "closed/anyone", Domain: "closed", dialect: DialectQuorate, Limits: []Limit{
 			{Limit: plain(0, 1), Unit: UnitSecond, Multiplier: 1, ColdStartWait: DefaultColdStartWait},
 		}},
 	}

@@ -125,6 +125,7 @@ descriptors:
 
 ---
 domain: closed
+dialect: quorate                # default; envoyproxy: a denied cost above 1 counts, and a day or longer is a fixed window. Also beside `key`
 descriptors:
   - key: anyone
     rate_limit:
