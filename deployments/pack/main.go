@@ -115,19 +115,6 @@ func (p platform) install(files tree, names ...string) error {
 	return nil
 }
 
-// archive returns all binaries in one folder.
-func (r release) archive(name string, p platform) ([]byte, error) {
-	licence, err := os.ReadFile("LICENSE")
-	if err != nil {
-		return nil, err
-	}
-	files := tree{name + "/LICENSE": {text: licence}}
-	for binary, text := range p.binaries {
-		files[name+"/"+binary] = entry{mode: 0o755, text: text}
-	}
-	return r.gzip(files)
-}
-
 // write writes the files, and SHA256SUMS with the checksums of all of them.
 func write(dir string, files map[string][]byte) error {
 	var sums strings.Builder
