@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Prints small-limits.txt: the wrong denials of one customer who uses 80 % of a small limit, evenly over the regions.
+# It needs quorate-sim in the PATH.
+set -euo pipefail
+scenario=$(mktemp)
+trap 'rm "$scenario"' EXIT
+
+# denied RATE UNIT REGIONS COUNT DURATION
+denied() {
+  cat >"$scenario" <<END
+limit: {rate: $1, unit: $2}
+regions: [$3]
+network: {delay: 20ms}
+load: [{steady: $(awk "BEGIN { print 0.8 * $1 / $4 }")/$2}]
+duration: $5
+END
+  quorate-sim run "$scenario" | sed -nE 's/^wrong denials (0$|[0-9]+ \(([0-9.]+) %.*)/\2/p' | awk '{ printf "%.1f %%", $1 }'
+}
+
+quorate-sim --version
+echo "sim/results/small-limits.sh: wrong denials in two regions, and in five"
+for limit in "2 second 10m" "5 second 10m" "10 second 10m" "20 second 10m" "5 minute 2h" "60 minute 1h" "300 minute 10m"; do
+  read -r rate unit duration <<<"$limit"
+  echo "$rate a $unit | $(denied "$rate" "$unit" eu,us 2 "$duration") | $(denied "$rate" "$unit" a,b,c,d,e 5 "$duration")"
+done
