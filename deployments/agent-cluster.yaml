@@ -14,4 +14,4 @@ redis_pool_size: 20
 
 # The region is in 64 partitions, spread evenly over the slots. A primary that is
 # replaced, and a partition that moves, begin a new incarnation of the region: leases
-# are void and fetched again, so move slots in quiet hours.
+# are void, and all buckets of the region start empty, unless you set redis_durable.

@@ -8,7 +8,7 @@
 # http://localhost:8090  the region eu
 #
 # The limits are in the folder rules; save a file there, and it is in force. To try it in production you also
-# need certificates, see coordinator/security.md, and machines that do not fail together.
+# need certificates, see docs/security.md, and machines that do not fail together.
 
 name: quorate
 

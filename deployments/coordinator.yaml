@@ -30,7 +30,7 @@ regions:
 # rules: /etc/quorate/rules
 # If all nodes have the same directory, like a ConfigMap, it may also change while a node does not run.
 # rules_shared: true
-# Or those of Envoy Gateway, see envoy-gateway/README.md.
+# Or those of Envoy Gateway, see docs/gateways.md#envoy-gateway.
 # rules: xds://envoy-gateway:18001?certs=/certs
 
 # Where it listens, and where the others reach it. Metrics and profiles have no

@@ -138,9 +138,9 @@ func TestRedisUsersLoad(t *testing.T) {
 	if have := strings.TrimSpace(string(text)); have != want {
 		t.Fatalf("have %q, want %q", have, want)
 	}
-	page, err := os.ReadFile("../regional/README.md")
+	page, err := os.ReadFile("../docs/install.md")
 	if err != nil || !strings.Contains(string(page), redisbucket.ACL("quorate", "quorate:", true)) {
-		t.Errorf("regional/README.md has other rights: %v", err)
+		t.Errorf("docs/install.md has other rights: %v", err)
 	}
 	file := filepath.Join(t.TempDir(), "users.acl")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {

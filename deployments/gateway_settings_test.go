@@ -41,7 +41,7 @@ descriptors:
 // loadBalancer is the address that the agents of these tests trust.
 const loadBalancer = "127.0.60.1"
 
-// With the changes of "Behind a load balancer" in README.md, each client has a limit of its own, and cannot choose its
+// With the changes of "Behind a load balancer" in docs/gateways.md, each client has a limit of its own, and cannot choose its
 // address.
 func TestGatewaysBehindALoadBalancer(t *testing.T) {
 	changes := map[string]sample{

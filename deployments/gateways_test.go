@@ -29,7 +29,7 @@ import (
 type sample struct {
 	name    string
 	files   []string
-	command string   // empty if README.md has it
+	command string   // empty if docs/gateways.md has it
 	more    string   // arguments, so that several gateways can run
 	edit    []string // of the files, pairs of old and new text
 	down    int      // the status while no agent answers
@@ -114,23 +114,19 @@ func answers(t *testing.T, name, url string) {
 	})
 }
 
-// commandOfThePage returns how README.md starts the gateway in the folder of its sample.
+// commandOfThePage returns how docs/gateways.md starts the gateway in the folder of its sample.
 func (s sample) commandOfThePage(t *testing.T) string {
 	t.Helper()
 	found := regexp.MustCompile("(?m)\\| `(?:sudo )?(" + s.name + " ?[^`]*)` \\|$").FindStringSubmatch(readme(t).text)
 	if found == nil {
-		t.Fatalf("README.md does not say how to start %s", s.name)
+		t.Fatalf("docs/gateways.md does not say how to start %s", s.name)
 	}
 	return strings.Replace(found[1], "envoy.yaml", filepath.Base(s.files[0]), 1)
 }
 
 func readme(t *testing.T) page {
 	t.Helper()
-	text, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return page{"README.md", string(text)}
+	return readPage(t, "../docs/gateways.md")
 }
 
 // keepRunning runs a command of a page in a folder until the test ends.
@@ -391,7 +387,7 @@ func TestGatewayEnvoyCountsManyAtATime(t *testing.T) {
 	}
 }
 
-// README.md shows how to try a sample.
+// docs/gateways.md shows how to try a sample.
 func TestGatewayOfThePage(t *testing.T) {
 	app := freePort(t)
 	rules, ran := "", 0
@@ -414,13 +410,13 @@ func TestGatewayOfThePage(t *testing.T) {
 			for _, s := range commands(t, b) {
 				out, err := exec.Command("bash", "-c", strings.Replace(s.command, "localhost:10080", url, 1)).Output()
 				if err != nil || !s.matches(string(out)) {
-					t.Errorf("README.md:%d: have %s, %v, want %s", s.line, out, err, s.want)
+					t.Errorf("docs/gateways.md:%d: have %s, %v, want %s", s.line, out, err, s.want)
 				}
 				ran++
 			}
 		}
 	}
 	if ran == 0 {
-		t.Error("README.md shows no request")
+		t.Error("docs/gateways.md shows no request")
 	}
 }

@@ -52,7 +52,9 @@ func TestNamedMetricsExist(t *testing.T) {
 		}
 	}
 	for _, p := range pages(t) {
-		note(p.path, p.text)
+		if p.path != reference { // it also has those that only failures bring, and a test of its own
+			note(p.path, p.text)
+		}
 	}
 	for _, path := range []string{"prometheus/alerts.yaml", "grafana/quorate.json"} {
 		text, err := os.ReadFile(path)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,8 +17,11 @@ import (
 // page is a Markdown file of the repository.
 type page struct{ path, text string }
 
-// pages returns all pages. Paths are relative to this directory.
-func pages(t *testing.T) (found []page) {
+// pages returns all pages.
+func pages(t *testing.T) []page { return repositoryFiles(t, ".md") }
+
+// repositoryFiles returns the files of the repository with these extensions. Paths are relative to this directory.
+func repositoryFiles(t *testing.T, extensions ...string) (found []page) {
 	t.Helper()
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -25,7 +29,7 @@ func pages(t *testing.T) (found []page) {
 			return err
 		case d.IsDir() && d.Name() != ".." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "bin"):
 			return filepath.SkipDir
-		case d.IsDir() || filepath.Ext(path) != ".md":
+		case d.IsDir() || !slices.Contains(extensions, filepath.Ext(path)):
 			return nil
 		}
 		text, err := os.ReadFile(path)
@@ -36,6 +40,55 @@ func pages(t *testing.T) (found []page) {
 		t.Fatalf("find pages: %v, %d files", err, len(found))
 	}
 	return found
+}
+
+// readPage returns one file. Its path is relative to this directory.
+func readPage(t *testing.T, path string) page {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return page{path, string(text)}
+}
+
+// table returns the cells of the tables under a heading and its subheadings, without their header rows.
+func (p page) table(t *testing.T, section string) (rows [][]string) {
+	t.Helper()
+	depth := 0 // of the heading, while in its section
+	for line := range strings.Lines(fenced.ReplaceAllString(p.text, "")) {
+		line = strings.TrimSpace(line)
+		marks, title, _ := strings.Cut(line, " ")
+		isHeading := strings.HasPrefix(marks, "#")
+		switch {
+		case isHeading && title == section:
+			depth = len(marks)
+		case isHeading && len(marks) <= depth:
+			depth = 0
+		case depth > 0 && strings.HasPrefix(line, "|---"):
+			rows = rows[:len(rows)-1]
+		case depth > 0 && marks == "|":
+			rows = append(rows, strings.Split(strings.Trim(line, "| "), " | "))
+		}
+	}
+	if len(rows) == 0 {
+		t.Fatalf("%s has no table under %q", p.path, section)
+	}
+	return rows
+}
+
+var backquoted = regexp.MustCompile("`([^`]+)`")
+
+// names returns what is written as code in the first columns of the tables under a heading.
+func (p page) names(t *testing.T, section string) map[string]bool {
+	t.Helper()
+	all := map[string]bool{}
+	for _, row := range p.table(t, section) {
+		for _, m := range backquoted.FindAllStringSubmatch(row[0], -1) {
+			all[m[1]] = true
+		}
+	}
+	return all
 }
 
 // block is a fenced block of a page.
@@ -118,19 +171,55 @@ func TestLinksBetweenPagesLead(t *testing.T) {
 
 var source = regexp.MustCompile("`([a-z]+/[a-z0-9_/]+\\.(?:go|lua))`")
 
-// CONTRIBUTING.md names files by their paths, and they are there.
+// The pages name source files by their paths, and they are there.
 func TestNamedFilesExist(t *testing.T) {
-	text, err := os.ReadFile("../CONTRIBUTING.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	named := source.FindAllStringSubmatch(string(text), -1)
-	for _, m := range named {
-		if _, err := os.Stat(filepath.Join("..", m[1])); err != nil {
-			t.Errorf("CONTRIBUTING.md: %v", err)
+	named := 0
+	for _, p := range pages(t) {
+		for _, m := range source.FindAllStringSubmatch(p.text, -1) {
+			named++
+			if _, err := os.Stat(filepath.Join("..", m[1])); err != nil {
+				t.Errorf("%s: %v", p.path, err)
+			}
 		}
 	}
-	if len(named) < 20 {
-		t.Errorf("only %d files are named", len(named))
+	if named < 20 {
+		t.Errorf("only %d files are named", named)
+	}
+}
+
+var manualPage = regexp.MustCompile(`\b(docs/[a-z]+\.md)(?:#([\w-]+))?`)
+
+// Comments, messages and samples name pages of the manual, and these are there.
+func TestPagesThatTheCodeNamesExist(t *testing.T) {
+	named := 0
+	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service") {
+		for _, m := range manualPage.FindAllStringSubmatch(f.text, -1) {
+			named++
+			if text, err := os.ReadFile("../" + m[1]); err != nil || m[2] != "" && !anchors(string(text))[m[2]] {
+				t.Errorf("%s names %s, which does not exist", f.path, m[0])
+			}
+		}
+	}
+	if named == 0 {
+		t.Error("no page is named")
+	}
+}
+
+func TestTheManualStaysShort(t *testing.T) {
+	words := 0
+	for _, p := range pages(t) {
+		words += len(strings.Fields(p.text))
+	}
+	for _, size := range []struct {
+		what       string
+		have, most int
+	}{
+		{"words of all pages", words, 24_000},
+		{"words of README.md", len(strings.Fields(readPage(t, frontPage).text)), 900},
+		{"lines of CHANGELOG.md", strings.Count(readPage(t, "../CHANGELOG.md").text, "\n"), 80},
+	} {
+		if size.have > size.most {
+			t.Errorf("%s: %d, at most %d. Say each fact once, and leave history to the commits", size.what, size.have, size.most)
+		}
 	}
 }

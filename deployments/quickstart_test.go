@@ -28,8 +28,8 @@ import (
 func TestQuickStartsDoWhatTheyShow(t *testing.T) {
 	for i, tt := range []struct{ path, agents string }{
 		{"../README.md", ""},
-		{"../coordinator/README.md", "8116 8117 8118"},
-		{"../coordinator/security.md", "8130"},
+		{"../docs/operate.md", "8116 8117 8118"},
+		{"../docs/security.md", "8130"},
 	} {
 		path := tt.path
 		t.Run(path, func(t *testing.T) {
@@ -106,7 +106,7 @@ func checkAudit(t *testing.T, dir string) {
 }
 
 // patient lets the first request of a key wait for longer.
-var patient = strings.NewReplacer(": 100}", ": 100, quota: {cold_start_wait: 3s}}", "_log}", "_log, cold_start_wait: 3s}")
+var patient = strings.NewReplacer(": 100}", ": 100, quota: {cold_start_wait: 3s}}", ": 5}", ": 5, quota: {cold_start_wait: 3s}}")
 
 // shown is a command of a console block with the output that the page shows.
 type shown struct {

@@ -20,7 +20,7 @@ const (
 // The page shows what the command prints. It leaves out the end.
 func TestTrafficOnThePage(t *testing.T) {
 	t.Chdir("../..")
-	page, err := os.ReadFile("sim/README.md")
+	page, err := os.ReadFile("docs/simulator.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,8 +31,18 @@
 // more than the pool has, regions that do not use their shares get a lease of a few tokens instead.
 // These tokens admit their next requests at once. They keep this lease until nobody asks for the key
 // any more, so a steady load causes no log entries. sleeping_shares.go says how long such shares
-// sleep, and coordinator/ledger/README.md why that is safe.
+// sleep, and docs/design.md why that is safe.
 //
 // The package has no clock: the caller passes the leader's monotonic time since the term began.
-// EXPERIMENTS.md says where efficiency is lost, and what was tried.
+//
+// # Where efficiency is lost
+//
+// While a region lacks tokens, three things serve nobody: rate that flows into a full bucket, tokens
+// in a bucket that does not need them, and rate on its way between regions, for a round trip and about
+// two commits. Far from the coordinators the last is nearly all of the loss, and only fewer changes
+// lessen it. So the level of a bucket corrects its rate slowly, and at once only if it is full.
+//
+// Rate and burst are divided apart: a burst is small where tokens would lie, and large where a bucket
+// is always empty. There it costs nothing, and a falling load finds room. TestEfficiency measures the
+// loss, and package sim/bench does so with the regions' code.
 package planner

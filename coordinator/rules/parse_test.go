@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -106,24 +105,12 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 	}
 }
 
-// The sample and the page are references of the grammar, so each has every key.
-func TestReferencesHaveEveryKey(t *testing.T) {
-	page, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatalf("read page: %v", err)
-	}
-	var examples []string
-	for _, m := range regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$").FindAllStringSubmatch(string(page), -1) {
-		examples = append(examples, m[1])
-	}
-	for name, text := range map[string]string{"testdata/sample.yaml": sample(t), "README.md": strings.Join(examples, "---\n")} {
-		used := yamlKeys(t, text)
-		for _, keys := range [][]string{documentKeys, descriptorKeys, limitKeys, quotaKeys, replacesKeys} {
-			for _, k := range keys {
-				if !used[k] {
-					t.Errorf("%s has no example of %s", name, k)
-				}
-			}
+// The sample is a reference of the grammar, so it has every key.
+func TestSampleHasEveryKey(t *testing.T) {
+	used := yamlKeys(t, sample(t))
+	for _, k := range slices.Concat(documentKeys, descriptorKeys, limitKeys, quotaKeys, replacesKeys) {
+		if !used[k] {
+			t.Errorf("testdata/sample.yaml has no example of %s", k)
 		}
 	}
 }

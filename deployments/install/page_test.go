@@ -27,9 +27,9 @@ make() { test -n "$GOTOOLCHAIN"; }
 curl() { test -e "${2##*/}"; }
 `
 
-// The commands of install.md work as they are written.
+// The commands of docs/install.md work as they are written.
 func TestCommandsOfThePage(t *testing.T) {
-	text, err := os.ReadFile("../install.md")
+	text, err := os.ReadFile("../../docs/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-"""Budgets for language models, over all regions: a hook for the LiteLLM proxy (../README.md#litellm)."""
+"""Budgets for language models, over all regions: a hook for the LiteLLM proxy (docs/gateways.md#litellm)."""
 
 import asyncio
 import os

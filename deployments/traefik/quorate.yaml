@@ -1,7 +1,7 @@
 # Traefik asks the agent of its region (port 8080) before it passes a request on. The agent counts by user and by
 # address (rules/api.yaml). Its 429 goes to the client as it is. While no agent answers, clients get a 500.
 #
-# ../README.md says how to start it. Do not name it traefik.yaml: Traefik would take it for its static configuration.
+# docs/gateways.md says how to start it. Do not name it traefik.yaml: Traefik would take it for its static configuration.
 http:
   middlewares:
     quorate:

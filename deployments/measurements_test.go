@@ -1,0 +1,193 @@
+package deployments
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// figures is the text of a file of results.
+type figures struct {
+	t          *testing.T
+	path, text string
+}
+
+func results(t *testing.T, name string) figures {
+	t.Helper()
+	path := "../sim/results/" + name
+	return figures{t, path, readPage(t, path).text}
+}
+
+// all returns the groups of each match. There is at least one.
+func (f figures) all(pattern string) [][]string {
+	f.t.Helper()
+	found := regexp.MustCompile("(?m)"+pattern).FindAllStringSubmatch(f.text, -1)
+	if found == nil {
+		f.t.Fatalf("%s has no %s: if its form has changed, change the pattern in this test", f.path, pattern)
+	}
+	return found
+}
+
+// one returns the first group of the first match.
+func (f figures) one(pattern string) string { return f.all(pattern)[0][1] }
+
+// sum adds the first groups of all matches.
+func (f figures) sum(pattern string) (sum float64) {
+	for _, m := range f.all(pattern) {
+		sum += f.number(m[1])
+	}
+	return sum
+}
+
+func (f figures) number(text string) float64 {
+	f.t.Helper()
+	n, err := strconv.ParseFloat(text, 64)
+	if err != nil {
+		f.t.Fatalf("%s: %v", f.path, err)
+	}
+	return n
+}
+
+// columns returns the numbers of the first row with this name that follows the text after.
+func (f figures) columns(after, name string) []string {
+	return strings.Fields(f.one(regexp.QuoteMeta(after) + `(?s:.*?)^ *` + regexp.QuoteMeta(name) + `  +(\d.*)$`))
+}
+
+// grouped puts commas between the thousands of a whole number.
+func grouped(digits string) string {
+	if len(digits) <= 3 {
+		return digits
+	}
+	return grouped(digits[:len(digits)-3]) + "," + digits[len(digits)-3:]
+}
+
+// says fails unless the page has the text. Line breaks do not matter.
+func (p page) says(t *testing.T, format string, args ...any) {
+	t.Helper()
+	if want := fmt.Sprintf(format, args...); !strings.Contains(strings.Join(strings.Fields(p.text), " "), want) {
+		t.Errorf("%s differs from the recorded results; change it to say:\n\t%s", p.path, want)
+	}
+}
+
+const (
+	measurements = "../docs/measurements.md"
+	frontPage    = "../README.md"
+)
+
+func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
+	const perCPU, redis, median, p99 = 1, 3, 5, 6
+	for _, row := range p.table(t, "What a decision costs") {
+		block := "\n" + strings.TrimSuffix(row[0], "s") + "s\n"
+		ours, exact, peer := f.columns(block, "quorate"), f.columns(block, "quorate, exact"), f.columns(block, "peer")
+		p.says(t, "| %s | %s | %s | %s | %s | %s |", row[0], grouped(ours[perCPU]), grouped(exact[perCPU]), grouped(peer[perCPU]), ours[median], ours[p99])
+	}
+	many, alone := f.columns("10k keys, 50 callers", "quorate"), f.columns("10k keys, 1 callers", "quorate")
+	p.says(t, "costs Redis %s µs", many[redis])
+	p.says(t, "prefetched tokens takes %s ns", f.one(`with prefetched tokens +(\d+)`))
+	p.says(t, "`rate.Limiter` %s ns", f.one(`the sharded map, one key +(\d+)`))
+	readPage(t, frontPage).says(t, "makes %s decisions; the median takes %s ms", grouped(many[perCPU]), alone[median])
+}
+
+func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "bench-coordinator.txt")
+	const changes = 4
+	p.says(t, "%s busy keys", grouped(f.one(`^(\d+) busy keys`)))
+	p.says(t, "%s at a follower", f.one(`takes (\d+ bytes at the leader and \d+) at a follower`))
+	p.says(t, "%s lease changes a second while keys become busy, and %s while",
+		grouped(f.columns("", "keys become busy")[changes]), grouped(f.columns("", "requests move to another region")[changes]))
+}
+
+func TestComparisonIsTheRecordedOne(t *testing.T) {
+	p, front, f := readPage(t, measurements), readPage(t, frontPage), results(t, "bench.txt")
+	const ours, static, gossip, oursOver, staticOver, gossipOver, used = 0, 1, 3, 4, 5, 7, 8
+	for _, row := range p.table(t, "Beside other ways") {
+		c := f.columns("", row[0])
+		p.says(t, "| %s | %s | %s | %s | %s | %s |", row[0], c[ours], c[static], c[gossip], c[gossipOver], c[used])
+		if c[oursOver] != "0" || c[staticOver] != "0" {
+			t.Errorf("%s says that quorate and static never overshoot, but in %q they do", p.path, row[0])
+		}
+	}
+	p.says(t, "fair share in %s ms", f.one(`^step to .*fair after (\d+) ms`))
+
+	for label, workload := range map[string]string{"1.5 times the limit": "one busy of 3, share 0.9", "every 7 seconds": "follow the sun"} {
+		c := f.columns("", workload)
+		front.says(t, "%s | %s | 0 | %s | %s |", label, inPercent(c[ours]), inPercent(c[static]), inPercent(c[gossip]))
+	}
+	c := f.columns("", "flash everywhere")
+	front.says(t, "a rush in all regions | %s | 0 | %s | %s |", c[oursOver], c[staticOver], c[gossipOver])
+}
+
+func inPercent(n string) string {
+	if n == "0" {
+		return n
+	}
+	return n + " %"
+}
+
+func TestWrongDenialsAreTheRecordedOnes(t *testing.T) {
+	p := readPage(t, measurements)
+	for _, m := range results(t, "small-limits.txt").all(`^\d.*\|.*$`) {
+		p.says(t, "| %s |", m[0])
+	}
+	for _, m := range results(t, "customers.txt").all(`^(\w+): of the requests of (\d+) customers (\S+) % are denied, and (\S+) %`) {
+		p.says(t, "| `%s` | %s | %s %% | %s %% |", m[1], m[2], m[3], m[4])
+	}
+	const denied = `(?m)^wrong denials \d+ \((\S+) % of offered\)`
+	p.says(t, "lose %s %% of their requests", results(t, "../testdata/hurried-callers.txt").one(denied))
+
+	reports, err := filepath.Glob("../sim/testdata/people/*.txt")
+	if err != nil || len(reports) == 0 {
+		t.Fatalf("find the reports of the scenarios: %v, %d files", err, len(reports))
+	}
+	listed := p.names(t, "Scenarios")
+	for _, path := range reports {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name := strings.TrimSuffix(filepath.Base(path), ".txt")
+		if m := regexp.MustCompile(denied).FindSubmatch(text); m != nil {
+			p.says(t, "| `%s` | %s %% |", name, m[1])
+		} else if listed[name] {
+			t.Errorf("%s has no wrong denials: remove its row from %s", name, p.path)
+		}
+	}
+}
+
+func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "sweep.txt")
+	whole := func(n float64) string { return grouped(fmt.Sprintf("%.0f", n)) }
+	worlds := whole(f.sum(`^sweep +(\d+) random worlds`))
+	if f.sum(`^overshoot +(\S+) tokens`) != 0 || len(f.all(`^promises +every promise kept`)) != len(f.all(`^sweep `)) {
+		t.Errorf("%s says that nothing exceeded the Bound, but %s has a broken promise", p.path, f.path)
+	}
+	p.says(t, "In %s worlds with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
+	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)
+	frozen := 0.0
+	for _, m := range f.all(`(\S+) where a clock was frozen`) {
+		frozen = max(frozen, f.number(m[1]))
+	}
+	p.says(t, "at most %d tokens where a clock was frozen", int(frozen)+1)
+	for _, when := range []string{"without faults", "after faults"} {
+		p.says(t, "%.0f of %.1f million", f.sum(`(\d+) +wrong denials at half of a limit, `+when), f.sum(`(\d+) +requests at half of a limit, `+when)/1e6)
+	}
+}
+
+func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "soak.txt")
+	offered := f.sum(`^offered +(\d+)`)
+	p.says(t, "The overshoot was %s tokens", f.one(`^overshoot +(\S+) tokens`))
+	p.says(t, "%.1f %% were wrongly denied and %.1f %% got no decision", 100*f.sum(`^wrong denials (\d+)`)/offered, 100*f.sum(`^no decision +(\d+)`)/offered)
+	p.says(t, "between the faults, %.1f %%", 100*f.sum(`^without fault (\d+)`)/f.sum(`^without fault \d+ wrong denials of (\d+)`))
+	growth := 0.0
+	for _, m := range f.all(`^  \S+ +([\d.]+) +[\d.]+ +([\d.]+)`) {
+		growth = max(growth, f.number(m[2])-f.number(m[1]))
+	}
+	p.says(t, "grew by more than %.1f MB", growth)
+	p.says(t, "The tests find all %d ", len(results(t, "mutants.txt").all(`^[a-z][a-z0-9-]+  +[A-Z]\S*.* (?:\d+|-)$`)))
+}
