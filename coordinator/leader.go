@@ -83,7 +83,7 @@ func (n *Node) begin(ctx context.Context, number uint64) (*term, error) {
 	patience := time.Now().Add(n.cfg.RaftTimeouts.Stall)
 	for ctx.Err() == nil && n.raft.Leads(number) {
 		t, err := n.tryBegin(ctx, number)
-		if err == nil {
+		if err == nil || n.fsm.Err() != nil { // watchLog says why the node stops
 			return t, nil
 		}
 		n.log.Warn("the new leader cannot write to the log yet; if this goes on, the node stops", slog.Uint64("term", number), slog.Any("error", err))
@@ -103,6 +103,9 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 	}
 	if !n.raft.Leads(number) {
 		return nil, rpc.ErrNotLeader
+	}
+	if err := n.fsm.Err(); err != nil { // the cluster may only seem to be new
+		return nil, err
 	}
 	t := newTerm(n, number)
 	ops := []ledger.Op{ledger.Lead{Node: n.cfg.Node, Address: n.cfg.GRPCAdvertise}}

@@ -27,11 +27,12 @@ type Node struct {
 	rules   *ruleSync // nil if operators apply the rules
 	metrics *metrics
 
-	opened   atomic.Bool  // raft is set
-	missing  atomic.Value // []string: the nodes without which a new cluster does not start
-	draining atomic.Bool
-	serving  atomic.Pointer[term] // the term that this node leads and serves
-	health   chan struct{}        // wakes watchHealth
+	opened     atomic.Bool  // raft is set
+	missing    atomic.Value // []string: the nodes without which a new cluster does not start
+	draining   atomic.Bool
+	serving    atomic.Pointer[term] // the term that this node leads and serves
+	health     chan struct{}        // wakes watchHealth
+	unreadable chan error           // wakes watchLog
 }
 
 // New checks the configuration and fills in its defaults. Nothing runs and no
@@ -40,7 +41,8 @@ func New(cfg Config) (*Node, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg.withDefaults(), fsm: fsm.New(), health: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg.withDefaults(), health: make(chan struct{}, 1), unreadable: make(chan error, 1)}
+	n.fsm = fsm.NewStopping(func(err error) { n.unreadable <- err })
 	n.log = n.cfg.Logger
 	n.metrics = newMetrics(n.cfg.Registerer, n)
 	server := rpc.Config{
@@ -85,7 +87,7 @@ func (p components) failures() (err error) {
 // Run runs the node until ctx ends or a component fails. Then it shuts down, and returns when
 // everything has stopped. It must be called only once.
 func (n *Node) Run(ctx context.Context) error {
-	p := components{make(chan error, 8)} // room for an error of each
+	p := components{make(chan error, 16)} // room for an error of each
 	stopAdmin, err := n.startAdmin(p)
 	if err != nil {
 		return err
@@ -111,6 +113,7 @@ func (n *Node) Run(ctx context.Context) error {
 	raft := p.start("raft", func() error { return n.raft.Run(raftCtx) })
 	others := []<-chan struct{}{
 		p.start("leader", func() error { return n.lead(background) }),
+		p.start("log", func() error { return n.watchLog(background) }),
 		p.start("health", func() error { return n.watchHealth(background) }),
 		p.start("limits", func() error { return n.watchLimits(background) }),
 	}
@@ -220,6 +223,8 @@ func (n *Node) ready() error {
 	switch {
 	case n.draining.Load():
 		return errors.New("shutting down")
+	case n.fsm.Err() != nil:
+		return n.fsm.Err()
 	case !n.opened.Load():
 		if missing := n.missingNodes(); len(missing) > 0 {
 			return fmt.Errorf("a new cluster starts when all its nodes run, and waits for %s", strings.Join(missing, ", "))

@@ -97,7 +97,7 @@ func (t *term) wait(ctx context.Context, wake quota.Micros) {
 // or that this term is over (rpc.ErrNotLeader). Operations that do not fit into one entry go
 // into several.
 func (t *term) commit(ctx context.Context, ops []ledger.Op) (res ledger.Result, err error) {
-	started := time.Now()
+	started, ops := time.Now(), vouched(ops)
 	b := ledger.Batch{Term: t.number, Ops: ops}
 	t.with(func(now quota.Micros, l *ledger.Ledger) {
 		if t.planner != nil { // nil for the first entry of the term
@@ -131,6 +131,9 @@ func (t *term) commit(ctx context.Context, ops []ledger.Op) (res ledger.Result, 
 		return res, fmt.Errorf("%w: %w", rpc.ErrUnknown, err)
 	}
 	res = applied.(ledger.Result)
+	if err := t.node.fsm.Err(); err != nil { // other nodes may have applied the entry
+		return ledger.Result{}, fmt.Errorf("%w: %w", rpc.ErrUnknown, err)
+	}
 	if res.Refused != nil {
 		m.proposals.WithLabelValues(outcomeRefused).Inc()
 		return res, fmt.Errorf("%w: %w", rpc.ErrNotLeader, res.Refused)

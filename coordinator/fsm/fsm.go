@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -29,27 +30,62 @@ type FSM struct {
 	ledger *ledger.Ledger
 	last   Stamp
 	ring   [stamps]Stamp
+	stop   func(error)
+	// err is that of the first entry that could not be read. The state is wrong from that entry on.
+	err error
 }
 
-// New returns the state before the first entry.
-func New() *FSM {
-	f := &FSM{ledger: ledger.New()}
+// New returns the state before the first entry. It panics at an entry that it cannot read.
+func New() *FSM { return NewStopping(func(err error) { panic(err.Error()) }) }
+
+// NewStopping is New with a function that is called in the place of the panic, once. It must end the node, and
+// must not use the FSM.
+func NewStopping(stop func(error)) *FSM {
+	f := &FSM{ledger: ledger.New(), stop: stop}
 	f.last = Stamp{Hash: f.ledger.Hash()}
 	return f
 }
 
-// Apply applies one log entry and returns its ledger.Result. It panics if it cannot decode the
-// entry. Other nodes may apply it, and a node that skipped it would differ from them.
+// Apply applies one log entry and returns its ledger.Result. It stops the node if it cannot read the
+// entry, or its rules. Other nodes may apply it, and a node that skipped it would differ from them.
+// From then on it refuses all entries.
 func (f *FSM) Apply(log *raft.Log) any {
 	batch, err := Decode(log.Data)
-	if err != nil {
-		panic(fmt.Sprintf("apply log entry %d of term %d: %v", log.Index, log.Term, err))
-	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	res := f.ledger.Apply(log.Index, batch)
+	if f.err != nil {
+		return ledger.Result{Index: log.Index, Refused: f.err}
+	}
+	var res ledger.Result
+	if err == nil {
+		res = f.ledger.Apply(log.Index, batch)
+		err = unreadableRules(batch, res)
+	}
+	if err != nil {
+		f.err = fmt.Errorf("apply log entry %d of term %d: %w", log.Index, log.Term, err)
+		f.stop(f.err)
+		return ledger.Result{Index: log.Index, Refused: f.err}
+	}
 	f.stamp()
 	return res
+}
+
+// unreadableRules returns an error if the ledger could not read rules that their leader has read. Rules
+// without an origin come from a program that leaves the check to the ledger: for them a refusal is an answer.
+func unreadableRules(b ledger.Batch, res ledger.Result) error {
+	for i, err := range res.Errs {
+		if op, ok := b.Ops[i].(ledger.SetRules); ok && op.Origin != (ledger.Origin{}) && errors.Is(err, ledger.ErrRules) {
+			return fmt.Errorf("the stored rules cannot be read: %w", err)
+		}
+	}
+	return nil
+}
+
+// Err returns why the node has to stop, nil while all entries could be read.
+func (f *FSM) Err() error {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return f.err
 }
 
 // stamp publishes the present state. The caller holds the lock.
@@ -86,6 +122,9 @@ func (f *FSM) Hash(index uint64) (hash [32]byte, ok bool) {
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
+	if f.err != nil { // raft would delete the entry
+		return nil, f.err
+	}
 	return &snapshot{state: f.ledger.Snapshot()}, nil
 }
 

@@ -151,6 +151,9 @@ func (l *Ledger) setRules(op SetRules) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrRules, err)
 	}
+	if err := l.Allows(set.Needs()); err != nil {
+		return err
+	}
 	if err := l.edit(func(next *Config) { next.documents, next.Sources = set, slices.Clone(op.Sources) }); err != nil {
 		return err
 	}

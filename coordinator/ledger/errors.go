@@ -44,6 +44,8 @@ var (
 	ErrVersion = errors.New("version has moved")
 	// ErrRules: the rule documents do not parse.
 	ErrRules = errors.New("rule documents are invalid")
+	// ErrNeedsUpgrade: the cluster version does not allow this yet.
+	ErrNeedsUpgrade = errors.New("the cluster needs an upgrade first")
 	// ErrKeyLimits: too many keys would have limits of their own.
 	ErrKeyLimits = errors.New("there are too many limits for single keys")
 	// ErrAway: a region that is away keeps what others need for an edit.

@@ -90,6 +90,7 @@ type Origin struct {
 }
 
 // SetRules replaces the rule documents. With IfVersion it is refused unless they have that version.
+// A leader stores an Origin only with documents that it has read, so a node that cannot read those must stop.
 type SetRules struct {
 	Sources   []quota.Source
 	IfVersion *uint64

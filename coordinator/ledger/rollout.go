@@ -29,6 +29,9 @@ func (l *Ledger) leavesRoom(next *Config) error {
 
 // Adoptable returns why an edit to these rules would be refused now, nil if it would not.
 func (l *Ledger) Adoptable(set *rules.Set) error {
+	if err := l.Allows(set.Needs()); err != nil {
+		return err
+	}
 	return l.leavesRoom(l.next(func(next *Config) { next.documents = set }))
 }
 

@@ -1,9 +1,22 @@
 package ledger
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // Version returns the cluster version. It is at least quota.FirstVersion.
 func (l *Ledger) Version() quota.ClusterVersion { return l.version.OrFirst() }
+
+// Allows returns an ErrNeedsUpgrade unless the cluster has this version, or a later one.
+func (l *Ledger) Allows(needed quota.ClusterVersion) error {
+	if needed <= l.Version() {
+		return nil
+	}
+	return fmt.Errorf("%w: this needs cluster version %d, and the cluster has version %d. See quoratectl cluster upgrade --dry-run",
+		ErrNeedsUpgrade, needed, l.Version())
+}
 
 func (l *Ledger) upgrade(op Upgrade) error {
 	if l.cluster == "" || op.Version > quota.NewestVersion {

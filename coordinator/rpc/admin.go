@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/quorate/quorate/coordinator/activity"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
@@ -93,6 +95,10 @@ func (a adminService) ListEdits(ctx context.Context, _ *quoratev1.ListEditsReque
 
 // ApplyRules implements quoratev1.AdminServer.
 func (a adminService) ApplyRules(ctx context.Context, req *quoratev1.ApplyRulesRequest) (*quoratev1.ApplyRulesResponse, error) {
+	// Clients of 271c4cd ask for a dry run with a bool that has the field number of the message.
+	if number, kind, _ := protowire.ConsumeTag(req.ProtoReflect().GetUnknown()); number == 3 && kind == protowire.VarintType {
+		return a.PreviewRules(ctx, &quoratev1.PreviewRulesRequest{Sources: req.GetSources()})
+	}
 	resp, change, err := a.applyRules(ctx, req)
 	a.logChange(ctx, "rules: "+change, versionOf(resp.GetChanged(), "rules", resp.GetRulesVersion()), err)
 	return resp, err
@@ -142,14 +148,18 @@ func newRulesEdit(documents []*quoratev1.Source, ifVersion *uint64) (rulesEdit, 
 func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.ApplyRulesResponse, ledger.Config, error) {
 	resp := &quoratev1.ApplyRulesResponse{}
 	var old ledger.Config
+	var tooNew error
 	if err := a.read(ctx, func(v View) {
-		old = *v.Ledger.Current()
+		old, tooNew = *v.Ledger.Current(), v.Ledger.Allows(e.set.Needs())
 		resp.RulesVersion, resp.ConfigVersion, resp.Outstanding = old.RulesVersion, old.Version, outstanding(v)
 		if resp.Changed = !slices.Equal(e.sources, old.Sources); resp.Changed {
 			resp.LostKeys, resp.ChangedKeys = changedKeys(v.Ledger, e.set.With(old.KeyLimits()))
 		}
 	}); err != nil {
 		return nil, old, err
+	}
+	if tooNew != nil {
+		return nil, old, a.toStatus(tooNew)
 	}
 	if err := rules.SameUnits(old.Rules(), e.set); err != nil {
 		return nil, old, a.toStatus(err)

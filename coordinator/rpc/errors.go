@@ -27,6 +27,7 @@ var codesOf = []struct {
 	{rules.ErrOverride, codes.InvalidArgument},
 	{rules.ErrKeyLimit, codes.InvalidArgument},
 	{rules.ErrUnits, codes.InvalidArgument},
+	{ledger.ErrNeedsUpgrade, codes.FailedPrecondition},
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
 	{errNoKeyLimit, codes.NotFound},
 	{ledger.ErrInvalid, codes.InvalidArgument},

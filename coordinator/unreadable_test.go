@@ -1,0 +1,107 @@
+package coordinator
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/raftnode"
+)
+
+// replaceInLog changes a word in the log of a node that does not run.
+func replaceInLog(t *testing.T, m *member, from, to string) {
+	t.Helper()
+	path := filepath.Join(m.cfg.DataDir, raftnode.LogFile)
+	data, err := os.ReadFile(path)
+	if err != nil || !bytes.Contains(data, []byte(from)) {
+		t.Fatalf("no %q in the log: %v", from, err)
+	}
+	if err := os.WriteFile(path, bytes.ReplaceAll(data, []byte(from), []byte(to)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// idle returns a new node with the settings of m.
+func idle(t *testing.T, m *member) *Node {
+	t.Helper()
+	m.cfg.Registerer = nil
+	node, err := New(m.cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return node
+}
+
+// runUntilItStops returns the error with which a node stops by itself.
+func runUntilItStops(t *testing.T, m *member) error {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	return idle(t, m).Run(ctx)
+}
+
+func storedRules(m *member) (sources []quota.Source) {
+	m.node.fsm.View(func(l *ledger.Ledger) { sources = l.Current().Sources })
+	return sources
+}
+
+func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	m := c.members[0]
+	c.rules(document)
+	c.kill(m)
+	replaceInLog(t, m, "leaky_bucket", "leaky_buck3t")
+
+	err := runUntilItStops(t, m)
+	if !errors.Is(err, ledger.ErrRules) {
+		t.Fatalf("have %v, want %v", err, ledger.ErrRules)
+	}
+	for _, want := range []string{"log entry ", "api.yaml:", "leaky_buck3t", "quoratectl cluster replace"} {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("have %q, want it to say %q", err, want)
+		}
+	}
+	m.cfg.Timing.TTL = time.Second // Recover waits for it
+	if _, err := idle(t, m).Recover(t.Context(), false); !errors.Is(err, ledger.ErrRules) {
+		t.Errorf("recover: have %v, want %v", err, ledger.ErrRules)
+	}
+
+	// Nothing is lost for a node that can read them.
+	replaceInLog(t, m, "leaky_buck3t", "leaky_bucket")
+	c.start(m)
+	if have := storedRules(c.leader()); len(have) != 1 || have[0].Text != document {
+		t.Errorf("have the rules %v", have)
+	}
+}
+
+// A program can propose any rules. Those that the ledger has refused stay refused, and stop no node.
+func TestRulesThatWereRefusedStopNoNode(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, atFirstVersion)
+	m := c.members[0]
+	c.rules(document)
+	broken := []quota.Source{{Name: "a.yaml", Text: "domain: [a"}}
+	later := []quota.Source{{Name: "a.yaml", Text: "domain: a\ndialect: envoyproxy\n"}}
+	origin := ledger.Origin{Who: "program"}
+	errs, err := c.leader().node.Propose(t.Context(),
+		ledger.SetRules{Sources: broken}, ledger.SetRules{Sources: broken, Origin: origin}, ledger.SetRules{Sources: later, Origin: origin})
+	if err != nil || !errors.Is(errs[0], ledger.ErrRules) || !errors.Is(errs[1], ledger.ErrRules) || !errors.Is(errs[2], ledger.ErrNeedsUpgrade) {
+		t.Fatalf("have %v, %v", errs, err)
+	}
+	if _, err := m.node.Propose(t.Context(), ledger.Upgrade{Version: quota.NewestVersion}); err != nil {
+		t.Fatal(err)
+	}
+	c.kill(m)
+	c.start(m)
+	if have := storedRules(c.leader()); len(have) != 1 || have[0].Text != document {
+		t.Errorf("have the rules %v", have)
+	}
+}
