@@ -70,8 +70,8 @@ func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 		}
 	}
 	m.cfg.Timing.TTL = time.Second // Recover waits for it
-	if _, err := idle(t, m).Recover(t.Context(), false); !errors.Is(err, ledger.ErrRules) {
-		t.Errorf("recover: have %v, want %v", err, ledger.ErrRules)
+	if _, err := idle(t, m).Recover(t.Context(), false); err == nil || !strings.Contains(err.Error(), "leaky_buck3t") {
+		t.Errorf("recover: have %v, want it to name the mistake", err)
 	}
 
 	// Nothing is lost for a node that can read them.
