@@ -136,6 +136,11 @@ func (c Config) Validate() error {
 		validateRegions("restore", c.Restore.Regions, bad)
 	}
 	c.validateVersion(bad)
+	if c.Restore != nil && len(problems) == 0 { // a new cluster must get all of it
+		if err := errors.Join(ledger.New().Apply(1, ledger.Batch{Ops: c.founding()}).Errs...); err != nil {
+			bad("restore: %w", err)
+		}
+	}
 	if c.Timing != (quota.Timing{}) {
 		if err := c.Timing.Validate(); err != nil {
 			bad("timing: %w", err)

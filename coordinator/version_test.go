@@ -118,3 +118,13 @@ func TestTheVersionOfANewCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestABackupThatANewClusterWouldRefuseIsAMistakeOfTheConfiguration(t *testing.T) {
+	cfg := Config{
+		Node: "n1", DataDir: "d", RaftAddr: ":1", GRPCAddr: ":2", InitialCluster: "n1=h:1",
+		Restore: &backup.Backup{Cluster: "c", Rules: []backup.Document{{Name: "a.yaml", Text: "domain: [a"}}},
+	}
+	if err := cfg.Validate(); !errors.Is(err, ErrConfig) || !errors.Is(err, ledger.ErrRules) {
+		t.Errorf("have %v, want %v", err, ledger.ErrRules)
+	}
+}

@@ -17,7 +17,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 		Use: "backup FILE", Short: "Save what a new cluster needs to replace a lost one", Args: oneFile,
 		Long: "Writes the rules, the temporary limits and the regions to FILE, or with - to standard output. If all coordinators are lost with their disks,\n" +
 			"start new ones with empty data directories and --restore FILE. The agents go on with them.\n\n" +
-			"What customers have used is not in the backup.",
+			"What customers have used is not in the backup. It has the cluster's version, and a checksum.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -43,10 +43,11 @@ func (t *tool) clusterBackup() *cobra.Command {
 				return nil // it can be standard output, and a backup has to be alone there
 			}
 			result := struct {
-				File          string `json:"file"`
-				Cluster       string `json:"cluster"`
-				ConfigVersion uint64 `json:"config_version"`
-			}{args[0], b.Cluster, b.Config}
+				File           string `json:"file"`
+				Cluster        string `json:"cluster"`
+				ConfigVersion  uint64 `json:"config_version"`
+				ClusterVersion uint32 `json:"cluster_version"`
+			}{args[0], b.Cluster, b.Config, uint32(b.Version.OrFirst())}
 			return t.print(c, result, func(w io.Writer) error {
 				_, err := fmt.Fprintf(w, "%s: %s, %s\n", args[0], plural(len(b.Rules), "rule document"), plural(len(b.Regions), "region"))
 				return err

@@ -2,13 +2,10 @@
 package backup
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // Backup has the rules, the temporary limits, the regions, and the last numbers that regions may have seen. What customers have
@@ -21,8 +18,8 @@ type Backup struct {
 	Regions map[string]int64 `json:"regions"` // weights by name
 	Rules   []Document       `json:"rules"`
 	Limits  []Limit          `json:"limits,omitempty"`
-	// Version is the cluster version. Zero means quota.FirstVersion.
-	Version quota.ClusterVersion `json:"cluster_version,omitempty"`
+	// Version is the cluster version. Zero means quota.FirstVersion. Encode writes it, together with the checksum.
+	Version quota.ClusterVersion `json:"-"`
 }
 
 // Limit is the temporary limit of a single key, or a reset of it: see quota.KeyLimit.
@@ -52,27 +49,6 @@ var (
 	ErrInvalid      = errors.New("invalid backup")
 	ErrOtherVersion = errors.New("another version of quorate has made this backup")
 )
-
-// Read reads and checks a backup.
-func Read(text []byte) (*Backup, error) {
-	var b Backup
-	err := json.Unmarshal(text, &b) // it reads the format even if another field has a wrong type
-	switch {
-	case b.Format != Format && b.Format != 0:
-		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
-			"Or start a new cluster, and enter the rules, temporary limits and regions by hand: the file has them as JSON", ErrOtherVersion, b.Format, Format)
-	case err != nil:
-		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
-	case b.Format == 0:
-		return nil, fmt.Errorf("%w: it names no format", ErrInvalid)
-	case b.Cluster == "":
-		return nil, fmt.Errorf("%w: it names no cluster", ErrInvalid)
-	}
-	if _, err := rules.Parse(b.Sources()); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
-	return &b, nil
-}
 
 // Sources returns the rule documents.
 func (b *Backup) Sources() (out []quota.Source) {

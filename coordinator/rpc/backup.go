@@ -2,8 +2,6 @@ package rpc
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -14,10 +12,10 @@ import (
 
 // Backup implements quoratev1.AdminServer.
 func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*quoratev1.BackupResponse, error) {
-	b := backup.Backup{Format: backup.Format, Cluster: a.node.Status().Cluster, Regions: map[string]int64{}}
+	b := backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
 	if err := a.read(ctx, func(v View) {
 		c := v.Ledger.Current()
-		b.Config, b.Version = c.Version, v.Ledger.Version()
+		b.Cluster, b.Config, b.Version = v.Ledger.Cluster(), c.Version, v.Ledger.Version()
 		for _, s := range c.Sources {
 			b.Rules = append(b.Rules, backup.Document{Name: s.Name, Text: s.Text})
 		}
@@ -42,10 +40,10 @@ func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*
 	}); err != nil {
 		return nil, err
 	}
-	text, err := json.MarshalIndent(b, "", "  ")
+	text, err := b.Encode(a.node.Status().Version)
 	if err != nil {
-		return nil, status.Error(codes.Internal, fmt.Sprintf("write the backup: %v", err))
+		return nil, status.Error(codes.Internal, err.Error())
 	}
 	a.metrics.backup.SetToCurrentTime()
-	return &quoratev1.BackupResponse{Json: append(text, '\n')}, nil
+	return &quoratev1.BackupResponse{Json: text}, nil
 }

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -34,6 +33,7 @@ func lastBackup(t *testing.T, reg prometheus.Gatherer) time.Time {
 func TestABackupIsEnoughForANewCluster(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	n, _, conn := serve(t, func(cfg *Config) { cfg.Registerer = reg })
+	n.apply(ledger.Found{Cluster: "c1", Version: quota.DialectVersion})
 	for _, r := range []string{"us", "eu", "ap"} {
 		n.apply(ledger.AddRegion{Region: r, Weight: 2})
 		n.apply(ledger.OpenSession{Region: r, Incarnation: r + "-1"})
@@ -55,12 +55,11 @@ func TestABackupIsEnoughForANewCluster(t *testing.T) {
 	if at := lastBackup(t, reg); time.Since(at) > time.Minute {
 		t.Errorf("after the backup, the metric is %v", at)
 	}
-	text := strings.Replace(string(answer.GetJson()), `"cluster": ""`, `"cluster": "c1"`, 1) // this node has none
-	b, err := backup.Read([]byte(text))
+	b, err := backup.Read(answer.GetJson())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(b.Regions) != 2 || b.Regions["us"] != 2 || b.Session != 3 || b.Config != n.ledger.Current().Version {
+	if len(b.Regions) != 2 || b.Regions["us"] != 2 || b.Session != 3 || b.Version != quota.DialectVersion || b.Config != n.ledger.Current().Version {
 		t.Errorf("have %+v", b)
 	}
 	if weight, ok := b.Regions["eu"]; !ok || weight != 0 {

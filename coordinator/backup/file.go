@@ -1,0 +1,114 @@
+package backup
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// file is a backup as it is stored. Release 0.1.0 writes none of the other fields and ignores them, so it can read
+// the backup of a cluster whose version it knows.
+type file struct {
+	Backup
+	ClusterVersion quota.ClusterVersion `json:"cluster_version"`
+	Release        string               `json:"release"` // of quorate, for people
+	Checksum       string               `json:"checksum"`
+}
+
+// unchecked is the checksum of a file that somebody has changed on purpose.
+const unchecked = "none"
+
+// Encode returns the file of a backup, which names the cluster version and the release that writes it, and has a
+// checksum.
+func (b *Backup) Encode(release string) ([]byte, error) {
+	f := file{Backup: *b, ClusterVersion: b.Version.OrFirst(), Release: release}
+	text, err := json.Marshal(f)
+	if err == nil {
+		f.Checksum, err = checksum(text)
+	}
+	if err == nil {
+		text, err = json.MarshalIndent(f, "", "  ")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("write the backup: %w", err)
+	}
+	return append(text, '\n'), nil
+}
+
+// Read reads and checks a backup. It refuses one of which a new cluster would not get everything.
+func Read(text []byte) (*Backup, error) {
+	text = bytes.TrimPrefix(text, []byte("\uFEFF"))
+	var f file
+	err := json.Unmarshal(text, &f) // it reads the versions even if another field has a wrong type
+	switch {
+	case f.Format != Format && f.Format != 0:
+		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
+			"Or start a new cluster, and enter the rules, temporary limits and regions by hand: the file has them as JSON", ErrOtherVersion, f.Format, Format)
+	case f.ClusterVersion > quota.NewestVersion:
+		return nil, fmt.Errorf("%w: it has cluster version %d, and this release knows up to %d. Restore it with the release that has made it (%s), or a later one",
+			ErrOtherVersion, f.ClusterVersion, quota.NewestVersion, cmp.Or(f.Release, "unknown"))
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w. Give a whole file that `quoratectl cluster backup` has written, in UTF-8", ErrInvalid, err)
+	}
+	f.Version = f.ClusterVersion
+	if err := f.check(text); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	return &f.Backup, nil
+}
+
+func (f *file) check(text []byte) error {
+	const another = "Give a file that `quoratectl cluster backup` has written"
+	switch {
+	case f.Format == 0:
+		return errors.New("it names no format. " + another)
+	case f.Cluster == "":
+		return errors.New("it names no cluster. " + another)
+	case f.Config == 0 && len(f.Regions)+len(f.Rules)+len(f.Limits) == 0:
+		return errors.New("it has no rules, no regions and no configuration. " + another)
+	}
+	strict := json.NewDecoder(bytes.NewReader(text))
+	strict.DisallowUnknownFields()
+	if err := strict.Decode(new(file)); err != nil {
+		return fmt.Errorf("%w, whose content would be lost. Correct its name, or restore the backup with the release that has made it", err)
+	}
+	if err := f.checkSum(text); err != nil {
+		return err
+	}
+	return f.checkContent()
+}
+
+func (f *file) checkSum(text []byte) error {
+	sum, err := checksum(text)
+	what := "its checksum does not match, so it was changed or damaged"
+	switch {
+	case err != nil:
+		return err
+	case f.Checksum == sum, f.Checksum == unchecked:
+		return nil
+	case f.Checksum == "" && f.ClusterVersion == 0 && f.Release == "": // of release 0.1.0
+		return nil
+	case f.Checksum == "":
+		what = "its checksum is missing"
+	}
+	return fmt.Errorf(`%s. Use another copy. If you have changed it on purpose, write "checksum": %q`, what, unchecked)
+}
+
+// checkContent gives the rules and limits to a ledger, as the new cluster will.
+func (b *Backup) checkContent() error {
+	res := ledger.New().Apply(1, ledger.Batch{Ops: []ledger.Op{
+		ledger.Found{Cluster: b.Cluster, Version: b.Version}, ledger.SetRules{Sources: b.Sources()}, ledger.SetLimits{Set: b.KeyLimits()},
+	}})
+	if errors.Is(res.Err(1), ledger.ErrNeedsUpgrade) {
+		return fmt.Errorf(`its rules need a later cluster version than %d. Correct "cluster_version", or use another copy`, b.Version.OrFirst())
+	}
+	if err := res.Err(2); err != nil {
+		return fmt.Errorf(`"limits": %w. Correct them, or use another copy`, err)
+	}
+	return errors.Join(res.Errs...)
+}
