@@ -2,7 +2,6 @@ package deployments
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -138,7 +137,8 @@ func TestWrongDenialsAreTheRecordedOnes(t *testing.T) {
 		p.says(t, "| `%s` | %s | %s %% | %s %% |", m[1], m[2], m[3], m[4])
 	}
 	const denied = `(?m)^wrong denials \d+ \((\S+) % of offered\)`
-	p.says(t, "lose %s %% of their requests", results(t, "../testdata/hurried-callers.txt").one(denied))
+	hurried := results(t, "../testdata/hurried-callers.txt")
+	p.says(t, "lose under %d %% of their requests", int(hurried.sum(denied))+1)
 
 	reports, err := filepath.Glob("../sim/testdata/people/*.txt")
 	if err != nil || len(reports) == 0 {
@@ -146,13 +146,9 @@ func TestWrongDenialsAreTheRecordedOnes(t *testing.T) {
 	}
 	listed := p.names(t, "Scenarios")
 	for _, path := range reports {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		name := strings.TrimSuffix(filepath.Base(path), ".txt")
-		if m := regexp.MustCompile(denied).FindSubmatch(text); m != nil {
-			p.says(t, "| `%s` | %s %% |", name, m[1])
+		name, report := strings.TrimSuffix(filepath.Base(path), ".txt"), figures{t, path, readPage(t, path).text}
+		if regexp.MustCompile(denied).MatchString(report.text) {
+			p.says(t, "| `%s` | under %d %% |", name, int(report.sum(denied))+1)
 		} else if listed[name] {
 			t.Errorf("%s has no wrong denials: remove its row from %s", name, p.path)
 		}
