@@ -35,6 +35,7 @@ linters:
           files:
             - "**/coordinator/quota/*.go"
             - "**/coordinator/rules/*.go"
+            - "**/coordinator/budget/*.go"
             - "**/coordinator/fairshare/*.go"
             - "**/coordinator/ledger/*.go"
             - "**/coordinator/planner/*.go"
@@ -48,6 +49,7 @@ linters:
             - go.yaml.in/yaml/v3
             - github.com/quorate/quorate/coordinator/quota
             - github.com/quorate/quorate/coordinator/rules
+            - github.com/quorate/quorate/coordinator/budget
             - github.com/quorate/quorate/coordinator/fairshare
             - github.com/quorate/quorate/coordinator/ledger
             - github.com/quorate/quorate/regional/bucket

@@ -263,6 +263,8 @@ func (l *Ledger) Drained(r *Region) error {
 	switch {
 	case weightOf(l.current().Shares, r.Name) > 0:
 		return fmt.Errorf("%w: region %s has its part of every limit", ErrNotDrained, r.Name)
+	case l.mayOwe(r):
+		return fmt.Errorf("%w: region %s is not connected, and may have spent budgets that are not booked", ErrNotDrained, r.Name)
 	case !slices.ContainsFunc(append(r.Offers(), r.Confirmed), func(v uint64) bool {
 		c := l.Config(v)
 		return c != nil && weightOf(c.Shares, r.Name) > 0

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -44,6 +45,9 @@ func hashOf(s State) [32]byte {
 		index: s.Index, term: s.Term, at: s.At, clock: s.Clock, stood: s.Stood, idle: s.Idle,
 		cluster: s.Cluster, leader: s.Leader, sessions: s.Sessions, limits: s.Limits, edits: newEdits(s.Edits),
 		version: s.Version,
+	}
+	if s.Books != nil { // package budget tests their fields
+		l.books = budget.NewBooks()
 	}
 	for _, r := range s.Regions {
 		l.regions = append(l.regions, &r)

@@ -3,6 +3,7 @@ package ledger
 import (
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -26,6 +27,7 @@ type Ledger struct {
 	limits  uint64    // the oldest version whose limits count: see oldest and limitOf
 	splits  *splits   // of the configurations in use
 	edits   edits
+	books   *budget.Books // nil before quota.BudgetVersion
 
 	accounts  map[quota.Key]*Account
 	unseen    map[string]*Account // by limit, see unseen.go
@@ -90,6 +92,7 @@ func (l *Ledger) Apply(index uint64, b Batch) Result {
 	before := l.current().Version
 	for i, op := range b.Ops {
 		res.Errs[i] = l.apply(op)
+		l.followBooks(op)
 		if i+1 == len(b.Ops) || !sameRollout(op, b.Ops[i+1]) {
 			l.finishRollout()
 		}
@@ -156,6 +159,8 @@ func (l *Ledger) apply(op Op) error {
 		return l.found(op)
 	case Upgrade:
 		return l.upgrade(op)
+	case Post:
+		return l.post(op)
 	case Lead:
 		l.leader = op
 		return nil

@@ -50,4 +50,5 @@ func (l *Ledger) Renumber(now time.Time) {
 	l.reconfigure(l.next(func(*Config) {}))
 	l.current().Version = last.Config
 	l.resplit(true)
+	l.followBooks(nil)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -26,6 +27,8 @@ type State struct {
 	Hash [32]byte
 	// Version is the cluster version, and zero for quota.FirstVersion.
 	Version quota.ClusterVersion
+	// Books is nil before quota.BudgetVersion.
+	Books *budget.State
 }
 
 // AccountState is one account. Limit is the limit it last had, needed only
@@ -78,6 +81,7 @@ func (a *Account) state() AccountState {
 // and does no encoding, so that it may run between two entries.
 func (l *Ledger) Snapshot() State {
 	s := l.state()
+	s.Books = l.booksState()
 	s.Hash, s.Edits, s.Accounts = l.Hash(), l.edits.all, make([]AccountState, 0, len(l.accounts)+len(l.unseen))
 	for a := range l.all() {
 		state := a.state()
@@ -132,6 +136,9 @@ func Restore(s State) (*Ledger, error) {
 			l.unseen[a.Unseen] = acct
 		}
 		l.count(acct)
+	}
+	if err := l.restoreBooks(s.Books); err != nil {
+		return nil, err
 	}
 	if have := l.Hash(); have != s.Hash {
 		return nil, fmt.Errorf("restore ledger at index %d: state hash is %x, want %x", s.Index, have[:8], s.Hash[:8])

@@ -214,6 +214,8 @@ type Config struct {
 	Sources []Source
 	Shares  Shares
 	Limits  []KeyLimit // sorted by key
+	// Budgets says that the coordinators count limits of a day or more: see BudgetVersion.
+	Budgets bool
 }
 
 // Source is one rule document.

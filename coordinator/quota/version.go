@@ -12,6 +12,8 @@ const (
 	FirstVersion ClusterVersion = iota + 1
 	// DialectVersion adds the envoyproxy dialect of rules.
 	DialectVersion
+	// BudgetVersion has the coordinators count limits of a day or more.
+	BudgetVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)

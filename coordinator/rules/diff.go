@@ -201,6 +201,9 @@ func (l Limit) facts() []fact {
 		{"on_store_failure", l.OnStoreFailure.String()}, {"cold_start_wait", l.ColdStartWait.String()},
 		{"on_cold_start", l.OnColdStart.String()},
 	}
+	if l.Counter != "" {
+		f = append(f, fact{"counter", l.Counter})
+	}
 	if l.InFixedWindows() {
 		f = append(f, fact{"align", l.Align.String()}, fact{"time_zone", l.TimeZone})
 	}

@@ -36,7 +36,7 @@ const (
 
 var (
 	limitKeys = []string{"unit", "requests_per_unit", "unlimited", "name", "replaces", "unit_multiplier", "quota"}
-	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone"}
+	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter"}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
 	replacesKeys    = []string{"name"}
@@ -171,6 +171,7 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 		b.fixedWindow(q.Get("time_zone"), multiplier, l)
 	}
 	l.check(q)
+	b.counter(rule, l, q)
 	return parsed, true
 }
 

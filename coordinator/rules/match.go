@@ -15,6 +15,7 @@ type Set struct {
 	rules   []*Rule  // in document order
 	doubts  []Problem
 	needs   quota.ClusterVersion
+	budgets budgets
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
 	// EntriesOf. It is nil if there are none.
 	single map[*Rule]map[string]*Rule

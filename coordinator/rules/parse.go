@@ -67,6 +67,7 @@ func (b *builder) read(sources []quota.Source) (*Set, error) {
 	}
 	slices.Sort(b.set.names)
 	b.checkReplaced()
+	b.indexBudgets()
 	return b.set, nil
 }
 
@@ -116,6 +117,7 @@ type builder struct {
 	// noOverride and documentDialect are the document's defaults for rules without allow_override and dialect.
 	noOverride      bool
 	documentDialect Dialect
+	counters        map[Entry]counted // by domain and name
 }
 
 // checkSources checks the names and the total size of the files before they are parsed.

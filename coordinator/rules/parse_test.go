@@ -74,7 +74,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			Limit: quota.Limit{
 				Capacity: quota.Capacity{Rate: quota.Rate{Per: 90 * 86400 * quota.Second}, Burst: quota.Whole(1000000)}, Standing: DefaultWindowStanding,
 			},
-			RequestsPerUnit: 1000000, Unit: UnitMonth, Multiplier: 3, ColdStartWait: DefaultColdStartWait,
+			RequestsPerUnit: 1000000, Unit: UnitMonth, Multiplier: 3, Counter: "quarter", ColdStartWait: DefaultColdStartWait,
 			Algorithm: FixedWindow, TimeZone: "Europe/Berlin",
 		}}},
 		{ID: "shop/login", Domain: "shop", Limits: []Limit{{
@@ -97,7 +97,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 		have.node, have.encodings, have.metric, have.File, have.Line = nil, nil, nil, "", 0
 		have.Limits = slices.Clone(have.Limits)
 		for i := range have.Limits {
-			have.Limits[i].windows = nil
+			have.Limits[i].windows, have.Limits[i].class, have.Limits[i].calendar = nil, "", ""
 		}
 		if !reflect.DeepEqual(have, want[i]) {
 			t.Errorf("rule %d:\nhave %+v\nwant %+v", i, have, want[i])

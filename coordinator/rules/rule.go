@@ -100,6 +100,12 @@ type Limit struct {
 	Shape bool
 	// Override says that the limit comes from a request, see Set.Overridden.
 	Override bool
+	// Counter names the count that the limit shares with others of its domain, "" for none. It needs a budget.
+	Counter string
+
+	// Only budgets have class and calendar.
+	class    string
+	calendar Calendar
 
 	windows *windows // nil without windows
 	// reset renames a key, see quota.KeyLimit. If the limit has fixed windows, it renames that of

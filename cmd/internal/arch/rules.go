@@ -9,6 +9,7 @@ var pure = map[string][]string{
 	"coordinator/quota":            nil,
 	"coordinator/rules":            {"go.yaml.in/yaml/v3"},
 	"coordinator/rules/strictyaml": {"go.yaml.in/yaml/v3"},
+	"coordinator/budget":           nil,
 	"coordinator/fairshare":        nil,
 	"coordinator/ledger":           nil,
 	"coordinator/planner":          nil,

@@ -109,6 +109,7 @@ descriptors:
         algorithm: fixed_window
         align: calendar         # the default; epoch: blocks of unit x unit_multiplier since 1970
         time_zone: Europe/Berlin # default UTC
+        counter: quarter        # limits with this name share one count for each account
 
   # At most 100 in any minute.
   - key: login

@@ -1,0 +1,148 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// This file is all that knows the algorithms (R10).
+
+// account is what a customer has used. It knows no regions.
+type account struct {
+	// limit counts the key. It follows from the rules, and is nil while none counts it. Then nothing changes what is used, so a rule
+	// that comes back finds it.
+	limit  *rules.Limit
+	chosen quota.Tokens // see Entry; it takes the place of the limit's number
+	used   quota.Tokens // at the time at, never below 0
+	at     quota.Micros
+	slots  []Slot // of a sliding window, the oldest first; their sum is used
+}
+
+// Slot is what was booked of a sliding window, at the time of its last booking.
+type Slot struct {
+	At     quota.Micros
+	Tokens quota.Tokens
+}
+
+// slotsPerWindow bounds the slots of an account. Bookings in the same part of a window share a slot, and are free with the last one.
+const slotsPerWindow = 64
+
+// longest bounds the times in hints.
+const longest = 20 * 365 * 24 * 3600 * quota.Second
+
+// capacity returns the account's limit in numbers.
+func (a *account) capacity() quota.Capacity {
+	switch {
+	case a.limit == nil:
+		return quota.Capacity{}
+	case a.chosen == 0 || !a.limit.Chosen():
+		return a.limit.Capacity
+	}
+	return quota.Capacity{Rate: quota.Rate{Tokens: a.chosen, Per: a.limit.Rate.Per}, Burst: a.chosen}
+}
+
+// used returns what an account has used now.
+func (b *Books) used(a *account) quota.Tokens {
+	switch {
+	case a.limit == nil || a.used == 0:
+		return a.used
+	case a.limit.Algorithm == rules.FixedWindow:
+		if a.at < b.windows[a.limit.Calendar()].Start {
+			return 0
+		}
+		return a.used
+	case a.limit.Algorithm == rules.SlidingWindow:
+		used := a.used
+		for _, s := range a.slots[:b.expired(a)] {
+			used -= s.Tokens
+		}
+		return used
+	}
+	level, _ := quota.Capacity{Rate: a.capacity().Rate}.Refill(-a.used, b.now-a.at)
+	return -level
+}
+
+// expired returns how many slots have left the sliding window.
+func (b *Books) expired(a *account) (n int) {
+	for n < len(a.slots) && a.slots[n].At+a.limit.Window <= b.now {
+		n++
+	}
+	return n
+}
+
+// left returns what is left of an account's limit. It is below 0 after late costs, or if the limit was lowered.
+func (b *Books) left(a *account) quota.Tokens { return a.capacity().Burst - b.used(a) }
+
+// settle moves an account to the present.
+func (b *Books) settle(a *account) {
+	if a.used, a.at = b.used(a), b.now; a.limit != nil && len(a.slots) > 0 {
+		a.slots = slices.Delete(a.slots, 0, b.expired(a))
+	}
+}
+
+// charge books an entry.
+func (b *Books) charge(a *account, e Entry) {
+	b.settle(a)
+	if e.Chosen > 0 {
+		a.chosen = e.Chosen
+	}
+	used := max(0, add(a.used, e.Net))
+	change := used - a.used
+	a.used = used
+	if a.limit == nil || a.limit.Window == 0 {
+		a.slots = nil
+		return
+	}
+	part := a.limit.Window / slotsPerWindow
+	if last := len(a.slots) - 1; change > 0 && last >= 0 && a.slots[last].At/part == b.now/part {
+		a.slots[last] = Slot{b.now, a.slots[last].Tokens + change}
+	} else if change > 0 {
+		a.slots = append(a.slots, Slot{b.now, change})
+	}
+	for change < 0 { // a refund frees the newest slots
+		s := &a.slots[len(a.slots)-1]
+		freed := min(s.Tokens, -change)
+		if s.Tokens, change = s.Tokens-freed, change+freed; s.Tokens == 0 {
+			a.slots = a.slots[:len(a.slots)-1]
+		}
+	}
+}
+
+// count gives an account another limit. What is used stays. The time until now has passed by the old limit, so a mistyped rate
+// counts only while it is in force.
+func (b *Books) count(a *account, l *rules.Limit) {
+	if a.limit != nil && (l == nil || !a.limit.RenewsLike(l)) {
+		b.settle(a)
+	}
+	switch a.limit = l; {
+	case l == nil:
+	case l.Window == 0:
+		a.slots = nil
+	case len(a.slots) == 0 && a.used > 0:
+		a.slots = []Slot{{a.at, a.used}}
+	}
+}
+
+// hint returns what regions should know of an account, which may be nil.
+func (b *Books) hint(k quota.Key, a *account) Hint {
+	if a == nil || a.limit == nil || b.used(a) == 0 {
+		return Hint{Key: k}
+	}
+	h := Hint{Key: k, Used: b.used(a)}
+	switch a.limit.Algorithm {
+	case rules.FixedWindow:
+		h.Lasts = max(quota.Second, b.windows[a.limit.Calendar()].End-b.now)
+		h.Next = h.Lasts
+	case rules.SlidingWindow:
+		h.Next = a.slots[b.expired(a)].At + a.limit.Window - b.now
+		h.Lasts = a.slots[len(a.slots)-1].At + a.limit.Window - b.now
+	default:
+		var ok bool
+		if h.Lasts, ok = (quota.Capacity{Rate: a.capacity().Rate}).TimeTo(-h.Used, 0); !ok || h.Lasts > longest {
+			h.Lasts = longest
+		}
+	}
+	return h
+}

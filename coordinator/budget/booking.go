@@ -1,0 +1,196 @@
+package budget
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Posting is one operation of the log. Its parts are applied in their order, and each may be empty.
+type Posting struct {
+	// Now is the leader's wall clock, and Windows are the fixed windows of that time which the books do not have. So no node looks
+	// up a time zone.
+	Now     quota.Micros
+	Windows []Window
+	// Accounts are opened as they are, from a backup. Those that have used something stay as they are.
+	Accounts []Account
+	// Forgive sets what these keys have used to 0.
+	Forgive []quota.Key
+	// Close deletes accounts, unless a new one would differ (R9). An account that no rule counts goes with what it has used.
+	Close []quota.Key
+	// Bookings are batches of Region, at most one for each line.
+	Region   string
+	Bookings []Booking
+}
+
+// Window is the present window of a calendar.
+type Window struct {
+	Calendar rules.Calendar
+	rules.Window
+}
+
+// Booking is a batch with the allowances that the planner wishes for its line. A wish of None is for the default.
+type Booking struct {
+	Shard    int
+	ID, Prev uint64
+	Entries  []Entry
+	Wishes   Table
+}
+
+// ErrPosting means that a posting is not what a planner makes. Nothing is changed.
+var ErrPosting = errors.New("invalid posting")
+
+// Post applies a posting. A batch that does not follow its line's last one is no error: it is not booked.
+func (b *Books) Post(p Posting) error {
+	r := b.region(p.Region)
+	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return r == nil || !bk.valid() }) || slices.ContainsFunc(p.Accounts, Account.invalid) {
+		return ErrPosting
+	}
+	b.advance(p.Now, p.Windows)
+	for _, a := range p.Accounts {
+		if had := b.account(a.Key); had == nil || had.used == 0 {
+			b.put(a)
+			b.recount(a.Key, b.account(a.Key))
+			b.shards[ShardOf(a.Key)].edits++
+		}
+	}
+	for _, k := range p.Forgive {
+		if a := b.account(k); a != nil {
+			b.change(k, a, func() { a.used, a.at, a.slots = 0, b.now, nil })
+			b.shards[ShardOf(k)].edits++
+		}
+	}
+	for _, k := range p.Close {
+		b.close(k)
+	}
+	for i := range p.Bookings {
+		b.book(r, &p.Bookings[i])
+	}
+	return nil
+}
+
+func (bk *Booking) valid() bool {
+	amount := func(n, least quota.Tokens) bool { return least <= n && n <= quota.MaxTokens }
+	return 0 <= bk.Shard && bk.Shard < Shards && bk.ID != 0 &&
+		!slices.ContainsFunc(bk.Entries, func(e Entry) bool {
+			return ShardOf(e.Key) != bk.Shard || !amount(e.Net, -quota.MaxTokens) || !amount(e.Chosen, 0)
+		}) &&
+		!slices.ContainsFunc(bk.Wishes.Defaults, func(w Allowance) bool { return !amount(w.Tokens, None) }) &&
+		!slices.ContainsFunc(bk.Wishes.Exceptions, func(w Allowance) bool {
+			return ShardOf(quota.Key(w.Name)) != bk.Shard || !amount(w.Tokens, None)
+		})
+}
+
+// advance is R10.
+func (b *Books) advance(now quota.Micros, windows []Window) {
+	b.now = max(b.now, now)
+	for _, w := range windows {
+		if old, ok := b.windows[w.Calendar]; w.Start <= b.now && (!ok || w.Start > old.Start) && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar) {
+			b.windows[w.Calendar] = w.Window
+			for i := range b.shards {
+				b.shards[i].edits++
+			}
+		}
+	}
+}
+
+func (b *Books) close(k quota.Key) {
+	if a := b.account(k); a != nil && (a.limit == nil || b.used(a) == 0) && !b.own[k] && !b.excepted(k) {
+		b.sum -= a.digest(k)
+		delete(b.shards[ShardOf(k)].accounts, k)
+	}
+}
+
+// excepted reports whether some region holds an exception for a key.
+func (b *Books) excepted(k quota.Key) bool {
+	shard := ShardOf(k)
+	return slices.ContainsFunc(b.regions, func(r *region) bool {
+		as := &r.pages[shard].exceptions
+		return as.get(string(k), present) != None || as.get(string(k), before) != None
+	})
+}
+
+// book is R6 and R8.
+func (b *Books) book(r *region, bk *Booking) {
+	p := &r.pages[bk.Shard]
+	if bk.Prev != p.last {
+		return
+	}
+	p.last, p.at = bk.ID, b.now
+	p.defaults.turn()
+	p.exceptions.turn()
+	for _, e := range bk.Entries {
+		a := b.open(e.Key)
+		b.change(e.Key, a, func() { b.charge(a, e) })
+	}
+	grows := b.setDefaults(r, bk)
+	for _, w := range bk.Wishes.Exceptions {
+		k := quota.Key(w.Name)
+		b.allow(r, k, b.open(k), w.Tokens)
+	}
+	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, p.exceptions.get(string(k), present)) }
+	for _, e := range bk.Entries {
+		recheck(e.Key, b.account(e.Key))
+	}
+	if grows || p.stale {
+		for k, a := range b.shards[bk.Shard].accounts {
+			recheck(k, a)
+		}
+	}
+	p.stale = false
+}
+
+// setDefaults gives a line the defaults that are wished, as far as keys without an account have room for them. It also cuts those that
+// an edit has left no room for. It reports whether one has grown.
+func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
+	as := &r.pages[bk.Shard].defaults
+	set := func(class string, wish quota.Tokens) {
+		had := max(0, as.get(class, present))
+		room, ok := b.defaultRoom(r, bk.Shard, class)
+		if !ok { // only older rules have the class
+			room = had
+		}
+		n := min(wish, room)
+		if grows = grows || n > had; n <= 0 {
+			n = None
+		}
+		as.set(class, n)
+	}
+	for _, w := range bk.Wishes.Defaults {
+		set(w.Name, w.Tokens)
+	}
+	if r.pages[bk.Shard].stale {
+		for _, d := range listOf(as.now) {
+			set(d.Name, d.Tokens)
+		}
+	}
+	return grows
+}
+
+// allow gives a region the allowance that is wished for a key, or as much of it as there is room for.
+func (b *Books) allow(r *region, k quota.Key, a *account, wish quota.Tokens) {
+	r.pages[ShardOf(k)].exceptions.set(string(k), b.grant(r, k, a, wish))
+}
+
+// grant returns the exception that R7 makes of a wish, None if the default will do.
+func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
+	p := &r.pages[ShardOf(k)]
+	if a.limit == nil { // a region with older rules goes on with what it has
+		return min(wish, p.exceptions.get(string(k), present))
+	}
+	classes := b.classesOf(make([]string, 0, 4), k, a)
+	usual, most := max(0, p.defaults.get(classes[0], present)), quota.Tokens(0)
+	for _, c := range classes {
+		most = max(most, p.defaults.get(c, present))
+	}
+	if wish == None {
+		wish = usual
+	}
+	room := max(0, b.room(r, k, a))
+	if n := min(wish, room); n != usual || most > room {
+		return n
+	}
+	return None
+}

@@ -1,0 +1,112 @@
+package budget
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// outage serves lines whose store is away. The agent reads their tables from the leader, takes an equal part of each allowance, and
+// counts in memory. When the store is back, it adds that as late costs. It does not know what the store had not booked, so that much
+// can be admitted twice.
+type outage struct {
+	// away are the lines that are decided here, until their charges are in the store. It changes under the clerk's lock.
+	away   atomic.Uint64
+	lines  Lines
+	readAt [Shards]quota.Micros
+}
+
+// readEvery is how often a table is read again. It changes only if other agents reach the store.
+const readEvery = 2 * quota.Second
+
+// covers reports whether some of the lines are away.
+func (o *outage) covers(lines Set) bool { return Set(o.away.Load())&lines != 0 }
+
+// Alone is Take without the store. It charges the asks only if charge is set.
+func (c *Clerk) Alone(now quota.Micros, asks []Ask, charge bool) []Outcome {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o := &c.outage
+	if lines := linesOf(asks); Set(o.away.Or(uint64(lines)))&lines != lines {
+		c.need(atOnce, lines)
+	}
+	verdicts, fit := o.lines.judge(now, asks, quota.Tokens(c.cfg.Agents()))
+	if fit && charge {
+		o.lines.charge(now, asks, verdicts)
+	}
+	all := make([]Outcome, len(asks))
+	for i, v := range verdicts {
+		k := asks[i].Key
+		unread := o.lines.lines[ShardOf(k)].last == 0
+		all[i] = Outcome{Verdict: v, Alone: true, Coming: !v.Fits && unread && c.want(atOnce, Want{Key: k})}
+	}
+	return all
+}
+
+// toRead returns the lines whose tables are to be read, of those that the store has not answered for. Without an outage there are
+// none: one slow call is no reason.
+func (o *outage) toRead(now quota.Micros, silent Set) (read Set) {
+	if !o.covers(All) {
+		return 0
+	}
+	for shard := range silent.Each() {
+		if o.lines.lines[shard].last == 0 || now-o.readAt[shard] >= readEvery {
+			read |= Only(shard)
+		}
+	}
+	return read
+}
+
+// read takes tables.
+func (o *outage) read(now quota.Micros, tables []Answer) {
+	for _, t := range tables {
+		l := &o.lines.lines[t.Shard]
+		l.last, l.defaults, l.exceptions = t.Last, changed(nil, t.Table.Defaults), changed(nil, t.Table.Exceptions)
+		o.readAt[t.Shard] = now
+	}
+}
+
+// comeBack ends the outage of lines that the store has answered for. It comes after their round, because a break would drop
+// what it adds.
+func (c *Clerk) comeBack(ctx context.Context, reached Set) error {
+	var errs []error
+	for shard := range reached.Each() {
+		for b := c.owed(shard); b != nil; b = c.owed(shard) {
+			added, err := c.cfg.Store.Add(ctx, *b)
+			c.paid(shard, added)
+			if errs = append(errs, err); !added {
+				break
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// owed returns what a line has counted in memory, nil for nothing. From now on the store decides again: otherwise a busy line would
+// always owe something.
+func (c *Clerk) owed(shard int) *Batch {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o := &c.outage
+	o.away.And(^uint64(Only(shard)))
+	if l := &o.lines.lines[shard]; len(l.open.keys)+len(l.sealed.keys) == 0 {
+		*l = line{}
+		return nil
+	}
+	return &o.lines.Seal(Only(shard), 0, c.newID())[0]
+}
+
+// paid takes the store's answer to what owed has returned. If it has not added that, the outage goes on.
+func (c *Clerk) paid(shard int, added bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !added {
+		c.outage.away.Or(uint64(Only(shard)))
+		return
+	}
+	l := &c.outage.lines.lines[shard]
+	l.sealed, l.sealedID = entries{}, 0
+	c.due[atOnce] |= Only(shard)
+}

@@ -1,0 +1,162 @@
+package budget
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// pace says how soon a line needs a round.
+type pace int
+
+const (
+	// atOnce: somebody waits, or soon will.
+	atOnce pace = iota
+	// soon: there is something to book.
+	soon
+	paces
+)
+
+const (
+	millisecond = quota.Second / 1000
+	// leastPause is the time between two rounds of an agent, each of which is a log entry.
+	leastPause = 10 * millisecond
+	// A charge waits for its round for bookEvery, times the agents of the region, and for at most bookWithin.
+	bookEvery, bookWithin = 100 * millisecond, 500 * millisecond
+	// sweepEvery is how often all lines are looked at: the store may be empty, or another agent may have died before its round.
+	sweepEvery = 2 * quota.Second
+	// retryAfter is the pause after a round that has failed.
+	retryAfter = 100 * millisecond
+	// maxRequest bounds the bytes of a request, unless its first batch has more.
+	maxRequest = 2 << 20
+)
+
+// schedule has the earliest times of the next round.
+type schedule struct {
+	from  [paces]quota.Micros
+	sweep quota.Micros
+}
+
+// Round is a round that has begun.
+type Round struct {
+	// Request is for the leader, unless it is Empty. The caller sets Wall and Leaving.
+	Request
+	// Keys are those for which requests may wait. They should try again after End.
+	Keys []quota.Key
+
+	reached Set
+}
+
+// Empty reports whether there is nothing to tell or to ask.
+func (r *Request) Empty() bool { return len(r.Batches) == 0 && r.Read == 0 }
+
+// Next returns how long until the next round is due.
+func (c *Clerk) Next(now quota.Micros) quota.Micros {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at := max(c.schedule.sweep, c.schedule.from[atOnce])
+	for p, lines := range c.due {
+		if lines != 0 {
+			at = min(at, c.schedule.from[p])
+		}
+	}
+	return max(0, at-now)
+}
+
+// Settled reports whether this agent knows of nothing that is not booked, and of no line that the leader waits for.
+func (c *Clerk) Settled() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.due == [paces]Set{}
+}
+
+// Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
+// lines that the store has not answered for: the round goes on without them.
+func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
+	c.mu.Lock()
+	force, wants := c.due[atOnce]|c.due[soon], c.wants
+	lines := force
+	if now >= c.schedule.sweep || c.outage.covers(All) {
+		lines, c.schedule.sweep = All, now+sweepEvery
+	}
+	c.due, c.wants = [paces]Set{}, map[quota.Key]Want{}
+	c.mu.Unlock()
+
+	var batches []Batch
+	batches, r.reached, err = c.cfg.Store.Seal(ctx, lines, force, c.newID())
+	sent, bytes := Set(0), 0
+	var later Set
+	for _, b := range batches {
+		if bytes += b.bytes(); bytes > maxRequest && sent != 0 {
+			later |= Only(b.Shard)
+			continue
+		}
+		r.Batches, sent = append(r.Batches, b), sent|Only(b.Shard)
+	}
+	r.Keys = slices.Sorted(maps.Keys(wants))
+	for _, k := range r.Keys {
+		if sent.Has(ShardOf(k)) {
+			r.Wants = append(r.Wants, wants[k])
+		}
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.due[atOnce] |= later
+	c.due[soon] |= force &^ r.reached
+	r.Read = c.outage.toRead(now, lines&^r.reached)
+	return r, err
+}
+
+func (c *Clerk) newID() uint64 { return cmp.Or(c.cfg.Rand(), 1) }
+
+// End ends a round with the leader's response, or with nil if there is none. The error is one of the store.
+func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Response) (err error) {
+	var open, broke Set // lines whose batch is still sealed, and lines that begin anew
+	for _, b := range r.Batches {
+		open |= Only(b.Shard)
+	}
+	pause := leastPause
+	if resp == nil {
+		if resp = new(Response); !r.Empty() {
+			pause = retryAfter
+		}
+	}
+	if len(resp.Answers) > 0 {
+		err = c.cfg.Store.Apply(ctx, resp.Answers)
+	}
+	for i := 0; err == nil && i < len(resp.Answers); i++ {
+		a := &resp.Answers[i]
+		if open &^= Only(a.Shard); a.Last != a.To {
+			broke |= Only(a.Shard)
+		}
+	}
+	err = errors.Join(err, c.comeBack(ctx, r.reached))
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.outage.read(now, resp.Tables)
+	c.remember(now, r.Wants, resp.Refused)
+	c.due[atOnce] |= open | broke | resp.Again
+	c.due[soon] |= Set(c.outage.away.Load())
+	if broke != 0 { // the other lines have probably lost their data, too
+		c.schedule.sweep = now
+	}
+	c.schedule.from = [paces]quota.Micros{now + pause, now + max(pause, min(bookEvery*quota.Micros(c.cfg.Agents()), bookWithin))}
+	return err
+}
+
+// remember notes which wants were refused.
+func (c *Clerk) remember(now quota.Micros, wants []Want, refused []quota.Key) {
+	maps.DeleteFunc(c.refusals, func(_ quota.Key, r refusal) bool { return now >= r.until })
+	for _, k := range refused {
+		i, ok := slices.BinarySearchFunc(wants, k, func(w Want, k quota.Key) int { return cmp.Compare(w.Key, k) })
+		if ok && len(c.refusals) < maxWants {
+			c.refusals[k] = refusal{wants[i].Least, now + refusedFor}
+		}
+	}
+}

@@ -1,0 +1,46 @@
+// Package budget is the kernel of limits with a period of a day or more. It is for quorate's own use: coordinators, agents
+// and the simulator share it. It is pure: time and randomness are passed in, and it starts no goroutine.
+//
+// It works like flow control in TCP. A region may spend a little more of a key than the coordinators have booked: its
+// allowance. It reports what it has spent. The coordinators book that, run the limit's algorithm, and renew the allowance.
+// A limit is only a number to compare with, so an edit, a new region or a lost Redis cannot destroy tokens.
+//
+//	request ─► Clerk ─► Store (Lines, or Redis)        Planner ─► Posting ─► log ─► Books
+//	             │   Seal: open becomes a Batch           ▲                           │
+//	             └──────────────── Request ───────────────┘                           │
+//	             ◄──────────────── Response: for each Batch an Answer ◄───────────────┘
+//
+// Keys are hashed into 64 shards. A line is one shard of one region, and lines are independent. A line's table has a default
+// allowance for each class of keys (a limit of a rule), and exceptions for single keys. A round is a batch and its answer.
+//
+// # Rules
+//
+// In the region (lines.go, and the scripts of package redisbucket):
+//
+//	R1 Admit   if the load of the open and the sealed entry, and the cost, fit the allowance. An empty store has none.
+//	R2 Late    costs and refunds are added without a check. A load never goes below 0, so a refund makes no tokens
+//	           before it is booked.
+//	R3 Seal    all open entries into a batch with a random id, if there is no sealed one. It never changes, and any
+//	           agent sends it until it is answered.
+//	R4 Apply   only an answer to the sealed batch. If the books have another batch as the last one, that is a break:
+//	           the open entries go, too, because they may be booked already.
+//	R5 Expire  the load of a window's entry that has not changed for a whole window. What is to be booked stays.
+//
+// In the books (books.go, booking.go, account.go). Every answer comes from a committed entry.
+//
+//	R6 Book    a batch if it follows the line's last one. A table changes only then.
+//	R7 Room    A region holds the larger of its allowances now and before its last batch. A new allowance is at most
+//	           what is left of the limit, less what the other regions hold.
+//	R8 Check   R7 for the keys of the batch, for those that the planner names, and for all accounts of the shard after
+//	           an edit or when a default grows. A key without room for the default gets an exception.
+//	R9 Begin   a line with an empty table and a last batch that no region has. Delete an account only if a new one
+//	           would be the same.
+//	R10 Time   is the leader's wall clock from the log, and never goes back. An algorithm only says what is left.
+//
+// What is admitted in a span is booked in that span, or is unbooked at its end. The unbooked part is at most what the regions
+// hold, and by R7 that is at most what is left. A recall needs no message of its own: the next batch confirms the smaller
+// allowance, and brings all that was spent under the larger one.
+//
+// The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
+// regions what is booked, for header fields and to know whether a request should wait.
+package budget

@@ -1,0 +1,241 @@
+package budget
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Lines is a region's half of the kernel, in memory. Its methods are those of Store, with the store's clock. The zero value is an
+// empty store. It is not safe for concurrent use.
+type Lines struct{ lines [Shards]line }
+
+// line is one shard of a region.
+type line struct {
+	// last is the last booked batch, 0 without a table. broke is what last was after the latest break.
+	last, broke          uint64
+	defaults, exceptions map[string]quota.Tokens
+	open, sealed         entries
+	sealedID             uint64 // 0 without a sealed batch
+	hints                map[quota.Key]hint
+	added                map[uint64]quota.Micros // when batches were added
+}
+
+// entries are the keys that were charged, in the order of their first charge.
+type entries struct {
+	byKey  map[quota.Key]entry
+	keys   []quota.Key
+	places int // see MaxOpen
+}
+
+type entry struct {
+	net    quota.Tokens // what will be booked
+	load   quota.Tokens // what counts against the allowance, never below 0
+	chosen quota.Tokens
+	at     quota.Micros // the last change
+}
+
+// loadAt is R5.
+func (e entry) loadAt(now, expires quota.Micros) quota.Tokens {
+	if expires > 0 && now-e.at >= expires {
+		return 0
+	}
+	return e.load
+}
+
+type hint struct {
+	Hint
+	at quota.Micros
+}
+
+// addedFor is how long a line remembers the batches of Add.
+const addedFor = 3600 * quota.Second
+
+// Take is Store.Take.
+func (ls *Lines) Take(now quota.Micros, asks []Ask) []Verdict {
+	verdicts, fit := ls.judge(now, asks, 1)
+	if fit {
+		ls.charge(now, asks, verdicts)
+	}
+	return verdicts
+}
+
+// judge returns the verdicts before the charge, for one of several equal parts of the allowances.
+func (ls *Lines) judge(now quota.Micros, asks []Ask, parts quota.Tokens) (verdicts []Verdict, fit bool) {
+	verdicts, fit = make([]Verdict, len(asks)), true
+	var earlier map[quota.Key]quota.Tokens
+	if len(asks) > 1 {
+		earlier = map[quota.Key]quota.Tokens{}
+	}
+	for i := range asks {
+		a := &asks[i]
+		v := ls.lines[ShardOf(a.Key)].read(now, a, parts)
+		v.Fits = a.Need == 0 || !v.Crowded && add(earlier[a.Key], a.Need) <= v.Room
+		if verdicts[i], fit = v, fit && v.Fits; earlier != nil {
+			earlier[a.Key] = add(earlier[a.Key], max(0, a.Cost))
+		}
+	}
+	return verdicts, fit
+}
+
+// read returns what the line has of a key.
+func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
+	allowance, known := l.exceptions[string(a.Key)]
+	if !known {
+		allowance = l.defaults[a.Class]
+	}
+	open, entered := l.open.byKey[a.Key]
+	load := add(open.loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
+	v.Allowance = allowance / parts
+	v.Room, v.Used = v.Allowance-load, load
+	if h, ok := l.hints[a.Key]; ok && now-h.at < h.Lasts {
+		known, v.Age = true, max(0, now-h.at)
+		v.Lasts = h.Lasts - v.Age
+		if h.Next == 0 { // floats are exact enough for a hint, and a script has no others
+			h.Used = quota.Tokens(math.Ceil(float64(h.Used) * float64(v.Lasts) / float64(h.Lasts)))
+		} else {
+			v.Next = h.Next - v.Age
+		}
+		v.Used = add(load, h.Used)
+	}
+	most := MaxOpen
+	if known {
+		most = MaxOpenKnown
+	}
+	v.Crowded = a.Cost != 0 && !entered && l.open.places >= most
+	return v
+}
+
+// charge charges asks that fit, and updates their verdicts.
+func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
+	var changed map[quota.Key]quota.Tokens // by how much the load has
+	if len(asks) > 1 {
+		changed = map[quota.Key]quota.Tokens{}
+	}
+	for i := range asks {
+		a, v := &asks[i], &verdicts[i]
+		cost, change := a.Cost, changed[a.Key]
+		switch {
+		case v.Crowded:
+			cost = 0
+		case a.Need == 0:
+			cost = min(cost, max(0, a.Most-add(v.Used, change)))
+		}
+		if v.Uncharged = max(a.Cost-cost, cost-a.Cost); cost != 0 {
+			change += ls.lines[ShardOf(a.Key)].open.add(now, Entry{a.Key, cost, a.Chosen}, a.Expires)
+		}
+		if v.Room, v.Used = add(v.Room, -change), add(v.Used, change); changed != nil {
+			changed[a.Key] = change
+		}
+	}
+}
+
+// add is R2. It returns by how much the load has changed.
+func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
+	old, ok := es.byKey[e.Key]
+	if !ok {
+		if es.byKey == nil {
+			es.byKey = map[quota.Key]entry{}
+		}
+		es.keys, es.places = append(es.keys, e.Key), es.places+placesOf(e.Key)
+	}
+	was := old.loadAt(now, expires)
+	load := max(0, add(was, e.Net))
+	es.byKey[e.Key] = entry{net: add(old.net, e.Net), load: load, chosen: e.Chosen, at: now}
+	return load - was
+}
+
+// Seal is Store.Seal.
+func (ls *Lines) Seal(lines, force Set, id uint64) (batches []Batch) {
+	for shard := range lines.Each() {
+		l := &ls.lines[shard]
+		if l.sealedID == 0 && (len(l.open.keys) > 0 || l.last == 0 || force.Has(shard)) {
+			l.sealed, l.open, l.sealedID = l.open, entries{}, id
+		}
+		if l.sealedID == 0 {
+			continue
+		}
+		b := Batch{Shard: shard, ID: l.sealedID, Prev: l.last, First: l.last != 0 && l.last == l.broke}
+		for _, k := range l.sealed.keys {
+			e := l.sealed.byKey[k]
+			b.Entries = append(b.Entries, Entry{k, e.net, e.chosen})
+		}
+		batches = append(batches, b)
+	}
+	return batches
+}
+
+// Apply is Store.Apply.
+func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
+	for i := range answers {
+		a := &answers[i]
+		l := &ls.lines[a.Shard]
+		if l.sealedID == 0 || a.To != l.sealedID {
+			continue
+		}
+		if a.Last != a.To {
+			*l = line{broke: a.Last, added: l.added}
+		}
+		l.last, l.sealed, l.sealedID = a.Last, entries{}, 0
+		l.defaults, l.exceptions = changed(l.defaults, a.Table.Defaults), changed(l.exceptions, a.Table.Exceptions)
+		l.note(now, a.Hints)
+	}
+}
+
+// changed applies changes to allowances.
+func changed(all map[string]quota.Tokens, changes []Allowance) map[string]quota.Tokens {
+	if all == nil {
+		all = map[string]quota.Tokens{}
+	}
+	for _, c := range changes {
+		if all[c.Name] = c.Tokens; c.Tokens == None {
+			delete(all, c.Name)
+		}
+	}
+	return all
+}
+
+// note stores hints. Those that are over go whenever their number has doubled.
+func (l *line) note(now quota.Micros, hints []Hint) {
+	if l.hints == nil {
+		l.hints = map[quota.Key]hint{}
+	}
+	for _, h := range hints {
+		had := len(l.hints)
+		if l.hints[h.Key] = (hint{h, now}); len(l.hints) > had && had&(had-1) == 0 {
+			maps.DeleteFunc(l.hints, func(_ quota.Key, h hint) bool { return now-h.at >= h.Lasts })
+		}
+	}
+}
+
+// Add is Store.Add.
+func (ls *Lines) Add(now quota.Micros, b Batch) (added bool) {
+	l := &ls.lines[b.Shard]
+	maps.DeleteFunc(l.added, func(_ uint64, at quota.Micros) bool { return now-at >= addedFor })
+	if _, again := l.added[b.ID]; again || l.last == 0 {
+		return again
+	}
+	if l.added == nil {
+		l.added = map[uint64]quota.Micros{}
+	}
+	l.added[b.ID] = now
+	for _, e := range b.Entries {
+		l.open.add(now, e, 0)
+	}
+	return true
+}
+
+// Clone returns a copy, as a replica has it.
+func (ls *Lines) Clone() *Lines {
+	c := *ls
+	for i := range c.lines {
+		l := &c.lines[i]
+		l.defaults, l.exceptions, l.hints, l.added = maps.Clone(l.defaults), maps.Clone(l.exceptions), maps.Clone(l.hints), maps.Clone(l.added)
+		for _, es := range []*entries{&l.open, &l.sealed} {
+			es.byKey, es.keys = maps.Clone(es.byKey), slices.Clone(es.keys)
+		}
+	}
+	return &c
+}

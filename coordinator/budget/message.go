@@ -1,0 +1,146 @@
+package budget
+
+import (
+	"iter"
+	"math/bits"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Shards is the number of shards. Stored data depends on it.
+const Shards = 64
+
+// ShardOf returns the shard of a key. All limits of one descriptor have the same, which is also their partition in a Redis Cluster.
+func ShardOf(k quota.Key) int {
+	h := uint32(2166136261) // FNV-1a
+	for i := 0; i < len(k) && k[i] != '#'; i++ {
+		h = (h ^ uint32(k[i])) * 16777619
+	}
+	return int(h % Shards)
+}
+
+// Set is a set of shards.
+type Set uint64
+
+// All has every shard.
+const All = ^Set(0)
+
+// Only returns the set of one shard.
+func Only(shard int) Set { return 1 << shard }
+
+// Has reports whether the set has a shard.
+func (s Set) Has(shard int) bool { return s&Only(shard) != 0 }
+
+// Each returns the shards in ascending order.
+func (s Set) Each() iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for ; s != 0 && yield(bits.TrailingZeros64(uint64(s))); s &= s - 1 {
+		}
+	}
+}
+
+// Entry is what a region has spent of a key.
+type Entry struct {
+	Key quota.Key
+	Net quota.Tokens // costs less refunds
+	// Chosen is the limit that the key's last request has chosen, 0 if the key itself says which limit counts it.
+	Chosen quota.Tokens
+}
+
+// Batch is what a line has spent since its last batch. Ids are never 0.
+type Batch struct {
+	Shard int
+	ID    uint64
+	// Prev is the last booked batch that the line knows of, 0 in an empty store.
+	Prev uint64
+	// First says that the line has no hints, because its last answer was a break.
+	First   bool
+	Entries []Entry // each key once
+}
+
+// Want is about requests that have found no room in their allowance.
+type Want struct {
+	Key quota.Key
+	// Least is what the smallest of them needs, and Total what all do. Both are 0 to ask only for a hint.
+	Least, Total quota.Tokens
+	Chosen       quota.Tokens // as in Entry
+}
+
+// Request is an agent's half of a round.
+type Request struct {
+	Batches []Batch
+	Wants   []Want // of keys in the shards of Batches
+	// Read asks for tables, without a booking. The agent does not reach these shards of its store.
+	Read Set
+	// Wall is the agent's clock, in Unix time. It confirms that of the leader.
+	Wall quota.Micros
+	// Leaving says that the agent stops.
+	Leaving bool
+}
+
+// None in an Allowance removes the default or the exception.
+const None quota.Tokens = -1
+
+// Allowance is how much a region may spend beyond what is booked. Name is a class for a default, and a key for an exception.
+type Allowance struct {
+	Name   string
+	Tokens quota.Tokens
+}
+
+// Table is the allowances of a line, or the changes of them, sorted by name. A class without a default has 0.
+type Table struct{ Defaults, Exceptions []Allowance }
+
+// Hint is what is booked of a key. It includes all batches of the line that gets it.
+type Hint struct {
+	Key  quota.Key
+	Used quota.Tokens
+	// Lasts is how long until nothing is used. Next is how long until Used falls for the first time, and 0 if it falls evenly.
+	Lasts, Next quota.Micros
+}
+
+// Answer answers the batch To of a line.
+type Answer struct {
+	Shard int
+	To    uint64
+	// Last is the last batch that is booked. If it is To, Table has the changes since the batch's Prev. Otherwise this is a break,
+	// and Table is whole.
+	Last  uint64
+	Table Table
+	Hints []Hint
+}
+
+// Response is the leader's half of a round. It need not answer every batch.
+type Response struct {
+	Answers []Answer
+	// Tables answer Request.Read. They are whole, and have no To.
+	Tables []Answer
+	// Refused are the keys of wants that no region that answers can make room for.
+	Refused []quota.Key
+	// Again are the lines whose next batch should come at once.
+	Again Set
+}
+
+// keyBytes is about what a message needs for a key and its numbers.
+func keyBytes[S ~string](k S) int { return len(k) + 24 }
+
+func (b *Batch) bytes() (n int) {
+	for _, e := range b.Entries {
+		n += keyBytes(e.Key)
+	}
+	return n
+}
+
+func (a *Answer) bytes() (n int) {
+	for _, all := range [][]Allowance{a.Table.Defaults, a.Table.Exceptions} {
+		for _, e := range all {
+			n += keyBytes(e.Name)
+		}
+	}
+	for _, h := range a.Hints {
+		n += keyBytes(h.Key)
+	}
+	return n
+}
+
+// add returns a + b within the range of amounts.
+func add(a, b quota.Tokens) quota.Tokens { return max(-quota.MaxTokens, min(a+b, quota.MaxTokens)) }

@@ -1,0 +1,67 @@
+package budget
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// clock chooses the time of postings. The time of the books never goes back, so a leader whose clock is far ahead would close
+// windows for good. Therefore the time jumps ahead only as far as the agents of most regions confirm. Otherwise it moves as the
+// monotonic clock does.
+type clock struct {
+	// offset is the time of the books less the monotonic clock, as far as it is confirmed. It is 0 before the first posting.
+	offset quota.Micros
+	// witnesses has the wall clock of the last agent of each region, less the monotonic clock.
+	witnesses map[string]quota.Micros
+}
+
+const (
+	// clockSlack is how far the leader's clock may be ahead of those of the agents.
+	clockSlack = 60 * quota.Second
+	// witnessFor is how long a leader waits to hear most regions, before it believes those that it has heard.
+	witnessFor = silentAfter
+)
+
+func (c *clock) witness(now quota.Micros, region string, wall quota.Micros) {
+	if c.witnesses == nil {
+		c.witnesses = map[string]quota.Micros{}
+	}
+	if wall > 0 {
+		c.witnesses[region] = wall - now
+	}
+}
+
+// confirmed returns the latest time that the leader may name.
+func (c *clock) confirmed(now quota.Micros, b *Books) quota.Micros {
+	if b.now > 0 && c.offset == 0 {
+		c.offset = b.now - now
+	}
+	maps.DeleteFunc(c.witnesses, func(region string, _ quota.Micros) bool { return b.region(region) == nil })
+	offsets := slices.Sorted(maps.Values(c.witnesses))
+	if n := len(offsets); n > 0 && (2*n > len(b.regions) || now >= witnessFor || b.now == 0) {
+		return now + max(c.offset, offsets[(n-1)/2]+clockSlack)
+	}
+	if c.offset == 0 {
+		return 0
+	}
+	return now + c.offset
+}
+
+// posting returns a posting with the time, and with the windows that begin.
+func (c *clock) posting(now, wall quota.Micros, b *Books) Posting {
+	post := Posting{Now: min(wall, c.confirmed(now, b))}
+	if post.Now > 0 {
+		c.offset = post.Now - now
+	}
+	at := max(post.Now, b.now)
+	for _, calendar := range b.cfg.Rules.Calendars() {
+		if at > 0 && at >= b.windows[calendar].End {
+			if w, err := calendar.At(at); err == nil { // without its time zone, a leader lets the window go on
+				post.Windows = append(post.Windows, Window{calendar, w})
+			}
+		}
+	}
+	return post
+}

@@ -1,0 +1,140 @@
+package budget
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// sweeper looks at all accounts of one shard after the other. It finds what time and edits have changed.
+type sweeper struct {
+	due   Set            // shards that must be swept before their next batch
+	edits [Shards]uint64 // shard.edits at the last sweep
+	at    [Shards]quota.Micros
+	next  int
+	// close and forget are for the next Tick.
+	close, forget []quota.Key
+	forgotten     int
+}
+
+const (
+	// TickEvery is how often the leader calls Tick.
+	TickEvery = quota.Second
+	// MaxAccounts is how many accounts a limit keeps at least. With an eighth more, the books forget those that have used least.
+	MaxAccounts = 1 << 20
+	// sweepAccounts is about how many accounts one Tick looks at without a reason.
+	sweepAccounts = 20_000
+	// keepUncounted is how long an account that no rule counts is kept, in case the rule comes back.
+	keepUncounted = 7 * 24 * 3600 * quota.Second
+	// maxClose bounds the keys that one posting closes or forgets.
+	maxClose = 20_000
+)
+
+// Tick returns the posting that moves the time of the books, and closes accounts. ok is false if they need none.
+func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool) {
+	maps.DeleteFunc(p.regions, func(name string, _ *peer) bool { return b.region(name) == nil })
+	for k := range p.claims {
+		if p.dropClaims(k, func(c claim) bool { return c.until <= now }) {
+			p.review(now, b, k)
+		}
+	}
+	s := &p.sweeper
+	for n, seen := 0, 0; n < Shards && seen < sweepAccounts; n++ {
+		seen += len(b.shards[s.next].accounts)
+		p.sweep(now, b, s.next)
+		s.next = (s.next + 1) % Shards
+	}
+	post = p.clock.posting(now, wall, b)
+	post.Forgive, post.Close = s.forget, slices.Concat(s.close, s.forget)
+	s.forgotten += len(s.forget)
+	s.forget, s.close = nil, nil
+	return post, b.Len() > 0
+}
+
+// Sweep looks at one shard that an edit, a reset or a new window has changed. Call it until it returns false, after each of them and
+// after each Tick.
+func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
+	for shard := range Shards {
+		if p.sweepIfDue(now, b, shard) {
+			return true
+		}
+	}
+	return false
+}
+
+// Forgotten returns how many accounts this planner has had forgotten, because their limit had too many.
+func (p *Planner) Forgotten() int { return p.sweeper.forgotten }
+
+func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) bool {
+	for _, r := range b.regions {
+		p.peer(r) // a new one makes all shards due
+	}
+	due := p.sweeper.due.Has(shard) || p.sweeper.edits[shard] != b.shards[shard].edits
+	if due {
+		p.sweep(now, b, shard)
+	}
+	return due
+}
+
+func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
+	s, edited := &p.sweeper, p.sweeper.edits[shard] != b.shards[shard].edits
+	var lines []*agenda // that lack hints
+	for _, r := range b.regions {
+		if pr := p.peer(r); !pr.silent(now) {
+			line := &pr.lines[shard]
+			if edited { // edits and resets move accounts to the present
+				line.since = min(line.since, s.at[shard])
+			}
+			lines = append(lines, line)
+		}
+	}
+	s.due, s.edits[shard], s.at[shard] = s.due&^Only(shard), b.shards[shard].edits, b.now
+	var idle []quota.Key
+	counts := map[string]int{}
+	for k, a := range b.shards[shard].accounts {
+		for _, line := range lines {
+			if a.at >= line.since {
+				line.news.add(k)
+			}
+		}
+		p.review(now, b, k)
+		switch age := b.now - a.at; {
+		case a.limit == nil && age >= keepUncounted, b.used(a) == 0 && age >= idleAfter:
+			if !b.own[k] && !b.excepted(k) {
+				idle = append(idle, k)
+			}
+		case b.used(a) > 0:
+			counts[a.limit.Class()]++
+		}
+	}
+	for _, line := range lines {
+		line.since, line.urgent = never, line.urgent || edited && len(line.named)+len(line.news) > 0
+	}
+	slices.Sort(idle)
+	s.close = append(s.close, idle[:min(len(idle), max(0, maxClose-len(s.close)))]...)
+	for _, class := range slices.Sorted(maps.Keys(counts)) {
+		if keep := MaxAccounts / Shards; counts[class] > keep+keep/8 && len(s.forget) < maxClose {
+			s.forget = append(s.forget, smallest(b, shard, class, min(counts[class]-keep, maxClose))...)
+		}
+	}
+	p.reviewDefaults(now, b, shard)
+}
+
+// smallest returns the n accounts of a class that have used least, and among equal ones the newest: a flood is new.
+func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
+	var all []Usage
+	for u := range b.Usages(shard) {
+		if u.Counted.Class() == class && u.Used > 0 {
+			all = append(all, u)
+		}
+	}
+	slices.SortFunc(all, func(x, y Usage) int {
+		return cmp.Or(cmp.Compare(x.Used, y.Used), cmp.Compare(y.Changed, x.Changed), cmp.Compare(x.Key, y.Key))
+	})
+	for _, u := range all[:n] {
+		keys = append(keys, u.Key)
+	}
+	return keys
+}

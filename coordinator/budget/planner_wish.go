@@ -1,0 +1,305 @@
+package budget
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// How the planner divides what is left of a key:
+//
+//   - Each region has its share: its part of standing_share, and at least one request. If too little is left for that, all shares are
+//     halved until they fit. So most keys need no exception, and a share changes a few times in a period.
+//   - A region that spends fast gets several times its last batch, as in TCP's slow start, and at most half of what is free.
+//   - A region whose requests find no room has a claim. It gets at least the smallest of them, and the other regions yield. The older
+//     claim is first.
+//   - Nothing is taken from a silent region. A timer would overshoot in every long partition.
+
+// claim is a want of a region that the planner tries to meet.
+type claim struct {
+	region       string
+	least, total quota.Tokens
+	until        quota.Micros
+}
+
+const (
+	// claimFor is how long a claim lasts after its last want, so that a caller who could not wait finds the tokens with a retry.
+	claimFor = 2 * quota.Second
+	// growth is how many batches like its last one a busy region can spend without an answer.
+	growth = 8
+	// idleAfter is when an account that has used nothing gives up its exceptions.
+	idleAfter = 60 * quota.Second
+)
+
+// shareOf returns a region's share of a limit with the number burst.
+func shareOf(l *rules.Limit, burst quota.Tokens, region string, all quota.Shares) quota.Tokens {
+	limit := l.Limit
+	limit.Burst, limit.Alone = burst, 0
+	share := limit.StandingShare(region, all).Burst
+	if weight, _ := limit.WeightOf(region, all); share == 0 && weight > 0 && limit.Standing > 0 {
+		var others quota.Tokens
+		for _, o := range all {
+			others += max(quota.Token, limit.StandingShare(o.Region, all).Burst)
+		}
+		if others <= burst {
+			return quota.Token
+		}
+	}
+	return share
+}
+
+// plan adds entries and wishes to the booking of a batch that follows its line's last one.
+func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entries []Entry, wants []Want) {
+	line := &p.peer(r).lines[bk.Shard]
+	bk.Entries = slices.Clip(entries)
+	spent := make(map[quota.Key]Entry, len(entries))
+	for _, e := range entries {
+		if spent[e.Key] = e; e.Net > 0 {
+			p.dropClaim(e.Key, r.name)
+		}
+	}
+	for _, w := range wants {
+		e := spent[w.Key]
+		if a := b.account(w.Key); w.Chosen > 0 && (a != nil || w.Least > 0) && w.Chosen != cmp.Or(e.Chosen, b.peek(w.Key).chosen) {
+			bk.Entries, e.Chosen = append(bk.Entries, Entry{Key: w.Key, Chosen: w.Chosen}), w.Chosen
+		}
+		if spent[w.Key] = e; w.Least > 0 {
+			p.addClaim(w.Key, claim{r.name, w.Least, w.Total, now + claimFor})
+		}
+	}
+	for k := range line.named {
+		if _, ok := spent[k]; !ok {
+			spent[k] = Entry{}
+		}
+	}
+	for k, e := range spent {
+		if wish := p.wish(now, b, r, k, e); wish != r.pages[bk.Shard].exceptions.get(string(k), present) {
+			bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, Allowance{string(k), wish})
+		}
+	}
+	slices.SortFunc(bk.Wishes.Exceptions, func(x, y Allowance) int { return cmp.Compare(x.Name, y.Name) })
+	if line.settled != b.cfg.Version {
+		bk.Wishes.Defaults = defaultWishes(b, r, bk.Shard)
+	}
+}
+
+func (p *Planner) addClaim(k quota.Key, c claim) {
+	all := p.claims[k]
+	if i := slices.IndexFunc(all, func(o claim) bool { return o.region == c.region }); i >= 0 {
+		all[i] = c
+	} else {
+		p.claims[k] = append(all, c)
+	}
+}
+
+func (p *Planner) dropClaim(k quota.Key, region string) {
+	p.dropClaims(k, func(c claim) bool { return c.region == region })
+}
+
+// dropClaims drops some claims to a key, and reports whether there were any.
+func (p *Planner) dropClaims(k quota.Key, drop func(claim) bool) bool {
+	had := p.claims[k]
+	if len(had) == 0 {
+		return false
+	}
+	rest := slices.DeleteFunc(had, drop)
+	if p.claims[k] = rest; len(rest) == 0 {
+		delete(p.claims, k)
+	}
+	return len(rest) < len(had)
+}
+
+// claimed returns the keys of a shard that have claims.
+func (p *Planner) claimed(shard int) (all []quota.Key) {
+	for k := range p.claims {
+		if ShardOf(k) == shard {
+			all = append(all, k)
+		}
+	}
+	return all
+}
+
+// party is a region's place in the division of one key.
+type party struct {
+	region *region
+	has    quota.Tokens // its allowance; of a silent region what it holds
+	due    quota.Tokens // what it should have at least: its share, or its claim
+	claim  claim        // zero unless what is left can meet it
+}
+
+// divide returns the parties to what is left of a key.
+func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, left quota.Tokens, all []party) []party {
+	shard, classes, limit := ShardOf(k), b.classesOf(make([]string, 0, 4), k, a), a.limit
+	if c, ok := b.classes[limit.Class()]; ok {
+		limit = c.Limit // a temporary limit has another standing_share
+	}
+	var shares quota.Tokens
+	for _, r := range b.regions {
+		if p.peer(r).silent(now) {
+			held := r.pages[shard].held(k, classes)
+			all, left = append(all, party{region: r, has: held}), left-held
+			continue
+		}
+		share := shareOf(limit, a.capacity().Burst, r.name, b.cfg.Shares)
+		all, shares = append(all, party{region: r, has: r.pages[shard].allowance(k, classes, present), due: share}), shares+share
+	}
+	for shares > max(0, left) {
+		shares = 0
+		for i := range all {
+			all[i].due = all[i].due / (2 * quota.Token) * quota.Token
+			shares += all[i].due
+		}
+	}
+	for _, c := range p.claims[k] {
+		i := slices.IndexFunc(all, func(pt party) bool { return pt.region.name == c.region })
+		if i >= 0 && c.least <= left && !p.peer(all[i].region).silent(now) {
+			all[i].claim, all[i].due, left = c, max(all[i].due, c.least), left-c.least
+		}
+	}
+	return all
+}
+
+// wish returns the exception that a region should have for a key after an entry of it is booked, or None.
+func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Entry) quota.Tokens {
+	a, page := b.peek(k), &r.pages[ShardOf(k)]
+	if a.limit == nil {
+		return wishUncounted(b, page, k)
+	}
+	used := max(0, add(b.used(&a), e.Net))
+	if e.Chosen > 0 {
+		a.chosen = e.Chosen
+	}
+	left := a.capacity().Burst - used
+	var me party
+	floor, free := left, left // what the others leave if they have what is due to them, and if they keep what they have
+	for _, pt := range p.divide(now, b, k, &a, left, make([]party, 0, 8)) {
+		switch {
+		case pt.region == r:
+			me = pt
+		case p.peer(pt.region).silent(now):
+			floor, free = floor-pt.has, free-pt.has
+		default:
+			floor, free = floor-pt.due, free-max(pt.has, pt.due)
+		}
+	}
+	wish := max(0, page.exceptions.get(string(k), present))
+	switch busy := growth * min(max(e.Net, me.claim.total), quota.MaxTokens/growth); {
+	case p.closing(b, r):
+		wish, me = 0, party{}
+	case used == 0 && busy <= 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
+		return None
+	case busy > 2*max(me.has, me.due) || me.claim.least > 0:
+		wish = max(wish, min(busy, max(free/2, me.claim.total)))
+	case wish > left/2+me.due: // others should not have to ask for it
+		wish = left / 4
+	}
+	wish = max(0, min(wish, free), min(me.due, floor), me.claim.least)
+	if wish == max(0, page.defaults.get(a.limit.Class(), present)) && p.peer(r).lines[ShardOf(k)].settled == b.cfg.Version {
+		return None // the books would make the same of it
+	}
+	return wish
+}
+
+// wishUncounted is wish for a key that no rule counts. Its exception stays while a region may have rules that do.
+func wishUncounted(b *Books, page *page, k quota.Key) quota.Tokens {
+	if len(b.cfg.Older) > 0 {
+		return page.exceptions.get(string(k), present)
+	}
+	return None
+}
+
+// closing reports whether a region should give up all allowances: it was removed, or it is drained and its agents stop.
+func (p *Planner) closing(b *Books, r *region) bool {
+	i := slices.IndexFunc(b.cfg.Shares, func(s quota.Share) bool { return s.Region == r.name })
+	return i < 0 || b.cfg.Shares[i].Weight == 0 && p.peer(r).leaving
+}
+
+// reachable returns the most that a want can get: what is left, less what silent regions hold.
+func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota.Tokens {
+	a := b.peek(w.Key)
+	if a.limit == nil || p.closing(b, r) {
+		return 0
+	}
+	a.chosen = cmp.Or(w.Chosen, a.chosen)
+	left, classes := b.left(&a), b.classesOf(nil, w.Key, &a)
+	for _, o := range b.regions {
+		if p.peer(o).silent(now) {
+			left -= o.pages[ShardOf(w.Key)].held(w.Key, classes)
+		}
+	}
+	return left
+}
+
+// review names a key in the lines whose next batch would change its allowance. They hurry if a claim waits for that.
+func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
+	a, shard := b.account(k), ShardOf(k)
+	if a == nil {
+		return
+	}
+	classes, claims := b.classesOf(make([]string, 0, 4), k, a), p.claims[k]
+	if len(claims) == 0 && a.chosen == 0 && !b.own[k] && !b.excepted(k) && b.room(nil, k, a) >= 0 {
+		return // the defaults serve it
+	}
+	waits := slices.ContainsFunc(claims, func(c claim) bool {
+		r := b.region(c.region)
+		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < c.least
+	})
+	for _, r := range b.regions {
+		pr, page := p.peer(r), &r.pages[shard]
+		if pr.silent(now) {
+			continue
+		}
+		has, then := page.exceptions.get(string(k), present), b.grant(r, k, a, p.wish(now, b, r, k, Entry{}))
+		if then != has {
+			pr.lines[shard].named.add(k)
+		}
+		if waits && (then != has || page.held(k, classes) > page.allowance(k, classes, present)) {
+			pr.lines[shard].urgent = true
+		}
+	}
+}
+
+// defaultWishes returns the defaults of a line that differ from the region's shares.
+func defaultWishes(b *Books, r *region, shard int) (all []Allowance) {
+	as := &r.pages[shard].defaults
+	for _, c := range b.cfg.Rules.Budgets() {
+		class, share := c.Limit.Class(), quota.Tokens(0)
+		if c.Only == "" || ShardOf(c.Only) == shard {
+			share = shareOf(c.Limit, c.Limit.Burst, r.name, b.cfg.Shares)
+		}
+		if share != max(0, as.get(class, present)) {
+			all = append(all, Allowance{class, share})
+		}
+	}
+	for _, class := range slices.Sorted(maps.Keys(as.now)) {
+		if _, ok := b.classes[class]; !ok && len(b.cfg.Older) == 0 {
+			all = append(all, Allowance{class, None})
+		}
+	}
+	return all
+}
+
+// reviewDefaults hurries the lines of a shard whose next batch would change a default, or confirm a smaller one.
+func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
+	for _, r := range b.regions {
+		pr, as := p.peer(r), &r.pages[shard].defaults
+		line := &pr.lines[shard]
+		for class, was := range as.before {
+			line.urgent = line.urgent || was > as.get(class, present)
+		}
+		if line.settled == b.cfg.Version || pr.silent(now) {
+			continue
+		}
+		wishes := defaultWishes(b, r, shard)
+		if len(wishes) == 0 && len(b.cfg.Older) == 0 {
+			line.settled = b.cfg.Version
+		}
+		for _, w := range wishes {
+			room, _ := b.defaultRoom(r, shard, w.Name)
+			line.urgent = line.urgent || max(0, min(w.Tokens, room)) != max(0, as.get(w.Name, present))
+		}
+	}
+}

@@ -1,0 +1,68 @@
+package budget
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Store is the lines of a region, which its agents share. It is safe for concurrent use. Each call is executed at most once, and
+// returns by the deadline of its context. After an error its outcome is unknown. Lines is the reference for what it computes.
+type Store interface {
+	// Take charges all asks or none (R1, R2, R5), and returns a verdict for each. A key may be asked for more than once. It must not
+	// keep the asks when it returns without an error.
+	Take(ctx context.Context, asks []Ask) ([]Verdict, error)
+	// Seal returns the sealed batches of some lines (R3). If a line has none, it seals one with the given id, provided that it has open
+	// entries, has no table, or is in force. reached are the lines that have answered; the error is about the others.
+	Seal(ctx context.Context, lines, force Set, id uint64) (batches []Batch, reached Set, err error)
+	// Apply applies answers (R4), each in one step.
+	Apply(ctx context.Context, answers []Answer) error
+	// Add adds the entries of a batch as late costs, once for each id within an hour. It returns false, and adds nothing, while the
+	// line has no table: its first answer would drop them.
+	Add(ctx context.Context, b Batch) (added bool, err error)
+}
+
+// Ask is what a request asks of one key.
+type Ask struct {
+	Key quota.Key
+	// Class selects the default allowance.
+	Class string
+	// Cost is what is charged. It is below 0 for a refund.
+	Cost quota.Tokens
+	// Need is how much room the allowance must have. With 0 nothing is checked: the cost is late, or a refund.
+	Need quota.Tokens
+	// Most bounds a late cost: what would take the key's usage above it is not charged.
+	Most quota.Tokens
+	// Limit is the number that counts the request. No store looks at it. Chosen is as in Entry.
+	Limit, Chosen quota.Tokens
+	// Expires is the age at which the load of an entry counts as 0 (R5), and 0 for never.
+	Expires quota.Micros
+}
+
+// Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier asks for the key.
+type Verdict struct {
+	// Fits says that this ask does not deny the request.
+	Fits bool
+	// Crowded says that the line has no place for one more key until its entries are booked.
+	Crowded bool
+	// Room is Allowance less the load. Late costs can take it below 0.
+	Allowance, Room quota.Tokens
+	// Used is what all regions have used as far as this one knows: the hint and the load.
+	Used quota.Tokens
+	// Uncharged is the part of a late cost that was not charged.
+	Uncharged quota.Tokens
+	// Age is that of the hint. Lasts and Next are those of the hint, less its age: Next is below 0 if Used has fallen since. All are 0
+	// without a hint.
+	Age, Lasts, Next quota.Micros
+}
+
+const (
+	// MaxOpen bounds the open entries of a line. A key counts once for each 64 bytes that it begins. So a region holds about a
+	// million keys that are not booked.
+	MaxOpen = 16_384
+	// MaxOpenKnown takes the place of MaxOpen for keys with a hint or an exception, so that a flood of new keys leaves them a place.
+	MaxOpenKnown = 4 * MaxOpen
+)
+
+// placesOf returns what a key counts against MaxOpen.
+func placesOf(k quota.Key) int { return (len(k) + 63) / 64 }

@@ -1,0 +1,146 @@
+package budget
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// page is a line as the books have it.
+type page struct {
+	last uint64       // the last batch that is booked
+	at   quota.Micros // when that was
+	// stale says that an edit may have left some account too little for its allowance.
+	stale                bool
+	defaults, exceptions allowances
+}
+
+// allowances are the defaults or the exceptions of a line, now and before its last batch.
+type allowances struct {
+	now map[string]quota.Tokens
+	// before has what the last batch has changed, as it was: None if it was not there.
+	before map[string]quota.Tokens
+	sum    uint64 // of the digests of both
+}
+
+// epoch selects a table.
+type epoch bool
+
+const (
+	present epoch = false
+	before  epoch = true
+)
+
+// get returns an allowance, None if there is none.
+func (as *allowances) get(name string, e epoch) quota.Tokens {
+	if e == before {
+		if n, ok := as.before[name]; ok {
+			return n
+		}
+	}
+	if n, ok := as.now[name]; ok {
+		return n
+	}
+	return None
+}
+
+// turn makes the present allowances the ones before.
+func (as *allowances) turn() {
+	for name, n := range as.before {
+		as.sum -= digest(name, 0, int64(n))
+	}
+	as.before = nil
+}
+
+// set changes an allowance, or removes it with None.
+func (as *allowances) set(name string, n quota.Tokens) {
+	old := as.get(name, present)
+	if old == n {
+		return
+	}
+	if _, ok := as.before[name]; !ok {
+		as.setBefore(name, old)
+	}
+	if old != None {
+		as.sum -= digest(name, 1, int64(old))
+		delete(as.now, name)
+	}
+	if n != None {
+		as.setNow(name, n)
+	}
+}
+
+func (as *allowances) setBefore(name string, n quota.Tokens) {
+	if as.before == nil {
+		as.before = map[string]quota.Tokens{}
+	}
+	as.before[name] = n
+	as.sum += digest(name, 0, int64(n))
+}
+
+func (as *allowances) setNow(name string, n quota.Tokens) {
+	if as.now == nil {
+		as.now = map[string]quota.Tokens{}
+	}
+	as.now[name] = n
+	as.sum += digest(name, 1, int64(n))
+}
+
+// changes returns what the last batch has changed, as it is now.
+func (as *allowances) changes() []Allowance {
+	all := listOf(as.before)
+	for i := range all {
+		all[i].Tokens = as.get(all[i].Name, present)
+	}
+	return all
+}
+
+func listOf(m map[string]quota.Tokens) (all []Allowance) {
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		all = append(all, Allowance{name, m[name]})
+	}
+	return all
+}
+
+// table returns the whole present table.
+func (p *page) table() Table { return Table{listOf(p.defaults.now), listOf(p.exceptions.now)} }
+
+// allowance returns what the region may spend of a key, whichever of some classes it takes the key for.
+func (p *page) allowance(k quota.Key, classes []string, e epoch) (n quota.Tokens) {
+	if n := p.exceptions.get(string(k), e); n != None {
+		return n
+	}
+	for _, c := range classes {
+		n = max(n, p.defaults.get(c, e))
+	}
+	return n
+}
+
+// held returns the most that the region may be using of a key (R7).
+func (p *page) held(k quota.Key, classes []string) quota.Tokens {
+	return max(p.allowance(k, classes, present), p.allowance(k, classes, before))
+}
+
+// unconfirmed reports whether the last batch has changed the table. The next one confirms that.
+func (p *page) unconfirmed() bool { return len(p.defaults.before)+len(p.exceptions.before) > 0 }
+
+// digest is the part of a name with some numbers in the hash of the books. Snapshots have that hash, so it never changes.
+func digest[S ~string](name S, numbers ...int64) uint64 {
+	h := uint64(14695981039346656037) // FNV-1a
+	for i := range len(name) {
+		h = (h ^ uint64(name[i])) * 1099511628211
+	}
+	for _, n := range numbers {
+		h = mix(h, n)
+	}
+	return h
+}
+
+// mix adds a number to a digest, with the finalizer of SplitMix64.
+func mix(h uint64, n int64) uint64 {
+	h += uint64(n) + 0x9e3779b97f4a7c15
+	h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
+	h = (h ^ h>>27) * 0x94d049bb133111eb
+	return h ^ h>>31
+}

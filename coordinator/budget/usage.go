@@ -1,0 +1,87 @@
+package budget
+
+import (
+	"iter"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Usage is what is booked of a key, at the time Books.Now.
+type Usage struct {
+	Key quota.Key
+	// Counted is the limit of the rules that counts the key, nil if none does.
+	Counted *rules.Limit
+	// Limit is its number for this key. It is 0 if requests choose it, and none has.
+	Limit, Used quota.Tokens
+	// Window is the present fixed window, zero for other algorithms, and before a leader has named it.
+	Window rules.Window
+	// Changed is when the account has last changed, in Unix time.
+	Changed quota.Micros
+}
+
+// Left returns what can still be spent.
+func (u Usage) Left() quota.Tokens { return max(0, u.Limit-u.Used) }
+
+// Now returns the time of the books, in Unix time. It is 0 until a region has confirmed the leader's clock.
+func (b *Books) Now() quota.Micros { return b.now }
+
+// Len returns the number of accounts.
+func (b *Books) Len() (n int) {
+	for i := range b.shards {
+		n += len(b.shards[i].accounts)
+	}
+	return n
+}
+
+// Usage returns what is booked of a key, which need not have an account.
+func (b *Books) Usage(k quota.Key) Usage {
+	a := b.peek(k)
+	return b.usage(k, &a)
+}
+
+// Usages returns what is booked of the accounts of a shard, in no particular order.
+func (b *Books) Usages(shard int) iter.Seq[Usage] {
+	return func(yield func(Usage) bool) {
+		for k, a := range b.shards[shard].accounts {
+			if !yield(b.usage(k, a)) {
+				return
+			}
+		}
+	}
+}
+
+func (b *Books) usage(k quota.Key, a *account) Usage {
+	u := Usage{Key: k, Counted: a.limit, Limit: a.capacity().Burst, Used: b.used(a), Changed: a.at}
+	if a.limit != nil {
+		u.Window = b.windows[a.limit.Calendar()]
+	}
+	return u
+}
+
+// Allowance returns what a region may spend of a key beyond what is booked, and what it holds: that is more until it has confirmed
+// a smaller allowance.
+func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
+	r, a := b.region(region), b.peek(k)
+	if r == nil {
+		return 0, 0
+	}
+	p, classes := &r.pages[ShardOf(k)], b.classesOf(nil, k, &a)
+	return p.allowance(k, classes[:1], present), p.held(k, classes)
+}
+
+// Holds reports whether a region may be using any allowance.
+func (b *Books) Holds(region string) bool {
+	r := b.region(region)
+	for i := 0; r != nil && i < Shards; i++ {
+		p := &r.pages[i]
+		for _, m := range []map[string]quota.Tokens{p.defaults.now, p.defaults.before, p.exceptions.now, p.exceptions.before} {
+			for _, n := range m {
+				if n > 0 {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
