@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
@@ -33,6 +34,7 @@ type Store struct {
 	replaced string // the incarnation that ended because the clock went back
 	stopped  atomic.Bool
 	tallies  map[string]tally // by the ID of the rule
+	lines    budget.Lines
 }
 
 func clock() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
@@ -78,6 +80,7 @@ func (s *Store) Empty() {
 	defer s.mu.Unlock()
 	s.replaced, s.bucket = s.bucket.State(s.swept).Incarnation, New().bucket
 	clear(s.tallies)
+	s.lines = budget.Lines{}
 }
 
 // answers returns an error if the store does not answer.

@@ -1,0 +1,38 @@
+package memory
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// Budgets returns the region's lines, which count limits of a day or more. They are for quorate's own use.
+func (s *Store) Budgets() budget.Store { return budgets{s} }
+
+type budgets struct{ s *Store }
+
+// do runs one atomic step on the lines.
+func (b budgets) do(ctx context.Context, step func(ls *budget.Lines, now quota.Micros)) error {
+	return b.s.do(ctx, func(_ *bucket.Store, now quota.Micros) error { step(&b.s.lines, now); return nil })
+}
+
+func (b budgets) Take(ctx context.Context, asks []budget.Ask) (verdicts []budget.Verdict, err error) {
+	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { verdicts = ls.Take(now, asks) })
+	return verdicts, err
+}
+
+func (b budgets) Seal(ctx context.Context, lines, force budget.Set, id uint64) (batches []budget.Batch, reached budget.Set, err error) {
+	err = b.do(ctx, func(ls *budget.Lines, _ quota.Micros) { batches, reached = ls.Seal(lines, force, id), lines })
+	return batches, reached, err
+}
+
+func (b budgets) Apply(ctx context.Context, answers []budget.Answer) error {
+	return b.do(ctx, func(ls *budget.Lines, now quota.Micros) { ls.Apply(now, answers) })
+}
+
+func (b budgets) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
+	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { added = ls.Add(now, batch) })
+	return added, err
+}
