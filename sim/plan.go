@@ -75,6 +75,10 @@ type Load struct {
 	Cost, MostCost uint32
 	// Afterwards says what happens later to each admitted request, "" for nothing.
 	Afterwards Afterwards
+	// InARow, if more than 1, makes each arrival of Curve a caller who sends so many requests. The caller waits for
+	// each answer, and then for Pause.
+	InARow int
+	Pause  quota.Micros
 }
 
 // Afterwards says what happens to a request some time after it was admitted, in the region that
@@ -133,6 +137,9 @@ func (p *Plan) validate() error {
 		}
 		if a := l.Afterwards; a != "" && a != Refund && a != Settle {
 			return fmt.Errorf("load of region %s: nothing can be done afterwards that is called %q", l.Region, a)
+		}
+		if l.InARow < 0 || l.Pause < 0 {
+			return fmt.Errorf("load of region %s: neither the requests in a row nor the pause between them can be negative", l.Region)
 		}
 		if err := l.Curve.Validate(); err != nil {
 			return fmt.Errorf("load of region %s: %w", l.Region, err)

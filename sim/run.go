@@ -198,7 +198,7 @@ func (w *World) checkFinalDenials(k int) {
 			return // it asks for more than its requests say
 		}
 		if l.Key == k {
-			wants += l.Curve.At(0) * float64(max(l.Cost, 1)+max(l.MostCost, l.Cost, 1)) / 2
+			wants += l.demand(0)
 		}
 	}
 	t := w.audit.keys[k]
@@ -231,7 +231,7 @@ func (w *World) checkLiveness(k int) {
 		}
 		cost = max(cost, float64(l.Cost), float64(l.MostCost))
 		i := slices.IndexFunc(w.regions, func(r *region) bool { return r.name == l.Region })
-		wants[i] += l.Curve.At(0) * float64(max(l.Cost, 1)+max(l.MostCost, l.Cost, 1)) / 2
+		wants[i] += l.demand(0)
 	}
 	limit, shares := w.keys[k].limit, w.truth.Current().Shares
 	taken := make([]float64, len(wants))
@@ -270,7 +270,7 @@ func FairShares(p Plan, at time.Duration) map[string]float64 {
 	wants := map[string]float64{}
 	for _, l := range p.Load {
 		if l.Key == 0 {
-			wants[l.Region] += l.Curve.At(at) * float64(max(l.Cost, 1)+max(l.MostCost, l.Cost, 1)) / 2
+			wants[l.Region] += l.demand(at)
 		}
 	}
 	return Divide(w.keys[0].limit, p.shares(), wants)

@@ -213,19 +213,18 @@ func sorted(s quota.Shares) quota.Shares {
 	return s
 }
 
-// load begins to send requests. Their times depend only on the seed and the plan, not on what
+// load begins to send callers. The time of each one's first request depends only on the seed and the plan, not on what
 // happens in the run.
 func (w *World) load(l Load, from quota.Micros, goOn func() bool) {
 	w.streams++
 	requests := NewRequests(l, w.seed, w.streams)
-	r := w.region(l.Region)
 	at, k, cost, ok := requests.Next()
 	var send func()
 	send = func() {
 		if !goOn() {
 			return
 		}
-		w.request(r, k, cost, l.Afterwards)
+		w.call(&l, k, cost, l.InARow, goOn)
 		if at, k, cost, ok = requests.Next(); ok {
 			w.loop.At(from+at, send)
 		}
@@ -237,6 +236,11 @@ func (w *World) load(l Load, from quota.Micros, goOn func() bool) {
 
 // request sends a request to one agent of a region, and tells the auditor the result.
 func (w *World) request(r *region, k int, hits uint32, then Afterwards) {
+	w.requestAnd(r, k, hits, then, func() {})
+}
+
+// requestAnd is request, and calls answered when the caller has an answer or an error.
+func (w *World) requestAnd(r *region, k int, hits uint32, then Afterwards, answered func()) {
 	id := &w.keys[k].Key
 	req := enforce.Request{Domain: id.Domain, Hits: hits, Descriptors: []enforce.Descriptor{{Entries: id.Entries, Override: id.Override}}}
 	a := r.anyAgent(w.rand)
@@ -256,6 +260,7 @@ func (w *World) request(r *region, k int, hits uint32, then Afterwards) {
 			w.audit.admitted(a, k, at, cost, d)
 			w.scheduleAmend(r, k, hits, then)
 		}
+		answered()
 	})
 }
 

@@ -43,7 +43,7 @@
 //	settle: 5s                     # how long the cluster runs before the load; default 5s
 //	duration: 90s                  # of the load
 //
-// Demand is a list of loads. Each is a stream of requests that does not wait for answers. A load
+// Demand is a list of loads. Each is a stream of callers who do not wait for each other. A load
 // with several regions is repeated for each of them; without region it is for all. Without key it
 // is repeated for each key. Exactly one of steady, step, flash, burst, follow_the_sun and points
 // gives the requests a second, or for another unit (12/minute).
@@ -57,12 +57,14 @@
 //	  - {points: [[0s, 2], [5s, 2], [5s, 50], [6s, 50]], every: 6s}
 //	  - {steady: 3, key: bob, cost: [1, 100]}                    # cost: default 1
 //	  - {steady: 3, cost: 10, afterwards: refund}                # a part is given back; or settle
+//	  - {steady: 1/minute, in_a_row: 10, pause: 1ms}             # each caller sends 10 requests
 //
 // If a key has a count, each of its keys gets the whole burst. With any other load, each request is
 // for one of them. Points are joined by straight lines; two at the same time are a step. every
 // repeats flash and points. With `afterwards: refund`, a random part of each admitted request is
 // given back, a second later on average. With `afterwards: settle`, its cost was an estimate and is
-// corrected then: the real one is from 0 to twice as much.
+// corrected then: the real one is from 0 to twice as much. A caller sends one request. With
+// in_a_row they send so many of the same cost, each one `pause` (default 0) after the answer to the one before.
 //
 // Faults happen at fixed times (events) or at random (faults). There, a time is the mean distance
 // between two faults of a kind, and a number is a probability:

@@ -182,6 +182,9 @@ func demand(l sim.Load) string {
 	if l.Afterwards != "" {
 		cost += fmt.Sprintf(", afterwards: %s", l.Afterwards)
 	}
+	if l.InARow > 1 {
+		cost += fmt.Sprintf(", in_a_row: %d, pause: %v", l.InARow, l.Pause.Duration())
+	}
 	return curve(l.Curve) + cost
 }
 

@@ -59,6 +59,8 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 		"afterwards": func(f field) {
 			one.Afterwards = sim.Afterwards(word(f, []string{string(sim.Refund), string(sim.Settle)}))
 		},
+		"in_a_row":       func(f field) { one.InARow = int(whole(f, 1, mostDemand)) },
+		"pause":          r.micros(&one.Pause),
 		"steady":         func(f field) { curve = r.steady(f) },
 		"step":           func(f field) { curve = r.step(f) },
 		"flash":          func(f field) { curve = r.flash(f) },
@@ -75,6 +77,9 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 	}
 	if there != nil && said != 1 {
 		f.Problem("a load needs exactly one of steady, step, flash, burst, follow_the_sun and points; here are %d", said)
+	}
+	if pause, ok := there["pause"]; ok && one.InARow < 2 {
+		pause.KeyProblem("`pause` is the time between two requests of one caller: give `in_a_row` of 2 or more")
 	}
 	if curve == nil {
 		return nil

@@ -268,6 +268,8 @@ func TestProblems(t *testing.T) {
 		{"a day of nothing", strings.Replace(base, "steady: 1", "follow_the_sun: {night: 1, noon: 2, day: 0s}", 1), "`day` must be longer"},
 		{"costs upside down", strings.Replace(base, "steady: 1", "steady: 1, cost: [5, 2]", 1), "`load[0].cost[1]` must be a whole number from 5"},
 		{"nothing to do afterwards", strings.Replace(base, "steady: 1", "steady: 1, afterwards: regret", 1), "`load[0].afterwards` must be one of refund, settle"},
+		{"a pause without a row", strings.Replace(base, "steady: 1", "steady: 1, pause: 1ms", 1), "give `in_a_row` of 2 or more"},
+		{"an empty row", strings.Replace(base, "steady: 1", "steady: 1, in_a_row: 0", 1), "`load[0].in_a_row` must be"},
 		{"an edit of the debt", base + "edits: [{max_debt: 5}]\n", "an edit can lower the limit"},
 		{"an event without time", base + "events: [{do: elect}]\n", "`at` of the event is missing"},
 		{"an event of nothing", base + "events: [{at: 1s}]\n", "`do` of the event is missing"},
