@@ -45,8 +45,8 @@ type agent struct {
 	died       string            // the incarnation that this agent saw die
 	delayedFor string            // the incarnation whose first sync has waited for prefetched tokens
 	wakes      int               // number of the last wake-up, which cancels the earlier ones
-	waiters    []*waiter
-	began      quota.Micros // when the process has started
+	waiters    []*waiter         // the oldest request first
+	began      quota.Micros      // when the process has started
 
 	refunded quota.Tokens               // tokens that buckets have gained from a refund
 	owed     map[quota.Key]quota.Tokens // what was admitted without the store and is not charged yet
@@ -129,11 +129,7 @@ func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok boo
 		done(d, err == nil)
 		return
 	}
-	deadline := a.region.w.plan.Deadline
-	if deadline > 0 {
-		deadline += a.region.w.loop.Now()
-	}
-	a.await(wait, deadline, done)
+	a.await(wait, a.region.w.loop.Now(), done)
 }
 
 // reportSoon schedules a turn of the sync loop if there is usage to report. uplink looks for it again

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"sort"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
@@ -29,20 +30,21 @@ func withColdStarts(p Plan, seed uint64) Plan {
 // waiter is a request that waits for leases of its keys. It stands for a goroutine that
 // blocks in uplink's Await.
 type waiter struct {
+	came quota.Micros
 	keys []quota.Key        // without an assignment since it began to wait
 	wake func(applied bool) // nil once it was called
 }
 
 // await resumes a request when this agent has applied an assignment of each key that it waits for,
-// or when it has waited long enough. If the process ends, there is no decision. deadline is the
-// caller's, 0 for none.
-func (a *agent) await(wait *enforce.Wait, deadline quota.Micros, done func(d enforce.Decision, ok bool)) {
+// or when it has waited long enough. If the process ends, there is no decision. came is when the
+// request arrived.
+func (a *agent) await(wait *enforce.Wait, came quota.Micros, done func(d enforce.Decision, ok bool)) {
 	w, life, start := a.region.w, a.lives, a.region.w.loop.Now()
 	most := quota.MicrosOf(wait.Most)
-	if deadline > 0 {
-		most = min(most, (deadline-start)/4*3) // as uplink's Waiters leave time for the answer
+	if deadline := w.plan.Deadline; deadline > 0 {
+		most = min(most, (came+deadline-start)/4*3) // as uplink's Waiters leave time for the answer
 	}
-	one := &waiter{keys: wait.Keys}
+	one := &waiter{came: came, keys: wait.Keys}
 	one.wake = func(applied bool) {
 		one.wake = nil
 		if a.lives != life {
@@ -52,7 +54,7 @@ func (a *agent) await(wait *enforce.Wait, deadline quota.Micros, done func(d enf
 		d, again, err := wait.Resume(context.Background(), (w.loop.Now() - start).Duration(), applied)
 		a.reportSoon()
 		if again != nil {
-			a.await(again, deadline, done)
+			a.await(again, came, done)
 			return
 		}
 		w.count("requests that waited for a first lease")
@@ -61,7 +63,8 @@ func (a *agent) await(wait *enforce.Wait, deadline quota.Micros, done func(d enf
 		}
 		done(d, err == nil)
 	}
-	a.waiters = append(a.waiters, one)
+	place := sort.Search(len(a.waiters), func(i int) bool { return a.waiters[i].came > came })
+	a.waiters = slices.Insert(a.waiters, place, one)
 	w.loop.After(most, func() {
 		if one.wake != nil {
 			a.waiters = slices.DeleteFunc(a.waiters, func(o *waiter) bool { return o == one })

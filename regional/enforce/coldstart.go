@@ -24,8 +24,8 @@ const (
 	maxCold = 65_536
 	// sweepEvery is how often old keys are dropped.
 	sweepEvery = time.Second
-	// lookAgain is how often a waiting request looks into the store if the region has other agents. They may
-	// apply the lease, and this agent does not hear of that.
+	// lookAgain is how often a waiting request looks into the store. An assignment wakes it sooner, but tokens also come
+	// unheard: by the refill, by a lease that another agent applies, or by one that was applied just before the wait began.
 	lookAgain = 100 * time.Millisecond
 )
 
@@ -197,19 +197,18 @@ type Wait struct {
 	// Most is how long to wait at most.
 	Most time.Duration
 
-	enforcer   *Enforcer
-	turn       task
-	looksAgain bool // what it waits for can come without an assignment to this agent
+	enforcer *Enforcer
+	turn     task
 }
 
 // Resume asks the store once more, and returns the same as Begin. waited is how long the request
 // has waited. applied says whether the assignments for its keys have come. The request may wait again
-// only if they have, if another agent of the region may have applied them, or just after a failure of the store (first_moments.go).
+// only if they have, or if it has waited for Most.
 func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (Decision, *Wait, error) {
 	w.enforcer.cold.leave(w.Keys)
 	t := w.turn
 	t.now, t.waited, t.refreshed = t.now+waited, t.waited+waited, false
-	applied = applied || w.looksAgain && waited >= w.Most // else the caller has no more time
+	applied = applied || waited >= w.Most // else the caller has no more time
 	t.mayWait = applied && ctx.Err() == nil
 	t.p.waited, t.p.now = true, t.now
 	if ctx.Err() == nil {
@@ -234,11 +233,7 @@ func (e *Enforcer) wait(t *task) *Wait {
 	if len(keys) == 0 || !e.cold.enter(keys) {
 		return nil
 	}
-	others := e.agents() > 1
-	if others {
-		most = min(most, lookAgain)
-	}
-	return &Wait{Keys: keys, Most: most, enforcer: e, turn: *t, looksAgain: others}
+	return &Wait{Keys: keys, Most: min(most, lookAgain), enforcer: e, turn: *t}
 }
 
 // coldKeys returns the keys that deny and how long to wait for all of them. It returns no keys if

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestColdStartWaitsForTheFirstLease(t *testing.T) {
@@ -51,9 +52,39 @@ func TestColdStartWaitsForTheLastTokens(t *testing.T) {
 	}
 }
 
+// looksInVain is how often a request looks into the store if it waits as long as it may.
+const looksInVain = int(rules.DefaultColdStartWait / lookAgain)
+
+// Nothing wakes a request for these tokens. It finds them, and so the next request of its caller may wait, too.
+func TestAWaitingRequestFindsTokensThatCameUnheard(t *testing.T) {
+	const limit = "domain: api\ndescriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 20}}]"
+	for reason, comes := range map[string]func(*world, quota.Key){
+		"a lease that was applied before the wait began": func(w *world, k quota.Key) { w.grant(k, 2, 1, 2, quota.Token) },
+		"the refill": func(*world, quota.Key) {},
+	} {
+		w := newWorld(t, limit)
+		w.shares = quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
+		w.adopt(limit)
+		w.grant("api|user=x", 1, 1, 2, 0)
+		w.want("the share", false, w.decide(9, d("user=x")))
+		w.onAwait = func(k quota.Key) error {
+			comes(w, k)
+			return errors.New("no assignment during the wait")
+		}
+		began := w.now
+		w.want(reason, false, w.decide(1, d("user=x")))
+		if waited := w.now - began; waited != lookAgain {
+			t.Errorf("%s: want a wait of %v, have %v", reason, lookAgain, waited)
+		}
+		if dec := w.decide(2, d("user=x")); dec.Over || !dec.Waited {
+			t.Errorf("%s: want the next request admitted after a wait, have %+v", reason, dec)
+		}
+	}
+}
+
 func TestColdStartWaitsOncePerKey(t *testing.T) {
 	w := newWorld(t, leaseRules)
-	waits := func() int { n := len(w.waited); w.waited = nil; return n }
+	waits := func() int { n := len(w.waited); w.waited = nil; return (n + looksInVain - 1) / looksInVain }
 
 	dec := w.want("no lease comes", true, w.decide(1, d("tiny=x")))
 	if dec.Retry != time.Second || waits() != 1 {
@@ -217,8 +248,12 @@ func TestAShadowRuleWaitsForItsLease(t *testing.T) {
 func TestColdStartBoundsItsWaiters(t *testing.T) {
 	w := newWorld(t, leaseRules, func(c *Config) { c.MaxWaiting = 2 })
 	inner := Decision{}
-	depth := 0
+	depth, seen := 0, map[quota.Key]bool{}
 	w.onAwait = func(k quota.Key) error {
+		if seen[k] {
+			return errors.New("still no lease")
+		}
+		seen[k] = true
 		depth++
 		w.mu.Unlock()
 		inner = w.decide(1, d(fmt.Sprintf("tiny=%d", depth)))
@@ -255,7 +290,7 @@ func TestABusyKeyLeavesPlacesToOthers(t *testing.T) {
 		t.Fatalf("have %d waiting for one key and %v for another, want 3 of 8, and one", len(waiting), other)
 	}
 	for _, one := range append(waiting, other) {
-		if _, _, err := one.Resume(t.Context(), one.Most, false); err != nil {
+		if _, _, err := one.Resume(t.Context(), rules.DefaultColdStartWait, false); err != nil {
 			t.Fatal(err)
 		}
 	}

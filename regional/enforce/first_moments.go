@@ -63,7 +63,7 @@ func (e *Enforcer) sleep(t *task, d time.Duration) *Wait {
 	if e.cfg.Wake != nil {
 		e.cfg.Wake()
 	}
-	return &Wait{Keys: keys, Most: d, enforcer: e, turn: *t, looksAgain: true}
+	return &Wait{Keys: keys, Most: d, enforcer: e, turn: *t}
 }
 
 // askedItems returns the items of the last take.

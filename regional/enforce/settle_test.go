@@ -190,7 +190,7 @@ func TestDebtAndDemand(t *testing.T) {
 	if !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v\nwant %+v", have, want)
 	}
-	if len(w.waited) != 1 {
+	if len(w.waited) != looksInVain {
 		t.Errorf("the first look at a key without a lease waited %d times", len(w.waited))
 	}
 	if u := w.tracker.Collect(quota.Second); u[1].Largest != 40*quota.Token || u[1].Admitted != 75*quota.Token {
