@@ -24,17 +24,18 @@ type shard struct {
 
 // entry is one key.
 type entry struct {
-	shard    *shard
-	usage    quota.Usage
-	since    quota.Micros // start of the window of usage
-	touched  quota.Micros
-	levelAt  quota.Micros // when the store made the newest decision that was observed
-	dirty    bool
-	dropped  bool // forgotten; it may still be in the dirty list
-	reported bool // it was reported, so a last empty report is due
-	low      bool // below half the burst, until it is back at three quarters
-	denying  bool // denied in this window or in the previous one
-	denied   bool // denied in this window
+	shard     *shard
+	usage     quota.Usage
+	since     quota.Micros // start of the window of usage
+	touched   quota.Micros
+	levelAt   quota.Micros // when the store made the newest decision that was observed
+	refusedIn quota.Epoch  // the lease under which a request last found too few tokens
+	dirty     bool
+	dropped   bool // forgotten; it may still be in the dirty list
+	reported  bool // it was reported, so a last empty report is due
+	low       bool // below half the burst, until it is back at three quarters
+	denying   bool // denied in this window or in the previous one
+	denied    bool // denied in this window
 }
 
 // find returns the element of k. It makes room for a new one if needed.
@@ -160,8 +161,9 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 	}
 	refused := !o.Admitted && !o.Enough
 	if refused {
-		urgent = !e.denying
-		e.denying, e.denied = true, true
+		// A caller who waits sends nothing else, so each lease that leaves one waiting is news.
+		urgent = !e.denying || o.Waits && o.Epoch != e.refusedIn
+		e.denying, e.denied, e.refusedIn = true, true, o.Epoch
 	}
 	needs, overtaken := o.Cost-o.Owed, e.overtaken(o)
 	u.Largest = max(u.Largest, needs)

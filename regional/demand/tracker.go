@@ -56,7 +56,7 @@ func New(cfg Config) *Tracker {
 }
 
 // Observe adds one decision. It reports whether the coordinator should hear of the key at once: its
-// level fell below half its burst, or it denies after a window without denials.
+// level fell below half its burst, it denies after a window without denials, or a request waits in spite of a new lease.
 func (t *Tracker) Observe(o Observation) (urgent bool) {
 	if o.Place != nil {
 		if at := o.Place.at.Load(); at != nil {

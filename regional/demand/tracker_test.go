@@ -24,6 +24,9 @@ func TestUrgent(t *testing.T) {
 		collect bool
 		want    bool
 	}
+	waitsIn := func(lease quota.Epoch) Observation {
+		return Observation{Key: "b", Cost: quota.Token, Waits: true, Epoch: lease}
+	}
 	steps := []step{
 		{name: "plenty left", o: hit("a", 1, true, 9, 10), want: false},
 		{name: "at half is not below half", o: hit("a", 1, true, 5, 10), want: false},
@@ -39,6 +42,9 @@ func TestUrgent(t *testing.T) {
 		{name: "a window without denials", o: hit("a", 1, true, 3, 10), collect: true, want: false},
 		{name: "denial after a window without", o: hit("a", 5, false, 3, 10), collect: true, want: true},
 		{name: "nothing held: denies for the first time", o: hit("b", 1, false, 0, 0), want: true},
+		{name: "waits under the same lease", o: waitsIn(3), want: false},
+		{name: "waits under a new lease", o: waitsIn(4), want: true},
+		{name: "another one waits under that lease", o: waitsIn(4), want: false},
 	}
 	tr := New(Config{})
 	now := quota.Micros(0)
