@@ -353,7 +353,7 @@ func (d *demand) wish(now quota.Micros, r *region, lease quota.Capacity, leased 
 		need = max(need, tokens(lease.Burst-d.level+d.stillWaiting(now)))
 	}
 	need = math.Ceil(min(need, float64(s.burst)))
-	w.low = d.denies(now) || d.level < min(d.burst/2, quota.Tokens(need/3*float64(quota.Token)))
+	w.low = d.denies(now) || w.waiting > 0 || d.level < min(d.burst/2, quota.Tokens(need/3*float64(quota.Token)))
 
 	want := asked * headroom * (1 + denialGain*d.denied.read(now))
 	if d.fresh(now) {

@@ -163,7 +163,7 @@ func (t *division) shortage() (short shortage) {
 			if need := max(s.fair[dim], owns) - reserved; need > 0 {
 				lack += need
 				band := t.deadBand(dim, s.fair[dim])
-				short := s.low && (need >= band || s.unchangedFor >= smallLackAge && need >= max(1, band/2))
+				short := s.low && (need >= tenth(s.fair[dim]) || s.unchangedFor >= smallLackAge && need >= max(1, band/2))
 				if short || need >= 2*band || owns > reserved {
 					much += need
 				}
@@ -231,11 +231,15 @@ func (t *division) overcommitted() [2]bool {
 	return [2]bool{rate: left.Rate.Tokens < 0, burst: left.Burst < 0}
 }
 
-// deadBand returns the smallest change of n that is worth an assignment, a tenth of n. Less is
+// deadBand returns the smallest change of n that is worth an assignment, a tenth of n and at least 0.5 % of the limit. Less is
 // enough if a region runs out of tokens.
 func (t *division) deadBand(dim int, n int64) int64 {
-	return max(1, 2*(n/20), t.total()[dim]/200)
+	return max(tenth(n), t.total()[dim]/200)
 }
+
+// tenth returns a tenth of n, at least 1. For a region that runs low, a change of a tenth is always worth an assignment:
+// what is nothing of the limit can be all that the region needs.
+func tenth(n int64) int64 { return max(1, 2*(n/20)) }
 
 // newcomerReserve returns the 2 % of a limit that stay in the pool for newcomers while no region
 // needs them.

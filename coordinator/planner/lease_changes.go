@@ -161,7 +161,7 @@ func (t *division) grow(ops []ledger.Op, credit bool) []ledger.Op {
 			to[dim] += s.growth[dim]
 			more, band := to[dim]-cur[dim], t.deadBand(dim, cur[dim])
 			// Tokens from the pool need burst to travel with, however little it is.
-			enough = enough || dim == burst && more > 0 && s.fromPool > 0 || (more >= band || s.low && more >= max(1, band/10)) && !t.tooSoon(s, dim)
+			enough = enough || dim == burst && more > 0 && s.fromPool > 0 || (more >= band || s.low && more >= min(max(1, band/10), tenth(cur[dim]))) && !t.tooSoon(s, dim)
 		}
 		if enough {
 			ops = append(ops, t.assign(s, to.max(cur), credit))
