@@ -29,11 +29,15 @@ var ends = map[string]struct {
 }
 
 // Draw draws the plan of a seed: with Long for every LongEvery-th seed, else with Swarm. In every tenth world the customers stay
-// below their limits, and every twentieth begins with a single region.
+// below their limits, and every twentieth begins with a single region. In another tenth, callers wait for their answers.
 func Draw(seed uint64) Plan {
 	switch seed % halfEvery {
+	case 3:
+		return newUsers(seed)
 	case 7:
 		return withoutFaults(seed)
+	case 11:
+		return withCallers(Swarm(seed), seed)
 	case 13:
 		return alone(seed)
 	case 17:

@@ -196,13 +196,15 @@ func (d *demand) refill(now quota.Micros, lease quota.Capacity) {
 func (d *demand) confirm(now quota.Micros, s *allocation, answer quota.Applied) {
 	h := s.holding
 	d.confirmedAt = now // older reports may be from before the lease
-	d.supplied = d.supplied || h.Flight.Credit >= max(d.refused, d.stillWaiting(now))
 	d.slotLimit, d.confirmedEpoch, d.nextFree = h.Flight.Lease.Burst, h.Epoch, 0
 	if answer.NextFree > 0 {
 		d.nextFree = now + quota.MicrosOf(answer.NextFree)
 	}
+	if d.epoch >= h.Epoch {
+		return // the last report is of this lease: its level has the credit, and the credit did not help what it refused
+	}
+	d.supplied = d.supplied || h.Flight.Credit >= max(d.refused, d.stillWaiting(now))
 	switch {
-	case d.epoch >= h.Epoch:
 	case answer.Surrendered > 0:
 		d.credited, d.exact, d.doubtful = h.Flight.Lease.Burst, true, false
 	case d.unknown(now), d.counted()+h.Flight.Credit > s.arriving().Burst:
