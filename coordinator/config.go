@@ -283,7 +283,10 @@ func (c Config) foundingVersion() quota.ClusterVersion {
 }
 
 // founding returns the first operations of a new cluster.
-func (c Config) founding() []ledger.Op {
+func (c Config) founding() []ledger.Op { return c.foundingWith("from a backup") }
+
+// foundingWith is founding with the message that the history has for the rules of c.Restore.
+func (c Config) foundingWith(message string) []ledger.Op {
 	b := c.Restore
 	if b == nil {
 		return []ledger.Op{ledger.Found{
@@ -295,7 +298,7 @@ func (c Config) founding() []ledger.Op {
 		Version: c.foundingVersion(),
 	}}
 	if len(b.Rules) > 0 {
-		ops = append(ops, ledger.SetRules{Sources: b.Sources(), Origin: c.origin("from a backup", "all rules")})
+		ops = append(ops, ledger.SetRules{Sources: b.Sources(), Origin: c.origin(message, "all rules")})
 	}
 	if len(b.Limits) > 0 {
 		ops = append(ops, ledger.SetLimits{Set: b.KeyLimits()})

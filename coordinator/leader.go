@@ -109,9 +109,13 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 	}
 	t := newTerm(n, number)
 	ops := []ledger.Op{ledger.Lead{Node: n.cfg.Node, Address: n.cfg.GRPCAdvertise}}
-	founds := n.cluster() == ""
-	if founds {
-		ops = append(ops, n.cfg.founding()...)
+	founded := func() {}
+	if n.cluster() == "" {
+		first, done, err := n.founding()
+		if err != nil {
+			return nil, err
+		}
+		ops, founded = append(ops, first...), done
 	}
 	res, err := t.commit(ctx, ops)
 	if err == nil {
@@ -120,9 +124,7 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 	if err != nil {
 		return nil, err
 	}
-	if b := n.cfg.Restore; founds && b != nil {
-		n.log.Info("the new cluster has begun with the backup", slog.String("cluster", b.Cluster))
-	}
+	founded()
 	t.startPlanner()
 	return t, nil
 }

@@ -91,6 +91,9 @@ func (n *Node) agree(m Server, purpose string) error {
 	if h.Node != m.Node {
 		return fmt.Errorf("%w: %s answers as node %s, the list says %s", ErrMismatch, m.Address, h.Node, m.Node)
 	}
+	if h.Directory == "" {
+		return errFormerRelease
+	}
 	switch h.You {
 	case stranger:
 		return errClusterExists
@@ -103,6 +106,9 @@ func (n *Node) agree(m Server, purpose string) error {
 	if h.Founding != n.cfg.Founding {
 		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions, --restore and --cluster-version",
 			ErrMismatch, m.Node, h.Founding, n.cfg.Founding)
+	}
+	if err := n.stream.takeImport(m.Address, h); err != nil {
+		return err
 	}
 	same, err := n.stream.directories.same(h.Node, h.Directory, purpose == purposeJoin)
 	if err == nil && !same {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+
+	"github.com/quorate/quorate/coordinator/raftnode/internal/former"
 )
 
 // hello is the first line in each direction of a connection between nodes: one JSON object, at
@@ -27,6 +29,8 @@ type hello struct {
 	Members string `json:"members,omitempty"`
 	// Founding is that of the answering node's configuration.
 	Founding string `json:"founding,omitempty"`
+	// Import is how much the answering node has of a cluster of 271c4cd.
+	Import former.Position `json:"import,omitzero"`
 	// You is what the dialer is for the answering node. Leads is set if that node leads.
 	You   standing `json:"you,omitempty"`
 	Leads bool     `json:"leads,omitempty"`
@@ -37,11 +41,12 @@ type hello struct {
 }
 
 const (
-	helloVersion = 1
-	maxHello     = 16 << 10
-	purposeRaft  = "raft" // raft uses the connection
-	purposeAsk   = "ask"  // does the node run, and what is the dialer for it?
-	purposeJoin  = "join" // the same, and the node must remember the dialer's directory
+	helloVersion  = 1
+	maxHello      = 16 << 10
+	purposeRaft   = "raft"   // raft uses the connection
+	purposeAsk    = "ask"    // does the node run, and what is the dialer for it?
+	purposeJoin   = "join"   // the same, and the node must remember the dialer's directory
+	purposeImport = "import" // the node sends its import after the greeting
 )
 
 // ErrRefused means that another node did not accept this one.

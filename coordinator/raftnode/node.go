@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/quorate/quorate/coordinator/raftnode/internal/former"
 )
 
 // Node is one running raft node. All methods are safe for concurrent use.
@@ -49,7 +51,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n := &Node{cfg: cfg, failure: make(chan error, 1)}
 	n.leadership.changed = make(chan struct{})
-	if n.bolt, err = openBolt(cfg.DataDir); err != nil {
+	if n.bolt, err = former.Open(cfg.DataDir, openBolt, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
 	}
 	defer func() {

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/raftnode/internal/former"
 )
 
 // ErrRecover means that a node may not go on alone. The text says why.
@@ -37,6 +39,10 @@ func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err erro
 		return r, fmt.Errorf("recover: %w", err)
 	}
 	defer func() { err = errors.Join(err, bolt.Close()) }()
+	if old, _ := former.Holds(cfg.DataDir, bolt); old { // an error comes again below
+		return r, fmt.Errorf("%w: its data is from %s, which needs no recovery. Start the nodes that are left, with only these in --initial-cluster",
+			ErrRecover, former.Release)
+	}
 	logger := newRaftLogger(cfg.Logger)
 	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.DataDir, snapshotsKept, logger)
 	if err != nil {

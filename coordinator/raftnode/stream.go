@@ -58,6 +58,7 @@ const otherDirectory = "node %s remembers another data directory of node %[2]s, 
 type stream struct {
 	cfg         Config
 	directories *directories
+	imported    *imported
 	listener    net.Listener
 	// answer completes the answer to a question of another node.
 	answer func(question hello, answer *hello)
@@ -70,11 +71,15 @@ type stream struct {
 }
 
 func newStream(cfg Config, d *directories, answer func(hello, *hello)) (*stream, error) {
+	imported, err := openImported(d.store)
+	if err != nil {
+		return nil, err
+	}
 	l, err := cfg.Listen("tcp", cfg.Bind)
 	if err != nil {
 		return nil, fmt.Errorf("listen for raft: %w", err)
 	}
-	s := &stream{cfg: cfg, directories: d, listener: l, answer: answer, accepted: make(chan net.Conn)}
+	s := &stream{cfg: cfg, directories: d, imported: imported, listener: l, answer: answer, accepted: make(chan net.Conn)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.wg.Add(1)
 	go s.acceptAll() // until Close
@@ -143,7 +148,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		return c, err
 	}
 	mine := hello{Node: s.cfg.Node, Directory: s.directories.own, Cluster: s.cfg.Cluster(), Members: clusterText(s.cfg.InitialCluster), Founding: s.cfg.Founding}
-	mine.Protocol = s.cfg.Protocol
+	mine.Protocol, mine.Import = s.cfg.Protocol, s.imported.position()
 	if mine.Refused = s.objection(h, mine, peer); mine.Refused == "" && h.Purpose != purposeRaft {
 		s.answer(h, &mine) // also for a node that is too old, so that Add can say why it is not admitted
 	}
@@ -163,6 +168,11 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 	switch {
 	case mine.Refused != "":
 		return c, errors.New(mine.Refused)
+	case h.Purpose == purposeImport:
+		if err := s.imported.send(c); err != nil {
+			return c, fmt.Errorf("send the import: %w", err)
+		}
+		fallthrough
 	case h.Purpose != purposeRaft:
 		c.Close()
 		return nil, nil
@@ -173,7 +183,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 
 // objection returns why this node refuses the dialer, "" if it does not.
 func (s *stream) objection(h, mine hello, peer *tls.Conn) string {
-	if h.Purpose != purposeRaft && h.Purpose != purposeAsk && h.Purpose != purposeJoin {
+	if h.Purpose != purposeRaft && h.Purpose != purposeAsk && h.Purpose != purposeJoin && h.Purpose != purposeImport {
 		return fmt.Sprintf("unknown purpose %q", h.Purpose)
 	}
 	if h.Cluster != "" && mine.Cluster != "" && h.Cluster != mine.Cluster {
