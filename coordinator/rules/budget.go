@@ -222,9 +222,12 @@ func (b *builder) indexBudgets() {
 	index.counters = map[Entry]int{}
 	for _, r := range slices.Concat(b.set.rules, b.set.Unmatched()) {
 		for i := range r.Limits {
-			if l := &r.Limits[i]; l.IsBudget() {
+			l := &r.Limits[i]
+			if l.Rate.Per >= quota.MicrosOf(day) { // an override can take its windows
 				l.calendar = l.ownCalendar()
 				calendars[l.calendar] = true
+			}
+			if l.IsBudget() {
 				index.add(r, i)
 			}
 		}

@@ -59,6 +59,10 @@ func newCold(most int) *cold {
 // Some requests pass although this item denies them: those of a shadow rule, or with another quota rule. Few of them
 // wait.
 func (c *cold) noteDenial(now time.Duration, it *item, shadow, passes bool) {
+	if it.account != nil {
+		it.expectAllowance()
+		return
+	}
 	it.coming, it.firstLease, it.patience = false, false, 0
 	if !it.connected || it.holdsAll() {
 		return // nobody can be asked, or there is no more to get

@@ -120,7 +120,7 @@ func (e *Enforcer) giveBack(ctx context.Context, t *task, paid []bucket.Ask) {
 	if len(paid) == 0 {
 		return
 	}
-	_, err := e.cfg.Store.Take(context.WithoutCancel(ctx), Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: paid})
+	_, err := e.ask(context.WithoutCancel(ctx), t.s, t.p, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: paid})
 	if err != nil {
 		e.cfg.Failed(err)
 	}

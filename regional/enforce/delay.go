@@ -2,7 +2,6 @@ package enforce
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -129,10 +128,7 @@ func (e *Enforcer) denyLate(ctx context.Context, now time.Duration, s *snapshot,
 		return nil
 	}
 	p.late = true
-	res, err := e.cfg.Store.Take(ctx, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
-	if err == nil && len(res.Verdicts) != len(asks) {
-		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(asks))
-	}
+	res, err := e.askRates(ctx, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package enforce
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -79,10 +78,7 @@ func (e *Enforcer) countDenied(ctx context.Context, t *task) error {
 		return nil
 	}
 	// A gateway need not wait for the answer to a charge.
-	res, err := e.cfg.Store.Take(context.WithoutCancel(ctx), Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: asks})
-	if err == nil && len(res.Verdicts) != len(asks) {
-		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(asks))
-	}
+	res, err := e.ask(context.WithoutCancel(ctx), t.s, p, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: asks})
 	switch {
 	case err == nil:
 	case slices.ContainsFunc(p.counts, func(c count) bool { return c.charged }):
@@ -106,9 +102,9 @@ func (e *Enforcer) countDenied(ctx context.Context, t *task) error {
 
 // observeSpent reports a denied cost that was charged as demand.
 func (e *Enforcer) observeSpent(spent *item) {
-	o, _ := spent.demand(true)
+	o, wanted := spent.demand(true)
 	o.Waited = spent.waited
-	if e.cfg.Demand != nil && e.cfg.Demand.Observe(o) && e.cfg.Wake != nil {
+	if wanted && e.cfg.Demand != nil && e.cfg.Demand.Observe(o) && e.cfg.Wake != nil {
 		e.cfg.Wake()
 	}
 }

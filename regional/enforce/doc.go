@@ -13,6 +13,8 @@
 // If a descriptor brings a limit of its own (an override), only that limit counts it, in a bucket
 // of its own (rules.Set.Overridden).
 //
+// Limits of a day or more are budgets, which package budget counts: see budgets.go.
+//
 // Unless it must be exact, an agent puts copies (copies.go) in front of the store. They answer for
 // busy keys with prefetched tokens, and for keys that were denied just now. A request that
 // prefetched tokens have paid for is remembered for a second (repeat.go), so that the next one need

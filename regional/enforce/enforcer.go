@@ -18,6 +18,8 @@ import (
 type Config struct {
 	Store  Store  // should be a TallyStore if the region has several agents
 	Demand Demand // may be nil
+	// Budgets counts limits of a day or more, if the rules come from a cluster that has budgets. If it is nil, leases serve them.
+	Budgets Budgets
 	// Leases lets requests wait for a larger lease of their key. If it is nil, no request waits.
 	Leases Leases
 	// Refresh reads the region's state and adopted configuration again and calls Adopt. If it is
@@ -133,7 +135,7 @@ func New(cfg Config) *Enforcer {
 		refreshing: make(chan struct{}, 1),
 	}
 	e.looks.store, _ = cfg.Store.(TallyStore)
-	e.looks.failed = cfg.Failed
+	e.looks.failed, e.local.budgets = cfg.Failed, cfg.Budgets
 	if cfg.Copies {
 		e.copies, e.repeats = &copies{Store: cfg.Store}, newRepeats()
 		e.cfg.Store = e.copies
@@ -384,19 +386,16 @@ func (e *Enforcer) take(ctx context.Context, t *task) error {
 	}
 	for p.gather(t.shadow) {
 		patient := !t.shadow && p.strict && (!e.local.down.Load() || e.patient(t.now, p))
-		res, err := e.cfg.Store.Take(ctx, Take{
+		res, err := e.ask(ctx, t.s, p, Take{
 			Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: p.asks, Patient: patient,
 			at: t.now, copies: p.copied, verdicts: p.verdicts,
 		})
-		if err == nil && len(res.Verdicts) != len(p.asks) {
-			err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(p.asks))
-		}
 		p.late, p.prefetched = p.late || !res.Copied, p.prefetched || res.Copied && res.Admitted
 		if err != nil {
 			p.blocked = res.Waited
 			return err
 		}
-		if !res.Copied {
+		if res.Now > 0 { // neither copies nor budgets alone have answered
 			t.s.saw(res.Now)
 			if e.local.down.Load() {
 				e.local.up()

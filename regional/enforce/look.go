@@ -61,14 +61,11 @@ func (e *Enforcer) look(ctx context.Context, s *snapshot, p *plan) error {
 		asks[i] = p.items[i].ask
 		asks[i].Cost = 0
 	}
-	res, err := e.cfg.Store.Take(ctx, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
-	if err == nil && len(res.Verdicts) != len(asks) {
-		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(asks))
-	}
+	res, err := e.ask(ctx, s, p, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
 	if err != nil {
 		return err
 	}
-	connected := e.connected(res.Now)
+	connected := e.connected(max(res.Now, s.now()))
 	for i, v := range res.Verdicts {
 		it := &p.items[i]
 		it.looked(v, res.Now, connected)

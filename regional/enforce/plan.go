@@ -37,15 +37,17 @@ type plan struct {
 	outOfTime      bool // the caller's deadline has ended the call to the store
 	degraded       bool // the fallback answered
 	waited         bool
-	paused         bool          // nothing is charged yet, because a quota rule may get a lease
-	blocked        time.Duration // how long the store was waited for at most, without an answer
-	maxDelay       time.Duration // Request.MaxDelay
-	retained       bool          // the store may still be reading the asks
-	late           bool          // time has passed since the request came: do not pay from prefetched tokens
-	prefetched     bool          // prefetched tokens have paid for something
-	now            time.Duration // when the request came
-	copies         *copies       // the enforcer's
-	name           []byte        // memory for the key that is looked up
+	paused         bool                   // nothing is charged yet, because a quota rule may get a lease
+	blocked        time.Duration          // how long the store was waited for at most, without an answer
+	maxDelay       time.Duration          // Request.MaxDelay
+	retained       bool                   // the store may still be reading the asks
+	late           bool                   // time has passed since the request came: do not pay from prefetched tokens
+	prefetched     bool                   // prefetched tokens have paid for something
+	now            time.Duration          // when the request came
+	copies         *copies                // the enforcer's
+	budgets        Budgets                // the enforcer's, nil if the rules come from a cluster without budgets
+	accounts       map[quota.Key]*account // of the items that are budgets
+	name           []byte                 // memory for the key that is looked up
 
 	clock     func() quota.Micros // Config.Wall; wall is its time, 0 before it was read
 	wall      quota.Micros
@@ -85,6 +87,7 @@ type item struct {
 	left           quota.Micros
 	ask            bucket.Ask
 	wholeCost      quota.Tokens // not 0 if ask has only the rest of the cost: see denied_costs.go
+	account        *account     // nil for a rate
 	copied         copied       // the copies of its bucket
 	asked          bool
 	over           bool
@@ -111,6 +114,9 @@ func (e *Enforcer) plan(s *snapshot, now time.Duration, req *Request, plannedAt 
 	p.maxDelay, p.settle = req.MaxDelay, req.Settle
 	p.clock, p.plannedAt = e.cfg.Wall, plannedAt
 	p.now, p.copies = now, e.copies
+	if s.Budgets {
+		p.budgets = e.cfg.Budgets
+	}
 	replaces := false
 	for i := range req.Descriptors {
 		d := planned{count: -1}
@@ -162,7 +168,9 @@ func (p *plan) reset() {
 	clear(p.counts)
 	clear(p.items)
 	clear(p.copied)
+	clear(p.accounts)
 	*p = plan{
+		accounts:    p.accounts,
 		descriptors: p.descriptors[:0], counts: p.counts[:0], items: p.items[:0],
 		asking: p.asking[:0], asks: p.asks[:0], copied: p.copied[:0], verdicts: p.verdicts[:0], name: p.name[:0],
 	}
@@ -203,8 +211,13 @@ func (p *plan) add(domain string, entries []rules.Entry, rule *rules.Rule, cost 
 		if l.Algorithm == rules.FixedWindow {
 			p.chooseWindow(it)
 		}
-		p.name = rule.AppendKey(p.name[:0], domain, entries, i, it.window)
-		it.ask.Key, it.copied = p.copies.find(p.now, p.name, !l.Shape && l.Window == 0 && l.Algorithm != rules.FixedWindow)
+		if p.isBudget(l) {
+			p.name = rule.AppendBudgetKey(p.name[:0], domain, entries, i)
+			p.useBudget(it)
+		} else {
+			p.name = rule.AppendKey(p.name[:0], domain, entries, i, it.window)
+			it.ask.Key, it.copied = p.copies.find(p.now, p.name, !l.Shape && l.Window == 0 && l.Algorithm != rules.FixedWindow)
+		}
 		if i == 0 && len(p.counts) > 0 {
 			if same := p.merge(&c); same >= 0 {
 				return same
@@ -218,9 +231,19 @@ func (p *plan) add(domain string, entries []rules.Entry, rule *rules.Rule, cost 
 // addOverride adds the cost of a descriptor to the count of its own limit.
 func (p *plan) addOverride(d *planned, cost quota.Tokens) int {
 	c := count{rule: d.rule, cost: cost, first: len(p.items), n: 1}
+	if p.isBudget(d.limit) {
+		d.limit, d.key = d.rule.AsBudget(d.limit, d.key)
+	}
 	p.name = append(p.name[:0], d.key...)
 	it := item{limit: d.limit}
-	it.ask.Key, it.copied = p.copies.find(p.now, p.name, !d.limit.Shape)
+	if d.limit.InFixedWindows() {
+		p.chooseWindow(&it)
+	}
+	if p.isBudget(d.limit) {
+		p.useBudget(&it)
+	} else {
+		it.ask.Key, it.copied = p.copies.find(p.now, p.name, !d.limit.Shape)
+	}
 	p.items = append(p.items, it)
 	if same := p.merge(&c); same >= 0 {
 		return same
@@ -288,9 +311,11 @@ func (p *plan) prepare(c *count, s *snapshot) {
 		if it.limit.OnDisconnect != rules.OnDisconnectStanding {
 			it.ask.Mode = ModeOf(it.limit.OnDisconnect)
 		}
-		if it.window == (rules.Window{}) {
+		switch {
+		case it.account != nil:
+		case it.window == (rules.Window{}):
 			it.ask.Standing = s.Standing(it.ask.Key, it.limit, now)
-		} else {
+		default:
 			it.ask.Standing = s.StandingIn(it.window, it.ask.Key, it.limit, now, p.wall)
 		}
 	}
@@ -396,6 +421,8 @@ func (it *item) demand(charged bool) (o demand.Observation, wanted bool) {
 		Level: it.v.Level, Burst: it.v.Capacity.Burst, Epoch: it.v.Epoch, At: it.answeredAt,
 	}
 	switch {
+	case it.account != nil:
+		return o, false
 	case a.Cost < 0:
 		o.Owed = a.Cost
 	case a.Cost == 0:

@@ -69,7 +69,12 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 }
 
 // leftOfLimit returns what is left of the whole limit, as far as this region knows.
-func (it *item) leftOfLimit() quota.Tokens { return min(it.v.Level+it.elsewhere, it.limit.Burst) }
+func (it *item) leftOfLimit() quota.Tokens {
+	if it.account != nil {
+		return it.limit.Burst - it.account.Used
+	}
+	return min(it.v.Level+it.elsewhere, it.limit.Burst)
+}
 
 // isReachedBefore reports whether a client that goes on reaches this limit before the other one. If it reaches
 // both at once, the one that takes longer to refill counts.

@@ -123,6 +123,9 @@ func early(reason Reason, l *rules.Limit) Status {
 }
 
 func (it *item) status() Status {
+	if it.account != nil {
+		return it.budgetStatus()
+	}
 	s := Status{Over: it.over, Limit: it.limit, Reason: it.reason(), Source: sources[it.v.Holding]}
 	if it.local && s.Source == FromShare {
 		s.Source = FromFallback

@@ -40,6 +40,8 @@ type local struct {
 	down  atomic.Bool // there is an outage
 	owing atomic.Bool // there are debts
 	owes  func()      // Config.Owes
+
+	budgets Budgets // Config.Budgets
 }
 
 // debt has what this agent has admitted for a key while the store was away.
@@ -244,6 +246,8 @@ func (l *local) take(now time.Duration, p *plan, agents int64) {
 		c.charged = true
 		for j := c.first; j < c.first+c.n; j++ {
 			switch it := &p.items[j]; {
+			case it.account != nil:
+				it.v = l.alone(t, it, p.policy(it), true)
 			case p.policy(it) != rules.OnStoreFailureLocal:
 				it.markUncharged()
 			case c.cost > 0:
@@ -269,6 +273,9 @@ func (p *plan) policy(it *item) rules.OnStoreFailure {
 
 // verdict returns the answer of a policy to an item.
 func (l *local) verdict(now quota.Micros, it *item, agents int64, policy rules.OnStoreFailure) bucket.Verdict {
+	if it.account != nil {
+		return l.alone(now, it, policy, false)
+	}
 	switch policy {
 	case rules.OnStoreFailureAllow:
 		return bucket.Verdict{Admitted: true, Holding: bucket.Allowed}
@@ -319,6 +326,10 @@ func (l *local) balance(now quota.Micros, it *item, agents int64) bucket.Balance
 }
 
 func (l *local) charge(now quota.Micros, it *item, agents int64) {
+	if it.account != nil {
+		it.v = l.alone(now, it, rules.OnStoreFailureLocal, true)
+		return
+	}
 	b := l.balance(now, it, agents)
 	v := bucket.Judge(perAgent(it.ask, agents), b, true)
 	if it.ask.Settle && (l.refusesDebt(it.ask.Key) || v.Uncharged == it.ask.Cost) {

@@ -7,8 +7,8 @@ var debtMutants = []Mutant{
 		Breaks: "A refund without an answer is sent again, and may count twice.",
 		Edits: []Edit{{
 			File: "regional/enforce/enforcer.go",
-			Old:  "		if err == nil && len(res.Verdicts) != len(p.asks) {\n",
-			New:  "		if err != nil && p.asks[0].Cost < 0 {\n			res, err = e.cfg.Store.Take(ctx, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: p.asks})\n		}\n		if err == nil && len(res.Verdicts) != len(p.asks) {\n",
+			Old:  "		p.late, p.prefetched = p.late ||",
+			New:  "		if err != nil && p.asks[0].Cost < 0 {\n			res, err = e.cfg.Store.Take(ctx, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: p.asks})\n		}\n		p.late, p.prefetched = p.late ||",
 		}},
 	}, {
 		Name:   "refund-above-the-burst",
