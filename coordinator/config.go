@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // RaftTimeouts are the durations of Raft and of proposals; see raftnode.
@@ -53,9 +54,15 @@ type Config struct {
 	// nodes need it. Later it does not matter.
 	Restore *backup.Backup
 	// Rules, when set, is where the rules come from. Changes are applied at once, and operators
-	// cannot apply rules. Rules with a mistake change nothing. Nodes are not ready before the
+	// cannot apply rules. Rules with a mistake change nothing. Nodes and agents are not ready before the
 	// cluster has rules.
 	Rules RuleSource
+	// Dialect is for the documents of Rules that name none, and is stored with them. If it is zero, those of xDS servers
+	// have rules.DialectEnvoyproxy from quota.DialectVersion on.
+	Dialect rules.Dialect
+	// WhyNoRules is for a program that applies the rules itself. If it is set, nodes and agents are not ready before the
+	// cluster has rules, and give its error as the reason. It returns nil while it knows none.
+	WhyNoRules func() error
 
 	// ServerTLS is for RaftAddr and GRPCAddr, and ClientTLS for connections to other nodes; both or
 	// neither. Both show a certificate that names this node, see package identity. ServerTLS must
@@ -136,6 +143,7 @@ func (c Config) Validate() error {
 		validateRegions("restore", c.Restore.Regions, bad)
 	}
 	c.validateVersion(bad)
+	c.validateDialect(bad)
 	if c.Restore != nil && len(problems) == 0 { // a new cluster must get all of it
 		if err := errors.Join(ledger.New().Apply(1, ledger.Batch{Ops: c.founding()}).Errs...); err != nil {
 			bad("restore: %w", err)

@@ -41,6 +41,9 @@ func (n *Node) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quo
 	if err != nil {
 		return quota.SyncResponse{}, err
 	}
+	if why := n.missingRules(); why != nil {
+		return quota.SyncResponse{Seq: req.Seq, Cluster: n.cluster(), Refusal: refuseWithoutRules(why)}, nil
+	}
 	return t.sync(ctx, req, fresh)
 }
 
@@ -176,7 +179,7 @@ func (n *Node) Status() rpc.Status {
 	s := rpc.Status{
 		Node: r.Node, Role: r.Role, Leader: r.Leader, LeaderAddress: hint.Address,
 		Term: r.Term, Applied: last.Index, Commit: r.Commit, Hash: last.Hash,
-		Version: n.cfg.Version, Ready: n.ready() == nil, Missing: n.missingNodes(),
+		Version: n.cfg.Version, Ready: n.ready() == nil, Missing: n.missingNodes(), RulesProblem: n.rulesProblem(),
 	}
 	n.fsm.View(func(l *ledger.Ledger) { s.Cluster, s.Accounts = l.Cluster(), l.Len() })
 	for _, m := range r.Members {

@@ -239,10 +239,8 @@ func (n *Node) ready() error {
 		return errors.New("just elected, catching up")
 	case s.Applied+maxBehind < s.Commit:
 		return fmt.Errorf("%d committed entries are not applied yet", s.Commit-s.Applied)
-	case n.rules != nil:
-		return n.rules.ready()
 	}
-	return nil
+	return n.missingRules()
 }
 
 // updateHealth makes watchHealth look again.

@@ -31,25 +31,38 @@ type RuleSource interface {
 	Central() (same bool, within time.Duration)
 }
 
+// ruleServers is a RuleSource that has to wait for its documents.
+type ruleServers interface {
+	// Heard reports whether documents have come, if only an empty set. It never becomes false again.
+	Heard() bool
+	// Dialect is the dialect in which the documents are meant.
+	Dialect() rules.Dialect
+}
+
 // ruleSync applies the rules of a source to the cluster. Every node reads its source. The leader proposes
 // the rules if the cluster has none yet, and when they change. With a source that is not central, a change
 // of the leader alone changes no rules.
 //
 // Documents with a mistake change nothing, and the mistake is logged once. So is a difference between the
-// source and the rules in force. While the cluster has no rules because of a mistake, the node is not ready.
+// source and the rules in force. Until the cluster has its first rules, see rulesync_first.go.
 type ruleSync struct {
 	node    *Node
 	source  RuleSource
 	wakeup  chan struct{}
 	failed  atomic.Bool            // the present content of the source is not in force, or not all of it is known
+	matched atomic.Bool            // the source has once had the documents in force
 	problem atomic.Pointer[string] // the last problem that was logged, nil if it is solved
 
-	digest  [32]byte       // of the documents that were read last
-	set     *rules.Set     // these documents, if they are valid
-	invalid error          // why they are not, nil if they are
-	partial error          // what the source said beside them
-	want    []quota.Source // the last valid documents
-	refused [32]byte       // digest of the documents that the ledger has refused
+	version quota.ClusterVersion // of the cluster when the source was read last
+	read    []quota.Source       // the documents that were read last
+	digest  [32]byte             // of these documents
+	dialect rules.Dialect        // in which they were read
+	set     *rules.Set           // these documents, if they are valid
+	invalid error                // why they are not, nil if they are
+	partial error                // what the source said beside them
+	want    []quota.Source       // these documents with their dialect, if they are valid
+	refused [32]byte             // digest of the documents that the ledger has refused
+	held    [32]byte             // digest of the documents that the cluster cannot take yet
 
 	changed bool   // the documents have changed, and this node may have to propose them
 	index   uint64 // the ledger's last entry when they changed
@@ -88,7 +101,7 @@ func (r *ruleSync) watch(ctx context.Context) error {
 			r.changed = false
 		}
 		var old ledger.Config
-		r.node.fsm.View(func(l *ledger.Ledger) { old = *l.Current() })
+		r.node.fsm.View(func(l *ledger.Ledger) { old, r.version = *l.Current(), l.Version() })
 		if r.load(old) {
 			r.apply(ctx, old)
 		}
@@ -113,29 +126,42 @@ func (r *ruleSync) otherLed() (other bool) {
 
 // load reads the source and reports whether its documents are valid.
 func (r *ruleSync) load(old ledger.Config) bool {
+	servers, remote := r.source.(ruleServers)
+	silent := remote && !servers.Heard()
 	sources, err := r.source.Read(old.Sources)
-	if err != nil && len(sources) == 0 {
-		r.report(err)
+	if silent || err != nil && len(sources) == 0 {
+		if err != nil {
+			r.report(err)
+		}
 		return false
 	}
-	if digest := digestOf(sources); digest != r.digest {
-		if r.digest != [32]byte{} { // what the node finds at its start is no change
-			r.changed, r.index = true, r.node.fsm.Last().Index
-		}
-		r.digest = digest
-		r.set, r.invalid = rules.Parse(sources)
-	}
+	r.parse(sources)
 	if r.invalid != nil {
 		r.report(r.invalid)
 		return false
 	}
-	r.want, r.partial = sources, err
-	if err != nil {
+	if r.partial = err; err != nil {
 		r.report(err)
-	} else if r.digest != r.refused {
+	} else if r.digest != r.refused && r.digest != r.held {
 		r.problem.Store(nil)
 	}
 	return true
+}
+
+// parse reads the documents, unless they and their dialect are the same as last time.
+func (r *ruleSync) parse(sources []quota.Source) {
+	digest, dialect := digestOf(sources), r.node.cfg.Dialect
+	if servers, remote := r.source.(ruleServers); remote && dialect == "" && r.version >= quota.DialectVersion {
+		dialect = servers.Dialect()
+	}
+	if digest == r.digest && dialect == r.dialect {
+		return
+	}
+	if digest != r.digest && r.digest != [32]byte{} { // what the node finds at its start is no change
+		r.changed, r.index = true, r.node.fsm.Last().Index
+	}
+	r.read, r.digest, r.dialect = sources, digest, dialect
+	r.set, r.want, r.invalid = dialect.Parse(sources)
 }
 
 // report logs a problem, but not again while it stays the same.
@@ -160,18 +186,24 @@ func (r *ruleSync) apply(ctx context.Context, old ledger.Config) {
 	term := r.node.serving.Load()
 	leads := term != nil
 	central, within := r.source.Central()
-	if mine := r.changed || old.RulesVersion == 0 || central && leads && time.Since(term.start) >= within; !mine {
+	onlyDialect := slices.Equal(old.Sources, r.read) // so these documents are not older than those in force
+	if mine := r.changed || onlyDialect || old.RulesVersion == 0 || central && leads && time.Since(term.start) >= within; !mine {
 		r.differs(old)
 		return
 	}
 	if !leads || r.refused == r.digest {
 		return
 	}
-	why := rules.SameUnits(old.Rules(), r.set)
+	why, version := rules.SameUnits(old.Rules(), r.set), r.version
 	if why == nil {
-		r.node.fsm.View(func(l *ledger.Ledger) { why = l.Adoptable(r.set) })
+		r.node.fsm.View(func(l *ledger.Ledger) { why, version = l.Adoptable(r.set), l.Version() })
+	}
+	if version != r.version { // the documents may have another dialect now
+		r.node.checkRules()
+		return
 	}
 	if why != nil { // it may take long, so nothing is written to the log until then
+		r.held = r.digest
 		r.report(why)
 		return
 	}
@@ -218,28 +250,12 @@ func (r *ruleSync) differs(old ledger.Config) {
 // inForce notes that the documents are in force.
 func (r *ruleSync) inForce() {
 	r.changed = false
+	r.matched.Store(true)
 	if r.partial == nil {
 		r.failed.Store(false)
 		r.problem.Store(nil)
 	}
 	r.node.updateHealth()
-}
-
-// ready returns an error while no rules are in force, not even old ones. Then the regions cannot decide
-// anything, and the operator who starts the cluster should notice. Servers may have no rules yet.
-func (r *ruleSync) ready() error {
-	var any bool
-	r.node.fsm.View(func(l *ledger.Ledger) { any = l.Current().RulesVersion > 0 })
-	if any {
-		return nil
-	}
-	if p := r.problem.Load(); p != nil {
-		return fmt.Errorf("no rules are in force: %s", *p)
-	}
-	if central, _ := r.source.Central(); central {
-		return nil
-	}
-	return fmt.Errorf("no rules are in force yet: those in %s wait for the leader", r.source)
 }
 
 func digestOf(sources []quota.Source) [32]byte {
@@ -248,4 +264,15 @@ func digestOf(sources []quota.Source) [32]byte {
 		fmt.Fprintf(h, "%d %s %d %s", len(s.Name), s.Name, len(s.Text), s.Text)
 	}
 	return [32]byte(h.Sum(nil))
+}
+
+func (c Config) validateDialect(bad func(string, ...any)) {
+	if c.Dialect == "" {
+		return
+	}
+	if err := new(rules.Dialect).Set(c.Dialect.String()); err != nil {
+		bad("dialect: %v", err)
+	} else if c.ruleSource() == nil {
+		bad("dialect: it is for the documents of the setting `rules`, which is empty; give it to `quoratectl rules apply --dialect %s` instead", c.Dialect)
+	}
 }

@@ -143,7 +143,7 @@ func TestK38FirstStartWithAMistakeIsNotReady(t *testing.T) {
 		}
 	}
 	eu := newAgent(t, c, "eu", "eu-1")
-	eu.must()
+	eu.waitsForRules(place)
 	m.node.fsm.View(func(l *ledger.Ledger) {
 		if n := len(l.Current().Sources); n != 0 {
 			t.Errorf("%d documents are in force", n)
@@ -151,6 +151,7 @@ func TestK38FirstStartWithAMistakeIsNotReady(t *testing.T) {
 	})
 
 	write(t, filepath.Join(dir, "a.yaml"), domain("a"))
+	eu.must()
 	eventually(t, "the node is ready", func() bool { code, _ := get("/readyz"); return code == http.StatusOK })
 	inForce(t, m.node, "a")
 	eventually(t, "the metrics say so", func() bool {
@@ -162,6 +163,7 @@ func TestK38FirstStartWithAMistakeIsNotReady(t *testing.T) {
 	c.stop(m)
 	c.start(m)
 	eventually(t, "the node is ready with the old rules", func() bool { code, _ := get("/readyz"); return code == http.StatusOK })
+	eu.must()
 	if _, metrics := get("/metrics"); !strings.Contains(metrics, "quorate_rules_in_force 0\n") {
 		t.Error("the metrics do not say that the directory is not in force")
 	}

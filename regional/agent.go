@@ -221,7 +221,7 @@ func (a *Agent) NotReady() []string {
 	if a.stopping() {
 		return []string{"shutting down"}
 	}
-	return a.region.missing(a.uplink.Status().UnknownRegion)
+	return a.region.missing(a.uplink.Status())
 }
 
 // stopping reports whether a shutdown has begun.

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/uplink"
 )
 
 // region keeps this agent's view of its region up to date: the state and the adopted configuration
@@ -47,9 +48,9 @@ type region struct {
 	// by turn.
 	failure string
 
-	answered atomic.Bool                        // the store has answered once
-	denies   atomic.Bool                        // the rules in use do not know the region
-	foreign  atomic.Pointer[bucket.OtherRegion] // nil if the store has this region's data, or does not answer
+	answered atomic.Bool           // the store has answered once
+	denies   atomic.Bool           // the rules in use do not know the region
+	foreign  atomic.Pointer[error] // why the store's data is not for this agent; nil if it is, or the store does not answer
 	agents   atomic.Int64
 }
 
@@ -253,11 +254,18 @@ func (r *region) read(ctx context.Context) error {
 	return fmt.Errorf("read configuration: %w: it changes faster than it can be read", enforce.ErrStale)
 }
 
-// noteForeign notes if err says that the store has the data of another region.
+// noteForeign notes if err says that the store has the data of another region, or of a later release.
 func (r *region) noteForeign(err error) {
-	var foreign bucket.OtherRegion
-	if errors.As(err, &foreign) && r.foreign.Swap(&foreign) == nil {
-		r.log.Error("the region's Redis is not used", "err", foreign)
+	var other bucket.OtherRegion
+	var layout bucket.UnknownLayout
+	switch {
+	case errors.As(err, &layout): // the store logs it
+		why := error(layout)
+		r.foreign.Store(&why)
+	case errors.As(err, &other):
+		if why := error(other); r.foreign.Swap(&why) == nil {
+			r.log.Error("the region's Redis is not used", "err", other)
+		}
 	}
 }
 
@@ -356,12 +364,12 @@ func (r *region) chargeDebts(ctx context.Context) {
 	}
 }
 
-// missing returns what this agent still needs before it can decide. unknown says that the coordinators have answered
-// that they do not know the region. An agent whose rules say so is ready and denies all requests: without it, gateways
+// missing returns what this agent still needs before it can decide. said has what the coordinators have
+// answered. An agent whose rules say that they do not know the region is ready and denies all requests: without it, gateways
 // might let them pass.
-func (r *region) missing(unknown bool) (out []string) {
+func (r *region) missing(said uplink.Status) (out []string) {
 	if f := r.foreign.Load(); f != nil {
-		out = append(out, f.Error())
+		out = append(out, (*f).Error())
 	} else if !r.answered.Load() {
 		out = append(out, "the region's Redis has not answered yet")
 	}
@@ -372,7 +380,10 @@ func (r *region) missing(unknown bool) (out []string) {
 	if a == nil {
 		out = append(out, "no rules adopted yet, neither from the coordinator nor from the region's Redis")
 	}
-	if unknown && (a == nil || !a.Unknown) {
+	if a == nil && said.NoRules != "" {
+		out = append(out, "the coordinators say: "+said.NoRules)
+	}
+	if said.UnknownRegion && (a == nil || !a.Unknown) {
 		out = append(out, r.unknown())
 	}
 	return out

@@ -25,6 +25,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rulefiles"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/xds"
 )
 
@@ -40,6 +41,7 @@ type options struct {
 	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; 1 admits agents of release 0.1.0; use quoratectl cluster upgrade to raise it later (default: the newest, or that of the backup)"`
 	Restore        string           `key:"restore" usage:"backup of a lost cluster, from quoratectl cluster backup; a new cluster goes on in its place; all of its nodes need the file"`
 	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
+	Dialect        string           `key:"dialect" usage:"dialect of the documents in rules that name none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
 	RulesShared    bool             `key:"rules_shared" usage:"all nodes have the same directory of rules, like a ConfigMap: then it counts also if it has changed while they did not run"`
 
 	RaftAddr      string `key:"raft_addr" usage:"address to listen on for the other nodes"`
@@ -79,8 +81,8 @@ func command() *cobra.Command {
 			"A node with an empty data directory that is started later waits until you admit it\n"+
 			"with quoratectl cluster add, or cluster replace in place of a node that is lost.\n\n"+
 			"A node is ready (/readyz) when it knows a leader. With --rules the cluster must also\n"+
-			"have rules. If the first rules have a mistake, /readyz, the log and the metric\n"+
-			"quorate_rules_in_force say so.")
+			"have rules, and until then agents are not ready either. If the first rules have a\n"+
+			"mistake or do not come, /readyz, the log and quoratectl doctor say why.")
 	root.Example = "  quorate-coordinator --node c1 --data-dir /var/lib/quorate --initial-cluster c1=c1:7601,c2=c2:7601,c3=c3:7601 --regions us=1,eu=1\n" +
 		"  QUORATE_NODE=c1 quorate-coordinator --config coordinator.yaml"
 	s := settings.New(&o)
@@ -150,8 +152,8 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	} else {
 		cfg.ClusterVersion = quota.ClusterVersion(o.ClusterVersion)
 	}
-	rules, wrong := ruleSource(o.Rules, o.RulesShared, files)
-	cfg.Rules, err = rules, errors.Join(err, wrong)
+	source, wrong := ruleSource(o.Rules, o.RulesShared, files)
+	cfg.Rules, cfg.Dialect, err = source, rules.Dialect(o.Dialect), errors.Join(err, wrong)
 	err = errors.Join(err, o.Deprecated.secure(&cfg, files))
 	if o.Restore != "" {
 		text, unreadable := os.ReadFile(o.Restore)

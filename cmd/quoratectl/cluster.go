@@ -54,6 +54,8 @@ type node struct {
 	Waiting []waiting `json:"waiting"`
 	// Missing are the nodes without which a new cluster does not start.
 	Missing []string `json:"missing"`
+	// RulesProblem says why the rules of the node's --rules are not in force, or is empty.
+	RulesProblem string `json:"rules_problem"`
 	// WorstHeadroom is the smallest distance to the Bound in all usage reports, or null if
 	// there were none. If it is negative, the Bound was broken.
 	WorstHeadroom *tokens `json:"worst_headroom_tokens"`
@@ -169,7 +171,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) node {
 	if secure, ok := from.AuthInfo.(credentials.TLSInfo); ok {
 		n.certificates = secure.State.PeerCertificates
 	}
-	n.Reachable, n.Ready = true, a.GetReady()
+	n.Reachable, n.Ready, n.RulesProblem = true, a.GetReady(), a.GetRulesProblem()
 	n.Node, n.Cluster, n.Role, n.Leader, n.LeaderAddress = a.GetNode(), a.GetCluster(), a.GetRole(), a.GetLeader(), a.GetLeaderAddress()
 	n.Term, n.AppliedIndex, n.CommitIndex = a.GetTerm(), a.GetAppliedIndex(), a.GetCommitIndex()
 	n.StateHash, n.Accounts, n.Version = a.GetStateHash(), a.GetAccounts(), a.GetVersion()

@@ -82,7 +82,7 @@ func (t *tool) examine(ctx context.Context) []check {
 	if err != nil {
 		all = append(all, result("regions", "", []string{"unknown yet: " + err.Error()}, "Repair the coordinators first"))
 	} else {
-		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkConfig(regions))
+		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(s.Nodes, regions))
 	}
 	return append(all, t.checkTLS(s.Nodes), checkCertificates(time.Now(), t.expiry, s.Nodes, regions.GetCertificates()))
 }
@@ -159,6 +159,25 @@ func checkAgents(a *quoratev1.ListRegionsResponse) check {
 	return result("agents", plural(connected, "agent"), problems, "Stop agents that nobody needs any more")
 }
 
+// checkRules finds sources of rules that are not in force, and else regions with old rules. Nodes with the same problem
+// are named together.
+func checkRules(nodes []node, regions *quoratev1.ListRegionsResponse) check {
+	by := map[string][]string{}
+	for _, n := range nodes {
+		if n.RulesProblem != "" {
+			by[n.RulesProblem] = append(by[n.RulesProblem], n.Node)
+		}
+	}
+	if len(by) == 0 {
+		return checkConfig(regions)
+	}
+	var problems []string
+	for _, p := range slices.Sorted(maps.Keys(by)) {
+		problems = append(problems, strings.Join(by[p], ", ")+": "+strings.ReplaceAll(p, "\n", "; "))
+	}
+	return result("rules", "", problems, "Correct that; the coordinators read their --rules again by themselves")
+}
+
 func checkConfig(a *quoratev1.ListRegionsResponse) check {
 	var problems []string
 	for _, r := range a.GetRegions() {
@@ -171,7 +190,7 @@ func checkConfig(a *quoratev1.ListRegionsResponse) check {
 
 // checkTLS finds coordinators that others than this machine can reach without TLS.
 func (t *tool) checkTLS(nodes []node) check {
-	if t.TLS.Cert != "" {
+	if t.TLS.CA != "" {
 		return result("TLS", "on", nil, "")
 	}
 	addresses := slices.Clone(t.Endpoints)

@@ -40,6 +40,8 @@ func TestDoctorFindsWhatIsWrong(t *testing.T) {
 		{"new rules", checkConfig(&quoratev1.ListRegionsResponse{ConfigVersion: 9, Regions: []*quoratev1.Region{us}}), ""},
 		{"old rules", checkConfig(&quoratev1.ListRegionsResponse{ConfigVersion: 10, Regions: []*quoratev1.Region{us}}), "us has old rules"},
 		{"new rules without Redis", checkConfig(&quoratev1.ListRegionsResponse{ConfigVersion: 10, Regions: []*quoratev1.Region{{Name: "eu", WithoutRedis: true}}}), ""},
+		{"a source that is not in force", checkRules([]node{{Node: "n1", RulesProblem: "a.yaml:1: x\na.yaml:2: y"}, {Node: "n2", RulesProblem: "a.yaml:1: x\na.yaml:2: y"}, {Node: "n3"}}, nil),
+			"n1, n2: a.yaml:1: x; a.yaml:2: y"},
 		{"no TLS on this machine", plain.checkTLS([]node{{LeaderAddress: "127.0.0.1:7600"}}), ""},
 		{"no TLS elsewhere", plain.checkTLS([]node{{LeaderAddress: "10.0.0.1:7600"}}), "everybody who reaches 10.0.0.1:7600"},
 		{"TLS", (&tool{Endpoints: []string{"10.0.0.1:7600"}, TLS: tlsFiles{Cert: "a.crt"}}).checkTLS(nil), ""},

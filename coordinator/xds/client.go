@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"strings"
+	"sync"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -25,6 +26,10 @@ import (
 // retryDelay is the pause after a lost stream, and before rules are refused again: a server that gets an
 // error sends the same rules at once.
 const retryDelay = 2 * time.Second
+
+// answerTime is how long a server may take for its first rules. One that has none for the node keeps the stream open and
+// says nothing.
+const answerTime = 3 * time.Second
 
 // client asks one server.
 type client struct {
@@ -74,11 +79,13 @@ func (c *client) stream(ctx context.Context, conn *grpc.ClientConn) error {
 	}
 	c.set(func(s *state) { s.problem = nil })
 	c.log.Info("connected to an xDS server, waiting for its rules", slog.String("server", c.String()), slog.String("node", c.Node))
+	answered := c.expectAnswer()
 	accepted, refused := "", ""
 	ask := &discoveryv3.DiscoveryRequest{Node: &corev3.Node{Id: c.Node}, TypeUrl: typeURL}
 	for {
 		_ = stream.Send(ask) // Recv returns the error of the stream
 		resp, err := stream.Recv()
+		answered()
 		if err != nil {
 			return err
 		}
@@ -96,6 +103,22 @@ func (c *client) stream(ctx context.Context, conn *grpc.ClientConn) error {
 		}
 		ask.VersionInfo = accepted
 	}
+}
+
+// expectAnswer notes a problem unless answered is called within answerTime.
+func (c *client) expectAnswer() (answered func()) {
+	noted := make(chan struct{})
+	timer := time.AfterFunc(answerTime, func() {
+		defer close(noted)
+		c.set(func(s *state) {
+			s.problem = fmt.Errorf("connected, but it sends no rules for the node id %q: check that the server has rules, and ?node=ID in the URL", c.Node)
+		})
+	})
+	return sync.OnceFunc(func() {
+		if !timer.Stop() {
+			<-noted
+		}
+	})
 }
 
 // explain says why there is no connection, and what to do about it.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 const (
@@ -29,6 +30,7 @@ type Source struct {
 	mu      sync.Mutex
 	latest  []state // by server
 	settled []state // latest, quietTime after the last change
+	heard   bool    // settled has had rules
 }
 
 // state is what a server has said lately.
@@ -60,6 +62,16 @@ func (s *Source) String() string {
 
 // Central implements coordinator.RuleSource: all nodes ask the same servers.
 func (s *Source) Central() (bool, time.Duration) { return true, 0 }
+
+// Heard reports whether a server has ever sent rules, if only an empty set. Until then Read returns what is in force.
+func (s *Source) Heard() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.heard
+}
+
+// Dialect returns the dialect in which the rules are meant: the servers write them for envoyproxy/ratelimit.
+func (s *Source) Dialect() rules.Dialect { return rules.DialectEnvoyproxy }
 
 // set changes the latest state of a server.
 func (s *Source) set(server int, change func(*state)) {
@@ -97,6 +109,7 @@ func (s *Source) Watch(ctx context.Context, log *slog.Logger) <-chan struct{} {
 				quiet = nil
 				s.mu.Lock()
 				copy(s.settled, s.latest)
+				s.heard = s.heard || slices.ContainsFunc(s.settled, func(one state) bool { return one.set != nil })
 				s.mu.Unlock()
 			case <-tick.C:
 			}

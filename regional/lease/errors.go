@@ -30,6 +30,8 @@ var (
 	ErrWrongCluster = errors.New("wrong cluster")
 	// ErrBusy: the coordinator could not answer in time.
 	ErrBusy = errors.New("coordinator is busy")
+	// ErrNoRules: the cluster waits for its first rules.
+	ErrNoRules = errors.New("the coordinators wait for their first rules")
 	// ErrRefused: refused for a reason that this version does not know.
 	ErrRefused = errors.New("refused")
 )
@@ -43,6 +45,8 @@ func refused(region, incarnation string, r quota.Refusal) error {
 		return fmt.Errorf("open session: %w: %s; this agent's store of region %q is incarnation %q; check that all agents of the region use the same store", ErrSecondStore, r.Message, region, incarnation)
 	case quota.RefusedWrongCluster:
 		return fmt.Errorf("open session: %w: %s; check the agent's list of coordinators", ErrWrongCluster, r.Message)
+	case quota.RefusedNoRules:
+		return fmt.Errorf("open session: %w: %s", ErrNoRules, r.Message)
 	case quota.RefusedBusy:
 		return fmt.Errorf("open session: %w: %s", ErrBusy, r.Message)
 	}

@@ -272,6 +272,9 @@ func (u *Uplink) answer(ctx context.Context, m received) error {
 			u.problem(err)
 		}
 	}
+	if u.last.NoRules = ""; errors.Is(err, lease.ErrNoRules) {
+		u.last.NoRules = m.resp.Refusal.Message
+	}
 	if err != nil {
 		u.last.UnknownRegion = u.last.UnknownRegion || errors.Is(err, lease.ErrUnknownRegion)
 		if e.Adopt != nil {
