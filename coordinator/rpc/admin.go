@@ -140,7 +140,7 @@ type rulesEdit struct {
 func newRulesEdit(documents []*quoratev1.Source, ifVersion *uint64) (rulesEdit, error) {
 	sources := quoratev1.ToSources(documents)
 	slices.SortStableFunc(sources, func(x, y quota.Source) int { return strings.Compare(x.Name, y.Name) })
-	set, err := rules.Parse(sources)
+	set, err := rules.AcceptedHere(sources) // some may be stored ones, so compare vets only what changes
 	return rulesEdit{sources, set, ifVersion}, err
 }
 
@@ -160,6 +160,9 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	}
 	if tooNew != nil {
 		return nil, old, a.toStatus(tooNew)
+	}
+	if err := rules.Vet(old.Rules(), e.set); err != nil {
+		return nil, old, a.toStatus(err)
 	}
 	if err := rules.SameUnits(old.Rules(), e.set); err != nil {
 		return nil, old, a.toStatus(err)
