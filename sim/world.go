@@ -120,7 +120,7 @@ func assemble(p Plan, seed uint64) (*World, error) {
 	if p.Lower != nil {
 		first = p.Lower
 	}
-	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares()}, ledger.SetRules{Sources: first}}})
+	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares(), Version: quota.NewestVersion}, ledger.SetRules{Sources: first}}})
 	for _, r := range p.Regions {
 		w.regions = append(w.regions, w.newRegion(r))
 	}

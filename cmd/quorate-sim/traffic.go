@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/rulefiles"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/traffic"
 )
@@ -21,6 +22,7 @@ import (
 // trafficOptions are the flags of `traffic`.
 type trafficOptions struct {
 	rules     []string
+	dialect   rules.Dialect
 	domain    string
 	fields    []string
 	maxDenied percentage
@@ -84,6 +86,7 @@ would be denied than --max-denied allows.`,
 	}
 	f := c.Flags()
 	f.StringSliceVar(&o.rules, "rules", nil, "the rule documents: a `FILE` or a folder; may be repeated")
+	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
 	f.StringArrayVar(&o.fields, "map", nil, "take a key of a descriptor from a field of the log, as `KEY=FIELD`; may be repeated")
 	f.Var(&o.maxDenied, "max-denied", "exit with code 1 if a larger share would be denied, for example 0.5%")
@@ -108,7 +111,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	began := time.Now()
 	p := progress{out: c.ErrOrStderr(), terminal: logging.Terminal(c.ErrOrStderr()), began: began}
 	r, err := traffic.Play(c.Context(), traffic.Options{
-		Rules: sources, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
+		Rules: sources, Dialect: o.dialect, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
 		Progress: func(at traffic.Progress) {
 			if at.Requests == 0 {
 				began = time.Now() // the estimate is for the second reading, which takes most of the time

@@ -14,6 +14,7 @@ import (
 
 func (t *tool) rulesDiff() *cobra.Command {
 	var files []string
+	var dialect rules.Dialect
 	var prune bool
 	c := &cobra.Command{
 		Use: "diff FILE|DIR...", Short: "Show what rules apply would change",
@@ -23,7 +24,7 @@ func (t *tool) rulesDiff() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := readRules(append(files, args...), c.InOrStdin())
+			docs, given, err := readRules(append(files, args...), dialect, c.InOrStdin())
 			if err != nil {
 				return err
 			}
@@ -42,6 +43,7 @@ func (t *tool) rulesDiff() *cobra.Command {
 		},
 	}
 	addFiles(c, &files)
+	addDialect(c, &dialect)
 	addPrune(c, &prune)
 	return c
 }
@@ -71,6 +73,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 
 func (t *tool) rulesValidate() *cobra.Command {
 	var files []string
+	var dialect rules.Dialect
 	c := &cobra.Command{
 		Use: "validate FILE|DIR...", Short: "Check rule documents without a cluster",
 		Long: "Checks rule documents on this machine and lists every problem with file and line.\nExit code 1 means that there are problems.",
@@ -79,7 +82,7 @@ func (t *tool) rulesValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			set, err := rules.Parse(forMessages(docs))
+			set, _, err := dialect.Parse(forMessages(docs))
 			var found rules.Problems
 			if err != nil && !errors.As(err, &found) {
 				return cli.Fail(cli.Usage, err, "")
@@ -88,6 +91,7 @@ func (t *tool) rulesValidate() *cobra.Command {
 		},
 	}
 	addFiles(c, &files)
+	addDialect(c, &dialect)
 	return c
 }
 

@@ -37,15 +37,18 @@ func newRuleEdit(version uint64, sources []quota.Source, old, new *rules.Set) ru
 	}
 }
 
-// readRules reads documents and fails if they are not valid.
-func readRules(paths []string, stdin io.Reader) ([]document, *rules.Set, error) {
+// readRules reads documents and fails if they are not valid. Those that name no dialect get this one.
+func readRules(paths []string, dialect rules.Dialect, stdin io.Reader) ([]document, *rules.Set, error) {
 	docs, err := readDocuments(paths, stdin)
 	if err != nil {
 		return nil, nil, err
 	}
-	given, err := rules.Parse(forMessages(docs))
+	given, stored, err := dialect.Parse(forMessages(docs))
 	if err != nil {
 		return nil, nil, cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid:\n%w", err), "")
+	}
+	for i := range docs {
+		docs[i].text = stored[i].Text
 	}
 	return docs, given, nil
 }
@@ -200,18 +203,8 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 		return nil, err
 	}
 	fmt.Fprintf(c.ErrOrStderr(), "%s\nApply? [y/N] ", e.loss(a.GetLostKeys()))
-	answer := make(chan string, 1)
-	go func() { // until there is an answer, or the process ends
-		var text string
-		_, _ = fmt.Fscanln(c.InOrStdin(), &text) // without an answer it is empty
-		answer <- strings.ToLower(text)
-	}()
-	select {
-	case <-c.Context().Done(): // Ctrl-C is a no
-	case text := <-answer:
-		if text == "y" || text == "yes" {
-			return nil, nil
-		}
+	if saysYes(c) {
+		return nil, nil
 	}
 	return nil, cli.Fail(cli.No, errors.New("nothing has changed"), "")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -22,6 +23,11 @@ func (t *tool) rulesCommand() *cobra.Command {
 // addFiles adds the flag that names rule documents.
 func addFiles(c *cobra.Command, files *[]string) {
 	c.Flags().StringArrayVarP(files, "file", "f", nil, "rule document, or a folder with *.yaml and *.yml, or - for standard input (repeatable)")
+}
+
+// addDialect adds the flag for the dialect of documents that name none.
+func addDialect(c *cobra.Command, dialect *rules.Dialect) {
+	c.Flags().Var(dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
 }
 
 // addPrune adds the flag that removes all other documents.
@@ -70,6 +76,7 @@ const maxMerges = 5
 
 func (t *tool) rulesApply() *cobra.Command {
 	var files []string
+	var dialect rules.Dialect
 	var o applyOptions
 	var prune bool
 	c := &cobra.Command{
@@ -85,7 +92,7 @@ func (t *tool) rulesApply() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := readRules(append(files, args...), c.InOrStdin())
+			docs, given, err := readRules(append(files, args...), dialect, c.InOrStdin())
 			if err != nil {
 				return err
 			}
@@ -96,6 +103,7 @@ func (t *tool) rulesApply() *cobra.Command {
 		},
 	}
 	addFiles(c, &files)
+	addDialect(c, &dialect)
 	addPrune(c, &prune)
 	o.addFlags(c)
 	return c

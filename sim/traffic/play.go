@@ -26,6 +26,8 @@ type Options struct {
 	Domain string
 	Inputs []Input
 	Stdin  io.Reader
+	// Dialect is for the documents that name none.
+	Dialect rules.Dialect
 	// Map says KEY=FIELD for some keys of descriptors, see accesslog.FieldFor. The key `time` is the
 	// time of the request.
 	Map []string
@@ -77,7 +79,7 @@ const judgeFrom = 10_000
 
 // Play plays the requests of all logs. If ctx ends, it reports what was played until then.
 func Play(ctx context.Context, o Options) (*Report, error) {
-	set, err := rules.Parse(o.Rules)
+	set, stored, err := o.Dialect.Parse(o.Rules)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +105,7 @@ func Play(ctx context.Context, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
-	variants, err := newVariants(o.Rules, t.regions, logs.first())
+	variants, err := newVariants(stored, t.regions, logs.first())
 	if err != nil {
 		return nil, err
 	}
