@@ -17,12 +17,15 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/coordinator/rulefiles"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
 // options are the flags.
 type options struct {
 	regions         []string
+	dialect         rules.Dialect
 	host            string
 	port            uint16
 	coordinatorPort uint16
@@ -72,6 +75,7 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f := c.Flags()
 	f.SortFlags = false
 	f.StringSliceVar(&o.regions, "regions", []string{"us", "eu"}, "`NAMES` of the regions")
+	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; Envoy's rate limit service (gRPC) has the next port,\nand the ports of each further region are 10 higher; 0 takes free ports")
 	f.Uint16Var(&o.coordinatorPort, "coordinator-port", 7600, "`PORT` for quoratectl; 0 takes a free port")
 	f.Uint16Var(&o.consolePort, "console-port", 7680, "`PORT` of the web page; if it is in use, the page gets a free one")
@@ -119,6 +123,9 @@ func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writ
 	if err := removeReady(o.readyFile); err != nil {
 		return cli.Fail(cli.Usage, err, "")
 	}
+	s := &session{paths: paths, dialect: o.dialect, stdout: stdout, stderr: stderr, readyFile: o.readyFile, log: log}
+	_, cfg.Documents, _ = s.parse(rulefiles.Read(paths...)) // run prints the problem
+	cfg.WhyNoRules = s.whyNoRules
 	cluster, err := quoratetest.Start(ctx, cfg)
 	switch {
 	case cluster == nil && ctx.Err() != nil:
@@ -130,7 +137,7 @@ func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writ
 	case err != nil:
 		return cli.Fail(cli.Unavailable, err, "")
 	}
-	s := &session{cluster: cluster, paths: paths, stdout: stdout, stderr: stderr, readyFile: o.readyFile, log: log}
+	s.cluster = cluster
 	page, err := o.serveConsole(cluster, func() string {
 		if text := s.try.Load(); text != nil {
 			return *text

@@ -32,11 +32,13 @@ var errStopped = errors.New("the coordinator does not answer. The edit is applie
 type session struct {
 	cluster        *quoratetest.Cluster
 	paths          []string
+	dialect        rules.Dialect
 	stdout, stderr io.Writer
 	log            *slog.Logger
 	readyFile      string
 	console        string                 // the address of the web page
 	try            atomic.Pointer[string] // a command that sends a request, for the page
+	mistake        atomic.Pointer[error]  // of the documents that were parsed last
 
 	read    []quota.Source // the documents when they were last read
 	problem string         // the error of the last read, or empty
@@ -86,10 +88,7 @@ func (s *session) update(ctx context.Context) error {
 		return nil
 	}
 	s.read, s.problem = sources, problem
-	var set *rules.Set
-	if err == nil {
-		set, err = rules.Parse(sources)
-	}
+	set, sources, err := s.parse(sources, err)
 	before := s.inForce(ctx)
 	if err == nil {
 		wait, cancel := context.WithTimeout(ctx, adoptTimeout)
@@ -135,6 +134,18 @@ func (s *session) update(ctx context.Context) error {
 	return nil
 }
 
+// parse takes the result of reading the files. It returns their rules, and the documents to apply.
+func (s *session) parse(read []quota.Source, unread error) (set *rules.Set, documents []quota.Source, err error) {
+	if err = unread; err == nil {
+		set, documents, err = s.dialect.Parse(read)
+	}
+	s.mistake.Store(new(err))
+	return set, documents, err
+}
+
+// whyNoRules returns the mistake in the documents. Call parse before.
+func (s *session) whyNoRules() error { return *s.mistake.Load() }
+
 // inForce returns the rules in force, nil before the first. quoratectl can have changed them.
 func (s *session) inForce(ctx context.Context) *rules.Set {
 	if s.set == nil {
@@ -144,7 +155,7 @@ func (s *session) inForce(ctx context.Context) *rules.Set {
 	if err != nil { // the coordinator is stopped
 		return s.set
 	}
-	set, err := rules.Parse(documents)
+	set, err := rules.Accepted(documents)
 	if err != nil {
 		return s.set
 	}

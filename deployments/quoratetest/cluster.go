@@ -45,6 +45,11 @@ import (
 type Config struct {
 	// Rules is the first rule document. Without rules, all requests are admitted until SetRules.
 	Rules string
+	// Documents are further first documents.
+	Documents []quota.Source
+	// WhyNoRules, if set, makes a cluster without first documents wait for some: until SetRules its agents are not ready,
+	// and requests get the status 503. They give its error as the reason.
+	WhyNoRules func() error
 	// Regions are the regions, each with its own name. Default: us and eu.
 	Regions []RegionConfig
 	// CoordinatorAddr is the address of the coordinator for quoratectl and other agents.
@@ -101,6 +106,7 @@ type Cluster struct {
 
 	dir    string // of the coordinator's log
 	node   atomic.Pointer[coordinator.Node]
+	idle   atomic.Bool        // the regions wait for their first rules
 	pauses chan time.Duration // for which the coordinator must stop
 	ctx    context.Context    // ends when the coordinator has failed or must stop
 	stop   context.CancelCauseFunc
@@ -131,9 +137,10 @@ var ErrClosed = errors.New("the cluster is closed")
 // coordinator.ErrConfig for a mistake in the regions, or the error of a port. Call Close at the end.
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	if cfg.Rules != "" {
-		if _, err := rules.Parse(document(cfg.Rules)); err != nil {
-			return nil, err
-		}
+		cfg.Documents = append(document(cfg.Rules), cfg.Documents...)
+	}
+	if _, err := rules.Parse(cfg.Documents); err != nil {
+		return nil, err
 	}
 	if len(cfg.Regions) == 0 {
 		cfg.Regions = []RegionConfig{{Name: "us"}, {Name: "eu"}}
@@ -181,7 +188,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 	if err := c.startCoordinator(coordinator.Config{
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: grpc, Regions: weights, Listen: p.listen,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Stall: time.Minute, Transfer: drain},
-		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version,
+		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version, WhyNoRules: cfg.WhyNoRules,
 	}); err != nil {
 		return err
 	}
@@ -191,9 +198,9 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		return err
 	}
 	var version uint64
-	if cfg.Rules != "" {
+	if len(cfg.Documents) > 0 {
 		var err error
-		if version, err = c.edit(ctx, document(cfg.Rules)); err != nil {
+		if version, err = c.edit(ctx, cfg.Documents); err != nil {
 			return err
 		}
 	}
@@ -204,6 +211,15 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		}
 		c.Regions = append(c.Regions, &Region{Name: a.Region, URL: "http://" + reachable(a.HTTPAddr), GRPCAddr: reachable(a.GRPCAddr), Agent: agent, line: lines[i], store: stores[i]})
 	}
+	if version == 0 && cfg.WhyNoRules != nil {
+		c.idle.Store(true)
+		return nil
+	}
+	return c.awaitService(ctx, version)
+}
+
+// awaitService waits until the regions use their first configuration and share their parts of the limits.
+func (c *Cluster) awaitService(ctx context.Context, version uint64) error {
 	if err := c.awaitAdoption(ctx, version); err != nil || len(c.Regions) == 1 {
 		return err
 	}
@@ -305,7 +321,11 @@ func (c *Cluster) SetDocuments(ctx context.Context, documents []quota.Source) er
 		return err
 	}
 	version, err := c.edit(ctx, documents)
-	if err == nil {
+	switch {
+	case err != nil:
+	case c.idle.Swap(false):
+		err = c.awaitService(ctx, version)
+	default:
 		err = c.awaitAdoption(ctx, version)
 	}
 	if err != nil {
