@@ -5,6 +5,7 @@ descriptors:
   # charged for what it has used when it is done. So a long answer leaves a debt, which is
   # paid back before the next request.
   - key: team
+    dialect: envoyproxy # a cost counts also if it is more than what is left; the debt is one minute at most
     rate_limit:
       unit: minute
       requests_per_unit: 100000
