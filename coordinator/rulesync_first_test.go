@@ -31,7 +31,9 @@ func TestASilentServerGivesNoFirstRules(t *testing.T) {
 	const why = `sends no rules for the node id "typo"`
 	server, log := xdstest.New(t, nil), &logBuffer{}
 	server.Set(xds.DefaultNode, xdstest.Listener("http", xdstest.Route(t, "shop", "user=5")))
-	c := newCluster(t, 1, func(cfg *Config) { cfg.Rules, cfg.Logger = rulesOf(server, "typo"), slog.New(slog.NewTextHandler(log, nil)) })
+	c := newCluster(t, 1, func(cfg *Config) {
+		cfg.Rules, cfg.Logger = rulesOf(server, "typo"), slog.New(slog.NewTextHandler(log, nil))
+	})
 	n := c.members[0].node
 	eu := newAgent(t, c, "eu", "eu-1")
 	eu.waitsForRules(why)

@@ -17,7 +17,7 @@ func TestTrafficInTheDialect(t *testing.T) {
 	const rules = "domain: maps\ndescriptors:\n  - {key: user, rate_limit: {unit: day, requests_per_unit: 6}}\n"
 	for reason, c := range map[string]struct {
 		hours          []int // since a midnight; the user sends 3 requests in each
-		bucket, window int64 // denied
+		bucket, window int   // denied
 	}{
 		"a used quota stays used":     {[]int{0, 1, 14}, 0, 3},
 		"midnight brings a new quota": {[]int{22, 23, 24, 25}, 6, 0},
@@ -31,7 +31,7 @@ func TestTrafficInTheDialect(t *testing.T) {
 		if err := errors.Join(os.WriteFile("maps.yaml", []byte(rules), 0o600), os.WriteFile("log.csv", []byte(log), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		for dialect, want := range map[string]int64{"quorate": c.bucket, "envoyproxy": c.window} {
+		for dialect, want := range map[string]int{"quorate": c.bucket, "envoyproxy": c.window} {
 			_, stdout, stderr := run(t.Context(), "traffic", "--rules", "maps.yaml", "--dialect", dialect, "eu=log.csv", "-o", "json")
 			var r traffic.Report
 			if err := json.Unmarshal([]byte(stdout), &r); err != nil || r.Denied != want {

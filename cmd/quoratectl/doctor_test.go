@@ -44,7 +44,7 @@ func TestDoctorFindsWhatIsWrong(t *testing.T) {
 			"n1, n2: a.yaml:1: x; a.yaml:2: y"},
 		{"no TLS on this machine", plain.checkTLS([]node{{LeaderAddress: "127.0.0.1:7600"}}), ""},
 		{"no TLS elsewhere", plain.checkTLS([]node{{LeaderAddress: "10.0.0.1:7600"}}), "everybody who reaches 10.0.0.1:7600"},
-		{"TLS", (&tool{Endpoints: []string{"10.0.0.1:7600"}, TLS: tlsFiles{Cert: "a.crt"}}).checkTLS(nil), ""},
+		{"TLS", (&tool{Endpoints: []string{"10.0.0.1:7600"}, TLS: tlsFiles{CA: "ca.crt"}}).checkTLS(nil), ""},
 		{"good certificates", checkCertificates(now, map[string]time.Time{"ca.crt": now.AddDate(1, 0, 0)}, shows(15), nil), ""},
 		{"a coordinator's certificate expires", checkCertificates(now, nil, shows(13), nil), "certificate of n1 expires on 2026-01-14"},
 		{"a file expires", checkCertificates(now, map[string]time.Time{"ca.crt": now}, nil, nil), "ca.crt expires on 2026-01-01"},
