@@ -29,7 +29,7 @@ func (w *World) buildCoordinators(free *ports) error {
 			Name: name, raftAddr: addrs[0], grpcAddr: addrs[1], adminAddr: addrs[2],
 			links:   map[string]*netproxy.Link{},
 			dataDir: filepath.Join(w.dir, name),
-			process: &process{role: roleCoordinator, name: name, log: w.logPath(name), group: w.group()},
+			process: &process{role: roleCoordinator, name: name, log: w.logPath(name), group: w.group(), binaries: w.opts.Binaries},
 		}
 		w.coordinators = append(w.coordinators, c)
 		if err := w.buildDisk(c); err != nil {
@@ -81,7 +81,7 @@ func (w *World) buildRegion(spec RegionSpec, s *store, free *ports) error {
 		a := &Agent{
 			Name: name, Region: spec.Name, grpcAddr: addrs[0], httpAddr: addrs[1], adminAddr: addrs[2],
 			links:   map[string]*netproxy.Link{},
-			process: &process{role: roleAgent, name: name, log: w.logPath(name), group: w.group()},
+			process: &process{role: roleAgent, name: name, log: w.logPath(name), group: w.group(), binaries: w.opts.Binaries},
 		}
 		r.Agents = append(r.Agents, a)
 		if a.conn, err = w.dialOperator(a.grpcAddr); err != nil {

@@ -30,6 +30,9 @@ const (
 	roleReaper      = "reaper"
 )
 
+// A whole world runs on one machine: a slow Redis may only be waiting for a processor.
+const defaultRedisTimeout = 250 * time.Millisecond
+
 // runner is what coordinator.New and regional.New return.
 type runner interface{ Run(context.Context) error }
 
@@ -137,8 +140,7 @@ func build(role string, spec []byte, clocks *clocks, log *slog.Logger) (runner, 
 			Region: s.Region, Agent: s.Agent, Coordinators: s.Coordinators, Redis: s.Redis,
 			GRPCAddr: s.GRPCAddr, HTTPAddr: s.HTTPAddr, AdminAddr: s.AdminAddr,
 			DrainDelay: s.DrainDelay, Drain: time.Second, Timing: s.Timing,
-			// A whole world runs on one machine: a slow Redis may only be waiting for a processor.
-			RedisTimeout: cmp.Or(s.RedisTimeout, 250*time.Millisecond),
+			RedisTimeout: cmp.Or(s.RedisTimeout, defaultRedisTimeout),
 			Clocks:       clocks.read, Logger: log, Registerer: prometheus.NewRegistry(),
 		})
 	}

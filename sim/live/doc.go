@@ -10,7 +10,8 @@
 //
 // Nodes are processes so that faults are real. SIGKILL leaves no last report, no released lease and
 // no orderly change of leader. SIGSTOP is like a frozen machine. The program starts itself again
-// for each node, so it must call Main first.
+// for each node, so it must call Main first. Nodes can also be the binaries of a release: see
+// Options.Binaries.
 //
 // The auditor (package check) sees only what the load clients see, with one clock: when a request
 // was sent and when its answer arrived. It knows nothing of leases.

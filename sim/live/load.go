@@ -141,12 +141,28 @@ func (l *Load) dispatch(ctx context.Context) {
 	}
 }
 
+// next returns the next agent that is not being replaced, with its rotation locked for reading. It
+// returns nil if there is none.
+func (l *Load) next() *Agent {
+	turn := l.turn.Add(1)
+	for i := range uint64(len(l.agents)) {
+		if a := l.agents[(turn+i)%uint64(len(l.agents))]; a.rotation.TryRLock() {
+			return a
+		}
+	}
+	return nil
+}
+
 // ask sends one request to the next agent. Its context does not end with the load: an answer that
 // arrives later still counts.
 func (l *Load) ask(r Request) outcome {
 	ctx, cancel := context.WithTimeout(context.Background(), l.spec.Timeout)
 	defer cancel()
-	agent := l.agents[l.turn.Add(1)%uint64(len(l.agents))]
+	agent := l.next()
+	if agent == nil {
+		return failed
+	}
+	defer agent.rotation.RUnlock()
 	answer, err := rls.NewRateLimitServiceClient(agent.conn).ShouldRateLimit(ctx, &rls.RateLimitRequest{
 		Domain: r.Track.Identity.Domain, HitsAddend: r.Cost,
 		Descriptors: []*ratelimitv3.RateLimitDescriptor{r.Track.descriptor},

@@ -20,6 +20,10 @@ type Options struct {
 	// Dir is the directory for the coordinators' data and all logs. Default: a temporary one that
 	// Close removes.
 	Dir string
+	// Binaries is a directory with quorate-coordinator and quorate-agent, which run the nodes in the
+	// place of this program. They have the timing of production, of Raft's timeouts only those with
+	// a flag, and this machine's clocks. They connect to coordinators directly, so no cut reaches them.
+	Binaries string
 	// Coordinators is the number of coordinator nodes. Default 3.
 	Coordinators int
 	// Regions are the regions. Default ap, eu and us.
@@ -116,6 +120,9 @@ func (o Options) Validate() error {
 	}
 	if o.DriftPPM < 0 {
 		bad("drift: %d ppm is negative", o.DriftPPM)
+	}
+	if o.Binaries != "" && o.beyondFlags() {
+		bad("binaries: they have no flags for delays, drift or another timing")
 	}
 	for _, name := range o.SmallDisks {
 		if !slices.Contains(coordinatorNames(o.withDefaults().Coordinators), name) {

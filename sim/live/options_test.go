@@ -21,6 +21,7 @@ func TestInvalidOptionsNameTheProblem(t *testing.T) {
 		{"an unknown store", Options{Regions: []RegionSpec{{Name: "eu", Store: "disk"}}}, `store "disk"`},
 		{"too few coordinators", Options{Coordinators: -1}, "coordinators: -1"},
 		{"a delay the wrong way round", Options{Delay: netproxy.Delay{Min: time.Second}}, "delay: 1s … 0s"},
+		{"drift for released binaries", Options{Binaries: "bin", DriftPPM: 1}, "binaries: they have no flags"},
 	} {
 		err := tt.opts.Validate()
 		if !errors.Is(err, ErrOptions) || !strings.Contains(err.Error(), tt.want) {

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// process is one node: this program, started again with a role. All its restarts append to one log
-// file.
+// process is one node: this program, started again with a role, or the binary of that role. All its
+// restarts append to one log file.
 type process struct {
 	role string
 	name string
@@ -22,6 +22,8 @@ type process struct {
 	log  string
 	// group is the process group that it joins, 0 for a new one.
 	group int
+	// binaries is the directory of its binary, "" for this program. It changes under mu.
+	binaries string
 
 	mu    sync.Mutex
 	cmd   *exec.Cmd
@@ -52,17 +54,15 @@ func (p *process) start() error {
 	if err != nil {
 		return fmt.Errorf("start %s: encode its configuration: %w", p.name, err)
 	}
-	self, err := os.Executable()
+	cmd, err := p.command()
 	if err != nil {
-		return fmt.Errorf("start %s: find this program: %w", p.name, err)
+		return err
 	}
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return fmt.Errorf("start %s: open its log: %w", p.name, err)
 	}
 	defer func() { _ = log.Close() }() // the child has its own descriptor
-	cmd := exec.Command(self)
-	cmd.Env = append(os.Environ(), roleVariable+"="+p.role)
 	cmd.Stdout, cmd.Stderr = log, log
 	// Do not join the parent's group: Ctrl-C is only for the parent, which shuts its children down.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: p.group}
@@ -85,6 +85,20 @@ func (p *process) start() error {
 		return fmt.Errorf("start %s: hand over its configuration: %w", p.name, err)
 	}
 	return nil
+}
+
+// command returns what runs the node. The caller holds p.mu.
+func (p *process) command() (*exec.Cmd, error) {
+	if spec, ok := p.spec.(flagged); ok && p.binaries != "" {
+		return p.binary(spec), nil
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("start %s: find this program: %w", p.name, err)
+	}
+	cmd := exec.Command(self)
+	cmd.Env = append(os.Environ(), roleVariable+"="+p.role)
+	return cmd, nil
 }
 
 // alive reports whether the process runs or is suspended. The caller holds p.mu.

@@ -86,6 +86,8 @@ type Agent struct {
 	store                         *netproxy.Link            // nil if it connects directly
 	process                       *process
 	conn                          *grpc.ClientConn // the load's
+	// rotation is held for reading by each request of a load, and for writing while the agent is replaced.
+	rotation sync.RWMutex
 }
 
 // GRPCAddr is where the agent serves the Envoy rate limit service.
