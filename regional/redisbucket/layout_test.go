@@ -92,6 +92,15 @@ descriptors:
   - {key: slide, rate_limit: {unit: minute, requests_per_unit: 100, quota: {algorithm: sliding_window_log}}}
 `
 
+// keyAt returns the key under which the domain shop counts some entries at a time.
+func keyAt(set *rules.Set, entries []rules.Entry, wall quota.Micros) quota.Key {
+	rule := set.Match("shop", entries)
+	if l := &rule.Limits[0]; l.InFixedWindows() {
+		return rule.WindowKey("shop", entries, 0, l.WindowAt(wall))
+	}
+	return rule.Key("shop", entries, 0)
+}
+
 // These are the names under which released agents count. With another name, every customer would begin
 // anew. So rows are added, and never changed.
 func TestNamesOfLayout1(t *testing.T) {
@@ -106,11 +115,7 @@ func TestNamesOfLayout1(t *testing.T) {
 		for i := 0; i < len(pairs); i += 2 {
 			entries = append(entries, rules.Entry{Key: pairs[i], Value: pairs[i+1]})
 		}
-		rule := set.Match("shop", entries)
-		if l := &rule.Limits[0]; l.InFixedWindows() {
-			return rule.WindowKey("shop", entries, 0, l.WindowAt(quota.Micros(time.Date(2026, 3, 15, 12, 30, 0, 0, time.UTC).UnixMicro())))
-		}
-		return rule.Key("shop", entries, 0)
+		return keyAt(set, entries, quota.Micros(time.Date(2026, 3, 15, 12, 30, 0, 0, time.UTC).UnixMicro()))
 	}
 	override, err := rules.NewOverride(50, rules.UnitMinute)
 	if err != nil {

@@ -1,0 +1,109 @@
+//go:build upgrade
+
+package upgrade
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/sim/live"
+)
+
+// patience bounds every wait. Nothing takes so long, not on a busy machine either.
+const patience = 3 * time.Minute
+
+// cluster is a world of real binaries. If its test fails, it shows the ends of all logs.
+type cluster struct{ *live.World }
+
+func startCluster(t *testing.T, opts live.Options) cluster {
+	t.Helper()
+	opts.Dir, opts.Patience, opts.RedisTimeout = t.TempDir(), patience, 10*time.Second
+	opts.Raft = coordinator.RaftTimeouts{Stall: time.Minute}
+	t.Cleanup(func() { showLogs(t, opts.Dir) })
+	w, err := live.Start(t.Context(), opts)
+	must(t, err)
+	t.Cleanup(func() {
+		if err := w.Died(); err != nil {
+			t.Error(err)
+		}
+		must(t, w.Close())
+	})
+	return cluster{w}
+}
+
+func showLogs(t *testing.T, dir string) {
+	t.Helper()
+	if !t.Failed() {
+		return
+	}
+	paths, err := filepath.Glob(filepath.Join(dir, "*.log"))
+	must(t, err)
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		must(t, err)
+		t.Logf("%s ends with:\n%s", filepath.Base(path), text[max(0, len(text)-4000):])
+	}
+}
+
+// endpoints returns the addresses of all coordinators, as agents and quoratectl take them.
+func (c cluster) endpoints() string {
+	var all []string
+	for _, n := range c.Coordinators() {
+		all = append(all, n.GRPCAddr())
+	}
+	return strings.Join(all, ",")
+}
+
+// ctl runs the quoratectl of some binaries, and returns its standard output, also if it fails.
+func (c cluster) ctl(t *testing.T, from binaries, args ...string) ([]byte, error) {
+	t.Helper()
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), from.path("quoratectl"), append([]string{"--endpoints", c.endpoints(), "--timeout", "30s"}, args...)...)
+	cmd.Env, cmd.Stderr = []string{}, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return out, fmt.Errorf("quoratectl %s: %w\n%s%s", strings.Join(args, " "), err, out, &stderr)
+	}
+	return out, nil
+}
+
+// startAgent starts one more agent, which gets no load, and logs into name.log. It runs until kill is
+// called or the test ends.
+func (c cluster) startAgent(t *testing.T, from binaries, name string, flags ...string) (kill func()) {
+	t.Helper()
+	log, err := os.Create(filepath.Join(c.Dir(), name+".log"))
+	must(t, err)
+	cmd := exec.Command(from.path("quorate-agent"), append([]string{
+		"--agent", name, "--coordinators", c.endpoints(), "--redis-timeout", "10s", "--grpc-addr", "", "--admin-addr", "",
+	}, flags...)...)
+	cmd.Env, cmd.Stderr = []string{}, log
+	must(t, cmd.Start())
+	must(t, log.Close())
+	kill = func() {
+		_ = cmd.Process.Kill() // it fails if kill was called before
+		_ = cmd.Wait()
+	}
+	t.Cleanup(kill)
+	return kill
+}
+
+// eventually calls try until it succeeds.
+func eventually(t *testing.T, what string, try func() error) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+		err := try()
+		if err == nil {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("not within %v: %s: %v", patience, what, err)
+		}
+	}
+}

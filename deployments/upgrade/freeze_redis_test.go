@@ -1,0 +1,80 @@
+//go:build upgrade
+
+package upgrade
+
+import (
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+// redisSample is the format of the files in redis/, so its fields only grow. It has the values of keys
+// and no RDB file, because a server drops the keys of such a file whose time is over.
+type redisSample struct {
+	Region  string
+	Time    time.Time
+	Strings map[string][]byte
+	Hashes  map[string]map[string]string
+	Sets    map[string][]redis.Z
+	// Lifetimes has the milliseconds that keys had to live. Keys that do not expire are not in it.
+	Lifetimes map[string]int64
+	Customers []regionalLevel
+}
+
+// regionalLevel is what the region's agent said that it has of a customer's limit.
+type regionalLevel struct {
+	Key, Value  string
+	Microtokens int64
+}
+
+// dump reads all keys of a region's servers, which nobody writes any more.
+func dump(t *testing.T, region string, a answers, servers ...*redistest.Server) redisSample {
+	t.Helper()
+	s := redisSample{
+		Region: region, Strings: map[string][]byte{}, Hashes: map[string]map[string]string{}, Sets: map[string][]redis.Z{}, Lifetimes: map[string]int64{},
+	}
+	s.Time = time.Now().UTC()
+	for _, server := range servers {
+		client := redis.NewClient(&redis.Options{Addr: server.Addr()})
+		keys, err := client.Keys(t.Context(), "*").Result()
+		must(t, err)
+		for _, key := range keys {
+			s.read(t, client, key)
+		}
+		must(t, client.Close())
+	}
+	for _, c := range a.Customers {
+		for _, d := range c.Explained.m.GetDemand() {
+			if d.GetRegion() == region {
+				s.Customers = append(s.Customers, regionalLevel{c.Key, c.Value, d.GetLevelMicrotokens()})
+			}
+		}
+	}
+	return s
+}
+
+func (s *redisSample) read(t *testing.T, client *redis.Client, key string) {
+	t.Helper()
+	ctx := t.Context()
+	kind, err := client.Type(ctx, key).Result()
+	must(t, err)
+	switch kind {
+	case "string":
+		s.Strings[key], err = client.Get(ctx, key).Bytes()
+	case "hash":
+		s.Hashes[key], err = client.HGetAll(ctx, key).Result()
+	case "zset":
+		s.Sets[key], err = client.ZRangeWithScores(ctx, key, 0, -1).Result()
+	default:
+		t.Fatalf("%s is a %s, which samples cannot hold yet", key, kind)
+	}
+	must(t, err)
+	life, err := client.PTTL(ctx, key).Result()
+	must(t, err)
+	if life > 0 {
+		s.Lifetimes[key] = life.Milliseconds()
+	}
+}

@@ -1,0 +1,168 @@
+package upgrade
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// frozen has the SHA-256 of each release's archive. Lines are added, and never changed.
+var frozen = map[string]string{
+	"2816024": "97906c8de2053dfbc02ac03299cbb23747338261c9f9dd647d516c3556371577",
+}
+
+// eachRelease runs a test on the archive of each release.
+func eachRelease(t *testing.T, test func(t *testing.T, archive fs.FS)) {
+	t.Helper()
+	for commit, want := range frozen {
+		t.Run(commit, func(t *testing.T) {
+			packed, err := os.ReadFile(filepath.Join("testdata", commit+".zip"))
+			must(t, err)
+			if have := fmt.Sprintf("%x", sha256.Sum256(packed)); have != want {
+				t.Fatalf("the archive has the checksum %s, not %s. It stands for the data that users have: get it back from git", have, want)
+			}
+			archive, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
+			must(t, err)
+			synctest.Test(t, func(t *testing.T) { test(t, archive) })
+		})
+	}
+}
+
+func TestEveryArchiveHasAChecksum(t *testing.T) {
+	paths, err := filepath.Glob("testdata/*.zip")
+	must(t, err)
+	if len(paths) != len(frozen) {
+		t.Errorf("the archives are %v, and %d have a checksum", paths, len(frozen))
+	}
+}
+
+func TestADataDirectoryWithOnlyALogOpensWhole(t *testing.T) {
+	eachRelease(t, func(t *testing.T, archive fs.FS) { testDataDirectory(t, archive, "log", 0) })
+}
+
+func TestADataDirectoryWithASnapshotOpensWhole(t *testing.T) {
+	eachRelease(t, func(t *testing.T, archive fs.FS) { testDataDirectory(t, archive, "snapshot", 1) })
+}
+
+func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) {
+	data, err := fs.Sub(archive, name+"/data")
+	must(t, err)
+	if found, err := fs.Glob(data, "snapshots/*/state.bin"); err != nil || len(found) != snapshots {
+		t.Fatalf("the sample has the snapshots %v, want %d: %v", found, snapshots, err)
+	}
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, data))
+	want := readAnswers(t, archive, name)
+	have := ask(t, startAt(t, want, coordinator.Config{DataDir: dir}), want.Customers)
+	compare(t, have, want, documents, regions, temporaryLimits, history, sessions, leases)
+	for i, c := range want.Customers {
+		// What the regions have is in their Redis, and regional/redisbucket compares it.
+		account := have.Customers[i].Explained.m.GetAccount()
+		left := account.GetPoolLevelMicrotokens() + account.GetOverflowMicrotokens()
+		for _, d := range c.Explained.m.GetDemand() {
+			left += d.GetLevelMicrotokens()
+		}
+		if key := c.Explained.m.GetAccount().GetKey(); account.GetKey() != key || left/int64(quota.Token) != c.Left {
+			t.Errorf("%s has %v left, want %s with %d", account.GetKey(), quota.Tokens(left), key, c.Left)
+		}
+	}
+}
+
+// A backup does not have what customers have used.
+func TestABackupOpensWhole(t *testing.T) {
+	eachRelease(t, func(t *testing.T, archive fs.FS) {
+		text, err := fs.ReadFile(archive, "backup.json")
+		must(t, err)
+		b, err := backup.Read(text)
+		must(t, err)
+		want := readAnswers(t, archive, "snapshot")
+		have := ask(t, startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b}), want.Customers)
+		compare(t, have, want, documents, regions, temporaryLimits, limitsOfCustomers)
+	})
+}
+
+func readAnswers(t *testing.T, archive fs.FS, name string) (a answers) {
+	t.Helper()
+	text, err := fs.ReadFile(archive, name+"/answers.json")
+	must(t, err)
+	must(t, json.Unmarshal(text, &a))
+	return a
+}
+
+// startAt lets virtual time pass until the moment of a sample, and runs a coordinator in the place of
+// the one that gave its answers. It returns when the coordinator serves.
+func startAt(t *testing.T, sample answers, cfg coordinator.Config) quoratev1.AdminClient {
+	t.Helper()
+	time.Sleep(time.Until(sample.Time))
+	member := sample.Status.m.GetMembers()[0]
+	cfg.Node, cfg.RaftAddr, cfg.GRPCAddr = member.GetNode(), member.GetRaftAddress(), "127.0.0.1:7600"
+	cfg.InitialCluster = cfg.Node + "=" + cfg.RaftAddr
+	listeners := map[string]*bufconn.Listener{cfg.RaftAddr: bufconn.Listen(1 << 16), cfg.GRPCAddr: bufconn.Listen(1 << 16)}
+	cfg.Listen = func(_, address string) (net.Listener, error) { return listeners[address], nil }
+	node, err := coordinator.New(cfg)
+	must(t, err)
+	ended := make(chan error, 1)
+	go func() { ended <- node.Run(t.Context()); close(ended) }()
+	t.Cleanup(func() { must(t, <-ended) })
+
+	conn, err := grpc.NewClient("passthrough:///"+cfg.GRPCAddr, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+			return listeners[address].DialContext(ctx)
+		}))
+	must(t, err)
+	t.Cleanup(func() { must(t, conn.Close()) })
+	admin := quoratev1.NewAdminClient(conn)
+	for deadline := time.After(time.Minute); ; {
+		select {
+		case err := <-ended:
+			t.Fatalf("the coordinator has stopped: %v", err)
+		case <-deadline:
+			t.Fatal("the coordinator does not become ready")
+		case <-time.After(10 * time.Millisecond):
+		}
+		if status, err := admin.NodeStatus(t.Context(), &quoratev1.NodeStatusRequest{}); err == nil && status.GetReady() {
+			return admin
+		}
+	}
+}
+
+// compare compares some aspects of two answers.
+func compare(t *testing.T, have, want answers, aspects ...func(answers) []string) {
+	t.Helper()
+	for _, aspect := range aspects {
+		h, w := aspect(have), aspect(want)
+		if len(w) == 0 {
+			t.Error("the sample has nothing of one aspect")
+		}
+		for _, line := range w {
+			if !slices.Contains(h, line) {
+				t.Errorf("lost: %s", line)
+			}
+		}
+		for _, line := range h {
+			if !slices.Contains(w, line) {
+				t.Errorf("new:  %s", line)
+			}
+		}
+	}
+}
