@@ -1,0 +1,183 @@
+//go:build upgrade
+
+package upgrade
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/live"
+	"github.com/quorate/quorate/sim/workload"
+)
+
+const (
+	perSecond = 50
+	perMonth  = 4000
+	// One request of a monthly customer costs this.
+	monthlyCost = 10
+)
+
+// customerRules returns the rules of the customers. Their calendar month does not end during the test.
+func customerRules(t *testing.T) string {
+	t.Helper()
+	zone := "UTC"
+	if now := time.Now().UTC(); now.Month() != now.Add(2*time.Hour).Month() {
+		zone = "Asia/Tokyo" // the next month has begun there
+	}
+	return fmt.Sprintf(`domain: shop
+descriptors:
+  - {key: greedy, rate_limit: {unit: second, requests_per_unit: %d}}
+  - {key: modest, rate_limit: {unit: second, requests_per_unit: 10000}}
+  - {key: bucket, rate_limit: {unit: month, requests_per_unit: %d}}
+  - {key: window, rate_limit: {unit: month, requests_per_unit: %[2]d, quota: {algorithm: fixed_window, align: calendar, time_zone: %s}}}
+`, perSecond, perMonth, zone)
+}
+
+// customers are the load of a rollout, each with an auditor.
+type customers struct {
+	world *live.World
+	// greedy asks for more than the limit, by turns in each region, so leases change all the time.
+	greedy *live.Track
+	// modest stays far below the limit, and is never denied.
+	modest *live.Track
+	// monthly are in the middle of their limits while the processes are replaced.
+	monthly []*live.Track
+}
+
+func startCustomers(t *testing.T, w *live.World) *customers {
+	t.Helper()
+	track := func(key string, requests uint64, per time.Duration) *live.Track {
+		limit := quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(requests), Per: quota.MicrosOf(per)}, Burst: quota.Whole(requests)}
+		return w.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: "ann"}}}, limit)
+	}
+	const month = 30 * 24 * time.Hour
+	c := &customers{
+		world: w, greedy: track("greedy", perSecond, time.Second), modest: track("modest", 10000, time.Second),
+		monthly: []*live.Track{track("bucket", perMonth, month), track("window", perMonth, month)},
+	}
+	for i, r := range w.Regions() {
+		c.load(t, live.LoadSpec{Region: r.Name, Track: c.modest, Demand: workload.Steady(20)})
+		c.load(t, live.LoadSpec{Region: r.Name, Requests: byTurns(c.greedy, i)})
+	}
+	return c
+}
+
+// byTurns returns requests at twice the limit in every second period of three seconds, and at a fifth
+// of it in the others.
+func byTurns(track *live.Track, turn int) func() (live.Request, bool) {
+	var at time.Duration
+	return func() (live.Request, bool) {
+		if int(at/(3*time.Second))%2 == turn {
+			at += time.Second / (2 * perSecond)
+		} else {
+			at += 5 * time.Second / perSecond
+		}
+		return live.Request{At: at, Track: track, Cost: 1}, true
+	}
+}
+
+func (c *customers) load(t *testing.T, spec live.LoadSpec) *live.Load {
+	t.Helper()
+	spec.Timeout, spec.Waiting = patience, 100_000 // a busy machine makes answers late, and fails none
+	l, err := c.world.Load(spec)
+	must(t, err)
+	return l
+}
+
+// ask lets a monthly customer make requests in some regions until enough is true of their counts.
+func (c *customers) ask(t *testing.T, track *live.Track, regions []*live.Region, enough func(live.Counts) bool) {
+	t.Helper()
+	for _, r := range regions {
+		defer c.load(t, live.LoadSpec{Region: r.Name, Track: track, Demand: workload.Steady(50), Cost: monthlyCost}).Stop()
+	}
+	eventually(t, name(track)+" has made enough requests", func() error {
+		if counts := track.Tally().Counts; !enough(counts) {
+			return fmt.Errorf("in micro-tokens: %+v", counts)
+		}
+		return nil
+	})
+}
+
+// spendAPart lets the monthly customers spend half of their limits in one region. That is more than
+// its standing share, so their counts are in the ledger and in Redis.
+func (c *customers) spendAPart(t *testing.T) {
+	for _, track := range c.monthly {
+		var n int
+		c.load(t, live.LoadSpec{Region: "eu", Requests: func() (live.Request, bool) {
+			n++
+			return live.Request{At: time.Duration(n) * 10 * time.Millisecond, Track: track, Cost: monthlyCost}, n <= perMonth/2/monthlyCost
+		}})
+	}
+	for _, track := range c.monthly {
+		eventually(t, name(track)+" has all answers", func() error {
+			if n := track.Tally().Counts; n.Admitted+n.Denied+n.Failed < quota.Whole(perMonth/2) {
+				return fmt.Errorf("in micro-tokens: %+v", n)
+			}
+			return nil
+		})
+		if have := track.Tally().Counts.Admitted; have < quota.Whole(perMonth/4) {
+			t.Errorf("%s has spent only %v", name(track), have)
+		}
+	}
+}
+
+// spendTheRest lets the monthly customers spend all that they can get. The tokens for one request can
+// stay divided among the regions.
+func (c *customers) spendTheRest(t *testing.T) {
+	for _, track := range c.monthly {
+		c.ask(t, track, c.world.Regions(), func(n live.Counts) bool { return n.Admitted >= quota.Whole(perMonth-monthlyCost) })
+		denied := track.Tally().Counts.Denied
+		c.ask(t, track, c.world.Regions(), func(n live.Counts) bool {
+			return n.Denied >= denied+quota.Whole(100*monthlyCost) || n.Admitted > quota.Whole(perMonth)
+		})
+		if have := track.Tally().Counts.Admitted; have > quota.Whole(perMonth) {
+			t.Errorf("%s has got %v of %d", name(track), have, perMonth)
+		}
+	}
+}
+
+func (c *customers) all() []*live.Track {
+	return append([]*live.Track{c.greedy, c.modest}, c.monthly...)
+}
+
+func name(track *live.Track) string { return track.Identity.Entries[0].Key }
+
+// areServed waits until every region has admitted more requests. Then it checks that no request has
+// failed so far, and that all limits have held.
+func (c *customers) areServed(t *testing.T) {
+	t.Helper()
+	greedy, modest := c.greedy.Tally(), c.modest.Tally()
+	eventually(t, "all regions admit requests", func() error {
+		for _, r := range c.world.Regions() {
+			g := c.greedy.Tally().Regions[r.Name].Admitted - greedy.Regions[r.Name].Admitted
+			m := c.modest.Tally().Regions[r.Name].Admitted - modest.Regions[r.Name].Admitted
+			if min(g, m) < quota.Whole(15) {
+				return fmt.Errorf("%s has admitted %v of greedy and %v of modest", r.Name, g, m)
+			}
+		}
+		return nil
+	})
+	for _, track := range c.all() {
+		if n := track.Tally().Counts; n.Failed+n.Dropped > 0 || track == c.modest && n.Denied > 0 {
+			t.Errorf("%s: of %v requests %v have failed, %v were dropped and %v denied", name(track), n.Offered, n.Failed, n.Dropped, n.Denied)
+		}
+		if report := track.Audit(); report.Broken() {
+			t.Errorf("%s has got %v more than the limit allows", name(track), report.Certain)
+		}
+	}
+}
+
+// report logs what the customers have got. The audit says little unless a limit was reached.
+func (c *customers) report(t *testing.T) {
+	t.Helper()
+	for _, track := range c.all() {
+		tally := track.Tally()
+		t.Logf("%s: %v admitted, %v denied; one central bucket admits %v", name(track), tally.Counts.Admitted, tally.Counts.Denied, tally.Ideal)
+	}
+	if tally := c.greedy.Tally(); tally.Counts.Denied == 0 || tally.Utilization() < 0.5 {
+		t.Errorf("greedy was not held at the limit: %+v", tally)
+	}
+}

@@ -1,0 +1,226 @@
+//go:build upgrade
+
+package upgrade
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	"github.com/quorate/quorate/sim/live"
+)
+
+// lastRelease is the commit that TestRollingUpgrade begins with.
+const lastRelease = "2816024"
+
+// rollout is a cluster under load on its way from the last release to the working tree.
+type rollout struct {
+	cluster
+	*customers
+	old, next binaries
+	// pending has the names of the processes that run the old binaries, sorted.
+	pending []string
+}
+
+// TestRollingUpgrade upgrades a cluster of the last release under load, one process at a time. Old
+// and new processes meet in every way: one region has a new agent before any coordinator is new, and
+// the other one has old agents until all coordinators are.
+func TestRollingUpgrade(t *testing.T) {
+	r := &rollout{old: released(t, lastRelease), next: present(t)}
+	r.cluster = startCluster(t, live.Options{
+		Binaries: string(r.old), Rules: customerRules(t),
+		Regions: []live.RegionSpec{{Name: "eu", Agents: 2, Store: live.StoreRedis}, {Name: "us", Agents: 2, Store: live.StoreRedis}},
+	})
+	r.pending = []string{"eu-1", "eu-2", "n1", "n2", "n3", "us-1", "us-2"}
+	r.customers = startCustomers(t, r.World)
+
+	for _, step := range []struct {
+		name string
+		do   func(*testing.T)
+	}{
+		{"monthly customers use a part of their limits", r.spendAPart},
+		{"an agent, under old coordinators", r.agent("eu", 0)},
+		{"a follower", r.follower},
+		{"the cluster version stays while the leader is old", r.upgradeIsRefused},
+		{"a new node leads old ones", r.newNodeLeads},
+		{"the cluster version stays while followers are old", r.upgradeIsRefused},
+		{"the other followers", func(t *testing.T) { r.follower(t); r.follower(t) }},
+		{"the last old agent of a region", r.agent("eu", 1)},
+		{"an agent, under new coordinators", r.agent("us", 0)},
+		{"the cluster version stays while an agent is old", r.upgradeIsRefused},
+		{"the last agent", r.agent("us", 1)},
+		{"the cluster version is raised", r.upgrade},
+		{"an old agent is refused", r.oldAgentIsRefused},
+		{"monthly customers get the rest of their limits, and no more", r.spendTheRest},
+	} {
+		if !t.Run(step.name, func(t *testing.T) {
+			step.do(t)
+			r.areServed(t)
+			r.nodesAgree(t)
+			must(t, r.Died())
+		}) {
+			return
+		}
+	}
+	r.report(t)
+}
+
+func (r *rollout) isOld(name string) bool { return slices.Contains(r.pending, name) }
+
+func (r *rollout) done(name string) {
+	r.pending = slices.DeleteFunc(r.pending, func(n string) bool { return n == name })
+}
+
+// agent returns the step that upgrades agent i of a region.
+func (r *rollout) agent(region string, i int) func(*testing.T) {
+	return func(t *testing.T) {
+		a := r.Region(region).Agent(i)
+		must(t, r.ReplaceAgent(t.Context(), a, string(r.next)))
+		r.done(a.Name)
+	}
+}
+
+// follower upgrades an old coordinator, one that does not lead if there is one.
+func (r *rollout) follower(t *testing.T) {
+	leader, err := r.AwaitLeader(t.Context())
+	must(t, err)
+	chosen := leader
+	for _, c := range r.Coordinators() {
+		if c != leader && r.isOld(c.Name) {
+			chosen = c
+		}
+	}
+	must(t, r.ReplaceCoordinator(t.Context(), chosen, string(r.next)))
+	r.done(chosen.Name)
+}
+
+// newNodeLeads lets leaders step down until a new node leads. An old leader may hand over to the
+// other old node again and again, so that one is stopped for the moment.
+func (r *rollout) newNodeLeads(t *testing.T) {
+	eventually(t, "a new node leads", func() error {
+		leader, err := r.AwaitLeader(t.Context())
+		if err != nil || !r.isOld(leader.Name) {
+			return err
+		}
+		other := r.Coordinators()[slices.IndexFunc(r.Coordinators(), func(c *live.Coordinator) bool { return c != leader && r.isOld(c.Name) })]
+		must(t, other.Stop())
+		r.areServed(t) // the stopped node falls behind
+		_, err = r.ctl(t, r.old, "cluster", "step-down")
+		must(t, r.ReplaceCoordinator(t.Context(), other, string(r.old)))
+		return errors.Join(fmt.Errorf("%s led", leader.Name), err)
+	})
+}
+
+// outcome is what quoratectl cluster upgrade prints.
+type outcome struct {
+	Changed   bool
+	Obstacles []struct{ Name string }
+}
+
+func (r *rollout) tryUpgrade(t *testing.T) (o outcome, err error) {
+	t.Helper()
+	out, err := r.ctl(t, r.next, "cluster", "upgrade", "--yes", "--output", "json")
+	return o, errors.Join(err, json.Unmarshal(out, &o))
+}
+
+// upgradeIsRefused checks that quoratectl cluster upgrade changes nothing. Under a new leader it names
+// all old processes, and no others.
+func (r *rollout) upgradeIsRefused(t *testing.T) {
+	eventually(t, "the refusal names "+strings.Join(r.pending, ", "), func() error {
+		o, err := r.tryUpgrade(t)
+		if err == nil || o.Changed {
+			t.Fatalf("the cluster was upgraded while %v are old: %+v", r.pending, o)
+		}
+		var named []string
+		for _, obstacle := range o.Obstacles {
+			named = append(named, obstacle.Name)
+		}
+		slices.Sort(named)
+		if leader, _ := r.Leader(t.Context()); leader != nil && r.isOld(leader.Name) || slices.Equal(named, r.pending) {
+			t.Log(err)
+			return nil
+		}
+		return err
+	})
+	for _, status := range r.statuses(t) {
+		if v := quota.ClusterVersion(status.GetClusterVersion()); v == quota.NewestVersion {
+			t.Errorf("%s has cluster version %d", status.GetNode(), v)
+		}
+	}
+}
+
+func (r *rollout) upgrade(t *testing.T) {
+	eventually(t, "quoratectl cluster upgrade succeeds", func() error { // a new leader first waits for all agents
+		_, err := r.tryUpgrade(t)
+		return err
+	})
+	eventually(t, "all nodes have the newest version", func() error {
+		for _, status := range r.statuses(t) {
+			if v := quota.ClusterVersion(status.GetClusterVersion()); v != quota.NewestVersion {
+				return fmt.Errorf("%s has version %d", status.GetNode(), v)
+			}
+		}
+		return nil
+	})
+}
+
+func (r *rollout) oldAgentIsRefused(t *testing.T) {
+	const name, why = "eu-late", "the agent is too old"
+	r.startAgent(t, r.old, name, "--region", "eu", "--redis", r.Region("eu").StoreURL(), "--http-addr", "127.0.0.1:0")
+	eventually(t, "the agent logs why it is refused", func() error {
+		text, err := os.ReadFile(filepath.Join(r.Dir(), name+".log"))
+		if err == nil && !strings.Contains(string(text), why) {
+			return fmt.Errorf("its log is:\n%s", text)
+		}
+		return err
+	})
+	eventually(t, "operators see the refusal", func() error {
+		leader, err := r.Leader(t.Context())
+		if err != nil {
+			return err
+		}
+		answer, err := leader.Admin().ListRegions(t.Context(), &quoratev1.ListRegionsRequest{})
+		if !slices.ContainsFunc(answer.GetRefused(), func(a *quoratev1.RefusedAgent) bool {
+			return a.GetAgent() == name && strings.Contains(a.GetReason(), why)
+		}) {
+			return errors.Join(fmt.Errorf("refused are %v", answer.GetRefused()), err)
+		}
+		return nil
+	})
+}
+
+func (r *rollout) statuses(t *testing.T) (all []*quoratev1.NodeStatusResponse) {
+	t.Helper()
+	for _, c := range r.Coordinators() {
+		status, err := c.Status(t.Context())
+		must(t, err)
+		all = append(all, status)
+	}
+	return all
+}
+
+// nodesAgree checks that all coordinators, old or new, have computed the same state from the same log.
+func (r *rollout) nodesAgree(t *testing.T) {
+	t.Helper()
+	eventually(t, "all nodes are at the same entry", func() error {
+		all := r.statuses(t)
+		for _, s := range all {
+			if s.GetAppliedIndex() != all[0].GetAppliedIndex() || s.GetStateHash() == "" {
+				return fmt.Errorf("%s is at entry %d with the hash %q, %s at %d", s.GetNode(), s.GetAppliedIndex(), s.GetStateHash(), all[0].GetNode(), all[0].GetAppliedIndex())
+			}
+		}
+		for _, s := range all {
+			if s.GetStateHash() != all[0].GetStateHash() {
+				t.Fatalf("at entry %d %s has the state %s, and %s has %s", s.GetAppliedIndex(), s.GetNode(), s.GetStateHash(), all[0].GetNode(), all[0].GetStateHash())
+			}
+		}
+		return nil
+	})
+}
