@@ -49,7 +49,7 @@ func (c *cluster) blocked(agents []*agent, want ...string) {
 
 func TestAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, atFirstVersion)
+	c := newCluster(t, 3, atFirstVersion, func(cfg *Config) { cfg.Regions["drained"] = 0 })
 	c.rules(document)
 	eu, old, us := newAgent(t, c, "eu", "e1"), newAgent(t, c, "eu", "e2"), newAgent(t, c, "us", "u1")
 	old.old = true

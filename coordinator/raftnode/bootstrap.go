@@ -104,7 +104,7 @@ func (n *Node) agree(m Server, purpose string) error {
 		return fmt.Errorf("%w: node %s has --initial-cluster %s, this node %s; give all nodes the same list", ErrMismatch, m.Node, h.Members, want)
 	}
 	if h.Founding != n.cfg.Founding {
-		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions, --restore and --cluster-version",
+		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions and --restore, and the same --cluster-version",
 			ErrMismatch, m.Node, h.Founding, n.cfg.Founding)
 	}
 	if err := n.stream.takeImport(m.Address, h); err != nil {

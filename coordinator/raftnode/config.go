@@ -199,9 +199,6 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Cluster == nil {
 		c.Cluster = func() string { return "" }
 	}
-	if c.Version == nil {
-		c.Version = func() uint32 { return 1 }
-	}
 	if c.Dial == nil {
 		c.Dial = net.DialTimeout
 	}

@@ -8,6 +8,9 @@ import (
 // tooOld returns why a node with this protocol number cannot take part, "" if it can. Nodes of every release show
 // this text.
 func (c Config) tooOld(node string, protocol uint32) string {
+	if c.Version == nil {
+		return ""
+	}
 	version, protocol := c.Version(), max(protocol, 1)
 	if protocol >= version {
 		return ""

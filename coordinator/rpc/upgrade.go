@@ -124,10 +124,11 @@ func agentObstacles(v View, agents map[agentID]quota.ClusterVersion, to quota.Cl
 			all = append(all, &quoratev1.UpgradeObstacle{Kind: "agent", Name: id.agent, Region: id.region, Protocol: uint32(protocol), Reason: tooOld(protocol)})
 		}
 	}
-	for _, s := range v.Ledger.Current().Shares {
-		if !connected[s.Region] {
+	for _, r := range v.Ledger.Regions() {
+		// A region that is drained has nothing to lose, and its agents may have stopped for good.
+		if !connected[r.Name] && !v.Ledger.Leaves(r) && v.Ledger.Drained(r) != nil {
 			all = append(all, &quoratev1.UpgradeObstacle{
-				Kind: "region", Name: s.Region, Reason: "has no agent that is connected: start one, or remove the region with quoratectl regions rm " + s.Region,
+				Kind: "region", Name: r.Name, Reason: "has no agent that is connected: start one, or remove the region with quoratectl regions rm " + r.Name,
 			})
 		}
 	}

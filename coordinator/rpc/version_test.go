@@ -44,3 +44,27 @@ func TestADryRunOf271c4cdChangesNothing(t *testing.T) {
 		t.Errorf("have %v, %v and rules version %d", a, err, n.ledger.Current().RulesVersion)
 	}
 }
+
+// Agents need some time to find a new leader. Until then an old one may be missing in its list.
+func TestANewLeaderUpgradesNothing(t *testing.T) {
+	n, _, conn := serve(t, func(cfg *Config) { cfg.Versions = noMembers{} })
+	n.apply(ledger.Found{Cluster: "c"})
+	a, err := quoratev1.NewClusterClient(conn).Upgrade(t.Context(), &quoratev1.UpgradeRequest{})
+	if o := a.GetObstacles(); len(o) != 1 || o[0].GetKind() != "leader" || n.ledger.Version() != quota.FirstVersion {
+		t.Errorf("have %v, %v and version %d", a, err, n.ledger.Version())
+	}
+}
+
+func TestAnUpgradeNamesTheCoordinatorsThatAreOldOrAway(t *testing.T) {
+	members := []Member{{ID: "n1/a", Node: "n1"}, {ID: "n2/b", Node: "n2"}, {ID: "n3/c", Node: "n3"}}
+	o := memberObstacles(members, map[string]uint32{"n1/a": 2, "n2/b": 1}, quota.DialectVersion)
+	if len(o) != 2 || o[0].GetName() != "n2" || !strings.Contains(o[0].GetReason(), "only version 1") ||
+		o[1].GetName() != "n3" || !strings.Contains(o[1].GetReason(), "does not answer") {
+		t.Errorf("have %v", o)
+	}
+}
+
+type noMembers struct{}
+
+func (noMembers) Cluster() quota.ClusterVersion { return quota.FirstVersion }
+func (noMembers) Members() map[string]uint32    { return nil }
