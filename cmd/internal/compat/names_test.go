@@ -1,0 +1,70 @@
+//go:build compat
+
+package compat
+
+import (
+	"flag"
+	"maps"
+	"strings"
+	"testing"
+)
+
+// root is the top of the repository.
+const root = "../../.."
+
+var (
+	update  = flag.Bool("update", false, "add new names to the lists")
+	release = flag.String("release", "", "the commit of the last release")
+	binDir  = flag.String("bin", root+"/bin", "the folder with the binaries")
+)
+
+func TestReleasedNamesStay(t *testing.T) {
+	if *release == "" {
+		t.Fatal("-release is missing: run `make compatible`")
+	}
+	for _, kind := range []struct {
+		name string
+		// find returns today's names. It tries the released ones too, if help may hide them.
+		find func(t *testing.T, released names) names
+		lost func(released, have names) []string
+	}{
+		{"commands", findCommands, names.without},
+		{"flags", findFlags, names.without},
+		{"variables", findVariables, names.without},
+		{"settings", findSettings, names.without},
+		{"rules", findRuleKeys, names.without},
+		{"routes", findRoutes, names.without},
+		{"json", findJSONFields, lostJSONFields},
+		{"metrics", findMetrics, names.without},
+	} {
+		t.Run(kind.name, func(t *testing.T) {
+			l := listOf(kind.name)
+			recorded, released := must(l.read())(t), must(l.released(*release))(t)
+			have := kind.find(t, released)
+			if lost := kind.lost(released, have); len(lost) > 0 {
+				t.Errorf("released, and gone. Bring them back; they may be hidden or deprecated:\n%s", strings.Join(lost, "\n"))
+			}
+			maps.Copy(released, have)
+			if added := released.without(recorded); len(added) > 0 && !*update {
+				t.Errorf("not in %s. `make record-names` adds them, and then they must stay for ever:\n%s", l, strings.Join(added, "\n"))
+			} else if len(added) > 0 {
+				if err := l.write(released); err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+func listOf(kind string) list { return list("lists/" + kind + ".txt") }
+
+// must returns a function that returns v, or ends the test with err.
+func must[T any](v T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+}

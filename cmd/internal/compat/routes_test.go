@@ -1,0 +1,98 @@
+//go:build compat
+
+package compat
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// findRoutes starts the servers and asks each HTTP port for every path in their code. It returns
+// lines like "quorate-agent http_addr POST /json".
+func findRoutes(t *testing.T, released names) names {
+	paths := literals(t, `^(?:[A-Z]+ )?(/[a-z0-9_/]*)(?:\{\$\})?$`, "cmd", "coordinator", "regional")
+	for line := range released {
+		paths.add(line[strings.Index(line, "/"):])
+	}
+	found := names{}
+	for port, address := range startServers(t) {
+		for path := range paths {
+			for _, method := range []string{http.MethodGet, http.MethodPost} {
+				if serves(t, method, "http://"+address+path) {
+					found.add(port, method, path)
+				}
+			}
+		}
+	}
+	return found
+}
+
+func serves(t *testing.T, method, url string) bool {
+	client := http.Client{Timeout: time.Minute, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	// Without this query, a profile takes 30 seconds.
+	resp := must(client.Do(must(http.NewRequest(method, url+"?seconds=1", nil))(t)))(t)
+	defer resp.Body.Close()
+	must(io.Copy(io.Discard, resp.Body))(t)
+	return resp.StatusCode != http.StatusNotFound && resp.StatusCode != http.StatusMethodNotAllowed
+}
+
+// startServers returns the address of each HTTP port, by its binary and its setting.
+func startServers(t *testing.T) map[string]string {
+	dir := t.TempDir()
+	document := filepath.Join(dir, "rules.yaml")
+	if err := os.WriteFile(document, []byte("{domain: d, descriptors: [{key: k, rate_limit: {unit: second, requests_per_unit: 9}}]}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	raft, grpc, node := freeAddress(t), freeAddress(t), freeAddress(t)
+	start(t, node, fmt.Sprintf("quorate-coordinator --node n1 --data-dir %s/n1 --initial-cluster n1=%s --raft-addr %[2]s --grpc-addr %s --admin-addr %s",
+		dir, raft, grpc, node))
+	web, admin := freeAddress(t), freeAddress(t)
+	start(t, admin, fmt.Sprintf("quorate-agent --region eu --coordinators %s --redis embedded --grpc-addr= --http-addr %s --admin-addr %s", grpc, web, admin))
+	console := freeAddress(t)
+	start(t, console, fmt.Sprintf("quorate-dev --port 0 --coordinator-port 0 --console-port %s %s", strings.TrimPrefix(console, "127.0.0.1:"), document))
+	return map[string]string{
+		"quorate-coordinator admin_addr": node, "quorate-agent http_addr": web, "quorate-agent admin_addr": admin, "quorate-dev console-port": console,
+	}
+}
+
+func freeAddress(t *testing.T) string {
+	l := must(net.Listen("tcp", "127.0.0.1:0"))(t)
+	defer l.Close()
+	return l.Addr().String()
+}
+
+// start runs a command line until the test ends, and waits until it listens at an address.
+func start(t *testing.T, address, line string) {
+	var log bytes.Buffer
+	c := command(t, line)
+	c.Stderr, c.Env = &log, []string{"TMPDIR=" + t.TempDir()}
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		c.Wait()
+	}()
+	t.Cleanup(func() { <-ended })
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
+		if conn, err := net.Dial("tcp", address); err == nil {
+			conn.Close()
+			return
+		}
+		select {
+		case <-ended:
+			t.Fatalf("%s has ended:\n%s", line, &log)
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+	t.Fatalf("%s does not listen at %s", line, address)
+}
