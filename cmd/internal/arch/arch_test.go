@@ -9,6 +9,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
+	"maps"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -84,8 +85,33 @@ func in(name string, list []string) string {
 	return ""
 }
 
+// withInternal returns pure, with those of the packages that are internal to a pure one. They may import what it may.
+func withInternal(names []string) map[string][]string {
+	all := maps.Clone(pure)
+	for _, name := range names {
+		for owner, extra := range pure {
+			if within(name, owner+"/internal") {
+				all[name] = extra
+			}
+		}
+	}
+	return all
+}
+
+func TestPackagesInternalToAPureOneArePure(t *testing.T) {
+	for name, want := range map[string]bool{
+		"regional/enforce/internal/cache": true, "regional/enforce/internal": true,
+		"regional/internal/cache": false, "regional/bucket/buckettest": false,
+	} {
+		if _, have := withInternal([]string{name})[name]; have != want {
+			t.Errorf("%s: have %t", name, have)
+		}
+	}
+}
+
 func TestPurePackagesImportOnlyPureThings(t *testing.T) {
 	all := load(t)
+	pure := withInternal(ours(all))
 	for name, extra := range pure {
 		p, ok := all[name]
 		if !ok || len(p.GoFiles) == 0 {
@@ -107,7 +133,7 @@ func TestPurePackagesImportOnlyPureThings(t *testing.T) {
 
 func TestPurePackagesHaveNoClockAndNoGoroutine(t *testing.T) {
 	all := load(t)
-	for name := range pure {
+	for name := range withInternal(ours(all)) {
 		for _, f := range all[name].GoFiles {
 			for _, problem := range impurities(t, filepath.Join(all[name].Dir, f), nil) {
 				t.Error(problem)

@@ -4,7 +4,7 @@ package arch
 const module = "github.com/quorate/quorate/"
 
 // pure lists the pure packages. Each may import the standard library, other pure packages, and the
-// packages listed here.
+// packages listed here. What is in the folder internal of a pure package is pure, too.
 var pure = map[string][]string{
 	"coordinator/quota":            nil,
 	"coordinator/rules":            {"go.yaml.in/yaml/v3"},

@@ -1,0 +1,25 @@
+package arch
+
+// public lists the packages that other modules can import and that export something. Every exported
+// name must stay for ever, so new code goes into a folder internal below its user.
+var public = append([]string{
+	// Packages that were made public on purpose since 2816024.
+	"coordinator/budget",
+}, publicIn2816024...)
+
+// publicIn2816024 does not grow.
+var publicIn2816024 = []string{
+	"coordinator", "coordinator/activity", "coordinator/backup", "coordinator/console",
+	"coordinator/console/browsertest", "coordinator/fairshare", "coordinator/fsm", "coordinator/identity",
+	"coordinator/identity/identitytest", "coordinator/ledger", "coordinator/planner", "coordinator/quota",
+	"coordinator/raftnode", "coordinator/rpc", "coordinator/rulefiles", "coordinator/rules",
+	"coordinator/rules/strictyaml", "coordinator/xds", "coordinator/xds/xdstest", "deployments/quoratetest",
+	"proto/ledger/v1", "proto/quorate/v1", "regional", "regional/bucket", "regional/bucket/buckettest",
+	"regional/caller", "regional/demand", "regional/enforce", "regional/envoyrls", "regional/grpclimit",
+	"regional/headers", "regional/httpapi", "regional/httplimit", "regional/lease", "regional/memory",
+	"regional/problem", "regional/redisbucket", "regional/redisbucket/embedded", "regional/redisbucket/redistest",
+	"regional/uplink", "sim", "sim/agentbench", "sim/bench", "sim/check", "sim/coordinatorbench", "sim/fasttime",
+	"sim/fault", "sim/faults", "sim/live", "sim/live/demo", "sim/live/play", "sim/model", "sim/mutants", "sim/netproxy",
+	"sim/netsim", "sim/replog", "sim/report", "sim/scenario", "sim/traffic", "sim/traffic/accesslog", "sim/transcript",
+	"sim/vclock", "sim/workload",
+}
