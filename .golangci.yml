@@ -1,4 +1,4 @@
-# golangci-lint v2; `make lint` runs it by version.
+# golangci-lint v2; `make lint` runs it by version, on the lines that are new since the last release.
 version: "2"
 
 linters:
@@ -8,14 +8,21 @@ linters:
     - depguard
     - errcheck
     - errorlint
+    - exhaustive
+    - gocognit
     - govet
     - ineffassign
     - misspell
     - nilerr
     - staticcheck
     - unconvert
+    - unparam
     - unused
   settings:
+    exhaustive:
+      default-signifies-exhaustive: true
+    gocognit:
+      min-complexity: 30
     errcheck:
       exclude-functions:
         # Writing to a terminal or a closed pipe: there is nobody left to tell.
@@ -43,6 +50,8 @@ linters:
             - "**/regional/demand/*.go"
             - "**/regional/lease/*.go"
             - "**/regional/enforce/*.go"
+            - "**/coordinator/{quota,rules,budget,fairshare,ledger,planner}/internal/**"
+            - "**/regional/{bucket,demand,lease,enforce}/internal/**"
             - "!$test"
           allow:
             - $gostd
@@ -84,6 +93,10 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, errcheck, errorlint]
+
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
 
 formatters:
   enable: [gofmt]

@@ -18,8 +18,13 @@ BENCH_FLAGS ?=
 # What `make release` builds for: containers and Debian packages of this machine. A published release has more.
 PLATFORMS  ?= linux/$(shell $(GO) env GOARCH)
 
-BUF             := github.com/bufbuild/buf/cmd/buf@v1.75.0
-GOLANGCI_LINT   := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+# The last release: what `make compatible` compares with, and where `make lint` begins.
+RELEASED := 2816024
+
+TOOLS           := .cache/tools
+APIDIFF         := $(TOOLS)/apidiff-v0.0.0-20261211212107-2c960c75c82f
+BUF             := $(TOOLS)/buf-v1.75.0
+GOLANGCI_LINT   := $(TOOLS)/golangci-lint-v2.15.0
 ENVOY_VERSION   := 1.40.0
 CADDY_VERSION   := 2.11.7
 TRAEFIK_VERSION := 3.7.15
@@ -35,11 +40,14 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/
 # The race detector needs a C compiler; without one the tests run all the same.
 RACE := $(if $(shell command -v $(firstword $(shell $(GO) env CC)) 2>/dev/null),-race)
 
+# Each tag hides tests that need more than Go and Redis, and that have a target of their own.
+TAGS := compat,console,gateways,install,promtool,upgrade
+
 .DEFAULT_GOAL := help
-.PHONY: help build test long race lint check proto demo live soak bench bench-agent bench-coordinator fuzz mutants sweep isolation test-gateways test-litellm test-console picture redis chromium promtool clean
+.PHONY: help build test long race lint check proto demo live soak bench bench-agent bench-coordinator fuzz mutants sweep isolation test-gateways test-litellm test-console picture redis chromium clean
 
 help: ## print the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 build: ## build the binaries into bin/
 	$(BUILD) ./cmd/...
@@ -62,16 +70,36 @@ reproducible: release ## make the release again from an empty cache in another f
 	diff bin/release/SHA256SUMS .cache/again/bin/release/SHA256SUMS
 	rm -rf .cache/again
 
-# Packages share the cores with real redis-servers and Raft nodes, so only two
-# run at a time, whatever the machine has. What is concurrent runs with the race
-# detector; it would cost minutes in what is pure, runs in virtual time or starts
-# processes, which `make race` does. `go vet` has run, so the tests need not call it.
+# What is concurrent runs with the race detector. It would cost minutes in what is pure, runs in
+# virtual time or starts processes, which `make race` does.
 CONCURRENT := ./coordinator ./coordinator/fsm ./coordinator/raftnode ./coordinator/rpc ./coordinator/xds ./regional/...
 
-test: redis promtool ## vet and run the tests, with the race detector where it matters (minutes)
+# `make test` skips the tests in .ci/slow, and `make test-slow` runs only those.
+SLOW          = ($(shell grep '^Test' .ci/slow | paste -sd '|' -))
+SLOW_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^func $(SLOW)\b' $(addprefix ./,$(wildcard */)))))
+
+.PHONY: test-slow tests-with-race tests-without-race
+test: redis ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
 	$(GO) vet ./...
-	$(GO) test $(RACE) -vet=off -count=1 -p 2 -timeout 30m $(CONCURRENT)
-	$(GO) test -vet=off -count=1 -p 2 -timeout 30m $$($(GO) list ./... | grep -vxF "$$($(GO) list $(CONCURRENT))")
+	@$(MAKE) --no-print-directory -k -j 2 tests-with-race tests-without-race ONLY=-skip
+
+test-slow: redis ## run the tests that `make test` leaves out because they take long (minutes)
+	@$(MAKE) --no-print-directory -k -j 2 tests-with-race tests-without-race ONLY=-run PKG='$(SLOW_PACKAGES)'
+
+# Many tests only wait for real redis-servers, Raft nodes and processes, so both halves run at once, each
+# with two packages at a time, whatever the machine has. `make test` calls `go vet` itself.
+# tests runs those packages of PKG that grep with the flags $(1) finds in CONCURRENT.
+define tests
+@set -e; packages=$$($(GO) list $(PKG)); concurrent=$$($(GO) list $(CONCURRENT)); \
+packages=$$(echo "$$packages" | grep $(1) "$$concurrent") || exit 0; \
+$(GO) test $(2) -vet=off -count=1 -p 2 -timeout 30m $(ONLY) '^$(SLOW)$$' $$packages
+endef
+
+tests-with-race:
+	$(call tests,-xF,$(RACE))
+
+tests-without-race:
+	$(call tests,-vxF)
 
 # One package at a time: some of these tests judge how fast regions are served.
 long: redis ## run what `make test` shortens or leaves out, on a machine that does nothing else (long)
@@ -88,14 +116,68 @@ check: ## gofmt and go vet
 	@unformatted=$$(gofmt -l $$(find . -name '*.go' -not -path './.cache/*')); \
 	if [ -n "$$unformatted" ]; then echo "not formatted by gofmt:"; echo "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
-	$(GO) vet -tags gateways,install ./deployments/...
-	$(GO) vet -tags console ./coordinator/console/... ./sim/live/demo
+	$(GO) vet -tags $(TAGS) ./...
 
-lint: check ## gofmt, go vet and golangci-lint
-	$(GO) run $(GOLANGCI_LINT) run ./...
+lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all lines that are new since the last release
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(RELEASED) ./...
 
-proto: ## regenerate the code of proto/
-	cd proto && $(GO) run $(BUF) lint && $(GO) run $(BUF) generate
+proto: $(BUF) ## regenerate the code of proto/
+	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate
+
+.PHONY: compatible compatible-go compatible-proto compatible-names record-names history test-upgrade test-alerts
+compatible: compatible-go compatible-proto compatible-names ## check that all names of the last release are still there
+
+OLD    := .cache/compatible/$(RELEASED)
+EXPORT  = GOFLAGS="$$GOFLAGS -tags=$(TAGS)" $(CURDIR)/$(APIDIFF) -m -w $(CURDIR)/$(1) $$($(GO) list -m)
+
+# apidiff ends with code 0 whatever it finds, and names each internal package on stderr.
+compatible-go: $(APIDIFF) $(OLD)
+	cd $(OLD) && $(call EXPORT,$(OLD).old)
+	$(call EXPORT,$(OLD).new)
+	@$(APIDIFF) -m -incompatible $(OLD).old $(OLD).new >$(OLD).diff 2>$(OLD).log || { cat $(OLD).log; exit 1; }
+	@if [ -s $(OLD).diff ]; then echo "These changes break programs that were written against $(RELEASED):"; cat $(OLD).diff; exit 1; fi
+
+compatible-proto: $(BUF) $(OLD)
+	$(BUF) breaking proto --against $(OLD)/proto
+
+NAMES = $(GO) test -tags compat -count=1 ./cmd/internal/compat -release $(RELEASED)
+
+compatible-names: history build
+	$(NAMES)
+
+record-names: history build ## add new commands, flags, settings, rule keys, routes, JSON fields and metrics to those that must stay
+	$(NAMES) -update
+
+$(OLD): | history
+	rm -rf $@.part && mkdir -p $@.part
+	git archive $(RELEASED) | tar -x -C $@.part
+	mv $@.part $@
+
+history:
+	@git cat-file -e '$(RELEASED)^{commit}' 2>/dev/null || { echo "This needs the history back to $(RELEASED): git fetch --unshallow"; exit 1; }
+
+test-upgrade: history redis ## build the last release, and upgrade a cluster of it under load (minutes)
+	$(GO) test -tags upgrade -count=1 -timeout 20m -run TestRollingUpgrade ./deployments/upgrade
+
+# A tool is compiled once, into a file that has its version in the name.
+$(APIDIFF):       package := golang.org/x/exp/cmd/apidiff
+$(BUF):           package := github.com/bufbuild/buf/cmd/buf
+$(GOLANGCI_LINT): package := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+$(APIDIFF) $(BUF) $(GOLANGCI_LINT):
+	GOBIN=$(CURDIR)/$@.part $(GO) install $(package)@$(@F:$(notdir $(package))-%=%)
+	mv $@.part/$(notdir $(package)) $@ && rmdir $@.part
+
+test-alerts: $(if $(shell command -v promtool),,$(TOOLS)/promtool) ## check alerts and dashboard with promtool (unpacks it into .cache/ if it is missing)
+	PATH="$$PATH:$(CURDIR)/$(TOOLS)" $(GO) test -tags promtool -count=1 -run '^TestPromtool' ./deployments
+
+# Debian 12 has promtool only in the package of the server, which would enable a service. So it is unpacked, not installed.
+$(TOOLS)/promtool:
+	@command -v apt-get >/dev/null || { echo "promtool is missing. It comes with Prometheus, for example: brew install prometheus"; exit 1; }
+	@echo "Unpacking promtool from Debian's package into $@. Nothing is installed."
+	rm -rf $@.part && mkdir -p $@.part
+	cd $@.part && get() { apt-get download -q promtool 2>/dev/null || apt-get download -q prometheus; } && { get || { apt-get update -q && get; }; }
+	dpkg-deb -x $@.part/*.deb $@.part
+	mv $@.part/usr/bin/promtool $@ && rm -r $@.part
 
 demo: ## a page with three regions on this machine, under load and with faults (DEMO_FLAGS)
 	@echo "Compiling, which can take minutes the first time. The demo then prints the address of its page, and runs until Ctrl-C." >&2
@@ -196,6 +278,7 @@ $(CHART_TOOLS)/installed:
 # servers. Debian has this file to say so.
 define install
 set -e; \
+echo "Installing with apt-get, because the tests need it: $(1). No service is started now; Debian may enable one for the next boot."; \
 policy=/usr/sbin/policy-rc.d; \
 if [ ! -e $$policy ]; then \
 	printf '#!/bin/sh\nexit 101\n' >$$policy; chmod +x $$policy; \
@@ -223,11 +306,6 @@ chromium:
 		exit 1; \
 	fi; \
 	$(call install,chromium fonts-inter)
-
-# Without promtool the test of the alerts is skipped.
-promtool:
-	@if command -v promtool >/dev/null || [ "$$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then exit 0; fi; \
-	( $(call install,prometheus) ) || echo "promtool cannot be installed: the test of the alerts is skipped"
 
 clean: ## remove bin/ and .cache/
 	rm -rf bin .cache

@@ -10,5 +10,6 @@ jobs:
     container: golang:1.26-bookworm   # as root on Debian, the Makefile installs what the tests need
     steps:
       - uses: actions/checkout@v5
+        with: {fetch-depth: 0}   # the checks compare with the last release, and build it
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
