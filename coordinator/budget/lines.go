@@ -90,7 +90,7 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	load := add(open.loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
 	v.Allowance = allowance / parts
 	v.Room, v.Used = v.Allowance-load, load
-	if h, ok := l.hints[a.Key]; ok && now-h.at < h.Lasts {
+	if h, ok := l.hints[a.Key]; ok && max(0, now-h.at) < h.Lasts {
 		known, v.Age = true, max(0, now-h.at)
 		v.Lasts = h.Lasts - v.Age
 		if h.Next == 0 { // floats are exact enough for a hint, and a script has no others
