@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
@@ -69,10 +70,11 @@ type group struct {
 
 // waiter is one request in a lane.
 type waiter struct {
-	asks []bucket.Ask
-	gone bool          // its caller has given up; guarded by the lane's lock, as is sent
-	sent bool          // a flush has taken it
-	done chan struct{} // holds a token when answer is there
+	asks    []bucket.Ask
+	budgets budgetTake    // in a budgetLane, in the place of asks
+	gone    bool          // its caller has given up; guarded by the lane's lock, as is sent
+	sent    bool          // a flush has taken it
+	done    chan struct{} // holds a token when answer is there
 	// budget is the timer of the caller. It runs only while the caller waits.
 	budget *time.Timer
 	answer
@@ -86,6 +88,7 @@ type answer struct {
 	start      []bucket.Balance    // before the request's run; shared by its group
 	place, n   int                 // position in the run, and how many of the run were admitted
 	prefetched []bucket.Prefetched // nil if nothing was prefetched for it
+	verdicts   []budget.Verdict    // in a budgetLane
 }
 
 func newWaiter() any {

@@ -97,6 +97,11 @@ func TestCluster(t *testing.T) {
 		{"a reply lost in the middle of a request", testLostInTheMiddle},
 		{"records get a lifetime after their session", testClusterTidies},
 		{"a node's clock was ahead for a moment", testClusterClock},
+		{"lines equal the reference", testLinesEqualReferenceInACluster},
+		{"takes across lines equal the reference", testTakesApart},
+		{"concurrent takes across lines keep the allowance", func(t *testing.T, c *redistest.Cluster) { testConcurrentTakes(t, c.URL()) }},
+		{"lines move with their slot", testLinesMoveWithTheirSlot},
+		{"a node that is away leaves the other lines", testANodeAwayLeavesOtherLines},
 		{"a partition that moved begins a new incarnation", testMovedPartition},
 		{"a slot moves under load", testMovesUnderLoad},
 	} {

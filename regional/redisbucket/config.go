@@ -151,6 +151,7 @@ type Store struct {
 	damage  damage
 
 	lanes   []lane
+	budgets *budgetStore
 	flushes sync.WaitGroup // flushes under way
 	waiters sync.Pool      // *waiter
 	groups  sync.Pool      // *group
@@ -216,5 +217,6 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 		s.lanes[i].partition = i
 		s.lanes[i].open = make(map[uint64]*group)
 	}
+	s.budgets = newBudgetStore(s)
 	return s, nil
 }

@@ -42,6 +42,31 @@
 // synchronised and promoted again. The scripts then run on data that lacks the writes that the other
 // server never had.
 //
+// # Budgets
+//
+// Limits of a day or more are counted in 64 lines (package budget), by the scripts budget_*.lua. They
+// compute the same as budget.Lines. A line needs no incarnation: data that is older than the books
+// gets a break from the coordinators. So it goes on after a restart, a fail-over or a moved slot.
+//
+//	<line>                  <prefix>line:<shard>, in a cluster <prefix>{<tag>}line. A hash:
+//	                        last, broke, sealed: ids of batches, 0 for none
+//	                        turn: which of the next two is open; the other is sealed, or absent
+//	                        era: the batch whose answer was the latest break
+//	                        exceptions: how many there are; default:<class>: an allowance
+//	<line>:0, <line>:1      hashes of entries. <key>: "net load chosen at"; #1, #2...: the keys in the
+//	                        order of their first charge; #count; #places, against budget.MaxOpen
+//	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
+//	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only
+//	<line>:added:<id>       string with a lifetime: when Add has added this batch
+//
+// The scripts need no right that those of buckets do not. So turns replace RENAME, numbered fields
+// HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
+// deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
+//
+// Requests on budgets have lanes of their own. A call reads each line and each entry once, and equal
+// requests cost it as much as one. In a cluster a request with keys in several lines charges them one
+// after the other; if one denies, those before it are refunded.
+//
 // # Sentinels
 //
 // Every new connection asks the sentinels for the primary. If a primary is demoted, all connections

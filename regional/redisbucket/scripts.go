@@ -15,8 +15,9 @@ type script struct{ name, source, sha string }
 
 // scripts are all operations.
 type scripts struct {
-	take, charge, apply, tidy                           *script
-	incarnate, state, renew, drop, adopt, config, first *script
+	take, charge, apply, tidy                                  *script
+	incarnate, state, renew, drop, adopt, config, first        *script
+	budgetTake, budgetSeal, budgetPage, budgetApply, budgetAdd *script
 	// In a cluster only; state is read by part there.
 	part, seal, version, refund *script
 	all                         []*script
@@ -45,6 +46,11 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.adopt = one("layout", here, "adopt")
 	sc.config = one("layout", here, "config")
 	sc.first = one("layout", here, "first")
+	sc.budgetTake = one("layout", "budget_line", "budget_take")
+	sc.budgetSeal = one("layout", "budget_line", "budget_list", "budget_seal")
+	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
+	sc.budgetApply = one("layout", "budget_line", "budget_apply")
+	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
 	if inCluster {
 		sc.part = one("layout", "part")
 		sc.seal = one("layout", "seal")

@@ -1,0 +1,99 @@
+package redisbucket
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// BenchmarkBudgetBesideRate is a decision on a budget, and one on a rate without prefetching. Compare the processor time of the
+// agent and of the server: the time on the wall is mostly the round trip. Each budget has a hint.
+func BenchmarkBudgetBesideRate(b *testing.B) {
+	for _, load := range []struct {
+		name          string
+		keys, callers int
+	}{{"one caller", 1000, 0}, {"busy key", 1, 32}, {"many keys", 10_000, 32}} {
+		keys := make([]quota.Key, load.keys)
+		for i := range keys {
+			keys[i] = quota.Key(fmt.Sprintf("api|user=%d#month", i))
+		}
+		b.Run(load.name+"/rate", func(b *testing.B) {
+			s := openAt(b, shared.URL(), nil)
+			st, share := state(b, s), full(per(1000, hour, 1_000_000_000))
+			measureCPU(b, load.callers, func(i int) bool { return take(b, s, of(st, ask(keys[i%len(keys)], 1, share))).Admitted })
+		})
+		b.Run(load.name+"/budget", func(b *testing.B) {
+			lines := openAt(b, shared.URL(), nil).Budgets()
+			giveTables(b, lines, quota.MaxTokens, keys...)
+			measureCPU(b, load.callers, func(i int) bool {
+				v, err := lines.Take(context.Background(), []budget.Ask{spend(keys[i%len(keys)], 1)})
+				return err == nil && v[0].Fits
+			})
+		})
+	}
+}
+
+// BenchmarkIdleSeal is what each agent does every two seconds.
+func BenchmarkIdleSeal(b *testing.B) {
+	lines := openAt(b, shared.URL(), nil).Budgets()
+	giveTables(b, lines, 1)
+	measureCPU(b, 0, func(int) bool {
+		batches, _, err := lines.Seal(context.Background(), budget.All, 0, 1)
+		return err == nil && len(batches) == 0
+	})
+}
+
+// measureCPU runs op in so many goroutines for each processor, or with 0 in just one, and reports processor times.
+func measureCPU(b *testing.B, callers int, op func(i int) (ok bool)) {
+	b.Helper()
+	var next atomic.Int64
+	one := func() {
+		if !op(int(next.Add(1))) {
+			b.Error("denied or failed")
+		}
+	}
+	b.ReportAllocs()
+	agent, server := cpuTimes(b)
+	b.ResetTimer()
+	if callers == 0 {
+		for range b.N {
+			one()
+		}
+	} else {
+		b.SetParallelism(callers)
+		b.RunParallel(func(pb *testing.PB) {
+			for pb.Next() {
+				one()
+			}
+		})
+	}
+	b.StopTimer()
+	agentNow, serverNow := cpuTimes(b)
+	b.ReportMetric((agentNow-agent)*1e6/float64(b.N), "agent_cpu_us/op")
+	b.ReportMetric((serverNow-server)*1e6/float64(b.N), "redis_cpu_us/op")
+}
+
+// cpuTimes returns the seconds that this process and the shared server have computed.
+func cpuTimes(b *testing.B) (agent, server float64) {
+	b.Helper()
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	info, err := shared.Do("INFO", "cpu")
+	if err != nil {
+		b.Fatal(err)
+	}
+	for _, name := range []string{"used_cpu_sys", "used_cpu_user"} {
+		seconds, _ := strconv.ParseFloat(parseInfo(info)[name], 64)
+		server += seconds
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano()).Seconds(), server
+}

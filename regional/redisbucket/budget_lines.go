@@ -1,0 +1,190 @@
+package redisbucket
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/sony/gobreaker/v2"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Budgets returns the region's lines, which count limits of a day or more. They are for quorate's own use.
+func (s *Store) Budgets() budget.Store { return s.budgets }
+
+// budgetStore is budget.Store on Redis. The package comment has the layout.
+type budgetStore struct {
+	s     *Store
+	lines [budget.Shards]lineKeys
+	lanes []budgetLane
+}
+
+// lineKeys are the names of a line in Redis. Those of type any are strings, ready for a call.
+type lineKeys struct {
+	state any    // the region's, or in a cluster the partition's
+	own   [4]any // the head, the two hashes of entries, the exceptions
+	head  string // begins all names of the line
+}
+
+func newLineKeys(state, head string) lineKeys {
+	return lineKeys{state: state, head: head, own: [4]any{head, head + ":0", head + ":1", head + ":exceptions"}}
+}
+
+func (l *lineKeys) hint(k quota.Key) string { return l.head + ":hint:" + string(k) }
+
+// defaultField names the field of a line's head that has the default allowance of a class.
+func defaultField(class string) string { return "default:" + class }
+
+func newBudgetStore(s *Store) *budgetStore {
+	b := &budgetStore{s: s, lanes: make([]budgetLane, len(s.lanes))}
+	for i := range b.lanes {
+		b.lanes[i].partition = i
+	}
+	for shard := range b.lines {
+		state, head := s.stateKey, s.cfg.Prefix+"line:"+strconv.Itoa(shard)
+		if s.cluster != nil {
+			state, head = s.cluster.parts[shard].stateKey, s.cfg.Prefix+"{"+tags[shard]+"}line"
+		}
+		b.lines[shard] = newLineKeys(state, head)
+	}
+	return b
+}
+
+// lineCall is a script call about one line, or on a single server about several.
+type lineCall struct {
+	shard int
+	words []any
+	reply []any
+	err   error
+}
+
+// newCall returns a call whose KEYS are the state, the keys of a line, and more.
+func (b *budgetStore) newCall(sc *script, shard int, more, argv []any) lineCall {
+	l := &b.lines[shard]
+	words := make([]any, 0, 8+len(more)+len(argv))
+	words = append(append(words, "evalsha", sc.sha, 1+len(l.own)+len(more), l.state), l.own[:]...)
+	return lineCall{shard: shard, words: append(append(words, more...), argv...)}
+}
+
+// duration says how long the server may need for a call.
+type duration int
+
+const (
+	brief   duration = iota // Config.Timeout
+	lengthy                 // applyTimeout
+)
+
+// send sends calls of one script in one round trip to each server, and sets their replies and errors. It returns the first error.
+func (b *budgetStore) send(ctx context.Context, sc *script, d duration, calls []lineCall) error {
+	if len(calls) == 0 {
+		return nil
+	}
+	if b.s.cluster != nil {
+		return b.sendToNodes(ctx, sc, d, calls)
+	}
+	all := make([]*lineCall, len(calls))
+	for i := range calls {
+		all[i], calls[i].err = &calls[i], errNotSent
+	}
+	err := b.s.guard(ctx, sc.name, func(c *redis.Client) error {
+		if d == lengthy {
+			c = c.WithTimeout(max(applyTimeout, b.s.cfg.Timeout))
+		}
+		return pipe(ctx, c, sc, all)
+	})
+	for _, c := range all {
+		if c.err != nil {
+			c.err = err
+		}
+	}
+	return err
+}
+
+var errNotSent = errors.New("not sent")
+
+// sendToNodes is send in a cluster. It leaves out the partitions whose breakers are open, so that nobody waits for their node.
+func (b *budgetStore) sendToNodes(ctx context.Context, sc *script, d duration, calls []lineCall) (first error) {
+	c, began := b.s.cluster, time.Now()
+	var sent []*lineCall
+	for i := range calls {
+		call := &calls[i]
+		if call.err = ctx.Err(); c.parts[call.shard].breaker.State() == gobreaker.StateOpen {
+			call.err = gobreaker.ErrOpenState
+		}
+		if call.err == nil {
+			sent = append(sent, call)
+		}
+	}
+	client := c.client
+	if d == lengthy {
+		client = c.applyClient
+	}
+	if err := pipe(ctx, client, sc, sent); err != nil {
+		client.ReloadState(ctx)
+	}
+	for _, call := range sent {
+		_, _ = c.parts[call.shard].breaker.Execute(func() (struct{}, error) { return struct{}{}, call.err })
+	}
+	for i := range calls {
+		if call := &calls[i]; call.err != nil {
+			if first == nil {
+				first = b.s.failure(sc.name, call.err)
+			}
+			call.err = first
+		}
+	}
+	if first == nil {
+		b.s.metrics.seconds.WithLabelValues(sc.name).Observe(time.Since(began).Seconds())
+	}
+	return first
+}
+
+// pipe sends calls in one pipeline, and again those that met a server without the script. It returns the first error.
+func pipe(ctx context.Context, client redis.Cmdable, sc *script, calls []*lineCall) error {
+	for pending := calls; len(pending) > 0; {
+		cmds := make([]redis.Cmder, len(pending))
+		for i, c := range pending {
+			cmds[i] = newValues(ctx, c.words)
+		}
+		_, failed := client.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
+		var again []*lineCall
+		for i, c := range pending {
+			if c.reply, c.err = cmds[i].(values).Result(); c.reply == nil && c.err == nil {
+				c.err = failed // there was no connection
+			}
+			if noScript(c.err) && c.words[0] != "eval" {
+				c.words[0], c.words[1] = "eval", sc.source
+				again = append(again, c)
+			}
+		}
+		pending = again
+	}
+	for _, c := range calls {
+		if c.err != nil {
+			return c.err
+		}
+	}
+	return nil
+}
+
+// noteLostLine tells the operator that a script has deleted a line that it could not read.
+func (b *budgetStore) noteLostLine(shard int) {
+	b.noteLost(quota.Key(b.lines[shard].head), "a line of budgets in Redis cannot be read: it begins anew with what the coordinators have booked", shard)
+}
+
+// noteLostEntry tells the operator that the entry of a key could not be read.
+func (b *budgetStore) noteLostEntry(key quota.Key, shard int) {
+	b.noteLost(key, "an entry of a budget in Redis cannot be read: it counts as empty", shard)
+}
+
+func (b *budgetStore) noteLost(key quota.Key, what string, shard int) {
+	b.s.metrics.unreadable.Inc()
+	if b.s.damage.news(time.Now(), key) {
+		b.s.log.Error(what+", so charges that were not booked yet are lost; find out what else writes to this Redis",
+			"key", key, "redis_key", b.lines[shard].head)
+	}
+}

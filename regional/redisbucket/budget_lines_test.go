@@ -1,0 +1,383 @@
+package redisbucket
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+// spend asks for micro-tokens of a key of the class c.
+func spend(key quota.Key, cost quota.Tokens) budget.Ask {
+	return budget.Ask{Key: key, Class: "c", Cost: cost, Need: max(1, cost), Expires: 31 * day}
+}
+
+func sealAll(tb testing.TB, lines budget.Store) (batches []budget.Batch) {
+	tb.Helper()
+	repeat(tb, func() (err error) {
+		batches, _, err = lines.Seal(context.Background(), budget.All, 0, rand.Uint64()|1)
+		return err
+	})
+	return batches
+}
+
+// giveTables answers the lines without a table with a default for the class c, and with hints for keys.
+func giveTables(tb testing.TB, lines budget.Store, allowance quota.Tokens, keys ...quota.Key) {
+	tb.Helper()
+	var answers []budget.Answer
+	for _, b := range sealAll(tb, lines) {
+		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: 2, Table: budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: allowance}}}}
+		for _, k := range keys {
+			if budget.ShardOf(k) == b.Shard {
+				a.Hints = append(a.Hints, budget.Hint{Key: k, Used: 5000, Lasts: day, Next: day})
+			}
+		}
+		if b.Prev == 0 {
+			answers = append(answers, a)
+		}
+	}
+	repeat(tb, func() error { return lines.Apply(context.Background(), answers) })
+}
+
+// book plays a round that changes no allowance, and returns what its batches have.
+func book(tb testing.TB, lines budget.Store) map[quota.Key]quota.Tokens {
+	tb.Helper()
+	net := map[quota.Key]quota.Tokens{}
+	var answers []budget.Answer
+	for _, b := range sealAll(tb, lines) {
+		for _, e := range b.Entries {
+			net[e.Key] += e.Net
+		}
+		answers = append(answers, budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
+	}
+	repeat(tb, func() error { return lines.Apply(context.Background(), answers) })
+	return net
+}
+
+func mustTake(tb testing.TB, lines budget.Store, asks ...budget.Ask) []budget.Verdict {
+	tb.Helper()
+	verdicts, err := lines.Take(context.Background(), asks)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return verdicts
+}
+
+// roomOf looks at a key until the store answers.
+func roomOf(tb testing.TB, lines budget.Store, key quota.Key) quota.Tokens {
+	tb.Helper()
+	var verdicts []budget.Verdict
+	repeat(tb, func() (err error) {
+		verdicts, err = lines.Take(context.Background(), []budget.Ask{spend(key, 0)})
+		return err
+	})
+	return verdicts[0].Room
+}
+
+func TestShardsArePartitions(t *testing.T) {
+	for _, k := range append(apart(partitions), twinKeys...) {
+		if budget.ShardOf(k) != partitionOf(k) {
+			t.Errorf("%s: shard %d, partition %d", k, budget.ShardOf(k), partitionOf(k))
+		}
+	}
+}
+
+func TestNamesOfLinesInLayout1(t *testing.T) {
+	s, key := openAt(t, shared.URL(), nil), quota.Key("api|user=ann#month")
+	lines, shard := s.Budgets(), budget.ShardOf(key)
+	table := budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: 10}}, Exceptions: []budget.Allowance{{Name: string(key), Tokens: 9}}}
+	_, _, err := lines.Seal(t.Context(), budget.Only(shard), 0, 4)
+	hints := []budget.Hint{{Key: key, Used: 1, Lasts: day, Next: 2}}
+	if err := errors.Join(err, lines.Apply(t.Context(), []budget.Answer{{Shard: shard, To: 4, Last: 5, Table: table, Hints: hints}})); err != nil {
+		t.Fatal(err)
+	}
+	mustTake(t, lines, spend(key, 3))
+	head := fmt.Sprint(s.cfg.Prefix, "line:", shard)
+	for want, words := range map[string][]any{
+		"[5 5 4 0 <nil> 1 10]":           {"HMGET", head, "last", "broke", "era", "sealed", "turn", "exceptions", "default:c"},
+		"[1 1 api|user=ann#month 3 3 0 ": {"HMGET", head + ":0", "#count", "#places", "#1", string(key)},
+		"[api|user=ann#month 9]":         {"ZRANGE", head + ":exceptions", 0, -1, "WITHSCORES"},
+		"4 1 86400000000 2 ":             {"GET", head + ":hint:" + string(key)},
+	} {
+		if have := fmt.Sprint(do(t, s, words...)); !strings.HasPrefix(have, want) {
+			t.Errorf("%v: have %q, want %q", words, have, want)
+		}
+	}
+	if life, _ := do(t, s, "PTTL", head+":hint:"+string(key)).(int64); life < 86_000_000 || life > 86_401_000 {
+		t.Errorf("a hint of a day lives for %d ms", life)
+	}
+}
+
+func TestABookedKeyTakesNoMemory(t *testing.T) {
+	s := openAt(t, shared.URL(), nil)
+	giveTables(t, s.Budgets(), 10)
+	names := func() int { return len(do(t, s, "KEYS", s.cfg.Prefix+"*").([]any)) }
+	before := names()
+	mustTake(t, s.Budgets(), spend("a#day", 1), spend("b#day", 1))
+	if book(t, s.Budgets()); names() != before {
+		t.Errorf("have %d keys, want %d", names(), before)
+	}
+}
+
+// A line with more keys than Lua unpacks at once, than a page lists, and than known keys have places for.
+func TestLargeBatchesAndAnswers(t *testing.T) {
+	lines, shard := openAt(t, shared.URL(), nil).Budgets(), budget.ShardOf("a#")
+	giveTables(t, lines, 10)
+	added, answer, ending := budget.Batch{Shard: shard, ID: 1}, budget.Answer{Shard: shard}, budget.Answer{Shard: shard}
+	for i := range 16_000 {
+		k := quota.Key(fmt.Sprint("a#", i))
+		added.Entries = append(added.Entries, budget.Entry{Key: k, Net: quota.Tokens(i), Chosen: 7})
+		answer.Table.Exceptions = append(answer.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: 20})
+		ending.Table.Exceptions = append(ending.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: budget.None})
+		answer.Hints = append(answer.Hints, budget.Hint{Key: k, Used: 3, Lasts: day, Next: day})
+	}
+	round := func(id uint64, a budget.Answer) []budget.Entry {
+		t.Helper()
+		batches, _, err := lines.Seal(t.Context(), budget.All, budget.Only(shard), id)
+		a.To, a.Last = id, id
+		if err := errors.Join(err, lines.Apply(t.Context(), []budget.Answer{a})); err != nil || len(batches) != 1 {
+			t.Fatalf("%d batches, %v", len(batches), err)
+		}
+		return batches[0].Entries
+	}
+	if ok, err := lines.Add(t.Context(), added); !ok || err != nil {
+		t.Fatal(ok, err)
+	}
+	if have := round(10, answer); !reflect.DeepEqual(have, added.Entries) {
+		t.Errorf("the batch has %d entries, or other ones", len(have))
+	}
+	if v := mustTake(t, lines, spend("a#15999", 0))[0]; v.Room != 20 || v.Used != 3 {
+		t.Errorf("have %+v", v)
+	}
+	if round(11, ending); roomOf(t, lines, "a#15999") != 10 {
+		t.Error("the last exception has not ended")
+	}
+	full := budget.Batch{Shard: shard, ID: 2, Entries: []budget.Entry{{Key: quota.Key("a#" + strings.Repeat("x", 64*(budget.MaxOpenKnown-1)-2)), Net: 1}}}
+	if _, err := lines.Add(t.Context(), full); err != nil {
+		t.Fatal(err)
+	}
+	if last, over := mustTake(t, lines, spend("a#1", 1))[0], mustTake(t, lines, spend("a#2", 1))[0]; !last.Fits || !over.Crowded {
+		t.Errorf("the last place for a known key: %+v, and one more: %+v", last, over)
+	}
+}
+
+func TestConcurrentTakesKeepTheAllowance(t *testing.T) { testConcurrentTakes(t, shared.URL()) }
+
+// Two agents ask for a common key and one of their caller's own, which is in another line.
+func testConcurrentTakes(t *testing.T, url string) {
+	first := openAt(t, url, nil)
+	agents := []budget.Store{first.Budgets(), openAt(t, url, func(c *Config) { c.Prefix = first.cfg.Prefix }).Budgets()}
+	giveTables(t, agents[0], 300)
+	keys, admitted := apart(5), make([]atomic.Int64, 5)
+	var wg sync.WaitGroup
+	for caller := range 32 {
+		wg.Go(func() {
+			own := 1 + caller%4
+			for range 10 {
+				v, err := agents[caller/16].Take(t.Context(), []budget.Ask{spend(keys[own], 1), spend(keys[0], 3)})
+				if err != nil {
+					t.Error(err)
+				} else if v[0].Fits && v[1].Fits {
+					admitted[own].Add(1)
+					admitted[0].Add(3)
+				}
+			}
+		})
+	}
+	wg.Wait()
+	net := book(t, agents[1])
+	for i, k := range keys {
+		if int64(net[k]) != admitted[i].Load() || net[keys[0]] != 300 {
+			t.Errorf("%s: %d admitted, and booked %v", k, admitted[i].Load(), net)
+		}
+	}
+}
+
+// testTakesApart compares requests across partitions with the reference: their verdicts, and what gets booked.
+func testTakesApart(t *testing.T, c *redistest.Cluster) {
+	lines, keys, random := openAt(t, c.URL(), nil).Budgets(), apart(3), rand.New(rand.NewPCG(1, 2))
+	giveTables(t, lines, 20)
+	for range 30 {
+		var ref budget.Lines
+		for _, b := range ref.Seal(budget.All, 0, 1) {
+			ref.Apply(0, []budget.Answer{{Shard: b.Shard, To: 1, Last: 2, Table: budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: 20}}}}})
+		}
+		for range 6 {
+			var asks []budget.Ask
+			for range 4 {
+				a := spend(keys[random.IntN(len(keys))], quota.Tokens(random.IntN(8)))
+				if random.IntN(4) == 0 {
+					a.Need, a.Most = 0, 15
+				}
+				asks = append(asks, a)
+			}
+			if want, have := ref.Take(0, asks), mustTake(t, lines, asks...); !reflect.DeepEqual(want, have) {
+				t.Fatalf("%+v:\nwant %+v\nhave %+v", asks, want, have)
+			}
+		}
+		net := book(t, lines)
+		for _, b := range ref.Seal(budget.All, 0, 3) {
+			if e := b.Entries[0]; net[e.Key] != e.Net {
+				t.Fatalf("%s: want %v booked, have %v", e.Key, e.Net, net[e.Key])
+			}
+		}
+	}
+}
+
+func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
+	const key, neighbour = "a#day", "a#month"
+	other := quota.Key("b#day")
+	for name, tc := range map[string]struct {
+		damage       []any // the second word follows the name of the head
+		keepsTheLine bool
+	}{
+		"the head is a string":       {damage: []any{"SET", "", "x"}},
+		"a default is a word":        {damage: []any{"HSET", "", "default:c", "nan"}},
+		"the turn is a word":         {damage: []any{"HSET", "", "turn", "x"}},
+		"an id is too long":          {damage: []any{"HSET", "", "last", "18446744073709551616"}},
+		"the entries are a string":   {damage: []any{"SET", ":0", "x"}},
+		"their count is a word":      {damage: []any{"HSET", ":0", "#count", "x"}},
+		"the exceptions are a value": {damage: []any{"SET", ":exceptions", "x"}},
+		"their count is huge":        {damage: []any{"HSET", ":0", "#count", "1000000000000"}, keepsTheLine: true},
+		"an entry is a word":         {damage: []any{"HSET", ":0", key, "x"}, keepsTheLine: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var log bytes.Buffer
+			s := openAt(t, shared.URL(), logInto(&log))
+			lines := s.Budgets()
+			giveTables(t, lines, 10)
+			mustTake(t, lines, spend(key, 1), spend(neighbour, 2), spend(other, 3))
+			tc.damage[1] = s.budgets.lines[budget.ShardOf(key)].head + tc.damage[1].(string)
+			do(t, s, tc.damage...)
+			late := budget.Ask{Key: key, Class: "c", Cost: 1, Most: 10}
+			if v := mustTake(t, lines, late, spend(other, 1)); v[1].Room != 6 {
+				t.Errorf("have %+v", v)
+			}
+			if tc.keepsTheLine {
+				if net := book(t, lines); net[neighbour] != 2 || net[other] != 4 || net[key] == 0 {
+					t.Errorf("booked %v", net)
+				}
+			} else {
+				giveTables(t, lines, 10)
+				if net := book(t, lines); net[other] != 4 {
+					t.Errorf("booked %v", net)
+				}
+				giveTables(t, lines, 10)
+			}
+			if room := roomOf(t, lines, key); room != 10 || !strings.Contains(log.String(), "cannot be read") {
+				t.Errorf("after a round the room is %d, and the log:\n%s", room, &log)
+			}
+		})
+	}
+}
+
+func TestLinesRefuseANewerLayout(t *testing.T) {
+	s := openAt(t, shared.URL(), nil)
+	lines, ctx := s.Budgets(), t.Context()
+	giveTables(t, lines, 10)
+	do(t, s, "HSET", s.stateKey, "layout", "2")
+	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
+	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
+	_, addErr := lines.Add(ctx, budget.Batch{ID: 1})
+	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "add": addErr, "apply": lines.Apply(ctx, []budget.Answer{{To: 1}})} {
+		if !errors.Is(err, bucket.UnknownLayout("2")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
+			t.Errorf("%s: have %v", op, err)
+		}
+	}
+}
+
+func TestLinesGoOnAfterARestartWithoutScripts(t *testing.T) {
+	r := redistest.Run(t)
+	lines := openAt(t, r.URL(), nil).Budgets()
+	flushed := func() budget.Store {
+		if _, err := r.Do("SCRIPT", "FLUSH"); err != nil {
+			t.Fatal(err)
+		}
+		return lines
+	}
+	giveTables(t, lines, 10)
+	mustTake(t, flushed(), spend("a#day", 3))
+	if err := errors.Join(r.Save(), r.Restart(true)); err != nil {
+		t.Fatal(err)
+	}
+	if room, net := roomOf(t, lines, "a#day"), book(t, flushed()); room != 7 || net["a#day"] != 3 {
+		t.Errorf("have room %d, booked %v", room, net)
+	}
+}
+
+func TestLinesGoOnAfterAFailOver(t *testing.T) {
+	w := redistest.RunSentinels(t, 1, 1)
+	s := openAt(t, w.URL(), func(c *Config) { c.Timeout, c.DialTimeout = time.Second, time.Second })
+	lines := s.Budgets()
+	giveTables(t, lines, 10)
+	mustTake(t, lines, spend("a#day", 3))
+	sealed := sealAll(t, lines)
+	mustTake(t, lines, spend("a#day", 4))
+	do(t, s, "SET", "replicated", "yes")
+	eventually(t, "the replica is up to date", func() bool { have, _ := w.Servers[1].Do("GET", "replicated"); return have == "yes" })
+	if err := w.Servers[0].Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if room, again := roomOf(t, lines, "a#day"), sealAll(t, lines); room != 3 || !reflect.DeepEqual(again, sealed) {
+		t.Errorf("have room %d and %+v, want 3 and %+v", room, again, sealed)
+	}
+}
+
+func testLinesMoveWithTheirSlot(t *testing.T, c *redistest.Cluster) {
+	lines, key := openAt(t, c.URL(), nil).Budgets(), apart(partitions)[2]
+	giveTables(t, lines, 10, key)
+	mustTake(t, lines, spend(key, 3))
+	slot := slotOf(tags[budget.ShardOf(key)])
+	from, to := c.Nodes[slot*3/clusterSlots], c.Nodes[(slot*3/clusterSlots+1)%3]
+	if err := c.Move(slot, from, to); err != nil {
+		t.Fatal(err)
+	}
+	if v := mustTake(t, lines, spend(key, 4))[0]; !v.Fits || v.Room != 3 || v.Used != 5007 {
+		t.Errorf("have %+v", v)
+	}
+	if err := c.Move(slot, to, from); err != nil {
+		t.Fatal(err)
+	}
+	if net := book(t, lines); net[key] != 7 {
+		t.Errorf("booked %v", net)
+	}
+}
+
+func testANodeAwayLeavesOtherLines(t *testing.T, c *redistest.Cluster) {
+	lines := openAt(t, c.URL(), func(cfg *Config) { cfg.Timeout, cfg.DialTimeout = 500*time.Millisecond, 500*time.Millisecond }).Budgets()
+	giveTables(t, lines, 10)
+	var away budget.Set
+	for shard := range budget.All.Each() {
+		if slotOf(tags[shard])*3/clusterSlots == 0 {
+			away |= budget.Only(shard)
+		}
+	}
+	if _, err := c.Nodes[0].Do("CLIENT", "PAUSE", "60000", "WRITE"); err != nil {
+		t.Fatal(err)
+	}
+	defer c.Nodes[0].Do("CLIENT", "UNPAUSE") //nolint:errcheck // later tests would fail
+	eventually(t, "the other lines are sealed", func() bool {
+		batches, reached, err := lines.Seal(t.Context(), budget.All, budget.All, 5)
+		if !errors.Is(err, enforce.ErrStoreDown) || reached&away != 0 {
+			t.Fatalf("reached %b, %v", reached, err)
+		}
+		var sealed budget.Set
+		for _, b := range batches {
+			sealed |= budget.Only(b.Shard)
+		}
+		return reached == ^away && sealed == reached
+	})
+}

@@ -1,0 +1,289 @@
+package redisbucket
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/alicebob/miniredis/v2"
+	"github.com/redis/go-redis/v9"
+	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+// TestLinesEqualReference runs random histories through Redis and through budget.Lines: every answer must be the same.
+func TestLinesEqualReference(t *testing.T) {
+	t.Run("one server", func(t *testing.T) {
+		r := redistest.Run(t)
+		lineHistories(t, Config{URL: r.URL(), Access: restricted(t, r)}, 40)
+	})
+	t.Run("embedded", func(t *testing.T) {
+		lineHistories(t, Config{URL: "redis://" + miniredis.RunT(t).Addr(), ServerID: "embedded"}, 4)
+	})
+}
+
+func testLinesEqualReferenceInACluster(t *testing.T, c *redistest.Cluster) {
+	lineHistories(t, Config{URL: c.URL(), Access: restricted(t, c.Nodes...)}, 10)
+}
+
+// restricted creates a user with the least rights.
+func restricted(t *testing.T, servers ...*redistest.Server) Access {
+	t.Helper()
+	for _, r := range servers {
+		if _, err := r.Do(strings.Fields(strings.Replace(ACL("lines", "t", len(servers) > 1), ">PASSWORD", ">pw", 1))...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return Access{Username: "lines", Password: "pw"}
+}
+
+// withClockInState gives the scripts of lines a clock that the test sets, in the state.
+func withClockInState(source string) string {
+	if !strings.Contains(source, "readLine") {
+		return source
+	}
+	return strings.Replace(source, "redis.call('TIME')", "redis.call('HMGET', KEYS[1], 's', 'us')", 1)
+}
+
+// lineTwins is a real store and the reference, given the same steps.
+type lineTwins struct {
+	t      *rapid.T
+	real   *budgetStore
+	ref    budget.Lines
+	now    quota.Micros
+	ids    uint64
+	sealed []budget.Batch  // all that were ever sealed
+	past   []budget.Answer // all that were ever applied
+}
+
+// twinKeys are in two lines. The last one has 16 places.
+var twinKeys = []quota.Key{"a#day", "a#month", "b{1}#day", "a#" + quota.Key(strings.Repeat("y", 1000))}
+
+var twinLines = budget.Only(budget.ShardOf(twinKeys[0])) | budget.Only(budget.ShardOf(twinKeys[2]))
+
+const twinsBegin = 1 << 50
+
+func lineHistories(t *testing.T, cfg Config, steps int) {
+	cfg.Prefix, cfg.Timeout, cfg.DialTimeout, cfg.Budget = newPrefix(), patient, patient, patient
+	s, err := open(cfg, withClockInState)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	rapid.Check(t, func(t *rapid.T) {
+		w := &lineTwins{t: t, real: s.budgets, now: twinsBegin, ids: math.MaxUint64}
+		w.forget()
+		w.tick(0)
+		if rapid.IntRange(0, 9).Draw(t, "has tables") > 0 {
+			w.seal(twinLines, 0)
+			w.apply([]budget.Answer{w.answer(w.sealed[0], true), w.answer(w.sealed[1], true)})
+		}
+		for range steps {
+			w.step()
+		}
+		w.seal(twinLines, twinLines)
+	})
+}
+
+// forget gives the lines new names, so that they are empty.
+func (w *lineTwins) forget() {
+	for shard := range twinLines.Each() {
+		l := &w.real.lines[shard]
+		*l = newLineKeys(l.state.(string), l.state.(string)+newPrefix())
+	}
+}
+
+func (w *lineTwins) tick(by quota.Micros) {
+	w.now += by
+	var p processor = w.real.s.client.Load()
+	if c := w.real.s.cluster; c != nil {
+		p = c.client
+	}
+	for shard := range twinLines.Each() {
+		words := []any{"hset", w.real.lines[shard].state, "s", int64(w.now / quota.Second), "us", int64(w.now % quota.Second)}
+		w.must(p.Process(context.Background(), redis.NewCmd(context.Background(), words...)))
+	}
+}
+
+func (w *lineTwins) must(err error) {
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *lineTwins) same(what string, want, have any) {
+	if !reflect.DeepEqual(want, have) {
+		w.t.Fatalf("%s:\nwant %.2000s\nhave %.2000s", what, fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", have))
+	}
+}
+
+func (w *lineTwins) id() uint64 { w.ids--; return w.ids }
+
+func pick[T any](w *lineTwins, label string, of ...T) T {
+	return rapid.SampledFrom(of).Draw(w.t, label)
+}
+
+func (w *lineTwins) amount(label string) quota.Tokens {
+	return pick[quota.Tokens](w, label, 3, 1, 2, 7, 10, 25, 0, 1_000_003, quota.MaxTokens-2, quota.MaxTokens)
+}
+
+func (w *lineTwins) step() {
+	switch pick(w, "step", "take", "take", "take", "together", "round", "round", "tick", "seal", "again", "add", "crowd") {
+	case "take":
+		w.take(w.request())
+	case "together":
+		w.together()
+	case "tick":
+		// The clock goes back only before anything has ended. What has ended may or may not be forgotten.
+		if by := pick(w, "by", minute, 1, 10*minute-1, 10*minute, hour, -minute); by > 0 || w.now == twinsBegin {
+			w.tick(by)
+		}
+	case "seal":
+		w.seal(w.lines("lines"), w.lines("force"))
+	case "round":
+		var answers []budget.Answer
+		for _, b := range w.seal(twinLines, w.lines("force")) {
+			answers = append(answers, w.answer(b, rapid.IntRange(0, 5).Draw(w.t, "break") == 5))
+		}
+		if rapid.Bool().Draw(w.t, "a take meanwhile") {
+			w.take(w.request())
+		}
+		w.apply(answers)
+	case "again":
+		if len(w.past) > 0 {
+			w.apply([]budget.Answer{pick(w, "repeated", w.past...), w.answer(pick(w, "perhaps stale", w.sealed...), false)})
+		}
+	case "add":
+		k := pick(w, "key", twinKeys...)
+		net := w.amount("net") * pick[quota.Tokens](w, "sign", 1, -1)
+		w.add(budget.Batch{Shard: budget.ShardOf(k), ID: pick[uint64](w, "id", 1, 2, math.MaxUint64), Entries: []budget.Entry{{Key: k, Net: net, Chosen: w.amount("chosen")}}})
+	case "crowd":
+		if places := pick(w, "places", 0, 0, 0, 0, 0, budget.MaxOpen-2, budget.MaxOpen); places > 0 {
+			k := "a#" + quota.Key(strings.Repeat("x", 64*places-2))
+			w.add(budget.Batch{Shard: budget.ShardOf(k), ID: w.id(), Entries: []budget.Entry{{Key: k, Net: 1}}})
+		}
+	}
+}
+
+func (w *lineTwins) lines(label string) budget.Set {
+	return pick(w, label, twinLines, 0, twinLines&(twinLines-1))
+}
+
+func (w *lineTwins) request() []budget.Ask {
+	asks := make([]budget.Ask, pick(w, "asks", 1, 1, 2, 3))
+	for i := range asks {
+		a := budget.Ask{
+			Key: pick(w, "key", twinKeys...), Class: pick(w, "class", "free", "paid", "none"), Cost: w.amount("cost"),
+			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
+		}
+		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund") {
+		case "check":
+			a.Need = max(1, a.Cost)
+		case "debt":
+			a.Need = 1
+		case "late":
+			a.Most = w.amount("most")
+		case "refund":
+			a.Cost = -a.Cost
+		}
+		asks[i] = a
+	}
+	if w.real.s.cluster != nil { // a refund across partitions leaves an empty entry, which the reference does not have
+		shard := budget.ShardOf(asks[0].Key)
+		asks = slices.DeleteFunc(asks, func(a budget.Ask) bool { return budget.ShardOf(a.Key) != shard })
+	}
+	return asks
+}
+
+func (w *lineTwins) take(asks []budget.Ask) {
+	have, err := w.real.Take(context.Background(), asks)
+	w.must(err)
+	w.same("take", w.ref.Take(w.now, asks), have)
+}
+
+// together serves requests in one flush, each of them several times in a row.
+func (w *lineTwins) together() {
+	l := new(budgetLane)
+	for range rapid.IntRange(1, 3).Draw(w.t, "runs") {
+		asks := w.request()
+		if shard := budget.ShardOf(asks[0].Key); len(l.taken) == 0 {
+			l.partition = shard
+		} else if w.real.s.cluster != nil && shard != l.partition {
+			continue
+		}
+		for range rapid.IntRange(1, 12).Draw(w.t, "times") {
+			waiter := newWaiter().(*waiter)
+			waiter.budgets.asks, l.taken = asks, append(l.taken, waiter)
+		}
+	}
+	// The requests are concurrent, so a call may serve them in any order.
+	var order []*waiter
+	var want [][]budget.Verdict
+	for _, c := range l.divide() {
+		for _, r := range c.runs {
+			for _, waiter := range r.waiters {
+				order, want = append(order, waiter), append(want, w.ref.Take(w.now, waiter.budgets.asks))
+			}
+		}
+	}
+	w.real.flush(l)
+	w.same("requests", len(l.taken), len(order))
+	for i, waiter := range order {
+		w.must(waiter.err)
+		w.same(fmt.Sprint("request ", i), want[i], waiter.verdicts)
+	}
+}
+
+func (w *lineTwins) seal(lines, force budget.Set) []budget.Batch {
+	id := w.id()
+	have, reached, err := w.real.Seal(context.Background(), lines, force, id)
+	w.must(err)
+	w.same("reached", lines, reached)
+	w.same("seal", w.ref.Seal(lines, force, id), have)
+	w.sealed = append(w.sealed, have...)
+	return have
+}
+
+func (w *lineTwins) answer(b budget.Batch, breaks bool) budget.Answer {
+	a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
+	if breaks {
+		a.Last = pick(w, "last", w.id(), 7)
+	}
+	for _, class := range []string{"free", "paid"} {
+		if breaks || rapid.Bool().Draw(w.t, "has a default") {
+			a.Table.Defaults = append(a.Table.Defaults, budget.Allowance{Name: class, Tokens: cmp.Or(w.amount("default"), budget.None)})
+		}
+	}
+	for _, k := range twinKeys {
+		if budget.ShardOf(k) != b.Shard {
+			continue
+		}
+		if tokens := pick(w, "exception", -2, -2, budget.None, w.amount("tokens")); tokens >= budget.None {
+			a.Table.Exceptions = append(a.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: tokens})
+		}
+		if lasts := pick(w, "hint lasts", -1, 10*minute, 31*day+1, 0); lasts >= 0 {
+			a.Hints = append(a.Hints, budget.Hint{Key: k, Used: w.amount("used"), Lasts: lasts, Next: pick(w, "next", 0, minute, lasts)})
+		}
+	}
+	return a
+}
+
+func (w *lineTwins) apply(answers []budget.Answer) {
+	w.must(w.real.Apply(context.Background(), answers))
+	w.ref.Apply(w.now, answers)
+	w.past = append(w.past, answers...)
+}
+
+func (w *lineTwins) add(b budget.Batch) {
+	have, err := w.real.Add(context.Background(), b)
+	w.must(err)
+	w.same("add", w.ref.Add(w.now, b), have)
+}

@@ -1,0 +1,221 @@
+package redisbucket
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// pageEntries is how many entries one call lists, so that a long batch does not block the server. It is CHUNK in the scripts.
+const pageEntries = 2000
+
+// Seal implements budget.Store.
+func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint64) (batches []budget.Batch, reached budget.Set, err error) {
+	var sets [][]int
+	listed := pageEntries
+	if b.s.cluster != nil {
+		listed /= 8 // a node has many lines
+		for shard := range lines.Each() {
+			sets = append(sets, []int{shard})
+		}
+	} else if lines != 0 {
+		sets = append(sets, slices.Collect(lines.Each()))
+	}
+	calls := make([]lineCall, len(sets))
+	for i, shards := range sets {
+		calls[i] = b.sealCall(shards, force, id, listed)
+	}
+	err = b.send(ctx, b.s.scripts.budgetSeal, brief, calls)
+	for i, c := range calls {
+		if c.err != nil {
+			continue
+		}
+		for _, shard := range sets[i] {
+			reached |= budget.Only(shard)
+		}
+		for _, reply := range c.reply {
+			l, ok := b.readSealed(sets[i], reply)
+			if !ok {
+				return nil, 0, misfit("budget_seal")
+			}
+			switch sealed, failed := l.complete(ctx); {
+			case failed != nil:
+				reached, err = reached&^budget.Only(l.Shard), cmp.Or(err, failed)
+			case sealed:
+				batches = append(batches, l.Batch)
+			}
+		}
+	}
+	return batches, reached, err
+}
+
+func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64, listed int) lineCall {
+	more, forced := make([]any, 0, 4*len(shards)), make([]byte, len(shards))
+	for i, shard := range shards {
+		if forced[i] = '0'; force.Has(shard) {
+			forced[i] = '1'
+		}
+		if i > 0 {
+			more = append(more, b.lines[shard].own[:]...)
+		}
+	}
+	return b.newCall(b.s.scripts.budgetSeal, shards[0], more, []any{id, forced, listed})
+}
+
+func misfit(op string) error {
+	return fmt.Errorf("%s in regional store: the reply does not fit: %w", op, enforce.ErrStoreDown)
+}
+
+// listing is a sealed batch while its entries are read.
+type listing struct {
+	budget.Batch
+	store       *budgetStore
+	read, count int
+	seen        map[quota.Key]bool // a key is numbered again when its entry could not be read
+}
+
+// readSealed reads one batch in the reply of budget_seal.lua.
+func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) {
+	words, _ := reply.([]any)
+	if len(words) != 8 {
+		return nil, false
+	}
+	line, _ := words[0].(int64)
+	if line < 1 || int(line) > len(shards) {
+		return nil, false
+	}
+	id := func(word any) uint64 {
+		text, _ := word.(string)
+		n, _ := strconv.ParseUint(text, 10, 64) // the script has checked it
+		return n
+	}
+	count, _ := words[5].(int64)
+	l = &listing{store: b, count: int(count), seen: map[quota.Key]bool{}}
+	l.Shard, l.ID, l.Prev = shards[line-1], id(words[1]), id(words[2])
+	l.First = l.Prev != 0 && l.Prev == id(words[3])
+	if words[4] == int64(1) {
+		b.noteLostLine(l.Shard)
+	}
+	l.add(words[6], words[7])
+	return l, true
+}
+
+// add adds a page of keys and their entries.
+func (l *listing) add(keysReply, entriesReply any) {
+	keys, _ := keysReply.([]any)
+	entries, _ := entriesReply.([]any)
+	before := len(l.Entries)
+	for i := range min(len(keys), len(entries)) {
+		name, _ := keys[i].(string)
+		text, _ := entries[i].(string)
+		switch e, ok := parseEntry(quota.Key(name), text); {
+		case !ok || budget.ShardOf(e.Key) != l.Shard:
+			l.store.noteLostEntry(e.Key, l.Shard)
+		case !l.seen[e.Key]:
+			l.seen[e.Key], l.Entries = true, append(l.Entries, e)
+		}
+	}
+	if l.read += len(keys); len(keys) == pageEntries && len(l.Entries) == before {
+		l.count = l.read // the count is wrong, and could be of any size
+	}
+}
+
+// parseEntry reads "net load chosen at".
+func parseEntry(key quota.Key, text string) (e budget.Entry, ok bool) {
+	net, rest, _ := strings.Cut(text, " ")
+	_, rest, _ = strings.Cut(rest, " ")
+	chosen, _, whole := strings.Cut(rest, " ")
+	n, netErr := strconv.ParseInt(net, 10, 54)
+	c, chosenErr := strconv.ParseUint(chosen, 10, 53)
+	e = budget.Entry{Key: key, Net: quota.Tokens(n), Chosen: quota.Tokens(c)}
+	return e, whole && netErr == nil && chosenErr == nil && e.Net >= -quota.MaxTokens
+}
+
+// complete reads the remaining entries. sealed is false if another agent has had the batch answered meanwhile.
+func (l *listing) complete(ctx context.Context) (sealed bool, err error) {
+	sc := l.store.s.scripts.budgetPage
+	for l.read < l.count {
+		calls := []lineCall{l.store.newCall(sc, l.Shard, nil, []any{l.ID, l.read + 1, min(l.count, l.read+pageEntries)})}
+		if err := l.store.send(ctx, sc, brief, calls); err != nil || len(calls[0].reply) != 2 {
+			return false, err
+		}
+		l.add(calls[0].reply[0], calls[0].reply[1])
+	}
+	return true, nil
+}
+
+// Apply implements budget.Store.
+func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error {
+	calls := make([]lineCall, len(answers))
+	for i := range answers {
+		calls[i] = b.applyCall(&answers[i])
+	}
+	err := b.send(ctx, b.s.scripts.budgetApply, lengthy, calls)
+	for _, c := range calls {
+		if len(c.reply) == 1 && c.reply[0] == int64(1) {
+			b.noteLostLine(c.shard)
+		}
+	}
+	return err
+}
+
+// hintMargin keeps a hint a little longer than it lasts, because lifetimes are coarser than the scripts' clock.
+const hintMargin = quota.Second
+
+func (b *budgetStore) applyCall(a *budget.Answer) lineCall {
+	var defaults, exceptions, ending, hintKeys, hints []any
+	for _, d := range a.Table.Defaults {
+		defaults = append(defaults, defaultField(d.Name), exact(d.Tokens)) // None is 0: no script may delete a field
+	}
+	for _, e := range a.Table.Exceptions {
+		if e.Tokens == budget.None {
+			ending = append(ending, e.Name)
+		} else {
+			exceptions = append(exceptions, exact(e.Tokens), e.Name)
+		}
+	}
+	for _, h := range a.Hints {
+		var life int64
+		if h.Lasts > 0 {
+			life = (exact(h.Lasts) + int64(hintMargin)) / 1000
+		}
+		hintKeys = append(hintKeys, b.lines[a.Shard].hint(h.Key))
+		hints = append(hints, fmt.Sprint(exact(h.Used), exact(h.Lasts), exact(h.Next)), life)
+	}
+	head := []any{a.To, a.Last, len(defaults) / 2, len(exceptions) / 2, len(ending)}
+	return b.newCall(b.s.scripts.budgetApply, a.Shard, hintKeys, slices.Concat(head, defaults, exceptions, ending, hints))
+}
+
+// exact brings an amount or a span into the range that scripts compute with.
+func exact[N ~int64](n N) int64 { return max(0, min(int64(n), int64(quota.MaxTokens))) }
+
+// signed is exact for a cost, which is below 0 for a refund.
+func signed(cost quota.Tokens) int64 { return int64(max(-quota.MaxTokens, min(cost, quota.MaxTokens))) }
+
+// Add implements budget.Store.
+func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
+	argv := make([]any, 0, 3*len(batch.Entries))
+	for _, e := range batch.Entries {
+		argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen))
+	}
+	sc, mark := b.s.scripts.budgetAdd, b.lines[batch.Shard].head+":added:"+strconv.FormatUint(batch.ID, 10)
+	calls := []lineCall{b.newCall(sc, batch.Shard, []any{mark}, argv)}
+	if err := b.send(ctx, sc, lengthy, calls); err != nil {
+		return false, err
+	}
+	reply := calls[0].reply
+	if len(reply) != 2 {
+		return false, misfit(sc.name)
+	}
+	if reply[1] == int64(1) {
+		b.noteLostLine(batch.Shard)
+	}
+	return reply[0] == int64(1), nil
+}

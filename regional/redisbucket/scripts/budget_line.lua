@@ -1,0 +1,98 @@
+-- A line of budgets, for the scripts that follow. budget.Lines is the reference, and doc.go has the
+-- layout. A line is four keys in a row in KEYS: its head, two hashes of entries, and its exceptions.
+local min, max, match = math.min, math.max, string.match
+local ENTRY = INTEGER .. ' ' .. INTEGER .. ' %s ' .. INTEGER -- net load chosen at
+local CHUNK = 2000 -- so many values are unpacked at once; Lua refuses 8000
+
+-- a + b within the range of amounts.
+local function add(a, b)
+  local sum = a + b
+  return sum > MAX and MAX or sum < -MAX and -MAX or sum
+end
+
+local function delete(key) call('PEXPIRE', key, '0') end
+
+-- Runs a command with list[from..to] as its last arguments, and returns the sum of its replies.
+local function chunked(command, key, list, from, to)
+  local sum = 0
+  for i = from, to, CHUNK do sum = sum + call(command, key, unpack(list, i, min(i + CHUNK - 1, to))) end
+  return sum
+end
+
+-- The number in a field, 0 if there is no such field.
+local function amount(text)
+  if not text then return 0 end
+  local n = tonumber(text)
+  if not (n and n >= 0 and n <= MAX and n % 1 == 0) then error('UNREADABLE') end
+  return n
+end
+
+-- The id of a batch in a field, as text, because it has 64 bits. '0' is none.
+local function id(text)
+  if text and not (match(text, '^%d+$') and (#text < 20 or #text == 20 and text <= '18446744073709551615')) then error('UNREADABLE') end
+  return text or '0'
+end
+
+-- The keys of the open and the sealed entries of the line at KEYS[k].
+local function turned(k, turn)
+  if turn == '1' then return KEYS[k + 2], KEYS[k + 1] end
+  if turn and turn ~= '0' then error('UNREADABLE') end
+  return KEYS[k + 1], KEYS[k + 2]
+end
+
+-- Returns read(k, ...), which must write nothing. If that cannot read the line at KEYS[k], the line
+-- is deleted, and has lost set: it begins anew, as in an empty Redis.
+local function readLine(read, k, ...)
+  local ok, line = pcall(read, k, ...)
+  if ok then return line end
+  local why = type(line) == 'table' and line.err or tostring(line)
+  if not match(why, 'UNREADABLE') and not match(why, 'WRONGTYPE') then error(line) end
+  for i = k, k + 3 do delete(KEYS[i]) end
+  line = read(k, ...)
+  line.lost = true
+  return line
+end
+
+-- The net, the load and the time of an entry. Without a readable one, the time is nil.
+local function readEntry(text)
+  if not text then return 0, 0 end
+  local net, load, at = match(text, '^(%-?%d+) (%d+) %d+ (%d+)$')
+  if not net then return 0, 0 end
+  net, load, at = net + 0, load + 0, at + 0
+  if net < -MAX or net > MAX or load > MAX or at > MAX then return 0, 0 end
+  return net, load, at
+end
+
+-- R5.
+local function loadAt(load, at, now, expires)
+  if load > 0 and expires > 0 and now - at >= expires then return 0 end
+  return load
+end
+
+-- R2, on an open entry in memory. It returns by how much the load has changed. line.changed gets the
+-- entries for writeOpen, and a new entry gets its number.
+local function charge(line, entry, cost, chosen, now, expires)
+  if not entry.chosen then line.changed[#line.changed + 1] = entry end
+  if not entry.at then
+    line.count, line.places = line.count + 1, line.places + floor((#entry.key + 63) / 64)
+    entry.number = line.count
+  end
+  local was = loadAt(entry.load, entry.at, now, expires)
+  entry.net, entry.load, entry.chosen, entry.at = add(entry.net, cost), max(0, add(was, cost)), chosen, now
+  return entry.load - was
+end
+
+-- Writes what charge has changed.
+local function writeOpen(line)
+  local words, n, grown = {}, 0, false
+  for _, entry in ipairs(line.changed) do
+    words[n + 1], words[n + 2], n = entry.key, format(ENTRY, entry.net, entry.load, entry.chosen, entry.at), n + 2
+    if entry.number then
+      words[n + 1], words[n + 2], n, grown = '#' .. int(entry.number), entry.key, n + 2, true
+    end
+  end
+  if grown then
+    words[n + 1], words[n + 2], words[n + 3], words[n + 4], n = '#count', int(line.count), '#places', int(line.places), n + 4
+  end
+  chunked('HSET', line.open, words, 1, n)
+end

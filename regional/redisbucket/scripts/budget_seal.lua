@@ -1,0 +1,32 @@
+-- Returns the sealed batches of some lines, and seals the lines that need one (R3).
+-- KEYS: state, then the four keys of each line.
+-- ARGV: the id of new batches; for each line a character, 1 if it is sealed even without entries; how
+--   many entries the reply may have, at most CHUNK. budget_page.lua reads the others.
+-- Reply: for each batch {the number of its line, id, last, broke, 1 if the line was lost, the number
+--   of its entries, the keys of the first ones, these entries}.
+local new, forced, left = ARGV[1], ARGV[2], ARGV[3] + 0
+
+local function read(k)
+  local turn, batch, last, broke = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'last', 'broke'))
+  local open, sealed = turned(k, turn)
+  batch = id(batch)
+  local count = amount(call('HGET', batch == '0' and open or sealed, '#count'))
+  return { turn = turn, batch = batch, last = id(last), broke = id(broke), open = open, sealed = sealed, count = count }
+end
+
+local reply = {}
+for i = 1, #forced do
+  local k = 4 * i - 2
+  local line = readLine(read, k)
+  if line.batch == '0' and (line.count > 0 or line.last == '0' or string.sub(forced, i, i) == '1') then
+    delete(line.sealed) -- it is empty, unless the head was lost
+    call('HSET', KEYS[k], 'sealed', new, 'turn', line.turn == '1' and '0' or '1')
+    line.batch, line.sealed = new, line.open
+  end
+  if line.batch ~= '0' then
+    local listed = min(line.count, left)
+    left = left - listed
+    reply[#reply + 1] = { i, line.batch, line.last, line.broke, line.lost and 1 or 0, line.count, list(line.sealed, 1, listed) }
+  end
+end
+return reply
