@@ -24,6 +24,10 @@ regions:
   us: 1
   eu: 1
 
+# The version of a new cluster is the newest. Agents of release 0.1.0 need 1; later use
+# `quoratectl cluster upgrade`.
+# cluster_version: 1
+
 # Rule documents, watched: the leader applies its own when they change. Without it use `quoratectl rules apply`.
 # A mistake in them changes nothing and is in the log with file, line and column; a
 # new cluster, which has no other rules, is not ready (/readyz) until it is mended.

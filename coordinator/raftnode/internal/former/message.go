@@ -45,9 +45,9 @@ func (m message) list(field protowire.Number) (all []message) {
 }
 
 // oneOf returns the field of a message that has only one, and the message in it.
-func (m message) oneOf() (protowire.Number, message) {
+func (m message) oneOf() (int, message) {
 	for field, all := range m.bytes {
-		return field, parse(all[0], m.err)
+		return int(field), parse(all[0], m.err)
 	}
 	return 0, message{err: m.err}
 }

@@ -157,7 +157,7 @@ func (s *state) addRegion(name string, weight uint64) {
 }
 
 // changeRegion applies an operation of a registered region.
-func (s *state) changeRegion(kind protowire.Number, m message) {
+func (s *state) changeRegion(kind int, m message) {
 	name, number := m.text(1), m.numbers[2]
 	r := s.regions[name]
 	switch {
