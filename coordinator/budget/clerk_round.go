@@ -121,10 +121,8 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		open |= Only(b.Shard)
 	}
 	pause := leastPause
-	if resp == nil {
-		if resp = new(Response); !r.Empty() {
-			pause = retryAfter
-		}
+	if resp = cmp.Or(resp, new(Response)); !r.Empty() && len(resp.Answers)+len(resp.Tables) == 0 {
+		pause = retryAfter
 	}
 	if len(resp.Answers) > 0 {
 		err = c.cfg.Store.Apply(ctx, resp.Answers)

@@ -112,9 +112,9 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 // Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix time.
 func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
 	p.clock.witness(now, region, req.Wall)
-	post := p.clock.posting(now, wall, b)
+	post, doubtful := p.clock.posting(now, wall, b)
 	r := b.region(region)
-	if r == nil || len(req.Batches) == 0 {
+	if r == nil || len(req.Batches) == 0 || doubtful {
 		return post
 	}
 	pr := p.hear(now, r)
@@ -222,6 +222,11 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 		}
 	}
 	for _, e := range batch.Entries {
+		if one := min(e.Net, quota.Token); one > 0 && len(p.claims[e.Key]) == 0 && from.pages[batch.Shard].exceptions.get(string(e.Key), present) == 0 {
+			if a := b.account(e.Key); a != nil && b.left(a) >= one { // the next request will probably come there, too
+				p.addClaim(e.Key, claim{from.name, one, 0, now + claimFor})
+			}
+		}
 		p.review(now, b, e.Key)
 	}
 }

@@ -33,25 +33,27 @@ func (c *clock) witness(now quota.Micros, region string, wall quota.Micros) {
 	}
 }
 
-// confirmed returns the latest time that the leader may name.
-func (c *clock) confirmed(now quota.Micros, b *Books) quota.Micros {
+// confirmed returns the latest time that the leader may name, and whether enough regions were heard to be sure of it.
+func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure bool) {
 	if b.now > 0 && c.offset == 0 {
 		c.offset = b.now - now
 	}
 	maps.DeleteFunc(c.witnesses, func(region string, _ quota.Micros) bool { return b.region(region) == nil })
 	offsets := slices.Sorted(maps.Values(c.witnesses))
-	if n := len(offsets); n > 0 && (2*n > len(b.regions) || now >= witnessFor || b.now == 0) {
-		return now + max(c.offset, offsets[(n-1)/2]+clockSlack)
+	if n := len(offsets); n > 0 && (2*n >= len(b.regions) || now >= witnessFor || b.now == 0) {
+		return now + max(c.offset, offsets[n/2]+clockSlack), true // the leader breaks a tie
 	}
 	if c.offset == 0 {
-		return 0
+		return 0, false
 	}
-	return now + c.offset
+	return now + c.offset, false
 }
 
-// posting returns a posting with the time, and with the windows that begin.
-func (c *clock) posting(now, wall quota.Micros, b *Books) Posting {
-	post := Posting{Now: min(wall, c.confirmed(now, b))}
+// posting returns a posting with the time, and with the windows that begin. doubtful says that a jump waits for more regions. Nothing
+// must be booked meanwhile: it would count in a window that is about to close.
+func (c *clock) posting(now, wall quota.Micros, b *Books) (post Posting, doubtful bool) {
+	latest, sure := c.confirmed(now, b)
+	post.Now = min(wall, latest)
 	if post.Now > 0 {
 		c.offset = post.Now - now
 	}
@@ -63,5 +65,5 @@ func (c *clock) posting(now, wall quota.Micros, b *Books) Posting {
 			}
 		}
 	}
-	return post
+	return post, !sure && wall-latest > clockSlack
 }

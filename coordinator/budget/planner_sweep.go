@@ -46,7 +46,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 		p.sweep(now, b, s.next)
 		s.next = (s.next + 1) % Shards
 	}
-	post = p.clock.posting(now, wall, b)
+	post, _ = p.clock.posting(now, wall, b)
 	post.Forgive, post.Close = s.forget, slices.Concat(s.close, s.forget)
 	s.forgotten += len(s.forget)
 	s.forget, s.close = nil, nil

@@ -34,6 +34,9 @@ const (
 	idleAfter = 60 * quota.Second
 )
 
+// whole rounds down to whole tokens.
+func whole(n quota.Tokens) quota.Tokens { return n - n%quota.Token }
+
 // shareOf returns a region's share of a limit with the number burst.
 func shareOf(l *rules.Limit, burst quota.Tokens, region string, all quota.Shares) quota.Tokens {
 	limit := l.Limit
@@ -149,7 +152,7 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 	for shares > max(0, left) {
 		shares = 0
 		for i := range all {
-			all[i].due = all[i].due / (2 * quota.Token) * quota.Token
+			all[i].due = whole(all[i].due / 2)
 			shares += all[i].due
 		}
 	}
@@ -192,9 +195,9 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 	case used == 0 && busy <= 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
 		return None
 	case busy > 2*max(me.has, me.due) || me.claim.least > 0:
-		wish = max(wish, min(busy, max(free/2, me.claim.total)))
-	case wish > left/2+me.due: // others should not have to ask for it
-		wish = left / 4
+		wish = max(wish, min(busy, max(whole(free/2), e.Net, me.claim.total)))
+	case wish > max(left/2+me.due, quota.Token): // others should not have to ask for it
+		wish = max(whole(left/4), quota.Token)
 	}
 	wish = max(0, min(wish, free), min(me.due, floor), me.claim.least)
 	if wish == max(0, page.defaults.get(a.limit.Class(), present)) && p.peer(r).lines[ShardOf(k)].settled == b.cfg.Version {

@@ -1,0 +1,164 @@
+package budget
+
+import (
+	"fmt"
+	"runtime"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A customer spends 90 % of a budget at an even pace, in regions that are 150 ms from the leader. Only a customer who moves has to wait, and
+// only if fewer requests are left than there are regions.
+func TestASteadyCustomerIsNotDenied(t *testing.T) {
+	for _, algorithm := range []string{"fixed_window", "sliding_window_log", "token_bucket"} {
+		for _, requests := range []int{10, 60} {
+			for _, stays := range []int{1, 7, 1000} { // requests before the customer moves on
+				w := newWorld(t, 1, limit(requests, "day", "algorithm: "+algorithm), "ap", "eu", "us")
+				w.oneWay = 75 * millisecond
+				w.pass(2 * quota.Second)
+				n := requests * 9 / 10
+				for i := range n + n/4 {
+					if o, waited := w.sites[i/stays%3].await(w.ask(1, user("ann")), 500*millisecond); !o.Fits || waited > 0 && (requests > 30 || stays > n && i < n) {
+						t.Errorf("%s of %d, %d in a row: request %d waits %v: %+v", algorithm, requests, stays, i+1, waited.Duration(), o)
+						break
+					}
+					w.pass(700 * millisecond)
+					w.skip(day / quota.Micros(n))
+				}
+			}
+		}
+	}
+}
+
+// 500 requests a second use up 90 % of a budget in half a minute.
+func TestAFastCustomerIsNotDenied(t *testing.T) {
+	for _, algorithm := range []string{"fixed_window", "token_bucket"} {
+		w := newWorld(t, 1, limit(15_000, "month", "algorithm: "+algorithm), "ap", "eu", "us")
+		w.oneWay = 75 * millisecond
+		w.pass(2 * quota.Second)
+		for i := range 13_500 / 5 {
+			if o, waited := w.sites[i/400%3].await(w.ask(5, user("ann")), 500*millisecond); !o.Fits {
+				t.Fatalf("%s: request %d is denied after %v: %+v", algorithm, i+1, waited.Duration(), o)
+			}
+			w.pass(10 * millisecond)
+		}
+	}
+}
+
+func TestMostCustomersNeedNoException(t *testing.T) {
+	w := newWorld(t, 1, limit(10_000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
+	w.pass(quota.Second)
+	for i := range 3000 {
+		w.sites[i%3].take(w.ask(1+i%20, user(fmt.Sprint(i%1000))))
+		w.pass(step * quota.Micros(i%2))
+	}
+	w.pass(2 * quota.Second)
+	for _, l := range w.books.Snapshot().Lines {
+		if len(l.Now.Exceptions) > 0 {
+			t.Fatalf("line %d of %s has exceptions: %v", l.Shard, l.Region, l.Now.Exceptions)
+		}
+	}
+	if w.skip(31 * day); w.books.Len() != 1000 {
+		t.Errorf("have %d accounts, want 1000", w.books.Len())
+	}
+	if w.pass(2 * quota.Second); w.books.Len() != 0 {
+		t.Errorf("%d accounts outlive their window", w.books.Len())
+	}
+}
+
+// inShard returns n users whose keys are in the shard of another one.
+func inShard(w *world, of string, n int) (all []string) {
+	shard := ShardOf(w.ask(0, user(of)).Key)
+	for i := 0; len(all) < n; i++ {
+		if name := fmt.Sprint(i); ShardOf(quota.Key("shop|user="+name)) == shard {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
+	w := newWorld(t, 1, limit(10_000, "month", "algorithm: fixed_window"), "us")
+	w.pass(quota.Second)
+	us, ann := w.sites[0], w.ask(2, user("ann"))
+	us.take(ann)
+	w.pass(quota.Second)
+	flood := inShard(w, "ann", 2*MaxOpen)
+
+	us.cut = true
+	w.pass(quota.Second)
+	for i, name := range flood[:MaxOpen+1] {
+		if o := us.take(w.ask(1, user(name))); o.Fits != (i < MaxOpen) || o.Crowded == o.Fits {
+			t.Fatalf("key %d of a region that is cut off: %+v", i+1, o)
+		}
+	}
+	if o := us.take(ann); !o.Fits {
+		t.Errorf("a known customer finds no place: %+v", o)
+	}
+
+	us.cut = false
+	w.pass(quota.Second)
+	for _, name := range flood[MaxOpen:] {
+		us.take(w.ask(1, user(name)))
+	}
+	w.pass(3 * quota.Second)
+	if have := w.books.Len(); have != MaxAccounts/Shards || w.planner.Forgotten() != len(flood)+1-have {
+		t.Errorf("the shard has %d accounts and has forgotten %d, want %d and the rest", have, w.planner.Forgotten(), MaxAccounts/Shards)
+	}
+	if have := w.books.Usage(ann.Key).Used; have != tokens(4) {
+		t.Errorf("ann has used %v, want 4", have)
+	}
+}
+
+func TestADrainedRegionGivesUpAllWhenItsAgentsStop(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "day", "algorithm: fixed_window"), "eu", "us")
+	w.weigh("eu", 0)
+	w.pass(quota.Second)
+	eu := w.site("eu")
+	if eu.spend(10, 1, user("ann")); !w.books.Holds("eu") {
+		t.Fatal("a drained region gets nothing for its requests")
+	}
+	w.pass(quota.Second)
+	eu.clerk.Nudge(All)
+	for i := 0; i < 10 && !eu.clerk.Settled(); i++ {
+		round, _ := eu.clerk.Begin(t.Context(), w.now)
+		round.Leaving = true
+		w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &round.Request))
+		resp := w.planner.Answer(w.now, w.books, "eu", &round.Request)
+		_ = eu.clerk.End(t.Context(), w.now, &round, &resp)
+	}
+	if w.books.Holds("eu") {
+		t.Error("the region holds an allowance after its last round")
+	}
+}
+
+// BenchmarkBooking books batches of 300 keys among a million accounts, with the planner. An operation is one key.
+func BenchmarkBooking(b *testing.B) {
+	const accounts, batch = 1_000_000, 300
+	w := newWorld(b, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
+	w.pass(quota.Second)
+	var before, after runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	for i := range accounts {
+		k := quota.Key(fmt.Sprintf("shop|user=%030d", i))
+		w.books.charge(w.books.open(k), Entry{Key: k, Net: quota.Token})
+	}
+	runtime.GC()
+	runtime.ReadMemStats(&after)
+	var entries [Shards][]Entry
+	for i := range accounts {
+		k := quota.Key(fmt.Sprintf("shop|user=%030d", i))
+		entries[ShardOf(k)] = append(entries[ShardOf(k)], Entry{Key: k, Net: quota.Token})
+	}
+	b.ResetTimer()
+	for i := 0; i < b.N; i += batch {
+		r, shard := w.books.regions[i/batch%3], i/batch%Shards
+		from := w.rand.IntN(len(entries[shard]) - batch)
+		req := &Request{Batches: []Batch{{Shard: shard, ID: uint64(i + 1), Prev: r.pages[shard].last, Entries: entries[shard][from : from+batch]}}}
+		w.post(w.planner.Receive(w.now, began+w.now, w.books, r.name, req))
+		w.planner.Answer(w.now, w.books, r.name, req)
+	}
+	b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/accounts, "B/account")
+}

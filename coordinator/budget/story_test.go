@@ -1,0 +1,142 @@
+package budget
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/transcript"
+)
+
+// TestStories plays testdata/*.txt. A customer is written as the entries of a request: user=ann, or plan=free,user=ann.
+//
+//	regions us eu            the regions; the first command
+//	limit 100 day BLOCK      one limit for each user, with the block `quota`
+//	rules YAML               any descriptors
+//	own ann 50               a temporary limit; without a number it ends
+//	ask us CUSTOMER 5        one request that does not wait; below 0 it is a refund
+//	late us CUSTOMER 5       a cost that is known afterwards
+//	spend us CUSTOMER [N]    requests that wait, until one is denied or N tokens are spent
+//	books CUSTOMER           what is booked, and the allowances
+//	pass 2s, skip 12h        time passes, with rounds or without
+//	cut us, heal us, away us, back us, wipe us, weigh us 2, elect, ahead 48h, forgive CUSTOMER, backup, restore
+func TestStories(t *testing.T) {
+	transcript.Test(t, "testdata/*.txt", func(s *transcript.Story) func(transcript.Command) {
+		p := &play{Story: s}
+		return func(c transcript.Command) {
+			if words := strings.Fields(c.Line); !p.change(words[0], words[1:]) && !p.fault(words[0], words[1:]) {
+				p.request(words[0], words[1:])
+			}
+		}
+	})
+}
+
+type play struct {
+	*transcript.Story
+	w      *world
+	backup Posting
+}
+
+func (p *play) number(word string) int {
+	n, err := strconv.Atoi(word)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return n
+}
+
+func (p *play) duration(word string) quota.Micros {
+	d, err := time.ParseDuration(word)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return quota.MicrosOf(d)
+}
+
+func customer(word string) (all []rules.Entry) {
+	for e := range strings.SplitSeq(word, ",") {
+		key, value, _ := strings.Cut(e, "=")
+		all = append(all, rules.Entry{Key: key, Value: value})
+	}
+	return all
+}
+
+func (p *play) change(verb string, args []string) bool {
+	switch w := p.w; verb {
+	case "regions":
+		p.w = newWorld(p.T, 1, "domain: shop", args...)
+	case "limit":
+		w.edit(limit(p.number(args[0]), args[1], strings.Join(args[2:], " ")))
+	case "rules":
+		w.edit("{domain: shop, descriptors: [" + strings.Join(args, " ") + "]}")
+	case "own":
+		if w.limits = nil; len(args) > 1 {
+			per := w.cfg.Rules.Budgets()[0].Limit.Rate.Per
+			w.limits = []quota.KeyLimit{{Key: quota.Key("shop|user=" + args[0]), Requests: int64(p.number(args[1])), Per: per}}
+		}
+		w.follow()
+	case "weigh":
+		w.weigh(args[0], int64(p.number(args[1])))
+	case "forgive":
+		w.post(Posting{Forgive: []quota.Key{w.ask(0, customer(args[0])...).Key}})
+	case "pass":
+		w.pass(p.duration(args[0]))
+	case "skip":
+		w.skip(p.duration(args[0]))
+	default:
+		return false
+	}
+	return true
+}
+
+func (p *play) fault(verb string, args []string) bool {
+	switch w := p.w; verb {
+	case "cut", "heal":
+		w.site(args[0]).cut = verb == "cut"
+	case "away", "back":
+		w.site(args[0]).storeAway = verb == "away"
+	case "wipe":
+		w.site(args[0]).lines = new(Lines)
+	case "elect":
+		w.elect()
+	case "ahead":
+		w.ahead = p.duration(args[0])
+	case "backup":
+		p.backup = w.backup()
+	case "restore":
+		w.restore(p.backup)
+	default:
+		return false
+	}
+	return true
+}
+
+func (p *play) request(verb string, args []string) {
+	switch w := p.w; verb {
+	case "ask", "late":
+		a := w.ask(p.number(args[2]), customer(args[1])...)
+		if verb == "late" {
+			a.Need = 0
+		}
+		o := w.site(args[0]).take(a)
+		answer := map[bool]string{true: "admitted", false: "denied"}[o.Fits]
+		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (a.Limit - o.Used).Floor())
+	case "spend":
+		p.Say("%d spent", w.site(args[0]).spend(p.number(append(args, "1000000")[2]), 64, customer(args[1])...))
+	case "books":
+		k := w.ask(0, customer(args[0])...).Key
+		text := fmt.Sprintf("%d of %d used;", w.books.Usage(k).Used.Floor(), w.books.Usage(k).Limit.Floor())
+		for _, region := range w.cfg.Regions {
+			now, _ := w.books.Allowance(region, k)
+			text += fmt.Sprintf(" %s %d", region, now.Floor())
+		}
+		p.Say("%s", text)
+	default:
+		p.Fatalf("unknown command %s", verb)
+	}
+}
