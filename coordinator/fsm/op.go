@@ -69,6 +69,8 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Offer{Offer: &ledgerv1.Offer{Region: op.Region, Version: op.Version}}}, nil
 	case ledger.Adopted:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Adopted{Adopted: &ledgerv1.Adopted{Region: op.Region, Version: op.Version}}}, nil
+	case ledger.Post:
+		return &ledgerv1.Op{Kind: &ledgerv1.Op_Post{Post: fromPosting(op.Posting)}}, nil
 	}
 	return nil, fmt.Errorf("operation %T has no encoding", op)
 }
@@ -126,6 +128,8 @@ func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 		return ledger.Offer{Region: k.Offer.GetRegion(), Version: k.Offer.GetVersion()}, nil
 	case *ledgerv1.Op_Adopted:
 		return ledger.Adopted{Region: k.Adopted.GetRegion(), Version: k.Adopted.GetVersion()}, nil
+	case *ledgerv1.Op_Post:
+		return ledger.Post{Posting: toPosting(k.Post)}, nil
 	}
 	return nil, fmt.Errorf("%w: no operation is set", ErrCorrupt)
 }

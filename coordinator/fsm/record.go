@@ -107,6 +107,8 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 		})
 	case *ledgerv1.Record_Account:
 		s.Accounts = append(s.Accounts, toAccount(k.Account))
+	case *ledgerv1.Record_Books:
+		s.Books = addBooks(s.Books, k.Books)
 	default:
 		return fmt.Errorf("%w: unknown kind of snapshot record", ErrFormat)
 	}

@@ -63,6 +63,9 @@ func WriteSnapshot(w io.Writer, s ledger.State) error {
 			return err
 		}
 	}
+	if err := writeBooks(&out, s.Books); err != nil {
+		return err
+	}
 	end := &ledgerv1.End{Records: out.records, Sha256: out.sum.Sum(nil)}
 	if err := out.write(&ledgerv1.Record{Kind: &ledgerv1.Record_End{End: end}}); err != nil {
 		return err

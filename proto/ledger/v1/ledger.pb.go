@@ -134,6 +134,7 @@ type Op struct {
 	//	*Op_Adopted
 	//	*Op_SetLimits
 	//	*Op_Upgrade
+	//	*Op_Post
 	Kind          isOp_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -320,6 +321,15 @@ func (x *Op) GetUpgrade() *Upgrade {
 	return nil
 }
 
+func (x *Op) GetPost() *Post {
+	if x != nil {
+		if x, ok := x.Kind.(*Op_Post); ok {
+			return x.Post
+		}
+	}
+	return nil
+}
+
 type isOp_Kind interface {
 	isOp_Kind()
 }
@@ -388,6 +398,10 @@ type Op_Upgrade struct {
 	Upgrade *Upgrade `protobuf:"bytes,16,opt,name=upgrade,proto3,oneof"`
 }
 
+type Op_Post struct {
+	Post *Post `protobuf:"bytes,17,opt,name=post,proto3,oneof"`
+}
+
 func (*Op_Found) isOp_Kind() {}
 
 func (*Op_Lead) isOp_Kind() {}
@@ -419,6 +433,8 @@ func (*Op_Adopted) isOp_Kind() {}
 func (*Op_SetLimits) isOp_Kind() {}
 
 func (*Op_Upgrade) isOp_Kind() {}
+
+func (*Op_Post) isOp_Kind() {}
 
 type Found struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -1727,6 +1743,7 @@ type Record struct {
 	//	*Record_Account
 	//	*Record_End
 	//	*Record_Edit
+	//	*Record_Books
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1823,6 +1840,15 @@ func (x *Record) GetEdit() *EditState {
 	return nil
 }
 
+func (x *Record) GetBooks() *Books {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Books); ok {
+			return x.Books
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -1851,6 +1877,10 @@ type Record_Edit struct {
 	Edit *EditState `protobuf:"bytes,6,opt,name=edit,proto3,oneof"`
 }
 
+type Record_Books struct {
+	Books *Books `protobuf:"bytes,7,opt,name=books,proto3,oneof"`
+}
+
 func (*Record_Header) isRecord_Kind() {}
 
 func (*Record_Region) isRecord_Kind() {}
@@ -1862,6 +1892,8 @@ func (*Record_Account) isRecord_Kind() {}
 func (*Record_End) isRecord_Kind() {}
 
 func (*Record_Edit) isRecord_Kind() {}
+
+func (*Record_Books) isRecord_Kind() {}
 
 type Header struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3008,13 +3040,13 @@ var File_ledger_v1_ledger_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\n" +
-	"\x16ledger/v1/ledger.proto\x12\tledger.v1\"\x84\x01\n" +
+	"\x16ledger/v1/ledger.proto\x12\tledger.v1\x1a\x15ledger/v1/books.proto\"\x84\x01\n" +
 	"\x05Entry\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\rR\x06format\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x13\n" +
 	"\x05at_us\x18\x03 \x01(\x03R\x04atUs\x12\x1f\n" +
 	"\x03ops\x18\x04 \x03(\v2\r.ledger.v1.OpR\x03ops\x12\x19\n" +
-	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\xbb\x06\n" +
+	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\xe2\x06\n" +
 	"\x02Op\x12(\n" +
 	"\x05found\x18\x01 \x01(\v2\x10.ledger.v1.FoundH\x00R\x05found\x12%\n" +
 	"\x04lead\x18\x02 \x01(\v2\x0f.ledger.v1.LeadH\x00R\x04lead\x12;\n" +
@@ -3036,7 +3068,8 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\aadopted\x18\x0e \x01(\v2\x12.ledger.v1.AdoptedH\x00R\aadopted\x125\n" +
 	"\n" +
 	"set_limits\x18\x0f \x01(\v2\x14.ledger.v1.SetLimitsH\x00R\tsetLimits\x12.\n" +
-	"\aupgrade\x18\x10 \x01(\v2\x12.ledger.v1.UpgradeH\x00R\aupgradeB\x06\n" +
+	"\aupgrade\x18\x10 \x01(\v2\x12.ledger.v1.UpgradeH\x00R\aupgrade\x12%\n" +
+	"\x04post\x18\x11 \x01(\v2\x0f.ledger.v1.PostH\x00R\x04postB\x06\n" +
 	"\x04kind\"\xad\x01\n" +
 	"\x05Found\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12(\n" +
@@ -3128,14 +3161,15 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
 	"\x05Share\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
-	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xa6\x02\n" +
+	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xd0\x02\n" +
 	"\x06Record\x12+\n" +
 	"\x06header\x18\x01 \x01(\v2\x11.ledger.v1.HeaderH\x00R\x06header\x120\n" +
 	"\x06region\x18\x02 \x01(\v2\x16.ledger.v1.RegionStateH\x00R\x06region\x120\n" +
 	"\x06config\x18\x03 \x01(\v2\x16.ledger.v1.ConfigStateH\x00R\x06config\x123\n" +
 	"\aaccount\x18\x04 \x01(\v2\x17.ledger.v1.AccountStateH\x00R\aaccount\x12\"\n" +
 	"\x03end\x18\x05 \x01(\v2\x0e.ledger.v1.EndH\x00R\x03end\x12*\n" +
-	"\x04edit\x18\x06 \x01(\v2\x14.ledger.v1.EditStateH\x00R\x04editB\x06\n" +
+	"\x04edit\x18\x06 \x01(\v2\x14.ledger.v1.EditStateH\x00R\x04edit\x12(\n" +
+	"\x05books\x18\a \x01(\v2\x10.ledger.v1.BooksH\x00R\x05booksB\x06\n" +
 	"\x04kind\"\xde\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\rR\x06format\x12\x14\n" +
@@ -3283,6 +3317,8 @@ var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Holding)(nil),      // 35: ledger.v1.Holding
 	(*Flight)(nil),       // 36: ledger.v1.Flight
 	(*End)(nil),          // 37: ledger.v1.End
+	(*Post)(nil),         // 38: ledger.v1.Post
+	(*Books)(nil),        // 39: ledger.v1.Books
 }
 var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Entry.ops:type_name -> ledger.v1.Op
@@ -3302,46 +3338,48 @@ var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	19, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
 	12, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
 	3,  // 16: ledger.v1.Op.upgrade:type_name -> ledger.v1.Upgrade
-	22, // 17: ledger.v1.Found.shares:type_name -> ledger.v1.Share
-	17, // 18: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
-	20, // 19: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
-	21, // 20: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
-	17, // 21: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
-	13, // 22: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
-	13, // 23: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
-	17, // 24: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
-	17, // 25: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
-	17, // 26: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
-	17, // 27: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
-	24, // 28: ledger.v1.Record.header:type_name -> ledger.v1.Header
-	25, // 29: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
-	27, // 30: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
-	29, // 31: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
-	37, // 32: ledger.v1.Record.end:type_name -> ledger.v1.End
-	28, // 33: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
-	4,  // 34: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
-	26, // 35: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
-	21, // 36: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
-	22, // 37: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
-	13, // 38: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
-	17, // 39: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
-	21, // 40: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
-	34, // 41: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
-	35, // 42: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
-	33, // 43: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
-	31, // 44: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
-	30, // 45: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
-	32, // 46: ledger.v1.Memory.most:type_name -> ledger.v1.Most
-	20, // 47: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
-	22, // 48: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
-	20, // 49: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
-	36, // 50: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
-	20, // 51: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
-	52, // [52:52] is the sub-list for method output_type
-	52, // [52:52] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	38, // 17: ledger.v1.Op.post:type_name -> ledger.v1.Post
+	22, // 18: ledger.v1.Found.shares:type_name -> ledger.v1.Share
+	17, // 19: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
+	20, // 20: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
+	21, // 21: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
+	17, // 22: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
+	13, // 23: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
+	13, // 24: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
+	17, // 25: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
+	17, // 26: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
+	17, // 27: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
+	17, // 28: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
+	24, // 29: ledger.v1.Record.header:type_name -> ledger.v1.Header
+	25, // 30: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
+	27, // 31: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
+	29, // 32: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
+	37, // 33: ledger.v1.Record.end:type_name -> ledger.v1.End
+	28, // 34: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
+	39, // 35: ledger.v1.Record.books:type_name -> ledger.v1.Books
+	4,  // 36: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
+	26, // 37: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
+	21, // 38: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
+	22, // 39: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
+	13, // 40: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
+	17, // 41: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
+	21, // 42: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
+	34, // 43: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
+	35, // 44: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
+	33, // 45: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
+	31, // 46: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
+	30, // 47: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
+	32, // 48: ledger.v1.Memory.most:type_name -> ledger.v1.Most
+	20, // 49: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
+	22, // 50: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
+	20, // 51: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
+	36, // 52: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
+	20, // 53: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
+	54, // [54:54] is the sub-list for method output_type
+	54, // [54:54] is the sub-list for method input_type
+	54, // [54:54] is the sub-list for extension type_name
+	54, // [54:54] is the sub-list for extension extendee
+	0,  // [0:54] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_ledger_proto_init() }
@@ -3349,6 +3387,7 @@ func file_ledger_v1_ledger_proto_init() {
 	if File_ledger_v1_ledger_proto != nil {
 		return
 	}
+	file_ledger_v1_books_proto_init()
 	file_ledger_v1_ledger_proto_msgTypes[1].OneofWrappers = []any{
 		(*Op_Found)(nil),
 		(*Op_Lead)(nil),
@@ -3366,6 +3405,7 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Op_Adopted)(nil),
 		(*Op_SetLimits)(nil),
 		(*Op_Upgrade)(nil),
+		(*Op_Post)(nil),
 	}
 	file_ledger_v1_ledger_proto_msgTypes[11].OneofWrappers = []any{}
 	file_ledger_v1_ledger_proto_msgTypes[23].OneofWrappers = []any{
@@ -3375,6 +3415,7 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Record_Account)(nil),
 		(*Record_End)(nil),
 		(*Record_Edit)(nil),
+		(*Record_Books)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -1,0 +1,103 @@
+package fsm
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
+)
+
+const (
+	// partBytes is about the size of one record of the books. So none comes near maxFrame, and only one is in memory.
+	partBytes = 256 << 10
+	// numberBytes is about what a record needs for the numbers of an account, a slot or an allowance.
+	numberBytes = 32
+)
+
+// writeBooks writes the books in parts, and nothing for nil.
+func writeBooks(out *frameWriter, s *budget.State) error {
+	if s == nil {
+		return nil
+	}
+	w := booksWriter{out: out, part: &ledgerv1.Books{NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow)}}
+	for _, a := range s.Accounts {
+		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)))
+		w.part.Accounts = append(w.part.Accounts, fromBudgetAccount(a))
+	}
+	for i := range s.Lines {
+		w.line(&s.Lines[i])
+	}
+	w.flush()
+	return w.err
+}
+
+// booksWriter fills one part after the other. After an error it writes no more.
+type booksWriter struct {
+	out   *frameWriter
+	part  *ledgerv1.Books
+	bytes int
+	err   error
+}
+
+// makeRoom is called before something is added to the part. It reports whether it has begun a new one.
+func (w *booksWriter) makeRoom(bytes int) (begun bool) {
+	if begun = w.bytes >= partBytes; begun {
+		w.flush()
+	}
+	w.bytes += bytes
+	return begun
+}
+
+func (w *booksWriter) flush() {
+	if w.err == nil {
+		w.err = w.out.write(&ledgerv1.Record{Kind: &ledgerv1.Record_Books{Books: w.part}})
+	}
+	w.part, w.bytes = &ledgerv1.Books{NowUs: w.part.GetNowUs()}, 0
+}
+
+// line adds a line. If the part is full, the line goes on in the next one.
+func (w *booksWriter) line(l *budget.Line) {
+	begin := func() [4]*[]*ledgerv1.Allowance {
+		m := &ledgerv1.Line{Region: l.Region, Shard: uint32(l.Shard), Last: l.Last, AtUs: int64(l.At), Stale: l.Stale}
+		w.part.Lines = append(w.part.Lines, m)
+		return storedLists(m)
+	}
+	w.makeRoom(len(l.Region) + numberBytes)
+	to := begin()
+	for i, list := range lists(l) {
+		for _, a := range *list {
+			if w.makeRoom(len(a.Name) + numberBytes) {
+				to = begin()
+			}
+			*to[i] = append(*to[i], fromAllowance(a))
+		}
+	}
+}
+
+// lists and storedLists return the lists of a line, in the same order.
+func lists(l *budget.Line) [4]*[]budget.Allowance {
+	return [...]*[]budget.Allowance{&l.Now.Defaults, &l.Now.Exceptions, &l.Before.Defaults, &l.Before.Exceptions}
+}
+
+func storedLists(m *ledgerv1.Line) [4]*[]*ledgerv1.Allowance {
+	return [...]*[]*ledgerv1.Allowance{&m.Defaults, &m.Exceptions, &m.DefaultsBefore, &m.ExceptionsBefore}
+}
+
+// addBooks adds a part to the books that are being read, which are nil before the first one.
+func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
+	if s == nil {
+		s = &budget.State{Now: quota.Micros(part.GetNowUs())}
+	}
+	s.Windows = append(s.Windows, each(part.GetWindows(), toWindow)...)
+	s.Accounts = append(s.Accounts, each(part.GetAccounts(), toBudgetAccount)...)
+	for _, m := range part.GetLines() {
+		l := budget.Line{Region: m.GetRegion(), Shard: int(m.GetShard()), Last: m.GetLast(), At: quota.Micros(m.GetAtUs()), Stale: m.GetStale()}
+		if n := len(s.Lines); n == 0 || s.Lines[n-1].Region != l.Region || s.Lines[n-1].Shard != l.Shard {
+			s.Lines = append(s.Lines, l)
+		}
+		from := storedLists(m)
+		for i, to := range lists(&s.Lines[len(s.Lines)-1]) {
+			*to = append(*to, each(*from[i], toAllowance)...)
+		}
+	}
+	return s
+}

@@ -1,0 +1,95 @@
+package fsm
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
+)
+
+func fromPosting(p budget.Posting) *ledgerv1.Post {
+	key := func(k quota.Key) []byte { return []byte(k) }
+	return &ledgerv1.Post{
+		NowUs: int64(p.Now), Windows: each(p.Windows, fromWindow), Accounts: each(p.Accounts, fromBudgetAccount),
+		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
+	}
+}
+
+// toPosting checks nothing: the books refuse a posting that no planner makes.
+func toPosting(m *ledgerv1.Post) budget.Posting {
+	key := func(k []byte) quota.Key { return quota.Key(k) }
+	return budget.Posting{
+		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
+		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
+	}
+}
+
+func fromBooking(b budget.Booking) *ledgerv1.Booking {
+	return &ledgerv1.Booking{
+		Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev,
+		Entries: each(b.Entries, func(e budget.Entry) *ledgerv1.Charge {
+			return &ledgerv1.Charge{Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen)}
+		}),
+		Defaults: each(b.Wishes.Defaults, fromAllowance), Exceptions: each(b.Wishes.Exceptions, fromAllowance),
+	}
+}
+
+func toBooking(m *ledgerv1.Booking) budget.Booking {
+	return budget.Booking{
+		Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(),
+		Entries: each(m.GetEntries(), func(e *ledgerv1.Charge) budget.Entry {
+			return budget.Entry{Key: quota.Key(e.GetKey()), Net: quota.Tokens(e.GetNet()), Chosen: quota.Tokens(e.GetChosen())}
+		}),
+		Wishes: budget.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
+	}
+}
+
+func fromAllowance(a budget.Allowance) *ledgerv1.Allowance {
+	return &ledgerv1.Allowance{Name: []byte(a.Name), Tokens: int64(a.Tokens)}
+}
+
+func toAllowance(m *ledgerv1.Allowance) budget.Allowance {
+	return budget.Allowance{Name: string(m.GetName()), Tokens: quota.Tokens(m.GetTokens())}
+}
+
+func fromWindow(w budget.Window) *ledgerv1.CalendarWindow {
+	return &ledgerv1.CalendarWindow{Calendar: string(w.Calendar), StartUs: int64(w.Start), EndUs: int64(w.End)}
+}
+
+func toWindow(m *ledgerv1.CalendarWindow) budget.Window {
+	return budget.Window{
+		Calendar: rules.Calendar(m.GetCalendar()),
+		Window:   rules.Window{Start: quota.Micros(m.GetStartUs()), End: quota.Micros(m.GetEndUs())},
+	}
+}
+
+func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
+	m := &ledgerv1.BudgetAccount{Key: []byte(a.Key), Chosen: int64(a.Chosen), Used: int64(a.Used), AtUs: int64(a.At)}
+	var at quota.Micros
+	for _, s := range a.Slots {
+		m.Slots, at = append(m.Slots, &ledgerv1.Slot{AfterUs: int64(s.At - at), Tokens: int64(s.Tokens)}), s.At
+	}
+	return m
+}
+
+func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
+	a := budget.Account{Key: quota.Key(m.GetKey()), Chosen: quota.Tokens(m.GetChosen()), Used: quota.Tokens(m.GetUsed()), At: quota.Micros(m.GetAtUs())}
+	var at quota.Micros
+	for _, s := range m.GetSlots() {
+		at += quota.Micros(s.GetAfterUs())
+		a.Slots = append(a.Slots, budget.Slot{At: at, Tokens: quota.Tokens(s.GetTokens())})
+	}
+	return a
+}
+
+// each converts a list. An empty one becomes nil.
+func each[A, B any](in []A, convert func(A) B) []B {
+	if len(in) == 0 {
+		return nil
+	}
+	out := make([]B, len(in))
+	for i, a := range in {
+		out[i] = convert(a)
+	}
+	return out
+}
