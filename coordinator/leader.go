@@ -67,6 +67,7 @@ func (n *Node) serveTerm(ctx context.Context, number uint64) error {
 	following, stop := context.WithCancel(ctx)
 	var followed sync.WaitGroup
 	followed.Go(func() { t.follow(following) })
+	followed.Go(func() { t.keepBooks(following) })
 	t.rounds(ctx)
 	stop()
 	followed.Wait()

@@ -25,14 +25,15 @@ type metrics struct {
 	commitSeconds prometheus.Histogram
 	terms         prometheus.Counter
 	rulesFailures prometheus.Counter
+	books         booksMetrics
 }
 
 func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 	m := &metrics{
-		node: n,
+		node: n, books: newBooksMetrics(reg, n),
 		proposals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_proposals_total",
-			Help: "Log entries proposed by this node while it led, by outcome: applied, not_applied, unknown (no answer in time; planned again), refused (of a deposed leader). About one a second when nothing changes, whatever the number of leases.",
+			Help: "Log entries proposed by this node while it led, by outcome: applied, not_applied, unknown (no answer in time; planned again), refused (of a deposed leader). About one a second when nothing changes, whatever the number of leases, and one for each round of budgets.",
 		}, []string{"outcome"}),
 		ops: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_operations_total",

@@ -47,7 +47,7 @@ func New(cfg Config) (*Node, error) {
 	n.metrics = newMetrics(n.cfg.Registerer, n)
 	server := rpc.Config{
 		AnswerTimeout: n.cfg.Timing.Answer * 3 / 4, Reflection: n.cfg.Reflection, TLS: n.cfg.ServerTLS, AnonymousTLS: n.cfg.GRPCTLS,
-		Versions: versions{n}, Logger: n.log, Registerer: n.cfg.Registerer,
+		Versions: versions{n}, Books: books{n}, Logger: n.log, Registerer: n.cfg.Registerer,
 	}
 	if n.cfg.Rules != nil {
 		n.rules = newRuleSync(n)

@@ -30,11 +30,15 @@ type term struct {
 	mu       sync.Mutex // guards the rest; taken before the FSM's lock
 	planner  *planner.Term
 	headroom headroom
+	books    bookkeeper
 }
 
 // newTerm starts the time of a term. All entries of older terms must be applied.
 func newTerm(n *Node, number uint64) *term {
-	return &term{node: n, number: number, start: time.Now(), wakeup: make(chan struct{}, 1), editing: make(chan struct{}, 1), activity: activity.New()}
+	return &term{
+		node: n, number: number, start: time.Now(), wakeup: make(chan struct{}, 1), editing: make(chan struct{}, 1),
+		activity: activity.New(), books: newBookkeeper(),
+	}
 }
 
 // startPlanner creates the planner, and begins the time anew. The term must not be in use yet.
@@ -141,6 +145,7 @@ func (t *term) commit(ctx context.Context, ops []ledger.Op) (res ledger.Result, 
 	m.proposals.WithLabelValues(outcomeApplied).Inc()
 	m.commitSeconds.Observe(time.Since(started).Seconds())
 	m.operations(res.Errs)
+	t.books.sweepSoon()
 	if slices.ContainsFunc(ops, func(op ledger.Op) bool { _, is := op.(ledger.Upgrade); return is }) {
 		t.node.checkRules() // the source may give other rules at the new version
 	}

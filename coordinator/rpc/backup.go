@@ -7,11 +7,15 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/budget"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Backup implements quoratev1.AdminServer.
 func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*quoratev1.BackupResponse, error) {
+	if err := a.flush(ctx, budget.All); err != nil {
+		return nil, err
+	}
 	b := backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
 	if err := a.read(ctx, func(v View) {
 		c := v.Ledger.Current()

@@ -22,6 +22,7 @@ var codesOf = []struct {
 	{ErrUnknown, codes.Unavailable},
 	{ErrTooLarge, codes.InvalidArgument},
 	{ErrRuleSource, codes.FailedPrecondition},
+	{ErrSender, codes.FailedPrecondition},
 	{ErrMember, codes.FailedPrecondition},
 	{ledger.ErrRules, codes.InvalidArgument},
 	{rules.ErrOverride, codes.InvalidArgument},

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/quorate/quorate/coordinator/activity"
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -50,6 +51,8 @@ type Node interface {
 type View struct {
 	Ledger *ledger.Ledger
 	Term   *planner.Term
+	// Budgets is the planner of Ledger.Books. It is of no use while they are nil.
+	Budgets *budget.Planner
 	// Activity has what the regions have admitted and denied lately.
 	Activity *activity.Log
 	// Now is the leader's time since its term began.

@@ -32,6 +32,9 @@ var (
 var callers = map[string][]identity.Role{
 	quoratev1.Lease_Sync_FullMethodName: agents, // of the certificate's region only: see caller
 
+	quoratev1.Budget_Book_FullMethodName: agents, // likewise
+	quoratev1.Budget_Due_FullMethodName:  agents,
+
 	quoratev1.Admin_ApplyRules_FullMethodName:   operators,
 	quoratev1.Admin_AddRegion_FullMethodName:    operators,
 	quoratev1.Admin_DrainRegion_FullMethodName:  operators,

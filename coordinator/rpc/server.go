@@ -53,6 +53,8 @@ type Config struct {
 	// Versions is needed to refuse agents that are too old, and for the Cluster service. Without it the cluster
 	// stays at the first version.
 	Versions Versions
+	// Books is needed for the Budget service.
+	Books Books
 	// Rules names the source that the rules come from, "" if operators apply them.
 	Rules      string
 	Logger     *slog.Logger
@@ -114,6 +116,7 @@ func New(cfg Config, node Node) *Server {
 	quoratev1.RegisterLeaseServer(s.grpc, leaseService{Server: s})
 	quoratev1.RegisterAdminServer(s.grpc, adminService{Server: s})
 	quoratev1.RegisterClusterServer(s.grpc, clusterService{Server: s})
+	quoratev1.RegisterBudgetServer(s.grpc, budgetService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
 		reflection.Register(s.grpc)

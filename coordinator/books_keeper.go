@@ -1,0 +1,131 @@
+package coordinator
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rpc"
+)
+
+// bookkeeper is what a term has for budgets. The term's lock guards planner and changed.
+type bookkeeper struct {
+	planner *budget.Planner
+	changed chan struct{} // closed and replaced when the planner may have another answer for those who wait
+	sweep   chan struct{} // holds a token when an entry may have left shards to sweep
+	ended   chan struct{} // closed when the term has ended
+}
+
+func newBookkeeper() bookkeeper {
+	return bookkeeper{planner: budget.NewPlanner(), changed: make(chan struct{}), sweep: make(chan struct{}, 1), ended: make(chan struct{})}
+}
+
+// announce wakes all who wait in awaitBooks. The caller holds the term's lock.
+func (k *bookkeeper) announce() {
+	close(k.changed)
+	k.changed = make(chan struct{})
+}
+
+// sweepSoon makes keepBooks look for shards to sweep. It never blocks.
+func (k *bookkeeper) sweepSoon() {
+	select {
+	case k.sweep <- struct{}{}:
+	default:
+	}
+}
+
+// withBooks is with for the books. It does nothing and returns false in a cluster without budgets.
+func (t *term) withBooks(f func(now quota.Micros, b *budget.Books)) (ok bool) {
+	t.with(func(now quota.Micros, l *ledger.Ledger) {
+		if ok = l.Books() != nil; ok {
+			f(now, l.Books())
+		}
+	})
+	return ok
+}
+
+// awaitBooks calls look under the lock until it fails or has no more time to wait: after that time, and after each announcement. Each
+// round is announced to all agents, so a pause keeps them from the lock.
+func (t *term) awaitBooks(ctx context.Context, look func(now quota.Micros, l *ledger.Ledger) (wait quota.Micros, err error)) (err error) {
+	for {
+		var wait quota.Micros
+		var changed <-chan struct{}
+		t.with(func(now quota.Micros, l *ledger.Ledger) {
+			wait, err = look(now, l)
+			changed = t.books.changed
+		})
+		if err != nil || wait <= 0 {
+			return err
+		}
+		late := time.After(wait.Duration())
+		pause(ctx, min(wait.Duration(), batchDelay))
+		select {
+		case <-changed:
+		case <-late:
+		case <-t.books.ended:
+			return rpc.ErrNotLeader
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// keepBooks moves the time of the books, and finds what time and edits have changed, until ctx ends.
+func (t *term) keepBooks(ctx context.Context) {
+	defer close(t.books.ended)
+	tick := time.NewTicker(budget.TickEvery.Duration())
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			t.tickBooks(ctx)
+		case <-t.books.sweep:
+		}
+		t.withBooks(func(now quota.Micros, b *budget.Books) {
+			if t.books.planner.Sweep(now, b) { // one shard for each hold of the lock
+				t.books.announce()
+				t.books.sweepSoon()
+			}
+		})
+	}
+}
+
+// tickBooks posts a tick. If that fails, later ones find the same accounts to close.
+func (t *term) tickBooks(ctx context.Context) {
+	var post budget.Posting
+	var needed bool
+	t.withBooks(func(now quota.Micros, b *budget.Books) {
+		forgotten := t.books.planner.Forgotten()
+		post, needed = t.books.planner.Tick(now, rpc.UnixTime(), b)
+		t.node.metrics.books.forgotten.Add(float64(t.books.planner.Forgotten() - forgotten))
+		t.books.announce()
+	})
+	if !needed {
+		return
+	}
+	var ops []ledger.Op
+	for _, p := range inParts(post) {
+		ops = append(ops, ledger.Post{Posting: p})
+	}
+	_, _ = t.commit(ctx, ops) // the metrics count a failure
+}
+
+// keysPerPost is how many of the longest keys fit into a log entry, with room to spare.
+const keysPerPost = 128
+
+// inParts divides the posting of a tick. Clients choose the length of keys, and commit can spread only whole operations over entries.
+func inParts(tick budget.Posting) []budget.Posting {
+	parts := []budget.Posting{{Now: tick.Now, Windows: tick.Windows}}
+	for keys := range slices.Chunk(tick.Forgive, keysPerPost) {
+		parts = append(parts, budget.Posting{Forgive: keys})
+	}
+	for keys := range slices.Chunk(tick.Close, keysPerPost) {
+		parts = append(parts, budget.Posting{Close: keys})
+	}
+	return parts
+}

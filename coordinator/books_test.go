@@ -1,0 +1,198 @@
+package coordinator
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/fsm"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const monthly = `
+domain: api
+descriptors:
+  - key: user
+    rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}
+`
+
+// budgetCluster starts a cluster with the rules monthly.
+func budgetCluster(t *testing.T, size int) *cluster {
+	t.Helper()
+	if quota.NewestVersion < quota.BudgetVersion {
+		t.Skip("no cluster has budgets yet")
+	}
+	c := newCluster(t, size)
+	c.rules(monthly)
+	return c
+}
+
+func dial(t *testing.T, m *member) *grpc.ClientConn {
+	t.Helper()
+	conn, err := grpc.NewClient(m.cfg.GRPCAddr, grpc.WithTransportCredentials(orInsecure(nil)), grpc.WithDisableRetry())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn
+}
+
+func senderOf(region string) *quoratev1.Sender {
+	return &quoratev1.Sender{Region: region, Agent: "a1", Incarnation: "store-" + region}
+}
+
+// book sends a request to whoever leads, until it is answered.
+func (c *cluster) book(req *quoratev1.BookRequest) (resp *quoratev1.BookResponse) {
+	c.t.Helper()
+	eventually(c.t, "a round", func() bool {
+		var err error
+		resp, err = quoratev1.NewBudgetClient(dial(c.t, c.leader())).Book(c.t.Context(), req)
+		return err == nil
+	})
+	return resp
+}
+
+// spending returns the next batch of eu, in which a key has spent some tokens.
+func (c *cluster) spending(k quota.Key, tokens uint64) *quoratev1.BookRequest {
+	c.t.Helper()
+	shard := budget.ShardOf(k)
+	last := c.book(&quoratev1.BookRequest{Sender: senderOf("eu"), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
+	return &quoratev1.BookRequest{Sender: senderOf("eu"), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
+		Shard: uint32(shard), Id: last + 1, Prev: last, Entries: []*quoratev1.Spent{{Key: []byte(k), NetMicrotokens: int64(quota.Whole(tokens))}},
+	}}}
+}
+
+// used returns the whole tokens that the leader has booked of a key.
+func (c *cluster) used(k quota.Key) (used int) {
+	c.leader().node.fsm.View(func(l *ledger.Ledger) { used = int(l.Books().Usage(k).Used / quota.Token) })
+	return used
+}
+
+func TestABatchIsBookedOnceAcrossLeaders(t *testing.T) {
+	t.Parallel()
+	c := budgetCluster(t, 3)
+	req := c.spending(ada, 7)
+	for range 2 {
+		a := c.book(req).GetAnswers()[0]
+		if hints := a.GetHints(); a.GetLast() != req.GetBatches()[0].GetId() || len(hints) != 1 || hints[0].GetUsedMicrotokens() != 7e6 || c.used(ada) != 7 {
+			t.Fatalf("have %v and %d booked, want 7", a, c.used(ada))
+		}
+		old := c.leader()
+		c.kill(old)
+		c.leader()
+		c.start(old)
+	}
+	c.agree()
+	_, err := quoratev1.NewBudgetClient(dial(t, c.followers(c.leader())[0])).Book(t.Context(), req)
+	if _, follower := quoratev1.Leader(err); !follower {
+		t.Errorf("a follower answers %v", err)
+	}
+}
+
+func TestALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
+	t.Parallel()
+	c := budgetCluster(t, 3)
+	req, old := c.spending(ada, 7), c.leader()
+	c.network.set(old.cfg.RaftAddr, true)
+	for _, req := range []*quoratev1.BookRequest{{Sender: senderOf("eu"), Read: 1}, req} {
+		if resp, err := quoratev1.NewBudgetClient(dial(t, old)).Book(t.Context(), req); err == nil {
+			t.Errorf("have the answer %v", resp)
+		}
+	}
+}
+
+func TestWhoMayBook(t *testing.T) {
+	t.Parallel()
+	c := budgetCluster(t, 1)
+	client, batches := quoratev1.NewBudgetClient(dial(t, c.leader())), c.spending(ada, 1).GetBatches()
+	if errs, err := c.leader().node.Propose(t.Context(), ledger.OpenSession{Region: "eu", Incarnation: "store-eu"}); err != nil || errs[0] != nil {
+		t.Fatal(errs, err)
+	}
+	for _, tt := range []struct {
+		reason, cluster, region, store string
+		books, reads                   codes.Code
+	}{
+		{"the store of the session", "", "eu", "store-eu", codes.OK, codes.OK},
+		{"a second store", "", "eu", "other", codes.FailedPrecondition, codes.OK},
+		{"a region without a session", "", "us", "other", codes.OK, codes.OK},
+		{"an unknown region", "", "mars", "other", codes.NotFound, codes.NotFound},
+		{"another cluster", "other", "eu", "store-eu", codes.FailedPrecondition, codes.FailedPrecondition},
+	} {
+		from := &quoratev1.Sender{Cluster: tt.cluster, Region: tt.region, Agent: "a1", Incarnation: tt.store}
+		if _, err := client.Book(t.Context(), &quoratev1.BookRequest{Sender: from, Batches: batches}); status.Code(err) != tt.books {
+			t.Errorf("%s books: have %v, want %v", tt.reason, err, tt.books)
+		}
+		if _, err := client.Book(t.Context(), &quoratev1.BookRequest{Sender: from, Read: 1}); status.Code(err) != tt.reads {
+			t.Errorf("%s reads: have %v, want %v", tt.reason, err, tt.reads)
+		}
+		if _, err := client.Due(t.Context(), &quoratev1.DueRequest{Sender: from}); status.Code(err) != tt.books {
+			t.Errorf("%s polls: have %v, want %v", tt.reason, err, tt.books)
+		}
+	}
+}
+
+func TestAClusterWithoutBudgetsBooksNothing(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = quota.DialectVersion })
+	c.rules(monthly)
+	_, err := quoratev1.NewBudgetClient(dial(t, c.leader())).Book(t.Context(), &quoratev1.BookRequest{Sender: senderOf("eu"), Read: 1})
+	if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "cluster upgrade") {
+		t.Errorf("have %v, want the way to the upgrade", err)
+	}
+}
+
+func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
+	t.Parallel()
+	c := budgetCluster(t, 1)
+	c.book(c.spending(ada, 1))
+	n, line := c.leader().node, budget.Only(budget.ShardOf(ada))
+	ctx, cancel := context.WithCancel(t.Context())
+	collected := make(chan error, 1)
+	go func() { collected <- books{n}.Collect(ctx, line) }()
+	defer cancel()
+	client := quoratev1.NewBudgetClient(dial(t, c.leader()))
+	eventually(t, "the line is due", func() bool {
+		due, _ := client.Due(ctx, &quoratev1.DueRequest{Sender: senderOf("eu")})
+		return budget.Set(due.GetLines())&line != 0
+	})
+	select {
+	case err := <-collected:
+		t.Fatalf("it has returned %v before the batch", err)
+	default:
+	}
+	eventually(t, "the batch is collected", func() bool {
+		c.book(c.spending(ada, 1))
+		return len(collected) > 0
+	})
+	if err := <-collected; err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPostingsOfTheLongestKeysFitTheLog(t *testing.T) {
+	longest := strings.Repeat("k", quoratev1.MaxKeyBytes)
+	tick, bk := budget.Posting{Now: 1}, budget.Booking{}
+	for i := range 300 {
+		tick.Close = append(tick.Close, quota.Key(longest))
+		bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, budget.Allowance{Name: longest, Tokens: quota.Tokens(i)})
+	}
+	trim(&bk)
+	closed := 0
+	for i, p := range append(inParts(tick), budget.Posting{Bookings: []budget.Booking{bk}}) {
+		closed += len(p.Close)
+		if _, err := fsm.Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}); err != nil {
+			t.Errorf("posting %d: %v", i, err)
+		}
+	}
+	if closed != len(tick.Close) || len(bk.Wishes.Exceptions) == 0 {
+		t.Errorf("%d keys are closed and %d wishes are left", closed, len(bk.Wishes.Exceptions))
+	}
+}

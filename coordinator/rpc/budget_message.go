@@ -1,0 +1,133 @@
+package rpc
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const (
+	// maxBatchEntries and maxBatchBytes are twice what the open entries of a line can have. Such a batch fits a log entry.
+	maxBatchEntries = 2 * budget.MaxOpenKnown
+	maxBatchBytes   = 64 * maxBatchEntries
+	// maxWants is four times what an agent sends.
+	maxWants = 16_384
+)
+
+// toRound decodes and validates an agent's half of a round.
+func toRound(m *quoratev1.BookRequest) (budget.Request, error) {
+	req := budget.Request{Read: budget.Set(m.GetRead()), Wall: quota.Micros(m.GetWallUs()), Leaving: m.GetLeaving()}
+	if err := within("wall_us", m.GetWallUs(), 0); err != nil {
+		return req, err
+	}
+	if n := len(m.GetWants()); n > maxWants {
+		return req, malformed("wants", "%d, at most %d are allowed", n, maxWants)
+	}
+	var lines budget.Set
+	seen := keySet{}
+	for i, b := range m.GetBatches() {
+		batch, err := toBatch(b, seen)
+		if err == nil && lines.Has(batch.Shard) {
+			err = malformed("shard", "%d has two batches", batch.Shard)
+		}
+		if err != nil {
+			return req, fmt.Errorf("decode batches[%d]: %w", i, err)
+		}
+		req.Batches, lines = append(req.Batches, batch), lines|budget.Only(batch.Shard)
+	}
+	clear(seen)
+	for i, w := range m.GetWants() {
+		k, err := seen.add(w.GetKey(), lines)
+		least, total, chosen := w.GetLeastMicrotokens(), w.GetTotalMicrotokens(), w.GetChosenMicrotokens()
+		if err = cmp.Or(err, within("least_microtokens", least, 0), within("total_microtokens", total, 0), within("chosen_microtokens", chosen, 0)); err != nil {
+			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
+		}
+		req.Wants = append(req.Wants, budget.Want{Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen)})
+	}
+	return req, nil
+}
+
+func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
+	b := budget.Batch{Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(), First: m.GetFirst()}
+	switch {
+	case m.GetShard() >= budget.Shards:
+		return b, malformed("shard", "%d is above %d", m.GetShard(), budget.Shards-1)
+	case b.ID == 0 || b.ID == b.Prev:
+		return b, malformed("id", "0, or that of the batch before")
+	case len(m.GetEntries()) > maxBatchEntries:
+		return b, malformed("entries", "%d, at most %d are allowed", len(m.GetEntries()), maxBatchEntries)
+	}
+	bytes := 0
+	for i, e := range m.GetEntries() {
+		k, err := seen.add(e.GetKey(), budget.Only(b.Shard))
+		net, chosen := e.GetNetMicrotokens(), e.GetChosenMicrotokens()
+		if err = cmp.Or(err, within("net_microtokens", net, -quota.MaxTokens), within("chosen_microtokens", chosen, 0)); err != nil {
+			return b, fmt.Errorf("decode entries[%d]: %w", i, err)
+		}
+		if bytes += len(k); bytes > maxBatchBytes {
+			return b, malformed("entries", "their keys have more than %d bytes", maxBatchBytes)
+		}
+		b.Entries = append(b.Entries, budget.Entry{Key: k, Net: quota.Tokens(net), Chosen: quota.Tokens(chosen)})
+	}
+	return b, nil
+}
+
+type keySet map[quota.Key]struct{}
+
+// add decodes a key that must be new, and of one of some lines.
+func (s keySet) add(key []byte, lines budget.Set) (quota.Key, error) {
+	k, err := quoratev1.ToKey(key)
+	switch _, twice := s[k]; {
+	case err != nil:
+		return "", err
+	case twice:
+		return "", malformed("key", "repeated")
+	case !lines.Has(budget.ShardOf(k)):
+		return "", malformed("key", "it belongs to a batch of shard %d", budget.ShardOf(k))
+	}
+	s[k] = struct{}{}
+	return k, nil
+}
+
+func within(field string, have int64, least quota.Tokens) error {
+	if n := quota.Tokens(have); n < least || n > quota.MaxTokens {
+		return malformed(field, "%d is outside %d…%d", have, least, quota.MaxTokens)
+	}
+	return nil
+}
+
+func malformed(field, format string, args ...any) error {
+	return fmt.Errorf("%w: field %s: %s", quoratev1.ErrMalformed, field, fmt.Sprintf(format, args...))
+}
+
+// fromRound encodes the leader's half of a round.
+func fromRound(r budget.Response) *quoratev1.BookResponse {
+	m := &quoratev1.BookResponse{Answers: fromAnswers(r.Answers), Tables: fromAnswers(r.Tables), Again: uint64(r.Again)}
+	for _, k := range r.Refused {
+		m.Refused = append(m.Refused, []byte(k))
+	}
+	return m
+}
+
+func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
+	for _, a := range all {
+		m := &quoratev1.LineAnswer{
+			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
+		}
+		for _, h := range a.Hints {
+			m.Hints = append(m.Hints, &quoratev1.UsageHint{Key: []byte(h.Key), UsedMicrotokens: int64(h.Used), LastsUs: int64(h.Lasts), NextUs: int64(h.Next)})
+		}
+		out = append(out, m)
+	}
+	return out
+}
+
+func fromAllowances(all []budget.Allowance) (out []*quoratev1.Allowance) {
+	for _, a := range all {
+		out = append(out, &quoratev1.Allowance{Name: []byte(a.Name), Microtokens: int64(a.Tokens)})
+	}
+	return out
+}

@@ -1,0 +1,155 @@
+package rpc
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/identity/identitytest"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// anyBooks answers everything. Collect takes as long as collecting says.
+type anyBooks struct {
+	collecting time.Duration
+	collected  atomic.Int32
+}
+
+func (*anyBooks) Book(context.Context, Sender, *budget.Request) (budget.Response, error) {
+	return budget.Response{}, nil
+}
+
+func (*anyBooks) Due(context.Context, Sender) (budget.Set, error) { return 0, nil }
+
+func (b *anyBooks) Collect(ctx context.Context, _ budget.Set) error {
+	select {
+	case <-time.After(b.collecting):
+		b.collected.Add(1)
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+const spender = "api|user=ann"
+
+func wholeRound() *quoratev1.BookRequest {
+	return &quoratev1.BookRequest{
+		Sender: &quoratev1.Sender{Cluster: "c", Region: "eu", Agent: "a1", Incarnation: "i"}, Read: 6, WallUs: 7, Leaving: true,
+		Batches: []*quoratev1.Batch{{
+			Shard: uint32(budget.ShardOf(spender)), Id: 2, Prev: 1, First: true,
+			Entries: []*quoratev1.Spent{{Key: []byte(spender), NetMicrotokens: -3, ChosenMicrotokens: 4}},
+		}},
+		Wants: []*quoratev1.Want{{Key: []byte(spender), LeastMicrotokens: 5, TotalMicrotokens: 8, ChosenMicrotokens: 9}},
+	}
+}
+
+func TestEveryFieldOfARoundArrives(t *testing.T) {
+	want := budget.Request{
+		Batches: []budget.Batch{{Shard: budget.ShardOf(spender), ID: 2, Prev: 1, First: true, Entries: []budget.Entry{{Key: spender, Net: -3, Chosen: 4}}}},
+		Wants:   []budget.Want{{Key: spender, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
+	}
+	if have, err := toRound(wholeRound()); err != nil || !reflect.DeepEqual(have, want) {
+		t.Errorf("have %+v, %v\nwant %+v", have, err, want)
+	}
+}
+
+func TestMalformedRoundsAreRefused(t *testing.T) {
+	_, _, conn := serve(t, func(cfg *Config) { cfg.Books = new(anyBooks) })
+	type round = *quoratev1.BookRequest
+	long := func(m round) {
+		for i := range maxBatchBytes/60_000 + 1 { // what follows # does not change the shard
+			m.Batches[0].Entries = append(m.Batches[0].Entries, &quoratev1.Spent{Key: fmt.Appendf(nil, "%s#%060000d", spender, i)})
+		}
+	}
+	for want, change := range map[string]func(round){
+		"no region":                func(m round) { m.Sender = nil },
+		"no incarnation":           func(m round) { m.Sender.Incarnation = "" },
+		"wall_us":                  func(m round) { m.WallUs = -1 },
+		"shard: 64 is above":       func(m round) { m.Batches[0].Shard = 64 },
+		"field id":                 func(m round) { m.Batches[0].Id = 0 },
+		"has two batches":          func(m round) { m.Batches = append(m.Batches, &quoratev1.Batch{Shard: m.Batches[0].Shard, Id: 3}) },
+		"key: empty":               func(m round) { m.Batches[0].Entries[0].Key = nil },
+		"entries[0]: malformed":    func(m round) { m.Batches[0].Shard ^= 1 },
+		"key: repeated":            func(m round) { m.Batches[0].Entries = append(m.Batches[0].Entries, m.Batches[0].Entries[0]) },
+		"net_microtokens":          func(m round) { m.Batches[0].Entries[0].NetMicrotokens = int64(-quota.MaxTokens - 1) },
+		"chosen_microtokens":       func(m round) { m.Batches[0].Entries[0].ChosenMicrotokens = -1 },
+		"their keys have more":     long,
+		"field entries: 131073":    func(m round) { m.Batches[0].Entries = make([]*quoratev1.Spent, maxBatchEntries+1) },
+		"field wants":              func(m round) { m.Wants = make([]*quoratev1.Want, maxWants+1) },
+		"wants[0]: malformed":      func(m round) { m.Batches = nil },
+		"field least_microtokens":  func(m round) { m.Wants[0].LeastMicrotokens = -1 },
+		"field total_microtokens:": func(m round) { m.Wants[0].TotalMicrotokens = int64(quota.MaxTokens + 1) },
+	} {
+		m := wholeRound()
+		change(m)
+		if _, err := quoratev1.NewBudgetClient(conn).Book(t.Context(), m); status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), want) {
+			t.Errorf("have %v, want %q", err, want)
+		}
+	}
+}
+
+func TestAnAgentBooksForItsOwnRegionOnly(t *testing.T) {
+	ca := identitytest.New(t)
+	_, _, plain := serve(t, func(cfg *Config) { cfg.TLS, cfg.Books = ca.Server("coordinator/n1"), new(anyBooks) })
+	for who, want := range map[string]codes.Code{"agent/eu/a1": codes.OK, "agent/us/a1": codes.PermissionDenied, "operator/ann": codes.PermissionDenied} {
+		client := quoratev1.NewBudgetClient(as(t, plain.Target(), ca, who))
+		_, booked := client.Book(t.Context(), wholeRound())
+		_, polled := client.Due(t.Context(), &quoratev1.DueRequest{Sender: wholeRound().GetSender()})
+		if status.Code(booked) != want || status.Code(polled) != want {
+			t.Errorf("%s: have %v and %v, want %v", who, booked, polled, want)
+		}
+	}
+}
+
+func TestFlushCollectsTwiceAndGivesUpOnSlowRegions(t *testing.T) {
+	for collecting, want := range map[time.Duration]int32{100 * time.Millisecond: 2, time.Hour: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			books, began := &anyBooks{collecting: collecting}, time.Now()
+			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), budget.All)
+			if have := books.collected.Load(); err != nil || have != want || time.Since(began) > flushWithin {
+				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(began), want)
+			}
+		})
+	}
+}
+
+// The books accept every batch that the service does, and no request makes the planner panic.
+func FuzzRound(f *testing.F) {
+	seed, err := proto.Marshal(wholeRound())
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(seed)
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var m quoratev1.BookRequest
+		if proto.Unmarshal(data, &m) != nil {
+			return
+		}
+		req, err := toRound(&m)
+		if err != nil {
+			return
+		}
+		books, planner := budget.NewBooks(), budget.NewPlanner()
+		books.Follow(budget.Config{Version: 1, Regions: []string{"eu"}})
+		lines := books.Snapshot().Lines
+		for i := range req.Batches {
+			req.Batches[i].Prev = lines[req.Batches[i].Shard].Last
+		}
+		if err := books.Post(planner.Receive(1, 1, books, "eu", &req)); err != nil {
+			t.Fatal(err)
+		}
+		fromRound(planner.Answer(2, books, "eu", &req))
+	})
+}
