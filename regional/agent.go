@@ -86,8 +86,9 @@ func (a *Agent) assemble() error {
 		return err
 	}
 	a.demand = demand.New(demand.Config{})
+	budgets := a.newBudgets()
 	a.enforcer = enforce.New(enforce.Config{
-		Store: a.store, Demand: a.demand, Failed: a.storeFailed,
+		Store: a.store, Demand: a.demand, Failed: a.storeFailed, Budgets: clerkOf(budgets),
 		// The uplink is created below. Both need each other only when they run.
 		Leases:     leases{a},
 		Wake:       func() { a.uplink.Urgent() },
@@ -112,7 +113,7 @@ func (a *Agent) assemble() error {
 	a.uplink = uplink.New(uplink.Config{
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
 		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks,
-		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget}, Local: a.region, Demand: a.demand,
+		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget}, Local: a.region, Demand: a.demand, Budgets: budgets,
 		Activity: &activity{metrics: a.metrics, version: cfg.Version, reported: decided{at: a.start}},
 		Logger:   a.log, Registerer: a.registry,
 	})

@@ -14,6 +14,9 @@
 // While the store does not answer, the loop asks the coordinator which standing shares sleep, and
 // passes the answer to Region.
 //
+// For budgets, two more goroutines share the loop's connection: one runs the rounds of a budget.Clerk,
+// and one asks the leader which lines it waits for.
+//
 // Invariant: the store's time is read before a request is sent, and every answer goes through the
 // keeper. A lost message or a crash of this process costs only time: assignments are repeated until
 // they are confirmed, and usage that was not delivered is reported again.

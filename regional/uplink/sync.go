@@ -266,6 +266,7 @@ func (u *Uplink) send(l *link, req quota.SyncRequest) error {
 // answer lets the keeper judge one message and does what it allows.
 func (u *Uplink) answer(ctx context.Context, m received) error {
 	u.last.CoordinatorProtocol = m.protocol
+	u.rounds.answered(u.link, &m.resp, u.last.Incarnation)
 	e, err := u.keeper.Response(m.at, m.resp)
 	if e.Ahead != nil {
 		if err := u.cfg.Local.Ahead(*e.Ahead); err != nil {
@@ -355,6 +356,7 @@ func (u *Uplink) renew(ctx context.Context, incarnation string, r lease.Renew) e
 }
 
 func (u *Uplink) adopt(ctx context.Context, incarnation string, c quota.Config) {
+	u.rounds.prepare(ctx, &c)
 	if err := u.timed(ctx, fmt.Sprintf("adopt configuration %d", c.Version), func(ctx context.Context) error {
 		return u.cfg.Local.Adopt(ctx, incarnation, c)
 	}); err != nil {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -101,6 +102,7 @@ type Config struct {
 	Local     Region
 	Demand    Demand
 	Activity  Activity // may be nil
+	Budgets   *Budgets // nil if budgets stay on leases
 
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -112,6 +114,7 @@ type Uplink struct {
 	cfg     Config
 	keeper  *lease.Keeper
 	metrics *metrics
+	rounds  *rounds // nil without Config.Budgets
 	began   time.Time
 	urgent  chan struct{} // holds one token
 	status  atomic.Pointer[Status]
@@ -171,6 +174,7 @@ func New(cfg Config) *Uplink {
 		applied:   make(map[quota.Key]quota.Applied),
 		last:      Status{Phase: lease.Connecting},
 	}
+	u.rounds = newRounds(u)
 	u.status.Store(&Status{Phase: lease.Connecting})
 	cfg.Demand.Collect(u.readNow().Mono) // the first report is about the time from now on
 	return u
@@ -195,6 +199,11 @@ const poll = 50 * time.Millisecond
 // complete.
 func (u *Uplink) Run(ctx context.Context) error {
 	defer u.disconnect()
+	var budgets sync.WaitGroup
+	if u.rounds != nil {
+		budgets.Go(func() { u.rounds.run(ctx) })
+		budgets.Go(func() { u.rounds.poll(ctx) })
+	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for ctx.Err() == nil {
@@ -222,6 +231,7 @@ func (u *Uplink) Run(ctx context.Context) error {
 		}
 		u.observe()
 	}
+	budgets.Wait()
 	u.leave(context.WithoutCancel(ctx))
 	return nil
 }
@@ -231,12 +241,19 @@ func (u *Uplink) Run(ctx context.Context) error {
 func (u *Uplink) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, u.cfg.Leave)
 	defer cancel()
+	// Budgets come first: a region that is being removed is gone when its session ends.
+	half, cancelHalf := context.WithTimeout(ctx, u.cfg.Leave/2)
+	defer cancelHalf()
+	booked := u.rounds.leave(half)
 	u.keeper.Leave(u.readNow(), u.cfg.StoreEnds)
 	var err error
 	for range 3 {
 		if err = u.sync(ctx); err == nil || ctx.Err() != nil {
 			break
 		}
+	}
+	if !booked && !u.rounds.leave(ctx) { // the report may have found the leader
+		u.cfg.Logger.Warn("left before all budgets were booked; another agent books what the region's Redis has")
 	}
 	u.observe()
 	if err != nil {
@@ -288,6 +305,7 @@ func (u *Uplink) broken(err error) {
 
 func (u *Uplink) disconnect() {
 	if u.link != nil {
+		u.rounds.disconnected()
 		u.link.close()
 		u.link = nil
 	}

@@ -1,0 +1,80 @@
+package uplink
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// fromRound encodes an agent's half of a round.
+func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookRequest {
+	m := &quoratev1.BookRequest{Sender: sender, Read: uint64(r.Read), WallUs: int64(r.Wall), Leaving: r.Leaving}
+	for _, b := range r.Batches {
+		batch := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, First: b.First}
+		for _, e := range b.Entries {
+			batch.Entries = append(batch.Entries, &quoratev1.Spent{Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen)})
+		}
+		m.Batches = append(m.Batches, batch)
+	}
+	for _, w := range r.Wants {
+		m.Wants = append(m.Wants, &quoratev1.Want{
+			Key: []byte(w.Key), LeastMicrotokens: int64(w.Least), TotalMicrotokens: int64(w.Total), ChosenMicrotokens: int64(w.Chosen),
+		})
+	}
+	return m
+}
+
+// toRound decodes and validates the leader's half of a round.
+func toRound(m *quoratev1.BookResponse) (*budget.Response, error) {
+	var d decoder
+	r := &budget.Response{Answers: d.answers(m.GetAnswers()), Tables: d.answers(m.GetTables()), Again: budget.Set(m.GetAgain())}
+	for _, k := range m.GetRefused() {
+		r.Refused = append(r.Refused, quota.Key(k))
+	}
+	if d.err != nil {
+		return nil, d.err
+	}
+	return r, nil
+}
+
+// decoder keeps the first error.
+type decoder struct{ err error }
+
+// within returns a number that must be in a range.
+func (d *decoder) within(field string, have int64, least, most quota.Tokens) int64 {
+	if have < int64(least) || have > int64(most) {
+		d.err = cmp.Or(d.err, fmt.Errorf("%w: field %s: %d is outside %d…%d", quoratev1.ErrMalformed, field, have, least, most))
+	}
+	return have
+}
+
+func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
+	for _, m := range all {
+		a := budget.Answer{
+			Shard: int(d.within("shard", int64(m.GetShard()), 0, budget.Shards-1)), To: m.GetTo(), Last: m.GetLast(),
+			Table: budget.Table{Defaults: d.allowances(m.GetDefaults()), Exceptions: d.allowances(m.GetExceptions())},
+		}
+		for _, h := range m.GetHints() {
+			a.Hints = append(a.Hints, budget.Hint{
+				Key:   quota.Key(h.GetKey()),
+				Used:  quota.Tokens(d.within("used_microtokens", h.GetUsedMicrotokens(), 0, quota.MaxTokens)),
+				Lasts: quota.Micros(d.within("lasts_us", h.GetLastsUs(), 0, quota.MaxTokens)),
+				Next:  quota.Micros(d.within("next_us", h.GetNextUs(), 0, quota.MaxTokens)),
+			})
+		}
+		out = append(out, a)
+	}
+	return out
+}
+
+func (d *decoder) allowances(all []*quoratev1.Allowance) (out []budget.Allowance) {
+	for _, m := range all {
+		out = append(out, budget.Allowance{
+			Name: string(m.GetName()), Tokens: quota.Tokens(d.within("microtokens", m.GetMicrotokens(), budget.None, quota.MaxTokens)),
+		})
+	}
+	return out
+}

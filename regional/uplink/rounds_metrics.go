@@ -1,0 +1,61 @@
+package uplink
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+type roundMetrics struct {
+	ok, failed prometheus.Counter
+	duration   prometheus.Histogram
+}
+
+func newRoundMetrics(r prometheus.Registerer) roundMetrics {
+	rounds := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_budget_rounds_total",
+		Help: "Rounds in which this agent had budgets booked, by result: ok or failed. While they fail, the region has only its allowances; what it spends is booked later.",
+	}, []string{"result"})
+	m := roundMetrics{
+		ok: rounds.WithLabelValues("ok"), failed: rounds.WithLabelValues("failed"),
+		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "quorate_budget_round_duration_seconds",
+			Help:    "Time of a round of budgets, from sealing what was spent to storing the new allowances. A request above the region's allowance waits for it.",
+			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13),
+		}),
+	}
+	if r != nil {
+		r.MustRegister(rounds, m.duration)
+	}
+	return m
+}
+
+// warnAfter is how long rounds fail before that is logged. A change of the leader takes less.
+const warnAfter = 2 * time.Second
+
+// trouble is a run of rounds that have failed.
+type trouble struct {
+	since  time.Time
+	logged bool
+}
+
+// observe counts a round, and logs when rounds begin to fail and when they work again.
+func (r *rounds) observe(took time.Duration, err error) {
+	if err == nil {
+		r.metrics.ok.Inc()
+		r.metrics.duration.Observe(took.Seconds())
+		if r.trouble.logged {
+			r.u.cfg.Logger.Info("budgets are booked again", "after", time.Since(r.trouble.since).Round(time.Second).String())
+		}
+		r.trouble = trouble{}
+		return
+	}
+	r.metrics.failed.Inc()
+	switch {
+	case r.trouble.since.IsZero():
+		r.trouble.since = time.Now()
+	case !r.trouble.logged && time.Since(r.trouble.since) >= warnAfter:
+		r.trouble.logged = true
+		r.u.cfg.Logger.Warn("budgets cannot be booked; the region has only its allowances until they can", "err", err)
+	}
+}

@@ -1,0 +1,69 @@
+package uplink
+
+import (
+	"errors"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func wholeAnswer() *quoratev1.LineAnswer {
+	return &quoratev1.LineAnswer{
+		Shard: 1, To: 2, Last: 3, Defaults: []*quoratev1.Allowance{{Name: []byte("d"), Microtokens: 4}},
+		Exceptions: []*quoratev1.Allowance{{Name: []byte("e"), Microtokens: -1}},
+		Hints:      []*quoratev1.UsageHint{{Key: []byte("k"), UsedMicrotokens: 5, LastsUs: 6, NextUs: 7}},
+	}
+}
+
+func TestEveryFieldOfAnAnswerArrives(t *testing.T) {
+	all := []*quoratev1.LineAnswer{wholeAnswer()}
+	have, err := toRound(&quoratev1.BookResponse{Answers: all, Tables: all, Refused: [][]byte{[]byte("r")}, Again: 8})
+	want := []budget.Answer{{
+		Shard: 1, To: 2, Last: 3, Hints: []budget.Hint{{Key: "k", Used: 5, Lasts: 6, Next: 7}},
+		Table: budget.Table{Defaults: []budget.Allowance{{Name: "d", Tokens: 4}}, Exceptions: []budget.Allowance{{Name: "e", Tokens: budget.None}}},
+	}}
+	if err != nil || !reflect.DeepEqual(have, &budget.Response{Answers: want, Tables: want, Refused: []quota.Key{"r"}, Again: 8}) {
+		t.Errorf("have %+v, %v", have, err)
+	}
+}
+
+func TestMalformedAnswersReachNoStore(t *testing.T) {
+	for reason, change := range map[string]func(*quoratev1.LineAnswer){
+		"no such shard":         func(m *quoratev1.LineAnswer) { m.Shard = budget.Shards },
+		"too large for a store": func(m *quoratev1.LineAnswer) { m.Defaults[0].Microtokens = 1 << 60 },
+		"below none":            func(m *quoratev1.LineAnswer) { m.Exceptions[0].Microtokens = -2 },
+		"a negative time":       func(m *quoratev1.LineAnswer) { m.Hints[0].LastsUs = -1 },
+	} {
+		m := wholeAnswer()
+		change(m)
+		if have, err := toRound(&quoratev1.BookResponse{Tables: []*quoratev1.LineAnswer{m}}); have != nil || !errors.Is(err, quoratev1.ErrMalformed) {
+			t.Errorf("%s: have %+v, %v", reason, have, err)
+		}
+	}
+}
+
+func TestWhenAPreparationIsOver(t *testing.T) {
+	booked := []budget.Answer{{Shard: 1, To: 2, Last: 2}}
+	for _, tt := range []struct {
+		reason string
+		resp   *budget.Response
+		err    error
+		left   time.Duration
+		over   bool
+	}{
+		{"the last line has its table", &budget.Response{Answers: booked}, nil, time.Hour, true},
+		{"the leader wants another batch", &budget.Response{Answers: booked, Again: budget.Only(1)}, nil, time.Hour, false},
+		{"the line begins anew", &budget.Response{Answers: []budget.Answer{{Shard: 1, To: 2, Last: 3}}}, nil, time.Hour, false},
+		{"the round has failed", nil, errNoLeader, time.Hour, true},
+		{"nobody waits any more", nil, nil, 0, true},
+	} {
+		p := &preparation{pending: budget.Only(1), until: time.Now().Add(tt.left), done: make(chan struct{})}
+		if over := p.after(tt.resp, tt.err) == nil; over != tt.over {
+			t.Errorf("%s: have %v, want %v", tt.reason, over, tt.over)
+		}
+	}
+}
