@@ -68,6 +68,9 @@ func (s *stage) refuse() (problems rules.Problems) {
 		if slices.ContainsFunc(loads, func(l sim.Load) bool { return l.Afterwards != "" }) {
 			bad(path, "not possible with real processes: refunds and settlements are audited in virtual time only")
 		}
+		if slices.ContainsFunc(loads, func(l sim.Load) bool { return l.InARow > 1 }) {
+			bad(path, "not possible with real processes: callers wait for their answers (`in_a_row`) in virtual time only")
+		}
 		if peak := peak(loads); peak > mostDemand {
 			bad(path, "it may reach %.0f requests a second, more than the %d that one machine can ask for", peak, mostDemand)
 		}

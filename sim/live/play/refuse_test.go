@@ -32,6 +32,7 @@ func TestWhatCannotBePlayedIsRefusedWithItsPlace(t *testing.T) {
 		{"limits that requests bring", "rules: |\n  domain: d\n  descriptors: []\nkeys: [{descriptor: {a: b}, override: 5/second}]\nregions: [eu, us]\nduration: 60s\n" + load, "x.yaml:4:1: not possible with real processes: limits that requests bring"},
 		{"debts", "limit: {rate: 10, max_debt: 5}\nregions: [eu, us]\nduration: 60s\n" + load, "x.yaml:1:1: not possible with real processes: debts are audited"},
 		{"refunds", head + "load: [{steady: 5, afterwards: refund}]\n", "x.yaml:4:1: not possible with real processes: refunds and settlements"},
+		{"callers who wait", head + "load: [{steady: 5, in_a_row: 3}]\n", "x.yaml:4:1: not possible with real processes: callers wait"},
 		{"no time to judge", head + load + "heal: 50s\n", "x.yaml:5:1: the load goes on for 10s after it"},
 	} {
 		s, err := scenario.Parse("x.yaml", tt.text)
