@@ -129,7 +129,7 @@ func (c *clustered) identifyNode(ctx context.Context, cn *redis.Conn, fresh bool
 	}
 	// For partitions of other nodes the answer is a redirect.
 	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
-	begun, stepped := 0, false
+	begun, explained := 0, false
 	for _, cmd := range cmds {
 		reply, err := cmd.(values).Result()
 		switch {
@@ -140,7 +140,7 @@ func (c *clustered) identifyNode(ctx context.Context, cn *redis.Conn, fresh bool
 			if created, _ := reply[1].(int64); created == 1 {
 				begun++
 			}
-			stepped = stepped || s.clockWentBack(reply) // logged once for the node
+			explained = explained || s.clockWentBack(reply) || s.replacedOldData(reply) // logged once for the node
 		case !redirected(err):
 			return fmt.Errorf("find incarnation: %w", err)
 		}

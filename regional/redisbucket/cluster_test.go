@@ -76,6 +76,7 @@ func TestCluster(t *testing.T) {
 			}
 		}},
 		{"data without a layout goes on", func(t *testing.T, c *redistest.Cluster) { testNoLayout(t, c.URL()) }},
+		{"data from before layout 1", func(t *testing.T, c *redistest.Cluster) { testOldData(t, c.URL()) }},
 		{"a newer layout is refused", func(t *testing.T, c *redistest.Cluster) { testNewerLayout(t, c.URL()) }},
 		{"an unreadable record", func(t *testing.T, c *redistest.Cluster) {
 			testUnreadable(t, c.URL(), kinds["fixed window"], damages["garbage"])

@@ -121,6 +121,7 @@ func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error 
 	if created, _ := reply[1].(int64); created == 1 && !s.clockWentBack(reply) {
 		s.log.Info("new incarnation of the regional store", "incarnation", id, "before", reply[2], "run_id", run, "replid", replid)
 	}
+	s.replacedOldData(reply)
 	return s.recordIncarnation(id, false)
 }
 

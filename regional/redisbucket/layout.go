@@ -17,6 +17,20 @@ import (
 // A new field of the state or of a record needs no new number, if agents that do not know it stay
 // correct. Every script compares the number before it writes anything. So from the moment that a
 // later release raises it, these agents leave the data alone, and decide as they do without Redis.
+//
+// Release 271c4cd is older than layout 1. Its state names no region, and its records are hashes. Its
+// configuration is kept. Its incarnation ends, as if the server had lost the buckets.
+
+// replacedOldData reports whether a reply of incarnate.lua says that an incarnation has taken the
+// place of data from before layout 1. If so, it logs a warning.
+func (s *Store) replacedOldData(reply []any) bool {
+	replaced := reply[1] == int64(2)
+	if replaced {
+		s.log.Warn("Redis has the data of release 271c4cd: its rules are kept, and leases and buckets begin anew, once; stop all agents of that release in this region",
+			"incarnation", reply[0], "before", reply[2])
+	}
+	return replaced
+}
 
 // explainLayout turns a script's refusal of the layout into a bucket.UnknownLayout, and logs each one
 // once. It returns other errors as they are.

@@ -38,6 +38,44 @@ func testNoLayout(t *testing.T, url string) {
 	}
 }
 
+func TestDataFromBeforeLayout1BeginsAnew(t *testing.T) { testOldData(t, shared.URL()) }
+
+func testOldData(t *testing.T, url string) {
+	old, share := openAt(t, url, nil), kinds["token bucket"]
+	was := connected(t, old)
+	if err := old.Adopt(t.Context(), was.Incarnation, 12, []byte("rules")); err != nil {
+		t.Fatal(err)
+	}
+	// This gives the state and a record the fields that an agent of 271c4cd writes.
+	stateKey := stateKeyOf(old, "k")
+	do(t, old, "HDEL", stateKey, "layout", "region", "trust", "owns", "wake", "woke", "began")
+	do(t, old, "HSET", stateKey, "known", 1, "lents", 1)
+	record := func(key quota.Key) {
+		do(t, old, "HSET", old.recordKey(key), "level", 52027826, "at", int64(was.Now), "inc", do(t, old, "HGET", stateKeyOf(old, key), "inc"),
+			"lease", "5 6 89000000 60000000 87000000 0 0")
+	}
+	record("k")
+
+	var log bytes.Buffer
+	s := openAt(t, url, func(c *Config) { logInto(&log)(c); c.Prefix = old.cfg.Prefix })
+	st := state(t, s)
+	config, _, err := s.Config(t.Context())
+	if err != nil || string(config.Blob) != "rules" || st.Incarnation == was.Incarnation || st.Session != 0 || st.MinSession != 6 || st.First {
+		t.Fatalf("have %+v with the rules %q, %v; want a new incarnation with the old rules", st, config.Blob, err)
+	}
+	if res := take(t, s, of(st, ask("k", 1, share))); !res.Admitted || res.Verdicts[0].Holding != bucket.OnStanding {
+		t.Errorf("have %+v, want that the old record is void", res)
+	}
+	if text := log.String(); strings.Count(text, "271c4cd") != 1 || strings.Contains(text, "cannot be read") {
+		t.Errorf("the log is:\n%s", text)
+	}
+	// An old agent that still runs writes records of the new incarnation. Their tokens must not count twice.
+	record("late")
+	if res := take(t, s, of(st, ask("late", 1, share))); res.Admitted {
+		t.Errorf("have %+v, want a denial", res)
+	}
+}
+
 func TestANewerLayoutIsRefused(t *testing.T) { testNewerLayout(t, shared.URL()) }
 
 func testNewerLayout(t *testing.T, url string) {

@@ -17,7 +17,11 @@ import (
 func (s *Store) Read(ctx context.Context, key quota.Key) (rec bucket.Record, ok bool, err error) {
 	var text string
 	get := func(c redis.Cmdable, name string) (err error) {
-		if text, err = c.Get(ctx, name).Result(); errors.Is(err, redis.Nil) {
+		switch text, err = c.Get(ctx, name).Result(); {
+		case errors.Is(err, redis.Nil):
+			return nil
+		case redis.HasErrorPrefix(err, "WRONGTYPE"): // the server works, so the breaker must not count it
+			text = "a value that is no string"
 			return nil
 		}
 		return err

@@ -2,6 +2,7 @@ package redisbucket
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -104,6 +106,9 @@ func testUnreadable(t *testing.T, url string, share bucket.Standing, command []s
 	for range requests {
 		if res := take(t, s, of(st, ask("bad", 1, share))); res.Admitted || res.Verdicts[0].Holding != bucket.OnNothing {
 			t.Fatalf("have %+v, want a denial", res)
+		}
+		if _, _, err := s.Read(t.Context(), "bad"); errors.Is(err, enforce.ErrStoreDown) {
+			t.Fatal(err)
 		}
 	}
 	if have := count(t, s.metrics.unreadable); have != requests {

@@ -18,8 +18,11 @@ local function read(key)
   local text = redis.pcall('GET', key)
   if not text then return end
   if text.err then
-    if string.find(text.err, 'WRONGTYPE', 1, true) then return false end
-    error(text)
+    if not string.find(text.err, 'WRONGTYPE', 1, true) then error(text) end
+    -- Before layout 1 a record was a hash. One of another incarnation than the caller's is void.
+    local of = redis.pcall('HGET', key, 'inc')
+    if type(of) == 'string' and of ~= ARGV[1] then return end
+    return false
   end
   local level, at, incarnation, from = string.match(text, '^(%-?%d+) (%-?%d+) ([^| ]+)()')
   if not level or #level > 17 or #at > 16 then return false end -- more digits than MAX has
