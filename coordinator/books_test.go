@@ -27,9 +27,6 @@ descriptors:
 // budgetCluster starts a cluster with the rules monthly.
 func budgetCluster(t *testing.T, size int) *cluster {
 	t.Helper()
-	if quota.NewestVersion < quota.BudgetVersion {
-		t.Skip("no cluster has budgets yet")
-	}
 	c := newCluster(t, size)
 	c.rules(monthly)
 	return c

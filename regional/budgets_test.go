@@ -39,9 +39,6 @@ type leader struct {
 
 func startLeader(t *testing.T) leader {
 	t.Helper()
-	if quota.NewestVersion < quota.BudgetVersion {
-		t.Skip("no cluster has budgets yet")
-	}
 	ports := map[string]net.Listener{}
 	open := func() string {
 		l, err := net.Listen("tcp", "127.0.0.1:0")

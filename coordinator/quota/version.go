@@ -26,6 +26,13 @@ var versionChanges = [...][]string{
 		"Rules from xDS get that dialect: a cost above 1 counts also when it is denied, with at most one period of debt.",
 		"Limits from xDS by the day or longer become fixed windows, and their keys begin to count anew.",
 	},
+	BudgetVersion: {
+		"Limits by the day or longer become budgets: the coordinators count what each customer has used, and backups have that.",
+		"Customers keep their count. Tokens that a token bucket has lost before look like usage; `quoratectl limits reset` gives them back.",
+		"A region that is cut off has its part of a budget once: a token bucket is not refilled there until the region is back.",
+		"A limit by the day or longer that a request brings keeps its count when its number changes, and takes the algorithm of its rule.",
+		"Rules may use `counter`, with which several plans share one count.",
+	},
 }
 
 // Changes says what an upgrade from the version before changes, one sentence each. It is empty for a version that this
