@@ -126,6 +126,7 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 		ConstLabels: prometheus.Labels{"version": version},
 	})
 	build.Set(1)
+	reg.MustRegister(allowanceDecisions(m.prefetched))
 	reg.MustRegister(m.decisions, m.unbounded, m.requests, m.duration, m.delay, m.settled, m.uncharged, m.prefetched, m.waited, m.unknown, m.config, m.first, m.deadline, m.ready,
 		m.limit, m.standing, build, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "quorate_debt_keys",
