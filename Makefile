@@ -74,17 +74,25 @@ reproducible: release ## make the release again from an empty cache in another f
 # virtual time or starts processes, which `make race` does.
 CONCURRENT := ./coordinator ./coordinator/fsm ./coordinator/raftnode ./coordinator/rpc ./coordinator/xds ./regional/...
 
-# `make test` skips the tests in .ci/slow, and `make test-slow` runs only those.
-SLOW          = ($(shell grep '^Test' .ci/slow | paste -sd '|' -))
-SLOW_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^func $(SLOW)\b' $(addprefix ./,$(wildcard */)))))
+# `make test` skips the tests in .ci/slow, and gives -short to the packages that ask for it; in others it
+# would only thin out property tests. `make test-slow` runs those tests, and the whole of those packages.
+SLOW      = ($(shell grep '^Test' .ci/slow | paste -sd '|' -))
+having    = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' $(addprefix ./,$(wildcard */)))))
+SHORTENED = $(call having,testing\.Short)
+quick     = -skip '^$(SLOW)$$'
+short     = $(quick) -short
+slow      = -run '^$(SLOW)$$'
+HALVES    = --no-print-directory -k -j 2 tests-with-race tests-without-race
 
 .PHONY: test-slow tests-with-race tests-without-race
 test: redis ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
 	$(GO) vet ./...
-	@$(MAKE) --no-print-directory -k -j 2 tests-with-race tests-without-race ONLY=-skip
+	@$(MAKE) $(HALVES) ONLY=quick PKG='$(filter-out $(shell $(GO) list $(SHORTENED)),$(shell $(GO) list ./...))'
+	@$(MAKE) $(HALVES) ONLY=short PKG='$(SHORTENED)'
 
-test-slow: redis ## run the tests that `make test` leaves out because they take long (minutes)
-	@$(MAKE) --no-print-directory -k -j 2 tests-with-race tests-without-race ONLY=-run PKG='$(SLOW_PACKAGES)'
+test-slow: redis ## run what `make test` shortens or skips: random worlds, faults on real processes (minutes)
+	@$(MAKE) $(HALVES) ONLY=slow PKG='$(filter-out $(SHORTENED),$(call having,^func $(SLOW)\b))'
+	@$(MAKE) $(HALVES) PKG='$(SHORTENED)'
 
 # Many tests only wait for real redis-servers, Raft nodes and processes, so both halves run at once, each
 # with two packages at a time, whatever the machine has. `make test` calls `go vet` itself.
@@ -92,7 +100,7 @@ test-slow: redis ## run the tests that `make test` leaves out because they take 
 define tests
 @set -e; packages=$$($(GO) list $(PKG)); concurrent=$$($(GO) list $(CONCURRENT)); \
 packages=$$(echo "$$packages" | grep $(1) "$$concurrent") || exit 0; \
-$(GO) test $(2) -vet=off -count=1 -p 2 -timeout 30m $(ONLY) '^$(SLOW)$$' $$packages
+$(GO) test $(2) -vet=off -count=1 -p 2 -timeout 30m $($(ONLY)) $$packages
 endef
 
 tests-with-race:
@@ -102,7 +110,7 @@ tests-without-race:
 	$(call tests,-vxF)
 
 # One package at a time: some of these tests judge how fast regions are served.
-long: redis ## run what `make test` shortens or leaves out, on a machine that does nothing else (long)
+long: redis ## run tests with many more seeds and stricter times, on a machine that does nothing else (long)
 	QUORATE_LONG=1 $(GO) test -count=1 -p 1 -timeout 60m ./cmd/quorate-sim ./coordinator/ledger ./proto ./sim/faults ./sim/report
 	QUORATE_LONG=1 LINEARIZABLE_FOR=2m $(GO) test -count=1 -timeout 60m -run 'Linearizable|WallClock' ./coordinator
 	QUORATE_LONG=1 $(GO) test -count=1 -timeout 60m ./sim -seeds 5000
