@@ -85,12 +85,26 @@ func (bk *Booking) valid() bool {
 
 // advance is R10.
 func (b *Books) advance(now quota.Micros, windows []Window) {
+	if b.now == 0 && now > 0 {
+		b.begin(now)
+	}
 	b.now = max(b.now, now)
 	for _, w := range windows {
 		if old, ok := b.windows[w.Calendar]; w.Start <= b.now && (!ok || w.Start > old.Start) && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar) {
 			b.windows[w.Calendar] = w.Window
 			for i := range b.shards {
 				b.shards[i].edits++
+			}
+		}
+	}
+}
+
+// begin gives the first time to the accounts that were opened without one. Otherwise all years since 1970 would refill them.
+func (b *Books) begin(now quota.Micros) {
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts {
+			if a.at == 0 {
+				b.change(k, a, func() { a.at, a.slots = now, nil; b.count(a, a.limit) })
 			}
 		}
 	}

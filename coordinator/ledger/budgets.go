@@ -36,6 +36,7 @@ func (l *Ledger) followBooks(op Op) {
 	}
 	if l.books == nil {
 		l.books = budget.NewBooks()
+		defer l.carryOver()
 	}
 	l.books.Follow(l.booksConfig())
 }
