@@ -35,6 +35,7 @@ type Store struct {
 	stopped  atomic.Bool
 	tallies  map[string]tally // by the ID of the rule
 	lines    budget.Lines
+	toCarry  bool // records hold usage of budgets: see CarryOver
 }
 
 func clock() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }

@@ -38,7 +38,8 @@ func testLinesEqualReferenceInACluster(t *testing.T, c *redistest.Cluster) {
 func restricted(t *testing.T, servers ...*redistest.Server) Access {
 	t.Helper()
 	for _, r := range servers {
-		if _, err := r.Do(strings.Fields(strings.Replace(ACL("lines", "t", len(servers) > 1), ">PASSWORD", ">pw", 1))...); err != nil {
+		line := strings.Replace(ACL("lines", "t", len(servers) > 1), ">PASSWORD", ">pw", 1) + " -scan"
+		if _, err := r.Do(strings.Fields(line)...); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -18,6 +18,7 @@ type scripts struct {
 	take, charge, apply, tidy                                  *script
 	incarnate, state, renew, drop, adopt, config, first        *script
 	budgetTake, budgetSeal, budgetPage, budgetApply, budgetAdd *script
+	budgetMark, budgetMove                                     *script
 	// In a cluster only; state is read by part there.
 	part, seal, version, refund *script
 	all                         []*script
@@ -51,6 +52,8 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
 	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
+	sc.budgetMark = one("layout", "budget_mark")
+	sc.budgetMove = one(here, "region", "record", "bucket", "window", "budget_line", "budget_late", "budget_move")
 	if inCluster {
 		sc.part = one("layout", "part")
 		sc.seal = one("layout", "seal")

@@ -1,0 +1,56 @@
+package memory
+
+import (
+	"context"
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// ExpectBudgets is that of package redisbucket, and for quorate's own use.
+func (s *Store) ExpectBudgets(ctx context.Context, config uint64) error {
+	return s.do(ctx, func(b *bucket.Store, now quota.Micros) error {
+		s.toCarry = s.toCarry || b.State(now).Config == config
+		return nil
+	})
+}
+
+// CarryOver is that of package redisbucket, and for quorate's own use.
+func (s *Store) CarryOver(ctx context.Context, _ string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool, err error) {
+	err = s.do(ctx, func(b *bucket.Store, now quota.Micros) error {
+		if s.toCarry {
+			s.toCarry = !s.carry(now, b, budgetOf)
+		}
+		done = !s.toCarry
+		return nil
+	})
+	return done, err
+}
+
+// carry moves the records of all lines that have a table, and reports whether none is left. The caller holds the mutex.
+func (s *Store) carry(now quota.Micros, b *bucket.Store, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool) {
+	var ready [budget.Shards]bool
+	for shard := range ready {
+		ready[shard] = s.lines.Add(now, budget.Batch{Shard: shard, ID: rand.Uint64()})
+	}
+	var entries [budget.Shards][]budget.Entry
+	var e budget.Entry
+	done = true
+	b.HandOver(now, func(k quota.Key) (st bucket.Standing, ok bool) {
+		e, st = budgetOf(k)
+		return st, e.Key != ""
+	}, func(k quota.Key, used quota.Tokens) bool {
+		shard := budget.ShardOf(k)
+		if e.Net = used; ready[shard] && used != 0 {
+			entries[shard] = append(entries[shard], e)
+		}
+		done = done && ready[shard]
+		return ready[shard]
+	})
+	for shard := range entries {
+		s.lines.Add(now, budget.Batch{Shard: shard, ID: rand.Uint64(), Entries: entries[shard]})
+	}
+	return done
+}

@@ -1,0 +1,161 @@
+package redisbucket
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// When a cluster gets budgets, what customers have used is in the records of the leases. The agent that adopts the first configuration
+// with budgets leaves a mark before, in a cluster one in each partition. Agents that find a mark move the records into the lines, and
+// remove it. So the Redis of a region that has always had budgets is never scanned.
+
+// ExpectBudgets marks the records as ones that CarryOver must move, if the region still has the configuration config. It is for
+// quorate's own use.
+func (s *Store) ExpectBudgets(ctx context.Context, config uint64) error {
+	_, err := s.budgets.mark(ctx, 1, config)
+	return err
+}
+
+// CarryOverLacks says which right CarryOver would lack, and how to give it. It is empty if there is none. It is for quorate's own use.
+func (s *Store) CarryOverLacks(ctx context.Context) (lacks string, err error) {
+	err = s.eachPrimary(ctx, func(ctx context.Context, c *redis.Client) error { return c.Scan(ctx, 0, s.cfg.Prefix+"probe", 1).Err() })
+	if redis.HasErrorPrefix(err, "NOPERM") {
+		return s.lacksScan(), nil
+	}
+	return "", err
+}
+
+func (s *Store) lacksScan() string {
+	user, where := cmp.Or(s.address.username, "default"), ""
+	if s.cluster != nil {
+		where = " on every node"
+	}
+	return fmt.Sprintf("its Redis user %q lacks +scan, which is needed once, to find what customers have used: run ACL SETUSER %s +scan%s", user, user, where)
+}
+
+// CarryOver moves what the records of leases have used into the lines, as late costs. Each record counts once, however many agents do
+// this and whenever they stop. Call it again until it is done: a line takes nothing before it has a table. It is for quorate's own use.
+//
+// budgetOf returns the key and the chosen limit of the budget that takes over from a record, and the record's standing share. A record
+// stays if that key is empty. budgetOf is called concurrently.
+func (s *Store) CarryOver(ctx context.Context, incarnation string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool, err error) {
+	if marked, err := s.budgets.mark(ctx); err != nil || !marked {
+		return err == nil, err
+	}
+	// A scan misses keys whose slot moves meanwhile. So only one that finds nothing is the last.
+	var found atomic.Bool
+	pattern := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(s.cfg.Prefix) + "*b:*"
+	err = s.eachPrimary(ctx, func(ctx context.Context, c *redis.Client) error {
+		for cursor, first := uint64(0), true; first || cursor != 0; first = false {
+			names, next, err := c.Scan(ctx, cursor, pattern, scanPage).Result()
+			if err != nil {
+				return err
+			}
+			some, err := s.budgets.move(ctx, incarnation, names, budgetOf)
+			if err != nil {
+				return err
+			}
+			found.CompareAndSwap(false, some)
+			cursor = next
+		}
+		return nil
+	})
+	if redis.HasErrorPrefix(err, "NOPERM") {
+		return false, fmt.Errorf("%w: %s", errRights, s.lacksScan())
+	}
+	if err != nil || found.Load() {
+		return false, err
+	}
+	_, err = s.budgets.mark(ctx, 0)
+	return err == nil, err
+}
+
+// scanPage is about how many records are moved in one pipeline, which decisions may have to wait for.
+const scanPage = 100
+
+// eachPrimary calls f for the server, or concurrently for all primaries of a cluster.
+func (s *Store) eachPrimary(ctx context.Context, f func(ctx context.Context, c *redis.Client) error) error {
+	if s.cluster != nil {
+		return s.cluster.client.ForEachMaster(ctx, f)
+	}
+	return f(ctx, s.client.Load())
+}
+
+// markKey returns the name of the mark that counts for a shard.
+func (b *budgetStore) markKey(shard int) string {
+	if b.s.cluster != nil {
+		return b.s.cfg.Prefix + "{" + tags[shard] + "}carry-over"
+	}
+	return b.s.cfg.Prefix + "carry-over"
+}
+
+// mark runs budget_mark.lua on all marks, and reports whether some are set afterwards.
+func (b *budgetStore) mark(ctx context.Context, argv ...any) (set bool, err error) {
+	sc, calls := b.s.scripts.budgetMark, make([]lineCall, 1)
+	if b.s.cluster != nil {
+		calls = make([]lineCall, partitions)
+	}
+	for shard := range calls {
+		calls[shard] = lineCall{shard: shard, words: append([]any{"evalsha", sc.sha, 2, b.lines[shard].state, b.markKey(shard)}, argv...)}
+	}
+	err = b.send(ctx, sc, brief, calls)
+	return slices.ContainsFunc(calls, func(c lineCall) bool { return slices.Contains(c.reply, any(int64(1))) }), err
+}
+
+// move moves the records with these names. found says that some were moved, or must be moved later.
+func (b *budgetStore) move(ctx context.Context, incarnation string, names []string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (found bool, err error) {
+	s, sc := b.s, b.s.scripts.budgetMove
+	var v *view
+	if s.cluster != nil {
+		if v, err = s.cluster.current(incarnation); err != nil {
+			return false, err
+		}
+	}
+	var calls []lineCall
+	for _, name := range names {
+		key, ok := s.keyOfRecord(name)
+		if !ok {
+			continue
+		}
+		to, share := budgetOf(key)
+		if to.Key == "" {
+			continue
+		}
+		shard, leased, own, region := budget.ShardOf(key), s.leasedKey, incarnation, []any(nil)
+		if v != nil {
+			leased, own, region, share = s.cluster.parts[shard].leasedKey, v.parts[shard].incarnation, []any{incarnation}, v.onClockOf(shard, share)
+		}
+		argv := appendShare([]any{own, string(key), string(to.Key), exact(to.Chosen)}, bucket.ModeStanding, share)
+		calls = append(calls, b.newCall(sc, shard, []any{b.markKey(shard), name, leased}, append(argv, region...)))
+	}
+	if err := b.send(ctx, sc, lengthy, calls); err != nil {
+		return false, err
+	}
+	for _, c := range calls {
+		if len(c.reply) != 1 || c.reply[0] == int64(0) {
+			return false, fmt.Errorf("%s in regional store: %w: %w", sc.name, enforce.ErrStale, bucket.ErrIncarnation)
+		}
+		found = found || c.reply[0] != int64(1)
+	}
+	return found, nil
+}
+
+// keyOfRecord is the reverse of recordKey. ok is false for the name of anything else.
+func (s *Store) keyOfRecord(name string) (key quota.Key, ok bool) {
+	_, text, _ := strings.Cut(strings.TrimPrefix(name, s.cfg.Prefix), "b:")
+	if s.cluster == nil {
+		text = strings.TrimSuffix(strings.TrimPrefix(text, "{"), "}")
+	}
+	return quota.Key(text), s.recordKey(quota.Key(text)) == name
+}
