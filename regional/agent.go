@@ -42,6 +42,7 @@ type Agent struct {
 	demand       *demand.Tracker
 	enforcer     *enforce.Enforcer
 	uplink       *uplink.Uplink
+	carrier      *carrier
 
 	rls         *envoyrls.Server
 	http, admin *http.Server
@@ -106,14 +107,15 @@ func (a *Agent) assemble() error {
 		turn: make(chan struct{}, 1), debtsDue: make(chan struct{}, 1), refreshDue: make(chan struct{}, 1), ready: make(chan struct{}),
 		start: a.start,
 	}
+	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
 	var creds credentials.TransportCredentials
 	if cfg.CoordinatorTLS != nil {
 		creds = credentials.NewTLS(cfg.CoordinatorTLS)
 	}
 	a.uplink = uplink.New(uplink.Config{
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
-		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks,
-		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget}, Local: a.region, Demand: a.demand, Budgets: budgets,
+		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle,
+		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
 		Activity: &activity{metrics: a.metrics, version: cfg.Version, reported: decided{at: a.start}},
 		Logger:   a.log, Registerer: a.registry,
 	})

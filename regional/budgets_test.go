@@ -37,7 +37,7 @@ type leader struct {
 	addr string
 }
 
-func startLeader(t *testing.T) leader {
+func startLeader(t *testing.T, edits ...func(*node.Config)) leader {
 	t.Helper()
 	ports := map[string]net.Listener{}
 	open := func() string {
@@ -49,11 +49,15 @@ func startLeader(t *testing.T) leader {
 		return l.Addr().String()
 	}
 	raft, addr := open(), open()
-	n, err := node.New(node.Config{
+	cfg := node.Config{
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: addr, DataDir: t.TempDir(), Regions: map[string]int64{"eu": 1, "us": 1},
 		RaftTimeouts: node.RaftTimeouts{Heartbeat: 50 * time.Millisecond, Stall: patience},
 		Listen:       func(_, addr string) (net.Listener, error) { return ports[addr], nil }, Logger: slog.New(slog.DiscardHandler),
-	})
+	}
+	for _, edit := range edits {
+		edit(&cfg)
+	}
+	n, err := node.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -190,6 +190,9 @@ func (r *region) Adopt(ctx context.Context, incarnation string, c quota.Config) 
 			}
 		}
 	}
+	if err := expectBudgets(ctx, r.store, r.enforcer.Adoption(), c); err != nil {
+		return err
+	}
 	// If another agent has adopted a newer one, that is fine, too.
 	if err := r.store.Adopt(ctx, incarnation, c.Version, r.encoded.blob); err != nil && !errors.Is(err, bucket.ErrOldConfig) {
 		return err

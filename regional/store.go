@@ -31,11 +31,12 @@ var _ Store = (*redisbucket.Store)(nil)
 // cached of its bucket.
 type syncedStore struct {
 	Store
-	forget func(quota.Key)
+	forget  func(quota.Key)
+	carrier *carrier
 }
 
 func (s *syncedStore) Apply(ctx context.Context, incarnation string, asks []bucket.ApplyAsk) ([]quota.Applied, error) {
-	done, err := s.Store.Apply(ctx, incarnation, asks)
+	done, err := s.Store.Apply(ctx, incarnation, s.carrier.holdBack(asks))
 	for i := range asks {
 		s.forget(asks[i].Assignment.Key) // also after an error: it may have been applied
 	}

@@ -140,6 +140,8 @@ type SyncRequest struct {
 	Levels    []Level   // answer Look
 	// Age is how long the agent had run when it sent the message. It is for people, as Activity is.
 	Age time.Duration
+	// Obstacle says why the cluster should not get budgets yet, and what an operator can do about it.
+	Obstacle string
 }
 
 // SyncResponse answers the SyncRequest with the same Seq, or is a push of

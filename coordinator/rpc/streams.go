@@ -46,6 +46,7 @@ type stream struct {
 	// refused says why the last sync was refused, empty if it was not.
 	refused  string
 	protocol quota.ClusterVersion // of the agent, known with id
+	obstacle string               // of the agent's last request: see quota.SyncRequest
 	expires  time.Time            // of the agent's certificate, zero without TLS
 	out      *outbox
 	cancel   context.CancelCauseFunc

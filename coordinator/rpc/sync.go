@@ -153,6 +153,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 	if version := l.version(); st.protocol < version {
 		return l.refuseOld(st, req.Seq, version), nil
 	}
+	l.streams.setObstacle(st, req.Obstacle)
 	if len(req.Levels) > 0 {
 		l.looks.answer(id.region, req.Levels)
 		return nil, nil

@@ -86,6 +86,9 @@ func (c clusterService) preview(ctx context.Context, wanted uint32) (*quoratev1.
 		}
 	}
 	resp.Obstacles = append(memberObstacles(c.node.Status().Members, c.cfg.Versions.Members(), to), agents...)
+	if from < quota.BudgetVersion && to >= quota.BudgetVersion {
+		resp.Obstacles = append(resp.Obstacles, c.streams.obstacles()...)
+	}
 	return resp, nil
 }
 

@@ -255,6 +255,9 @@ func (u *Uplink) report(l *link) (wait time.Duration, err error) {
 // end of the stream stops it.
 func (u *Uplink) send(l *link, req quota.SyncRequest) error {
 	req.Age = time.Since(u.began)
+	if u.cfg.Obstacle != nil {
+		req.Obstacle = u.cfg.Obstacle()
+	}
 	guard := time.AfterFunc(u.cfg.Timing.Answer, l.cancel)
 	err := l.send(req)
 	if !guard.Stop() && err == nil {

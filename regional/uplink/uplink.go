@@ -103,6 +103,8 @@ type Config struct {
 	Demand    Demand
 	Activity  Activity // may be nil
 	Budgets   *Budgets // nil if budgets stay on leases
+	// Obstacle returns why the cluster should not get budgets yet, "" for no reason. It may be nil.
+	Obstacle func() string
 
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer

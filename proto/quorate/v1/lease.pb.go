@@ -671,7 +671,9 @@ type SyncRequest struct {
 	// levels answer look.
 	Levels []*Level `protobuf:"bytes,17,rep,name=levels,proto3" json:"levels,omitempty"`
 	// protocol is the newest cluster version that the agent knows. Absent means 1.
-	Protocol      uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	Protocol uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	// obstacle says why the cluster should not get budgets yet, and what an operator can do about it.
+	Obstacle      string `protobuf:"bytes,19,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -830,6 +832,13 @@ func (x *SyncRequest) GetProtocol() uint32 {
 		return x.Protocol
 	}
 	return 0
+}
+
+func (x *SyncRequest) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
 }
 
 // Level is what the region's bucket has left of a key, for people.
@@ -1623,7 +1632,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\twindow_us\x18\x01 \x01(\x03R\bwindowUs\x12\x1b\n" +
 	"\tanswer_us\x18\x02 \x01(\x03R\banswerUs\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12.\n" +
-	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\"\xb7\x04\n" +
+	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\"\xd3\x04\n" +
 	"\vSyncRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x16\n" +
@@ -1644,7 +1653,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\bactivity\x18\x0f \x01(\v2\x14.quorate.v1.ActivityR\bactivity\x12\x15\n" +
 	"\x06age_us\x18\x10 \x01(\x03R\x05ageUs\x12)\n" +
 	"\x06levels\x18\x11 \x03(\v2\x11.quorate.v1.LevelR\x06levels\x12\x1a\n" +
-	"\bprotocol\x18\x12 \x01(\rR\bprotocol\";\n" +
+	"\bprotocol\x18\x12 \x01(\rR\bprotocol\x12\x1a\n" +
+	"\bobstacle\x18\x13 \x01(\tR\bobstacle\";\n" +
 	"\x05Level\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\"\xc3\x01\n" +

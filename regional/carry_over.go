@@ -1,0 +1,119 @@
+package regional
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/redisbucket"
+)
+
+// carryingStore is a Store that can move what customers have used on leases into its budgets: see redisbucket.Store.CarryOver.
+type carryingStore interface {
+	ExpectBudgets(ctx context.Context, config uint64) error
+	CarryOver(ctx context.Context, incarnation string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool, err error)
+}
+
+// carrier keeps the counts of customers when the cluster gets budgets. It is the region's half; the other is in package ledger.
+type carrier struct {
+	store    Store
+	adoption func() *lease.Adoption
+	log      *slog.Logger
+	// done says that the store has nothing to move.
+	done atomic.Bool
+	// obstacle says why the cluster should not get budgets yet.
+	obstacle atomic.Value
+}
+
+// expectBudgets must succeed before the region goes from one configuration to the next.
+func expectBudgets(ctx context.Context, s Store, from *lease.Adoption, to quota.Config) error {
+	if store, ok := s.(carryingStore); ok && from != nil && !from.Budgets && to.Budgets {
+		return store.ExpectBudgets(ctx, from.Version)
+	}
+	return nil
+}
+
+const (
+	// carryEvery is how often a carrier looks whether it has work.
+	carryEvery = 250 * time.Millisecond
+	// checkRightsEvery is how often it asks whether it could do that work, and remindEvery how often it logs that it cannot.
+	checkRightsEvery, remindEvery = 2 * time.Second, time.Minute
+)
+
+// run works until ctx ends.
+func (c *carrier) run(ctx context.Context) {
+	store, ok := c.store.(carryingStore)
+	if !ok {
+		return
+	}
+	tick := time.NewTicker(carryEvery)
+	defer tick.Stop()
+	var checked, logged time.Time
+	for {
+		switch ad := c.adoption(); {
+		case ad == nil || ad.Budgets && c.done.Load():
+		case ad.Budgets:
+			if err := c.carry(ctx, store, ad); err != nil && ctx.Err() == nil && time.Since(logged) >= remindEvery {
+				logged = time.Now()
+				c.log.Warn("what customers have used before the cluster got budgets may not be counted yet; this agent tries again", "err", err)
+			}
+		case time.Since(checked) >= checkRightsEvery:
+			checked = time.Now()
+			c.done.Store(false) // a restore can take the budgets away again
+			c.checkRights(ctx)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+func (c *carrier) checkRights(ctx context.Context) {
+	if redis, ok := c.store.(*redisbucket.Store); ok {
+		if lacks, err := redis.CarryOverLacks(ctx); err == nil {
+			c.obstacle.Store(lacks)
+		}
+	}
+}
+
+// Obstacle returns what is in the way of budgets, "" for nothing.
+func (c *carrier) Obstacle() string {
+	text, _ := c.obstacle.Load().(string)
+	return text
+}
+
+// carry makes one attempt.
+func (c *carrier) carry(ctx context.Context, store carryingStore, ad *lease.Adoption) error {
+	c.obstacle.Store("")
+	done, err := store.CarryOver(ctx, ad.Incarnation, func(k quota.Key) (budget.Entry, bucket.Standing) {
+		key, chosen := ad.Set.BudgetAfter(k)
+		if w := rules.WindowOf(k); key == "" || !w.IsZero() && wall() >= w.End {
+			return budget.Entry{}, bucket.Standing{}
+		}
+		return budget.Entry{Key: key, Chosen: chosen}, ad.StandingAt(k, ad.Read, wall())
+	})
+	c.done.Store(done)
+	return err
+}
+
+// holdBack leaves out the assignments that would change a record which is still to be moved. The ledger has booked its half by the
+// leases as they were. The coordinator repeats what is not applied.
+func (c *carrier) holdBack(asks []bucket.ApplyAsk) []bucket.ApplyAsk {
+	ad := c.adoption()
+	if _, carries := c.store.(carryingStore); !carries || ad == nil || !ad.Budgets || c.done.Load() {
+		return asks
+	}
+	return slices.DeleteFunc(slices.Clone(asks), func(a bucket.ApplyAsk) bool {
+		key, _ := ad.Set.BudgetAfter(a.Assignment.Key)
+		return key != ""
+	})
+}
