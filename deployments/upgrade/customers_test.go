@@ -43,20 +43,22 @@ type customers struct {
 	greedy *live.Track
 	// modest stays far below the limit, and is never denied.
 	modest *live.Track
-	// monthly are in the middle of their limits while the processes are replaced.
+	// monthly are in the middle of their limits while the processes are replaced, and when the cluster gets budgets.
 	monthly []*live.Track
 }
 
 func startCustomers(t *testing.T, w *live.World) *customers {
 	t.Helper()
-	track := func(key string, requests uint64, per time.Duration) *live.Track {
+	track := func(key, value string, requests uint64, per time.Duration) *live.Track {
 		limit := quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(requests), Per: quota.MicrosOf(per)}, Burst: quota.Whole(requests)}
-		return w.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: "ann"}}}, limit)
+		return w.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: value}}}, limit)
 	}
 	const month = 30 * 24 * time.Hour
 	c := &customers{
-		world: w, greedy: track("greedy", perSecond, time.Second), modest: track("modest", 10000, time.Second),
-		monthly: []*live.Track{track("bucket", perMonth, month), track("window", perMonth, month)},
+		world: w, greedy: track("greedy", "ann", perSecond, time.Second), modest: track("modest", "ann", 10000, time.Second),
+	}
+	for _, customer := range []string{"large", "small"} {
+		c.monthly = append(c.monthly, track("bucket", customer, perMonth, month), track("window", customer, perMonth, month))
 	}
 	for i, r := range w.Regions() {
 		c.load(t, live.LoadSpec{Region: r.Name, Track: c.modest, Demand: workload.Steady(20)})
@@ -101,24 +103,31 @@ func (c *customers) ask(t *testing.T, track *live.Track, regions []*live.Region,
 	})
 }
 
-// spendAPart lets the monthly customers spend half of their limits in one region. That is more than
-// its standing share, so their counts are in the ledger and in Redis.
+// parts are what the monthly customers ask of each region before the upgrade. A large part is more than
+// a standing share, so it is in the ledger and in Redis. The ledger has never heard of a small one.
+var parts = map[string]map[string]uint64{"large": {"eu": perMonth / 2, "us": 100}, "small": {"eu": 30, "us": 50}}
+
+// spendAPart lets the monthly customers ask for their parts.
 func (c *customers) spendAPart(t *testing.T) {
 	for _, track := range c.monthly {
-		var n int
-		c.load(t, live.LoadSpec{Region: "eu", Requests: func() (live.Request, bool) {
-			n++
-			return live.Request{At: time.Duration(n) * 10 * time.Millisecond, Track: track, Cost: monthlyCost}, n <= perMonth/2/monthlyCost
-		}})
+		for region, tokens := range parts[track.Identity.Entries[0].Value] {
+			var n uint64
+			c.load(t, live.LoadSpec{Region: region, Requests: func() (live.Request, bool) {
+				n++
+				return live.Request{At: time.Duration(n) * 10 * time.Millisecond, Track: track, Cost: monthlyCost}, n <= tokens/monthlyCost
+			}})
+		}
 	}
 	for _, track := range c.monthly {
+		part := parts[track.Identity.Entries[0].Value]
+		asked := quota.Whole(part["eu"] + part["us"])
 		eventually(t, name(track)+" has all answers", func() error {
-			if n := track.Tally().Counts; n.Admitted+n.Denied+n.Failed < quota.Whole(perMonth/2) {
+			if n := track.Tally().Counts; n.Admitted+n.Denied+n.Failed < asked {
 				return fmt.Errorf("in micro-tokens: %+v", n)
 			}
 			return nil
 		})
-		if have := track.Tally().Counts.Admitted; have < quota.Whole(perMonth/4) {
+		if have := track.Tally().Counts.Admitted; have < asked/2 {
 			t.Errorf("%s has spent only %v", name(track), have)
 		}
 	}
@@ -143,7 +152,10 @@ func (c *customers) all() []*live.Track {
 	return append([]*live.Track{c.greedy, c.modest}, c.monthly...)
 }
 
-func name(track *live.Track) string { return track.Identity.Entries[0].Key }
+func name(track *live.Track) string {
+	e := track.Identity.Entries[0]
+	return e.Key + "=" + e.Value
+}
 
 // areServed waits until every region has admitted more requests. Then it checks that no request has
 // failed so far, and that all limits have held.
