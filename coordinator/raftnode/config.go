@@ -57,6 +57,8 @@ type Config struct {
 	SnapshotThreshold uint64
 	// SnapshotInterval is how often the node checks this. Default 1 min.
 	SnapshotInterval time.Duration
+	// SnapshotBytes is the size of the entries after which a snapshot is taken at once, however few they are. Default 256 MiB.
+	SnapshotBytes int64
 
 	Logger *slog.Logger
 }
@@ -192,6 +194,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.SnapshotThreshold == 0 {
 		c.SnapshotThreshold = 4096
+	}
+	if c.SnapshotBytes <= 0 {
+		c.SnapshotBytes = 256 << 20
 	}
 	if c.SnapshotInterval == 0 {
 		c.SnapshotInterval = time.Minute

@@ -60,7 +60,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		}
 	}()
 	g := guard{cfg.Timeouts.Stall, n.fail}
-	logs, stable := logStore{n.bolt, g}, stableStore{n.bolt, g}
+	logs, stable := newMeteredLog(logStore{n.bolt, g}, cfg), stableStore{n.bolt, g}
 	logger := newRaftLogger(cfg.Logger)
 	files, err := raft.NewFileSnapshotStoreWithLogger(cfg.DataDir, snapshotsKept, logger)
 	if err == nil {
@@ -125,6 +125,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.stop = stop
 	n.wg.Go(func() { n.watchLeadership(running) })
 	n.wg.Go(func() { n.watchMembers(running) })
+	n.wg.Go(func() { n.boundLog(running, logs) })
 	return n, nil
 }
 

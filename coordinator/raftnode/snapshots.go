@@ -13,7 +13,7 @@ import (
 )
 
 // Raft takes a snapshot after Config.SnapshotThreshold new entries, and looks for them every
-// Config.SnapshotInterval.
+// Config.SnapshotInterval. For large entries, see log_size.go.
 
 // snapshotsKept is how many snapshots stay on disk. If the newest one is damaged, an older one seldom helps,
 // because the log no longer has all entries after it.
