@@ -45,16 +45,33 @@ func (a adminService) SetLimit(ctx context.Context, req *quoratev1.SetLimitReque
 }
 
 // ResetLimit implements quoratev1.AdminServer. Without the name of a limit it resets all limits of the rule.
-func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (*quoratev1.LimitChange, error) {
+func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (resp *quoratev1.LimitChange, err error) {
+	var budgets budgetReset
+	if err := a.read(ctx, func(v View) { budgets = findBudgetReset(v.Ledger, req.GetKey()) }); err != nil {
+		return nil, err
+	}
+	if budgets.whole {
+		return a.forgive(ctx, budgets, req.GetReason())
+	}
+	both := len(budgets.keys) > 0
+	resp, err = a.resetRates(ctx, req, both) // first, because there may be no place for it
+	if err == nil && both {
+		_, err = a.forgive(ctx, budgets, req.GetReason())
+	}
+	return resp, err
+}
+
+// resetRates resets limits that are on leases. butBudgets leaves out those that the books count.
+func (a adminService) resetRates(ctx context.Context, req *quoratev1.ResetLimitRequest, butBudgets bool) (*quoratev1.LimitChange, error) {
 	return a.changeLimits(ctx, req.GetKey(), "forgive what was spent", req.GetReason(), counted(req.GetKey(), func(k foundKey) (op ledger.SetLimits, err error) {
-		first, last := 0, len(k.rule.Limits)-1
-		if req.GetKey().GetLimitName() != "" {
-			if first, err = k.limit(req.GetKey().GetLimitName()); err != nil {
-				return op, err
-			}
-			last = first
+		first, last, err := k.named(req.GetKey().GetLimitName())
+		if err != nil {
+			return op, err
 		}
 		for i := first; i <= last; i++ {
+			if butBudgets && k.rule.Limits[i].IsBudget() {
+				continue
+			}
 			key, err := k.countedNow(i)
 			if err != nil {
 				return op, err
@@ -142,6 +159,15 @@ func (k foundKey) limit(name string) (int, error) {
 	return 0, fmt.Errorf("%w: name a limit of the rule %s with --limit: %s", rules.ErrKeyLimit, k.rule.ID, strings.Join(names, ", "))
 }
 
+// named returns the indexes of the limit with a name, or of all limits without one.
+func (k foundKey) named(name string) (first, last int, err error) {
+	if name == "" {
+		return 0, len(k.rule.Limits) - 1, nil
+	}
+	first, err = k.limit(name)
+	return first, first, err
+}
+
 // limitWith is limit for a new number of requests, like 200/minute. Without a name it finds the only limit by the minute.
 func (k foundKey) limitWith(name, requests string) (int, error) {
 	var fit []int
@@ -200,14 +226,19 @@ func (a adminService) changeLimits(ctx context.Context, key *quoratev1.KeyName, 
 		shown, err = a.tryLimits(ctx, key, reason, edit, resp)
 	}
 	err = a.toStatus(err)
-	if reason = oneLine(reason); reason != "" {
-		what += ", because: " + reason
-	}
-	a.logChange(ctx, oneLine(shown+": "+what), versionOf(true, "configuration", resp.GetConfigVersion()), err)
+	a.logChange(ctx, oneLine(shown+": "+because(what, reason)), versionOf(true, "configuration", resp.GetConfigVersion()), err)
 	if err != nil {
 		return nil, err
 	}
 	return resp, nil
+}
+
+// because adds a reason to a change, if there is one.
+func because(what, reason string) string {
+	if reason = oneLine(reason); reason != "" {
+		what += ", because: " + reason
+	}
+	return what
 }
 
 // tryLimits also returns the key for the log.

@@ -1,0 +1,102 @@
+package rpc
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// budgetReset is the part of a reset that the books do. It is stored nowhere, so it takes none of the places of temporary limits.
+type budgetReset struct {
+	keys []quota.Key
+	// shown is the key in the answer and in the log.
+	shown quota.Key
+	// whole says that the reset has no part for rates.
+	whole bool
+}
+
+// findBudgetReset returns the budgets that a reset concerns: those of the rule, and those that the key's requests have brought. If a
+// limit is named, only those of its period. It finds none if the name is wrong, or if there is neither a rule nor anything to forgive.
+func findBudgetReset(l *ledger.Ledger, name *quoratev1.KeyName) (r budgetReset) {
+	if l.Books() == nil {
+		return r
+	}
+	k, err := findKey(*l.Current(), name)
+	if err != nil {
+		r.keys = slices.DeleteFunc(k.overrides(0), func(key quota.Key) bool { return l.Books().Usage(key).Used == 0 })
+		if len(r.keys) == 0 || name.GetLimitName() != "" {
+			return budgetReset{}
+		}
+		return budgetReset{keys: r.keys, shown: quota.Key(rules.EntriesOf(r.keys[0])), whole: true}
+	}
+	first, last, err := k.named(name.GetLimitName())
+	if err != nil {
+		return r
+	}
+	r.whole, r.shown = true, k.rule.SingleKey(k.domain, k.entries, last)
+	for i := first; i <= last; i++ {
+		if k.rule.Limits[i].IsBudget() {
+			r.keys = append(r.keys, quota.Key(k.rule.AppendBudgetKey(nil, k.domain, k.entries, i)))
+		} else {
+			r.whole = false
+		}
+	}
+	var period quota.Micros
+	if name.GetLimitName() != "" {
+		period = k.rule.Limits[first].Rate.Per
+	}
+	r.keys = append(r.keys, k.overrides(period)...)
+	return r
+}
+
+// overrides returns the keys of the budgets that requests for k can bring with a period, or with any for 0.
+func (k foundKey) overrides(period quota.Micros) (keys []quota.Key) {
+	for _, unit := range []rules.Unit{rules.UnitDay, rules.UnitWeek, rules.UnitMonth, rules.UnitYear} {
+		o, _ := rules.NewOverride(1, unit) // which fails only for other units
+		rule, limit, key := k.config.Rules().Overridden(k.domain, k.entries, o)
+		if limit == nil || !limit.IsBudget() || period != 0 && period != limit.Rate.Per {
+			continue
+		}
+		if k.rule != nil && len(k.rule.Limits) > 0 {
+			key = quota.Key(k.name()) // the caller may have given digests
+		}
+		_, key = rule.AsBudget(limit, key)
+		keys = append(keys, key)
+	}
+	return keys
+}
+
+// forgive resets budgets, and logs it. What the regions have spent is booked first, or it would count afterwards.
+func (a adminService) forgive(ctx context.Context, r budgetReset, reason string) (*quoratev1.LimitChange, error) {
+	var lines budget.Set
+	for _, k := range r.keys {
+		lines |= budget.Only(budget.ShardOf(k))
+	}
+	resp := &quoratev1.LimitChange{}
+	origin, err := a.origin(ctx, "", reason)
+	if err == nil {
+		err = a.flush(ctx, lines)
+	}
+	if err == nil {
+		err = a.node.Edit(ctx, ledger.Post{Posting: budget.Posting{Forgive: r.keys}}, func(v View, res ledger.Result) {
+			resp.ConfigVersion, resp.Outstanding = res.Config, outstanding(v)
+			resp.Limit = temporaryLimit(v.Ledger, ledger.KeyLimit{KeyLimit: quota.KeyLimit{Key: r.shown, Reset: res.Config}, Origin: origin})
+			resp.Limit.NoEffect = ""
+			if _, l := v.Ledger.Current().Rules().BudgetOf(r.shown); l != nil {
+				resp.Limit.RuleLimit = l.String()
+			}
+		})
+	}
+	err = a.toStatus(err)
+	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+because("forgive what was spent of budgets", reason)), "done", err)
+	if err != nil {
+		return nil, err
+	}
+	_ = a.flush(ctx, lines) // the regions get their allowances back; the reset is made even if this fails
+	return resp, nil
+}
