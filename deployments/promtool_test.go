@@ -41,6 +41,8 @@ quorate_certificate_expiry_timestamp_seconds{instance="c1",file="a.crt"} 9000000
 quorate_tls_handshake_failures_total{instance="c1"}            7x480
 quorate_worst_headroom_tokens{instance="c1"}                   0x480
 quorate_accounts_used_ratio{instance="c1"}                     0.3x480
+quorate_budget_accounts_forgotten_total{instance="c1"}         9x480
+quorate_budget_crowded_total{instance="us-1"}                  9x480
 quorate_data_dir_free_bytes{instance="c1"}                     5000000000x480
 quorate_clock_timestamp_seconds{instance="us-1"}               2+15x480
 `
@@ -76,6 +78,8 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateHandshakesFail", `quorate_tls_handshake_failures_total{instance="c1"}`, "0+1x480"},
 		{"QuorateLimitBroken", `quorate_worst_headroom_tokens{instance="c1"}`, "0x300 -5x5 0x173"},
 		{"QuorateTooManyKeys", `quorate_accounts_used_ratio{instance="c1"}`, "0.95x480"},
+		{"QuorateBudgetAccountsForgotten", `quorate_budget_accounts_forgotten_total{instance="c1"}`, "0x300 2048x179"},
+		{"QuorateBudgetsCrowded", `quorate_budget_crowded_total{instance="us-1"}`, "0+1x480"},
 		{"QuorateDiskNearlyFull", `quorate_data_dir_free_bytes{instance="c1"}`, "900000000x480"},
 		{"QuorateClockWrong", `quorate_clock_timestamp_seconds{instance="us-1"}`, "-60+15x480"},
 		{"QuorateProcessDown", `up{job="quorate-agent",instance="us-1"}`, "0x480"},

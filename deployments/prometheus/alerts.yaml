@@ -103,6 +103,18 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the room for keys that need more than standing shares is used. Beyond 100 %, each region serves only its standing share of other keys, so users can be denied too early."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratetoomanykeys
+      - alert: QuorateBudgetAccountsForgotten
+        expr: sum(increase(quorate_budget_accounts_forgotten_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A budget has more keys than the coordinators keep, so they have forgotten the {{ $value | humanize }} that had used least. These users begin again at 0."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetaccountsforgotten
+      - alert: QuorateBudgetsCrowded
+        expr: increase(quorate_budget_crowded_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The region of agent {{ $labels.instance }} has too many keys whose use of a budget is not booked yet. New users are denied."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetscrowded
       - alert: QuorateDiskNearlyFull
         expr: quorate_data_dir_free_bytes < 1e9
         for: 5m
