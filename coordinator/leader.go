@@ -109,6 +109,9 @@ func (n *Node) tryBegin(ctx context.Context, number uint64) (*term, error) {
 		return nil, err
 	}
 	t := newTerm(n, number)
+	if err := t.restoreAccounts(ctx); err != nil {
+		return nil, err
+	}
 	ops := []ledger.Op{ledger.Lead{Node: n.cfg.Node, Address: n.cfg.GRPCAdvertise}}
 	founded := func() {}
 	if n.cluster() == "" {

@@ -8,8 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/coordinator/backup"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 func (t *tool) clusterBackup() *cobra.Command {
@@ -17,26 +15,27 @@ func (t *tool) clusterBackup() *cobra.Command {
 		Use: "backup FILE", Short: "Save what a new cluster needs to replace a lost one", Args: oneFile,
 		Long: "Writes the rules, the temporary limits and the regions to FILE, or with - to standard output. If all coordinators are lost with their disks,\n" +
 			"start new ones with empty data directories and --restore FILE. The agents go on with them.\n\n" +
-			"What customers have used is not in the backup. It has the cluster's version, and a checksum.",
+			"From cluster version 3 on it has what customers have used of limits by the day or longer, and so their keys. It has the\n" +
+			"cluster's version, and a checksum.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
 				return err
 			}
-			answer, err := ask(c.Context(), t, reads, quoratev1.AdminClient.Backup, &quoratev1.BackupRequest{})
+			answer, err := t.fetchBackup(c.Context())
 			if err != nil {
 				return err
 			}
-			b, err := backup.Read(answer.GetJson())
+			b, text, err := assemble(answer)
 			if err != nil {
 				return cli.Fail(cli.Unavailable, fmt.Errorf("the coordinator's answer: %w", err), "Use a quoratectl of the coordinators' version.")
 			}
 			if args[0] == "-" {
-				if _, err := c.OutOrStdout().Write(answer.GetJson()); err != nil {
+				if _, err := c.OutOrStdout().Write(text); err != nil {
 					return cli.Fail(cli.Usage, fmt.Errorf("write the backup: %w", err), "")
 				}
 				return nil
 			}
-			if err := replaceFiles(file{args[0], answer.GetJson(), 0o600}); err != nil {
+			if err := replaceFiles(file{args[0], text, 0o600}); err != nil {
 				return cli.Fail(cli.Usage, fmt.Errorf("write the backup: %w", err), "")
 			}
 			if about, err := os.Stat(args[0]); err == nil && !about.Mode().IsRegular() {
@@ -47,9 +46,14 @@ func (t *tool) clusterBackup() *cobra.Command {
 				Cluster        string `json:"cluster"`
 				ConfigVersion  uint64 `json:"config_version"`
 				ClusterVersion uint32 `json:"cluster_version"`
-			}{args[0], b.Cluster, b.Config, uint32(b.Version.OrFirst())}
+				Accounts       int    `json:"accounts"`
+			}{args[0], b.Cluster, b.Config, uint32(b.Version.OrFirst()), len(b.Accounts)}
 			return t.print(c, result, func(w io.Writer) error {
-				_, err := fmt.Fprintf(w, "%s: %s, %s\n", args[0], plural(len(b.Rules), "rule document"), plural(len(b.Regions), "region"))
+				has := plural(len(b.Rules), "rule document") + ", " + plural(len(b.Regions), "region")
+				if len(b.Accounts) > 0 {
+					has += ", " + plural(len(b.Accounts), "account")
+				}
+				_, err := fmt.Fprintf(w, "%s: %s\n", args[0], has)
 				return err
 			})
 		},

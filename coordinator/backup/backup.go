@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Backup has the rules, the temporary limits, the regions, and the last numbers that regions may have seen. What customers have
-// used is not in it.
+// Backup has the rules, the temporary limits, the regions, the last numbers that regions may have seen, and what customers
+// have used of budgets. What they have used of rates is not in it.
 type Backup struct {
 	Format  int              `json:"format"`
 	Cluster string           `json:"cluster"`
@@ -18,6 +18,9 @@ type Backup struct {
 	Regions map[string]int64 `json:"regions"` // weights by name
 	Rules   []Document       `json:"rules"`
 	Limits  []Limit          `json:"limits,omitempty"`
+	// BookedAt is the time of the books that Accounts are from, as a Unix time.
+	BookedAt quota.Micros `json:"booked_at_us,omitempty"`
+	Accounts []Account    `json:"accounts,omitempty"`
 	// Version is the cluster version. Zero means quota.FirstVersion. Encode writes it, together with the checksum.
 	Version quota.ClusterVersion `json:"-"`
 }

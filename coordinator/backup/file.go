@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -27,6 +28,8 @@ const unchecked = "none"
 // checksum.
 func (b *Backup) Encode(release string) ([]byte, error) {
 	f := file{Backup: *b, ClusterVersion: b.Version.OrFirst(), Release: release}
+	f.Accounts = slices.Clone(b.Accounts)
+	slices.SortFunc(f.Accounts, func(x, y Account) int { return cmp.Compare(x.Key, y.Key) })
 	text, err := json.Marshal(f)
 	if err == nil {
 		f.Checksum, err = checksum(text)
@@ -80,7 +83,7 @@ func (f *file) check(text []byte) error {
 	if err := f.checkSum(text); err != nil {
 		return err
 	}
-	return f.checkContent()
+	return cmp.Or(f.checkContent(), f.checkAccounts())
 }
 
 func (f *file) checkSum(text []byte) error {

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -11,38 +12,22 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+// maxBackupBytes is about the size up to which accounts are sent in one message.
+const maxBackupBytes = 16 << 20
+
 // Backup implements quoratev1.AdminServer.
 func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*quoratev1.BackupResponse, error) {
-	if err := a.flush(ctx, budget.All); err != nil {
+	b, err := a.backup(ctx)
+	if err != nil {
 		return nil, err
 	}
-	b := backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
-	if err := a.read(ctx, func(v View) {
-		c := v.Ledger.Current()
-		b.Cluster, b.Config, b.Version = v.Ledger.Cluster(), c.Version, v.Ledger.Version()
-		for _, s := range c.Sources {
-			b.Rules = append(b.Rules, backup.Document{Name: s.Name, Text: s.Text})
-		}
-		for _, l := range c.Limits {
-			b.Limits = append(b.Limits, backup.Limit{
-				Key: string(l.Key), Requests: l.Requests, PerUS: int64(l.Per), Reset: l.Reset, Until: l.Until,
-				Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
-			})
-		}
-		weights := map[string]int64{}
-		for _, s := range c.Shares {
-			weights[s.Region] = s.Weight
-		}
-		for _, r := range v.Ledger.Regions() {
-			if !v.Ledger.Leaves(r) {
-				b.Regions[r.Name] = weights[r.Name]
-			}
-			if r.Session != nil {
-				b.Session = max(b.Session, uint64(r.Session.ID))
-			}
-		}
-	}); err != nil {
-		return nil, err
+	bytes := 0
+	for _, account := range b.Accounts {
+		bytes += len(account.Key) + 40*(1+len(account.Slots))
+	}
+	if bytes > maxBackupBytes {
+		return nil, status.Errorf(codes.FailedPrecondition,
+			"the backup has %d accounts, too many for one message. Use a quoratectl of the coordinators' release, or call Backups.Stream", len(b.Accounts))
 	}
 	text, err := b.Encode(a.node.Status().Version)
 	if err != nil {
@@ -50,4 +35,85 @@ func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*
 	}
 	a.metrics.backup.SetToCurrentTime()
 	return &quoratev1.BackupResponse{Json: text}, nil
+}
+
+type backupsService struct {
+	quoratev1.UnimplementedBackupsServer
+	*Server
+}
+
+// Stream implements quoratev1.BackupsServer. The client writes the file, so the leader spends little time on it.
+func (s backupsService) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStreamingServer[quoratev1.BackupPart]) error {
+	b, err := s.backup(stream.Context())
+	if err != nil {
+		return err
+	}
+	head, first := *b, &quoratev1.BackupPart{Release: s.node.Status().Version}
+	head.Accounts = nil
+	if first.Json, err = head.Encode(first.GetRelease()); err != nil {
+		return status.Error(codes.Internal, err.Error())
+	}
+	if err := stream.Send(first); err != nil {
+		return err
+	}
+	for p := range b.Postings() {
+		part := &quoratev1.BackupPart{}
+		for _, a := range p.Accounts {
+			text, _ := backup.Account(a).MarshalText() // which never fails
+			part.Accounts = append(part.Accounts, string(text))
+		}
+		if err := stream.Send(part); err != nil {
+			return err
+		}
+	}
+	s.metrics.backup.SetToCurrentTime()
+	return nil
+}
+
+// backup returns a backup with all that the regions have spent until now. The error is a gRPC status.
+func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
+	if err := s.flush(ctx, budget.All); err != nil {
+		return nil, err
+	}
+	b := &backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
+	var accounts []budget.Account
+	err := s.node.Read(ctx, func(v View) {
+		describe(b, v)
+		if books := v.Ledger.Books(); books != nil {
+			b.BookedAt, accounts = books.Now(), books.Accounts()
+		}
+	})
+	for _, a := range accounts {
+		if a.Used > 0 || a.Chosen > 0 { // a new account would differ
+			b.Accounts = append(b.Accounts, backup.Account(a))
+		}
+	}
+	return b, s.toStatus(err)
+}
+
+// describe puts all but the accounts into a backup.
+func describe(b *backup.Backup, v View) {
+	c := v.Ledger.Current()
+	b.Cluster, b.Config, b.Version = v.Ledger.Cluster(), c.Version, v.Ledger.Version()
+	for _, s := range c.Sources {
+		b.Rules = append(b.Rules, backup.Document{Name: s.Name, Text: s.Text})
+	}
+	for _, l := range c.Limits {
+		b.Limits = append(b.Limits, backup.Limit{
+			Key: string(l.Key), Requests: l.Requests, PerUS: int64(l.Per), Reset: l.Reset, Until: l.Until,
+			Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
+		})
+	}
+	weights := map[string]int64{}
+	for _, s := range c.Shares {
+		weights[s.Region] = s.Weight
+	}
+	for _, r := range v.Ledger.Regions() {
+		if !v.Ledger.Leaves(r) {
+			b.Regions[r.Name] = weights[r.Name]
+		}
+		if r.Session != nil {
+			b.Session = max(b.Session, uint64(r.Session.ID))
+		}
+	}
 }

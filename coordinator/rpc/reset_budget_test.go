@@ -33,9 +33,6 @@ func (b *lateBooks) Collect(context.Context, budget.Set) error {
 }
 
 func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
-	if quota.NewestVersion < quota.BudgetVersion {
-		t.Skip("no cluster has budgets yet")
-	}
 	const daily, brought, broughtMonthly, counter, noRule = "shop|user=bob#d", "shop|user=bob##budget+86400", "shop|user=bob##budget+2592000",
 		"shop|user=bob##counter+calls", "shop|team=a##budget+86400"
 	all := []quota.Key{daily, brought, broughtMonthly, counter, noRule, "shop|user=ann#d"}

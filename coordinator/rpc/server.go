@@ -117,6 +117,7 @@ func New(cfg Config, node Node) *Server {
 	quoratev1.RegisterAdminServer(s.grpc, adminService{Server: s})
 	quoratev1.RegisterClusterServer(s.grpc, clusterService{Server: s})
 	quoratev1.RegisterBudgetServer(s.grpc, budgetService{Server: s})
+	quoratev1.RegisterBackupsServer(s.grpc, backupsService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
 		reflection.Register(s.grpc)

@@ -82,7 +82,8 @@ type AdminClient interface {
 	// Activity returns what the regions have admitted and denied in the last two minutes. The leader has it
 	// in memory only: a new leader knows what came since its term began.
 	Activity(ctx context.Context, in *ActivityRequest, opts ...grpc.CallOption) (*ActivityResponse, error)
-	// Backup returns what a new cluster needs to replace this one.
+	// Backup returns what a new cluster needs to replace this one. FAILED_PRECONDITION without a LeaderHint means
+	// that it has too many accounts for one message: call Backups.Stream.
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (*BackupResponse, error)
 	// AddNode admits a coordinator that asks for it (see NodeStatusResponse.waiting). It gets its vote by
 	// itself when it has caught up.
@@ -340,7 +341,8 @@ type AdminServer interface {
 	// Activity returns what the regions have admitted and denied in the last two minutes. The leader has it
 	// in memory only: a new leader knows what came since its term began.
 	Activity(context.Context, *ActivityRequest) (*ActivityResponse, error)
-	// Backup returns what a new cluster needs to replace this one.
+	// Backup returns what a new cluster needs to replace this one. FAILED_PRECONDITION without a LeaderHint means
+	// that it has too many accounts for one message: call Backups.Stream.
 	Backup(context.Context, *BackupRequest) (*BackupResponse, error)
 	// AddNode admits a coordinator that asks for it (see NodeStatusResponse.waiting). It gets its vote by
 	// itself when it has caught up.

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// partsServer sends a backup with two accounts. If it hangs, it does so before the second one.
+type partsServer struct {
+	quoratev1.UnimplementedBackupsServer
+	hangs bool
+}
+
+func (s partsServer) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStreamingServer[quoratev1.BackupPart]) error {
+	head, err := (&backup.Backup{Format: backup.Format, Cluster: "c", Config: 1, Version: quota.BudgetVersion, BookedAt: 9}).Encode("test")
+	for i, part := range []*quoratev1.BackupPart{{Json: head, Release: "test"}, {Accounts: []string{"1 2 0 'b'"}}, {Accounts: []string{"3 4 0 'a'"}}} {
+		if i == 2 && s.hangs {
+			<-stream.Context().Done()
+		}
+		if err == nil {
+			err = stream.Send(part)
+		}
+	}
+	return err
+}
+
+func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*quoratev1.BackupPart, error) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer()
+	quoratev1.RegisterBackupsServer(server, s)
+	go server.Serve(l) //nolint:errcheck // ends with Stop
+	defer server.Stop()
+	return (&tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}).fetchBackup(t.Context())
+}
+
+func TestABackupInPartsBecomesOneFile(t *testing.T) {
+	whole, err := fetchFrom(t, partsServer{}, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, text, err := assemble(whole)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if b, err := backup.Read(text); err != nil || len(b.Accounts) != 2 || b.Accounts[0].Used != 3 || !strings.Contains(string(text), `"release": "test"`) {
+		t.Errorf("have %v:\n%s", err, text)
+	}
+}
+
+func TestHalfABackupIsNone(t *testing.T) {
+	if whole, err := fetchFrom(t, partsServer{hangs: true}, 300*time.Millisecond); err == nil {
+		t.Errorf("have %v", whole)
+	}
+}

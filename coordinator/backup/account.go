@@ -1,0 +1,105 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"iter"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Account is what a customer has used of a budget. A file can have millions, so each is one short text:
+//
+//	USED AT CHOSEN[ AT:TOKENS]... KEY
+//
+// Amounts are micro-tokens, and times are Unix times in microseconds. The pairs are the slots of a sliding window. The
+// key is in single quotes, with the escapes of a Go string: it need not be UTF-8.
+type Account budget.Account
+
+// MarshalText implements encoding.TextMarshaler.
+func (a Account) MarshalText() ([]byte, error) {
+	text := make([]byte, 0, len(a.Key)+48)
+	for _, n := range []int64{int64(a.Used), int64(a.At), int64(a.Chosen)} {
+		text = append(strconv.AppendInt(text, n, 10), ' ')
+	}
+	for _, s := range a.Slots {
+		text = fmt.Appendf(text, "%d:%d ", s.At, s.Tokens)
+	}
+	open := len(text)
+	text = strconv.AppendQuote(text, string(a.Key))
+	text[open], text[len(text)-1] = '\'', '\'' // JSON would escape the others
+	return text, nil
+}
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (a *Account) UnmarshalText(text []byte) error {
+	numbers, quoted, _ := strings.Cut(string(text), "'")
+	quoted, closed := strings.CutSuffix(quoted, "'")
+	key, err := strconv.Unquote(`"` + quoted + `"`)
+	ok := closed && err == nil && key != ""
+	number := func(text string) int64 {
+		n, err := strconv.ParseInt(text, 10, 64)
+		ok = ok && err == nil
+		return n
+	}
+	if f := strings.Fields(numbers); len(f) >= 3 {
+		*a = Account{Key: quota.Key(strings.Clone(key)), Used: quota.Tokens(number(f[0])), At: quota.Micros(number(f[1])), Chosen: quota.Tokens(number(f[2]))}
+		for _, slot := range f[3:] {
+			at, tokens, _ := strings.Cut(slot, ":")
+			a.Slots = append(a.Slots, budget.Slot{At: quota.Micros(number(at)), Tokens: quota.Tokens(number(tokens))})
+		}
+		if ok {
+			return nil
+		}
+	}
+	return fmt.Errorf("the account %.200q is not USED AT CHOSEN 'KEY'", text)
+}
+
+// partBytes is about the size of the accounts of one posting.
+const partBytes = 1 << 20
+
+// Postings returns the accounts in parts that each fit a log entry and a message. A part may be posted more than once.
+func (b *Backup) Postings() iter.Seq[budget.Posting] {
+	return func(yield func(budget.Posting) bool) {
+		part, bytes := budget.Posting{Now: b.BookedAt}, 0
+		for i, a := range b.Accounts {
+			part.Accounts = append(part.Accounts, budget.Account(a))
+			if bytes += len(a.Key) + 32*(1+len(a.Slots)); bytes < partBytes && i < len(b.Accounts)-1 {
+				continue
+			}
+			if !yield(part) {
+				return
+			}
+			part.Accounts, bytes = nil, 0
+		}
+	}
+}
+
+// checkAccounts returns why a new cluster would not get all accounts.
+func (b *Backup) checkAccounts() error {
+	if len(b.Accounts) > 0 && b.Version < quota.BudgetVersion {
+		return fmt.Errorf(`its accounts need cluster version %d. Correct "cluster_version", or use another copy`, quota.BudgetVersion)
+	}
+	books := budget.NewBooks()
+	for _, a := range b.Accounts {
+		had := books.Len()
+		err := books.Post(budget.Posting{Accounts: []budget.Account{budget.Account(a)}})
+		switch {
+		case a.Key == "":
+			err = errors.New("has no key")
+		case err != nil:
+			err = errors.New("has a number out of range, or slots that do not add up to what is used")
+		case books.Len() == had:
+			err = errors.New("is there twice")
+		case a.At > b.BookedAt:
+			err = errors.New(`has a time after "booked_at_us"`)
+		default:
+			continue
+		}
+		return fmt.Errorf("the account of %.200q %w. Correct it, or use another copy", a.Key, err)
+	}
+	return nil
+}

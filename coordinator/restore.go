@@ -1,0 +1,44 @@
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+)
+
+// restoreAccounts founds a new cluster whose backup has accounts, which can need many entries. No leader names itself in the ledger
+// before the last one, and none serves before it has. So the next leader sees that a restore is not finished, and repeats it.
+// Operations that were applied change nothing then.
+func (t *term) restoreAccounts(ctx context.Context) error {
+	n, b := t.node, t.node.cfg.Restore
+	var cluster string
+	var finished bool
+	n.fsm.View(func(l *ledger.Ledger) { cluster, finished = l.Cluster(), l.Leader().Node != "" || l.Books() == nil })
+	switch has := b != nil && len(b.Accounts) > 0; {
+	case cluster != "" && finished, cluster == "" && !has:
+		return nil
+	case cluster == "":
+		if imported, err := n.raft.Imported(); imported != nil || err != nil { // it comes before the settings
+			return err
+		}
+	case !has || b.Cluster != cluster:
+		return fmt.Errorf("cluster %s is being restored, and does not have all accounts of its backup yet: start this node with the same --restore FILE as before", cluster)
+	}
+	res, err := t.commit(ctx, n.cfg.founding())
+	if err == nil {
+		err = errors.Join(res.Errs[1:]...) // the first one may have founded the cluster before
+	}
+	if err != nil {
+		return fmt.Errorf("restore the rules: %w", err)
+	}
+	for part := range b.Postings() {
+		if err := t.post(ctx, part); err != nil {
+			return fmt.Errorf("restore accounts: %w", err)
+		}
+	}
+	n.log.Info("the new cluster has begun with the backup", slog.String("cluster", b.Cluster), slog.Int("accounts", len(b.Accounts)))
+	return nil
+}
