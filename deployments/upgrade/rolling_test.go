@@ -3,7 +3,6 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -25,7 +24,7 @@ type rollout struct {
 	cluster
 	*customers
 	old, next binaries
-	// pending has the names of the processes that run the old binaries, sorted.
+	// pending has the names of the processes that run the old binaries.
 	pending []string
 }
 
@@ -118,36 +117,28 @@ func (r *rollout) newNodeLeads(t *testing.T) {
 	})
 }
 
-// outcome is what quoratectl cluster upgrade prints.
-type outcome struct {
-	Changed   bool
-	Obstacles []struct{ Name string }
-}
-
-func (r *rollout) tryUpgrade(t *testing.T) (o outcome, err error) {
+func (r *rollout) tryUpgrade(t *testing.T) error {
 	t.Helper()
-	out, err := r.ctl(t, r.next, "cluster", "upgrade", "--yes", "--output", "json")
-	return o, errors.Join(err, json.Unmarshal(out, &o))
+	_, err := r.ctl(t, r.next, "cluster", "upgrade", "--yes")
+	return err
 }
 
-// upgradeIsRefused checks that quoratectl cluster upgrade changes nothing. Under a new leader it names
-// all old processes, and no others.
+// upgradeIsRefused checks that quoratectl cluster upgrade changes nothing. It names the old
+// coordinators, or the old agents if there are none.
 func (r *rollout) upgradeIsRefused(t *testing.T) {
-	eventually(t, "the refusal names "+strings.Join(r.pending, ", "), func() error {
-		o, err := r.tryUpgrade(t)
-		if err == nil || o.Changed {
-			t.Fatalf("the cluster was upgraded while %v are old: %+v", r.pending, o)
+	want := slices.DeleteFunc(slices.Clone(r.pending), func(name string) bool { return !strings.HasPrefix(name, "n") })
+	if len(want) == 0 {
+		want = r.pending
+	}
+	eventually(t, "the refusal names "+strings.Join(want, ", "), func() error {
+		err := r.tryUpgrade(t)
+		if err == nil {
+			t.Fatalf("the cluster was upgraded while %v are old", r.pending)
 		}
-		var named []string
-		for _, obstacle := range o.Obstacles {
-			named = append(named, obstacle.Name)
+		if slices.ContainsFunc(want, func(name string) bool { return !strings.Contains(err.Error(), name) }) {
+			return err
 		}
-		slices.Sort(named)
-		if leader, _ := r.Leader(t.Context()); leader != nil && r.isOld(leader.Name) || slices.Equal(named, r.pending) {
-			t.Log(err)
-			return nil
-		}
-		return err
+		return nil
 	})
 	for _, status := range r.statuses(t) {
 		if v := quota.ClusterVersion(status.GetClusterVersion()); v == quota.NewestVersion {
@@ -157,10 +148,7 @@ func (r *rollout) upgradeIsRefused(t *testing.T) {
 }
 
 func (r *rollout) upgrade(t *testing.T) {
-	eventually(t, "quoratectl cluster upgrade succeeds", func() error { // a new leader first waits for all agents
-		_, err := r.tryUpgrade(t)
-		return err
-	})
+	eventually(t, "quoratectl cluster upgrade succeeds", func() error { return r.tryUpgrade(t) }) // agents may be between two leaders
 	eventually(t, "all nodes have the newest version", func() error {
 		for _, status := range r.statuses(t) {
 			if v := quota.ClusterVersion(status.GetClusterVersion()); v != quota.NewestVersion {
