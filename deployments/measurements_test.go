@@ -140,7 +140,7 @@ func TestWrongDenialsAreTheRecordedOnes(t *testing.T) {
 	hurried := results(t, "../testdata/hurried-callers.txt")
 	p.says(t, "lose under %d %% of their requests", int(hurried.sum(denied))+1)
 
-	reports, err := filepath.Glob("../sim/testdata/people/*.txt")
+	reports, err := filepath.Glob("../sim/testdata/customers/*.txt")
 	if err != nil || len(reports) == 0 {
 		t.Fatalf("find the reports of the scenarios: %v, %d files", err, len(reports))
 	}

@@ -2,7 +2,7 @@
 // processes that talk through proxies. Raft uses TCP and disks, and every region has its own
 // redis-server. The package has only tests; they run in a World of package live.
 //
-// people_test.go and people_faults_test.go check that users below their limits are admitted. The other
+// customers_test.go and customers_faults_test.go check that users below their limits are admitted. The other
 // tests check:
 //
 //   - the Bound, over the whole run. The auditor sees only requests and answers: no window has more

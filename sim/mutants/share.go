@@ -148,7 +148,7 @@ var shareMutants = []Mutant{
 			Old:  "	case turn == 2 && s.leased():",
 			New:  "	case false:",
 		}},
-		Test: Test{"sim/report", "TestPeopleAreServedWithEverySeed"},
+		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed"},
 	}, {
 		Name:   "old-news-of-others",
 		Breaks: "A region believes for ever that others have used a sliding window. So it denies requests without asking for their slots.",
@@ -157,7 +157,7 @@ var shareMutants = []Mutant{
 			Old:  "w > 0 && now-r.at >= w",
 			New:  "w < 0",
 		}},
-		Test: Test{"sim/report", "TestPeopleAreServedWithEverySeed"},
+		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed"},
 	}, {
 		Name:   "credit-outlives-its-lease",
 		Breaks: "After a lease has ended, the planner counts its tokens for ever. So the region gets none from others.",

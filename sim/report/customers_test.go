@@ -14,7 +14,7 @@ import (
 )
 
 // Customers who stay below their limits are served, whatever their limits are, and however they use
-// them over the regions. The scenarios in people are such customers, and these are random ones. No
+// them over the regions. The scenarios in testdata/customers are such customers, and these are random ones. No
 // request may be denied, except with sliding windows: 0.1 % for an average customer.
 func TestRandomCustomersAreServed(t *testing.T) {
 	many := uint64(50)

@@ -15,9 +15,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite ../testdata/*.txt with what happens now")
 
-// people are scenarios of what single users do, each with the wrong denials that it may
+// customers are invented scenarios of single users, each with the wrong denials that it may
 // have.
-const people = "../testdata/people/*.yaml"
+const customers = "../testdata/customers/*.yaml"
 
 func files(t *testing.T, pattern string) []string {
 	t.Helper()
@@ -28,14 +28,14 @@ func files(t *testing.T, pattern string) []string {
 	return all
 }
 
-// People are served whenever their requests come: a seed draws the moments. All seeds together may deny a
+// Customers are served whenever their requests come: a seed draws the moments. All seeds together may deny a
 // thousandth of the requests more than a scenario allows, because a few denials in a hundred runs are hard to find.
-func TestPeopleAreServedWithEverySeed(t *testing.T) {
+func TestCustomersAreServedWithEverySeed(t *testing.T) {
 	seeds := 5
 	if os.Getenv("QUORATE_LONG") != "" {
 		seeds = 100
 	}
-	for _, file := range files(t, people) {
+	for _, file := range files(t, customers) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
 			s, err := scenario.Load(file)
@@ -75,7 +75,7 @@ func TestPeopleAreServedWithEverySeed(t *testing.T) {
 // promise. Review a change of it as a drawing: does anybody starve, does a lease
 // swing?
 func TestScenarios(t *testing.T) {
-	for _, file := range append(files(t, "../testdata/*.yaml"), files(t, people)...) {
+	for _, file := range append(files(t, "../testdata/*.yaml"), files(t, customers)...) {
 		golden := strings.TrimSuffix(file, ".yaml") + ".txt"
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()

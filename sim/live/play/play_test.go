@@ -245,7 +245,7 @@ func TestScenariosCanBePlayed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	more, err := filepath.Glob("../../testdata/[lp]*/*.yaml") // live and people
+	more, err := filepath.Glob("../../testdata/[cl]*/*.yaml") // customers and live
 	if err != nil || len(files) < 9 || len(more) < 7 {
 		t.Fatalf("have %d and %d scenarios, %v", len(files), len(more), err)
 	}

@@ -1,4 +1,4 @@
-// What users meet while nothing fails. people_faults_test.go has the same with failures.
+// Invented customers below their limits, while nothing fails. customers_faults_test.go has the same with failures.
 
 package faults
 
@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// longWait lets requests wait for a first lease on a busy machine, too. The scenarios in sim/testdata/people have the default.
+// longWait lets requests wait for a first lease on a busy machine, too. The scenarios in sim/testdata/customers have the default.
 const longWait = "cold_start_wait: 5s"
 
 // tolerant returns the options of two regions in which a busy machine does not look like a failure of Redis or of

@@ -1,4 +1,4 @@
-name: a region is added while people go on
+name: a region is added while customers go on
 about: |
   An operator adds a third region, and half of the requests of 40 users come to
   it 30 s later. Each user may make 60 requests a minute, and the busiest one

@@ -1,4 +1,4 @@
-// What users below their limits meet when something fails.
+// Invented customers below their limits, when something fails.
 
 package faults
 
