@@ -209,8 +209,8 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 	return nil, cli.Fail(cli.No, errors.New("nothing has changed"), "")
 }
 
-// printKept prints the domains that an edit does not change, because some users expect that apply
-// deletes them.
+// printKept prints the domains that an edit does not change, so that it is plain that apply
+// does not delete them.
 func (e ruleEdit) printKept(w io.Writer) {
 	if len(e.kept) == 0 {
 		return

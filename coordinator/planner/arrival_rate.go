@@ -30,7 +30,8 @@ type detector struct {
 // detectors lists how many seconds each detector covers, and by how many standard deviations
 // of a Poisson count it must differ from the estimate. Short ones find large steps at once, long
 // ones small steps and slopes. Short ones need more deviations, because a false alarm leaves
-// only the few arrivals that they have seen.
+// only the few arrivals that they have seen. With more deviations a moving load is followed too
+// late, and a longer memory gains a steady load nothing.
 var detectors = [...]struct{ seconds, deviations float64 }{{0.1, 3.5}, {0.6, 2.5}, {1.5, 2}}
 
 // add counts tokens that arrived in the window that ends now. cost is that of one request,

@@ -181,7 +181,8 @@ func (d *demand) assume(now quota.Micros, rate quota.Rate) {
 	d.confirmedAt = now - 1 // the new leader does not know how many slots are in use: see slotsMayBeFree
 }
 
-// refill adds what the bucket has gained by its lease since the last report, before the lease changes.
+// refill adds what the bucket has gained by its lease since the last report, before the lease changes. Only then: a level
+// that followed the rate between reports would change every plan a little, and multiply the assignments.
 func (d *demand) refill(now quota.Micros, lease quota.Capacity) {
 	d.level, _ = lease.Refill(min(d.level, lease.Burst), now-d.levelAt)
 	if d.exact {
@@ -311,7 +312,7 @@ type wish struct {
 }
 
 // nextCost returns for how large a request the region needs tokens, in whole tokens. A request that it has now comes
-// before a larger one that may come again.
+// before a larger one that may come again, for which the tokens could take minutes to be there.
 func (d *demand) nextCost(now quota.Micros) int64 {
 	if d.asks(now) {
 		return ceilTokens(d.refused)
@@ -378,7 +379,8 @@ func (d *demand) wish(now quota.Micros, r *region, lease quota.Capacity, leased 
 }
 
 // useful lowers a rate as the bucket fills up, because a full bucket wastes it. Limits whose
-// tokens are divided need no other correction by the level.
+// tokens are divided get no other correction by the level: their buckets hold more than the noise
+// of their arrivals, so the rate would swing.
 func (d *demand) useful(rate float64) float64 {
 	fill := tokens(d.level) / max(1, tokens(d.burst))
 	over := min(max(fill-targetFill, 0)/(1-targetFill), 1)

@@ -261,7 +261,8 @@ func (t *division) recall(lack int64) (some bool) {
 	if lack <= 0 {
 		return false
 	}
-	// smallest is the least that helps a region that runs low: its target, or what it lacks for a request.
+	// smallest is the least that helps a region that runs low: its target, or what it lacks for a request. That decides
+	// what is worth a recall. If more were recalled, the tokens would go back and forth.
 	smallest := t.scale.burst
 	for _, s := range t.allocations {
 		if s.runsLow() {
@@ -353,7 +354,7 @@ func (t *division) tooSoon(s *allocation, dim int) bool {
 //     only this;
 //   - what active regions need for the noise of their arrivals;
 //   - room for what the rate of each lease brings in the time in which the limit fills, because a full bucket wastes
-//     its rate;
+//     its rate. It follows the rate and not the tokens, or the leases of idle keys would never come to rest;
 //   - what they have already.
 func (t *division) setBursts(left int64) {
 	t.lacksTokens = t.recall(t.topUp()) || t.joinParts()

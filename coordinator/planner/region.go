@@ -169,7 +169,8 @@ func (r *region) renewable(s *ledger.Session) bool {
 	return s.ID == r.session && r.ending != s.ID && !s.Silent && !r.marking && !r.markUnknown
 }
 
-// measureLag notes how long an assignment took to be confirmed.
+// measureLag notes how long an assignment took to be confirmed. It counts from the first sending:
+// from the last repetition a far region would seem near, and be corrected too quickly.
 func (r *region) measureLag(now quota.Micros, k quota.Key) {
 	if f := r.flights[k]; f != nil && f.first > 0 {
 		r.lag += (min(now-f.first, routeAge) - r.lag) / 4

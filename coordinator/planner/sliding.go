@@ -23,7 +23,7 @@ type slots struct {
 }
 
 // slotDeviations is for how many standard deviations of the arrivals in a window a region gets
-// slots.
+// slots. Nobody else can use them, so more would lower the use of the limit, and give small regions little.
 const slotDeviations = 0.7
 
 // slidingWish sets how many slots a region needs, and how many it has in use. d is nil if the region

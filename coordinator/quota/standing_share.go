@@ -49,7 +49,7 @@ func (l Limit) WeightOf(region string, table Shares) (weight, total int64) {
 
 // StandingShare returns the part of the limit that a region can use without asking the
 // coordinators. It has f = floor(standing * weight/total * burst) whole tokens of burst, and the
-// same fraction of the rate, rounded down. coordinator/ledger/README.md explains standing shares.
+// same fraction of the rate, rounded down. docs/guarantees.md explains standing shares.
 func (l Limit) StandingShare(region string, table Shares) Capacity {
 	none := Capacity{Rate: Rate{Per: l.Rate.Per}}
 	weight, total := l.WeightOf(region, table)

@@ -59,7 +59,7 @@ func status(t *testing.T, r *quoratetest.Region, query string) int {
 	return resp.StatusCode
 }
 
-// One region can use the whole limit at once, and then the other has nothing. This is what most people try first.
+// One region can use the whole limit at once, and then the other has nothing.
 func TestAWholeLimitInOneRegion(t *testing.T) {
 	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: hour, requests_per_unit: 100, quota: {cold_start_wait: 2s}}}]\n"})
 	for i := range 100 {

@@ -36,7 +36,7 @@ func (w *world) window(d Descriptor) (rules.Window, quota.Key) {
 }
 
 // K16: ten at the end of a window and ten at the beginning of the next are twenty in
-// 200 ms, which is what a fixed window admits and what coordinator/rules/README.md says of it.
+// 200 ms, which is what a fixed window admits and what docs/rules.md says of it.
 func TestK16AFixedWindowDoublesAtItsEdge(t *testing.T) {
 	w := newWorld(t, windowRules)
 	w.now = time.Hour + 59_900*time.Millisecond

@@ -3,7 +3,7 @@
 // without gRPC.
 //
 // It answers like envoyproxy/ratelimit: one status for each descriptor in the order of the request,
-// with the limit, what is left of it and the time until it is full. A function that is passed in
+// with the limit, what is left of it and the time until it resets. A function that is passed in
 // makes the decision.
 //
 // Generated messages would cost more than many decisions. So this package reads requests from the

@@ -18,7 +18,7 @@ type Config struct {
 
 // maxSkew is how far two clocks may disagree between two readings, beyond the
 // difference of rates that the deadline allows for. See
-// Sessions and clocks in coordinator/ledger/README.md.
+// Sessions and clocks in docs/design.md.
 const maxSkew = quota.Second / 4
 
 // Keeper decides what one agent says to the coordinator and when, and what the
@@ -142,7 +142,8 @@ func (k *Keeper) Away(now Clock, known quota.Asleep, config uint64) (req quota.S
 
 // Beside returns a message that may be sent while a sync waits for its answer. It reports changes,
 // renews nothing and gets no answer (Seq 0). ok is false if no sync is open, if the region has no
-// trusted session, or if the agent is leaving.
+// trusted session, or if the agent is leaving. Without such messages a report would wait for up to a round
+// trip, while demand moves.
 func (k *Keeper) Beside(now Clock, r Report) (req quota.SyncRequest, ok bool) {
 	if !k.besideAllowed() {
 		return quota.SyncRequest{}, false

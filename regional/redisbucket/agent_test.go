@@ -14,7 +14,7 @@ import (
 // The cases in arithmetic_test.go and algorithms_test.go are about what a limit means,
 // whatever counts it: each is decided with all five algorithms, as an agent decides, by
 // rules that it has adopted and on a real Redis. Where they differ, the differences are
-// those in coordinator/rules/README.md. The rules refuse a fixed window of less than a minute:
+// those in docs/rules.md. The rules refuse a fixed window of less than a minute:
 // numbers that were reported of such are scaled, or left to the other algorithms. They refuse a burst without a rate, too, so that K09 is a day's only one.
 
 const (

@@ -179,7 +179,7 @@ func TestK15HitsOfOneMomentAllCount(t *testing.T) {
 	})
 }
 
-// K16: around an edge a fixed window admits twice its limit, as coordinator/rules/README.md says,
+// K16: around an edge a fixed window admits twice its limit, as docs/rules.md says,
 // and nothing else does.
 func TestK16OnlyAFixedWindowDoublesAtItsEdge(t *testing.T) {
 	inAll(t, user("unit: minute, requests_per_unit: 10"), func(t *testing.T, algorithm string, a *agent) {

@@ -1,6 +1,6 @@
 // Package redisbucket keeps a region's buckets and its state in the region's Redis. It implements
 // the stores that packages enforce and uplink need. What the promise needs of Redis is in
-// coordinator/ledger/README.md.
+// docs/design.md.
 //
 // A decision costs at most one script call, in a cluster one for each partition that its keys are
 // in. Decisions that arrive while the server works on others share the next call (see lane). Each
@@ -72,7 +72,7 @@
 // Every new connection asks the sentinels for the primary. If a primary is demoted, all connections
 // to it are closed. The new primary begins a new incarnation, because it may lack the last writes
 // that the old one acknowledged. While a network is cut in two, the old primary may go on beside the
-// new one. The promise does not cover that (coordinator/ledger/README.md); set min-replicas-to-write
+// new one. The promise does not cover that (docs/guarantees.md); set min-replicas-to-write
 // on the server against it.
 //
 // # Clusters
