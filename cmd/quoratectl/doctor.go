@@ -82,6 +82,10 @@ func (t *tool) examine(ctx context.Context) []check {
 	if err != nil {
 		all = append(all, result("regions", "", []string{"unknown yet: " + err.Error()}, "Repair the coordinators first"))
 	} else {
+		// Nothing is wrong with agents that wait for the first rules.
+		regions.Refused = slices.DeleteFunc(regions.GetRefused(), func(a *quoratev1.RefusedAgent) bool {
+			return slices.ContainsFunc(s.Nodes, func(n node) bool { return n.RulesProblem == a.GetReason() })
+		})
 		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(s.Nodes, regions))
 	}
 	return append(all, t.checkTLS(s.Nodes), checkCertificates(time.Now(), t.expiry, s.Nodes, regions.GetCertificates()))

@@ -106,6 +106,7 @@ func TestDialectIsStoredWithTheDocument(t *testing.T) {
 		{"plain", "# why\ndomain: a\n", "# why\ndomain: a\ndialect: envoyproxy\n"},
 		{"no last line end", "domain: a # why", "domain: a # why\ndialect: envoyproxy\n"},
 		{"Windows", "\ufeffdomain: a\r\n", "\ufeffdomain: a\r\ndialect: envoyproxy\r\n"},
+		{"old Mac", "domain: a\r---\rdomain: b\r", "domain: a\rdialect: envoyproxy\r---\rdomain: b\rdialect: envoyproxy\r"},
 		{"indented", "---\n  domain: a\n...\n", "---\n  domain: a\n  dialect: envoyproxy\n...\n"},
 		{"JSON", "{\n  \"domain\": \"a\"\n}\n", "{\"dialect\": \"envoyproxy\", \n  \"domain\": \"a\"\n}\n"},
 		{"it has its own", "dialect: quorate\ndomain: a\n", "dialect: quorate\ndomain: a\n"},
@@ -160,4 +161,26 @@ func TestDialectKeepsTheLines(t *testing.T) {
 	if _, _, err = DialectEnvoyproxy.Parse([]quota.Source{{Text: fmt.Sprintf(text, "days")}}); !errors.As(err, &problems) || problems[0].Line != 5 {
 		t.Errorf("have %v, want a problem on line 5", err)
 	}
+}
+
+// Whatever the text is, the stored documents have the dialect, or there is an error.
+func FuzzDialect(f *testing.F) {
+	for _, text := range []string{"domain: a", "--- &a\n? domain\n: a\n...\n", "{domain: a}\n---\n <<: {domain: b}\r\n", "# \u2028\u0085\ndomain: a\n---\ndomain: b"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		set, stored, err := DialectEnvoyproxy.Parse([]quota.Source{{Text: text}})
+		if err != nil {
+			return
+		}
+		again, err := Accepted(stored)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, r := range again.Unmatched() {
+			if want := set.Unmatched()[i].dialect; r.dialect != want {
+				t.Errorf("%s has the dialect %q in %q, want %q", r.Domain, r.dialect, stored[0].Text, want)
+			}
+		}
+	})
 }

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,18 +27,24 @@ func (d Dialect) Parse(sources []quota.Source) (set *Set, stored []quota.Source,
 	set.needs = max(set.needs, quota.DialectVersion)
 	stored = slices.Clone(sources)
 	for i, src := range stored {
-		lines := slices.Collect(strings.Lines(src.Text))
+		lines := yamlLine.FindAllString(src.Text, -1)
 		for _, root := range slices.Backward(b.unnamed[src.Name]) {
 			lines = d.addTo(lines, root)
 		}
 		stored[i].Text = strings.Join(lines, "")
 	}
 	// YAML has more forms than addTo knows.
-	if again, err := Accepted(stored); err != nil || len(Diff(set, again)) > 0 {
+	b = &builder{anywhere: true}
+	if again, err := b.read(stored); err != nil || len(b.unnamed) > 0 || len(Diff(set, again)) > 0 {
 		return nil, nil, Problems{{Message: "the dialect cannot be added to these documents as they are written; write `dialect: " + d.String() + "` beside each `domain`"}}
 	}
 	return set, stored, nil
 }
+
+// yamlLine matches a line with its end.
+var yamlLine = regexp.MustCompile(`[^\r\n]*(\r\n?|\n)|[^\r\n]+`)
+
+func lineEnd(line string) string { return line[len(strings.TrimRight(line, "\r\n")):] }
 
 // addTo adds the key `dialect` to a document in the lines of a file. No line of this document moves.
 func (d Dialect) addTo(lines []string, root *yaml.Node) []string {
@@ -49,11 +57,8 @@ func (d Dialect) addTo(lines []string, root *yaml.Node) []string {
 	for end < len(lines) && !isMarker(lines[end], "---") && !isMarker(lines[end], "...") {
 		end++
 	}
-	newline := "\n"
-	if strings.HasSuffix(lines[at], "\r\n") {
-		newline = "\r\n"
-	}
-	if !strings.HasSuffix(lines[end-1], "\n") {
+	newline := cmp.Or(lineEnd(lines[0]), "\n")
+	if lineEnd(lines[end-1]) == "" {
 		lines[end-1] += newline
 	}
 	return slices.Insert(lines, end, strings.Repeat(" ", root.Content[0].Column-1)+"dialect: "+d.String()+newline)

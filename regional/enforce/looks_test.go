@@ -17,8 +17,8 @@ type tallies struct {
 	broken error
 }
 
-func newTallies(t *testing.T, doc string, agents int) *tallies {
-	r := &tallies{world: newWorld(t, doc), sums: map[string]Tally{}, last: map[string]time.Duration{}}
+func newTallies(t *testing.T, agents int) *tallies {
+	r := &tallies{world: newWorld(t, afterwardsRules), sums: map[string]Tally{}, last: map[string]time.Duration{}}
 	for range agents {
 		e := New(Config{Store: r, Wall: r.wall, Copies: true})
 		e.Adopt(r.e.Adoption())
@@ -68,7 +68,7 @@ func agent(i int) func() int { return func() int { return i } }
 func TestLooksAtOneAgentAndChargesAtAnother(t *testing.T) {
 	for cost, want := range map[uint64]int{300: 4, 5000: 1} {
 		for _, key := range []string{"team", "window", "log"} {
-			r := newTallies(t, afterwardsRules, 2)
+			r := newTallies(t, 2)
 			if have := r.answers(200, key+"=a", cost, agent(0), agent(1)); have != want {
 				t.Errorf("%s, answers of %d: have %d admitted, want %d", key, cost, have, want)
 			}
@@ -80,7 +80,7 @@ func TestLooksAtOneAgentAndChargesAtAnother(t *testing.T) {
 func TestLooksHoldForTheRegion(t *testing.T) {
 	for seed := range uint64(6) {
 		random, agents := rand.New(rand.NewPCG(seed, 0)), 2+int(seed)
-		r := newTallies(t, afterwardsRules, agents)
+		r := newTallies(t, agents)
 		lookers := 1 + random.IntN(agents-1)
 		looks, charges := func() int { return random.IntN(lookers) }, func() int { return lookers + random.IntN(agents-lookers) }
 		const teams = 1000
@@ -96,7 +96,7 @@ func TestLooksHoldForTheRegion(t *testing.T) {
 }
 
 func TestOrdinaryRequestsNeedNoTally(t *testing.T) {
-	r := newTallies(t, afterwardsRules, 2)
+	r := newTallies(t, 2)
 	for range 2000 {
 		r.ask(0, d("team=without a cost"))
 		r.ask(1, d("asks=a", 0))
@@ -117,7 +117,7 @@ func TestOrdinaryRequestsNeedNoTally(t *testing.T) {
 }
 
 func TestFewLooksInTheRegionAreNone(t *testing.T) {
-	r := newTallies(t, afterwardsRules, 2)
+	r := newTallies(t, 2)
 	for i := range 1000 {
 		size := uint64(min(i%50, 1)) // one upload in 50 is empty, and they all come to the first agent
 		r.ask(i%2, d("team=small", size))
@@ -128,7 +128,7 @@ func TestFewLooksInTheRegionAreNone(t *testing.T) {
 }
 
 func TestLooksAtAnotherAgentGetOld(t *testing.T) {
-	r := newTallies(t, afterwardsRules, 2)
+	r := newTallies(t, 2)
 	r.answers(50, "team=a", 300, agent(0), agent(1))
 	r.now += TallyLife
 	r.connect(1)
@@ -138,7 +138,7 @@ func TestLooksAtAnotherAgentGetOld(t *testing.T) {
 }
 
 func TestAnAgentKnowsItsOwnLooksWithoutTallies(t *testing.T) {
-	r := newTallies(t, afterwardsRules, 2)
+	r := newTallies(t, 2)
 	r.broken = ErrStoreDown
 	if have := r.answers(200, "team=a", 300, agent(0), agent(0)); have != 4 || r.calls != 1 {
 		t.Errorf("have %d admitted and %d calls, want 4 and 1", have, r.calls)
