@@ -19,6 +19,7 @@
 //	                        |log=..., of a sliding window: see window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
+//	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go
 //
 // This is layout 1: see layout.go. A record that does not have this form harms no other key: see
 // unreadable.go.
