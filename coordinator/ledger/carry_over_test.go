@@ -9,9 +9,6 @@ import (
 )
 
 func TestAnUpgradeBooksWhatThePoolsLack(t *testing.T) {
-	if quota.NewestVersion < quota.BudgetVersion {
-		t.Skip("no cluster can have budgets")
-	}
 	const day = 24 * 3600 * quota.Second
 	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(1000, "day", 0.3)}})
 	bob := userKey(t, "bob")

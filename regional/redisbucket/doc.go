@@ -59,6 +59,8 @@
 //	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
 //	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only
 //	<line>:added:<id>       string with a lifetime: when Add has added this batch
+//	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each
+//	                        partition: see budget_carry_over.go
 //
 // The scripts need no right that those of buckets do not. So turns replace RENAME, numbered fields
 // HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
