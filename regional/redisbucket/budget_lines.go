@@ -127,7 +127,9 @@ func (b *budgetStore) sendToNodes(ctx context.Context, sc *script, d duration, c
 		client.ReloadState(ctx)
 	}
 	for _, call := range sent {
-		_, _ = c.parts[call.shard].breaker.Execute(func() (struct{}, error) { return struct{}{}, call.err })
+		if !elsewhere(call.err) { // that is an answer
+			_, _ = c.parts[call.shard].breaker.Execute(func() (struct{}, error) { return struct{}{}, call.err })
+		}
 	}
 	for i := range calls {
 		if call := &calls[i]; call.err != nil {
