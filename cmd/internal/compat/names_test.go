@@ -42,7 +42,7 @@ func TestReleasedNamesStay(t *testing.T) {
 			recorded, released := must(l.read())(t), must(l.released(*release))(t)
 			have := kind.find(t, released)
 			if lost := kind.lost(released, have); len(lost) > 0 {
-				t.Errorf("released, and gone. Bring them back; they may be hidden or deprecated:\n%s", strings.Join(lost, "\n"))
+				t.Fatalf("released, and gone. Bring them back; they may be hidden or deprecated:\n%s", strings.Join(lost, "\n"))
 			}
 			maps.Copy(released, have)
 			if added := released.without(recorded); len(added) > 0 && !*update {
