@@ -33,9 +33,14 @@ type Store struct {
 	swept    quota.Micros
 	replaced string // the incarnation that ended because the clock went back
 	stopped  atomic.Bool
-	tallies  map[string]tally // by the ID of the rule
-	lines    budget.Lines
-	toCarry  bool // records hold usage of budgets: see CarryOver
+	*counts
+}
+
+// counts is what a store has besides its buckets. It is behind a pointer, so that a Store stays comparable.
+type counts struct {
+	tallies map[string]tally // by the ID of the rule
+	lines   budget.Lines
+	toCarry bool // records hold usage of budgets: see CarryOver
 }
 
 func clock() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
@@ -46,7 +51,7 @@ const sweepEvery = 10 * quota.Second
 // New returns an empty store. The coordinator says whether it is the region's first. If the region
 // had another one before, buckets start empty.
 func New() *Store {
-	s := &Store{bucket: bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter)), swept: clock(), tallies: map[string]tally{}}
+	s := &Store{bucket: bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter)), swept: clock(), counts: &counts{tallies: map[string]tally{}}}
 	s.bucket.Incarnate(s.swept, newIncarnation())
 	return s
 }
@@ -80,8 +85,7 @@ func (s *Store) Empty() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.replaced, s.bucket = s.bucket.State(s.swept).Incarnation, New().bucket
-	clear(s.tallies)
-	s.lines = budget.Lines{}
+	*s.counts = counts{tallies: map[string]tally{}}
 }
 
 // answers returns an error if the store does not answer.
