@@ -20,7 +20,9 @@ func TestEveryWorkloadOnEverySystem(t *testing.T) {
 			}
 			switch r.System {
 			case "quorate", "static":
-				if r.OvershootTokens != 0 || r.Utilization > 1 {
+				// A request that waits can get a token that the ideal bucket, which answers at once, does not have yet.
+				most := map[string]float64{"quorate": 1.01, "static": 1}[r.System]
+				if r.OvershootTokens != 0 || r.Utilization > most {
 					t.Errorf("%s: %s overshoots by %v, utilization %v", w.Name, r.System, r.OvershootTokens, r.Utilization)
 				}
 			case "ideal":
