@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/bucket"
@@ -20,6 +21,7 @@ type redis struct {
 
 	mu    sync.Mutex
 	store *bucket.Store
+	lines *budget.Lines
 	lives int
 	down  bool
 }
@@ -43,7 +45,7 @@ func (r *redis) restart() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lives++
-	r.down, r.store = false, bucket.NewStore(60*quota.Second)
+	r.down, r.store, r.lines = false, bucket.NewStore(60*quota.Second), new(budget.Lines)
 	r.store.Incarnate(now(), fmt.Sprintf("%s-life-%d", r.name, r.lives))
 }
 
