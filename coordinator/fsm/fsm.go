@@ -30,7 +30,7 @@ type FSM struct {
 	ledger *ledger.Ledger
 	last   Stamp
 	ring   [stamps]Stamp
-	stop   func(error)
+	stop   *func(error) // a pointer, so that an FSM stays comparable
 	// err is that of the first entry that could not be read. The state is wrong from that entry on.
 	err error
 }
@@ -41,7 +41,7 @@ func New() *FSM { return NewStopping(func(err error) { panic(err.Error()) }) }
 // NewStopping is New with a function that is called in the place of the panic, once. It must end the node, and
 // must not use the FSM.
 func NewStopping(stop func(error)) *FSM {
-	f := &FSM{ledger: ledger.New(), stop: stop}
+	f := &FSM{ledger: ledger.New(), stop: &stop}
 	f.last = Stamp{Hash: f.ledger.Hash()}
 	return f
 }
@@ -63,7 +63,7 @@ func (f *FSM) Apply(log *raft.Log) any {
 	}
 	if err != nil {
 		f.err = fmt.Errorf("apply log entry %d of term %d: %w", log.Index, log.Term, err)
-		f.stop(f.err)
+		(*f.stop)(f.err)
 		return ledger.Result{Index: log.Index, Refused: f.err}
 	}
 	f.stamp()
