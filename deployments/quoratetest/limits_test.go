@@ -20,7 +20,8 @@ func TestTemporaryLimits(t *testing.T) {
 domain: shop
 descriptors:
 - {key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}}
-- {key: login, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: sliding_window_log, cold_start_wait: 5s}}}
+- {key: visit, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: sliding_window_log, cold_start_wait: 5s}}}
+- {key: login, rate_limit: {unit: hour, requests_per_unit: 100, quota: {algorithm: sliding_window_log, cold_start_wait: 5s}}}
 - {key: quota, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, cold_start_wait: 5s}}}
 `})
 	if err != nil {
@@ -74,7 +75,7 @@ descriptors:
 	if !admits("us", "user=bob", 250) || !denies("eu", "user=bob", 60) || !denies("eu", "user=eve", 110) {
 		t.Error("bob may spend 300, and eve 100")
 	}
-	for _, key := range []string{"user", "login", "quota"} {
+	for _, key := range []string{"user", "visit", "login", "quota"} {
 		if key != "user" && (!admits("us", key+"=bob", 90) || !denies("eu", key+"=bob", 20)) {
 			t.Errorf("%s: bob may spend 100", key)
 		}
@@ -87,18 +88,18 @@ descriptors:
 		}
 	}
 
-	// If the limit of a sliding window was lowered, it has additional requests one window later, or after a reset.
+	// If the limit of a sliding window below a day was lowered, it has additional requests one window later, or after a reset.
 	for _, step := range []struct {
 		limit string
 		later bool
-	}{{"300/day", false}, {"150/day", false}, {"300/day", true}} {
+	}{{"300/hour", false}, {"150/hour", false}, {"300/hour", true}} {
 		resp, err := admin.SetLimit(ctx, &quoratev1.SetLimitRequest{Key: name("login"), Limit: step.limit, ForS: 3600})
 		if err != nil {
 			t.Fatal(err)
 		}
 		from := resp.GetLimit().GetMoreFromS()
-		if in := time.Until(time.Unix(from, 0)); step.later != (from != 0) || step.later && (in < 23*time.Hour || in > 25*time.Hour) {
-			t.Errorf("%s: the additional requests come at %d, want a day later: %t", step.limit, from, step.later)
+		if in := time.Until(time.Unix(from, 0)); step.later != (from != 0) || step.later && (in < 55*time.Minute || in > 65*time.Minute) {
+			t.Errorf("%s: the additional requests come at %d, want an hour later: %t", step.limit, from, step.later)
 		}
 		inForce()
 	}
