@@ -36,9 +36,70 @@ func (p page) lists(t *testing.T, section string, want []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(have)) {
 		if !slices.Contains(want, name) {
-			t.Errorf("%s: the code has no `%s`; correct or remove it under %q", p.path, name, section)
+			t.Errorf("%s: `%s` under %q is not known: correct it, or run `make record-names` if it is new", p.path, name, section)
 		}
 	}
+}
+
+// recorded returns the lines of a list of the compatibility check, as words. `make record-names` keeps the lists complete.
+func recorded(t *testing.T, list string) (lines [][]string) {
+	t.Helper()
+	for line := range strings.Lines(readPage(t, "../cmd/internal/compat/lists/"+list+".txt").text) {
+		lines = append(lines, strings.Fields(line))
+	}
+	return lines
+}
+
+// namesOf returns the second words of the lines that begin with this one.
+func namesOf(lines [][]string, first string) (names []string) {
+	for _, words := range lines {
+		if words[0] == first {
+			names = append(names, words[1])
+		}
+	}
+	return slices.Compact(names)
+}
+
+func TestReferenceHasEveryRuleKey(t *testing.T) {
+	p, keys := readPage(t, reference), recorded(t, "rules")
+	p.lists(t, "Keys of a document", namesOf(keys, "document"))
+	p.lists(t, "Keys of a descriptor", namesOf(keys, "descriptor"))
+	p.lists(t, "Keys of a limit", append(namesOf(keys, "rate_limit"), namesOf(keys, "rate_limits")...))
+	p.lists(t, "Keys of quota", namesOf(keys, "quota"))
+	for _, words := range keys {
+		if len(words) == 3 && !strings.Contains(p.text, "`"+words[2]+"`") {
+			t.Errorf("%s: add the value `%s` to the row of `%s`", p.path, words[2], words[1])
+		}
+	}
+}
+
+func TestReferenceHasEverySetting(t *testing.T) {
+	p, settings := readPage(t, reference), recorded(t, "settings")
+	for _, program := range []string{"quorate-agent", "quorate-coordinator", "quoratectl"} {
+		p.lists(t, "Settings of "+program, namesOf(settings, program))
+	}
+}
+
+func TestReferenceHasEveryMetric(t *testing.T) {
+	p, metrics := readPage(t, reference), recorded(t, "metrics")
+	agent, coordinator := namesOf(metrics, "quorate-agent"), namesOf(metrics, "quorate-coordinator")
+	without := func(names, others []string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+	}
+	p.lists(t, "Metrics of agents", without(agent, coordinator))
+	p.lists(t, "Metrics of coordinators", without(coordinator, agent))
+	p.lists(t, "Metrics of both", without(agent, without(agent, coordinator)))
+}
+
+// The console and the profiles have one row each, for all that is below them.
+func TestReferenceHasEveryRoute(t *testing.T) {
+	below := regexp.MustCompile(`^(/console/|/debug/pprof/).*`)
+	var paths []string
+	for _, words := range recorded(t, "routes") {
+		paths = append(paths, below.ReplaceAllString(words[len(words)-1], "$1"))
+	}
+	slices.Sort(paths)
+	readPage(t, reference).lists(t, "Routes", slices.Compact(paths))
 }
 
 // inSource returns the first group of each match in the Go files of a package, without its tests.
@@ -96,6 +157,8 @@ func TestReferenceHasTheSizeLimits(t *testing.T) {
 		"temporary limits, blocks and resets":           {"coordinator/ledger", "MaxKeyLimits", number},
 		"a temporary limit, in days":                    {"coordinator/rpc", "maxLimitTime", days},
 		"keys with leases":                              {"coordinator/ledger", "MaxAccounts", number},
+		"keys of one budget":                            {"coordinator/budget", "MaxAccounts", number},
+		"budgets of one request":                        {"regional/redisbucket", "maxBudgetAsks", number},
 		"entries in `/v1/check`":                        {"regional/httpapi", "maxEntries", number},
 		"descriptors in gRPC and `/json`":               {"regional/enforce", "MaxDescriptors", number},
 		"entries in all of these descriptors":           {"regional/envoyrls", "maxEntries", number},
