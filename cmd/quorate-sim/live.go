@@ -115,6 +115,8 @@ func runLive(ctx context.Context, o demo.Options, report string, stdout io.Write
 	switch {
 	case summary.Broken():
 		return cli.Fail(cli.No, fmt.Errorf("the bound was broken by %g tokens", summary.OvershootTokens), "")
+	case summary.Budget != nil && !summary.Budget.Exact():
+		return cli.Fail(cli.No, errors.New("the monthly budget is wrong"), "")
 	case err != nil:
 		return cli.Fail(cli.Unavailable, err, "")
 	}

@@ -58,12 +58,17 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		}
 		lines(playing, o.Out, camera)
 	})
+	budget := make(chan *BudgetSummary, 1)
+	go func() { budget <- (&customer{options: o, world: world, note: script.note}).tell(playing) }()
 	script.run(playing)
 	for _, l := range loads {
 		l.Stop()
 	}
 	took := min(time.Since(script.start), o.length())
+	told := <-budget // a short demo waits for it
 	end()
 	showing.Wait()
-	return summarize(o, world, took, track.Tally(), track.Audit(), watch.Sight(), script.history(), script.faults.cuts()), shown
+	summary := summarize(o, world, took, track.Tally(), track.Audit(), watch.Sight(), script.history(), script.faults.cuts())
+	summary.Budget = told
+	return summary, shown
 }

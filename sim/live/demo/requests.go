@@ -16,7 +16,10 @@ const frankfurt, tokyo, virginia = "Frankfurt", "Tokyo", "Virginia"
 const domain = "demo"
 
 // rules is the rule document of the demo. The first limit is the one that is audited.
-func (o Options) rules() string {
+func (o Options) rules() string { return o.rulesWith(monthly) }
+
+// rulesWith is rules with another monthly budget.
+func (o Options) rulesWith(budget int) string {
 	return fmt.Sprintf(`domain: %s
 descriptors:
   - key: api
@@ -31,7 +34,9 @@ descriptors:
     rate_limit: {name: Password resets, unit: hour, requests_per_unit: 10}
   - key: team
     rate_limit: {name: Exports, unit: day, requests_per_unit: 200}
-`, domain, o.Rate, o.Burst)
+  - key: customer
+    rate_limit: {name: Monthly plan, unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window}}
+`, domain, o.Rate, o.Burst, budget)
 }
 
 // public is what the audited limit counts.

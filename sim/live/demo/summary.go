@@ -49,6 +49,9 @@ type Summary struct {
 	DecisionP50US int64 `json:"decision_p50_us"`
 	DecisionP99US int64 `json:"decision_p99_us"`
 
+	// Budget is nil if the demo has ended before that story.
+	Budget *BudgetSummary `json:"budget,omitempty"`
+
 	PerRegion []RegionSummary `json:"per_region"`
 	Events    []EventSummary  `json:"events"`
 }
@@ -139,5 +142,8 @@ func (s Summary) Write(out io.Writer) {
 		{"decisions", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", float64(s.DecisionP50US)/1000, float64(s.DecisionP99US)/1000)},
 	} {
 		fmt.Fprintf(out, "  %-13s %s\n", line.name, line.value)
+	}
+	if s.Budget != nil {
+		fmt.Fprintf(out, "  %-13s %s\n", "budget", s.Budget.text())
 	}
 }
