@@ -46,6 +46,7 @@ type Outcome struct {
 type refusal struct {
 	need  quota.Tokens
 	until quota.Micros
+	used  quota.Tokens // by the last hint; with less, as after a reset, it is over
 }
 
 const (

@@ -139,6 +139,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 	defer c.mu.Unlock()
 	c.outage.read(now, resp.Tables)
 	c.remember(now, r.Wants, resp.Refused)
+	c.reconsider(resp.Answers)
 	c.due[atOnce] |= open | broke | resp.Again
 	c.due[soon] |= Set(c.outage.away.Load())
 	if broke != 0 { // the other lines have probably lost their data, too
@@ -154,7 +155,21 @@ func (c *Clerk) remember(now quota.Micros, wants []Want, refused []quota.Key) {
 	for _, k := range refused {
 		i, ok := slices.BinarySearchFunc(wants, k, func(w Want, k quota.Key) int { return cmp.Compare(w.Key, k) })
 		if ok && len(c.refusals) < maxWants {
-			c.refusals[k] = refusal{wants[i].Least, now + refusedFor}
+			c.refusals[k] = refusal{need: wants[i].Least, until: now + refusedFor}
+		}
+	}
+}
+
+// reconsider drops the refusals of keys that have used less than they had.
+func (c *Clerk) reconsider(answers []Answer) {
+	for i := 0; i < len(answers) && len(c.refusals) > 0; i++ {
+		for _, h := range answers[i].Hints {
+			if r, ok := c.refusals[h.Key]; ok && h.Used < r.used {
+				delete(c.refusals, h.Key)
+			} else if ok {
+				r.used = h.Used
+				c.refusals[h.Key] = r
+			}
 		}
 	}
 }
