@@ -197,6 +197,9 @@ func (a *audit) settled(by *agent, k int, at moment, cost quota.Tokens, d enforc
 // debt returns how far below zero a region may take the bucket of a key: max_debt or, with
 // on_cold_start: admit, the burst if that is more.
 func (k *key) debt() quota.Tokens {
+	if k.account != "" {
+		return 0 // regions owe nothing of a budget
+	}
 	if k.first.OnColdStart == rules.OnColdStartAdmit {
 		return max(k.first.MaxDebt, k.limit.Burst)
 	}

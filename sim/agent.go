@@ -31,6 +31,7 @@ type agent struct {
 	keeper     *lease.Keeper
 	demand     *demand.Tracker
 	enforcer   *enforce.Enforcer
+	rounds     *rounds        // nil in a world without budgets
 	known      bucket.State   // the store's state when the adoption was read
 	record     bucket.Adopted // what the adoption was read from
 	peers      int            // number of agents in the region, from the coordinator
@@ -69,8 +70,10 @@ func (a *agent) start(in quota.Micros) {
 	w.setWall(a)
 	a.keeper = lease.New(lease.Config{Region: a.region.name, Agent: a.name, Timing: w.plan.Timing, Rand: w.rand.Float64})
 	a.demand = demand.New(demand.Config{})
+	a.rounds = a.newRounds()
 	a.enforcer = enforce.New(enforce.Config{
-		Store: port{a}, Demand: a.demand, Refresh: a.refresh, WakeAfter: w.plan.Timing.WakeAfter, Wall: a.wall, Copies: w.plan.Prefetch,
+		Budgets: a.rounds.budgets(),
+		Store:   port{a}, Demand: a.demand, Refresh: a.refresh, WakeAfter: w.plan.Timing.WakeAfter, Wall: a.wall, Copies: w.plan.Prefetch,
 		Wake: func() {
 			a.urgent = true
 			a.wake(0)
@@ -96,6 +99,9 @@ func (a *agent) kill() {
 	w.count("agents killed")
 	a.giveBack() // nobody else may remember these rules
 	w.note("agent %s is killed", a.name)
+	if l := a.region.lines; l != nil {
+		l.seen.Killed(a.name)
+	}
 	a.start(w.between(quota.Second/10, 3*quota.Second))
 }
 
@@ -156,6 +162,9 @@ func (a *agent) step() {
 	w, r := a.region.w, a.region
 	a.wakes++
 	a.polling = false
+	if a.rounds.prepares() {
+		return
+	}
 	pending := lease.Pending{Usage: a.demand.Changed() > 0, Urgent: a.urgent, Applied: a.confirm}
 	if wait := a.keeper.NextSync(a.reading(), pending); wait > 0 {
 		a.wake(min(wait, a.report()))
@@ -268,6 +277,7 @@ func (a *agent) unanswered(seq uint64) {
 		return
 	}
 	a.region.w.count("syncs without an answer")
+	a.rounds.answered(nil, "")
 	a.demand.Return(a.open.Usage)
 	a.demand.Return(a.early)
 	a.early = nil
@@ -302,6 +312,7 @@ func (a *agent) receive(resp quota.SyncResponse) {
 	var asked quota.SyncRequest
 	if resp.Seq != 0 && resp.Seq == a.open.Seq {
 		asked, a.open = a.open, quota.SyncRequest{}
+		a.rounds.answered(a.asked, asked.Incarnation.ID)
 	}
 	effects, err := a.keeper.Response(a.reading(), resp)
 	switch {
@@ -364,6 +375,9 @@ func (a *agent) applyEffects(e lease.Effects) {
 		a.see(r.store.State(now))
 	}
 	if e.Adopt != nil {
+		if e.Ahead, e.Renew = nil, nil; a.rounds.prepare(e.Adopt, func() { a.applyEffects(e) }) {
+			return
+		}
 		_ = a.refresh(context.Background()) // Encode needs the latest adoption
 		if blob, err := lease.Encode(*e.Adopt, r.name, a.enforcer.Adoption()); err == nil {
 			if r.store.Adopt(now, incarnation, e.Adopt.Version, blob) == nil {

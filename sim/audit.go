@@ -15,7 +15,7 @@ import (
 )
 
 // Violation is a promise that was broken. Promise is an invariant of package
-// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Denials or Liveness, see Run.
+// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Denials, Liveness, Booked, Time or Exact, see Run.
 type Violation struct {
 	Promise string       `json:"promise"`
 	At      quota.Micros `json:"at_us"`
@@ -136,6 +136,9 @@ func (w *World) sample() {
 // reservedRate returns the rate of the first key that the ledger reserves for a region.
 func (w *World) reservedRate(r *region) quota.Rate {
 	k := w.keys[0]
+	if k.account != "" {
+		return quota.Rate{}
+	}
 	if acct := w.truth.Account(w.current(k)); acct != nil {
 		return k.limit.Steady(acct.Reserved(r.name))
 	}
@@ -220,6 +223,9 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 			return
 		}
 	case bucket.OnStanding:
+		if w.counts["regions removed by force"]+w.counts["restores"] > 0 {
+			return // a region can have shares that the ledger does not know
+		}
 		if st := r.store.State(r.time()); st.Now >= st.Wake {
 			// Its shares have woken, perhaps before the ledger knows it. No other region uses them,
 			// because none trusts any more that they sleep.

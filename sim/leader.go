@@ -19,6 +19,7 @@ type leader struct {
 	began  quota.Micros // on its clock
 	ledger *ledger.Ledger
 	memory *planner.Term
+	books  *bookkeeper  // nil in a world without budgets
 	wakes  int          // number of the last wake-up, which cancels the earlier ones
 	due    quota.Micros // its true time; 0 if none is scheduled
 	busy   bool         // a round is being committed
@@ -58,6 +59,7 @@ func (w *World) elect() {
 		l.ledger = replica
 		l.began = l.clock.Read(w.loop.Now())
 		l.memory = planner.NewTerm(l.term, l.ledger, w.plan.Timing)
+		l.openBooks()
 		w.note("leader of term %d begins", l.term)
 		l.round()
 	})
@@ -97,6 +99,7 @@ func (l *leader) propose(ops []ledger.Op, done func(errs []error)) {
 			return
 		}
 		errs, refused := l.catchUp(index)
+		l.afterEntry(ops)
 		if refused != nil {
 			errs = nil
 		}

@@ -29,8 +29,11 @@ var ends = map[string]struct {
 }
 
 // Draw draws the plan of a seed: with Long for every LongEvery-th seed, else with Swarm. In every tenth world the customers stay
-// below their limits, and every twentieth begins with a single region. In another tenth, callers wait for their answers.
+// below their limits, and every twentieth begins with a single region. In another tenth, callers wait for their answers. Every fifth has budgets.
 func Draw(seed uint64) Plan {
+	if hasBudgets(seed) {
+		return budgetWorld(seed)
+	}
 	switch seed % halfEvery {
 	case 3:
 		return newUsers(seed)
@@ -66,6 +69,9 @@ func Long(seed uint64) Plan {
 	p := Plan{Name: longName, Faults: fault.DrawSparse(r), Duration: quota.Micros(10+r.IntN(21)) * hour}
 	l := longLimit{unit: []string{"second", "minute", "hour", "day"}[r.IntN(4)], burst: pick(10, 40)}
 	l.rate = map[string]int{"second": 1, "minute": pick(5, 30), "hour": pick(20, 100), "day": pick(50, 500)}[l.unit]
+	if l.unit == "day" {
+		p.ClusterVersion = quota.BudgetVersion - 1 // the last one in which leases serve it
+	}
 	names := []string{"ap", "eu", "us"}[:2+r.IntN(2)]
 	agents := pick(1, 1, 1, 2)
 	for _, n := range names {

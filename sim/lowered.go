@@ -74,7 +74,7 @@ func (w *World) measureLowered() {
 	version := w.truth.Current().Version
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
 		t := w.audit.keys[i]
-		if t.inForce != nil || k.first.InFixedWindows() || k.limit.Window > 0 || k.debt() > 0 || w.counts["store clocks frozen"] > 0 {
+		if t.inForce != nil || k.account != "" || k.first.InFixedWindows() || k.limit.Window > 0 || k.debt() > 0 || w.counts["store clocks frozen"] > 0 {
 			continue
 		}
 		acct := w.truth.Account(k.key)

@@ -46,6 +46,11 @@ type Plan struct {
 	// KeepLeases adds every change of a lease to the report.
 	KeepLeases bool
 	Timing     quota.Timing // zero for quota.DefaultTiming()
+	// ClusterVersion is zero for that of a new cluster. Before quota.BudgetVersion, leases serve the limits of a day or more, too.
+	ClusterVersion quota.ClusterVersion
+	// Explore lets the seed draw requests for the keys, which must be budgets, and the faults that only budgets have. After Heal the run
+	// goes on until each customer has spent their last token.
+	Explore bool
 }
 
 // Region is one region of a plan.
@@ -127,6 +132,9 @@ func (p *Plan) validate() error {
 	}
 	if len(p.Regions) == 0 || len(p.Keys) == 0 || p.Duration <= 0 {
 		return fmt.Errorf("a plan needs regions, keys and a duration")
+	}
+	if p.ClusterVersion > quota.NewestVersion {
+		return fmt.Errorf("cluster version %d is unknown: the newest is %d", p.ClusterVersion, quota.NewestVersion)
 	}
 	for _, l := range append(p.Load[:len(p.Load):len(p.Load)], p.Final...) {
 		if !known[l.Region] {

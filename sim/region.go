@@ -19,6 +19,7 @@ type region struct {
 	clock  vclock.Clock
 	store  *bucket.Store
 	backup *bucket.Store // an older state, for a fail-over that rolls back
+	lines  *lines        // nil in a world without budgets
 	agents []*agent
 	lives  int
 	down   bool    // the store does not answer
@@ -28,6 +29,7 @@ type region struct {
 
 func (w *World) newRegion(p Region) *region {
 	r := &region{w: w, name: p.Name, clock: w.newClock(), store: w.newStore()}
+	r.lines = newLines(r)
 	r.incarnate()
 	for i := range p.Agents {
 		a := &agent{region: r, number: i + 1}
@@ -37,6 +39,7 @@ func (w *World) newRegion(p Region) *region {
 	w.every(7*quota.Second, func() bool { return !w.healed }, func() {
 		if w.plan.Faults.Resets > 0 { // only reset uses it
 			r.backup = r.store.Clone()
+			r.lines.replicate()
 		}
 	})
 	return r
@@ -72,8 +75,10 @@ func (r *region) reset(empty bool) {
 	if !empty && r.backup != nil && remembered {
 		r.w.count("stores rolled back")
 		r.store = r.backup.Clone()
+		r.lines.lose(false)
 	} else {
 		r.store = r.w.newStore()
+		r.lines.lose(true)
 	}
 	r.incarnate()
 	r.w.note("store of %s is incarnation %d", r.name, r.lives)
@@ -151,6 +156,7 @@ func (p port) Take(_ context.Context, t enforce.Take) (enforce.TakeResult, error
 		return enforce.TakeResult{}, err
 	}
 	if res.Admitted {
+		r.w.tookRates(t.Asks)
 		for i, v := range res.Verdicts {
 			if a := &t.Asks[i]; a.Cost > 0 && !a.Settle {
 				r.w.audit.checkReserved(r, a.Key, v)

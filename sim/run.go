@@ -50,6 +50,8 @@ type KeyReport struct {
 	Limit   quota.Limit             `json:"-"`
 	// MaxDebt is how far below zero a region's bucket may be, see key.debt.
 	MaxDebt quota.Tokens `json:"-"`
+	// Budget says that the coordinators count the limit, so that the regions have no leases of it.
+	Budget bool `json:"budget,omitempty"`
 	// Windows is what was admitted in each fixed window, in their order. The other figures are sums
 	// over the windows.
 	Windows []quota.Tokens `json:"windows_micro,omitempty"`
@@ -91,6 +93,17 @@ func (r Report) Broken() bool { return len(r.Violations) > 0 }
 //	Liveness  Three TTLs after healing, every region gets 95 % of its fair share, less what it
 //	          owed then. A fixed window that begins later admits 90 % of what is requested,
 //	          less the standing shares of regions that may have no requests.
+//
+// For budgets, Denials and these take their place:
+//
+//	Bound     No span has more than the algorithm allows, by the time of the coordinators. Late costs,
+//	          what is admitted without the store, and what a fault has lost are left out.
+//	Booked    Each charge is booked once. Only a fault loses one, and at most three allowances for
+//	          each window. With Plan.Explore, a request pays all its limits or none.
+//	Time      The time of the books is never far ahead, whatever the clock of a leader shows.
+//	Exact     With Plan.Explore, after healing: each customer can spend what a central limiter with
+//	          the same bookings has left, and no more. A region that is cut off keeps only what it
+//	          holds from the others, and serves its share of each window.
 func Run(p Plan, seed uint64) (Report, error) { return Trace(p, seed, nil) }
 
 // Trace does the same as Run and passes each event to trace as a line.
@@ -101,6 +114,10 @@ func Trace(p Plan, seed uint64, trace func(at quota.Micros, line string)) (Repor
 	}
 	w.trace = trace
 	w.loop.Run(w.plan.Duration)
+	if p.Explore {
+		w.budgets.explorer.checkExact()
+	}
+	w.finishBudgets()
 	return w.report(), nil
 }
 
@@ -119,6 +136,8 @@ func (w *World) report() Report {
 		}
 		t.sum(&k, w.maxDebts(i)+t.intoOverflow)
 		switch allowed := w.allowed(i); {
+		case w.keys[i].account != "":
+			w.reportBudget(&k, w.keys[i].account)
 		case k.Overshoot > allowed && allowed == 0:
 			w.violate("Bound", "%v tokens more of %s than its bound in some window", k.Overshoot, k.Key)
 		case k.Overshoot > allowed:
@@ -214,6 +233,9 @@ func (w *World) checkFinalDenials(k int) {
 // checkLiveness compares what each region admitted at the end with its fair share of the limit for
 // the final load.
 func (w *World) checkLiveness(k int) {
+	if w.keys[k].account != "" {
+		return // the first who asks gets the tokens of a budget
+	}
 	if w.keys[k].first.InFixedWindows() {
 		w.checkWindows(k)
 		return

@@ -35,6 +35,14 @@ var states = map[string]state{
 	"messages lost":                     fired,
 	"messages repeated":                 fired,
 	"messages cut off":                  fired,
+	"lines wiped":                       fired,
+	"lines rolled back":                 fired,
+	"leaders whose clock is far ahead":  fired,
+	"postings with random wishes":       fired,
+	"regions removed by force":          fired,
+	"regions drained and removed":       fired,
+	"restores":                          fired,
+	"budgets reset":                     fired,
 
 	"prefetches":                                                    reached,
 	"admitted by prefetched tokens":                                 reached,
@@ -95,6 +103,17 @@ var states = map[string]state{
 	"refused: ledger.OpenSession leases are being recalled":         reached,
 	"leases used after their end":                                   reached,
 	"overshoot within the worst case":                               reached,
+
+	"quiet times skipped":                          reached,
+	"late costs of budgets":                        reached,
+	"refunds of budgets":                           reached,
+	"requests that paid a rate and a budget":       reached,
+	"wants refused":                                reached,
+	"answers to rounds that were late or repeated": reached,
+	"tables read without the store":                reached,
+	"budgets charged after an outage":              reached,
+	"charges lost by a fault":                      reached,
+	"budgets spent to the last token":              reached,
 }
 
 func (s *Sweep) sort() {

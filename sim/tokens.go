@@ -26,8 +26,8 @@ const (
 // at this moment, even if no request of this run does it.
 func (w *World) checkTokens() {
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
-		if i == 0 && w.raised {
-			continue // a higher limit brings more
+		if i == 0 && w.raised || k.account != "" {
+			continue // a higher limit brings more, and budgets have their own checker
 		}
 		for _, win := range w.windows(k) {
 			sum, ok := w.spendable(k, win)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -39,6 +40,7 @@ type World struct {
 	regions []*region
 	keys    []*key
 	audit   *audit
+	budgets *budgets // nil if leases serve all limits
 	edits   int
 	raised  bool   // the limit of the first key was raised for a time
 	streams uint64 // number of loads that have begun
@@ -60,6 +62,8 @@ type key struct {
 	more  []rules.Limit // the rule's other limits, which must admit a request, too
 	key   quota.Key     // its name without a window
 	limit quota.Limit
+	// account is its name in the books if first is a budget there, and else empty.
+	account quota.Key
 }
 
 // newKey finds the rule and the limits of a key.
@@ -87,6 +91,12 @@ func newWorld(p Plan, seed uint64) (*World, error) {
 	if err != nil {
 		return nil, err
 	}
+	if p.Explore {
+		if p.Heal == 0 || len(p.Regions) < 2 || slices.ContainsFunc(w.keys, func(k *key) bool { return k.account == "" }) {
+			return nil, errors.New("to explore, a plan must heal and have two regions, and the first limit of each key must be a budget")
+		}
+		w.explore()
+	}
 	w.schedule()
 	return w, nil
 }
@@ -111,6 +121,10 @@ func assemble(p Plan, seed uint64) (*World, error) {
 		}
 		w.keys = append(w.keys, one)
 	}
+	version := p.version()
+	if version >= quota.BudgetVersion {
+		w.openBudgets(set)
+	}
 	w.findDebts()
 	w.audit = newAudit(w)
 	w.net = netsim.New(&w.loop, w.rand, p.Faults.Network)
@@ -120,7 +134,7 @@ func assemble(p Plan, seed uint64) (*World, error) {
 	if p.Lower != nil {
 		first = p.Lower
 	}
-	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares(), Version: quota.NewestVersion}, ledger.SetRules{Sources: first}}})
+	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.initialShares(), Version: version}, ledger.SetRules{Sources: first}}})
 	for _, r := range p.Regions {
 		w.regions = append(w.regions, w.newRegion(r))
 	}
@@ -285,7 +299,7 @@ func (w *World) committed(index uint64, b ledger.Batch) {
 			return
 		}
 	}
-	w.audit.entry(b, w.truth.Apply(index, b))
+	w.audit.entry(b, w.apply(index, b))
 }
 
 // happen makes an event of the plan happen.

@@ -19,7 +19,7 @@ func (p *page) charts() {
 	}
 	limit := p.result.Keys[0].Limit
 	unit := period(limit.Rate.Per)
-	// With several keys, or without a rate, there are no leases to draw.
+	// With several keys, of a budget, or without a rate, there are no leases to draw.
 	one := p.rated()
 	lines := ""
 	if one {
@@ -54,7 +54,7 @@ func (p *page) charts() {
 
 // rated reports whether leases can be drawn as rates.
 func (p *page) rated() bool {
-	if len(p.result.Keys) != 1 {
+	if len(p.result.Keys) != 1 || p.result.Keys[0].Budget {
 		return false
 	}
 	l := p.result.Keys[0].Limit

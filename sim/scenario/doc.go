@@ -40,6 +40,8 @@
 //	wake_after: 35s                # after this time without an answer a region uses its sleeping
 //	                               # shares again; default 1m, at least 20s
 //	deadline: 20ms                 # how long callers wait for an answer; default: until it comes
+//	cluster_version: 2             # default: that of a new cluster. Before 3, leases also serve
+//	                               # the limits of a day or more
 //	settle: 5s                     # how long the cluster runs before the load; default 5s
 //	duration: 90s                  # of the load
 //
@@ -91,6 +93,11 @@
 //	heal: 60s                      # no faults and events from then on
 //	final: [...]                   # the load from then on; its times count from heal;
 //	                               # default: steady, with the demand at heal
+//
+// If the first limit of each key is a budget, the seed can draw more: requests, days that pass at once, refunds, resets,
+// restores, removed regions and random allowances. After heal, each customer then spends their last token.
+//
+//	explore: true                  # needs heal and two regions; load can be []
 //
 // All promises are checked in every run. A scenario can add a limit for wrong denials:
 //

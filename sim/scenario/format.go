@@ -23,7 +23,7 @@ func Format(p sim.Plan, seed uint64) string {
 		b.text("begins_with", p.Lower)
 	}
 	b.line("keys:")
-	for _, k := range p.Keys {
+	for i, k := range p.Keys {
 		var entries []string
 		for _, e := range k.Entries {
 			entries = append(entries, quote(e.Key)+": "+quote(e.Value))
@@ -31,6 +31,9 @@ func Format(p sim.Plan, seed uint64) string {
 		override := ""
 		if !k.Override.IsZero() {
 			override = ", override: " + k.Override.String()
+		}
+		if name := nameOf(p, i); name != keyName(k.Entries) {
+			override += ", name: " + quote(name)
 		}
 		b.line("  - {domain: %s, descriptor: {%s}%s}", quote(k.Domain), strings.Join(entries, ", "), override)
 	}
@@ -41,6 +44,12 @@ func Format(p sim.Plan, seed uint64) string {
 	b.faults(p)
 	if p.Prefetch {
 		b.line("prefetch: true")
+	}
+	if p.ClusterVersion != 0 {
+		b.line("cluster_version: %d", p.ClusterVersion)
+	}
+	if p.Explore {
+		b.line("explore: true")
 	}
 	if d := p.Timing.WakeAfter; d != 0 && d != quota.DefaultTiming().WakeAfter {
 		b.line("wake_after: %v", d)
@@ -75,6 +84,15 @@ func Format(p sim.Plan, seed uint64) string {
 		b.loads("final", p, p.Final)
 	}
 	return b.String()
+}
+
+// nameOf returns the name of a key: the default, with its number if it overrides the limit of an earlier key.
+func nameOf(p sim.Plan, key int) string {
+	entries := p.Keys[key].Entries
+	if !p.Keys[key].Override.IsZero() && slices.ContainsFunc(p.Keys[:key], func(o sim.Key) bool { return slices.Equal(o.Entries, entries) }) {
+		return fmt.Sprintf("%s-%d", keyName(entries), key+1)
+	}
+	return keyName(entries)
 }
 
 type writer struct{ strings.Builder }
@@ -154,7 +172,7 @@ func (w *writer) loads(key string, p sim.Plan, loads []sim.Load) {
 		return
 	}
 	for _, l := range loads {
-		w.line("  - {region: %s, key: %s, %s}", quote(l.Region), quote(keyName(p.Keys[l.Key].Entries)), demand(l))
+		w.line("  - {region: %s, key: %s, %s}", quote(l.Region), quote(nameOf(p, l.Key)), demand(l))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 // What a seed has drawn can be kept as a scenario: it runs the same.
 func TestADrawnPlanRunsTheSameFromItsText(t *testing.T) {
-	for _, seed := range []uint64{0, 1, 2, 3, 4, 5, 6, 7, 12, 13, 17} { // 12 has settlements and debts
+	for _, seed := range []uint64{0, 1, 2, 3, 4, 5, 6, 7, 9, 12, 13, 14, 17, 19} { // 12 has settlements and debts, and every fifth from 4 budgets
 		plan := sim.Draw(seed)
 		text := Format(plan, seed)
 		s, err := Parse("drawn.yaml", text)

@@ -68,7 +68,7 @@ func paceOf(l *rules.Limit, share quota.Capacity) pace {
 		burst /= 2
 		rate = quota.Rate{Tokens: burst, Per: l.Unit.Period() * quota.Micros(l.Multiplier)}
 	}
-	if share.Burst < quota.Token || rate.Tokens <= 0 {
+	if share.Burst < quota.Token || rate.Tokens <= 0 || l.Counter != "" { // the keys of other rules use a counter, too
 		return pace{}
 	}
 	each := quota.Micros(float64(rate.Per)*float64(quota.Token)/float64(rate.Tokens)) + 1

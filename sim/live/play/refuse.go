@@ -34,6 +34,8 @@ func (s *stage) refuse() (problems rules.Problems) {
 		{"log.lost", f.Log.Lost > 0, "Raft loses a proposal only with its leader; use `elections`"},
 		{"log.unknown", f.Log.Unknown > 0, "Raft leaves an outcome unknown only with its leader; use `elections`"},
 		{"wake_after", p.Timing.WakeAfter != 0 && p.Timing != quota.DefaultTiming(), "they have one time after which shares wake"},
+		{"cluster_version", p.ClusterVersion != 0 && p.ClusterVersion != quota.NewestVersion, "they begin as a new cluster"},
+		{"explore", p.Explore, "days pass at once in virtual time only"},
 		{"deadline", p.Deadline > 0, "they have the deadline of the load generator"},
 		{"faults.frozen", f.Frozen > 0, "a redis-server reads this machine's clock, which goes on while the server is stopped"},
 		{"faults.lost_replies", f.LostReplies > 0 && s.store == live.StoreSentinel, "Sentinels send agents past the line that breaks"},

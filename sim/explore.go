@@ -1,0 +1,247 @@
+package sim
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// explorer makes the requests of a world with Plan.Explore, and the faults that only budgets have. Each world has few kinds of them, so
+// that it goes deep. The methods that the world calls do nothing for nil.
+type explorer struct {
+	w    *World
+	rand *rand.Rand
+	// wild is the part of postings whose wishes are random, and skews are the errors that the wall clock of a leader can have.
+	wild  float64
+	skews []quota.Micros
+	// removed has the regions that were removed and are not forgotten yet: true if by force.
+	removed map[string]bool
+	// paid is what stores and agents have charged since the last decision, and failures how many calls of stores had failed before.
+	paid     payment
+	failures int
+}
+
+type payment struct{ budgets, rates quota.Tokens }
+
+// explore schedules the explorer's part of a world.
+func (w *World) explore() {
+	r := w.budgets.rand
+	x := &explorer{w: w, rand: r, wild: oneOf(r, 0, 0, 0.3, 1), skews: []quota.Micros{0}, removed: map[string]bool{}}
+	w.budgets.explorer = x
+	if r.IntN(2) == 0 {
+		x.skews = []quota.Micros{0, stepSkew, -stepSkew, 40 * 24 * 3600 * quota.Second}
+	}
+	unhealed := func() bool { return !w.healed }
+	w.loop.At(w.plan.Start, func() {
+		w.every(oneOf[quota.Micros](r, 100, 200, 500)*quota.Second/1000, unhealed, x.request)
+		w.every(oneOf[quota.Micros](r, 0, 300, 1500)*quota.Second/1000, unhealed, x.grab)
+		w.every(oneOf[quota.Micros](r, 2, 4, 10)*quota.Second, unhealed, x.skip)
+		for _, kind := range []struct {
+			mean quota.Micros
+			do   func()
+		}{{1, x.look}, {2, x.chargeLate}, {1, x.refund}, {8, x.forgive}, {4, x.loseLines}, {15, x.remove}, {25, x.backUp}} {
+			if r.IntN(4) == 0 {
+				w.every(kind.mean*quota.Second, unhealed, kind.do)
+			}
+		}
+	})
+}
+
+func (x *explorer) anyRegion() *region { return oneOf(x.rand, x.w.regions...) }
+
+// anyKey returns the number of a key. The first ones come more often.
+func (x *explorer) anyKey() int { return x.rand.IntN(1 + x.rand.IntN(len(x.w.keys))) }
+
+// anyCost returns a cost up to a third of a key's first limit. Most are small.
+func (x *explorer) anyCost(k int) uint64 {
+	return 1 + x.rand.Uint64N(1+x.rand.Uint64N(1+uint64(x.w.keys[k].limit.Burst.Floor())/3))
+}
+
+// requestFor returns a request for some keys, each with the same cost.
+func (x *explorer) requestFor(cost uint64, keys ...int) enforce.Request {
+	req := enforce.Request{Domain: x.w.keys[keys[0]].Domain}
+	for _, k := range keys {
+		id := &x.w.keys[k].Key
+		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: id.Entries, Override: id.Override, Hits: &cost})
+	}
+	return req
+}
+
+// request sends a request with one budget, with two, or with a budget and a rate.
+func (x *explorer) request() {
+	k := x.anyKey()
+	cost := x.anyCost(k)
+	req := x.requestFor(cost, k)
+	switch other := x.rand.IntN(len(x.w.keys)); x.rand.IntN(4) {
+	case 0:
+		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: []rules.Entry{{Key: "address", Value: "a"}}, Hits: &cost})
+	case 1:
+		if x.w.keys[other].account != x.w.keys[k].account {
+			req = x.requestFor(cost, k, other)
+		}
+	}
+	x.ask(x.anyRegion(), k, req, func(bool) {})
+}
+
+// grab lets a customer take all that they can get, in all regions at once.
+func (x *explorer) grab() {
+	k := x.anyKey()
+	for _, r := range x.w.regions {
+		adoption := r.agents[0].enforcer.InForce()
+		if adoption == nil {
+			continue
+		}
+		if l, name := x.w.keys[k].budget(adoption.Set); l != nil {
+			// It asks as if entries expired early, so that the store has to say no.
+			ask := budget.Ask{Key: name, Class: l.Class(), Expires: oneOf(x.rand, l.Rate.Per/2, 2*l.Rate.Per)}
+			v := r.lines.store.Take(r.lines.time(), []budget.Ask{ask})[0]
+			x.ask(r, k, x.requestFor(uint64(max(1, oneOf(x.rand, v.Room, v.Room, v.Room, v.Allowance).Floor())), k), func(bool) {})
+		}
+	}
+}
+
+func (x *explorer) look() {
+	k := x.anyKey()
+	x.ask(x.anyRegion(), k, x.requestFor(0, k), func(bool) {})
+}
+
+func (x *explorer) chargeLate() {
+	k := x.anyKey()
+	req := x.requestFor(x.anyCost(k), k)
+	req.Settle = true
+	x.w.count("late costs of budgets")
+	x.ask(x.anyRegion(), k, req, func(bool) {})
+}
+
+// refund gives tokens back, in any region.
+func (x *explorer) refund() {
+	k := x.anyKey()
+	req := x.requestFor(x.anyCost(k), k)
+	req.Descriptors[0].Refund = true
+	x.w.count("refunds of budgets")
+	x.ask(x.anyRegion(), k, req, func(bool) {})
+}
+
+// ask sends a request to a region, unless that has been removed in good order. k is its first key.
+func (x *explorer) ask(r *region, k int, req enforce.Request, done func(admitted bool)) {
+	if forced, removed := x.removed[r.name]; removed && !forced {
+		done(false)
+		return
+	}
+	w, first := x.w, req.Descriptors[0]
+	cost := quota.Whole(*first.Hits)
+	r.anyAgent(x.rand).decide(req, func(d enforce.Decision, ok bool) {
+		paid, failures := x.paid, w.counts["store calls failed"]+w.counts["store replies lost"]
+		if ok && !req.Settle && !first.Refund && failures == x.failures {
+			x.checkPaid(r, cost, paid, &d)
+		}
+		x.paid, x.failures = payment{}, failures
+		if w.trace != nil {
+			w.note("%s answers %v of %s%s%s: admitted %v, paid %v", r.name, cost, w.keys[k].account, only(req.Settle, ", spent"), only(first.Refund, ", given back"), ok && !d.Over, paid.budgets)
+		}
+		if !first.Refund && !w.healed {
+			x.count(r, k, cost, ok && !d.Over)
+		}
+		done(ok && !d.Over)
+	})
+}
+
+// count counts a request for the report.
+func (x *explorer) count(r *region, k int, cost quota.Tokens, admitted bool) {
+	t, cell := x.w.audit.keys[k], x.w.audit.cell(r)
+	t.offered, cell.Offered = t.offered+cost, cell.Offered+cost
+	if !admitted {
+		t.denied += cost
+		return
+	}
+	t.admitted[r.name], cell.Admitted = t.admitted[r.name]+cost, cell.Admitted+cost
+}
+
+// checkPaid checks that a request has paid all its limits, or none. Prefetched tokens, and rates without the store, are paid at other times.
+func (x *explorer) checkPaid(r *region, cost quota.Tokens, paid payment, d *enforce.Decision) {
+	var want payment
+	for _, s := range d.Statuses {
+		switch {
+		case s.Reason == enforce.ColdStart || s.Over && s.Limit != nil && s.Limit.OnColdStart == rules.OnColdStartAdmit:
+			return // an advance is a late cost, which can be charged in part
+		case d.Over || s.Limit == nil:
+		case s.Limit.IsBudget():
+			want.budgets += cost
+		default:
+			want.rates += cost
+			x.w.count("requests that paid a rate and a budget")
+		}
+	}
+	if d.Degraded || x.w.plan.Prefetch {
+		want.rates = paid.rates
+	}
+	if paid != want {
+		x.w.violate("Booked", "a request in %s has paid %v of budgets and %v of rates, and should have paid %v and %v", r.name, paid.budgets, paid.rates, want.budgets, want.rates)
+	}
+}
+
+// tookRates notes the asks that a store has admitted.
+func (w *World) tookRates(asks []bucket.Ask) {
+	for i := 0; w.budgets != nil && w.budgets.explorer != nil && i < len(asks); i++ {
+		w.budgets.explorer.paid.rates += asks[i].Cost
+	}
+}
+
+// leaderSkew draws the error of a new leader's wall clock.
+func (x *explorer) leaderSkew() quota.Micros {
+	if x == nil || x.w.healed {
+		return 0
+	}
+	skew := oneOf(x.rand, x.skews...)
+	if skew > stepSkew {
+		x.w.count("leaders whose clock is far ahead")
+	}
+	return skew
+}
+
+// tamper replaces the wishes of a posting by random ones, and tries to close all accounts. Only the books can refuse that.
+func (x *explorer) tamper(p *budget.Posting) {
+	if x == nil || x.w.healed || x.rand.Float64() >= x.wild {
+		return
+	}
+	x.w.count("postings with random wishes")
+	for _, k := range x.w.keys {
+		l, _ := k.budget(x.w.truth.Current().Rules())
+		if l == nil {
+			continue
+		}
+		wish := func() quota.Tokens {
+			return max(budget.None, quota.Token*quota.Tokens(x.rand.Int64N(2*l.Burst.Floor()+2)-l.Burst.Floor()/2))
+		}
+		if i := slices.IndexFunc(p.Bookings, func(bk budget.Booking) bool { return bk.Shard == budget.ShardOf(k.account) }); i >= 0 {
+			t := &p.Bookings[i].Wishes
+			t.Exceptions = slices.DeleteFunc(t.Exceptions, func(a budget.Allowance) bool { return a.Name == string(k.account) })
+			switch x.rand.IntN(4) {
+			case 0:
+				t.Defaults = append(t.Defaults, budget.Allowance{Name: l.Class(), Tokens: wish()})
+			case 1, 2:
+				t.Exceptions = append(t.Exceptions, budget.Allowance{Name: string(k.account), Tokens: wish()})
+			}
+		}
+		if x.w.plan.Faults.Edits == 0 { // else no rule may count the key by then, and its account would go with what it has used
+			p.Close = append(p.Close, k.account)
+		}
+	}
+}
+
+// propose has the leader propose an operation, if there is one. done is called if it was applied.
+func (x *explorer) propose(op ledger.Op, done func()) {
+	if l := x.w.leaders[len(x.w.leaders)-1]; l.memory != nil {
+		l.propose([]ledger.Op{op}, func(errs []error) {
+			if l.soon(); len(errs) > 0 && errs[0] == nil {
+				done()
+			}
+		})
+	}
+}

@@ -1,0 +1,222 @@
+package bookcheck
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Slack is how far the time of the books may be from the true time: what the clocks of agents are wrong by, and what a leader may
+// add to that.
+const Slack = 180 * quota.Second
+
+// Checker audits one run.
+type Checker struct {
+	wall    func() quota.Micros
+	violate func(promise, format string, args ...any)
+
+	step    int          // counts what the checker has seen, to order it
+	now     quota.Micros // the time of the books, by the postings
+	edits   []edit
+	keys    map[quota.Key]*history
+	watched budget.Set // the shards of keys
+	batches map[batchID]*batch
+	stores  map[string]*Store
+}
+
+// edit is a change of the rules.
+type edit struct {
+	step  int
+	rules *rules.Set
+}
+
+// charge is what one request has added to one key.
+type charge struct {
+	key    quota.Key
+	region string
+	net    quota.Tokens
+	// checked is the part of net that had to fit allowance, and 0 for a late cost or a refund.
+	checked, allowance quota.Tokens
+	step               int
+	booked             int  // the step, 0 while it is not
+	excused            bool // a fault may lose it
+	moment
+}
+
+type batchID struct {
+	region string
+	shard  int
+	id     uint64
+}
+
+type batch struct {
+	charges []*charge
+	booked  int // the step, 0 while it is not
+}
+
+// New returns a checker that has seen nothing. wall is the true time, and violate gets each broken promise.
+func New(wall func() quota.Micros, violate func(promise, format string, args ...any)) *Checker {
+	return &Checker{wall: wall, violate: violate, keys: map[quota.Key]*history{}, batches: map[batchID]*batch{}, stores: map[string]*Store{}}
+}
+
+func (c *Checker) next() int {
+	c.step++
+	return c.step
+}
+
+// Watched returns the shards of which Posted must know whether their batches were booked.
+func (c *Checker) Watched() budget.Set { return c.watched }
+
+// of returns the history of a key.
+func (c *Checker) of(k quota.Key) *history {
+	h := c.keys[k]
+	if h == nil {
+		h = &history{key: k, checks: map[string][]int{}}
+		for _, e := range c.edits {
+			h.edit(e, c.now)
+		}
+		c.keys[k], c.watched = h, c.watched|budget.Only(budget.ShardOf(k))
+	}
+	return h
+}
+
+// Edited tells the rules of the ledger, with the limits of single keys.
+func (c *Checker) Edited(set *rules.Set) {
+	if n := len(c.edits); n > 0 && c.edits[n-1].rules == set {
+		return
+	}
+	e := edit{c.next(), set}
+	c.edits = append(c.edits, e)
+	for _, h := range c.keys {
+		h.edit(e, c.now)
+	}
+}
+
+// Posted tells a committed posting, and the lines whose batch it has booked.
+func (c *Checker) Posted(p *budget.Posting, booked budget.Set) {
+	if c.now = max(c.now, p.Now); p.Now > c.wall()+Slack {
+		c.violate("Time", "the books are %v ahead", (p.Now - c.wall()).Duration())
+	}
+	for _, k := range p.Forgive {
+		c.of(k).forgive()
+	}
+	for i := range p.Bookings {
+		if bk := &p.Bookings[i]; booked.Has(bk.Shard) {
+			c.book(p.Region, bk)
+		}
+	}
+}
+
+func (c *Checker) book(region string, bk *budget.Booking) {
+	b, step := c.batch(batchID{region, bk.Shard, bk.ID}), c.next()
+	b.booked = step
+	differs := map[quota.Key]quota.Tokens{}
+	for _, ch := range b.charges {
+		if ch.booked > 0 {
+			c.violate("Booked", "a charge of %v to %s in %s is booked again", ch.net, ch.key, region)
+		}
+		ch.booked = step
+		differs[ch.key] -= ch.net
+	}
+	for _, e := range bk.Entries {
+		differs[e.Key] += e.Net
+		c.of(e.Key).book(step, c.now, region, e)
+	}
+	for _, k := range slices.Sorted(maps.Keys(differs)) {
+		if differs[k] != 0 {
+			c.violate("Booked", "a batch of %s differs by %v from what was charged to %s", region, differs[k], k)
+		}
+	}
+}
+
+func (c *Checker) batch(id batchID) *batch {
+	if c.batches[id] == nil {
+		c.batches[id] = new(batch)
+	}
+	return c.batches[id]
+}
+
+// Backup returns what tells the checker that the books were restored as they are now. Tell the rules after that.
+func (c *Checker) Backup() (restored func()) {
+	now, was := c.now, map[quota.Key]account{}
+	for k, h := range c.keys {
+		was[k] = h.clone()
+	}
+	return func() {
+		c.now = now
+		for k, h := range c.keys {
+			h.account = was[k].clone()
+			h.span++
+		}
+		for _, s := range c.stores {
+			s.Fault()
+		}
+	}
+}
+
+// Left returns what a central limiter has left of a key, for requests with a limit. It lies between least and most: slots of a sliding
+// window are free a little late, and time need not pass for a key that no rule counts.
+func (c *Checker) Left(k quota.Key, limit quota.Tokens) (least, most quota.Tokens) {
+	const rounding = quota.Token / 1000
+	h := c.of(k)
+	h.advance(c.now)
+	least, most = limit-h.strict.used(), max(limit, h.number())-h.lenient.used()
+	if h.limit.LongestWindow() == 0 && h.strict.used() > 0 {
+		least, most = least-rounding, most+rounding
+	}
+	return max(0, least), max(0, most)
+}
+
+// Unbooked returns how many charges wait in stores and agents.
+func (c *Checker) Unbooked() (n int) {
+	for _, s := range c.stores {
+		n += len(s.waiting())
+	}
+	return n
+}
+
+// Finish checks Bound and Booked. It returns by how much each key has exceeded its bound, and how many charges faults have lost.
+func (c *Checker) Finish() (overshoot map[quota.Key]quota.Tokens, lost int) {
+	overshoot = map[quota.Key]quota.Tokens{}
+	waiting := map[*charge]bool{}
+	for _, s := range c.stores {
+		maps.Copy(waiting, s.waiting())
+	}
+	for _, h := range slices.SortedFunc(maps.Values(c.keys), func(x, y *history) int { return cmp.Compare(x.key, y.key) }) {
+		if over, last := h.overshoot(); over > 0 {
+			overshoot[h.key] = over
+			c.violate("Bound", "%v tokens more of %s than its bound of %v, after %s has admitted %v at %d", over, h.key, last.most, last.region, last.net, last.clock)
+		}
+		gone := slices.DeleteFunc(slices.Clone(h.charges), func(ch *charge) bool { return ch.booked > 0 || waiting[ch] })
+		lost += len(gone)
+		for _, region := range slices.Sorted(maps.Keys(c.stores)) {
+			c.checkLoss(h, c.stores[region], gone)
+		}
+	}
+	return overshoot, lost
+}
+
+// checkLoss checks the charges of a key that one region has lost.
+func (c *Checker) checkLoss(h *history, s *Store, gone []*charge) {
+	var lost, allowance quota.Tokens
+	windows, end := 0, quota.Micros(0)
+	for _, ch := range gone {
+		if ch.region != s.region {
+			continue
+		}
+		if !ch.excused {
+			c.violate("Booked", "%s has lost a charge of %v to %s at %d, without a fault", s.region, ch.net, h.key, ch.clock)
+		}
+		if ch.from > end {
+			windows, end = windows+1, ch.clock
+		}
+		lost, allowance = lost+ch.checked+min(0, ch.net), max(allowance, ch.allowance)
+	}
+	if lost > 3*allowance*quota.Tokens(s.faults+max(0, windows-1)) {
+		c.violate("Booked", "%s has lost %v of %s in %d faults, with allowances up to %v", s.region, lost, h.key, s.faults, allowance)
+	}
+}

@@ -1,0 +1,150 @@
+package bookcheck
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// history is all that has happened to one key.
+type history struct {
+	key     quota.Key
+	charges []*charge
+	numbers []number         // one for each change
+	checks  map[string][]int // by region, the steps of the bookings with an entry of the key
+	span    int              // counts what ends all spans
+	refill  float64          // all that its bucket could regain so far
+	window  rules.Window     // the last one that was looked up
+	account
+}
+
+// number is the limit of a key from a step on.
+type number struct {
+	step   int
+	tokens quota.Tokens
+}
+
+// moment is when a charge was made, as far as the bound cares.
+type moment struct {
+	// clock is the time of the books, or the true time less Slack while they stand still. Earlier charges than from have left its
+	// window.
+	clock, from quota.Micros
+	span        int
+	refill      float64
+	most        quota.Tokens // the limit of the spans that end here
+}
+
+// edit takes other rules.
+func (h *history) edit(e edit, now quota.Micros) {
+	h.advance(now)
+	_, l := e.rules.BudgetOf(h.key)
+	if h.count(l, now) {
+		h.span, h.window = h.span+1, rules.Window{}
+	}
+	h.note(e.step)
+}
+
+func (h *history) note(step int) {
+	most := quota.MaxTokens
+	if h.limit != nil {
+		most = max(h.number(), h.limit.Burst) // an idle account forgets what was chosen
+	}
+	h.numbers = append(h.numbers, number{step, most})
+}
+
+func (h *history) advance(now quota.Micros) {
+	if h.limit != nil && now > h.at {
+		h.refill += h.regains(now - h.at)
+		h.strict.advance(&h.account, now, h.limit.Window/slots, h.windowAt)
+		h.lenient.advance(&h.account, now, 0, h.windowAt)
+		h.at = now
+	}
+}
+
+// windowAt returns the earliest time that is in one window with a time, 0 for a bucket.
+func (h *history) windowAt(at quota.Micros) quota.Micros {
+	switch {
+	case h.limit == nil:
+		return 0
+	case h.limit.Window > 0:
+		return at - h.limit.Window + 1
+	case !h.limit.InFixedWindows():
+		return 0
+	case at < h.window.Start || at >= h.window.End:
+		h.window, _ = h.limit.WindowHere(at) // the leader has the same time zones
+	}
+	return h.window.Start
+}
+
+func (h *history) book(step int, now quota.Micros, region string, e budget.Entry) {
+	h.advance(now)
+	h.strict.book(now, e.Net)
+	h.lenient.book(now, e.Net)
+	if e.Chosen > 0 && e.Chosen != h.chosen {
+		h.chosen = e.Chosen
+		h.note(step)
+	}
+	h.checks[region] = append(h.checks[region], step)
+}
+
+func (h *history) forgive() {
+	h.strict, h.lenient = nil, nil
+	h.span++
+}
+
+// highest returns the highest limit since the books have checked the allowance in a region's table, which is from a step. After an edit
+// the next batch checks all keys, but after a request that chooses another limit only its own.
+func (h *history) highest(region string, step int) (most quota.Tokens) {
+	if h.chosen > 0 {
+		checks := h.checks[region]
+		i, _ := slices.BinarySearch(checks, step+1)
+		if step = 0; i > 0 {
+			step = checks[i-1]
+		}
+	}
+	for _, n := range slices.Backward(h.numbers) {
+		if most = max(most, n.tokens); n.step <= step {
+			break
+		}
+	}
+	return most
+}
+
+// overshoot returns by how much the worst span exceeds its bound, and the admission that ends it. A refund counts from when it is made
+// until it is booked, so what a span has used is the difference of two running sums. The spans that end with an admission need only the
+// smallest sum at their beginnings.
+func (h *history) overshoot() (worst quota.Tokens, last *charge) {
+	type beginning struct {
+		*charge
+		sum float64
+	}
+	refunds := slices.DeleteFunc(slices.Clone(h.charges), func(ch *charge) bool { return ch.net >= 0 || ch.booked == 0 })
+	slices.SortFunc(refunds, func(x, y *charge) int { return cmp.Compare(x.booked, y.booked) })
+	var admitted, refunded, booked quota.Tokens
+	var smallest []beginning // ascending, in steps and in sums
+	for _, ch := range h.charges {
+		if refunded -= min(0, ch.net); ch.checked == 0 || ch.booked == 0 && ch.excused {
+			continue
+		}
+		for ; len(refunds) > 0 && refunds[0].booked < ch.step; refunds = refunds[1:] {
+			booked -= refunds[0].net
+		}
+		b := beginning{ch, float64(admitted-booked) - ch.refill}
+		for len(smallest) > 0 && smallest[len(smallest)-1].sum >= b.sum {
+			smallest = smallest[:len(smallest)-1]
+		}
+		for smallest = append(smallest, b); smallest[0].span != ch.span || smallest[0].clock < ch.from; {
+			smallest = smallest[1:]
+		}
+		admitted += ch.checked
+		used := quota.Tokens(math.Floor(float64(admitted-refunded) - ch.refill - smallest[0].sum))
+		if used-ch.most > worst {
+			worst, last = used-ch.most, ch
+		}
+	}
+	return worst, last
+}

@@ -1,0 +1,243 @@
+package bookcheck
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Store follows the charges in the store of one region, and in the memory of its agents. Tell it each call that the store executes.
+// All methods of a nil Store do nothing.
+type Store struct {
+	c      *Checker
+	region string
+	lines  [budget.Shards]line
+	agents map[string]*[budget.Shards]line // what they have counted without the store
+	faults int
+	// faultAt is the step of the last fault, or 0. A line is sound when it has had the answer to a batch that was booked since.
+	faultAt int
+	sound   budget.Set
+}
+
+type line struct {
+	last, sealedID uint64
+	open, sealed   []*charge
+	added          map[uint64]quota.Micros
+}
+
+// addedFor is how long a store remembers what an agent has added.
+const addedFor = 3600 * quota.Second
+
+// Store returns the store of a region, nil if c is nil.
+func (c *Checker) Store(region string) *Store {
+	if c == nil {
+		return nil
+	}
+	if c.stores[region] == nil {
+		c.stores[region] = &Store{c: c, region: region, agents: map[string]*[budget.Shards]line{}}
+	}
+	return c.stores[region]
+}
+
+// charge notes what an ask that fits has charged, and returns nil for nothing.
+func (s *Store) charge(a *budget.Ask, v *budget.Verdict) *charge {
+	net := a.Cost - v.Uncharged
+	if a.Cost < 0 {
+		net = a.Cost + v.Uncharged
+	}
+	h := s.c.of(a.Key)
+	if net == 0 {
+		return nil
+	}
+	h.advance(s.c.now)
+	ch := &charge{key: a.Key, region: s.region, net: net, step: s.c.next()}
+	ch.clock, ch.span, ch.refill = max(s.c.now, s.c.wall()-Slack), h.span, h.refill
+	ch.from, h.charges = h.windowAt(ch.clock), append(h.charges, ch)
+	return ch
+}
+
+// Took tells a call of Take, and its result. by are the rules of the agent, nil if they are from before a restore. What it admits by those, or by
+// another algorithm than that of the books, is like a late cost: the region does not have the edit yet.
+func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, by *rules.Set) {
+	if s == nil {
+		return
+	}
+	for i := range asks {
+		s.c.of(asks[i].Key) // a denied ask has its key booked, too
+	}
+	fit := !slices.ContainsFunc(verdicts, func(v budget.Verdict) bool { return !v.Fits })
+	for i := 0; fit && i < len(asks); i++ {
+		a, shard := &asks[i], budget.ShardOf(asks[i].Key)
+		ch := s.charge(a, &verdicts[i])
+		if ch == nil {
+			continue
+		}
+		l, h := &s.lines[shard], s.c.of(a.Key)
+		if _, own := by.BudgetOf(a.Key); own != nil && h.limit != nil && alike(own, h.limit) {
+			ch.checked, ch.allowance = max(0, min(a.Need, ch.net)), verdicts[i].Allowance
+		}
+		if ch.checked > 0 && ch.allowance <= 0 {
+			s.c.violate("Bound", "%s admits %v of %s without an allowance", s.region, ch.net, a.Key)
+		}
+		ch.most = h.highest(s.region, s.c.batch(batchID{s.region, shard, l.last}).booked)
+		ch.excused, l.open = !s.sound.Has(shard) && (s.faults > 0 || ch.checked == 0), append(l.open, ch)
+	}
+}
+
+// TookAlone tells asks that all fit, and that an agent has counted in its memory.
+func (s *Store) TookAlone(agent string, asks []budget.Ask, outcomes []budget.Outcome) {
+	for i := 0; s != nil && i < len(asks); i++ {
+		if ch := s.charge(&asks[i], &outcomes[i].Verdict); ch != nil {
+			l := &s.memory(agent)[budget.ShardOf(ch.key)]
+			l.open = append(l.open, ch)
+		}
+	}
+}
+
+func (s *Store) memory(agent string) *[budget.Shards]line {
+	if s.agents[agent] == nil {
+		s.agents[agent] = new([budget.Shards]line)
+	}
+	return s.agents[agent]
+}
+
+// Sealed tells the result of Seal.
+func (s *Store) Sealed(batches []budget.Batch) {
+	for i := 0; s != nil && i < len(batches); i++ {
+		b := &batches[i]
+		if l := &s.lines[b.Shard]; l.seal(b.ID) && len(l.sealed) > 0 {
+			s.c.batch(batchID{s.region, b.Shard, b.ID}).charges = l.sealed
+		}
+	}
+}
+
+// seal reports whether a batch is new. Then it has all open charges.
+func (l *line) seal(id uint64) bool {
+	if l.sealedID == id {
+		return false
+	}
+	l.sealed, l.open, l.sealedID = l.open, nil, id
+	return true
+}
+
+// Applied tells the argument of Apply.
+func (s *Store) Applied(answers []budget.Answer) {
+	for i := 0; s != nil && i < len(answers); i++ {
+		a := &answers[i]
+		l := &s.lines[a.Shard]
+		if a.To != l.sealedID {
+			continue
+		}
+		if l.last, l.sealed, l.sealedID = a.Last, nil, 0; a.Last != a.To {
+			l.open = nil
+		} else if b := s.c.batches[batchID{s.region, a.Shard, a.To}]; b != nil && b.booked > s.faultAt {
+			s.sound |= budget.Only(a.Shard)
+		}
+	}
+}
+
+// Added tells a call of Add at a time of the store, and its result. If its answer is lost, the agent calls again. twice reports that
+// the store had forgotten the first call by then, so that the charges count again.
+func (s *Store) Added(now quota.Micros, agent string, b *budget.Batch, added bool) (twice bool) {
+	if s == nil {
+		return false
+	}
+	own, l := &s.memory(agent)[b.Shard], &s.lines[b.Shard]
+	own.seal(b.ID)
+	if at, again := l.added[b.ID]; !added || again && now-at < addedFor {
+		return false
+	}
+	if l.added == nil {
+		l.added = map[uint64]quota.Micros{}
+	}
+	l.added[b.ID] = now
+	twice, own.last = own.last == b.ID, b.ID
+	for _, ch := range own.sealed {
+		if twice {
+			ch = s.charge(&budget.Ask{Key: ch.key, Cost: ch.net}, new(budget.Verdict))
+		}
+		ch.excused, l.open = !s.sound.Has(b.Shard), append(l.open, ch)
+	}
+	return twice
+}
+
+// Killed says that an agent has lost its memory.
+func (s *Store) Killed(agent string) {
+	if s == nil || s.agents[agent] == nil {
+		return
+	}
+	for _, l := range s.agents[agent] {
+		for _, ch := range l.own() {
+			ch.excused = true
+		}
+	}
+	delete(s.agents, agent)
+}
+
+// own returns the charges in a line of an agent that the store does not have.
+func (l *line) own() []*charge {
+	if l.last == l.sealedID {
+		return l.open
+	}
+	return slices.Concat(l.open, l.sealed)
+}
+
+// Fault says that the charges in the store may be lost, because the books have lost the region's lines.
+func (s *Store) Fault() {
+	s.faults, s.faultAt, s.sound = s.faults+1, s.c.next(), 0
+	for i := range s.lines {
+		for _, ch := range slices.Concat(s.lines[i].open, s.lines[i].sealed) {
+			ch.excused = true
+		}
+	}
+}
+
+// Replica returns what tells the checker that the store is again as it is now.
+func (s *Store) Replica() (rolledBack func()) {
+	if s == nil {
+		return func() {}
+	}
+	was := cloneLines(s.lines)
+	return func() {
+		s.Fault()
+		s.lines = cloneLines(was)
+	}
+}
+
+func cloneLines(all [budget.Shards]line) [budget.Shards]line {
+	for i := range all {
+		all[i].open, all[i].added = slices.Clip(all[i].open), maps.Clone(all[i].added)
+	}
+	return all
+}
+
+// Unbooked returns how many charges wait in the store and in its agents, of those that no fault excuses.
+func (s *Store) Unbooked() (n int) {
+	for ch := range s.waiting() {
+		if !ch.excused {
+			n++
+		}
+	}
+	return n
+}
+
+// waiting returns the charges that are not booked, and still may be.
+func (s *Store) waiting() map[*charge]bool {
+	var all []*charge
+	for i := range s.lines {
+		all = append(append(all, s.lines[i].open...), s.lines[i].sealed...)
+		for _, lines := range s.agents {
+			all = append(all, lines[i].own()...)
+		}
+	}
+	waiting := map[*charge]bool{}
+	for _, ch := range all {
+		if ch.booked == 0 {
+			waiting[ch] = true
+		}
+	}
+	return waiting
+}
