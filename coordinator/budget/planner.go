@@ -224,7 +224,7 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 	for _, e := range batch.Entries {
 		if one := min(e.Net, quota.Token); one > 0 && len(p.claims[e.Key]) == 0 && from.pages[batch.Shard].exceptions.get(string(e.Key), present) == 0 {
 			if a := b.account(e.Key); a != nil && b.left(a) >= one { // the next request will probably come there, too
-				p.addClaim(e.Key, claim{from.name, one, 0, now + claimFor})
+				p.addClaim(e.Key, claim{region: from.name, least: one, until: now + claimFor})
 			}
 		}
 		p.review(now, b, e.Key)

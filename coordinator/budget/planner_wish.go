@@ -16,18 +16,24 @@ import (
 //   - A region that spends fast gets several times its last batch, as in TCP's slow start, and at most half of what is free.
 //   - A region whose requests find no room has a claim. It gets at least the smallest of them, and the other regions yield. The older
 //     claim is first.
+//   - So has a region that is about to use up a key. What its next batches need is not divided into shares. Otherwise the others would
+//     yield half of the rest again and again, and each time its requests would wait for four rounds.
 //   - Nothing is taken from a silent region. A timer would overshoot in every long partition.
 
 // claim is a want of a region that the planner tries to meet.
 type claim struct {
 	region       string
-	least, total quota.Tokens
-	until        quota.Micros
+	least, total quota.Tokens // of the requests that wait
+	// ahead is kept out of the shares, for a region that is about to use up the key. It does not fall while the claim lasts.
+	ahead quota.Tokens
+	until quota.Micros
 }
 
 const (
 	// claimFor is how long a claim lasts after its last want, so that a caller who could not wait finds the tokens with a retry.
 	claimFor = 2 * quota.Second
+	// steadyWithin is the longest time between two bookings of a key in steady use.
+	steadyWithin = quota.Second
 	// growth is how many batches like its last one a busy region can spend without an answer.
 	growth = 8
 	// idleAfter is when an account that has used nothing gives up its exceptions.
@@ -61,7 +67,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	spent := make(map[quota.Key]Entry, len(entries))
 	for _, e := range entries {
 		if spent[e.Key] = e; e.Net > 0 {
-			p.dropClaim(e.Key, r.name)
+			p.spent(now, b, r, e)
 		}
 	}
 	for _, w := range wants {
@@ -70,7 +76,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 			bk.Entries, e.Chosen = append(bk.Entries, Entry{Key: w.Key, Chosen: w.Chosen}), w.Chosen
 		}
 		if spent[w.Key] = e; w.Least > 0 {
-			p.addClaim(w.Key, claim{r.name, w.Least, w.Total, now + claimFor})
+			p.addClaim(w.Key, claim{region: r.name, least: w.Least, total: w.Total, until: now + claimFor})
 		}
 	}
 	for k := range line.named {
@@ -89,17 +95,32 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	}
 }
 
+// spent ends the claim of a region that has spent something, unless the key is in steady use and about to run out.
+func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
+	a := b.account(e.Key)
+	if a != nil && a.limit != nil && a.used > 0 && b.now-a.at < steadyWithin && ahead(e.Net) > min(b.room(r, e.Key, a), b.left(a)/2)-e.Net {
+		p.addClaim(e.Key, claim{region: r.name, ahead: ahead(e.Net), until: now + claimFor})
+		return
+	}
+	p.dropClaims(e.Key, func(c claim) bool { return c.region == r.name && c.ahead == 0 })
+	for i, c := range p.claims[e.Key] {
+		if c.region == r.name {
+			p.claims[e.Key][i].least, p.claims[e.Key][i].total = 0, 0
+		}
+	}
+}
+
+// ahead returns what a region should be able to spend without an answer, if its batches are like one.
+func ahead(batch quota.Tokens) quota.Tokens { return growth * min(batch, quota.MaxTokens/growth) }
+
 func (p *Planner) addClaim(k quota.Key, c claim) {
 	all := p.claims[k]
 	if i := slices.IndexFunc(all, func(o claim) bool { return o.region == c.region }); i >= 0 {
+		c.ahead = max(c.ahead, all[i].ahead)
 		all[i] = c
 	} else {
 		p.claims[k] = append(all, c)
 	}
-}
-
-func (p *Planner) dropClaim(k quota.Key, region string) {
-	p.dropClaims(k, func(c claim) bool { return c.region == region })
 }
 
 // dropClaims drops some claims to a key, and reports whether there were any.
@@ -149,7 +170,11 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 		share := shareOf(limit, a.capacity().Burst, r.name, b.cfg.Shares)
 		all, shares = append(all, party{region: r, has: r.pages[shard].allowance(k, classes, present), due: share}), shares+share
 	}
-	for shares > max(0, left) {
+	unclaimed, each := left, left/quota.Tokens(max(1, len(p.claims[k])))
+	for _, c := range p.claims[k] {
+		unclaimed = add(unclaimed, -c.ahead)
+	}
+	for shares > max(0, unclaimed) {
 		shares = 0
 		for i := range all {
 			all[i].due = whole(all[i].due / 2)
@@ -159,7 +184,7 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 	for _, c := range p.claims[k] {
 		i := slices.IndexFunc(all, func(pt party) bool { return pt.region.name == c.region })
 		if i >= 0 && c.least <= left && !p.peer(all[i].region).silent(now) {
-			all[i].claim, all[i].due, left = c, max(all[i].due, c.least), left-c.least
+			all[i].claim, all[i].due, left = c, max(all[i].due, c.least, whole(min(c.ahead, each))), left-c.least
 		}
 	}
 	return all
@@ -189,12 +214,12 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 		}
 	}
 	wish := max(0, page.exceptions.get(string(k), present))
-	switch busy := growth * min(max(e.Net, me.claim.total), quota.MaxTokens/growth); {
+	switch busy := max(ahead(max(e.Net, me.claim.total)), me.claim.ahead); {
 	case p.closing(b, r):
 		wish, me = 0, party{}
 	case used == 0 && busy <= 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
 		return None
-	case busy > 2*max(me.has, me.due) || me.claim.least > 0:
+	case busy > 2*max(me.has, me.due) || me.claim.region != "":
 		wish = max(wish, min(busy, max(whole(free/2), e.Net, me.claim.total)))
 	case wish > max(left/2+me.due, quota.Token): // others should not have to ask for it
 		wish = max(whole(left/4), quota.Token)
@@ -248,7 +273,7 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 	}
 	waits := slices.ContainsFunc(claims, func(c claim) bool {
 		r := b.region(c.region)
-		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < c.least
+		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < max(c.least, c.ahead)
 	})
 	for _, r := range b.regions {
 		pr, page := p.peer(r), &r.pages[shard]
