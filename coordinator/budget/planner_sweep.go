@@ -42,8 +42,10 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	}
 	s := &p.sweeper
 	for n, seen := 0, 0; n < Shards && seen < sweepAccounts; n++ {
-		seen += len(b.shards[s.next].accounts)
-		p.sweep(now, b, s.next)
+		accounts := len(b.shards[s.next].accounts)
+		if seen += accounts; accounts > 0 || s.next == int(now/TickEvery%Shards) { // one without accounts has only defaults to lose
+			p.sweep(now, b, s.next)
+		}
 		s.next = (s.next + 1) % Shards
 	}
 	post, _ = p.clock.posting(now, wall, b)
@@ -56,8 +58,10 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 // Sweep looks at one shard that an edit, a reset or a new window has changed. Call it until it returns false, after each of them and
 // after each Tick.
 func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
+	p.meet(b)
 	for shard := range Shards {
-		if p.sweepIfDue(now, b, shard) {
+		if p.sweeper.isDue(b, shard) {
+			p.sweep(now, b, shard)
 			return true
 		}
 	}
@@ -67,15 +71,21 @@ func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
 // Forgotten returns how many accounts this planner has had forgotten, because their limit had too many.
 func (p *Planner) Forgotten() int { return p.sweeper.forgotten }
 
-func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) bool {
+// meet notes the regions that are new to the planner. Each makes all shards due.
+func (p *Planner) meet(b *Books) {
 	for _, r := range b.regions {
-		p.peer(r) // a new one makes all shards due
+		p.peer(r)
 	}
-	due := p.sweeper.due.Has(shard) || p.sweeper.edits[shard] != b.shards[shard].edits
-	if due {
+}
+
+func (s *sweeper) isDue(b *Books, shard int) bool {
+	return s.due.Has(shard) || s.edits[shard] != b.shards[shard].edits
+}
+
+func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) {
+	if p.meet(b); p.sweeper.isDue(b, shard) {
 		p.sweep(now, b, shard)
 	}
-	return due
 }
 
 func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
