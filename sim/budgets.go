@@ -27,25 +27,27 @@ type budgets struct {
 	overshoot map[quota.Key]quota.Tokens
 }
 
-// version returns the cluster version of a run. Without budgets it is the last one before them, which serves such a plan in the same way.
+// version returns the cluster version of a run. Without budgets it is the first one that knows the rules: later ones serve them in the same way.
 func (p *Plan) version() quota.ClusterVersion {
 	if p.ClusterVersion != 0 {
 		return p.ClusterVersion
 	}
+	version := quota.FirstVersion
 	for _, sources := range append([][]quota.Source{p.Rules, p.Lower}, p.Edited...) {
-		set, _ := rules.Parse(sources) // the ledger refuses what does not parse
+		set, err := rules.Parse(sources)
+		if err != nil {
+			continue // the ledger refuses it
+		}
 		if len(set.Budgets()) > 0 || slices.ContainsFunc(p.Keys, func(k Key) bool { l, _ := k.budget(set); return l != nil }) {
 			return quota.NewestVersion
 		}
+		version = max(version, set.Needs())
 	}
-	return quota.BudgetVersion - 1
+	return version
 }
 
 // budget returns the first limit of a key and its name in the books, or nil if that limit is no budget.
 func (k *Key) budget(set *rules.Set) (*rules.Limit, quota.Key) {
-	if set == nil {
-		return nil, ""
-	}
 	if !k.Override.IsZero() {
 		if rule, l, name := set.Overridden(k.Domain, k.Entries, k.Override); l != nil && l.IsBudget() {
 			return rule.AsBudget(l, name)

@@ -312,7 +312,7 @@ func (e *edits) rules() []quota.Source {
 }
 
 func (e *edits) begin(regions []string, agents int) {
-	p := Plan{Name: "edits", Duration: 1, Timing: quota.DefaultTiming(), Rules: e.rules(), ClusterVersion: quota.BudgetVersion - 1}
+	p := Plan{Name: "edits", Duration: 1, Timing: quota.DefaultTiming(), Rules: e.rules(), ClusterVersion: quota.FirstVersion}
 	for _, r := range regions {
 		p.Regions = append(p.Regions, Region{Name: r, Weight: 1, Agents: agents})
 	}

@@ -70,7 +70,7 @@ func Long(seed uint64) Plan {
 	l := longLimit{unit: []string{"second", "minute", "hour", "day"}[r.IntN(4)], burst: pick(10, 40)}
 	l.rate = map[string]int{"second": 1, "minute": pick(5, 30), "hour": pick(20, 100), "day": pick(50, 500)}[l.unit]
 	if l.unit == "day" {
-		p.ClusterVersion = quota.BudgetVersion - 1 // the last one in which leases serve it
+		p.ClusterVersion = quota.FirstVersion // so that leases serve it
 	}
 	names := []string{"ap", "eu", "us"}[:2+r.IntN(2)]
 	agents := pick(1, 1, 1, 2)
