@@ -89,6 +89,7 @@ func startCluster() (*fakeCluster, error) {
 		n := &fakeNode{cluster: c, name: name, address: l.Addr().String(), server: grpc.NewServer(grpc.MaxRecvMsgSize(16 << 20))} // as the coordinator's
 		quoratev1.RegisterAdminServer(n.server, n)
 		quoratev1.RegisterClusterServer(n.server, fakeUpgrades{node: n})
+		quoratev1.RegisterAccountsServer(n.server, fakeUsage{node: n})
 		c.nodes[name] = n
 		c.members = append(c.members, &quoratev1.Member{Id: name + "/D1", Node: name, RaftAddress: name + ":7601", Voter: true, Answers: true})
 		go n.server.Serve(l) //nolint:errcheck // ends with close

@@ -87,6 +87,7 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"rules apply": {"-f", "-"}, "rules diff": {"-f", "-"}, "rules validate": {"-f", "-"},
 		"rules show": {"3"}, "rules rollback": {"3"},
 		"regions add": {"sa"}, "regions drain": {"us"}, "regions rm": {"us"}, "explain": {"--domain", "api", "user=alice"},
+		"usage":      {"--domain", "api", "user=ann"},
 		"limits set": {"--domain", "api", "user=bob", "5/minute", "--for", "1h"}, "limits reset": {"--domain", "api", "user=bob"}, "limits rm": {"--domain", "api", "user=eve"},
 		"cluster upgrade": {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"}, "cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
 		"certs init": {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},

@@ -30,6 +30,7 @@ var codesOf = []struct {
 	{rules.ErrUnits, codes.InvalidArgument},
 	{ledger.ErrNeedsUpgrade, codes.FailedPrecondition},
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
+	{errNoBudget, codes.NotFound},
 	{errNoKeyLimit, codes.NotFound},
 	{ledger.ErrInvalid, codes.InvalidArgument},
 	{ledger.ErrVersion, codes.Aborted},

@@ -60,6 +60,7 @@ var callers = map[string][]identity.Role{
 	quoratev1.Admin_NodeStatus_FullMethodName:   readers,
 	quoratev1.Admin_Activity_FullMethodName:     readers,
 	quoratev1.Admin_Backup_FullMethodName:       readers,
+	quoratev1.Accounts_ListUsage_FullMethodName: readers,
 	quoratev1.Backups_Stream_FullMethodName:     readers,
 
 	reflectionv1.ServerReflection_ServerReflectionInfo_FullMethodName:      readers,

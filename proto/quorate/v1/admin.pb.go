@@ -2266,8 +2266,10 @@ type RegionDemand struct {
 	Reason string `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
 	// level_before_lease says that the level is older than the region's lease.
 	LevelBeforeLease bool `protobuf:"varint,8,opt,name=level_before_lease,json=levelBeforeLease,proto3" json:"level_before_lease,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// allowance_microtokens is what the region may spend of a budget without asking the coordinators.
+	AllowanceMicrotokens int64 `protobuf:"varint,9,opt,name=allowance_microtokens,json=allowanceMicrotokens,proto3" json:"allowance_microtokens,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *RegionDemand) Reset() {
@@ -2356,6 +2358,13 @@ func (x *RegionDemand) GetLevelBeforeLease() bool {
 	return false
 }
 
+func (x *RegionDemand) GetAllowanceMicrotokens() int64 {
+	if x != nil {
+		return x.AllowanceMicrotokens
+	}
+	return 0
+}
+
 type ExplainedLimit struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Rule      string                 `protobuf:"bytes,1,opt,name=rule,proto3" json:"rule,omitempty"`
@@ -2372,8 +2381,12 @@ type ExplainedLimit struct {
 	Temporary []*TemporaryLimit `protobuf:"bytes,9,rep,name=temporary,proto3" json:"temporary,omitempty"`
 	// left_microtokens is what all regions together and the pool have left. It is absent if some region does not answer.
 	LeftMicrotokens *int64 `protobuf:"varint,10,opt,name=left_microtokens,json=leftMicrotokens,proto3,oneof" json:"left_microtokens,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// budget is set if the coordinators count the limit. Then account has only the key and the limit, and as the lease of
+	// each holder its allowance. left_microtokens is always present, and lacks what the regions in away have spent.
+	Budget        *BudgetUsage  `protobuf:"bytes,11,opt,name=budget,proto3" json:"budget,omitempty"`
+	Away          []*AwayRegion `protobuf:"bytes,12,rep,name=away,proto3" json:"away,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ExplainedLimit) Reset() {
@@ -2476,6 +2489,231 @@ func (x *ExplainedLimit) GetLeftMicrotokens() int64 {
 	return 0
 }
 
+func (x *ExplainedLimit) GetBudget() *BudgetUsage {
+	if x != nil {
+		return x.Budget
+	}
+	return nil
+}
+
+func (x *ExplainedLimit) GetAway() []*AwayRegion {
+	if x != nil {
+		return x.Away
+	}
+	return nil
+}
+
+// BudgetUsage is what a customer has used of one budget.
+type BudgetUsage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// descriptor is the key for people. Hidden values are digests, and characters that do not print are escaped.
+	Descriptor_ string `protobuf:"bytes,2,opt,name=descriptor,proto3" json:"descriptor,omitempty"`
+	// rule is empty for a counter, unless the request has named one of its rules.
+	Rule      string `protobuf:"bytes,3,opt,name=rule,proto3" json:"rule,omitempty"`
+	LimitName string `protobuf:"bytes,4,opt,name=limit_name,json=limitName,proto3" json:"limit_name,omitempty"`
+	Counter   string `protobuf:"bytes,5,opt,name=counter,proto3" json:"counter,omitempty"`
+	// override says that requests bring the limit.
+	Override  bool   `protobuf:"varint,6,opt,name=override,proto3" json:"override,omitempty"`
+	Algorithm string `protobuf:"bytes,7,opt,name=algorithm,proto3" json:"algorithm,omitempty"`
+	// limit_microtokens of an override, or of a counter without a rule, is that of the customer's last request.
+	LimitMicrotokens int64 `protobuf:"varint,8,opt,name=limit_microtokens,json=limitMicrotokens,proto3" json:"limit_microtokens,omitempty"`
+	// used_microtokens can be above the limit. left_microtokens is never below 0.
+	UsedMicrotokens int64 `protobuf:"varint,9,opt,name=used_microtokens,json=usedMicrotokens,proto3" json:"used_microtokens,omitempty"`
+	LeftMicrotokens int64 `protobuf:"varint,10,opt,name=left_microtokens,json=leftMicrotokens,proto3" json:"left_microtokens,omitempty"`
+	// period is like "month" or "2 weeks".
+	Period string `protobuf:"bytes,11,opt,name=period,proto3" json:"period,omitempty"`
+	// window_start_us and window_end_us are the Unix times of the present fixed window, and 0 for other algorithms.
+	WindowStartUs int64 `protobuf:"varint,12,opt,name=window_start_us,json=windowStartUs,proto3" json:"window_start_us,omitempty"`
+	WindowEndUs   int64 `protobuf:"varint,13,opt,name=window_end_us,json=windowEndUs,proto3" json:"window_end_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BudgetUsage) Reset() {
+	*x = BudgetUsage{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BudgetUsage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BudgetUsage) ProtoMessage() {}
+
+func (x *BudgetUsage) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BudgetUsage.ProtoReflect.Descriptor instead.
+func (*BudgetUsage) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *BudgetUsage) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetDescriptor_() string {
+	if x != nil {
+		return x.Descriptor_
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetLimitName() string {
+	if x != nil {
+		return x.LimitName
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetCounter() string {
+	if x != nil {
+		return x.Counter
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetOverride() bool {
+	if x != nil {
+		return x.Override
+	}
+	return false
+}
+
+func (x *BudgetUsage) GetAlgorithm() string {
+	if x != nil {
+		return x.Algorithm
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetLimitMicrotokens() int64 {
+	if x != nil {
+		return x.LimitMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetUsedMicrotokens() int64 {
+	if x != nil {
+		return x.UsedMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetLeftMicrotokens() int64 {
+	if x != nil {
+		return x.LeftMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetPeriod() string {
+	if x != nil {
+		return x.Period
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetWindowStartUs() int64 {
+	if x != nil {
+		return x.WindowStartUs
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetWindowEndUs() int64 {
+	if x != nil {
+		return x.WindowEndUs
+	}
+	return 0
+}
+
+// AwayRegion is a region that may have spent something that is not booked.
+type AwayRegion struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	// since_us is the Unix time at which the leader has last heard an agent that reaches the region's Redis.
+	SinceUs int64 `protobuf:"varint,2,opt,name=since_us,json=sinceUs,proto3" json:"since_us,omitempty"`
+	// or_longer says that this leader has heard none. Then since_us is when it was elected.
+	OrLonger      bool `protobuf:"varint,3,opt,name=or_longer,json=orLonger,proto3" json:"or_longer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AwayRegion) Reset() {
+	*x = AwayRegion{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AwayRegion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AwayRegion) ProtoMessage() {}
+
+func (x *AwayRegion) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AwayRegion.ProtoReflect.Descriptor instead.
+func (*AwayRegion) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *AwayRegion) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *AwayRegion) GetSinceUs() int64 {
+	if x != nil {
+		return x.SinceUs
+	}
+	return 0
+}
+
+func (x *AwayRegion) GetOrLonger() bool {
+	if x != nil {
+		return x.OrLonger
+	}
+	return false
+}
+
 type ExplainResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Limits []*ExplainedLimit      `protobuf:"bytes,1,rep,name=limits,proto3" json:"limits,omitempty"`
@@ -2491,7 +2729,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	mi := &file_quorate_v1_admin_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2503,7 +2741,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	mi := &file_quorate_v1_admin_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2516,7 +2754,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{35}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ExplainResponse) GetLimits() []*ExplainedLimit {
@@ -2555,7 +2793,7 @@ type NodeStatusRequest struct {
 
 func (x *NodeStatusRequest) Reset() {
 	*x = NodeStatusRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	mi := &file_quorate_v1_admin_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2567,7 +2805,7 @@ func (x *NodeStatusRequest) String() string {
 func (*NodeStatusRequest) ProtoMessage() {}
 
 func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	mi := &file_quorate_v1_admin_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2580,7 +2818,7 @@ func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusRequest.ProtoReflect.Descriptor instead.
 func (*NodeStatusRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{36}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{38}
 }
 
 type AddNodeRequest struct {
@@ -2592,7 +2830,7 @@ type AddNodeRequest struct {
 
 func (x *AddNodeRequest) Reset() {
 	*x = AddNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	mi := &file_quorate_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2604,7 +2842,7 @@ func (x *AddNodeRequest) String() string {
 func (*AddNodeRequest) ProtoMessage() {}
 
 func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	mi := &file_quorate_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2617,7 +2855,7 @@ func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddNodeRequest.ProtoReflect.Descriptor instead.
 func (*AddNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{37}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AddNodeRequest) GetNode() string {
@@ -2637,7 +2875,7 @@ type RemoveNodeRequest struct {
 
 func (x *RemoveNodeRequest) Reset() {
 	*x = RemoveNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[38]
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2649,7 +2887,7 @@ func (x *RemoveNodeRequest) String() string {
 func (*RemoveNodeRequest) ProtoMessage() {}
 
 func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[38]
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2662,7 +2900,7 @@ func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveNodeRequest.ProtoReflect.Descriptor instead.
 func (*RemoveNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{38}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RemoveNodeRequest) GetMember() string {
@@ -2680,7 +2918,7 @@ type StepDownRequest struct {
 
 func (x *StepDownRequest) Reset() {
 	*x = StepDownRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[39]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2692,7 +2930,7 @@ func (x *StepDownRequest) String() string {
 func (*StepDownRequest) ProtoMessage() {}
 
 func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[39]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2705,7 +2943,7 @@ func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepDownRequest.ProtoReflect.Descriptor instead.
 func (*StepDownRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{39}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
 }
 
 type MembersChange struct {
@@ -2716,7 +2954,7 @@ type MembersChange struct {
 
 func (x *MembersChange) Reset() {
 	*x = MembersChange{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2728,7 +2966,7 @@ func (x *MembersChange) String() string {
 func (*MembersChange) ProtoMessage() {}
 
 func (x *MembersChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2741,7 +2979,7 @@ func (x *MembersChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersChange.ProtoReflect.Descriptor instead.
 func (*MembersChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
 }
 
 type Member struct {
@@ -2759,7 +2997,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2771,7 +3009,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2784,7 +3022,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Member) GetId() string {
@@ -2832,7 +3070,7 @@ type WaitingNode struct {
 
 func (x *WaitingNode) Reset() {
 	*x = WaitingNode{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +3082,7 @@ func (x *WaitingNode) String() string {
 func (*WaitingNode) ProtoMessage() {}
 
 func (x *WaitingNode) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +3095,7 @@ func (x *WaitingNode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingNode.ProtoReflect.Descriptor instead.
 func (*WaitingNode) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WaitingNode) GetNode() string {
@@ -2910,7 +3148,7 @@ type NodeStatusResponse struct {
 
 func (x *NodeStatusResponse) Reset() {
 	*x = NodeStatusResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2922,7 +3160,7 @@ func (x *NodeStatusResponse) String() string {
 func (*NodeStatusResponse) ProtoMessage() {}
 
 func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2935,7 +3173,7 @@ func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusResponse.ProtoReflect.Descriptor instead.
 func (*NodeStatusResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *NodeStatusResponse) GetNode() string {
@@ -3088,7 +3326,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3100,7 +3338,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3113,7 +3351,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ActivityRequest) GetKey() []byte {
@@ -3168,14 +3406,16 @@ type KeyActivity struct {
 	// shadow says that the rule only counts. What is denied here has passed.
 	Shadow bool `protobuf:"varint,12,opt,name=shadow,proto3" json:"shadow,omitempty"`
 	// algorithm is that of the limit, for example token_bucket.
-	Algorithm     string `protobuf:"bytes,13,opt,name=algorithm,proto3" json:"algorithm,omitempty"`
+	Algorithm string `protobuf:"bytes,13,opt,name=algorithm,proto3" json:"algorithm,omitempty"`
+	// budget is set if the coordinators count the limit.
+	Budget        *BudgetUsage `protobuf:"bytes,14,opt,name=budget,proto3" json:"budget,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *KeyActivity) Reset() {
 	*x = KeyActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3187,7 +3427,7 @@ func (x *KeyActivity) String() string {
 func (*KeyActivity) ProtoMessage() {}
 
 func (x *KeyActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3200,7 +3440,7 @@ func (x *KeyActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyActivity.ProtoReflect.Descriptor instead.
 func (*KeyActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *KeyActivity) GetKey() []byte {
@@ -3294,6 +3534,13 @@ func (x *KeyActivity) GetAlgorithm() string {
 	return ""
 }
 
+func (x *KeyActivity) GetBudget() *BudgetUsage {
+	if x != nil {
+		return x.Budget
+	}
+	return nil
+}
+
 // Chart is one key in detail.
 type Chart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3308,7 +3555,7 @@ type Chart struct {
 
 func (x *Chart) Reset() {
 	*x = Chart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3320,7 +3567,7 @@ func (x *Chart) String() string {
 func (*Chart) ProtoMessage() {}
 
 func (x *Chart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3333,7 +3580,7 @@ func (x *Chart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chart.ProtoReflect.Descriptor instead.
 func (*Chart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Chart) GetKey() *KeyActivity {
@@ -3372,16 +3619,19 @@ type ChartRegion struct {
 	// part_per_s is what the region may admit now.
 	PartPerS float64 `protobuf:"fixed64,2,opt,name=part_per_s,json=partPerS,proto3" json:"part_per_s,omitempty"`
 	// own_per_s is its standing share: what it has when it is cut off for long.
-	OwnPerS       float64   `protobuf:"fixed64,3,opt,name=own_per_s,json=ownPerS,proto3" json:"own_per_s,omitempty"`
-	Admitted      []float32 `protobuf:"fixed32,4,rep,packed,name=admitted,proto3" json:"admitted,omitempty"`
-	Denied        []float32 `protobuf:"fixed32,5,rep,packed,name=denied,proto3" json:"denied,omitempty"`
+	OwnPerS  float64   `protobuf:"fixed64,3,opt,name=own_per_s,json=ownPerS,proto3" json:"own_per_s,omitempty"`
+	Admitted []float32 `protobuf:"fixed32,4,rep,packed,name=admitted,proto3" json:"admitted,omitempty"`
+	Denied   []float32 `protobuf:"fixed32,5,rep,packed,name=denied,proto3" json:"denied,omitempty"`
+	// allowance is what the region may spend of a budget without asking the coordinators. A budget has no part_per_s
+	// and no own_per_s.
+	Allowance     float64 `protobuf:"fixed64,6,opt,name=allowance,proto3" json:"allowance,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ChartRegion) Reset() {
 	*x = ChartRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3393,7 +3643,7 @@ func (x *ChartRegion) String() string {
 func (*ChartRegion) ProtoMessage() {}
 
 func (x *ChartRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3406,7 +3656,7 @@ func (x *ChartRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChartRegion.ProtoReflect.Descriptor instead.
 func (*ChartRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ChartRegion) GetRegion() string {
@@ -3444,6 +3694,13 @@ func (x *ChartRegion) GetDenied() []float32 {
 	return nil
 }
 
+func (x *ChartRegion) GetAllowance() float64 {
+	if x != nil {
+		return x.Allowance
+	}
+	return 0
+}
+
 // RegionActivity is one region as a whole.
 type RegionActivity struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -3471,7 +3728,7 @@ type RegionActivity struct {
 
 func (x *RegionActivity) Reset() {
 	*x = RegionActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3483,7 +3740,7 @@ func (x *RegionActivity) String() string {
 func (*RegionActivity) ProtoMessage() {}
 
 func (x *RegionActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3496,7 +3753,7 @@ func (x *RegionActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionActivity.ProtoReflect.Descriptor instead.
 func (*RegionActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RegionActivity) GetRegion() string {
@@ -3588,7 +3845,7 @@ type RuleTotal struct {
 
 func (x *RuleTotal) Reset() {
 	*x = RuleTotal{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3600,7 +3857,7 @@ func (x *RuleTotal) String() string {
 func (*RuleTotal) ProtoMessage() {}
 
 func (x *RuleTotal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3613,7 +3870,7 @@ func (x *RuleTotal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleTotal.ProtoReflect.Descriptor instead.
 func (*RuleTotal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RuleTotal) GetRule() string {
@@ -3653,7 +3910,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3665,7 +3922,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3678,7 +3935,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ActivityResponse) GetLeader() *NodeStatusResponse {
@@ -3731,7 +3988,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3743,7 +4000,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3756,7 +4013,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
 }
 
 type BackupResponse struct {
@@ -3769,7 +4026,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3781,7 +4038,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3794,7 +4051,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -3978,7 +4235,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x1a\n" +
 	"\boverride\x18\x03 \x01(\tR\boverride\x12\x10\n" +
-	"\x03key\x18\x04 \x01(\fR\x03key\"\xa8\x02\n" +
+	"\x03key\x18\x04 \x01(\fR\x03key\"\xdd\x02\n" +
 	"\fRegionDemand\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12$\n" +
 	"\x0earrivals_per_s\x18\x02 \x01(\x01R\farrivalsPerS\x12$\n" +
@@ -3989,7 +4246,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\vreported_us\x18\x06 \x01(\x03R\n" +
 	"reportedUs\x12\x16\n" +
 	"\x06reason\x18\a \x01(\tR\x06reason\x12,\n" +
-	"\x12level_before_lease\x18\b \x01(\bR\x10levelBeforeLease\"\x98\x03\n" +
+	"\x12level_before_lease\x18\b \x01(\bR\x10levelBeforeLease\x123\n" +
+	"\x15allowance_microtokens\x18\t \x01(\x03R\x14allowanceMicrotokens\"\xf5\x03\n" +
 	"\x0eExplainedLimit\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x1d\n" +
 	"\n" +
@@ -4002,8 +4260,33 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x05shape\x18\b \x01(\bR\x05shape\x128\n" +
 	"\ttemporary\x18\t \x03(\v2\x1a.quorate.v1.TemporaryLimitR\ttemporary\x12.\n" +
 	"\x10left_microtokens\x18\n" +
-	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01B\x13\n" +
-	"\x11_left_microtokens\"\x9e\x01\n" +
+	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01\x12/\n" +
+	"\x06budget\x18\v \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12*\n" +
+	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04awayB\x13\n" +
+	"\x11_left_microtokens\"\xad\x03\n" +
+	"\vBudgetUsage\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1e\n" +
+	"\n" +
+	"descriptor\x18\x02 \x01(\tR\n" +
+	"descriptor\x12\x12\n" +
+	"\x04rule\x18\x03 \x01(\tR\x04rule\x12\x1d\n" +
+	"\n" +
+	"limit_name\x18\x04 \x01(\tR\tlimitName\x12\x18\n" +
+	"\acounter\x18\x05 \x01(\tR\acounter\x12\x1a\n" +
+	"\boverride\x18\x06 \x01(\bR\boverride\x12\x1c\n" +
+	"\talgorithm\x18\a \x01(\tR\talgorithm\x12+\n" +
+	"\x11limit_microtokens\x18\b \x01(\x03R\x10limitMicrotokens\x12)\n" +
+	"\x10used_microtokens\x18\t \x01(\x03R\x0fusedMicrotokens\x12)\n" +
+	"\x10left_microtokens\x18\n" +
+	" \x01(\x03R\x0fleftMicrotokens\x12\x16\n" +
+	"\x06period\x18\v \x01(\tR\x06period\x12&\n" +
+	"\x0fwindow_start_us\x18\f \x01(\x03R\rwindowStartUs\x12\"\n" +
+	"\rwindow_end_us\x18\r \x01(\x03R\vwindowEndUs\"\\\n" +
+	"\n" +
+	"AwayRegion\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x19\n" +
+	"\bsince_us\x18\x02 \x01(\x03R\asinceUs\x12\x1b\n" +
+	"\tor_longer\x18\x03 \x01(\bR\borLonger\"\x9e\x01\n" +
 	"\x0fExplainResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.ExplainedLimitR\x06limits\x12\x1e\n" +
 	"\n" +
@@ -4054,7 +4337,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04sort\x18\x02 \x01(\tR\x04sort\x12\x12\n" +
 	"\x04find\x18\x03 \x01(\tR\x04find\x12\x14\n" +
-	"\x05limit\x18\x04 \x01(\x05R\x05limit\"\xe1\x02\n" +
+	"\x05limit\x18\x04 \x01(\x05R\x05limit\"\x92\x03\n" +
 	"\vKeyActivity\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -4073,20 +4356,22 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	" \x01(\x01R\taskedPerS\x12\x16\n" +
 	"\x06denied\x18\v \x01(\x01R\x06denied\x12\x16\n" +
 	"\x06shadow\x18\f \x01(\bR\x06shadow\x12\x1c\n" +
-	"\talgorithm\x18\r \x01(\tR\talgorithm\"\x99\x01\n" +
+	"\talgorithm\x18\r \x01(\tR\talgorithm\x12/\n" +
+	"\x06budget\x18\x0e \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\"\x99\x01\n" +
 	"\x05Chart\x12)\n" +
 	"\x03key\x18\x01 \x01(\v2\x17.quorate.v1.KeyActivityR\x03key\x12\x1c\n" +
 	"\n" +
 	"rate_per_s\x18\x02 \x01(\x01R\bratePerS\x12\x14\n" +
 	"\x05burst\x18\x03 \x01(\x01R\x05burst\x121\n" +
-	"\aregions\x18\x04 \x03(\v2\x17.quorate.v1.ChartRegionR\aregions\"\x93\x01\n" +
+	"\aregions\x18\x04 \x03(\v2\x17.quorate.v1.ChartRegionR\aregions\"\xb1\x01\n" +
 	"\vChartRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1c\n" +
 	"\n" +
 	"part_per_s\x18\x02 \x01(\x01R\bpartPerS\x12\x1a\n" +
 	"\town_per_s\x18\x03 \x01(\x01R\aownPerS\x12\x1a\n" +
 	"\badmitted\x18\x04 \x03(\x02R\badmitted\x12\x16\n" +
-	"\x06denied\x18\x05 \x03(\x02R\x06denied\"\xbc\x02\n" +
+	"\x06denied\x18\x05 \x03(\x02R\x06denied\x12\x1c\n" +
+	"\tallowance\x18\x06 \x01(\x01R\tallowance\"\xbc\x02\n" +
 	"\x0eRegionActivity\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x17\n" +
 	"\aaway_us\x18\x02 \x01(\x03R\x06awayUs\x12\x19\n" +
@@ -4155,7 +4440,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 53)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -4192,35 +4477,37 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*ExplainRequest)(nil),      // 32: quorate.v1.ExplainRequest
 	(*RegionDemand)(nil),        // 33: quorate.v1.RegionDemand
 	(*ExplainedLimit)(nil),      // 34: quorate.v1.ExplainedLimit
-	(*ExplainResponse)(nil),     // 35: quorate.v1.ExplainResponse
-	(*NodeStatusRequest)(nil),   // 36: quorate.v1.NodeStatusRequest
-	(*AddNodeRequest)(nil),      // 37: quorate.v1.AddNodeRequest
-	(*RemoveNodeRequest)(nil),   // 38: quorate.v1.RemoveNodeRequest
-	(*StepDownRequest)(nil),     // 39: quorate.v1.StepDownRequest
-	(*MembersChange)(nil),       // 40: quorate.v1.MembersChange
-	(*Member)(nil),              // 41: quorate.v1.Member
-	(*WaitingNode)(nil),         // 42: quorate.v1.WaitingNode
-	(*NodeStatusResponse)(nil),  // 43: quorate.v1.NodeStatusResponse
-	(*ActivityRequest)(nil),     // 44: quorate.v1.ActivityRequest
-	(*KeyActivity)(nil),         // 45: quorate.v1.KeyActivity
-	(*Chart)(nil),               // 46: quorate.v1.Chart
-	(*ChartRegion)(nil),         // 47: quorate.v1.ChartRegion
-	(*RegionActivity)(nil),      // 48: quorate.v1.RegionActivity
-	(*RuleTotal)(nil),           // 49: quorate.v1.RuleTotal
-	(*ActivityResponse)(nil),    // 50: quorate.v1.ActivityResponse
-	(*BackupRequest)(nil),       // 51: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 52: quorate.v1.BackupResponse
-	(*Source)(nil),              // 53: quorate.v1.Source
-	(*KeyLimit)(nil),            // 54: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 55: quorate.v1.Capacity
-	(*Assignment)(nil),          // 56: quorate.v1.Assignment
+	(*BudgetUsage)(nil),         // 35: quorate.v1.BudgetUsage
+	(*AwayRegion)(nil),          // 36: quorate.v1.AwayRegion
+	(*ExplainResponse)(nil),     // 37: quorate.v1.ExplainResponse
+	(*NodeStatusRequest)(nil),   // 38: quorate.v1.NodeStatusRequest
+	(*AddNodeRequest)(nil),      // 39: quorate.v1.AddNodeRequest
+	(*RemoveNodeRequest)(nil),   // 40: quorate.v1.RemoveNodeRequest
+	(*StepDownRequest)(nil),     // 41: quorate.v1.StepDownRequest
+	(*MembersChange)(nil),       // 42: quorate.v1.MembersChange
+	(*Member)(nil),              // 43: quorate.v1.Member
+	(*WaitingNode)(nil),         // 44: quorate.v1.WaitingNode
+	(*NodeStatusResponse)(nil),  // 45: quorate.v1.NodeStatusResponse
+	(*ActivityRequest)(nil),     // 46: quorate.v1.ActivityRequest
+	(*KeyActivity)(nil),         // 47: quorate.v1.KeyActivity
+	(*Chart)(nil),               // 48: quorate.v1.Chart
+	(*ChartRegion)(nil),         // 49: quorate.v1.ChartRegion
+	(*RegionActivity)(nil),      // 50: quorate.v1.RegionActivity
+	(*RuleTotal)(nil),           // 51: quorate.v1.RuleTotal
+	(*ActivityResponse)(nil),    // 52: quorate.v1.ActivityResponse
+	(*BackupRequest)(nil),       // 53: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 54: quorate.v1.BackupResponse
+	(*Source)(nil),              // 55: quorate.v1.Source
+	(*KeyLimit)(nil),            // 56: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 57: quorate.v1.Capacity
+	(*Assignment)(nil),          // 58: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	53, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	55, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	9,  // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	3,  // 2: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	53, // 3: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	53, // 4: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	55, // 3: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	55, // 4: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	9,  // 5: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	8,  // 6: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	31, // 7: quorate.v1.KeyName.entries:type_name -> quorate.v1.Entry
@@ -4229,78 +4516,81 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	10, // 10: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	15, // 11: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	9,  // 12: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	54, // 13: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	56, // 13: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	15, // 14: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	19, // 15: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	21, // 16: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	20, // 17: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	55, // 18: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	56, // 19: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	55, // 20: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	55, // 21: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	55, // 22: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	55, // 23: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	57, // 18: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	58, // 19: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	57, // 20: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	57, // 21: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	57, // 22: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	57, // 23: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	28, // 24: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	29, // 25: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	31, // 26: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
 	29, // 27: quorate.v1.ExplainedLimit.account:type_name -> quorate.v1.Account
 	33, // 28: quorate.v1.ExplainedLimit.demand:type_name -> quorate.v1.RegionDemand
 	15, // 29: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
-	34, // 30: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
-	41, // 31: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
-	42, // 32: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	45, // 33: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	47, // 34: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	43, // 35: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	46, // 36: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	45, // 37: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	49, // 38: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	48, // 39: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 40: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	2,  // 41: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	5,  // 42: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	6,  // 43: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	11, // 44: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	12, // 45: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	13, // 46: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	16, // 47: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	18, // 48: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	23, // 49: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	24, // 50: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	25, // 51: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	27, // 52: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	32, // 53: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	36, // 54: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	44, // 55: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	51, // 56: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	37, // 57: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	38, // 58: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	39, // 59: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 60: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	4,  // 61: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	7,  // 62: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	7,  // 63: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	14, // 64: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	14, // 65: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	14, // 66: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	17, // 67: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	22, // 68: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	26, // 69: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	26, // 70: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	26, // 71: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	30, // 72: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	35, // 73: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	43, // 74: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	50, // 75: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	52, // 76: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	40, // 77: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	40, // 78: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	40, // 79: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	60, // [60:80] is the sub-list for method output_type
-	40, // [40:60] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	35, // 30: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
+	36, // 31: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
+	34, // 32: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
+	43, // 33: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
+	44, // 34: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
+	35, // 35: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	47, // 36: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	49, // 37: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	45, // 38: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	48, // 39: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	47, // 40: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	51, // 41: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	50, // 42: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 43: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	2,  // 44: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	5,  // 45: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	6,  // 46: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	11, // 47: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	12, // 48: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	13, // 49: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	16, // 50: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	18, // 51: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	23, // 52: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	24, // 53: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	25, // 54: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	27, // 55: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	32, // 56: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	38, // 57: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	46, // 58: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	53, // 59: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	39, // 60: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	40, // 61: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	41, // 62: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 63: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	4,  // 64: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	7,  // 65: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	7,  // 66: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	14, // 67: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	14, // 68: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	14, // 69: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	17, // 70: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	22, // 71: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	26, // 72: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	26, // 73: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	26, // 74: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	30, // 75: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	37, // 76: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	45, // 77: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	52, // 78: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	54, // 79: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	42, // 80: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	42, // 81: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	42, // 82: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	63, // [63:83] is the sub-list for method output_type
+	43, // [43:63] is the sub-list for method input_type
+	43, // [43:43] is the sub-list for extension type_name
+	43, // [43:43] is the sub-list for extension extendee
+	0,  // [0:43] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -4311,14 +4601,14 @@ func file_quorate_v1_admin_proto_init() {
 	file_quorate_v1_lease_proto_init()
 	file_quorate_v1_admin_proto_msgTypes[5].OneofWrappers = []any{}
 	file_quorate_v1_admin_proto_msgTypes[34].OneofWrappers = []any{}
-	file_quorate_v1_admin_proto_msgTypes[43].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[45].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   53,
+			NumMessages:   55,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,186 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/deployments/quoratetest"
+)
+
+const budgetRules = `
+domain: shop
+descriptors:
+- {key: customer, rate_limit: {unit: year, requests_per_unit: 10000, quota: {algorithm: fixed_window, cold_start_wait: 5s}}}
+- {key: token, hash_value: true, rate_limit: {unit: year, requests_per_unit: 500, quota: {algorithm: fixed_window, cold_start_wait: 5s}}}
+- {key: ip, rate_limit: {unit: minute, requests_per_unit: 5}}
+- key: plan
+  value: free
+  descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, counter: plan, cold_start_wait: 5s}}}]
+- key: plan
+  value: paid
+  descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, counter: plan, cold_start_wait: 5s}}}]
+`
+
+// shop is a real cluster with budgetRules.
+type shop struct {
+	*quoratetest.Cluster
+	t *testing.T
+}
+
+func startShop(t *testing.T) shop {
+	t.Helper()
+	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: budgetRules})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		http.DefaultClient.CloseIdleConnections()
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return shop{c, t}
+}
+
+// check makes a request that must get a status, and returns X-RateLimit-Remaining.
+func (s shop) check(region, query string, want int) float64 {
+	s.t.Helper()
+	resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	left, err := strconv.ParseFloat(resp.Header.Get("X-RateLimit-Remaining"), 64)
+	if resp.StatusCode != want || err != nil {
+		s.t.Fatalf("%s in %s: have %d, want %d; %v", query, region, resp.StatusCode, want, err)
+	}
+	return left
+}
+
+// run returns the exit code of quoratectl, and what it prints.
+func (s shop) run(args ...string) (code int, stdout, stderr string) {
+	var out, problems bytes.Buffer
+	code = int(cli.Run(s.t.Context(), newRoot(), append(args, "--endpoints", s.CoordinatorAddr, "--timeout", "30s"), &out, &problems))
+	return code, out.String(), problems.String()
+}
+
+// read decodes the JSON of a command that must succeed.
+func (s shop) read(v any, args ...string) {
+	s.t.Helper()
+	code, out, problems := s.run(append(args, "-o", "json")...)
+	if err := json.Unmarshal([]byte(out), v); code != 0 || err != nil {
+		s.t.Fatalf("%s: exit code %d, %v\n%s%s", args, code, err, out, problems)
+	}
+}
+
+// usageJSON is what a script reads of `usage`.
+type usageJSON struct {
+	AsOf time.Time `json:"as_of"`
+	Away []struct {
+		Region string
+		Since  time.Time
+	}
+	Budgets []struct {
+		Descriptor, Period string
+		Limit, Used, Left  float64
+		Start              time.Time `json:"period_start"`
+		End                time.Time `json:"period_end"`
+	}
+}
+
+func (s shop) usage(entries ...string) (u usageJSON) {
+	s.t.Helper()
+	s.read(&u, append([]string{"usage", "--domain", "shop"}, entries...)...)
+	return u
+}
+
+func (u usageJSON) lines() (all []string) {
+	for _, b := range u.Budgets {
+		all = append(all, fmt.Sprintf("%s: %v of %v a %s, %v left", b.Descriptor, b.Used, b.Limit, b.Period, b.Left))
+	}
+	return all
+}
+
+func TestUsageInARealCluster(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.check("us", "customer=acme&hits=7000", http.StatusOK)
+	s.check("eu", "customer=acme&hits=400", http.StatusOK)
+	s.check("us", "customer=%1B%5B2J%7F&hits=1", http.StatusOK)
+	s.check("us", "token=secret&hits=5", http.StatusOK)
+	s.check("us", "plan=free&user=ann&hits=60", http.StatusOK)
+	s.check("us", "plan=paid&user=ann&hits=70", http.StatusOK)
+	s.check("eu", "customer=bob&override=50/day&hits=20", http.StatusOK)
+
+	acme, ann := "customer=acme: 7400 of 10000 a year, 2600 left", "user=ann: 130 of 1000 a year, 870 left"
+	hidden := "token==" + rules.Digest("secret")
+	token := hidden + ": 5 of 500 a year, 495 left"
+	for entries, want := range map[string][]string{
+		"customer=acme":      {acme},
+		"customer=new":       {"customer=new: 0 of 10000 a year, 10000 left"},
+		"token=secret":       {token},
+		hidden:               {token},
+		"user=ann":           {ann},
+		"user=ann plan=paid": {ann},
+		"plan=free user=ann": {"user=ann: 130 of 100 a year, 0 left"},
+	} {
+		if have := s.usage(strings.Fields(entries)...).lines(); !slices.Equal(have, want) {
+			t.Errorf("%s: have %q, want %q", entries, have, want)
+		}
+	}
+	if bob := s.usage("customer=bob").Budgets; len(bob) != 2 || bob[0].Used != 0 || bob[1].Limit != 50 || bob[1].Period != "day" || bob[1].Used < 19 {
+		t.Errorf("a limit that requests bring: have %+v", bob)
+	}
+	all := s.usage()
+	have := slices.DeleteFunc(all.lines(), func(line string) bool { return strings.HasPrefix(line, "customer=bob") })
+	if want := []string{`customer=\x1b[2J\x7f: 1 of 10000 a year, 9999 left`, acme, token, ann}; !slices.Equal(have, want) || len(all.Budgets) != 5 {
+		t.Fatalf("the domain: have %q, want bob and %q", all.lines(), want)
+	}
+	if b := all.Budgets[1]; all.AsOf.Before(b.Start) || !all.AsOf.Before(b.End) {
+		t.Errorf("have the time %v, and the window from %v to %v", all.AsOf, b.Start, b.End)
+	}
+
+	for args, want := range map[string]string{
+		"shop ip=1":      "the rule shop/ip has only rates",
+		"shop custmer=x": "did you mean `customer`",
+		"shpo":           "did you mean `shop`",
+	} {
+		if code, _, have := s.run(append([]string{"usage", "--domain"}, strings.Fields(args)...)...); code != int(cli.Usage) || !strings.Contains(have, want) {
+			t.Errorf("%s: have the exit code %d and %q, want %q", args, code, have, want)
+		}
+	}
+
+	s.Region("eu").Cut(true)
+	cut := time.Now()
+	s.check("us", "customer=acme&hits=10", http.StatusOK)
+	u := s.usage("customer=acme")
+	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" || u.Away[0].Since.Sub(cut).Abs() > 10*time.Second {
+		t.Errorf("while eu is cut off: have %+v", u)
+	}
+}
+
+func TestYAMLInPartsIsOneDocument(t *testing.T) {
+	var r usageReport
+	for i := range 2*yamlPart + 1 {
+		r.Budgets = append(r.Budgets, budgetUse{Descriptor: strconv.Itoa(i)})
+	}
+	var out bytes.Buffer
+	if err := r.writeYAMLInParts(&out); err != nil {
+		t.Fatal(err)
+	}
+	var have struct{ Budgets []struct{ Descriptor string } }
+	if err := yaml.Unmarshal(out.Bytes(), &have); err != nil || len(have.Budgets) != len(r.Budgets) || have.Budgets[2*yamlPart].Descriptor != strconv.Itoa(2*yamlPart) {
+		t.Errorf("have %d budgets, want %d; %v", len(have.Budgets), len(r.Budgets), err)
+	}
+}
