@@ -20,9 +20,10 @@ var (
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
 		}},
-		Applied: []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
-		Age:     time.Hour,
-		Levels:  []quota.Level{{Key: "api|user=1", Tokens: -15}},
+		Applied:  []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
+		Age:      time.Hour,
+		Obstacle: "it lacks a right",
+		Levels:   []quota.Level{{Key: "api|user=1", Tokens: -15}},
 		Activity: &quota.Activity{
 			Window: time.Second, Answer: time.Millisecond, Version: "v1",
 			Rules: []quota.RuleActivity{{Rule: "api/user", Admitted: 13, Denied: 14}},
