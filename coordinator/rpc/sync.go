@@ -151,6 +151,10 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 			quoratev1.ErrMalformed, st.id.agent, st.id.region, req.Agent, req.Region)
 	}
 	if version := l.version(); st.protocol < version {
+		// Only the leader refuses: the agent stays where it is refused, and operators ask the leader.
+		if err := l.node.Read(ctx, func(View) {}); err != nil {
+			return nil, err
+		}
 		return l.refuseOld(st, req.Seq, version), nil
 	}
 	l.streams.setObstacle(st, req.Obstacle)
