@@ -22,7 +22,7 @@ tls_ca: /etc/quorate/ca.crt
 # agent-sentinel.yaml and agent-cluster.yaml are for the others.
 redis: redis://127.0.0.1:6379
 
-# For budgets by the day or month: buckets go on after a restart of Redis, if it has `appendonly yes`.
+# Buckets go on after a restart of Redis, if it has `appendonly yes`.
 # redis_durable: true
 
 # The user that redis-users.acl makes (an `aclfile`, once the passwords in it are others).
