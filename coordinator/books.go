@@ -84,12 +84,14 @@ func admit(l *ledger.Ledger, from rpc.Sender, forStore bool) error {
 // book answers one round. An answer to a batch follows a committed entry, and one that only reads a leadership check.
 func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (resp budget.Response, err error) {
 	t.with(func(_ quota.Micros, l *ledger.Ledger) { err = admit(l, from, len(req.Batches) > 0) })
+	var post budget.Posting
 	switch {
 	case err != nil:
 	case len(req.Batches) == 0:
 		_, err = t.verify(ctx)
 	default:
-		err = t.post(ctx, t.receive(from.Region, req))
+		post = t.receive(from.Region, req)
+		err = t.post(ctx, post)
 	}
 	if err != nil {
 		return resp, err
@@ -98,6 +100,7 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (
 		resp = t.books.planner.Answer(now, b, from.Region, req)
 		t.books.announce()
 	})
+	t.with(func(now quota.Micros, l *ledger.Ledger) { t.activity.Booked(now, l, from.Region, post.Bookings) })
 	return resp, nil
 }
 

@@ -22,6 +22,7 @@ const (
 // of the metrics, so decisions cost no more. Only the sync loop uses it.
 type activity struct {
 	metrics *metrics
+	denials *budgetDenials // may be nil
 	version string
 
 	reported, now decided   // as last delivered, and as last collected
@@ -61,6 +62,9 @@ func (a *activity) Collect() *quota.Activity {
 		return cmp.Or(cmp.Compare(y.Admitted+y.Denied, x.Admitted+x.Denied), cmp.Compare(x.Rule, y.Rule))
 	})
 	out.Rules = out.Rules[:min(len(out.Rules), maxActivityRules)]
+	if a.denials != nil {
+		out.Denials = a.denials.take()
+	}
 	if n := a.now.answers - a.reported.answers; n > 0 {
 		out.Answer = time.Duration((a.now.seconds - a.reported.seconds) / float64(n) * float64(time.Second))
 	}

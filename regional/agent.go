@@ -88,8 +88,9 @@ func (a *Agent) assemble() error {
 	}
 	a.demand = demand.New(demand.Config{})
 	budgets := a.newBudgets()
+	denials := &budgetDenials{report: func() { a.uplink.Urgent() }}
 	a.enforcer = enforce.New(enforce.Config{
-		Store: a.store, Demand: a.demand, Failed: a.storeFailed, Budgets: clerkOf(budgets),
+		Store: a.store, Demand: a.demand, Failed: a.storeFailed, Budgets: clerkOf(budgets), Denied: denials.add,
 		// The uplink is created below. Both need each other only when they run.
 		Leases:     leases{a},
 		Wake:       func() { a.uplink.Urgent() },
@@ -116,7 +117,7 @@ func (a *Agent) assemble() error {
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
 		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle,
 		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
-		Activity: &activity{metrics: a.metrics, version: cfg.Version, reported: decided{at: a.start}},
+		Activity: &activity{metrics: a.metrics, denials: denials, version: cfg.Version, reported: decided{at: a.start}},
 		Logger:   a.log, Registerer: a.registry,
 	})
 	if err := a.registry.err; err != nil {

@@ -60,6 +60,8 @@ type LimitExplanation struct {
 	OnStoreFailure string             `json:"on_store_failure"`
 	Now            *BalanceExplained  `json:"now,omitempty"`
 	Record         *RecordExplanation `json:"record,omitempty"`
+	// Budget is set if the coordinators count the limit, and the store answers.
+	Budget *BudgetExplained `json:"budget,omitempty"`
 }
 
 // BalanceExplained is the bucket as a decision would find it.
@@ -147,12 +149,21 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 	if b.Limit != nil {
 		x.Binding = b.Limit.Name
 	}
+	if own != nil && a.isBudget(ad, own) {
+		own, key = rule.AsBudget(own, key)
+		x.Limits = []LimitExplanation{a.explainBudget(ctx, ad, own, key)}
+		return x, nil
+	}
 	if own != nil {
 		x.Limits = []LimitExplanation{a.explainLimit(ctx, ad, own, key, s)}
 		return x, nil
 	}
 	for i := range rule.Limits {
 		l := &rule.Limits[i]
+		if a.isBudget(ad, l) {
+			x.Limits = append(x.Limits, a.explainBudget(ctx, ad, l, quota.Key(rule.AppendBudgetKey(nil, domain, entries, i))))
+			continue
+		}
 		key := rule.Key(domain, entries, i)
 		if l.InFixedWindows() {
 			key = rule.WindowKey(domain, entries, i, l.WindowAt(wall()))
@@ -162,16 +173,22 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 	return x, nil
 }
 
-func (a *Agent) explainLimit(ctx context.Context, ad *lease.Adoption, l *rules.Limit, key quota.Key, s bucket.State) LimitExplanation {
-	st := ad.StandingAt(key, s.Now, wall())
+// describeLimit returns what the rules say of a limit. share is the region's standing share.
+func describeLimit(l *rules.Limit, key quota.Key, share quota.Capacity) LimitExplanation {
 	x := LimitExplanation{
 		Name: l.Name, Key: string(key), Limit: capacityOf(l, l.Capacity),
-		Algorithm: l.Algorithm.String(), Shape: l.Shape, Settle: l.Settle, StandingShare: capacityOf(l, st.Capacity),
+		Algorithm: l.Algorithm.String(), Shape: l.Shape, Settle: l.Settle, StandingShare: capacityOf(l, share),
 		OnDisconnect: l.OnDisconnect.String(), OnStoreFailure: l.OnStoreFailure.String(),
 	}
 	if l.MaxDebt > 0 {
 		x.MaxDebt = l.MaxDebt.String()
 	}
+	return x
+}
+
+func (a *Agent) explainLimit(ctx context.Context, ad *lease.Adoption, l *rules.Limit, key quota.Key, s bucket.State) LimitExplanation {
+	st := ad.StandingAt(key, s.Now, wall())
+	x := describeLimit(l, key, st.Capacity)
 	if s.Incarnation == "" {
 		return x // the store does not answer
 	}

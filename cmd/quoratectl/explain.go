@@ -31,6 +31,10 @@ type explained struct {
 	Left *tokens `json:"left_tokens"`
 	// Temporary has the temporary limit of the key, and its reset.
 	Temporary []temporaryLimit `json:"temporary"`
+	// Budget is what `usage` shows, and absent for a limit on leases. With it, the leases of Account are the allowances, and Left does not
+	// know what the regions in Away have spent.
+	Budget *budgetUse   `json:"budget,omitempty"`
+	Away   []awayRegion `json:"away,omitempty"`
 }
 
 // demand is the last report of a region.
@@ -45,13 +49,16 @@ type demand struct {
 	ReportedMS  *int64 `json:"reported_ms"` // age; null when there is no report
 	// Reason says why the region denies requests now. It is empty if it admits them.
 	Reason string `json:"reason"`
+	// Allowance is what the region may spend of a budget without asking the coordinators.
+	Allowance tokens `json:"allowance_tokens,omitempty"`
 }
 
 func toExplained(l *quoratev1.ExplainedLimit) explained {
 	e := explained{
 		Rule: l.GetRule(), LimitName: l.GetLimitName(), Unlimited: l.GetUnlimited(), AccountOpen: l.GetAccountOpen(), Demand: []demand{},
-		Algorithm: l.GetAlgorithm(), Shape: l.GetShape(), Temporary: []temporaryLimit{},
+		Algorithm: l.GetAlgorithm(), Shape: l.GetShape(), Temporary: []temporaryLimit{}, Away: toAway(l.GetAway()),
 	}
+	e.Budget = toBudget(l.GetBudget())
 	for _, one := range l.GetTemporary() {
 		e.Temporary = append(e.Temporary, toTemporaryLimit(one))
 	}
@@ -67,6 +74,7 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 		e.Demand = append(e.Demand, demand{
 			d.GetRegion(), d.GetArrivalsPerS(), d.GetAdmittedPerS(), d.GetDeniedPerS(),
 			tokens(d.GetLevelMicrotokens()), d.GetLevelBeforeLease(), milliseconds(d.GetReportedUs()), d.GetReason(),
+			tokens(d.GetAllowanceMicrotokens()),
 		})
 	}
 	return e
@@ -79,7 +87,8 @@ func (t *tool) explainCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "explain --domain DOMAIN key=value...", Short: "Explain which limits apply to a request, and what each region has of them",
 		Long: "Explains a request: which rule matches it, the limit and its pool, and for each region the lease,\n" +
-			"the standing share, the last report, and why it denies requests now.\n" +
+			"the standing share, the last report, and why it denies requests now. Of a budget it shows what is used\n" +
+			"and left, and each region's allowance: what it may spend without asking the coordinators.\n" +
 			"If the request has several descriptors, give each further one with --descriptor.\n" +
 			"The order of the keys has no meaning here and in /v1/check, but it has in Envoy's descriptors.\n" +
 			"Exit code 1 means that no rule matches one of the descriptors.",
@@ -202,6 +211,17 @@ func (e explained) algorithm() string {
 	return text
 }
 
+func (e explained) temporaryLines() (lines [][]string) {
+	for _, l := range e.Temporary {
+		text := fmt.Sprintf("%s, by %s", l.what(), l.who())
+		if l.Reason != "" {
+			text += ": " + l.Reason
+		}
+		lines = append(lines, []string{"temporary", text})
+	}
+	return lines
+}
+
 // draw prints the limit and a line for each region.
 func (e explained) draw(w io.Writer, version uint64) error {
 	name := e.Rule
@@ -212,6 +232,9 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	if e.Unlimited || e.Account == nil {
 		head = append(head, []string{"limit", "unlimited"})
 		return output.Columns(w, nil, head)
+	}
+	if e.Budget != nil {
+		return e.drawBudget(w, head)
 	}
 	a := e.Account
 	pool := a.Pool.of(a.Limit) + ", level " + a.PoolLevel.String()
@@ -226,14 +249,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		left = fmt.Sprintf("%s of %s", e.Left, a.Limit.Burst)
 	}
 	head = append(head, []string{"key", a.Key}, []string{"limit", a.Limit.String() + e.algorithm()}, []string{"left", left})
-	for _, l := range e.Temporary {
-		text := fmt.Sprintf("%s, by %s", l.what(), l.who())
-		if l.Reason != "" {
-			text += ": " + l.Reason
-		}
-		head = append(head, []string{"temporary", text})
-	}
-	head = append(head, []string{"pool", pool})
+	head = append(append(head, e.temporaryLines()...), []string{"pool", pool})
 	if err := output.Columns(w, nil, head); err != nil {
 		return err
 	}

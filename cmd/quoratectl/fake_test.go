@@ -149,6 +149,8 @@ func (c *fakeCluster) set(word string, args ...string) error {
 		return err
 	case word == "old": // these nodes, or the agent e1, know only version 1
 		c.versions.old = args
+	case word == "budgets":
+		c.versions.cluster = 3
 	case word == "break":
 		c.broken = true
 	case word == "refuse" && len(args) == 2:
@@ -249,7 +251,7 @@ func (n *fakeNode) GetRules(ctx context.Context, q *quoratev1.GetRulesRequest) (
 		}
 		return &quoratev1.GetRulesResponse{RulesVersion: v, Sources: c.past[v]}, nil
 	}
-	a := &quoratev1.GetRulesResponse{RulesVersion: c.version, ConfigVersion: 9, Sources: c.sources}
+	a := &quoratev1.GetRulesResponse{RulesVersion: c.version, ConfigVersion: 9, Sources: c.sources, Budgets: c.versions.cluster >= 3}
 	if c.lags > 0 {
 		c.lags--
 		a.Outstanding = &quoratev1.Outstanding{Regions: []string{"eu"}}

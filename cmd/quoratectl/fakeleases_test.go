@@ -61,6 +61,16 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 			{Region: "us", ArrivalsPerS: 1, AdmittedPerS: 1, LevelMicrotokens: 30_000_000, LevelBeforeLease: true, ReportedUs: 2_000_000},
 		}}}
 	}
+	if q.GetEntries()[0].GetKey() == "customer" {
+		a.Limits = []*quoratev1.ExplainedLimit{{
+			Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Account: alice, Budget: fakeBudgets()[1], Away: fakeAway(),
+			Demand: []*quoratev1.RegionDemand{
+				{Region: "ap", ReportedUs: -1},
+				{Region: "eu", AllowanceMicrotokens: 333e6, ReportedUs: 300e6, Reason: "coordinator_unreachable"},
+				{Region: "us", AllowanceMicrotokens: 500e6, AdmittedPerS: 2.5, ReportedUs: 120_000},
+			},
+		}}
+	}
 	if q.GetEntries()[0].GetKey() == "partner" {
 		away := &quoratev1.LeaseHolder{Region: "ap", StandingShare: perMinute(45, 45), OldShare: perMinute(450, 450)}
 		account := &quoratev1.Account{Key: "api|partner=acme", Limit: alice.GetLimit(), OverflowMicrotokens: 90_000_000, Holders: []*quoratev1.LeaseHolder{away}}

@@ -119,6 +119,8 @@ func (t *tool) limitsSet() *cobra.Command {
 		Long: "Gives one customer another limit for a time. All regions follow within seconds, and go back to the rule\n" +
 			"by themselves when the time is over. The period is that of the rule, and the burst grows with the\n" +
 			"limit. Everything else in the rule stays.\n" +
+			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used: the customer has\n" +
+			"the new limit less that, at once. The rest is about all other limits.\n" +
 			"If you lower the rule of a token bucket, before or after this command, the customer can have fewer\n" +
 			"tokens than his limit. limits reset fills his bucket, and forgives what he has used.\n" +
 			"In a sliding window, some of the additional requests of a higher limit may come one window later.\n" +
@@ -233,7 +235,7 @@ func (t *tool) limitsRm() *cobra.Command {
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "End a temporary limit now",
 		Long: "Ends the temporary limit of one customer before its time. If there is only a reset, it ends that: the\n" +
-			"bucket from before the reset counts again.",
+			"bucket from before the reset counts again. From cluster version 3 on, the reset of a budget is final.",
 		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
 			return changeLimit(t, c, quoratev1.AdminClient.RemoveLimit, &quoratev1.RemoveLimitRequest{Key: name, Reason: k.reason})
 		}),

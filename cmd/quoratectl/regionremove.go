@@ -56,7 +56,9 @@ func (t *tool) regionsRm() *cobra.Command {
 	c := &cobra.Command{
 		Use: "rm NAME", Short: "Remove a drained region", Args: oneRegion,
 		Long: "Removes a region that was drained. If its agents still run, it takes some seconds until the\n" +
-			"region has nothing left. From then on, they deny all requests.",
+			"region has nothing left. From then on, they deny all requests.\n" +
+			"From cluster version 3 on, what the region has spent of budgets is booked first, and customers keep the rest.\n" +
+			"With --force, what it has not reported is never counted.",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

@@ -26,14 +26,19 @@ type ruleEdit struct {
 	sources []quota.Source // all documents after the edit
 	changes []rules.Change
 	gone    []string // limits that disappear
-	lowered []string // budgets that are lowered
+	lowered []string // buckets on leases that are lowered, and take long to fill
+	budgets bool     // the cluster has budgets, so these are not among them
 	kept    []string // domains that the edit does not change
 }
 
-func newRuleEdit(version uint64, sources []quota.Source, old, new *rules.Set) ruleEdit {
+func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, old, new *rules.Set) ruleEdit {
+	lowered := rules.LoweredBudgets
+	if current.GetBudgets() {
+		lowered = rules.LoweredOnLeases
+	}
 	return ruleEdit{
-		version: version, sources: sources,
-		changes: rules.Diff(old, new), gone: rules.Gone(old, new), lowered: rules.LoweredBudgets(old, new),
+		version: current.GetRulesVersion(), sources: sources, budgets: current.GetBudgets(),
+		changes: rules.Diff(old, new), gone: rules.Gone(old, new), lowered: lowered(old, new),
 	}
 }
 
@@ -56,12 +61,13 @@ func readRules(paths []string, dialect rules.Dialect, stdin io.Reader) ([]docume
 // editRules reads the rules in force and replaces the documents with the same domains by docs, or
 // with prune all documents. given are the parsed docs.
 func (t *tool) editRules(ctx context.Context, docs []document, given *rules.Set, prune bool) (ruleEdit, error) {
-	version, current, old, err := t.currentRules(ctx)
+	inForce, old, err := t.currentRules(ctx)
 	if err != nil {
 		return ruleEdit{}, err
 	}
-	if prune {
-		current = nil
+	var current []quota.Source
+	if !prune {
+		current = quoratev1.ToSources(inForce.GetSources())
 	}
 	sources, err := rules.Merge(current, forStorage(docs))
 	if err != nil {
@@ -72,23 +78,23 @@ func (t *tool) editRules(ctx context.Context, docs []document, given *rules.Set,
 	if err != nil {
 		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err), "")
 	}
-	e := newRuleEdit(version, sources, old, new)
+	e := newRuleEdit(inForce, sources, old, new)
 	e.kept = slices.DeleteFunc(new.Domains(), given.HasDomain)
 	return e, nil
 }
 
 // currentRules returns the rules in force.
-func (t *tool) currentRules(ctx context.Context) (version uint64, sources []quota.Source, set *rules.Set, err error) {
+func (t *tool) currentRules(ctx context.Context) (*quoratev1.GetRulesResponse, *rules.Set, error) {
 	a, err := ask(ctx, t, reads, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{})
 	if err != nil {
-		return 0, nil, nil, err
+		return nil, nil, err
 	}
-	sources = quoratev1.ToSources(a.GetSources())
-	if set, err = rules.Accepted(sources); err != nil {
-		return 0, nil, nil, cli.Fail(cli.Unavailable, fmt.Errorf("the rules of the cluster are not valid here:\n%w", err),
+	set, err := rules.Accepted(quoratev1.ToSources(a.GetSources()))
+	if err != nil {
+		return nil, nil, cli.Fail(cli.Unavailable, fmt.Errorf("the rules of the cluster are not valid here:\n%w", err),
 			"The cluster may run a newer version than this quoratectl.")
 	}
-	return a.GetRulesVersion(), sources, set, nil
+	return a, set, nil
 }
 
 // warnOfDoubts prints what is allowed in the documents and probably a mistake.
@@ -163,7 +169,11 @@ func (e ruleEdit) loss(keys int64) string {
 		lines = append(lines, fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d", some(e.gone), keys))
 	}
 	if len(e.lowered) > 0 {
-		lines = append(lines, "budgets that are lowered: "+some(e.lowered),
+		what := "budgets"
+		if e.budgets {
+			what = "buckets on leases"
+		}
+		lines = append(lines, what+" that are lowered: "+some(e.lowered),
 			"Customers may still have tokens left, even if they have used more than the new limit. A temporary limit does not protect a customer from losing tokens.",
 			"A rollback brings no tokens back: only the refill does, or `quoratectl limits reset` for one customer.")
 	}

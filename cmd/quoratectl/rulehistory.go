@@ -117,8 +117,8 @@ func (t *tool) rulesRollback() *cobra.Command {
 				o.message = "rollback to version " + args[0]
 			}
 			return t.applyEdit(c, o, func() (ruleEdit, error) {
-				version, _, old, err := t.currentRules(c.Context())
-				return newRuleEdit(version, sources, old, set), err
+				inForce, old, err := t.currentRules(c.Context())
+				return newRuleEdit(inForce, sources, old, set), err
 			})
 		},
 	}

@@ -84,7 +84,9 @@ func (t *tool) rulesApply() *cobra.Command {
 		Long: "Applies rule documents and prints the changes. A document replaces the one with the same domain;\n" +
 			"the names of the files do not matter. Documents of other domains stay, unless you give --prune.\n" +
 			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
-			"bucket is lowered that takes a day or more to fill. Without a terminal, say --yes.\n\n" +
+			"bucket on leases is lowered that takes a day or more to fill. Without a terminal, say --yes.\n" +
+			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used through every edit\n" +
+			"of its number, so apply does not ask about that.\n\n" +
 			"If the coordinators were started with --rules, they take all rules from a folder or from servers, and\n" +
 			"refuse apply. diff --prune DIR shows what a folder would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
@@ -120,7 +122,7 @@ type applyOptions struct {
 func (o *applyOptions) addFlags(c *cobra.Command) {
 	c.Flags().Uint64Var(&o.version, "if-version", 0, "apply only if the rules are still at this version (see rules get)")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "let the cluster check the documents and print the changes, but change nothing")
-	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before a limit disappears or a budget is lowered")
+	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before a limit disappears or a slow bucket on leases is lowered")
 	messageFlag(c, &o.message)
 }
 

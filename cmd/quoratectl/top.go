@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -29,6 +30,8 @@ type topKey struct {
 	Denied float64 `json:"denied_last_minute"`
 	// Shadow says that the rule only counts: what is denied here has passed.
 	Shadow bool `json:"shadow"`
+	// Budget is what `usage` shows, and absent for a limit on leases.
+	Budget *budgetUse `json:"budget,omitempty"`
 }
 
 // watchEvery is how often `top --watch` prints.
@@ -40,7 +43,8 @@ func (t *tool) topCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "top", Short: "List the keys that are used most, denied most, or nearest to their limits", Args: cobra.NoArgs,
 		Long: "Lists the keys that are nearest to their limits, over all regions, as far as they were used in the last\n" +
-			"two minutes. After a change of the leader the list begins anew. `quoratectl console` has the same with a chart.",
+			"two minutes. After a change of the leader the list begins anew. `quoratectl console` has the same with a chart.\n" +
+			"`quoratectl usage` lists all customers of budgets, also those without requests.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find api_key=acme",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -83,7 +87,7 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 		}
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
-			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(),
+			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), toBudget(k.GetBudget()),
 		})
 	}
 	if watch && t.format == output.Table && logging.Terminal(c.OutOrStdout()) {
@@ -101,7 +105,11 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 			if k.Shadow {
 				denied += " (shadow)"
 			}
-			rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, fmt.Sprintf("%.0f %%", 100*k.Used), perSecond(k.Asked), denied})
+			used := fmt.Sprintf("%.0f %%", 100*k.Used)
+			if k.Budget != nil {
+				used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
+			}
+			rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, perSecond(k.Asked), denied})
 		}
 		return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE"}, rows)
 	})

@@ -70,6 +70,15 @@ func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
 	return u
 }
 
+// toBudget is toBudgetUse for a message that can be absent.
+func toBudget(m *quoratev1.BudgetUsage) *budgetUse {
+	if m == nil {
+		return nil
+	}
+	u := toBudgetUse(m)
+	return &u
+}
+
 func toAway(all []*quoratev1.AwayRegion) []awayRegion {
 	away := []awayRegion{}
 	for _, m := range all {

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -167,6 +169,102 @@ func TestUsageInARealCluster(t *testing.T) {
 	u := s.usage("customer=acme")
 	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" || u.Away[0].Since.Sub(cut).Abs() > 10*time.Second {
 		t.Errorf("while eu is cut off: have %+v", u)
+	}
+}
+
+// eventually fails unless have returns want within some seconds. Two would do on a machine that has nothing else to do.
+func (s shop) eventually(what, want string, have func() string) {
+	s.t.Helper()
+	got := have()
+	for deadline := time.Now().Add(20 * time.Second); got != want && time.Now().Before(deadline); got = have() {
+		time.Sleep(100 * time.Millisecond)
+	}
+	if got != want {
+		s.t.Errorf("%s: have %s, want %s", what, got, want)
+	}
+}
+
+func TestAllPlacesShowTheSameUse(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	type numbers struct{ Limit, Used, Left json.Number }
+	for _, c := range []struct {
+		entries, descriptor string
+		first, second       int
+		want                numbers
+	}{
+		{"customer=acme", "customer=acme", 7000, 399, numbers{"10000", "7400", "2600"}},
+		{"plan=paid user=ann", "user=ann", 700, 39, numbers{"1000", "740", "260"}},
+	} {
+		query, want := strings.ReplaceAll(c.entries, " ", "&"), fmt.Sprint(c.want)
+		s.check("us", fmt.Sprintf("%s&hits=%d", query, c.first), http.StatusOK)
+		s.check("eu", fmt.Sprintf("%s&hits=%d", query, c.second), http.StatusOK)
+		s.usage(strings.Fields(c.entries)...) // both are booked then, and eu knows it
+		if have := s.check("eu", query, http.StatusOK); fmt.Sprint(have) != c.want.Left.String() {
+			t.Errorf("%s: the header says %v, want %s", c.entries, have, c.want.Left)
+		}
+
+		var x struct {
+			Limits []struct {
+				Left   json.Number `json:"left_tokens"`
+				Budget numbers
+				Demand []struct {
+					Allowance float64 `json:"allowance_tokens"`
+				}
+			}
+		}
+		s.read(&x, append([]string{"explain", "--domain", "shop"}, strings.Fields(c.entries)...)...)
+		if l := x.Limits[0]; l.Budget != c.want || l.Left != c.want.Left || len(l.Demand) != 2 || l.Demand[0].Allowance+l.Demand[1].Allowance == 0 {
+			t.Errorf("%s: explain says %+v, want %s", c.entries, l, want)
+		}
+		var u struct{ Budgets []numbers }
+		if s.read(&u, append([]string{"usage", "--domain", "shop"}, strings.Fields(c.entries)...)...); u.Budgets[0] != c.want {
+			t.Errorf("%s: usage says %v, want %s", c.entries, u, want)
+		}
+		s.eventually("top", "[{0.74 "+want+"}]", func() string {
+			var top struct {
+				Keys []struct {
+					Used   float64
+					Budget numbers
+				}
+			}
+			s.read(&top, "top", "--find", c.descriptor)
+			return fmt.Sprint(top.Keys)
+		})
+	}
+
+	s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
+	s.eventually("denied in top", "[{3000}]", func() string {
+		var top struct {
+			Keys []struct {
+				Denied float64 `json:"denied_last_minute"`
+			}
+		}
+		s.read(&top, "top", "--find", "acme")
+		return fmt.Sprint(top.Keys)
+	})
+	if _, out, _ := s.run("explain", "--domain", "shop", "customer=acme"); strings.Count(out, "global_exhausted") != 1 {
+		t.Errorf("explain does not say why eu has denied:\n%s", out)
+	}
+}
+
+// An edit counts the customers of budgets that it concerns.
+func TestAnEditCountsBudgetsInUse(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.check("us", "customer=acme", http.StatusOK)
+	s.check("us", "token=secret", http.StatusOK)
+	s.check("us", "plan=free&user=ann", http.StatusOK)
+	s.usage()
+	next := strings.Replace(budgetRules, "10000", "10", 1)
+	next = strings.Replace(next, "key: token", "key: other", 1)
+	file := filepath.Join(t.TempDir(), "shop.yaml")
+	if err := os.WriteFile(file, []byte(next), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var have keysEffect
+	if s.read(&have, "rules", "apply", "--dry-run", file); have.LostKeys != 1 || have.ChangedKeys != 2 {
+		t.Errorf("have %+v, want 1 lost and 2 changed", have)
 	}
 }
 

@@ -1,7 +1,7 @@
 // Package activity remembers what the regions have admitted and denied in the last two minutes. It is for
 // people: the console and `quoratectl top` show it.
 //
-// The leader feeds it with the reports that agents send anyway. Nothing depends on it, and no request waits
+// The leader feeds it with the reports and bookings that agents send anyway. Nothing depends on it, and no request waits
 // for it. It is not replicated: a new leader begins without it.
 //
 // Memory is bounded, however many keys there are: a Log keeps the keys that are used most, denied most, or

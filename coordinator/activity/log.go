@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -58,6 +59,8 @@ type place struct {
 	level, burst quota.Tokens
 	at           quota.Micros // of the last report
 	part, own    float64      // what the region may admit now, and its standing share, in tokens a second
+	// Of a budget: the region's allowance, and the cost of the last request that it has denied.
+	allowance, denial quota.Tokens
 }
 
 // region is one region as a whole.
@@ -71,6 +74,7 @@ type region struct {
 	away      [Span]bool
 	newest    int64 // second in away
 	agents    map[string]agent
+	booked    [budget.Shards]uint64 // the last batch of each line that was counted
 }
 
 // agent is what an agent said of itself.
@@ -147,10 +151,12 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 	}
 	if req.Activity != nil {
 		l.activity(sent, r, req.Agent, req.Activity)
+		l.denials(sent, quota.MicrosOf(req.Activity.Window), req.Region, req.Activity.Denials)
 	}
 }
 
-func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) {
+// usage counts a report, and returns the entry of its key. That is nil if the report is not kept.
+func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) *entry {
 	k := nameOf(u.Key)
 	e := l.keys[k]
 	if e == nil {
@@ -163,14 +169,14 @@ func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) {
 			if u.Admitted+u.Denied > 0 {
 				l.missed = max(l.missed, now)
 			}
-			return
+			return nil
 		}
 		e = &entry{since: now, whole: l.missed, wanted: wanted}
 		l.keys[k] = e
 	}
 	if u.Key != e.key && rules.WindowOf(u.Key) == rules.WindowOf(e.key) {
 		if rules.ResetOf(u.Key) < rules.ResetOf(e.key) {
-			return // it was forgiven meanwhile
+			return nil // it was forgiven meanwhile
 		}
 		e.restart(now, u.Key)
 	}
@@ -181,6 +187,7 @@ func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) {
 	}
 	p.counts.add(now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
 	p.level, p.burst, p.at = u.Level, u.Burst, now
+	return e
 }
 
 // matters reports whether a key that is not kept is probably above one of the bars.

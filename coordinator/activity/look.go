@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -57,6 +58,8 @@ type Key struct {
 	Used float64
 	// AskedPerS are the tokens a second that requests ask for. Denied were denied in the last minute.
 	AskedPerS, Denied float64
+	// Budget is what is booked of a budget. It is zero for a rate.
+	Budget budget.Usage
 }
 
 // Chart is one key with the history of each region.
@@ -71,6 +74,8 @@ type Part struct {
 	Region string
 	// PartPerS is what the region may admit now, and OwnPerS is its standing share.
 	PartPerS, OwnPerS float64
+	// Allowance takes their place for a budget: the tokens that the region may spend without asking.
+	Allowance float64
 	// Admitted and Denied are tokens, by second.
 	Admitted, Denied []float32
 }
@@ -179,7 +184,7 @@ func (l *Log) chart(now quota.Micros, k quota.Key, from, to int64) (*Chart, int6
 	from = min(max(from, secondOf(e.whole)+1), to)
 	c := &Chart{Key: e.view(now), PerS: e.perSecond(e.limit.Capacity)}
 	for _, p := range e.places {
-		part := Part{Region: p.region, PartPerS: p.part, OwnPerS: p.own}
+		part := Part{Region: p.region, PartPerS: p.part, OwnPerS: p.own, Allowance: tokens(p.allowance)}
 		part.Admitted, part.Denied = p.counts.list(from, to)
 		c.Regions = append(c.Regions, part)
 	}
@@ -212,7 +217,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 }
 
 func (e *entry) view(now quota.Micros) Key {
-	k := Key{Key: e.key, Rule: e.rule, Limit: e.limit, Used: e.scores[Used]}
+	k := Key{Key: e.key, Rule: e.rule, Limit: e.limit, Used: e.scores[Used], Budget: e.budget}
 	k.Domain, k.Descriptor = describe(e.key)
 	_, k.Denied = e.sum(60, secondOf(now))
 	admitted, denied := e.sum(5, secondOf(now-settled)-1)
@@ -253,7 +258,7 @@ const maxText = 120
 
 // describe returns a key for people.
 func describe(k quota.Key) (domain, descriptor string) {
-	id, err := rules.DecodeKey(k)
+	id, err := rules.DecodeBudgetKey(k)
 	if err != nil {
 		return "", printable(string(k))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -15,6 +16,8 @@ type facts struct {
 	rule  *rules.Rule
 	limit *rules.Limit
 	spent quota.Tokens // of the limit, for long periods
+	// budget is zero for a rate. If requests choose its number, limit is a copy with that number.
+	budget budget.Usage
 }
 
 // Tick brings the Log up to date with the ledger and the connections to the regions. Call it once a second. wall is the
@@ -25,6 +28,10 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 	l.contact(now, led, contacts)
 	names := l.names()
 	for k, e := range l.keys {
+		if e.readBudget(led.Books(), led.Current().Rules(), names) {
+			e.score(now)
+			continue
+		}
 		if e.rule, e.limit = led.Current().Rules().LimitOf(e.key); e.limit == nil {
 			delete(l.keys, k)
 			continue

@@ -55,6 +55,13 @@ type limit struct {
 	Seconds float64 `json:"seconds"` // the period of the limit
 	Rate    float64 `json:"rate"`    // a second
 	Burst   float64 `json:"burst"`
+	Budget  *budget `json:"budget,omitempty"`
+}
+
+// budget is what is booked of a limit that the coordinators count, in whole tokens.
+type budget struct {
+	Used float64 `json:"used"`
+	Left float64 `json:"left"`
 }
 
 type region struct {
@@ -62,6 +69,7 @@ type region struct {
 	Joined   bool      `json:"joined"`
 	Part     float64   `json:"part"`
 	Own      float64   `json:"own"`
+	May      float64   `json:"may"` // the allowance of a budget
 	Admitted []float64 `json:"admitted"`
 	Denied   []float64 `json:"denied"`
 	WasAway  []int     `json:"was_away"`
@@ -110,6 +118,9 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	if c := a.GetChart(); c != nil {
 		k := c.GetKey()
 		out.Limit = &limit{key: keyFrom(k), Seconds: seconds(k), Rate: c.GetRatePerS(), Burst: c.GetBurst()}
+		if b := k.GetBudget(); b != nil {
+			out.Limit.Budget = &budget{spent(b), left(b)}
+		}
 	}
 	for _, one := range a.GetRegions() {
 		out.Regions = append(out.Regions, s.region(one, a.GetChart().GetRegions()))
@@ -148,7 +159,7 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 		if c.GetRegion() != r.Name {
 			continue
 		}
-		r.Part, r.Own = round(c.GetPartPerS()), round(c.GetOwnPerS())
+		r.Part, r.Own, r.May = round(c.GetPartPerS()), round(c.GetOwnPerS()), math.Floor(c.GetAllowance())
 		for i, n := range c.GetAdmitted() {
 			r.Admitted = append(r.Admitted, round(float64(n)))
 			r.Denied = append(r.Denied, round(float64(c.GetDenied()[i])))

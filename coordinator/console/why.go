@@ -18,7 +18,7 @@ import (
 // reason is the answer to "is this denied?".
 type reason struct {
 	Text string `json:"text"` // the key
-	// Says are one to three sentences. The first one is the answer.
+	// Says are a few sentences. The first one is the answer.
 	Says    []string `json:"says"`
 	Details []detail `json:"details"`
 	// Chart is the id of the key, if the chart can show it.
@@ -60,7 +60,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	}
 	l := x.GetLimits()[0]
 	for _, one := range x.GetLimits() { // the one that denies
-		if denials(one) > denials(l) {
+		if denials(one) > denials(l) || denials(l) == 0 && one.GetBudget() != nil && left(one.GetBudget()) == 0 {
 			l = one
 		}
 	}
@@ -140,6 +140,8 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	switch {
 	case l.GetUnlimited():
 		out.Says = []string{"No: the rule says unlimited."}
+	case l.GetBudget() != nil:
+		out.Says = sayOfBudget(l, a.GetChart())
 	case k == nil:
 		out.Says = []string{"It is not known yet."}
 	case k.GetShadow():
@@ -351,6 +353,9 @@ func details(l *quoratev1.ExplainedLimit) []detail {
 		if d.GetReason() != "" {
 			all = append(all, detail{d.GetRegion() + " denies because", d.GetReason()})
 		}
+	}
+	if b := l.GetBudget(); b != nil {
+		return append(all, detail{"period", b.GetPeriod()}, detail{"used", quota.Tokens(b.GetUsedMicrotokens()).String()})
 	}
 	for _, h := range l.GetAccount().GetHolders() {
 		kind := "standing share"

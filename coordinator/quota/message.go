@@ -97,6 +97,14 @@ type Activity struct {
 	// Version is the version of the agent.
 	Version string
 	Rules   []RuleActivity
+	Denials []BudgetDenials
+}
+
+// BudgetDenials is what an agent has denied of one budget.
+type BudgetDenials struct {
+	Key Key
+	// Tokens are the costs of all these requests, and Last is that of the last one.
+	Tokens, Last Tokens
 }
 
 // RuleActivity is what an agent has decided by one rule, in requests.

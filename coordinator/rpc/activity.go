@@ -62,17 +62,27 @@ func chartOf(c *activity.Chart) *quoratev1.Chart {
 	for _, r := range c.Regions {
 		m.Regions = append(m.Regions, &quoratev1.ChartRegion{
 			Region: r.Region, PartPerS: r.PartPerS, OwnPerS: r.OwnPerS, Admitted: r.Admitted, Denied: r.Denied,
+			Allowance: r.Allowance,
 		})
 	}
 	return m
 }
 
 func keyActivityOf(k activity.Key) *quoratev1.KeyActivity {
-	return &quoratev1.KeyActivity{
+	m := &quoratev1.KeyActivity{
 		Key: []byte(k.Key), Domain: k.Domain, Descriptor_: k.Descriptor, Rule: k.Rule.ID, Name: nameOfLimit(k.Rule, k.Limit),
 		RequestsPerUnit: k.Limit.RequestsPerUnit, Unit: k.Limit.Unit.String(), Multiplier: k.Limit.Multiplier,
 		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, Shadow: k.Rule.Shadow, Algorithm: k.Limit.Algorithm.String(),
 	}
+	if k.Budget.Counted == nil {
+		return m
+	}
+	rule := k.Rule
+	if counter := k.Limit.Counter; counter != "" { // the key does not say which of its rules the customer has
+		rule, m.Rule, m.Name = nil, k.Limit.Class(), "counter "+escaped(counter)
+	}
+	m.Budget = budgetUsage(rule, k.Budget)
+	return m
 }
 
 // nameOfLimit returns the name in the document, "" if there is none.

@@ -50,7 +50,7 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 		c := v.Ledger.Current()
 		resp = &quoratev1.GetRulesResponse{
 			RulesVersion: c.RulesVersion, ConfigVersion: c.Version,
-			Sources: quoratev1.FromSources(c.Sources), Outstanding: outstanding(v),
+			Sources: quoratev1.FromSources(c.Sources), Outstanding: outstanding(v), Budgets: v.Ledger.Books() != nil,
 		}
 	})
 	return resp, err
@@ -149,8 +149,10 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	resp := &quoratev1.ApplyRulesResponse{}
 	var old ledger.Config
 	var tooNew error
+	var budgets bool
 	if err := a.read(ctx, func(v View) {
 		old, tooNew = *v.Ledger.Current(), v.Ledger.Allows(e.set.Needs())
+		budgets = v.Ledger.Books() != nil
 		resp.RulesVersion, resp.ConfigVersion, resp.Outstanding = old.RulesVersion, old.Version, outstanding(v)
 		if resp.Changed = !slices.Equal(e.sources, old.Sources); resp.Changed {
 			resp.LostKeys, resp.ChangedKeys = changedKeys(v.Ledger, e.set.With(old.KeyLimits()))
@@ -169,6 +171,11 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	}
 	if e.ifVersion != nil && *e.ifVersion != old.RulesVersion {
 		return nil, old, a.toStatus(fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ledger.ErrVersion, old.RulesVersion, *e.ifVersion))
+	}
+	if budgets && resp.GetChanged() {
+		lost, changed, err := a.changedBudgets(ctx, e.set.With(old.KeyLimits()))
+		resp.LostKeys, resp.ChangedKeys = resp.GetLostKeys()+lost, resp.GetChangedKeys()+changed
+		return resp, old, err
 	}
 	return resp, old, nil
 }

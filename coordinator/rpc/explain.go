@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
@@ -29,62 +30,103 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 			return nil, a.toStatus(fmt.Errorf("override: %w", err))
 		}
 	}
-	resp := &quoratev1.ExplainResponse{}
+	x := explanation{
+		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{}, budgets: map[*quoratev1.ExplainedLimit]namedBudget{},
+	}
 	var cluster string
 	var agents []agentID
-	keys := map[*quoratev1.ExplainedLimit]quota.Key{}
 	err := a.read(ctx, func(v View) {
-		cluster = v.Ledger.Cluster()
+		cluster, x.resp.RulesVersion = v.Ledger.Cluster(), v.Ledger.Current().RulesVersion
 		for _, c := range v.Term.Contacts(v.Now) {
 			if len(c.Agents) > 0 {
 				agents = append(agents, agentID{c.Region, c.Agents[0]})
 			}
 		}
-		explain := func(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.ExplainedLimit {
-			m := explain(v, rule, l, k)
-			keys[m] = k
-			return m
-		}
-		c := v.Ledger.Current()
-		resp.RulesVersion = c.RulesVersion
 		if key := quota.Key(req.GetKey()); key != "" {
-			if rule, limit := c.Rules().LimitOf(key); limit != nil {
-				resp.Limits = append(resp.Limits, explain(v, rule, limit, key))
-			}
-			return
-		}
-		rule, trace := c.Rules().ExplainAnyOrder(req.GetDomain(), entries)
-		resp.Considered, resp.Keys = trace, nil
-		for _, e := range entries {
-			resp.Keys = append(resp.Keys, e.Key)
-		}
-		whose, own, key, line := c.Rules().ExplainOverride(req.GetDomain(), entries, o)
-		if line != "" {
-			resp.Considered = append(resp.Considered, line)
-		}
-		if own != nil {
-			resp.Limits = append(resp.Limits, explain(v, whose, own, key))
-			return
-		}
-		if rule == nil {
-			return
-		}
-		if rule.Unlimited {
-			resp.Limits = append(resp.Limits, &quoratev1.ExplainedLimit{Rule: rule.ID, Unlimited: true})
-		}
-		for i := range rule.Limits {
-			resp.Limits = append(resp.Limits, explain(v, rule, &rule.Limits[i], keyOf(v, rule, req.GetDomain(), entries, i)))
+			x.addKey(v, key)
+		} else {
+			x.addRequest(v, req.GetDomain(), entries, o)
 		}
 	})
-	if err != nil || len(keys) == 0 {
-		return resp, err
+	if err != nil || len(x.rates)+len(x.budgets) == 0 {
+		return x.resp, err
 	}
-	left := a.ask(ctx, cluster, agents, slices.Collect(maps.Values(keys)))
-	return resp, a.read(ctx, func(v View) {
-		for m, k := range keys {
+	// Each of the two waits for a region that is slow, so they wait together.
+	var left map[string]map[quota.Key]quota.Tokens
+	var asking sync.WaitGroup
+	asking.Go(func() { left = a.ask(ctx, cluster, agents, slices.Collect(maps.Values(x.rates))) })
+	fresh, err := a.freshen(ctx, linesOf(slices.Collect(maps.Values(x.budgets))))
+	if asking.Wait(); err != nil {
+		return nil, err
+	}
+	return x.resp, a.read(ctx, func(v View) {
+		for m, k := range x.rates {
 			countLeft(v, m, k, left)
 		}
+		for m, b := range x.budgets {
+			explainBudget(v, m, b, fresh)
+		}
 	})
+}
+
+// explanation is an answer, and those of its limits that lack what the regions have to say.
+type explanation struct {
+	resp    *quoratev1.ExplainResponse
+	rates   map[*quoratev1.ExplainedLimit]quota.Key
+	budgets map[*quoratev1.ExplainedLimit]namedBudget
+}
+
+func (x explanation) addRate(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) {
+	m := explain(v, rule, l, k)
+	x.resp.Limits, x.rates[m] = append(x.resp.Limits, m), k
+}
+
+func (x explanation) addBudget(b namedBudget) {
+	m := &quoratev1.ExplainedLimit{}
+	x.resp.Limits, x.budgets[m] = append(x.resp.Limits, m), b
+}
+
+// addKey adds the limit that counts a key.
+func (x explanation) addKey(v View, k quota.Key) {
+	set := v.Ledger.Current().Rules()
+	if _, l := set.BudgetOf(k); l != nil && v.Ledger.Books() != nil {
+		x.addBudget(budgetOfKey(set, k))
+	} else if rule, l := set.LimitOf(k); l != nil {
+		x.addRate(v, rule, l, k)
+	}
+}
+
+// addRequest adds the limits of a descriptor, and how they were found.
+func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o rules.Override) {
+	set, resp := v.Ledger.Current().Rules(), x.resp
+	counted := func(l *rules.Limit) bool { return v.Ledger.Books() != nil && l.IsBudget() }
+	rule, trace := set.ExplainAnyOrder(domain, entries)
+	resp.Considered = trace
+	for _, e := range entries {
+		resp.Keys = append(resp.Keys, e.Key)
+	}
+	whose, own, key, line := set.ExplainOverride(domain, entries, o)
+	if line != "" {
+		resp.Considered = append(resp.Considered, line)
+	}
+	switch {
+	case own != nil && counted(own):
+		own, key = whose.AsBudget(own, key)
+		x.addBudget(namedBudget{key: key, rule: whose, limit: own})
+	case own != nil:
+		x.addRate(v, whose, own, key)
+	case rule == nil:
+	case rule.Unlimited:
+		resp.Limits = append(resp.Limits, &quoratev1.ExplainedLimit{Rule: rule.ID, Unlimited: true})
+	default:
+		for i := range rule.Limits {
+			if l := &rule.Limits[i]; counted(l) {
+				x.addBudget(budgetOfRule(rule, domain, entries, i))
+			} else {
+				x.addRate(v, rule, l, keyOf(v, rule, domain, entries, i))
+			}
+		}
+	}
 }
 
 // countLeft adds what the regions have said to an explained limit. left is what they have left, by region.

@@ -309,7 +309,8 @@ func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryL
 func moreFrom(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) int64 {
 	d, err := rules.DecodeKey(l.Key)
 	changed, wrong := time.Parse(time.RFC3339, l.Origin.Time)
-	if err != nil || wrong != nil || replaced.Window == 0 || l.Requests <= int64(replaced.RequestsPerUnit) {
+	counted := led.Books() != nil && replaced.IsBudget()
+	if err != nil || wrong != nil || counted || replaced.Window == 0 || l.Requests <= int64(replaced.RequestsPerUnit) {
 		return 0
 	}
 	d.Sliding = replaced.Window

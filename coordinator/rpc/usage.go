@@ -49,11 +49,7 @@ func (u usageService) ListUsage(ctx context.Context, req *quoratev1.ListUsageReq
 func (u usageService) ofCustomer(ctx context.Context, c ledger.Config, name *quoratev1.KeyName) (*quoratev1.ListUsageResponse, error) {
 	k, unmatched := findKey(c, name)
 	all := k.budgets()
-	var lines budget.Set
-	for _, b := range all {
-		lines |= b.line()
-	}
-	fresh, err := u.freshen(ctx, lines)
+	fresh, err := u.freshen(ctx, linesOf(all))
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +58,7 @@ func (u usageService) ofCustomer(ctx context.Context, c ledger.Config, name *quo
 		resp.Away = fresh.away(v)
 		for _, b := range all {
 			if used := b.usage(v); used.Counted != nil && (!used.Counted.Override || used.Limit > 0 || used.Used > 0) {
-				resp.Budgets = append(resp.Budgets, budgetUsage(v.Ledger.Current().Rules(), b.rule, used))
+				resp.Budgets = append(resp.Budgets, budgetUsage(b.rule, used))
 			}
 		}
 	})
@@ -76,14 +72,31 @@ func (u usageService) ofCustomer(ctx context.Context, c ledger.Config, name *quo
 		errNoBudget, k.rule.ID)
 }
 
-// namedBudget is a budget that somebody asks about. It has a rule and a limit if the question says which of them count the key.
+// namedBudget is a budget that somebody asks about. It has a limit if the question says which one counts the key.
 type namedBudget struct {
 	key   quota.Key
-	rule  *rules.Rule
+	rule  *rules.Rule // see ruleOf
 	limit *rules.Limit
+	// single is the key of its temporary limit.
+	single quota.Key
 }
 
-func (b namedBudget) line() budget.Set { return budget.Only(budget.ShardOf(b.key)) }
+// budgetOfRule returns the budget rule.Limits[i] for the entries of a request.
+func budgetOfRule(rule *rules.Rule, domain string, entries []rules.Entry, i int) namedBudget {
+	return namedBudget{quota.Key(rule.AppendBudgetKey(nil, domain, entries, i)), rule, &rule.Limits[i], rule.SingleKey(domain, entries, i)}
+}
+
+// budgetOfKey returns the budget with a key.
+func budgetOfKey(set *rules.Set, k quota.Key) namedBudget {
+	return namedBudget{key: k, rule: ruleOf(set, k), single: k}
+}
+
+func linesOf(all []namedBudget) (lines budget.Set) {
+	for _, b := range all {
+		lines |= budget.Only(budget.ShardOf(b.key))
+	}
+	return lines
+}
 
 // usage returns what is booked, with the limit that a request for b would meet: of a counter or an override the books have that of the
 // last request.
@@ -98,13 +111,13 @@ func (b namedBudget) usage(v View) budget.Usage {
 // budgets returns those of k's rule, the counters that its entries name, and the overrides that its requests can bring.
 func (k foundKey) budgets() (all []namedBudget) {
 	for i := 0; k.rule != nil && i < len(k.rule.Limits); i++ {
-		if l := &k.rule.Limits[i]; l.IsBudget() {
-			all = append(all, namedBudget{quota.Key(k.rule.AppendBudgetKey(nil, k.domain, k.entries, i)), k.rule, l})
+		if k.rule.Limits[i].IsBudget() {
+			all = append(all, budgetOfRule(k.rule, k.domain, k.entries, i))
 		}
 	}
 	for _, key := range slices.Concat(k.config.Rules().CounterKeys(k.domain, k.entries), k.overrides(0)) {
 		if !slices.ContainsFunc(all, func(b namedBudget) bool { return b.key == key }) {
-			all = append(all, namedBudget{key: key})
+			all = append(all, budgetOfKey(k.config.Rules(), key))
 		}
 	}
 	return all
@@ -135,8 +148,16 @@ func (f freshness) away(v View) (all []*quoratev1.AwayRegion) {
 	return all
 }
 
-// budgetUsage returns the message for a usage that some limit counts. rule is nil if the key alone must say which rule that is.
-func budgetUsage(set *rules.Set, rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
+// ruleOf returns the rule that counts a budget, nil for a counter: its key does not say which of its rules the customer has.
+func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
+	if rule, l := set.BudgetOf(k); l != nil && l.Counter == "" {
+		return rule
+	}
+	return nil
+}
+
+// budgetUsage returns the message for a usage that some limit counts. rule may be nil.
+func budgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	l := u.Counted
 	m := &quoratev1.BudgetUsage{
 		Key: escaped(string(u.Key)), Counter: l.Counter, Override: l.Override, Algorithm: l.Algorithm.String(), Period: l.Unit.String(),
@@ -145,9 +166,6 @@ func budgetUsage(set *rules.Set, rule *rules.Rule, u budget.Usage) *quoratev1.Bu
 	}
 	if l.Multiplier > 1 {
 		m.Period = fmt.Sprintf("%d %ss", l.Multiplier, l.Unit)
-	}
-	if rule == nil && l.Counter == "" {
-		rule, _ = set.BudgetOf(u.Key)
 	}
 	if rule != nil {
 		m.Rule, m.LimitName = rule.ID, l.Name

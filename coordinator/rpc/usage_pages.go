@@ -57,7 +57,7 @@ func (u usageService) ofDomain(ctx context.Context, domain string, page []byte) 
 	var set *rules.Set
 	var shards [][]budget.Usage
 	err = u.node.Read(ctx, func(v View) {
-		set, shards = v.Ledger.Current().Rules(), copyAccounts(v.Ledger.Books(), domain, from)
+		set, shards = v.Ledger.Current().Rules(), copyAccounts(v.Ledger.Books(), from.shard, inDomain(domain))
 		if len(page) == 0 {
 			resp.Away = fresh.away(v)
 		}
@@ -71,15 +71,21 @@ func (u usageService) ofDomain(ctx context.Context, domain string, page []byte) 
 	return resp, nil
 }
 
-// copyAccounts returns the counted accounts of a domain in the next shards, at least one.
-func copyAccounts(b *budget.Books, domain string, from bookmark) (shards [][]budget.Usage) {
+// inDomain returns a test for the accounts of a domain.
+func inDomain(domain string) func(budget.Usage) bool {
 	prefix := string(rules.Identity{Domain: domain}.Key())
-	for shard, seen := from.shard, 0; shard < budget.Shards && seen < pageAccounts; shard, from.after = shard+1, "" {
+	return func(u budget.Usage) bool {
+		rest, ok := strings.CutPrefix(string(u.Key), prefix)
+		return ok && rest != "" && (rest[0] == '|' || rest[0] == '#')
+	}
+}
+
+// copyAccounts returns some of the counted accounts of a shard, and of the next shards while these are small.
+func copyAccounts(b *budget.Books, shard int, wanted func(budget.Usage) bool) (shards [][]budget.Usage) {
+	for seen := 0; shard < budget.Shards && seen < pageAccounts; shard++ {
 		var all []budget.Usage
 		for u := range b.Usages(shard) {
-			seen++
-			rest, ok := strings.CutPrefix(string(u.Key), prefix)
-			if ok && rest != "" && (rest[0] == '|' || rest[0] == '#') && u.Counted != nil && u.Key > from.after {
+			if seen++; u.Counted != nil && wanted(u) {
 				all = append(all, u)
 			}
 		}
@@ -91,10 +97,11 @@ func copyAccounts(b *budget.Books, domain string, from bookmark) (shards [][]bud
 // fillPage returns as many of the copied accounts as fit a page, and where the next one begins.
 func fillPage(set *rules.Set, from bookmark, shards [][]budget.Usage) (page []*quoratev1.BudgetUsage, next bookmark) {
 	room := pageBytes
+	shards[0] = slices.DeleteFunc(shards[0], func(u budget.Usage) bool { return u.Key <= from.after })
 	for i, all := range shards {
 		slices.SortFunc(all, func(a, b budget.Usage) int { return cmp.Compare(a.Key, b.Key) })
 		for _, u := range all {
-			m := budgetUsage(set, nil, u)
+			m := budgetUsage(ruleOf(set, u.Key), u)
 			page = append(page, m)
 			if room -= usageBytes + len(m.GetKey()) + len(m.GetDescriptor_()) + len(m.GetRule()) + len(m.GetLimitName()) + len(m.GetCounter()); room < 0 {
 				return page, bookmark{from.shard + i, u.Key}

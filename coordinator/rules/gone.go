@@ -30,12 +30,21 @@ func Gone(old, new *Set) (gone []string) {
 // LoweredBudgets returns the token buckets that need a day or more to fill, and have a smaller burst in new. Such an edit
 // cannot be undone: if the limit is raised again, only the refill brings the tokens back.
 func LoweredBudgets(old, new *Set) (lowered []string) {
+	return loweredBuckets(old, new, func(_, _ *Limit) bool { return false })
+}
+
+// LoweredOnLeases is LoweredBudgets for a cluster that has budgets. It leaves out those, because they keep what is used.
+func LoweredOnLeases(old, new *Set) []string {
+	return loweredBuckets(old, new, func(was, now *Limit) bool { return was.IsBudget() && now.IsBudget() })
+}
+
+func loweredBuckets(old, new *Set, harmless func(was, now *Limit) bool) (lowered []string) {
 	const day = 24 * 60 * 60 * quota.Second
 	has := new.limitsByID()
 	for _, r := range old.Rules() {
 		for _, was := range r.Limits {
 			now := has[limitID(r, was)]
-			if now == nil || r.Shadow || was.windowed() || now.windowed() || now.Burst >= was.Burst {
+			if now == nil || r.Shadow || was.windowed() || now.windowed() || now.Burst >= was.Burst || harmless(&was, now) {
 				continue
 			}
 			if fill, ok := was.TimeTo(0, was.Burst); !ok || fill >= day {

@@ -20,6 +20,8 @@ type Config struct {
 	Demand Demand // may be nil
 	// Budgets counts limits of a day or more, if the rules come from a cluster that has budgets. If it is nil, leases serve them.
 	Budgets Budgets
+	// Denied is called, besides Demand, with each cost that a budget denies. It must not block, and may be nil.
+	Denied func(k quota.Key, cost quota.Tokens)
 	// Leases lets requests wait for a larger lease of their key. If it is nil, no request waits.
 	Leases Leases
 	// Refresh reads the region's state and adopted configuration again and calls Adopt. If it is
@@ -448,6 +450,8 @@ func (e *Enforcer) observe(t *task, waits bool) {
 			if o, wanted := it.demand(c.charged); wanted {
 				o.Enough, o.Waits, o.Waited, it.waited = enough, waits, it.waited, waits
 				urgent = e.cfg.Demand.Observe(o) || urgent
+			} else if !waits && !c.charged {
+				e.noteDenied(it)
 			}
 		}
 	}

@@ -1,4 +1,4 @@
-import { $, every, fill, html, number, say } from './dom.js'
+import { $, every, fill, html, list, number, say } from './dom.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
 import { chosen, drawList, onChoice, question, typed } from './list.js'
@@ -46,6 +46,7 @@ function show(news, now) {
   if (!limit) return empty()
   say($('name'), limit.rule === limit.text ? limit.text : `${limit.rule} · ${limit.text}`)
   say($('title'), `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.seconds > 60 || !limit.rate) return slow(limit)
   document.body.dataset.state = 'live'
   const unit = unitOf(limit), drawn = { ...state, regions: group(state.regions) }
@@ -112,6 +113,14 @@ function slow(limit) {
   say($('happens'), 'Each region has a part of it, and decides by itself.')
 }
 
+// budget shows a limit that the coordinators count.
+function budget(limit, regions) {
+  const { used, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
+  blank('slow', `${Math.round(limit.used * 100)} % is used`, `${number(used)} of ${number(limit.burst)} are used, and ${number(left)} are left, for all regions together.`, '', limit.used)
+  say($('happens'), (left ? `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.` : 'Nothing is left, so every region denies.')
+    + (away.length ? ` What is spent in ${list(away)} is counted later.` : ''))
+}
+
 // lost says why there are no new figures. The last ones stay, in grey, and the page says how old they are.
 function lost(news, now) {
   if (!leaderless(news.coordinators) && now - heard < 2500) return      // one slow answer
@@ -150,7 +159,7 @@ async function why(aloud, query = { key: chosen ?? '' }) {
 let entered = null          // what somebody has asked about with Enter
 const again = aloud => { if (!document.hidden && state) why(aloud, entered ? { find: entered } : undefined) }
 onChoice(() => { entered = null; drawList(state, performance.now()); again(true) })
-setInterval(again, 3000)
+setInterval(again, 2000)
 
 async function changes() {
   let news

@@ -76,7 +76,9 @@ type GetRulesResponse struct {
 	// config_version changes when the rules, the regions or their weights change.
 	ConfigVersion uint64 `protobuf:"varint,3,opt,name=config_version,json=configVersion,proto3" json:"config_version,omitempty"`
 	// outstanding is absent for an earlier version.
-	Outstanding   *Outstanding `protobuf:"bytes,4,opt,name=outstanding,proto3" json:"outstanding,omitempty"`
+	Outstanding *Outstanding `protobuf:"bytes,4,opt,name=outstanding,proto3" json:"outstanding,omitempty"`
+	// budgets says that the coordinators count limits by the day or longer. It is not set for an earlier version.
+	Budgets       bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -137,6 +139,13 @@ func (x *GetRulesResponse) GetOutstanding() *Outstanding {
 		return x.Outstanding
 	}
 	return nil
+}
+
+func (x *GetRulesResponse) GetBudgets() bool {
+	if x != nil {
+		return x.Budgets
+	}
+	return false
 }
 
 type ListEditsRequest struct {
@@ -2381,8 +2390,8 @@ type ExplainedLimit struct {
 	Temporary []*TemporaryLimit `protobuf:"bytes,9,rep,name=temporary,proto3" json:"temporary,omitempty"`
 	// left_microtokens is what all regions together and the pool have left. It is absent if some region does not answer.
 	LeftMicrotokens *int64 `protobuf:"varint,10,opt,name=left_microtokens,json=leftMicrotokens,proto3,oneof" json:"left_microtokens,omitempty"`
-	// budget is set if the coordinators count the limit. Then account has only the key and the limit, and as the lease of
-	// each holder its allowance. left_microtokens is always present, and lacks what the regions in away have spent.
+	// budget is set if the coordinators count the limit. Then the lease of each holder of the account is its allowance,
+	// and the pool has the rest. left_microtokens is always present; what the regions in away have spent is not taken off.
 	Budget        *BudgetUsage  `protobuf:"bytes,11,opt,name=budget,proto3" json:"budget,omitempty"`
 	Away          []*AwayRegion `protobuf:"bytes,12,rep,name=away,proto3" json:"away,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4068,12 +4077,13 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x16quorate/v1/admin.proto\x12\n" +
 	"quorate.v1\x1a\x16quorate/v1/lease.proto\"6\n" +
 	"\x0fGetRulesRequest\x12#\n" +
-	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xc7\x01\n" +
+	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xe1\x01\n" +
 	"\x10GetRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12,\n" +
 	"\asources\x18\x02 \x03(\v2\x12.quorate.v1.SourceR\asources\x12%\n" +
 	"\x0econfig_version\x18\x03 \x01(\x04R\rconfigVersion\x129\n" +
-	"\voutstanding\x18\x04 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\"\x12\n" +
+	"\voutstanding\x18\x04 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x18\n" +
+	"\abudgets\x18\x05 \x01(\bR\abudgets\"\x12\n" +
 	"\x10ListEditsRequest\"\xe0\x01\n" +
 	"\x04Edit\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12%\n" +

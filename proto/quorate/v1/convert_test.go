@@ -26,7 +26,8 @@ var (
 		Levels:   []quota.Level{{Key: "api|user=1", Tokens: -15}},
 		Activity: &quota.Activity{
 			Window: time.Second, Answer: time.Millisecond, Version: "v1",
-			Rules: []quota.RuleActivity{{Rule: "api/user", Admitted: 13, Denied: 14}},
+			Rules:   []quota.RuleActivity{{Rule: "api/user", Admitted: 13, Denied: 14}},
+			Denials: []quota.BudgetDenials{{Key: "api|user=ann", Tokens: 15, Last: 5}},
 		},
 	}
 	response = quota.SyncResponse{

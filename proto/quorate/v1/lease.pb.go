@@ -578,8 +578,9 @@ type Activity struct {
 	// answer_us is the average time of a decision.
 	AnswerUs int64 `protobuf:"varint,2,opt,name=answer_us,json=answerUs,proto3" json:"answer_us,omitempty"`
 	// version is that of the agent.
-	Version       string          `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
-	Rules         []*RuleActivity `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
+	Version       string           `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
+	Rules         []*RuleActivity  `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
+	Denials       []*BudgetDenials `protobuf:"bytes,5,rep,name=denials,proto3" json:"denials,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -642,6 +643,74 @@ func (x *Activity) GetRules() []*RuleActivity {
 	return nil
 }
 
+func (x *Activity) GetDenials() []*BudgetDenials {
+	if x != nil {
+		return x.Denials
+	}
+	return nil
+}
+
+// BudgetDenials is what an agent has denied of one budget: all costs together, and that of the last request.
+type BudgetDenials struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Key             []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Microtokens     int64                  `protobuf:"varint,2,opt,name=microtokens,proto3" json:"microtokens,omitempty"`
+	LastMicrotokens int64                  `protobuf:"varint,3,opt,name=last_microtokens,json=lastMicrotokens,proto3" json:"last_microtokens,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *BudgetDenials) Reset() {
+	*x = BudgetDenials{}
+	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BudgetDenials) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BudgetDenials) ProtoMessage() {}
+
+func (x *BudgetDenials) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BudgetDenials.ProtoReflect.Descriptor instead.
+func (*BudgetDenials) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *BudgetDenials) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *BudgetDenials) GetMicrotokens() int64 {
+	if x != nil {
+		return x.Microtokens
+	}
+	return 0
+}
+
+func (x *BudgetDenials) GetLastMicrotokens() int64 {
+	if x != nil {
+		return x.LastMicrotokens
+	}
+	return 0
+}
+
 type SyncRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Seq         uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
@@ -680,7 +749,7 @@ type SyncRequest struct {
 
 func (x *SyncRequest) Reset() {
 	*x = SyncRequest{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	mi := &file_quorate_v1_lease_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -692,7 +761,7 @@ func (x *SyncRequest) String() string {
 func (*SyncRequest) ProtoMessage() {}
 
 func (x *SyncRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	mi := &file_quorate_v1_lease_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -705,7 +774,7 @@ func (x *SyncRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
 func (*SyncRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SyncRequest) GetSeq() uint64 {
@@ -852,7 +921,7 @@ type Level struct {
 
 func (x *Level) Reset() {
 	*x = Level{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[9]
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -864,7 +933,7 @@ func (x *Level) String() string {
 func (*Level) ProtoMessage() {}
 
 func (x *Level) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[9]
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -877,7 +946,7 @@ func (x *Level) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Level.ProtoReflect.Descriptor instead.
 func (*Level) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Level) GetKey() []byte {
@@ -908,7 +977,7 @@ type Assignment struct {
 
 func (x *Assignment) Reset() {
 	*x = Assignment{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -920,7 +989,7 @@ func (x *Assignment) String() string {
 func (*Assignment) ProtoMessage() {}
 
 func (x *Assignment) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -933,7 +1002,7 @@ func (x *Assignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assignment.ProtoReflect.Descriptor instead.
 func (*Assignment) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Assignment) GetKey() []byte {
@@ -993,7 +1062,7 @@ type Elsewhere struct {
 
 func (x *Elsewhere) Reset() {
 	*x = Elsewhere{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1005,7 +1074,7 @@ func (x *Elsewhere) String() string {
 func (*Elsewhere) ProtoMessage() {}
 
 func (x *Elsewhere) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1018,7 +1087,7 @@ func (x *Elsewhere) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Elsewhere.ProtoReflect.Descriptor instead.
 func (*Elsewhere) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Elsewhere) GetKey() []byte {
@@ -1059,7 +1128,7 @@ type Asleep struct {
 
 func (x *Asleep) Reset() {
 	*x = Asleep{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1071,7 +1140,7 @@ func (x *Asleep) String() string {
 func (*Asleep) ProtoMessage() {}
 
 func (x *Asleep) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1084,7 +1153,7 @@ func (x *Asleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Asleep.ProtoReflect.Descriptor instead.
 func (*Asleep) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Asleep) GetSession() uint64 {
@@ -1125,7 +1194,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1137,7 +1206,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1150,7 +1219,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Source) GetName() string {
@@ -1177,7 +1246,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1189,7 +1258,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1202,7 +1271,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Share) GetRegion() string {
@@ -1233,7 +1302,7 @@ type Config struct {
 
 func (x *Config) Reset() {
 	*x = Config{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1245,7 +1314,7 @@ func (x *Config) String() string {
 func (*Config) ProtoMessage() {}
 
 func (x *Config) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1327,7 @@ func (x *Config) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Config.ProtoReflect.Descriptor instead.
 func (*Config) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Config) GetVersion() uint64 {
@@ -1311,7 +1380,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1323,7 +1392,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1336,7 +1405,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1377,7 +1446,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1389,7 +1458,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1402,7 +1471,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Refusal) GetCode() RefusalCode {
@@ -1451,7 +1520,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1463,7 +1532,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1476,7 +1545,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *SyncResponse) GetSeq() uint64 {
@@ -1627,12 +1696,17 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\fRuleActivity\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x1a\n" +
 	"\badmitted\x18\x02 \x01(\x03R\badmitted\x12\x16\n" +
-	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\x8e\x01\n" +
+	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\xc3\x01\n" +
 	"\bActivity\x12\x1b\n" +
 	"\twindow_us\x18\x01 \x01(\x03R\bwindowUs\x12\x1b\n" +
 	"\tanswer_us\x18\x02 \x01(\x03R\banswerUs\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12.\n" +
-	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\"\xd3\x04\n" +
+	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\x123\n" +
+	"\adenials\x18\x05 \x03(\v2\x19.quorate.v1.BudgetDenialsR\adenials\"n\n" +
+	"\rBudgetDenials\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
+	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12)\n" +
+	"\x10last_microtokens\x18\x03 \x01(\x03R\x0flastMicrotokens\"\xd3\x04\n" +
 	"\vSyncRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x16\n" +
@@ -1737,54 +1811,56 @@ func file_quorate_v1_lease_proto_rawDescGZIP() []byte {
 }
 
 var file_quorate_v1_lease_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_quorate_v1_lease_proto_goTypes = []any{
-	(RefusalCode)(0),     // 0: quorate.v1.RefusalCode
-	(*LeaderHint)(nil),   // 1: quorate.v1.LeaderHint
-	(*Rate)(nil),         // 2: quorate.v1.Rate
-	(*Capacity)(nil),     // 3: quorate.v1.Capacity
-	(*Incarnation)(nil),  // 4: quorate.v1.Incarnation
-	(*Usage)(nil),        // 5: quorate.v1.Usage
-	(*Applied)(nil),      // 6: quorate.v1.Applied
-	(*RuleActivity)(nil), // 7: quorate.v1.RuleActivity
-	(*Activity)(nil),     // 8: quorate.v1.Activity
-	(*SyncRequest)(nil),  // 9: quorate.v1.SyncRequest
-	(*Level)(nil),        // 10: quorate.v1.Level
-	(*Assignment)(nil),   // 11: quorate.v1.Assignment
-	(*Elsewhere)(nil),    // 12: quorate.v1.Elsewhere
-	(*Asleep)(nil),       // 13: quorate.v1.Asleep
-	(*Source)(nil),       // 14: quorate.v1.Source
-	(*Share)(nil),        // 15: quorate.v1.Share
-	(*Config)(nil),       // 16: quorate.v1.Config
-	(*KeyLimit)(nil),     // 17: quorate.v1.KeyLimit
-	(*Refusal)(nil),      // 18: quorate.v1.Refusal
-	(*SyncResponse)(nil), // 19: quorate.v1.SyncResponse
+	(RefusalCode)(0),      // 0: quorate.v1.RefusalCode
+	(*LeaderHint)(nil),    // 1: quorate.v1.LeaderHint
+	(*Rate)(nil),          // 2: quorate.v1.Rate
+	(*Capacity)(nil),      // 3: quorate.v1.Capacity
+	(*Incarnation)(nil),   // 4: quorate.v1.Incarnation
+	(*Usage)(nil),         // 5: quorate.v1.Usage
+	(*Applied)(nil),       // 6: quorate.v1.Applied
+	(*RuleActivity)(nil),  // 7: quorate.v1.RuleActivity
+	(*Activity)(nil),      // 8: quorate.v1.Activity
+	(*BudgetDenials)(nil), // 9: quorate.v1.BudgetDenials
+	(*SyncRequest)(nil),   // 10: quorate.v1.SyncRequest
+	(*Level)(nil),         // 11: quorate.v1.Level
+	(*Assignment)(nil),    // 12: quorate.v1.Assignment
+	(*Elsewhere)(nil),     // 13: quorate.v1.Elsewhere
+	(*Asleep)(nil),        // 14: quorate.v1.Asleep
+	(*Source)(nil),        // 15: quorate.v1.Source
+	(*Share)(nil),         // 16: quorate.v1.Share
+	(*Config)(nil),        // 17: quorate.v1.Config
+	(*KeyLimit)(nil),      // 18: quorate.v1.KeyLimit
+	(*Refusal)(nil),       // 19: quorate.v1.Refusal
+	(*SyncResponse)(nil),  // 20: quorate.v1.SyncResponse
 }
 var file_quorate_v1_lease_proto_depIdxs = []int32{
 	2,  // 0: quorate.v1.Capacity.rate:type_name -> quorate.v1.Rate
 	7,  // 1: quorate.v1.Activity.rules:type_name -> quorate.v1.RuleActivity
-	4,  // 2: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
-	5,  // 3: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
-	6,  // 4: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
-	8,  // 5: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
-	10, // 6: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
-	3,  // 7: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
-	14, // 8: quorate.v1.Config.sources:type_name -> quorate.v1.Source
-	15, // 9: quorate.v1.Config.shares:type_name -> quorate.v1.Share
-	17, // 10: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
-	0,  // 11: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
-	16, // 12: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
-	11, // 13: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
-	18, // 14: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
-	13, // 15: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
-	12, // 16: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
-	9,  // 17: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
-	19, // 18: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
-	18, // [18:19] is the sub-list for method output_type
-	17, // [17:18] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	9,  // 2: quorate.v1.Activity.denials:type_name -> quorate.v1.BudgetDenials
+	4,  // 3: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
+	5,  // 4: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
+	6,  // 5: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
+	8,  // 6: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
+	11, // 7: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
+	3,  // 8: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
+	15, // 9: quorate.v1.Config.sources:type_name -> quorate.v1.Source
+	16, // 10: quorate.v1.Config.shares:type_name -> quorate.v1.Share
+	18, // 11: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
+	0,  // 12: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
+	17, // 13: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
+	12, // 14: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
+	19, // 15: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
+	14, // 16: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
+	13, // 17: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
+	10, // 18: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
+	20, // 19: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
+	19, // [19:20] is the sub-list for method output_type
+	18, // [18:19] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_lease_proto_init() }
@@ -1798,7 +1874,7 @@ func file_quorate_v1_lease_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_lease_proto_rawDesc), len(file_quorate_v1_lease_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+)
+
+// drawBudget is draw for a budget. head has the line of the rule.
+func (e explained) drawBudget(w io.Writer, head [][]string) error {
+	b := e.Budget
+	head = append(head, []string{"key", b.Key}, []string{"limit", fmt.Sprintf("%s per %s%s", b.Limit, b.Period, e.algorithm())},
+		[]string{"period", b.span()}, []string{"used", b.Used.String()}, []string{"left", fmt.Sprintf("%s of %s", b.Left, b.Limit)})
+	head = append(head, e.temporaryLines()...)
+	for _, a := range e.Away {
+		head = append(head, []string{"away", a.String()})
+	}
+	if err := output.Columns(w, nil, head); err != nil {
+		return err
+	}
+	fmt.Fprintln(w)
+	var rows [][]string
+	for _, d := range e.Demand {
+		heard := ago(d.ReportedMS)
+		if d.ReportedMS == nil {
+			heard = "never"
+		}
+		rows = append(rows, []string{d.Region, d.Allowance.String(), perSecond(d.Admitted), perSecond(d.Denied), heard, d.Reason})
+	}
+	return output.Columns(w, []string{"REGION", "ALLOWANCE", "ADMITS/S", "DENIES/S", "HEARD", "DENIES BECAUSE"}, rows)
+}

@@ -1,0 +1,96 @@
+package activity
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// The regions report no demand for budgets. What they have admitted is in their bookings, and what they have denied in the
+// activity of their agents. What is used is read from the books.
+
+// bookingCovers is about how long a region collects what it books at once.
+const bookingCovers = quota.Second
+
+// Booked takes the bookings of a region after they were posted to the books.
+func (l *Log) Booked(now quota.Micros, led *ledger.Ledger, region string, bookings []budget.Booking) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	r := l.region(now, region)
+	for _, bk := range bookings {
+		if len(bk.Entries) == 0 || r.booked[bk.Shard] == bk.ID { // two agents can send the same batch
+			continue
+		}
+		r.booked[bk.Shard] = bk.ID
+		for _, one := range bk.Entries {
+			used := led.Books().Usage(one.Key)
+			if used.Counted == nil {
+				continue
+			}
+			u := quota.Usage{Key: one.Key, Admitted: max(0, one.Net), Level: used.Left(), Burst: used.Limit}
+			if e := l.usage(now, bookingCovers, region, &u); e != nil {
+				e.take(led.Current().Rules(), used) // it need not wait for the next Tick
+				e.score(now)
+			}
+		}
+	}
+}
+
+// denials takes what an agent has denied of budgets in a window that ends now.
+func (l *Log) denials(now, window quota.Micros, region string, all []quota.BudgetDenials) {
+	for _, d := range all {
+		if e := l.usage(now, window, region, &quota.Usage{Key: d.Key, Denied: d.Tokens}); e != nil {
+			e.place(region).denial = d.Last
+		}
+	}
+}
+
+// LastDenied returns the cost of the last request that a region has denied of a budget, 0 if the Log knows none.
+func (l *Log) LastDenied(k quota.Key, region string) quota.Tokens {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if e := l.keys[k]; e != nil {
+		if i := slices.IndexFunc(e.places, func(p *place) bool { return p.region == region }); i >= 0 {
+			return e.places[i].denial
+		}
+	}
+	return 0
+}
+
+// readBudget is read for a budget. It reports whether the key is that of one. books is nil in a cluster without budgets.
+func (e *entry) readBudget(books *budget.Books, set *rules.Set, regions []string) bool {
+	var used budget.Usage
+	if books != nil {
+		used = books.Usage(e.key)
+	}
+	if e.facts = (facts{}); used.Counted == nil {
+		return false
+	}
+	e.take(set, used)
+	e.places = slices.DeleteFunc(e.places, func(p *place) bool { return !slices.Contains(regions, p.region) })
+	for _, name := range regions {
+		p := e.place(name)
+		p.part, p.own = 0, 0
+		p.allowance, _ = books.Allowance(name, e.key)
+	}
+	return true
+}
+
+// take notes what is booked of a budget.
+func (e *entry) take(set *rules.Set, u budget.Usage) {
+	if e.budget.Counted != u.Counted || e.budget.Limit != u.Limit {
+		e.rule, _ = set.BudgetOf(u.Key)
+		if e.limit = u.Counted; e.limit.Chosen() {
+			chosen := *u.Counted
+			chosen.Burst, chosen.RequestsPerUnit = u.Limit, uint32(u.Limit/quota.Token)
+			if chosen.Algorithm != rules.FixedWindow && chosen.Window == 0 {
+				chosen.Rate.Tokens = u.Limit
+			}
+			e.limit = &chosen
+		}
+	}
+	e.budget, e.spent = u, u.Used
+}

@@ -1,0 +1,40 @@
+package console
+
+import (
+	"strings"
+	"testing"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func TestWhyOfABudget(t *testing.T) {
+	const rest = "7,400 of 10,000 are used (74 %), and 2,600 are left until 1 Jan 2027, 00:00 UTC. Each region may spend this much without asking: eu 333, us 500."
+	for name, c := range map[string]struct {
+		overdrawn bool
+		reason    string
+		want      string
+	}{
+		"admits":    {want: "No. " + rest},
+		"too large": {reason: "global_exhausted", want: "Yes, in eu: a request asks for more than is left. " + rest},
+		"too late":  {reason: "lease_empty", want: "Yes, in eu: a request asked for more than the region may spend, and did not get it in time. " + rest},
+		"away": {
+			reason: "coordinator_unreachable",
+			want:   "Perhaps in eu, which denies what is more than it may spend without asking. " + rest + " eu is away. What it spends meanwhile is counted when it is back.",
+		},
+		"overdrawn": {overdrawn: true, want: "Yes: its whole limit is used. 12,000 of 10,000 are used (120 %), and 0 are left until 1 Jan 2027, 00:00 UTC."},
+	} {
+		l := &quoratev1.ExplainedLimit{
+			Budget: &quoratev1.BudgetUsage{LimitMicrotokens: 10_000e6, UsedMicrotokens: 7400e6, LeftMicrotokens: 2600e6, WindowEndUs: 1_798_761_600e6},
+			Demand: []*quoratev1.RegionDemand{{Region: "eu", AllowanceMicrotokens: 333.3e6, Reason: c.reason}, {Region: "us", AllowanceMicrotokens: 500e6}},
+		}
+		if c.overdrawn {
+			l.Budget.UsedMicrotokens, l.Budget.LeftMicrotokens = 12_000e6, 0
+		}
+		if c.reason == "coordinator_unreachable" {
+			l.Away = []*quoratev1.AwayRegion{{Region: "eu"}}
+		}
+		if have := strings.Join(explain(l, nil, 0).Says, " "); have != c.want {
+			t.Errorf("%s:\nhave %s\nwant %s", name, have, c.want)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package rpc
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// explainBudget says what is used of a budget, and what each region may spend of it.
+func explainBudget(v View, m *quoratev1.ExplainedLimit, b namedBudget, fresh freshness) {
+	u := b.usage(v)
+	if u.Counted == nil { // the rules have changed meanwhile
+		return
+	}
+	m.Budget, m.Away = budgetUsage(b.rule, u), fresh.away(v)
+	m.Rule, m.LimitName, m.Algorithm = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class()), m.GetBudget().GetLimitName(), m.GetBudget().GetAlgorithm()
+	left := m.GetBudget().GetLeftMicrotokens()
+	m.LeftMicrotokens, m.AccountOpen = &left, u.Used > 0
+
+	whole := u.Counted.Capacity
+	if whole.Burst = u.Limit; u.Counted.Chosen() && u.Counted.LongestWindow() == 0 {
+		whole.Rate.Tokens = u.Limit
+	}
+	id, _ := rules.DecodeBudgetKey(u.Key) // a key that is counted decodes
+	m.Account = &quoratev1.Account{
+		Key: m.GetBudget().GetKey(), Domain: escaped(id.Domain), Descriptor_: m.GetBudget().GetDescriptor_(),
+		Limit: quoratev1.FromCapacity(whole), Pool: quoratev1.FromCapacity(whole),
+	}
+	for _, one := range limitsOf(v.Ledger.Current(), b.single) {
+		m.Temporary = append(m.Temporary, temporaryLimit(v.Ledger, one))
+		m.Account.LimitUntilS = max(m.Account.LimitUntilS, one.Until)
+	}
+
+	free := u.Left()
+	for _, r := range v.Ledger.Regions() {
+		allowance, held := v.Ledger.Books().Allowance(r.Name, u.Key)
+		free -= held
+		part := quoratev1.FromCapacity(quota.Capacity{Rate: quota.Rate{Per: whole.Rate.Per}, Burst: allowance})
+		m.Account.Holders = append(m.Account.Holders, &quoratev1.LeaseHolder{Region: r.Name, HoldsLease: true, Lease: part})
+
+		d := &quoratev1.RegionDemand{Region: r.Name, AllowanceMicrotokens: int64(allowance), LevelMicrotokens: int64(allowance), ReportedUs: -1}
+		if ago, _ := v.Budgets.Heard(v.Now, r.Name); ago < v.Now {
+			d.ReportedUs = int64(ago)
+		}
+		d.AdmittedPerS, d.DeniedPerS, _ = v.Activity.Rates(v.Now, u.Key, r.Name) // for a new key they lack what came before
+		d.ArrivalsPerS = d.GetAdmittedPerS() + d.GetDeniedPerS()
+		d.Reason = budgetReason(v, u, d, m.GetAway())
+		m.Demand = append(m.Demand, d)
+	}
+	m.Account.PoolLevelMicrotokens = int64(max(0, free))
+}
+
+// budgetReason returns why a region denies requests for a budget now, "" if it does not. A region that is away may.
+func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*quoratev1.AwayRegion) string {
+	var denied quota.Tokens
+	if d.GetDeniedPerS() > 0 {
+		denied = v.Activity.LastDenied(u.Key, d.GetRegion())
+	}
+	away := slices.ContainsFunc(allAway, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == d.GetRegion() })
+	switch {
+	case u.Limit == 0:
+		return reasonZero
+	case u.Left() < max(denied, u.Counted.Cost(quota.Token)):
+		return reasonExhausted
+	case away && contactOf(v.Term.Contacts(v.Now), d.GetRegion()).StoreAway:
+		return reasonStoreAway
+	case away:
+		return reasonUnreachable
+	case int64(denied) > d.GetAllowanceMicrotokens():
+		return reasonLease
+	}
+	return ""
+}
