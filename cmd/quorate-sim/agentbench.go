@@ -34,11 +34,11 @@ func agentBenchCommand() *cobra.Command {
 		Use:   "bench-agent",
 		Short: "Measure what a decision of an agent costs on this machine",
 		Long: `bench-agent sends requests over gRPC to a real agent with a real redis-server, with and
-without prefetched tokens. For comparison it also measures an RLS handler that decides
-nothing, an agent that makes one script call for each request, and with --peer another RLS
-server. It prints decisions per second, decisions per second of CPU time (server and
-Redis), latencies, and the work of Redis. All values are medians over the rounds. A round
-takes 2 to 3 minutes.
+without prefetched tokens, and with budgets that a real coordinator books. For comparison
+it also measures an RLS handler that decides nothing, an agent that makes one script call
+for each request, and with --peer another RLS server. It prints decisions per second,
+decisions per second of CPU time (server and Redis), latencies, and the work of Redis. All
+values are medians over the rounds. A round takes 2 to 3 minutes.
 
 On a busy machine, use only the ratios.`,
 		Example: `  quorate-sim bench-agent

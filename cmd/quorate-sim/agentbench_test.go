@@ -33,6 +33,7 @@ func TestBenchAgent(t *testing.T) {
 		}
 		switch {
 		case r.System == agentbench.Empty && r.Calls != 0,
+			r.System == "quorate, budget" && r.Calls <= 0, // its rounds make calls, too
 			r.System == agentbench.Each && (r.Calls < 0.9 || r.Calls > 1.1),
 			(r.System == agentbench.Quorate || r.System == agentbench.Exact) && (r.Calls <= 0 || r.Calls > 1.1):
 			t.Errorf("%s: %v script calls for each decision", r.System, r.Calls)

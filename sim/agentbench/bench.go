@@ -12,6 +12,7 @@ import (
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
+	"github.com/quorate/quorate/sim/live"
 )
 
 // Config says what to measure.
@@ -60,12 +61,13 @@ type system struct {
 	name   string
 	server *process
 	redis  *redistest.Server // nil for none
+	world  *live.World       // its coordinator, nil for none
 	load   *load
 }
 
 // Run measures everything and returns the medians.
 func Run(ctx context.Context, cfg Config) (results []Result, err error) {
-	systems, err := startAll(cfg)
+	systems, err := startAll(ctx, cfg)
 	defer func() {
 		for _, s := range systems {
 			err = errors.Join(err, s.stop())
@@ -118,7 +120,7 @@ func Run(ctx context.Context, cfg Config) (results []Result, err error) {
 	for _, p := range order {
 		results = append(results, median(runs[p]))
 	}
-	return results, nil
+	return results, checkBooked(ctx, systems)
 }
 
 func (cfg Config) progress(done, all int, what string) {
@@ -127,7 +129,7 @@ func (cfg Config) progress(done, all int, what string) {
 	}
 }
 
-func startAll(cfg Config) (systems []*system, err error) {
+func startAll(ctx context.Context, cfg Config) (systems []*system, err error) {
 	names := Systems
 	if cfg.Peer != "" {
 		names = append(slices.Clone(names), Peer)
@@ -135,30 +137,38 @@ func startAll(cfg Config) (systems []*system, err error) {
 	for _, name := range names {
 		s := &system{name: name}
 		systems = append(systems, s)
-		url := ""
-		if name != Empty {
-			if s.redis, err = redistest.Start(redistest.Options{}); err != nil {
-				return systems, err
-			}
-			url = s.redis.URL()
-		}
-		file := ""
-		if name == Quorate {
-			file = cfg.Profile
-		}
-		if name == Peer {
-			s.server, err = startPeer(cfg.Peer, s.redis.Addr())
-		} else {
-			s.server, err = start(name, url, file)
-		}
-		if err != nil {
-			return systems, err
-		}
-		if s.load, err = dial(s.server.addr); err != nil {
+		if err := s.start(ctx, cfg); err != nil {
 			return systems, err
 		}
 	}
 	return systems, nil
+}
+
+// start starts the parts of a system. After an error, stop ends those that run.
+func (s *system) start(ctx context.Context, cfg Config) (err error) {
+	url := ""
+	if s.name != Empty {
+		if s.redis, err = redistest.Start(redistest.Options{}); err != nil {
+			return err
+		}
+		url = s.redis.URL()
+	}
+	switch s.name {
+	case Peer:
+		s.server, err = startPeer(cfg.Peer, s.redis.Addr())
+	case Quorate:
+		s.server, err = start(s.name, url, "", cfg.Profile)
+	case onBudgets:
+		if s.world, err = startCoordinator(ctx); err == nil {
+			s.server, err = start(s.name, url, s.world.Coordinator(0).GRPCAddr(), "")
+		}
+	default:
+		s.server, err = start(s.name, url, "", "")
+	}
+	if err == nil {
+		s.load, err = dial(s.server.addr)
+	}
+	return err
 }
 
 func (s *system) stop() (err error) {
@@ -170,6 +180,9 @@ func (s *system) stop() (err error) {
 	}
 	if s.redis != nil {
 		err = errors.Join(err, s.redis.Stop())
+	}
+	if s.world != nil {
+		err = errors.Join(err, s.world.Close())
 	}
 	return err
 }

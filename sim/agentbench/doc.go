@@ -4,6 +4,9 @@
 //
 //	load (this process) ──gRPC over loopback──► server (a process) ──► redis-server (a process)
 //
+// The limits are rates. One more agent gets the same requests on budgets. It has a real coordinator, so
+// its figures include the rounds and hints of its one region.
+//
 // Server and Redis are processes of their own, so that the kernel measures each of them: their CPU
 // time is read from /proc before and after each measurement. Each round measures all systems in
 // turn, and the figures are medians over the rounds. On a shared machine only their ratios are

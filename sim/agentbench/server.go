@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/redisbucket"
+	"github.com/quorate/quorate/sim/live"
 )
 
 // The systems that are compared.
@@ -30,22 +31,27 @@ const (
 	Exact   = "quorate, exact" // the agent without prefetched tokens
 	Quorate = "quorate"        // the agent
 	Peer    = "peer"           // another RLS server, see Config.Peer
+
+	// onBudgets is the agent with a coordinator, whose limits are by the month.
+	onBudgets = "quorate, budget"
 )
 
 // Systems are all except Peer, in the order of the table.
-var Systems = []string{Empty, Each, Exact, Quorate}
+var Systems = []string{Empty, Each, Exact, onBudgets, Quorate}
 
-// Environment variables for a server of a benchmark: the system that it runs, the address of its
-// Redis, and the file for its CPU profile.
+// Environment variables for a server of a benchmark: the system that it runs, the addresses of its
+// Redis and its coordinator, and the file for its CPU profile.
 const (
 	roleVariable    = "QUORATE_BENCH_SERVER"
 	redisVariable   = "QUORATE_BENCH_REDIS"
+	leaderVariable  = "QUORATE_BENCH_COORDINATOR"
 	profileVariable = "QUORATE_BENCH_PROFILE"
 )
 
 // Main runs a server and does not return if a benchmark has started this process as one. Otherwise
 // it does nothing.
 func Main() {
+	live.Main() // for the coordinator
 	role := os.Getenv(roleVariable)
 	if role == "" {
 		return
@@ -61,7 +67,7 @@ func Main() {
 		stop, err = profile(file)
 	}
 	if err == nil {
-		err = errors.Join(serve(ctx, role, os.Getenv(redisVariable), os.Stdout), stop())
+		err = errors.Join(serve(ctx, role, os.Getenv(redisVariable), os.Getenv(leaderVariable), os.Stdout), stop())
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench server:", err)
@@ -83,7 +89,7 @@ func profile(file string) (stop func() error, err error) {
 }
 
 // serve runs a system until ctx ends. It prints its address when it is ready.
-func serve(ctx context.Context, system, redis string, out io.Writer) error {
+func serve(ctx context.Context, system, redis, coordinator string, out io.Writer) error {
 	if system == Empty {
 		return serveEmpty(ctx, out)
 	}
@@ -93,9 +99,11 @@ func serve(ctx context.Context, system, redis string, out io.Writer) error {
 	}
 	cfg := regional.Config{
 		Region: "here", Agent: "bench", Coordinators: []string{"127.0.0.1:1"}, // not used: the rules are in Redis
-		Store: store, GRPCAddr: "127.0.0.1:0", Exact: system != Quorate,
+		Store: store, GRPCAddr: "127.0.0.1:0", Exact: system == Each || system == Exact,
 	}
-	if err := adopt(ctx, store); err != nil {
+	if coordinator != "" {
+		cfg.Coordinators = []string{coordinator}
+	} else if err := adopt(ctx, store); err != nil {
 		return errors.Join(err, store.Close())
 	}
 	if system == Each {
@@ -178,13 +186,13 @@ type process struct {
 
 // start runs this program again as a server of system. If profile is not "", the server writes a
 // CPU profile to this file.
-func start(system, redis, profile string) (*process, error) {
+func start(system, redis, coordinator, profile string) (*process, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
 	cmd := exec.Command(self)
-	cmd.Env = append(os.Environ(), roleVariable+"="+system, redisVariable+"="+redis, profileVariable+"="+profile)
+	cmd.Env = append(os.Environ(), roleVariable+"="+system, redisVariable+"="+redis, leaderVariable+"="+coordinator, profileVariable+"="+profile)
 	cmd.Stderr = os.Stderr
 	// It has a process group of its own: an interrupt goes only to this process, which then stops
 	// the server.

@@ -10,7 +10,7 @@ import (
 
 // Rules have higher limits than any benchmark reaches, except `spent`, which denies everything
 // after its first request. The region has all of each limit as its standing share, so no
-// coordinator is needed.
+// coordinator is needed, and without one a limit by the day is no budget.
 const Rules = `
 domain: bench
 descriptors:
