@@ -206,8 +206,12 @@ func commandLine(command string, flags *pflag.FlagSet) string {
 		if list, ok := f.Value.(pflag.SliceValue); ok {
 			values = list.GetSlice()
 		}
+		between := " "
+		if f.NoOptDefVal != "" { // such a flag would not take the next word
+			between = "="
+		}
 		for _, v := range values {
-			words = append(words, "--"+f.Name+" "+quoted(v))
+			words = append(words, "--"+f.Name+between+quoted(v))
 		}
 	})
 	return strings.Join(words, " ")

@@ -139,10 +139,11 @@ func TestTheCommandCanBeTypedAgain(t *testing.T) {
 	f := pflag.NewFlagSet("bench", pflag.ContinueOnError)
 	f.StringArray("workload", nil, "")
 	f.Int("seeds", 3, "")
-	if err := f.Parse([]string{"--workload", "it's", "--workload", "a, b", "--workload", "plain"}); err != nil {
+	f.Bool("snapshot", true, "")
+	if err := f.Parse([]string{"--snapshot=false", "--workload", "it's", "--workload", "a, b", "--workload", "plain"}); err != nil {
 		t.Fatal(err)
 	}
-	want := `go run -buildvcs=true ./cmd/quorate-sim bench --workload 'it'\''s' --workload 'a, b' --workload plain`
+	want := `go run -buildvcs=true ./cmd/quorate-sim bench --snapshot=false --workload 'it'\''s' --workload 'a, b' --workload plain`
 	if have := commandLine("bench", f); have != want {
 		t.Errorf("have %s, want %s", have, want)
 	}

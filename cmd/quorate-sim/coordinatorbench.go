@@ -16,22 +16,32 @@ import (
 
 func coordinatorBenchCommand() *cobra.Command {
 	var cfg coordinatorbench.Config
+	var budgets coordinatorbench.BudgetConfig
+	var only string
 	var format output.Format
 	c := &cobra.Command{
 		Use:   "bench-coordinator",
 		Short: "Measure what busy keys cost at the coordinators on this machine",
-		Long: `bench-coordinator starts three coordinators and plays three regions. Each key has
-requests in one region, which needs more than its standing share. It prints how many
-reports and lease changes a second the leader handles, its CPU time, and the memory of
-an account.
+		Long: `bench-coordinator starts three coordinators and plays three regions.
+
+For rates, each key has requests in one region, which needs more than its standing share.
+It prints how many reports and lease changes a second the leader handles, its CPU time,
+and the memory of an account.
+
+For budgets, it opens accounts and keeps some of them active, also during a snapshot and
+after the leader is killed. It prints the memory of an account, the CPU time of the leader,
+the bytes of the log, the longest pauses, and the sessions that ended.
 
 On a busy machine, use only CPU time, bytes and ratios.`,
-		Example: "  quorate-sim bench-coordinator\n  quorate-sim bench-coordinator --keys 300000 --time 1m -o json",
+		Example: "  quorate-sim bench-coordinator\n  quorate-sim bench-coordinator --keys 300000 --time 1m -o json\n  quorate-sim bench-coordinator --only budgets",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if cfg.Keys < 3 || cfg.Keys > coordinatorbench.MaxKeys || cfg.Time < time.Second {
 				return cli.Fail(cli.Usage, fmt.Errorf("--keys %d --time %s: give 3 to %d keys, and at least 1s", cfg.Keys, cfg.Time, coordinatorbench.MaxKeys),
 					"See quorate-sim bench-coordinator --help.")
+			}
+			if err := chooseLimits(&cfg, only, budgets); err != nil {
+				return cli.Fail(cli.Usage, err, "See quorate-sim bench-coordinator --help.")
 			}
 			cfg.Progress = func(what string) { fmt.Fprintln(c.ErrOrStderr(), what) }
 			began := time.Now()
@@ -43,8 +53,30 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 			return output.Write(c.OutOrStdout(), format, all, all.WriteTable)
 		},
 	}
-	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "how many keys are busy")
-	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second, "how long each of the three phases takes at most")
+	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "how many keys of a rate are busy")
+	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account")
+	c.Flags().IntVar(&budgets.Active, "active", 20_000, "how many keys of a budget spend something each second")
+	c.Flags().BoolVar(&budgets.Snapshot, "snapshot", true, "measure a snapshot of the budgets, for which each node writes 256 MiB of log")
+	c.Flags().StringVar(&only, "only", "", "measure only this `KIND` of limit: rates or budgets")
+	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second, "how long a steady phase takes, and each phase of rates at most")
 	output.AddFlag(c, c.Flags(), &format)
 	return c
+}
+
+// chooseLimits leaves in cfg the kinds of limit that --only names.
+func chooseLimits(cfg *coordinatorbench.Config, only string, budgets coordinatorbench.BudgetConfig) error {
+	switch only {
+	case "rates":
+		return nil
+	case "budgets":
+		cfg.Keys = 0
+	case "":
+	default:
+		return fmt.Errorf("--only %s: give rates or budgets", only)
+	}
+	if budgets.Active < 3 || budgets.Accounts < budgets.Active {
+		return fmt.Errorf("--accounts %d --active %d: give at least 3 active keys, and at least as many accounts", budgets.Accounts, budgets.Active)
+	}
+	cfg.Budgets = &budgets
+	return nil
 }

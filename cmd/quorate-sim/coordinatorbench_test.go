@@ -11,7 +11,7 @@ import (
 
 // A short run on real processes. How fast they are is no matter of a test.
 func TestBenchCoordinator(t *testing.T) {
-	code, stdout, stderr := run(t.Context(), "bench-coordinator", "--keys", "3000", "--time", "1s", "-o", "json")
+	code, stdout, stderr := run(t.Context(), "bench-coordinator", "--only", "rates", "--keys", "3000", "--time", "1s", "-o", "json")
 	if code != cli.OK {
 		t.Fatalf("have code %d, stderr %q", code, stderr)
 	}
@@ -28,9 +28,35 @@ func TestBenchCoordinator(t *testing.T) {
 	}
 }
 
+func TestBenchCoordinatorOnBudgets(t *testing.T) {
+	code, stdout, stderr := run(t.Context(), "bench-coordinator", "--only", "budgets", "--accounts", "3001", "--active", "1000",
+		"--snapshot=false", "--time", "1s", "-o", "json")
+	if code != cli.OK {
+		t.Fatalf("have code %d, stderr %q", code, stderr)
+	}
+	var have coordinatorbench.Report
+	if err := json.Unmarshal([]byte(stdout), &have); err != nil {
+		t.Fatalf("%v in %s", err, stdout)
+	}
+	if b := have.Budgets; len(have.Phases) != 0 || b == nil || b.Accounts != 3001 || b.Exceptions != 0 || len(b.Phases) != 3 {
+		t.Fatalf("have %s", stdout)
+	}
+	for _, p := range have.Budgets.Phases {
+		if p.Booked <= 0 || p.Hints <= 0 || p.LogBytes <= 0 || p.BookingPause <= 0 {
+			t.Errorf("have %+v", p)
+		}
+	}
+	var table strings.Builder
+	if err := have.WriteTable(&table); err != nil || !strings.Contains(table.String(), "3001 accounts") || strings.Contains(table.String(), "busy keys") {
+		t.Errorf("have %v in table %s", err, table.String())
+	}
+}
+
 func TestBenchCoordinatorBadUsage(t *testing.T) {
-	code, stdout, stderr := run(t.Context(), "bench-coordinator", "--keys", "2")
-	if code != cli.Usage || !strings.Contains(stderr, "--keys 2") || stdout != "" {
-		t.Errorf("have code %d, stdout %q, stderr %q", code, stdout, stderr)
+	for _, args := range []string{"--keys 2", "--only leases", "--accounts 10", "--active 2"} {
+		code, stdout, stderr := run(t.Context(), strings.Fields("bench-coordinator "+args)...)
+		if code != cli.Usage || !strings.Contains(stderr, args) || stdout != "" {
+			t.Errorf("%s: have code %d, stdout %q, stderr %q", args, code, stdout, stderr)
+		}
 	}
 }

@@ -18,8 +18,11 @@ import (
 
 // Config says what to measure.
 type Config struct {
+	// Keys is the number of busy keys of a rate. With 0, rates are not measured.
 	Keys int
-	// Time is how long the phase without changes takes, and how long the others may take at most.
+	// Budgets, if set, are measured after the rates, in a cluster of their own.
+	Budgets *BudgetConfig
+	// Time is how long a phase without changes takes, and how long the other phases of rates may take at most.
 	Time time.Duration
 	// Progress, if set, is called when something begins.
 	Progress func(what string)
@@ -48,6 +51,8 @@ type Result struct {
 	// Bytes of the heap for each account.
 	LeaderBytes   float64 `json:"leader_bytes_per_account"`
 	FollowerBytes float64 `json:"follower_bytes_per_account"`
+
+	Budgets *BudgetResult `json:"budgets,omitempty"`
 }
 
 // names are the regions.
@@ -63,13 +68,27 @@ type bench struct {
 
 // Run measures everything.
 func Run(ctx context.Context, cfg Config) (result Result, err error) {
-	b := &bench{Config: cfg}
-	options := live.Options{}
+	if cfg.Keys > 0 {
+		result, err = runRates(ctx, cfg)
+	}
+	if cfg.Budgets != nil && err == nil {
+		result.Budgets, err = runBudgets(ctx, cfg)
+	}
+	return result, err
+}
+
+// startWorld starts the coordinators, with regions that the caller plays.
+func startWorld(ctx context.Context, rules string) (*live.World, error) {
+	options := live.Options{Rules: rules}
 	for _, name := range names {
 		options.Regions = append(options.Regions, live.RegionSpec{Name: name, Store: live.StoreNone})
 	}
-	options.Rules = Rules
-	if b.world, err = live.Start(ctx, options); err != nil {
+	return live.Start(ctx, options)
+}
+
+func runRates(ctx context.Context, cfg Config) (result Result, err error) {
+	b := &bench{Config: cfg}
+	if b.world, err = startWorld(ctx, Rules); err != nil {
 		return result, err
 	}
 	defer func() { err = errors.Join(err, b.world.Close()) }()
@@ -129,9 +148,7 @@ func (b *bench) measure(ctx context.Context, busy chan struct{}) (result Result,
 		{"nothing changes", func() {}, true},
 		{"requests move to another region", b.move, false},
 	} {
-		if b.Progress != nil {
-			b.Progress(fmt.Sprintf("%s; profiles of the leader: http://%s/debug/pprof/", p.name, b.leader.AdminAddr()))
-		}
+		b.progress(p.name)
 		phase, err := b.phase(ctx, p.begin, p.steady)
 		if err != nil {
 			return result, err
@@ -154,6 +171,12 @@ func (b *bench) measure(ctx context.Context, busy chan struct{}) (result Result,
 		result.FollowerBytes = (after.follower - before.follower) / accounts
 	}
 	return result, nil
+}
+
+func (b *bench) progress(phase string) {
+	if b.Progress != nil {
+		b.Progress(fmt.Sprintf("%s; profiles of the leader: http://%s/debug/pprof/", phase, b.leader.AdminAddr()))
+	}
 }
 
 // move gives the requests of each region to the next one.

@@ -2,6 +2,7 @@ package coordinatorbench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"sync/atomic"
@@ -54,6 +55,8 @@ const digits = 7
 // MaxKeys is how many keys the benchmark can tell apart.
 const MaxKeys = 10_000_000
 
+var errSessionLost = errors.New("has lost its session")
+
 // region is a region whose only agent is played here.
 type region struct {
 	keys    []quota.Key
@@ -63,6 +66,8 @@ type region struct {
 	reports atomic.Int64 // keys reported
 	changes atomic.Int64 // assignments applied
 	grown   atomic.Int64 // how often a key has got more than its share
+
+	renewals pauses
 
 	start  time.Time
 	stream grpc.BidiStreamingClient[quoratev1.SyncRequest, quoratev1.SyncResponse]
@@ -102,19 +107,21 @@ func (r *region) connect(ctx context.Context, addr string) error {
 		return fmt.Errorf("connect: %w", err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	if r.stream, err = quoratev1.NewLeaseClient(conn).Sync(ctx); err != nil {
+	stream, err := quoratev1.NewLeaseClient(conn).Sync(ctx)
+	if err != nil {
 		return fmt.Errorf("connect: %w", err)
 	}
-	r.in = make(chan *quoratev1.SyncResponse, 64)
+	in := make(chan *quoratev1.SyncResponse, 64)
+	r.stream, r.in = stream, in
 	go func() {
-		defer close(r.in)
+		defer close(in)
 		for {
-			m, err := r.stream.Recv()
+			m, err := stream.Recv()
 			if err != nil {
 				return
 			}
 			select {
-			case r.in <- m:
+			case in <- m:
 			case <-ctx.Done():
 				return
 			}
@@ -189,8 +196,9 @@ func (r *region) requests(now quota.Micros, after time.Duration) (all []quota.Us
 func (r *region) take(now quota.Micros, resp quota.SyncResponse) error {
 	if resp.Seq != 0 && resp.Refusal == nil {
 		if r.req.Session != 0 && resp.Session != r.req.Session {
-			return fmt.Errorf("region %s has lost its session, so the figures would mean something else", r.req.Region)
+			return fmt.Errorf("region %s %w, so the figures would mean something else", r.req.Region, errSessionLost)
 		}
+		r.renewals.end(time.Now())
 		r.req.Session, r.req.Stored, r.req.Cluster = resp.Session, resp.Receipt, resp.Cluster
 	}
 	if resp.Config != nil {

@@ -19,10 +19,30 @@ type Report struct {
 func (r Report) WriteTable(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintf(w, "commit %s, %s, %s, %s\n%s\n", r.Commit, r.Go, r.CPU, r.Date, r.Command)
+	if r.Keys > 0 {
+		r.writeRates(w)
+	}
+	if r.Budgets != nil {
+		r.Budgets.write(w)
+	}
+	return w.Flush()
+}
+
+func (r Result) writeRates(w io.Writer) {
 	fmt.Fprintf(w, "\n%d busy keys. An account takes %.0f bytes at the leader and %.0f at a follower.\n\n", r.Keys, r.LeaderBytes, r.FollowerBytes)
 	fmt.Fprint(w, "\tseconds\tleased\tkey reports/s\tlease changes/s\tCPU s of the leader\tcommit ms\toperations per commit\t\n")
 	for _, p := range r.Phases {
 		fmt.Fprintf(w, "%s\t%.1f\t%.0f %%\t%.0f\t%.0f\t%.2f\t%.1f\t%.0f\t\n", p.Name, p.Seconds, 100*p.Leased, p.Reports, p.Changes, p.LeaderCPU, p.CommitMS, p.PerCommit)
 	}
-	return w.Flush()
+}
+
+func (r *BudgetResult) write(w io.Writer) {
+	fmt.Fprintf(w, "\n%d accounts of a budget, with keys of %d bytes and %d exceptions. One takes %.0f bytes at the leader and %.0f at a follower.\n",
+		r.Accounts, r.KeyBytes, r.Exceptions, r.LeaderBytes, r.FollowerBytes)
+	fmt.Fprint(w, "A pause is the longest time for which a region had nothing booked, or its session not renewed. It tries every 0.1 s.\n\n")
+	fmt.Fprint(w, "\tseconds\tkeys booked/s\thints/s\tcores of the leader\tlog MB/s\tbooking pause s\trenewal pause s\tsessions ended\t\n")
+	for _, p := range r.Phases {
+		fmt.Fprintf(w, "%s\t%.1f\t%.0f\t%.0f\t%.2f\t%.2f\t%.2f\t%.2f\t%d\t\n",
+			p.Name, p.Seconds, p.Booked, p.Hints, p.LeaderCores, p.LogBytes/1e6, p.BookingPause, p.RenewalPause, p.SessionsEnded)
+	}
 }
