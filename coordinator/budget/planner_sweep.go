@@ -51,6 +51,11 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	post, _ = p.clock.posting(now, wall, b)
 	post.Forgive, post.Close = s.forget, slices.Concat(s.close, s.forget)
 	s.forgotten += len(s.forget)
+	for _, r := range b.regions { // or their hints would fill the stores
+		for pr, i := p.peer(r), 0; !pr.silent(now) && i < len(s.forget); i++ {
+			pr.lines[ShardOf(s.forget[i])].news.add(s.forget[i])
+		}
+	}
 	s.forget, s.close = nil, nil
 	return post, b.Len() > 0
 }

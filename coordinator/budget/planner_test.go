@@ -106,6 +106,14 @@ func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 	if have := w.books.Len(); have != MaxAccounts/Shards || w.planner.Forgotten() != len(flood)+1-have {
 		t.Errorf("the shard has %d accounts and has forgotten %d, want %d and the rest", have, w.planner.Forgotten(), MaxAccounts/Shards)
 	}
+	w.pass(5 * quota.Second)
+	hints := 0
+	for _, h := range us.lines.lines[ShardOf(ann.Key)].hints {
+		hints += int(min(h.Used, 1))
+	}
+	if hints != w.books.Len() {
+		t.Errorf("the region has %d hints for %d accounts", hints, w.books.Len())
+	}
 	if have := w.books.Usage(ann.Key).Used; have != tokens(4) {
 		t.Errorf("ann has used %v, want 4", have)
 	}
