@@ -41,7 +41,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/
 RACE := $(if $(shell command -v $(firstword $(shell $(GO) env CC)) 2>/dev/null),-race)
 
 # Each tag hides tests that need more than Go and Redis, and that have a target of their own.
-TAGS := compat,console,gateways,install,promtool,upgrade
+TAGS := budgets,compat,console,gateways,install,promtool,upgrade
 
 .DEFAULT_GOAL := help
 .PHONY: help build test long race lint check proto demo live soak bench bench-agent bench-coordinator fuzz mutants sweep isolation test-gateways test-litellm test-console picture redis chromium clean
@@ -132,7 +132,7 @@ lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all 
 proto: $(BUF) ## regenerate the code of proto/
 	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate
 
-.PHONY: compatible compatible-go compatible-proto compatible-names record-names history test-upgrade test-alerts
+.PHONY: compatible compatible-go compatible-proto compatible-names record-names history test-upgrade test-budgets test-alerts
 compatible: compatible-go compatible-proto compatible-names ## check that all names of the last release are still there
 
 OLD    := .cache/compatible/$(RELEASED)
@@ -166,6 +166,9 @@ history:
 
 test-upgrade: history redis ## build the last release, and upgrade a cluster of it under load (minutes)
 	$(GO) test -tags upgrade -count=1 -timeout 20m -run TestRollingUpgrade ./deployments/upgrade
+
+test-budgets: redis ## check on real processes that monthly budgets are exact after fail-overs, edits and a restore (minutes)
+	$(GO) test -tags budgets -count=1 -timeout 30m ./deployments/budgets
 
 # A tool is compiled once, into a file that has its version in the name.
 $(APIDIFF):       package := golang.org/x/exp/cmd/apidiff

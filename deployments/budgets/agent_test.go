@@ -1,0 +1,81 @@
+//go:build budgets
+
+package budgets
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+)
+
+// agent is the HTTP port of an agent.
+type agent struct{ name, addr string }
+
+// answer is what a caller learns from a request.
+type answer struct {
+	Reason   string `json:"reason"`
+	Refunded int    `json:"refunded"`
+
+	admitted  bool
+	remaining int // X-RateLimit-Remaining, -1 without it
+}
+
+var client = &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 32}}
+
+// call returns an error unless the answer is 200 or 429.
+func (a *agent) call(method, path string) (answer, error) {
+	req, err := http.NewRequest(method, "http://"+a.addr+path, nil)
+	if err != nil {
+		return answer{}, err
+	}
+	req.Header.Set("Authorization", "Bearer "+clientToken)
+	resp, err := client.Do(req)
+	if err != nil {
+		return answer{}, fmt.Errorf("%s: %w", a.name, err)
+	}
+	defer func() { _ = resp.Body.Close() }() // it was only read
+	body, err := io.ReadAll(resp.Body)
+	if err != nil {
+		return answer{}, fmt.Errorf("%s: %w", a.name, err)
+	}
+	ans := answer{admitted: resp.StatusCode == http.StatusOK, remaining: -1}
+	if !ans.admitted && resp.StatusCode != http.StatusTooManyRequests {
+		return answer{}, fmt.Errorf("%s answers %s with %s: %s", a.name, path, resp.Status, body)
+	}
+	if n, err := strconv.Atoi(resp.Header.Get("X-RateLimit-Remaining")); err == nil {
+		ans.remaining = n
+	}
+	if json.Valid(body) {
+		err = json.Unmarshal(body, &ans)
+	}
+	return ans, err
+}
+
+func (a *agent) ready() error {
+	_, err := a.call(http.MethodGet, "/readyz")
+	return err
+}
+
+// check makes one request.
+func (a *agent) check(query string, hits int) (answer, error) {
+	return a.call(http.MethodGet, fmt.Sprintf("/v1/check?%s&hits=%d&body=true", query, hits))
+}
+
+// get repeats a request until it is admitted: it may have to wait for the coordinators for longer than an agent holds it.
+func (a *agent) get(query string, hits int) (ans answer, err error) {
+	denied := retry(func() error {
+		if ans, err = a.check(query, hits); err == nil && !ans.admitted {
+			return fmt.Errorf("%s denies %d with %s, and says that %d remain", a.name, hits, ans.Reason, ans.remaining)
+		}
+		return nil // a request that has failed may have been charged, so it is not repeated
+	})
+	switch {
+	case denied != nil:
+		return ans, denied
+	case ans.Reason == "no_rule":
+		return ans, fmt.Errorf("%s has no rule", a.name)
+	}
+	return ans, err
+}

@@ -1,0 +1,3 @@
+// Package budgets has no code. Its tests show on real processes that a customer's monthly budget is exact after
+// fail-overs, lost data, edits, changes of regions and a restore. They have the build tag budgets: run make test-budgets.
+package budgets
