@@ -27,7 +27,8 @@ type Budgets interface {
 
 // account is a budget of a request, and the last that was heard of it.
 type account struct {
-	limit *rules.Limit
+	limit  *rules.Limit
+	chosen quota.Tokens // as in budget.Entry
 	budget.Outcome
 }
 
@@ -41,6 +42,9 @@ func (p *plan) useBudget(it *item) {
 		p.accounts = map[quota.Key]*account{}
 	}
 	it.account = &account{limit: it.limit}
+	if it.limit.Chosen() {
+		it.account.chosen = it.limit.Burst
+	}
 	p.accounts[it.ask.Key] = it.account
 }
 
@@ -61,12 +65,9 @@ func need(a *bucket.Ask) quota.Tokens {
 // ask returns what a is for the kernel, while a policy or none decides it.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	l := ac.limit
-	b := budget.Ask{Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a), Limit: l.Burst, Most: min(l.Burst+a.Debt, quota.MaxTokens)}
+	b := budget.Ask{Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a), Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens)}
 	if policy == bucket.Allowed {
 		b.Need, b.Most = 0, quota.MaxTokens
-	}
-	if l.Chosen() {
-		b.Chosen = l.Burst
 	}
 	b.Expires = l.LongestWindow() + l.LongestWindow()/clockError
 	return b

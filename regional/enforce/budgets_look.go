@@ -14,7 +14,6 @@ import (
 // is away.
 func (e *Enforcer) LookAtBudget(ctx context.Context, now time.Duration, l *rules.Limit, k quota.Key) (v budget.Verdict, ok bool) {
 	ask := (&account{limit: l}).ask(&bucket.Ask{Key: k}, 0)
-	ask.Chosen = 0 // a look is no request, so it chooses no limit
 	all, ok := e.cfg.Budgets.Take(ctx, quota.MicrosOf(now), []budget.Ask{ask})
 	if !ok {
 		return v, false

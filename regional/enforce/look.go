@@ -61,6 +61,9 @@ func (e *Enforcer) look(ctx context.Context, s *snapshot, p *plan) error {
 		asks[i] = p.items[i].ask
 		asks[i].Cost = 0
 	}
+	for _, ac := range p.accounts {
+		ac.chosen = 0 // a question about another plan does not put the customer on it
+	}
 	res, err := e.ask(ctx, s, p, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
 	if err != nil {
 		return err
