@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -17,7 +16,7 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	used := fmt.Sprintf("%s of %s are used (%.0f %%), and %s are left", number(spent(b)), number(tokens(b.GetLimitMicrotokens())),
 		100*tokens(b.GetUsedMicrotokens())/max(tokens(b.GetLimitMicrotokens()), 1), number(left(b)))
 	if end := b.GetWindowEndUs(); end > 0 {
-		used += " until " + time.UnixMicro(end).UTC().Format("2 Jan 2006, 15:04 UTC")
+		used += " until " + clock(end/int64(quota.Second))
 	}
 	says := append(verdictOnBudget(l, c), used+".")
 	var parts []string
