@@ -73,7 +73,7 @@ func (s shop) check(region, query string, want int) float64 {
 // run returns the exit code of quoratectl, and what it prints.
 func (s shop) run(args ...string) (code int, stdout, stderr string) {
 	var out, problems bytes.Buffer
-	code = int(cli.Run(s.t.Context(), newRoot(), append(args, "--endpoints", s.CoordinatorAddr, "--timeout", "30s"), &out, &problems))
+	code = cli.Run(s.t.Context(), newRoot(), append(args, "--endpoints", s.CoordinatorAddr, "--timeout", "30s"), &out, &problems)
 	return code, out.String(), problems.String()
 }
 

@@ -13,13 +13,24 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Long keys in one shard need several pages, and short ones in all shards several holds of the lock.
-func TestPagesHaveEachAccountOnce(t *testing.T) {
+// booksWith returns books for the domains shop and shops.
+func booksWith(t testing.TB, post budget.Posting) (*budget.Books, *rules.Set) {
+	t.Helper()
 	document := "domain: %s\ndescriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 10}}]\n"
 	set, err := rules.Parse([]quota.Source{{Name: "a", Text: fmt.Sprintf(document, "shop")}, {Name: "b", Text: fmt.Sprintf(document, "shops")}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	books := budget.NewBooks()
+	books.Follow(budget.Config{Version: 1, RulesVersion: 1, Rules: set})
+	if err := books.Post(post); err != nil {
+		t.Fatal(err)
+	}
+	return books, set
+}
+
+// Long keys in one shard need several pages, and short ones in all shards several holds of the lock.
+func TestPagesHaveEachAccountOnce(t *testing.T) {
 	var post budget.Posting
 	missing := map[string]bool{}
 	add := func(key string) {
@@ -39,11 +50,7 @@ func TestPagesHaveEachAccountOnce(t *testing.T) {
 			n++
 		}
 	}
-	books := budget.NewBooks()
-	books.Follow(budget.Config{Version: 1, RulesVersion: 1, Rules: set})
-	if err := books.Post(post); err != nil {
-		t.Fatal(err)
-	}
+	books, set := booksWith(t, post)
 
 	pages, within := 0, false
 	for page := []byte(nil); pages == 0 || len(page) > 0; pages++ {
@@ -68,5 +75,17 @@ func TestPagesHaveEachAccountOnce(t *testing.T) {
 	}
 	if _, err := parseBookmark([]byte{budget.Shards}); err == nil {
 		t.Error("a page after the last shard is accepted")
+	}
+}
+
+// One page of 1,000,000 accounts, as far as it holds the leader's lock.
+func BenchmarkCopyAccounts(b *testing.B) {
+	var post budget.Posting
+	for i := range 1_000_000 {
+		post.Accounts = append(post.Accounts, budget.Account{Key: quota.Key(fmt.Sprint("shop|user=", i)), Used: quota.Token})
+	}
+	books, _ := booksWith(b, post)
+	for shard := 0; b.Loop(); shard = (shard + 1) % budget.Shards {
+		copyAccounts(books, shard, inDomain("shop"))
 	}
 }
