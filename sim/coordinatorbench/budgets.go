@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/sim/agentbench"
 	"github.com/quorate/quorate/sim/live"
 )
@@ -54,8 +55,7 @@ type BudgetPhase struct {
 
 const (
 	// snapshotBytes is the default of raftnode.Config.SnapshotBytes. Ballast fills the log up to ballastMargin before it.
-	snapshotBytes, ballastMargin = 256 << 20, 6 << 20
-	ballastKeyBytes              = 8 << 10
+	snapshotBytes, ballastMargin = 256 << 20, 3 << 20
 	// afterSnapshot is for deleting the old log.
 	afterSnapshot = 2 * time.Second
 	// patience bounds a phase that waits for something.
@@ -140,22 +140,24 @@ func (b *budgetBench) weigh(ctx context.Context, empty heaps) error {
 	return err
 }
 
-// snapshot has all nodes take one. Nothing but the size of the log causes that, so a region adds long keys to its batches until
+// snapshot has all nodes take one. Nothing but the size of the log causes that, so the regions add long keys to their batches until
 // the log is nearly full, and the usual load fills the rest.
 func (b *budgetBench) snapshot(ctx context.Context) error {
 	if !b.Budgets.Snapshot {
 		return nil
 	}
 	old := b.snapshots()
-	b.spenders[0].ballast.Store(ballastKeyBytes)
 	err := b.phase(ctx, "long keys fill the log", func(time.Time) (bool, error) {
 		now, err := b.tally()
-		return b.logBytes(tally{}, now) > snapshotBytes-ballastMargin, err
+		bytes := ballastFor(snapshotBytes - ballastMargin - int64(b.logBytes(tally{}, now)))
+		for _, s := range b.spenders {
+			s.ballast.Store(bytes)
+		}
+		return bytes == 0, err
 	})
 	if err != nil {
 		return err
 	}
-	b.spenders[0].ballast.Store(0)
 	var lacked time.Time // when a node last had no new one
 	return b.phase(ctx, "all nodes take a snapshot", func(began time.Time) (bool, error) {
 		for c, name := range b.snapshots() {
@@ -165,6 +167,20 @@ func (b *budgetBench) snapshot(ctx context.Context) error {
 		}
 		return time.Since(lacked) > afterSnapshot && time.Since(began) > afterSnapshot, nil
 	})
+}
+
+// ballastFor returns the length of the keys that fill some room in the log. They get shorter towards the end, so that the rounds that
+// are under way do not overfill it.
+func ballastFor(room int64) int64 {
+	const longest, shortest, rounds = 16 << 10, 1 << 10, 4
+	if room <= 0 {
+		return 0
+	}
+	bytes := int64(longest)
+	for bytes > shortest && bytes*budget.Shards*int64(len(names))*rounds > room {
+		bytes /= 2
+	}
+	return bytes
 }
 
 // snapshots returns the names of the complete snapshots of each node, joined.
