@@ -21,6 +21,8 @@ type budgets struct {
 	skipped quota.Micros
 	// founded is the first configuration of the present cluster.
 	founded uint64
+	// now is the time of its books after the last entry.
+	now quota.Micros
 	// explorer is nil without Plan.Explore.
 	explorer *explorer
 	// overshoot is the checker's result.
@@ -86,6 +88,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	check, before, regions := w.budgets.check, w.lastBatches(b), slices.Clone(w.truth.Regions())
 	res := w.truth.Apply(index, b)
 	after := w.lastBatches(b)
+	w.checkTime()
 	for i := 0; res.Refused == nil && i < len(b.Ops); i++ {
 		if x := w.budgets.explorer; x != nil && res.Err(i) == nil {
 			x.applied(b.Ops[i])
@@ -110,6 +113,15 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 		}
 	}
 	return res
+}
+
+// checkTime checks that the time of the books has not gone back.
+func (w *World) checkTime() {
+	now := w.truth.Books().Now()
+	if now < w.budgets.now {
+		w.violate("Time", "the time of the books went back by %v", (w.budgets.now - now).Duration())
+	}
+	w.budgets.now = now
 }
 
 // lastBatches returns the last batches of the lines that an entry may book, as far as the checker watches them.

@@ -119,7 +119,7 @@ func (x *explorer) found(c *ledger.Config, accounts ledger.Post) {
 	w.log.Begin(w.log.Elect()) // nothing of the old cluster is committed any more
 	after := ledger.Numbers{Config: w.truth.Current().Version, Session: quota.FirstSession(w.budgets.founded)}.Later(time.Time{})
 	w.truth, w.budgets.founded = ledger.New(), after.Config
-	w.audit.clock, w.audit.term = 0, 0
+	w.audit.clock, w.audit.term, w.budgets.now = 0, 0, 0
 	w.log.Append(ledger.Batch{Ops: []ledger.Op{
 		ledger.Found{Cluster: "sim", Shares: c.Shares, After: after, Version: w.plan.version()},
 		ledger.SetRules{Sources: c.Sources}, ledger.SetLimits{Set: c.Limits}, accounts,

@@ -100,7 +100,7 @@ func (r Report) Broken() bool { return len(r.Violations) > 0 }
 //	          what is admitted without the store, and what a fault has lost are left out.
 //	Booked    Each charge is booked once. Only a fault loses one, and at most three allowances for
 //	          each window. With Plan.Explore, a request pays all its limits or none.
-//	Time      The time of the books is never far ahead, whatever the clock of a leader shows.
+//	Time      The time of the books never goes back and is never far ahead, whatever a leader's clock shows.
 //	Exact     With Plan.Explore, after healing: each customer can spend what a central limiter with
 //	          the same bookings has left, and no more. A region that is cut off keeps only what it
 //	          holds from the others, and serves its share of each window.

@@ -80,7 +80,7 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 		}
 	} else {
 		var trace Trace
-		trace, err = h.sweep(ctx, dir, edits)
+		trace, err = h.sweep(ctx, dir, edits, "-budgets="+strconv.FormatBool(m.ofBudgets()))
 		f.Found, f.Checker, f.Seeds = trace.Promise != "", trace.Promise, int(trace.Seed)
 	}
 	if err != nil {
@@ -90,12 +90,12 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 }
 
 // sweep runs random worlds with the edits. If one breaks a promise, sweep repeats it without them.
-func (h *Hunt) sweep(ctx context.Context, dir, edits string) (Trace, error) {
+func (h *Hunt) sweep(ctx context.Context, dir, edits string, flags ...string) (Trace, error) {
 	program, err := h.build(ctx, filepath.Join(dir, "hunter"), hunterPackage, edits)
 	if err != nil {
 		return Trace{}, err
 	}
-	found, err := h.runHunter(ctx, program, 1, h.seeds)
+	found, err := h.runHunter(ctx, program, 1, h.seeds, flags...)
 	if err != nil || found.Promise == "" {
 		return found, err
 	}
@@ -106,8 +106,8 @@ func (h *Hunt) sweep(ctx context.Context, dir, edits string) (Trace, error) {
 	return found, err
 }
 
-func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seeds int) (t Trace, err error) {
-	out, err := h.command(ctx, h.root, program, "-first", strconv.FormatUint(first, 10), "-seeds", strconv.Itoa(seeds))
+func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seeds int, flags ...string) (t Trace, err error) {
+	out, err := h.command(ctx, h.root, program, append(flags, "-first", strconv.FormatUint(first, 10), "-seeds", strconv.Itoa(seeds))...)
 	if err != nil {
 		return t, err
 	}

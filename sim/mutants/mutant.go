@@ -2,6 +2,7 @@ package mutants
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -60,10 +61,15 @@ func Find(name string) (Mutant, bool) {
 	return Mutant{}, false
 }
 
+// ofBudgets reports whether only worlds with budgets can find the mutant.
+func (m Mutant) ofBudgets() bool {
+	return slices.ContainsFunc(budgetMutants, func(o Mutant) bool { return o.Name == m.Name })
+}
+
 // All returns every mutant, grouped by the rules that they break.
 func All() []Mutant {
 	var all []Mutant
-	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, adapterMutants} {
+	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, adapterMutants} {
 		all = append(all, some...)
 	}
 	return all

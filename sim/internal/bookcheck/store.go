@@ -79,8 +79,8 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, by *rules.Set
 		if _, own := by.BudgetOf(a.Key); own != nil && h.limit != nil && alike(own, h.limit) {
 			ch.checked, ch.allowance = max(0, min(a.Need, ch.net)), verdicts[i].Allowance
 		}
-		if ch.checked > 0 && ch.allowance <= 0 {
-			s.c.violate("Bound", "%s admits %v of %s without an allowance", s.region, ch.net, a.Key)
+		if ch.checked > 0 && l.last == 0 {
+			s.c.violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
 		}
 		ch.most = h.highest(s.region, s.c.batch(batchID{s.region, shard, l.last}).booked)
 		ch.excused, l.open = !s.sound.Has(shard) && (s.faults > 0 || ch.checked == 0), append(l.open, ch)

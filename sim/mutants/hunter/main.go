@@ -17,16 +17,24 @@ import (
 func main() {
 	first := flag.Uint64("first", 1, "the first seed")
 	seeds := flag.Int("seeds", 1, "the number of seeds at most")
+	budgets := flag.Bool("budgets", false, "leave out the worlds without budgets")
 	flag.Parse()
 	debug.SetGCPercent(1000) // a world keeps little memory, and allocates much
-	if err := run(*first, *seeds); err != nil {
+	if err := run(*first, *seeds, *budgets); err != nil {
 		fmt.Fprintln(os.Stderr, "hunter:", err)
 		os.Exit(1)
 	}
 }
 
-func run(first uint64, seeds int) error {
-	s, err := sim.RunSweep(context.Background(), sim.SweepOptions{First: first, Seeds: seeds, StopAtFirst: true})
+func run(first uint64, seeds int, budgets bool) error {
+	draw := func(seed uint64) sim.Plan {
+		p := sim.Draw(seed)
+		if budgets && !p.Explore {
+			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
+		}
+		return p
+	}
+	s, err := sim.RunSweep(context.Background(), sim.SweepOptions{First: first, Seeds: seeds, StopAtFirst: true, Plan: draw})
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,236 @@
+package mutants
+
+// budgetMutants break the rules of package budget, which its package comment numbers, and its planner.
+var budgetMutants = []Mutant{
+	{
+		Name:   "sealed-batch-is-free",
+		Breaks: "R1: a region does not count its sealed batch against its allowance.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "l.sealed.byKey[a.Key].loadAt(now, a.Expires))",
+			New:  "0)",
+		}},
+	}, {
+		Name:   "empty-store-has-a-share",
+		Breaks: "R1: an empty store takes its default allowance from the rules.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "	open, entered :=",
+			New:  "	if l.last == 0 {\n		allowance = a.Limit / 10\n	}\n	open, entered :=",
+		}},
+	}, {
+		Name:   "refund-before-its-booking",
+		Breaks: "R2: a refund can be spent before it is booked.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "load := max(0, add(was, e.Net))",
+			New:  "load := add(was, e.Net)",
+		}},
+	}, {
+		Name:   "batch-leaves-out-a-key",
+		Breaks: "R3: a batch of several keys leaves the first one open.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "l.open, entries{}, id\n",
+			New:  "l.open, entries{}, id\n			if keys := l.sealed.keys; len(keys) > 1 {\n				e := l.sealed.byKey[keys[0]]\n				l.open.add(e.at, Entry{keys[0], e.net, e.chosen}, 0)\n				l.sealed.keys = keys[1:]\n			}\n",
+		}},
+	}, {
+		Name:   "batch-ids-count-up",
+		Breaks: "R3: the ids of batches count up, so a store that has lost data uses them again.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "l.open, entries{}, id\n",
+			New:  "l.open, entries{}, l.last+1\n",
+		}},
+	}, {
+		Name:   "answer-to-another-batch",
+		Breaks: "R4: a region applies an answer to another batch than its sealed one.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "l.sealedID == 0 || a.To != l.sealedID",
+			New:  "l.sealedID == 0",
+		}},
+	}, {
+		Name:   "break-keeps-open-entries",
+		Breaks: "R4: a region keeps its open entries at a break, although they may be booked already.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  "line{broke: a.Last,",
+			New:  "line{open: l.open, broke: a.Last,",
+		}},
+	}, {
+		Name:   "entries-never-expire",
+		Breaks: "R5: a region that is cut off never has its allowance of a window again.",
+		Edits: []Edit{{
+			File: "regional/enforce/budgets.go",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
+			New:  "b.Expires = 0",
+		}},
+	}, {
+		Name:   "entries-of-buckets-expire",
+		Breaks: "R5: the entries of token buckets expire, too.",
+		Edits: []Edit{{
+			File: "regional/enforce/budgets.go",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
+			New:  "b.Expires = max(l.Rate.Per, l.LongestWindow()) + l.Rate.Per/clockError",
+		}},
+	}, {
+		Name:   "expiry-without-a-margin",
+		Breaks: "R5: entries expire after one window by the store's clock, which may be fast.",
+		Edits: []Edit{{
+			File: "regional/enforce/budgets.go",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
+			New:  "b.Expires = l.LongestWindow()",
+		}},
+	}, {
+		Name:   "repeated-batch-is-booked",
+		Breaks: "R6: a batch that comes twice is booked twice.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "if bk.Prev != p.last {",
+			New:  "if bk.Prev != p.last && bk.ID != p.last {",
+		}},
+	}, {
+		Name:   "any-new-batch-is-booked",
+		Breaks: "R6: a new batch is booked whatever it follows, unless its store is empty.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "if bk.Prev != p.last {",
+			New:  "if bk.Prev == 0 || bk.ID == p.last {",
+		}, {
+			File: "coordinator/budget/planner.go",
+			Old:  "batch.Prev == r.pages[batch.Shard].last {",
+			New:  "batch.Prev != 0 {",
+		}},
+	}, {
+		Name:   "answer-before-the-commit",
+		Breaks: "R6: the leader books a batch in its own memory, and answers before the commit.",
+		Edits: []Edit{{
+			File: "coordinator/books.go",
+			Old:  "err = t.post(ctx, t.receive(from.Region, req))",
+			New:  "post := t.receive(from.Region, req)\n		t.withBooks(func(_ quota.Micros, b *budget.Books) { err = b.Post(post) })\n		go t.post(context.WithoutCancel(ctx), post)",
+		}},
+		Test: Test{"coordinator", "TestALeaderThatIsCutOffAnswersNoRound"},
+	}, {
+		Name:   "deposed-leader-answers",
+		Breaks: "R6: a leader that cannot commit answers from its old books.",
+		Edits: []Edit{{
+			File: "coordinator/books.go",
+			Old:  "err = t.post(ctx, t.receive(from.Region, req))",
+			New:  "_ = t.post(ctx, t.receive(from.Region, req))",
+		}},
+		Test: Test{"coordinator", "TestALeaderThatIsCutOffAnswersNoRound"},
+	}, {
+		Name:   "recall-before-its-confirmation",
+		Breaks: "R7: a smaller allowance counts before the region has confirmed it.",
+		Edits: []Edit{{
+			File: "coordinator/budget/table.go",
+			Old:  "max(p.allowance(k, classes, present), p.allowance(k, classes, before))",
+			New:  "p.allowance(k, classes, present)",
+		}},
+	}, {
+		Name:   "defaults-are-not-cut",
+		Breaks: "R7: a region gets any default that the planner wishes.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "		n := min(wish, room)\n",
+			New:  "		n := max(wish, min(wish, room))\n",
+		}},
+	}, {
+		Name:   "default-grows-unchecked",
+		Breaks: "R8: a default grows without a look at the accounts.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "if grows || p.stale {",
+			New:  "if _ = grows; p.stale {",
+		}},
+	}, {
+		Name:   "keys-of-a-batch-unchecked",
+		Breaks: "R8: the allowances of the keys of a batch are not checked.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "		recheck(e.Key, b.account(e.Key))\n",
+			New:  "		_ = e\n",
+		}},
+	}, {
+		Name:   "edit-leaves-allowances",
+		Breaks: "R8: after an edit nobody checks the accounts that it has left too little.",
+		Edits: []Edit{{
+			File: "coordinator/budget/books.go",
+			Old:  "			r.pages[ShardOf(k)].stale = true\n",
+			New:  "			_ = r\n",
+		}},
+	}, {
+		Name:   "older-rules-hold-nothing",
+		Breaks: "R7: a key has moved to another rule, and the default of the older one is not counted.",
+		Edits: []Edit{{
+			File: "coordinator/budget/books.go",
+			Old:  "			dst = append(dst, l.Class())\n",
+			New:  "			continue\n",
+		}},
+	}, {
+		Name:   "new-line-after-the-old-batch",
+		Breaks: "R9: a region that is added again goes on after its last batch, and so keeps its old table.",
+		Edits: []Edit{{
+			File: "coordinator/budget/books.go",
+			Old:  "	own map[quota.Key]bool\n",
+			New:  "	own map[quota.Key]bool\n	all []*region\n",
+		}, {
+			File: "coordinator/budget/books.go",
+			Old:  "int64(i)) | 1\n			}\n",
+			New:  "int64(i)) | 1\n				for _, old := range b.all {\n					if old.name == name {\n						r.pages[i].last = old.pages[i].last\n					}\n				}\n			}\n",
+		}, {
+			File: "coordinator/budget/books.go",
+			Old:  "	b.regions = all\n",
+			New:  "	b.regions, b.all = all, append(b.all, b.regions...)\n",
+		}},
+	}, {
+		Name:   "account-with-an-exception-closes",
+		Breaks: "R9: an account is deleted although a region has an exception for it.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  " && !b.own[k] && !b.excepted(k) {",
+			New:  " && !b.own[k] {",
+		}},
+	}, {
+		Name:   "time-of-the-books-goes-back",
+		Breaks: "R10: the time of the books follows a leader whose clock is behind.",
+		Edits: []Edit{{
+			File: "coordinator/budget/booking.go",
+			Old:  "	b.now = max(b.now, now)\n",
+			New:  "	if now > 0 {\n		b.now = now\n	}\n",
+		}},
+	}, {
+		Name:   "leader-far-ahead-is-believed",
+		Breaks: "R10: a leader whose clock is far ahead closes windows, although no agent confirms its time.",
+		Edits: []Edit{{
+			File: "coordinator/budget/planner_clock.go",
+			Old:  "post.Now = min(wall, latest)",
+			New:  "post.Now = wall",
+		}},
+	}, {
+		Name:   "nobody-yields-to-a-claim",
+		Breaks: "No region gives up its allowance for one that asks.",
+		Edits: []Edit{{
+			File: "coordinator/budget/planner_wish.go",
+			Old:  "floor-pt.due, free-max(pt.has, pt.due)",
+			New:  "floor, free-min(free, 0)",
+		}},
+	}, {
+		Name:   "claims-do-not-yield",
+		Breaks: "Two regions that ask for the same tokens do not yield to each other.",
+		Edits: []Edit{{
+			File: "coordinator/budget/planner_wish.go",
+			Old:  "each))), left-c.least",
+			New:  "each))), left",
+		}},
+	}, {
+		Name:   "denied-request-pays-its-rates",
+		Breaks: "A request that a budget denies does not get back what its rates have charged.",
+		Edits: []Edit{{
+			File: "regional/enforce/budgets.go",
+			Old:  "			e.undo(ctx, rates, res.Verdicts)\n",
+			New:  "			e.undo(ctx, Take{}, nil)\n",
+		}},
+	},
+}
