@@ -97,7 +97,7 @@
 // If the first limit of each key is a budget, the seed can draw more: requests, days that pass at once, refunds, resets,
 // restores, removed regions and random allowances. After heal, each customer then spends their last token.
 //
-//	explore: true                  # needs heal and two regions; load can be []
+//	explore: true                  # needs heal and two regions; load can be [], and edits anything
 //
 // All promises are checked in every run. A scenario can add a limit for wrong denials:
 //

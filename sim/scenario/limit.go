@@ -211,8 +211,11 @@ func (r *reader) edits(f field, set *rules.Set, p *sim.Plan) {
 }
 
 // compare reports an edit that raises the limit of a key, or counts its requests in another way. The
-// auditor knows only the first limit.
+// auditor knows only the first limit. That of the explorer knows all.
 func (r *reader) compare(f field, first, edited *rules.Set, p *sim.Plan) {
+	if p.Explore {
+		return
+	}
 	for _, k := range p.Keys {
 		was, is := limitOf(first, k), limitOf(edited, k)
 		if was == nil {
