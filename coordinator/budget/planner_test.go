@@ -170,3 +170,15 @@ func BenchmarkBooking(b *testing.B) {
 	}
 	b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/accounts, "B/account")
 }
+
+// The account of a customer who comes back in a later window is idle. The other regions yield to their request all the same.
+func TestAnIdleCustomerCanSpendAllAtOnce(t *testing.T) {
+	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu", "us")
+	w.pass(quota.Second)
+	w.site("eu").spend(1, 1, user("ann"))
+	w.pass(quota.Second)
+	w.skip(day)
+	if o, waited := w.site("us").await(w.ask(100, user("ann")), 4*quota.Second); !o.Fits {
+		t.Errorf("denied after %v", waited.Duration())
+	}
+}

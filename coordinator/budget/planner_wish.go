@@ -217,7 +217,7 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 	switch busy := max(ahead(max(e.Net, me.claim.total)), me.claim.ahead); {
 	case p.closing(b, r):
 		wish, me = 0, party{}
-	case used == 0 && busy <= 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
+	case used == 0 && busy <= 0 && len(p.claims[k]) == 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
 		return None
 	case busy > 2*max(me.has, me.due) || me.claim.region != "":
 		wish = max(wish, min(busy, max(whole(free/2), e.Net, me.claim.total)))
