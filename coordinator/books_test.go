@@ -96,10 +96,13 @@ func TestABatchIsBookedOnceAcrossLeaders(t *testing.T) {
 
 func TestALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
 	t.Parallel()
-	c := budgetCluster(t, 3)
-	req, old := c.spending(ada, 7), c.leader()
-	c.network.set(old.cfg.RaftAddr, true)
-	for _, req := range []*quoratev1.BookRequest{{Sender: senderOf("eu"), Read: 1}, req} {
+	for _, reads := range []bool{true, false} { // each needs a leader that has not noticed yet
+		c := budgetCluster(t, 3)
+		req, old := c.spending(ada, 7), c.leader()
+		if reads {
+			req = &quoratev1.BookRequest{Sender: senderOf("eu"), Read: 1}
+		}
+		c.network.set(old.cfg.RaftAddr, true)
 		if resp, err := quoratev1.NewBudgetClient(dial(t, old)).Book(t.Context(), req); err == nil {
 			t.Errorf("have the answer %v", resp)
 		}
