@@ -182,3 +182,21 @@ func TestAnIdleCustomerCanSpendAllAtOnce(t *testing.T) {
 		t.Errorf("denied after %v", waited.Duration())
 	}
 }
+
+// The books cut the allowances that an edit has left no room for, whatever the planner wishes.
+func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "day", "algorithm: fixed_window"), "eu", "us")
+	w.pass(quota.Second)
+	w.site("eu").spend(200, 200, user("ann"))
+	w.pass(5 * quota.Second)
+	w.tamper = func(p *Posting) {
+		for i := range p.Bookings {
+			p.Bookings[i].Wishes = Table{}
+		}
+	}
+	w.edit(limit(200, "day", "algorithm: fixed_window"))
+	w.pass(quota.Second)
+	if w.site("us").take(w.ask(1, user("ann"))).Fits {
+		t.Error("admitted, although the new limit is used up")
+	}
+}

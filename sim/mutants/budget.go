@@ -160,6 +160,7 @@ var budgetMutants = []Mutant{
 			Old:  "			r.pages[ShardOf(k)].stale = true\n",
 			New:  "			_ = r\n",
 		}},
+		Test: Test{"coordinator/budget", "TestALoweredLimitNeedsNoPlanner"},
 	}, {
 		Name:   "older-rules-hold-nothing",
 		Breaks: "R7: a key has moved to another rule, and the default of the older one is not counted.",
