@@ -99,7 +99,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	for _, r := range b.regions {
 		if pr := p.peer(r); !pr.silent(now) {
 			line := &pr.lines[shard]
-			if edited { // edits and resets move accounts to the present
+			if edited && s.at[shard] > 0 { // edits move accounts to the present; catchUp covers those before the term
 				line.since = min(line.since, s.at[shard])
 			}
 			lines = append(lines, line)
