@@ -42,8 +42,8 @@ func dial(t *testing.T, m *member) *grpc.ClientConn {
 	return conn
 }
 
-func senderOf(region string) *quoratev1.Sender {
-	return &quoratev1.Sender{Region: region, Agent: "a1", Incarnation: "store-" + region}
+func fromEU() *quoratev1.Sender {
+	return &quoratev1.Sender{Region: "eu", Agent: "a1", Incarnation: "store-eu"}
 }
 
 // book sends a request to whoever leads, until it is answered.
@@ -57,13 +57,13 @@ func (c *cluster) book(req *quoratev1.BookRequest) (resp *quoratev1.BookResponse
 	return resp
 }
 
-// spending returns the next batch of eu, in which a key has spent some tokens.
-func (c *cluster) spending(k quota.Key, tokens uint64) *quoratev1.BookRequest {
+// spending returns the next batch of eu, in which ada has spent some tokens.
+func (c *cluster) spending(tokens uint64) *quoratev1.BookRequest {
 	c.t.Helper()
-	shard := budget.ShardOf(k)
-	last := c.book(&quoratev1.BookRequest{Sender: senderOf("eu"), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
-	return &quoratev1.BookRequest{Sender: senderOf("eu"), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
-		Shard: uint32(shard), Id: last + 1, Prev: last, Entries: []*quoratev1.Spent{{Key: []byte(k), NetMicrotokens: int64(quota.Whole(tokens))}},
+	shard := budget.ShardOf(ada)
+	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
+	return &quoratev1.BookRequest{Sender: fromEU(), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
+		Shard: uint32(shard), Id: last + 1, Prev: last, Entries: []*quoratev1.Spent{{Key: []byte(ada), NetMicrotokens: int64(quota.Whole(tokens))}},
 	}}}
 }
 
@@ -76,7 +76,7 @@ func (c *cluster) used(k quota.Key) (used int) {
 func TestABatchIsBookedOnceAcrossLeaders(t *testing.T) {
 	t.Parallel()
 	c := budgetCluster(t, 3)
-	req := c.spending(ada, 7)
+	req := c.spending(7)
 	for range 2 {
 		a := c.book(req).GetAnswers()[0]
 		if hints := a.GetHints(); a.GetLast() != req.GetBatches()[0].GetId() || len(hints) != 1 || hints[0].GetUsedMicrotokens() != 7e6 || c.used(ada) != 7 {
@@ -98,9 +98,9 @@ func TestALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
 	t.Parallel()
 	for _, reads := range []bool{true, false} { // each needs a leader that has not noticed yet
 		c := budgetCluster(t, 3)
-		req, old := c.spending(ada, 7), c.leader()
+		req, old := c.spending(7), c.leader()
 		if reads {
-			req = &quoratev1.BookRequest{Sender: senderOf("eu"), Read: 1}
+			req = &quoratev1.BookRequest{Sender: fromEU(), Read: 1}
 		}
 		c.network.set(old.cfg.RaftAddr, true)
 		if resp, err := quoratev1.NewBudgetClient(dial(t, old)).Book(t.Context(), req); err == nil {
@@ -112,7 +112,7 @@ func TestALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
 func TestWhoMayBook(t *testing.T) {
 	t.Parallel()
 	c := budgetCluster(t, 1)
-	client, batches := quoratev1.NewBudgetClient(dial(t, c.leader())), c.spending(ada, 1).GetBatches()
+	client, batches := quoratev1.NewBudgetClient(dial(t, c.leader())), c.spending(1).GetBatches()
 	if errs, err := c.leader().node.Propose(t.Context(), ledger.OpenSession{Region: "eu", Incarnation: "store-eu"}); err != nil || errs[0] != nil {
 		t.Fatal(errs, err)
 	}
@@ -143,7 +143,7 @@ func TestAClusterWithoutBudgetsBooksNothing(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = quota.DialectVersion })
 	c.rules(monthly)
-	_, err := quoratev1.NewBudgetClient(dial(t, c.leader())).Book(t.Context(), &quoratev1.BookRequest{Sender: senderOf("eu"), Read: 1})
+	_, err := quoratev1.NewBudgetClient(dial(t, c.leader())).Book(t.Context(), &quoratev1.BookRequest{Sender: fromEU(), Read: 1})
 	if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "cluster upgrade") {
 		t.Errorf("have %v, want the way to the upgrade", err)
 	}
@@ -152,7 +152,7 @@ func TestAClusterWithoutBudgetsBooksNothing(t *testing.T) {
 func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
 	t.Parallel()
 	c := budgetCluster(t, 1)
-	c.book(c.spending(ada, 1))
+	c.book(c.spending(1))
 	n, line := c.leader().node, budget.Only(budget.ShardOf(ada))
 	ctx, cancel := context.WithCancel(t.Context())
 	collected := make(chan error, 1)
@@ -160,7 +160,7 @@ func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
 	defer cancel()
 	client := quoratev1.NewBudgetClient(dial(t, c.leader()))
 	eventually(t, "the line is due", func() bool {
-		due, _ := client.Due(ctx, &quoratev1.DueRequest{Sender: senderOf("eu")})
+		due, _ := client.Due(ctx, &quoratev1.DueRequest{Sender: fromEU()})
 		return budget.Set(due.GetLines())&line != 0
 	})
 	select {
@@ -169,7 +169,7 @@ func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
 	default:
 	}
 	eventually(t, "the batch is collected", func() bool {
-		c.book(c.spending(ada, 1))
+		c.book(c.spending(1))
 		return len(collected) > 0
 	})
 	if err := <-collected; err != nil {

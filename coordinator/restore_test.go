@@ -21,7 +21,7 @@ import (
 func TestARestoredClusterKnowsWhatWasUsed(t *testing.T) {
 	t.Parallel()
 	old := budgetCluster(t, 1)
-	old.book(old.spending(ada, 990))
+	old.book(old.spending(990))
 	answer, err := admin(t, old.leader()).Backup(t.Context(), &quoratev1.BackupRequest{})
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +31,7 @@ func TestARestoredClusterKnowsWhatWasUsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b })
-	c.book(c.spending(ada, 1))
+	c.book(c.spending(1))
 	if have := c.used(ada); have != 991 {
 		t.Errorf("have %d booked, want 991", have)
 	}

@@ -28,7 +28,7 @@ func TestTheVersionOnlyGrowsAndSurvivesASnapshot(t *testing.T) {
 		{"not upgraded before it is founded", []ledger.Op{up, found}, quota.FirstVersion, 0},
 	} {
 		f, restored := New(), New()
-		f.Apply(entry(t, 1, tt.ops...))
+		f.Apply(firstEntry(t, tt.ops...))
 		if err := restored.Restore(io.NopCloser(bytes.NewReader(persisted(t, f)))); err != nil {
 			t.Fatalf("%s: %v", tt.reason, err)
 		}
@@ -39,7 +39,7 @@ func TestTheVersionOnlyGrowsAndSurvivesASnapshot(t *testing.T) {
 }
 
 func TestVersion1IsNotWritten(t *testing.T) {
-	named, silent := entry(t, 1, ledger.Found{Cluster: "c", Version: quota.FirstVersion}), entry(t, 1, ledger.Found{Cluster: "c"})
+	named, silent := firstEntry(t, ledger.Found{Cluster: "c", Version: quota.FirstVersion}), firstEntry(t, ledger.Found{Cluster: "c"})
 	if !bytes.Equal(named.Data, silent.Data) {
 		t.Errorf("have %x, want %x", named.Data, silent.Data)
 	}
@@ -48,7 +48,7 @@ func TestVersion1IsNotWritten(t *testing.T) {
 func TestAVersionOfTheFutureIsNotRead(t *testing.T) {
 	const future = quota.NewestVersion + 1
 	for _, op := range []ledger.Op{ledger.Found{Cluster: "c", Version: future}, ledger.Upgrade{Version: future}} {
-		if _, err := Decode(entry(t, 1, op).Data); !errors.Is(err, ErrFormat) {
+		if _, err := Decode(firstEntry(t, op).Data); !errors.Is(err, ErrFormat) {
 			t.Errorf("%T: have %v, want %v", op, err, ErrFormat)
 		}
 	}
@@ -61,11 +61,11 @@ func TestAVersionOfTheFutureIsNotRead(t *testing.T) {
 	}
 }
 
-func entry(t *testing.T, index uint64, ops ...ledger.Op) *raft.Log {
+func firstEntry(t *testing.T, ops ...ledger.Op) *raft.Log {
 	t.Helper()
 	data, err := Encode(ledger.Batch{Term: 1, Ops: ops})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &raft.Log{Index: index, Term: 1, Data: data}
+	return &raft.Log{Index: 1, Term: 1, Data: data}
 }

@@ -61,17 +61,17 @@ func (c cluster) endpoints() string {
 	return strings.Join(all, ",")
 }
 
-// ctl runs the quoratectl of some binaries, and returns its standard output, also if it fails.
-func (c cluster) ctl(t *testing.T, from binaries, args ...string) ([]byte, error) {
+// ctl runs the quoratectl of some binaries. Its error has what it has printed.
+func (c cluster) ctl(t *testing.T, from binaries, args ...string) error {
 	t.Helper()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), from.path("quoratectl"), append([]string{"--endpoints", c.endpoints(), "--timeout", "30s"}, args...)...)
 	cmd.Env, cmd.Stderr = []string{}, &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return out, fmt.Errorf("quoratectl %s: %w\n%s%s", strings.Join(args, " "), err, out, &stderr)
+		return fmt.Errorf("quoratectl %s: %w\n%s%s", strings.Join(args, " "), err, out, &stderr)
 	}
-	return out, nil
+	return nil
 }
 
 // startAgent starts one more agent, which gets no load, and logs into name.log. It runs until kill is

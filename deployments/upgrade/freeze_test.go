@@ -80,7 +80,7 @@ func TestFreeze(t *testing.T) {
 	s.awaitSnapshot(t)
 	s.laterCustomers(t)
 	s.rareRecords(t)
-	_, err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
+	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
 	must(t, err)
 	last := s.keepCoordinator(t, "snapshot")
 	for _, kill := range s.kills {

@@ -111,7 +111,7 @@ func (r *rollout) newNodeLeads(t *testing.T) {
 		other := r.Coordinators()[slices.IndexFunc(r.Coordinators(), func(c *live.Coordinator) bool { return c != leader && r.isOld(c.Name) })]
 		must(t, other.Stop())
 		r.areServed(t) // the stopped node falls behind
-		_, err = r.ctl(t, r.old, "cluster", "step-down")
+		err = r.ctl(t, r.old, "cluster", "step-down")
 		must(t, r.ReplaceCoordinator(t.Context(), other, string(r.old)))
 		return errors.Join(fmt.Errorf("%s led", leader.Name), err)
 	})
@@ -119,7 +119,7 @@ func (r *rollout) newNodeLeads(t *testing.T) {
 
 func (r *rollout) tryUpgrade(t *testing.T) error {
 	t.Helper()
-	_, err := r.ctl(t, r.next, "cluster", "upgrade", "--yes")
+	err := r.ctl(t, r.next, "cluster", "upgrade", "--yes")
 	return err
 }
 

@@ -31,10 +31,7 @@ func files(t *testing.T, pattern string) []string {
 // Customers are served whenever their requests come: a seed draws the moments. All seeds together may deny a
 // thousandth of the requests more than a scenario allows, because a few denials in a hundred runs are hard to find.
 func TestCustomersAreServedWithEverySeed(t *testing.T) {
-	seeds := 5
-	if os.Getenv("QUORATE_LONG") != "" {
-		seeds = 100
-	}
+	seeds := customerSeeds()
 	for _, file := range files(t, customers) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
@@ -69,6 +66,13 @@ func TestCustomersAreServedWithEverySeed(t *testing.T) {
 			}
 		})
 	}
+}
+
+func customerSeeds() int {
+	if os.Getenv("QUORATE_LONG") != "" {
+		return 100
+	}
+	return 5
 }
 
 // Every scenario gives the report that lies beside it, bit for bit, and keeps every
