@@ -43,7 +43,7 @@ descriptors:
 	lost("rules", "apply", rules)
 	lost("limits", "set", "--domain", "shop", "user=zoë", "500/day", "--for", "3d", "--reason", "big sale")
 	lost("limits", "set", "--domain", "shop", "token=s3cret", "0/minute", "--limit", "m", "--for", "1h")
-	lost("limits", "reset", "--domain", "shop", "user=bob")
+	lost("limits", "reset", "--domain", "shop", "token=other", "--limit", "m") // that of a budget is in its account
 	want := lost("limits", "ls")
 	lost("cluster", "backup", saved)
 
