@@ -318,7 +318,7 @@ func TestARaisedLimitIsExplained(t *testing.T) {
 	perDay := func(n int) string {
 		return fmt.Sprintf("domain: api\ndescriptors:\n  - key: user\n    rate_limit: {unit: day, requests_per_unit: %d}\n", n)
 	}
-	c := newCluster(t, 1)
+	c := newCluster(t, 1, withoutBudgets)
 	client, ctx := admin(t, c.leader()), context.Background()
 	eu, us := newAgent(t, c, "eu", "eu-1"), newAgent(t, c, "us", "us-1")
 	for _, limit := range []int{100, 200} {
@@ -342,8 +342,11 @@ func TestARaisedLimitIsExplained(t *testing.T) {
 	}
 }
 
+// withoutBudgets founds a cluster that leases limits by the day.
+func withoutBudgets(cfg *Config) { cfg.ClusterVersion = quota.DialectVersion }
+
 func TestWindowsAreExplained(t *testing.T) {
-	c := newCluster(t, 1)
+	c := newCluster(t, 1, withoutBudgets)
 	c.rules(`domain: api
 descriptors:
   - key: user

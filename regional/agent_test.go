@@ -41,7 +41,7 @@ descriptors:
   rate_limit: {unit: second, requests_per_unit: 0, quota: {on_store_failure: allow, on_disconnect: allow}}
 - key: two
   rate_limits:
-  - {name: burst, unit: second, unit_multiplier: 5, requests_per_unit: 20, quota: {standing_share: 1}}
+  - {name: burst, unit: second, unit_multiplier: 5, requests_per_unit: 20, quota: {standing_share: 1, cold_start_wait: 0s}}
   - {name: daily, unit: day, requests_per_unit: 24, quota: {standing_share: 1}}
 - key: method
   value: "*"
