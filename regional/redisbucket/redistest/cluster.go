@@ -154,6 +154,9 @@ func (c *Cluster) Move(slot int, from, to *Server) error {
 			return err
 		}
 	}
+	if err := until(func() (bool, error) { return knowsEpoch(to, from) }); err != nil {
+		return fmt.Errorf("%s does not learn the epoch of %s: %w", to.Addr(), from.Addr(), err)
+	}
 	for _, s := range append([]*Server{to, from}, c.Nodes...) {
 		if s.PID() == 0 {
 			continue
@@ -170,6 +173,31 @@ func (c *Cluster) Move(slot int, from, to *Server) error {
 		}
 	}
 	return nil
+}
+
+// knowsEpoch reports whether a node has heard of another's present epoch, and has a different one. Only then does it claim a slot
+// with a higher one. Otherwise a late message of the other wins the slot back, and each sends clients to the other for ever.
+func knowsEpoch(s, other *Server) (bool, error) {
+	const id, flags, epoch = 0, 2, 6 // columns of CLUSTER NODES
+	find := func(s *Server, column int, word string) ([]string, error) {
+		nodes, err := s.Do("CLUSTER", "NODES")
+		for line := range strings.Lines(nodes) {
+			if node := strings.Fields(line); len(node) > epoch && strings.Contains(node[column], word) {
+				return node, nil
+			}
+		}
+		return nil, errors.Join(fmt.Errorf("%s knows no node %s", s.Addr(), word), err)
+	}
+	theirs, err := find(other, flags, "myself")
+	if err != nil {
+		return false, err
+	}
+	heard, err := find(s, id, theirs[id])
+	if err != nil {
+		return false, err
+	}
+	own, err := find(s, flags, "myself")
+	return err == nil && heard[epoch] == theirs[epoch] && own[epoch] != theirs[epoch], err
 }
 
 // Stop ends all processes.
