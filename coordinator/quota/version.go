@@ -14,6 +14,8 @@ const (
 	DialectVersion
 	// BudgetVersion has the coordinators count limits of a day or more.
 	BudgetVersion
+	// CustomerVersion adds records of customers, events and blocks.
+	CustomerVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -32,6 +34,9 @@ var versionChanges = [...][]string{
 		"A region that is cut off has its part of a budget once: a token bucket is not refilled there until the region is back.",
 		"A limit by the day or longer that a request brings keeps its count when its number changes, and takes the algorithm of its rule.",
 		"Rules may use `counter`, with which several plans share one count.",
+	},
+	CustomerVersion: {
+		"Customers of a budget may have a limit, an anchor and a balance of their own. Closed periods and events are kept.",
 	},
 }
 
