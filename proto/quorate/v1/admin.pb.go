@@ -2535,6 +2535,22 @@ type BudgetUsage struct {
 	// window_start_us and window_end_us are the Unix times of the present fixed window, and 0 for other algorithms.
 	WindowStartUs int64 `protobuf:"varint,12,opt,name=window_start_us,json=windowStartUs,proto3" json:"window_start_us,omitempty"`
 	WindowEndUs   int64 `protobuf:"varint,13,opt,name=window_end_us,json=windowEndUs,proto3" json:"window_end_us,omitempty"`
+	// keys and name are the keys and the budget of Customer. Only ListUsage sets keys.
+	Keys map[string]string `protobuf:"bytes,14,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Name string            `protobuf:"bytes,15,opt,name=name,proto3" json:"name,omitempty"`
+	// own_limit says that the limit is that of the customer's record. A prepaid budget has neither limit nor period.
+	OwnLimit bool   `protobuf:"varint,16,opt,name=own_limit,json=ownLimit,proto3" json:"own_limit,omitempty"`
+	Prepaid  bool   `protobuf:"varint,17,opt,name=prepaid,proto3" json:"prepaid,omitempty"`
+	Anchor   string `protobuf:"bytes,18,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	// balance_microtokens is part of what is left. What it has paid is not part of what is used.
+	BalanceMicrotokens int64 `protobuf:"varint,19,opt,name=balance_microtokens,json=balanceMicrotokens,proto3" json:"balance_microtokens,omitempty"`
+	// These four are as in CustomerPeriod. Only ListUsage sets the regions.
+	ChargedMicrotokens     int64    `protobuf:"varint,20,opt,name=charged_microtokens,json=chargedMicrotokens,proto3" json:"charged_microtokens,omitempty"`
+	FromBalanceMicrotokens int64    `protobuf:"varint,21,opt,name=from_balance_microtokens,json=fromBalanceMicrotokens,proto3" json:"from_balance_microtokens,omitempty"`
+	AwayAtStart            []string `protobuf:"bytes,22,rep,name=away_at_start,json=awayAtStart,proto3" json:"away_at_start,omitempty"`
+	AwayAtEnd              []string `protobuf:"bytes,23,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
+	// closed says that the window has ended. Then used is what was charged and the balance has not paid, and nothing is left.
+	Closed        bool `protobuf:"varint,24,opt,name=closed,proto3" json:"closed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2658,6 +2674,83 @@ func (x *BudgetUsage) GetWindowEndUs() int64 {
 		return x.WindowEndUs
 	}
 	return 0
+}
+
+func (x *BudgetUsage) GetKeys() map[string]string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *BudgetUsage) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetOwnLimit() bool {
+	if x != nil {
+		return x.OwnLimit
+	}
+	return false
+}
+
+func (x *BudgetUsage) GetPrepaid() bool {
+	if x != nil {
+		return x.Prepaid
+	}
+	return false
+}
+
+func (x *BudgetUsage) GetAnchor() string {
+	if x != nil {
+		return x.Anchor
+	}
+	return ""
+}
+
+func (x *BudgetUsage) GetBalanceMicrotokens() int64 {
+	if x != nil {
+		return x.BalanceMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetChargedMicrotokens() int64 {
+	if x != nil {
+		return x.ChargedMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetFromBalanceMicrotokens() int64 {
+	if x != nil {
+		return x.FromBalanceMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetUsage) GetAwayAtStart() []string {
+	if x != nil {
+		return x.AwayAtStart
+	}
+	return nil
+}
+
+func (x *BudgetUsage) GetAwayAtEnd() []string {
+	if x != nil {
+		return x.AwayAtEnd
+	}
+	return nil
+}
+
+func (x *BudgetUsage) GetClosed() bool {
+	if x != nil {
+		return x.Closed
+	}
+	return false
 }
 
 // AwayRegion is a region that may have spent something that is not booked.
@@ -4273,7 +4366,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01\x12/\n" +
 	"\x06budget\x18\v \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12*\n" +
 	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04awayB\x13\n" +
-	"\x11_left_microtokens\"\xad\x03\n" +
+	"\x11_left_microtokens\"\xf8\x06\n" +
 	"\vBudgetUsage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1e\n" +
 	"\n" +
@@ -4291,7 +4384,21 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	" \x01(\x03R\x0fleftMicrotokens\x12\x16\n" +
 	"\x06period\x18\v \x01(\tR\x06period\x12&\n" +
 	"\x0fwindow_start_us\x18\f \x01(\x03R\rwindowStartUs\x12\"\n" +
-	"\rwindow_end_us\x18\r \x01(\x03R\vwindowEndUs\"\\\n" +
+	"\rwindow_end_us\x18\r \x01(\x03R\vwindowEndUs\x125\n" +
+	"\x04keys\x18\x0e \x03(\v2!.quorate.v1.BudgetUsage.KeysEntryR\x04keys\x12\x12\n" +
+	"\x04name\x18\x0f \x01(\tR\x04name\x12\x1b\n" +
+	"\town_limit\x18\x10 \x01(\bR\bownLimit\x12\x18\n" +
+	"\aprepaid\x18\x11 \x01(\bR\aprepaid\x12\x16\n" +
+	"\x06anchor\x18\x12 \x01(\tR\x06anchor\x12/\n" +
+	"\x13balance_microtokens\x18\x13 \x01(\x03R\x12balanceMicrotokens\x12/\n" +
+	"\x13charged_microtokens\x18\x14 \x01(\x03R\x12chargedMicrotokens\x128\n" +
+	"\x18from_balance_microtokens\x18\x15 \x01(\x03R\x16fromBalanceMicrotokens\x12\"\n" +
+	"\raway_at_start\x18\x16 \x03(\tR\vawayAtStart\x12\x1e\n" +
+	"\vaway_at_end\x18\x17 \x03(\tR\tawayAtEnd\x12\x16\n" +
+	"\x06closed\x18\x18 \x01(\bR\x06closed\x1a7\n" +
+	"\tKeysEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\\\n" +
 	"\n" +
 	"AwayRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x19\n" +
@@ -4450,7 +4557,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -4507,17 +4614,18 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*ActivityResponse)(nil),    // 52: quorate.v1.ActivityResponse
 	(*BackupRequest)(nil),       // 53: quorate.v1.BackupRequest
 	(*BackupResponse)(nil),      // 54: quorate.v1.BackupResponse
-	(*Source)(nil),              // 55: quorate.v1.Source
-	(*KeyLimit)(nil),            // 56: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 57: quorate.v1.Capacity
-	(*Assignment)(nil),          // 58: quorate.v1.Assignment
+	nil,                         // 55: quorate.v1.BudgetUsage.KeysEntry
+	(*Source)(nil),              // 56: quorate.v1.Source
+	(*KeyLimit)(nil),            // 57: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 58: quorate.v1.Capacity
+	(*Assignment)(nil),          // 59: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	55, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	56, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	9,  // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	3,  // 2: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	55, // 3: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	55, // 4: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	56, // 3: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	56, // 4: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	9,  // 5: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	8,  // 6: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	31, // 7: quorate.v1.KeyName.entries:type_name -> quorate.v1.Entry
@@ -4526,17 +4634,17 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	10, // 10: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	15, // 11: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	9,  // 12: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	56, // 13: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	57, // 13: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	15, // 14: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	19, // 15: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	21, // 16: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	20, // 17: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	57, // 18: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	58, // 19: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	57, // 20: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	57, // 21: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	57, // 22: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	57, // 23: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	58, // 18: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	59, // 19: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	58, // 20: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	58, // 21: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	58, // 22: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	58, // 23: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	28, // 24: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	29, // 25: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	31, // 26: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -4545,62 +4653,63 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	15, // 29: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
 	35, // 30: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
 	36, // 31: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	34, // 32: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
-	43, // 33: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
-	44, // 34: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	35, // 35: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	47, // 36: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	49, // 37: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	45, // 38: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	48, // 39: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	47, // 40: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	51, // 41: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	50, // 42: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 43: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	2,  // 44: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	5,  // 45: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	6,  // 46: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	11, // 47: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	12, // 48: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	13, // 49: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	16, // 50: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	18, // 51: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	23, // 52: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	24, // 53: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	25, // 54: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	27, // 55: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	32, // 56: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	38, // 57: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	46, // 58: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	53, // 59: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	39, // 60: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	40, // 61: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	41, // 62: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 63: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	4,  // 64: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	7,  // 65: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	7,  // 66: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	14, // 67: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	14, // 68: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	14, // 69: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	17, // 70: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	22, // 71: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	26, // 72: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	26, // 73: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	26, // 74: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	30, // 75: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	37, // 76: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	45, // 77: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	52, // 78: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	54, // 79: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	42, // 80: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	42, // 81: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	42, // 82: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	63, // [63:83] is the sub-list for method output_type
-	43, // [43:63] is the sub-list for method input_type
-	43, // [43:43] is the sub-list for extension type_name
-	43, // [43:43] is the sub-list for extension extendee
-	0,  // [0:43] is the sub-list for field type_name
+	55, // 32: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	34, // 33: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
+	43, // 34: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
+	44, // 35: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
+	35, // 36: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	47, // 37: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	49, // 38: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	45, // 39: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	48, // 40: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	47, // 41: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	51, // 42: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	50, // 43: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 44: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	2,  // 45: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	5,  // 46: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	6,  // 47: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	11, // 48: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	12, // 49: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	13, // 50: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	16, // 51: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	18, // 52: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	23, // 53: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	24, // 54: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	25, // 55: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	27, // 56: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	32, // 57: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	38, // 58: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	46, // 59: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	53, // 60: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	39, // 61: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	40, // 62: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	41, // 63: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 64: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	4,  // 65: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	7,  // 66: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	7,  // 67: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	14, // 68: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	14, // 69: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	14, // 70: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	17, // 71: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	22, // 72: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	26, // 73: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	26, // 74: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	26, // 75: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	30, // 76: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	37, // 77: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	45, // 78: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	52, // 79: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	54, // 80: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	42, // 81: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	42, // 82: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	42, // 83: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	64, // [64:84] is the sub-list for method output_type
+	44, // [44:64] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -4618,7 +4727,7 @@ func file_quorate_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   55,
+			NumMessages:   56,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -30,7 +30,9 @@ type ListUsageRequest struct {
 	// answer has all accounts of the domain.
 	Entries []*Entry `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
 	// page is the next_page of the last answer, and empty at first. Any leader accepts it.
-	Page          []byte `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
+	Page []byte `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
+	// period is as in ExportUsageRequest. All but the current one need cluster version 4.
+	Period        string `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -86,6 +88,13 @@ func (x *ListUsageRequest) GetPage() []byte {
 	return nil
 }
 
+func (x *ListUsageRequest) GetPeriod() string {
+	if x != nil {
+		return x.Period
+	}
+	return ""
+}
+
 type ListUsageResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// budgets of a domain come in an order that depends only on their keys. A page can be empty without being the last one.
@@ -94,8 +103,13 @@ type ListUsageResponse struct {
 	NextPage []byte `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
 	// as_of_us is a Unix time. All that was spent before it is counted, except in the regions that are away. Only the
 	// first page has these two fields.
-	AsOfUs        int64         `protobuf:"varint,3,opt,name=as_of_us,json=asOfUs,proto3" json:"as_of_us,omitempty"`
-	Away          []*AwayRegion `protobuf:"bytes,4,rep,name=away,proto3" json:"away,omitempty"`
+	AsOfUs int64         `protobuf:"varint,3,opt,name=as_of_us,json=asOfUs,proto3" json:"as_of_us,omitempty"`
+	Away   []*AwayRegion `protobuf:"bytes,4,rep,name=away,proto3" json:"away,omitempty"`
+	// period is that of the request, or "current". A leader that leaves it empty knows only the current one.
+	Period string `protobuf:"bytes,5,opt,name=period,proto3" json:"period,omitempty"`
+	// warnings and key_names are as in ExportUsageResponse.
+	Warnings      []string `protobuf:"bytes,6,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	KeyNames      []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -158,21 +172,46 @@ func (x *ListUsageResponse) GetAway() []*AwayRegion {
 	return nil
 }
 
+func (x *ListUsageResponse) GetPeriod() string {
+	if x != nil {
+		return x.Period
+	}
+	return ""
+}
+
+func (x *ListUsageResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
+func (x *ListUsageResponse) GetKeyNames() []string {
+	if x != nil {
+		return x.KeyNames
+	}
+	return nil
+}
+
 var File_quorate_v1_usage_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_usage_proto_rawDesc = "" +
 	"\n" +
 	"\x16quorate/v1/usage.proto\x12\n" +
-	"quorate.v1\x1a\x16quorate/v1/admin.proto\"k\n" +
+	"quorate.v1\x1a\x16quorate/v1/admin.proto\"\x83\x01\n" +
 	"\x10ListUsageRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +
-	"\x04page\x18\x03 \x01(\fR\x04page\"\xa9\x01\n" +
+	"\x04page\x18\x03 \x01(\fR\x04page\x12\x16\n" +
+	"\x06period\x18\x04 \x01(\tR\x06period\"\xfa\x01\n" +
 	"\x11ListUsageResponse\x121\n" +
 	"\abudgets\x18\x01 \x03(\v2\x17.quorate.v1.BudgetUsageR\abudgets\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\fR\bnextPage\x12\x18\n" +
 	"\bas_of_us\x18\x03 \x01(\x03R\x06asOfUs\x12*\n" +
-	"\x04away\x18\x04 \x03(\v2\x16.quorate.v1.AwayRegionR\x04away2T\n" +
+	"\x04away\x18\x04 \x03(\v2\x16.quorate.v1.AwayRegionR\x04away\x12\x16\n" +
+	"\x06period\x18\x05 \x01(\tR\x06period\x12\x1a\n" +
+	"\bwarnings\x18\x06 \x03(\tR\bwarnings\x12\x1b\n" +
+	"\tkey_names\x18\a \x03(\tR\bkeyNames2T\n" +
 	"\bAccounts\x12H\n" +
 	"\tListUsage\x12\x1c.quorate.v1.ListUsageRequest\x1a\x1d.quorate.v1.ListUsageResponseB7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
 
