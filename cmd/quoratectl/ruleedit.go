@@ -100,7 +100,7 @@ func (t *tool) currentRules(ctx context.Context) (*quoratev1.GetRulesResponse, *
 // warnOfDoubts prints what is allowed in the documents and probably a mistake.
 func warnOfDoubts(c *cobra.Command, given *rules.Set) {
 	for _, d := range given.Doubts() {
-		fmt.Fprintln(c.ErrOrStderr(), "warning:", d)
+		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(d.String()))
 	}
 }
 
@@ -126,7 +126,7 @@ func (t *tool) warnOfRegions(c *cobra.Command, given *rules.Set) error {
 	for _, region := range slices.Sorted(maps.Keys(weighed)) {
 		if !slices.Contains(known, region) {
 			fmt.Fprintf(c.ErrOrStderr(), "warning: %s gives a weight to the region %q, which the cluster does not have%s\n",
-				weighed[region], region, suggest.DidYouMean(region, known))
+				output.Line(weighed[region]), region, suggest.DidYouMean(region, known))
 		}
 	}
 	return nil
@@ -183,7 +183,7 @@ func (e ruleEdit) loss(keys int64) string {
 // some lists the first names.
 func some(names []string) string {
 	const most = 5
-	list := strings.Join(names[:min(most, len(names))], ", ")
+	list := output.Line(strings.Join(names[:min(most, len(names))], ", "))
 	if more := len(names) - most; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}

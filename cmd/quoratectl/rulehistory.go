@@ -90,7 +90,7 @@ func (t *tool) rulesShow() *cobra.Command {
 			if err := result.Documents.write(dir); err != nil {
 				return err
 			}
-			return t.print(c, result, func(w io.Writer) error { return result.Documents.draw(w, dir) })
+			return t.print(c, result, func(io.Writer) error { return result.Documents.draw(c.OutOrStdout(), dir) })
 		},
 	}
 	addDir(c, &dir)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -215,7 +216,7 @@ func (t *tool) rulesGet() *cobra.Command {
 			}
 			fmt.Fprintf(c.ErrOrStderr(), "rules version %d, %s, %s\n", result.RulesVersion,
 				plural(len(result.Documents), "document"), result.Outstanding)
-			return t.print(c, result, func(w io.Writer) error { return result.Documents.draw(w, dir) })
+			return t.print(c, result, func(io.Writer) error { return result.Documents.draw(c.OutOrStdout(), dir) })
 		},
 	}
 	addDir(c, &dir)
@@ -253,17 +254,17 @@ func (all documents) write(dir string) error {
 	return nil
 }
 
-// draw prints the documents, or the names of the files in dir.
+// draw prints the documents as they are, so that they can be applied again, or the names of the files in dir.
 func (all documents) draw(w io.Writer, dir string) error {
 	for i, d := range all {
 		if dir != "" {
-			fmt.Fprintln(w, filepath.Join(dir, d.Name))
+			fmt.Fprintln(w, output.Line(filepath.Join(dir, d.Name)))
 			continue
 		}
 		if i > 0 {
 			fmt.Fprintln(w, "---")
 		}
-		fmt.Fprintf(w, "# %s\n%s", d.Name, d.Text)
+		fmt.Fprintf(w, "# %s\n%s", output.Line(d.Name), d.Text)
 		if !strings.HasSuffix(d.Text, "\n") {
 			fmt.Fprintln(w)
 		}

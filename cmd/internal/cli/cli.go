@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -177,13 +178,13 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdout, stderr
 	if errors.As(err, &e) && e.Said {
 		return e.Code
 	}
-	text, more, _ := strings.Cut(strings.TrimSpace(err.Error()), "\n")
+	text, more, _ := strings.Cut(output.Lines(strings.TrimSpace(err.Error())), "\n")
 	fmt.Fprintf(stderr, "%s: %s\n", root.Name(), text)
 	if more = strings.TrimSpace(more); more != "" {
 		fmt.Fprintln(stderr, more)
 	}
 	if e != nil && e.Hint != "" {
-		fmt.Fprintln(stderr, e.Hint)
+		fmt.Fprintln(stderr, output.Lines(e.Hint))
 	}
 	return CodeOf(err)
 }

@@ -52,7 +52,7 @@ func AddFlag(c *cobra.Command, flags *pflag.FlagSet, f *Format) {
 		[]cobra.Completion{"table", "json", "yaml"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// Write prints v to w as JSON or YAML, or calls table for the table format.
+// Write prints v to w as JSON or YAML, or calls table for the table format. What table writes passes through Lines.
 func Write(w io.Writer, f Format, v any, table func(io.Writer) error) error {
 	switch f {
 	case JSON:
@@ -66,7 +66,7 @@ func Write(w io.Writer, f Format, v any, table func(io.Writer) error) error {
 	case YAML:
 		return writeYAML(w, v)
 	}
-	if err := table(w); err != nil {
+	if err := table(forPeople{w}); err != nil {
 		return fmt.Errorf("write table: %w", err)
 	}
 	return nil
@@ -110,15 +110,6 @@ func unflow(n *yaml.Node) {
 	}
 }
 
-// printable replaces control characters, because names from the cluster must not control the
-// terminal.
-func printable(r rune) rune {
-	if r < ' ' || r >= 0x7f && r < 0xa0 {
-		return '?'
-	}
-	return r
-}
-
 // Columns writes rows of cells in aligned columns. An empty cell is "-". It never shortens a cell.
 func Columns(w io.Writer, header []string, rows [][]string) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
@@ -130,7 +121,7 @@ func Columns(w io.Writer, header []string, rows [][]string) error {
 			if i > 0 {
 				fmt.Fprint(t, "\t")
 			}
-			fmt.Fprint(t, strings.Map(printable, c))
+			fmt.Fprint(t, Line(c))
 		}
 		fmt.Fprintln(t)
 	}

@@ -1,0 +1,39 @@
+package output
+
+import (
+	"io"
+	"strings"
+	"unicode"
+)
+
+// printable replaces the characters that control a terminal, end a line or turn text around. Names and values come from
+// customers and from the cluster.
+func printable(r rune) rune {
+	if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+		return '?'
+	}
+	return r
+}
+
+// Line returns a name or a value as it can be printed within a line.
+func Line(text string) string { return strings.Map(printable, text) }
+
+// Lines is Line for a text that has line feeds and tabs of its own.
+func Lines(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '\n' || r == '\t' {
+			return r
+		}
+		return printable(r)
+	}, text)
+}
+
+// forPeople passes text through Lines. Each write has whole characters.
+type forPeople struct{ io.Writer }
+
+func (w forPeople) Write(text []byte) (int, error) {
+	if _, err := io.WriteString(w.Writer, Lines(string(text))); err != nil {
+		return 0, err //nolint:wrapcheck // Write wraps it
+	}
+	return len(text), nil
+}
