@@ -14,9 +14,11 @@ func (b *builder) descriptors(f field, domain string, parent *node, depth int) {
 		return
 	}
 	for _, item := range f.List() {
+		if b.tooLarge {
+			return
+		}
 		b.descriptor(item, domain, parent, depth)
 	}
-	parent.indexDigests()
 }
 
 func (b *builder) descriptor(item field, domain string, parent *node, depth int) {
@@ -62,7 +64,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if dialect := fields.Get("dialect"); dialect.Exists() && !limit.Exists() && !limits.Exists() {
 		dialect.KeyProblem("`dialect` needs a limit beside it; put it beside `domain` for all rules of the document")
 	}
-	if sound && n.key != "" {
+	if sound && n.key != "" && (n.value != "" || !misspelt(item, "value")) {
 		if first := parent.exact[Entry{n.key, n.value}]; first != nil {
 			at.Problem("the descriptor %s appears twice at this level; it is already %s", quoted(n.label()), b.place(first))
 		} else {
@@ -75,7 +77,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if !limit.Exists() && !limits.Exists() && (rule.Shadow || rule.QuotaMode) {
 		b.doubt(n, "`shadow_mode` and `quota_mode` count only beside a limit. For the limits below this descriptor, write them there")
 	}
-	if nested := fields.Get("descriptors"); nested.Exists() {
+	if nested := fields.Get("descriptors"); b.admit(n) && nested.Exists() {
 		b.descriptors(nested, domain, n, depth+1)
 	}
 }

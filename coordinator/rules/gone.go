@@ -73,9 +73,15 @@ func (s *Set) limitsByID() map[string]*Limit {
 	return all
 }
 
+// maxHidden is from how many limits on hidden looks for no more. Each new descriptor can hide all old ones.
+const maxHidden = 100_000
+
 // hidden returns the limits that new descriptors at and below a node hide.
 func hidden(domain string, old, new *node) (gone []string) {
 	for _, c := range new.children {
+		if len(gone) > maxHidden {
+			break
+		}
 		if twin := old.exact[Entry{c.key, c.value}]; twin != nil {
 			gone = append(gone, hidden(domain, twin, c)...)
 		} else if before := old.child(c.probe()); before != nil {

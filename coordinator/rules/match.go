@@ -16,6 +16,8 @@ type Set struct {
 	doubts  []Problem
 	needs   quota.ClusterVersion
 	budgets budgets
+	size    size
+	files   []string // the names of the sources
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
 	// EntriesOf. It is nil if there are none.
 	single map[*Rule]map[string]*Rule
@@ -33,10 +35,11 @@ type node struct {
 	valued bool
 	// hash is hash_value: keys have the digest of the value.
 	hash bool
-	// Only roots have hides and unmatched. hides has the keys whose values are hidden
+	// Only roots have hides, unmatched and comparison. hides has the keys whose values are hidden
 	// anywhere in the domain. unmatched is the rule for overrides if no other rule matches.
-	hides     map[string]bool
-	unmatched *Rule
+	hides      map[string]bool
+	unmatched  *Rule
+	comparison *comparison
 
 	parent   *node
 	children []*node // in document order
@@ -45,6 +48,10 @@ type node struct {
 	exact map[Entry]*node
 	// wild has the children with a pattern by key, in document order.
 	wild map[string][]*node
+	// indexes has an index for each key of wild with more than fewPatterns.
+	indexes map[string]*patternIndex
+	// byKey has all children by key, in document order.
+	byKey map[string][]*node
 	// digests has children by key and digest of their value. It has only long values, and keys for
 	// which a child has hash_value.
 	digests map[Entry]*node
@@ -119,10 +126,8 @@ func (n *node) child(e Entry) *node {
 			return c
 		}
 	}
-	for _, c := range n.wild[e.Key] {
-		if fits(c.pieces, e.Value) {
-			return c
-		}
+	if c := n.pattern(e); c != nil {
+		return c
 	}
 	return n.exact[Entry{Key: e.Key}]
 }
@@ -132,8 +137,9 @@ func (n *node) add(c *node) {
 	c.parent = n
 	n.children = append(n.children, c)
 	if n.exact == nil {
-		n.exact = map[Entry]*node{}
+		n.exact, n.byKey = map[Entry]*node{}, map[string][]*node{}
 	}
+	n.byKey[c.key] = append(n.byKey[c.key], c)
 	n.exact[Entry{c.key, c.value}] = c
 	if strings.Contains(c.value, "*") {
 		c.pieces = strings.Split(c.value, "*")
@@ -211,49 +217,4 @@ func escapeLabel(text, separators string) string {
 		}
 	}
 	return b.String()
-}
-
-// GainsKeysSince reports whether the rule may count keys that it did not count in an older set. A new rule gains none if
-// all its keys have the same past: it has a single key, or no limit has counted any of them.
-func (r *Rule) GainsKeysSince(old *Set) bool {
-	path, was, gains := r.node.path(), old.domains[r.Domain], false
-	if was == nil {
-		return false
-	}
-	for _, n := range path {
-		same := was.exact[Entry{n.key, n.value}]
-		if same == nil {
-			return slices.ContainsFunc(path, (*node).open) && old.domains[r.Domain].mayCount(path)
-		}
-		gains = gains || same.share != n.share || same.hash != n.hash || n.open() && !n.parent.keepsChildren(was, n.key)
-		was = same
-	}
-	return gains
-}
-
-// open reports whether the node accepts more than one value.
-func (n *node) open() bool { return n.value == "" || n.pieces != nil }
-
-// mayCount reports whether a limit below n may count requests that follow a path of another set.
-func (n *node) mayCount(path []*node) bool {
-	if len(path) == 0 {
-		return n.rule != nil && len(n.rule.Limits) > 0
-	}
-	step := path[0]
-	if !step.open() {
-		c := n.child(Entry{step.key, step.value})
-		return c != nil && c.mayCount(path[1:])
-	}
-	return slices.ContainsFunc(n.children, func(c *node) bool { return c.key == step.key && c.mayCount(path[1:]) })
-}
-
-// keepsChildren reports whether n has all children with a key that an older node had, and its patterns in the same order.
-func (n *node) keepsChildren(old *node, key string) bool {
-	for _, c := range old.children {
-		if c.key == key && n.exact[Entry{key, c.value}] == nil {
-			return false
-		}
-	}
-	patterns := slices.DeleteFunc(slices.Clone(n.wild[key]), func(c *node) bool { return old.exact[Entry{key, c.value}] == nil })
-	return slices.EqualFunc(patterns, old.wild[key], func(a, b *node) bool { return a.value == b.value })
 }

@@ -101,13 +101,13 @@ func TestOverlap(t *testing.T) {
 		a, b string
 		want bool
 	}{
-		{"a*", "*b", true}, {"a*", "b*", false}, {"*a", "*b", false}, {"*", "x", true}, {"*x*", "*y*", true},
-		{"a*c", "ab*", true}, {"a*c", "abd", false}, {"", "*", true}, {"", "a*", false}, {"**", "", true}, {"a*b*c", "a*d*c", true},
+		{"a*", "*b", true}, {"a*", "b*", false}, {"*a", "*b", false}, {"*x*", "*y*", true},
+		{"a*c", "ab*", true}, {"a*c", "ab*d", false}, {"**", "a*", true}, {"a*b*c", "a*d*c", true},
 	} {
-		if have := overlap(tt.a, tt.b); have != tt.want {
+		if have := overlap(strings.Split(tt.a, "*"), strings.Split(tt.b, "*")); have != tt.want {
 			t.Errorf("%s and %s: have %v, want %v", tt.a, tt.b, have, tt.want)
 		}
-		if have := overlap(tt.b, tt.a); have != tt.want {
+		if have := overlap(strings.Split(tt.b, "*"), strings.Split(tt.a, "*")); have != tt.want {
 			t.Errorf("%s and %s: have %v, want %v", tt.b, tt.a, have, tt.want)
 		}
 	}

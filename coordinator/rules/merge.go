@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -13,49 +14,86 @@ import (
 )
 
 // Merge replaces documents of current by the documents of given with the same domain. All other
-// documents of current stay, with their comments. The names of the files do not matter.
+// documents of current stay, with their comments. The names of the files matter only where a document has
+// `merge: true`: it is a part of its domain, and replaces or is replaced only by documents of a file with the same name.
 //
 // A file of given keeps its name. But if a file with that name stays, the new one is called
-// NAME-2. Merging the same files again changes nothing. The result is sorted by name. The error
-// says which file cannot be divided into documents.
+// NAME-2, or is appended to it if it has a part. Merging the same files again changes nothing. The result is sorted by
+// name. The error says which file cannot be divided into documents.
 func Merge(current, given []quota.Source) ([]quota.Source, error) {
-	replaced := map[string]bool{}
+	r := replacement{whole: map[string]bool{}, inFile: map[Entry]bool{}, hasPart: map[string]bool{}}
 	for _, src := range given {
-		for _, text := range documents(src.Text) {
-			domain, err := domainOf(text)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", src.Name, err)
-			}
-			replaced[domain] = true
+		if err := r.add(src); err != nil {
+			return nil, fmt.Errorf("%s: %w", src.Name, err)
+		}
+	}
+	texts := map[string]string{}
+	for _, src := range current {
+		rest, err := r.rest(src)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", src.Name, err)
+		}
+		if rest != "" {
+			texts[src.Name] = rest
+		}
+	}
+	for _, src := range given {
+		if rest := texts[src.Name]; rest != "" && r.hasPart[src.Name] {
+			texts[src.Name] = strings.TrimSuffix(rest, "\n") + "\n---\n" + strings.TrimPrefix(src.Text, "\uFEFF")
+		} else {
+			texts[freeName(src.Name, texts)] = src.Text
 		}
 	}
 	var merged []quota.Source
-	taken := map[string]bool{}
-	for _, src := range current {
-		var rest strings.Builder
-		stays := false
-		for _, text := range documents(src.Text) {
-			domain, err := domainOf(text)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", src.Name, err)
-			}
-			if domain == "" || !replaced[domain] {
-				rest.WriteString(text)
-				stays = stays || domain != ""
-			}
-		}
-		if stays {
-			merged = append(merged, quota.Source{Name: src.Name, Text: rest.String()})
-			taken[src.Name] = true
-		}
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		merged = append(merged, quota.Source{Name: name, Text: texts[name]})
 	}
-	for _, src := range given {
-		src.Name = freeName(src.Name, taken)
-		taken[src.Name] = true
-		merged = append(merged, src)
-	}
-	slices.SortFunc(merged, func(a, b quota.Source) int { return strings.Compare(a.Name, b.Name) })
 	return merged, nil
+}
+
+// replacement says which documents the given ones replace.
+type replacement struct {
+	whole   map[string]bool // domains with a document that is no part
+	inFile  map[Entry]bool  // by file and domain
+	hasPart map[string]bool // by file
+}
+
+func (r replacement) add(src quota.Source) error {
+	for _, text := range documents(src.Text) {
+		h, err := headOf(text)
+		if err != nil {
+			return err
+		}
+		r.inFile[Entry{src.Name, h.Domain}] = true
+		if h.Merge {
+			r.hasPart[src.Name] = true
+		} else {
+			r.whole[h.Domain] = true
+		}
+	}
+	return nil
+}
+
+// rest returns the documents of a file that stay, or nothing if these have only comments.
+func (r replacement) rest(src quota.Source) (string, error) {
+	var rest strings.Builder
+	end := 0 // of the last document with a domain
+	for _, text := range documents(src.Text) {
+		h, err := headOf(text)
+		switch {
+		case err != nil:
+			return "", err
+		case h.Domain == "":
+			rest.WriteString(text)
+		case !r.inFile[Entry{src.Name, h.Domain}] && (h.Merge || !r.whole[h.Domain]):
+			rest.WriteString(text)
+			end = rest.Len()
+		}
+	}
+	if end == 0 || r.hasPart[src.Name] { // the comments after it came with the file that is appended again
+		return rest.String()[:end], nil
+	}
+	return rest.String(), nil
 }
 
 // documents divides a file before each line `---` and after each line `...`. Inside a document,
@@ -87,22 +125,24 @@ func isMarker(line, marker string) bool {
 	return ok && (rest == "" || strings.ContainsAny(rest[:1], " \t\r\n"))
 }
 
-// domainOf returns the domain of a document. It is empty if there are only comments.
-func domainOf(text string) (string, error) {
-	var doc struct {
-		Domain string `yaml:"domain"`
+// head says what a document defines. Its domain is empty if there are only comments.
+type head struct {
+	Domain string `yaml:"domain"`
+	Merge  bool   `yaml:"merge"`
+}
+
+func headOf(text string) (h head, err error) {
+	if err := yaml.Unmarshal([]byte(text), &h); err != nil {
+		return h, fmt.Errorf("a document cannot be read without the others of its file: %w", err)
 	}
-	if err := yaml.Unmarshal([]byte(text), &doc); err != nil {
-		return "", fmt.Errorf("a document cannot be read without the others of its file: %w", err)
-	}
-	return doc.Domain, nil
+	return h, nil
 }
 
 // freeName returns name, or the first of name-2, name-3, … that is not taken.
-func freeName(name string, taken map[string]bool) string {
+func freeName(name string, taken map[string]string) string {
 	ext := path.Ext(name)
 	free := name
-	for n := 2; taken[free]; n++ {
+	for n := 2; taken[free] != ""; n++ {
 		free = strings.TrimSuffix(name, ext) + "-" + strconv.Itoa(n) + ext
 	}
 	return free

@@ -3,10 +3,9 @@ package rules
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
@@ -32,7 +31,7 @@ type (
 )
 
 // Parse reads rule documents. A file may hold several, separated by `---`, each
-// with a domain of its own. The error is of type Problems and lists everything that is
+// with a domain of its own unless it has `merge: true`. The error is of type Problems and lists everything that is
 // wrong in all files, up to strictyaml.MaxProblems.
 //
 // Parse is for new input: a later release may refuse more.
@@ -52,23 +51,35 @@ func AcceptedHere(sources []quota.Source) (*Set, error) { return new(builder).re
 
 // read reads the documents. A builder reads only once.
 func (b *builder) read(sources []quota.Source) (*Set, error) {
-	b.set, b.unnamed = &Set{domains: map[string]*node{}}, map[string][]*yaml.Node{}
+	b.set, b.implied, b.whole = &Set{domains: map[string]*node{}}, map[string][]impliedKey{}, map[string]*node{}
 	b.UnknownKey = unknownKey
 	if b.checkSources(sources) {
 		for _, src := range sources {
 			b.source(src)
 		}
 	}
+	if len(b.Problems) == 0 {
+		b.index()
+	}
 	if len(b.Problems) > 0 {
 		return nil, b.Problems.Sorted()
 	}
-	for name := range b.set.domains {
-		b.set.names = append(b.set.names, name)
-	}
-	slices.Sort(b.set.names)
 	b.checkReplaced()
 	b.indexBudgets()
 	return b.set, nil
+}
+
+// index builds what lookups need, when all documents are read.
+func (b *builder) index() {
+	b.set.names = slices.Sorted(maps.Keys(b.set.domains))
+	for _, name := range b.set.names {
+		root := b.set.domains[name]
+		root.hides, root.comparison = root.hiddenKeys(), new(comparison)
+		root.walk(func(n *node) {
+			n.indexDigests()
+			b.grow(patternPairs, n.indexPatterns(), n.file, n.line)
+		})
+	}
 }
 
 // Doubts returns what is allowed and probably a mistake. envoyproxy/ratelimit accepts all of it.
@@ -111,9 +122,15 @@ type builder struct {
 	set      *Set
 	anywhere bool    // time zones are not looked up
 	outer    Dialect // of documents that name none
-	// unnamed has these documents, by file.
-	unnamed map[string][]*yaml.Node
-	file    string // the present one
+	// mergeDomains is for documents without `merge`. implied has what documents get from it and from outer, by file.
+	mergeDomains bool
+	implied      map[string][]impliedKey
+	whole        map[string]*node // by domain, the place of its document without `merge: true`
+	// allowed bounds the size of new input, and is nil for stored rules. Nothing more is read when it is tooLarge.
+	allowed  *size
+	tooLarge bool
+	inForce  *Set
+	file     string // the present one
 	// noOverride and documentDialect are the document's defaults for rules without allow_override and dialect.
 	noOverride      bool
 	documentDialect Dialect
@@ -125,6 +142,10 @@ func (b *builder) checkSources(sources []quota.Source) bool {
 	seen := map[string]bool{}
 	total := 0
 	for _, src := range sources {
+		b.set.files = append(b.set.files, src.Name)
+		if !b.checkFileName(src.Name) {
+			return false
+		}
 		if seen[src.Name] {
 			b.Problems = append(b.Problems, Problem{File: src.Name, Message: fmt.Sprintf("two documents are called %s; file names must differ", quoted(src.Name))})
 		}
@@ -140,10 +161,19 @@ func (b *builder) checkSources(sources []quota.Source) bool {
 // source reads all YAML documents of one file.
 func (b *builder) source(src quota.Source) {
 	b.file = src.Name
+	if !b.grow(separators, strictyaml.Separators(src.Text), src.Name, 0) {
+		return
+	}
 	before, found := len(b.Problems), false
+	e := expansion{left: len(src.Text) + strictyaml.MaxAliased}
 	for doc := range b.Documents(src.Name, src.Text) {
-		found = true
-		b.document(doc)
+		found, e.bytes = true, 0
+		if e.add(doc.Value, 0); !b.grow(expandedBytes, e.bytes, src.Name, doc.Value.Line) {
+			return
+		}
+		for _, part := range ruleSets(doc) {
+			b.document(part)
+		}
 	}
 	if !found && len(b.Problems) == before {
 		b.Report(1, 1, "the document is empty; it needs at least `domain`")
@@ -151,10 +181,13 @@ func (b *builder) source(src quota.Source) {
 }
 
 // documentKeys are the keys of a document. The name has no meaning; Envoy Gateway writes it.
-var documentKeys = []string{"name", "domain", "dialect", "allow_override", "descriptors"}
+var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "descriptors"}
 
 // document reads one domain.
 func (b *builder) document(doc field) {
+	if reportForeign(doc) {
+		return
+	}
 	fields := doc.Mapping(documentKeys...)
 	named, override := fields.Get("domain"), fields.Get("allow_override")
 	domain, ok := named.Text()
@@ -170,23 +203,18 @@ func (b *builder) document(doc field) {
 	}
 	b.noOverride = override.Exists() && !override.Bool()
 	b.documentDialect = b.dialect(fields, b.outer)
-	if !fields.Get("dialect").Exists() {
-		b.unnamed[b.file] = append(b.unnamed[b.file], doc.Value)
+	if !fields.Get("dialect").Exists() && b.outer == DialectEnvoyproxy {
+		b.imply(quota.DialectVersion, doc, "dialect", b.outer.String())
 	}
 	fields.Get("name").Text()
-	root := &node{key: domain, file: b.file, line: at.Line}
-	if first := b.set.domains[domain]; first != nil {
-		named.Problem("the domain %s is already defined %s; put its descriptors into one document", quoted(domain), b.place(first))
-	} else if domain != "" {
-		b.set.domains[domain] = root
-	}
+	root := b.root(&node{key: domain, file: b.file, line: at.Line}, named, b.merges(doc, fields))
 	if descriptors := fields.Get("descriptors"); descriptors.Exists() {
 		b.descriptors(descriptors, domain, root, 1)
 	}
-	root.hides = root.hiddenKeys()
-	root.unmatched = &Rule{
-		ID: root.id(domain) + "#override", Domain: domain, NoOverride: b.noOverride, File: b.file, Line: at.Line, node: root, dialect: b.documentDialect,
+	if root.unmatched == nil {
+		root.unmatched = &Rule{ID: root.id(domain) + "#override", Domain: domain, File: b.file, Line: at.Line, node: root, dialect: b.documentDialect}
 	}
+	root.unmatched.NoOverride = root.unmatched.NoOverride || b.noOverride
 }
 
 // place returns where n was defined, for a message about this file.

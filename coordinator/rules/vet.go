@@ -10,15 +10,23 @@ package rules
 // Logs, snapshots, backups and Redis have documents that some release has accepted. So the first step never refuses
 // more than a release did, and never gives a document another meaning. It can only learn new keys, with their own
 // mistakes. Every other new check goes into stricter. Such a check sees a finished rule, so it cannot change a meaning.
+// Only the bounds of size.go cannot wait for that: Parse stops reading at the first one.
 
 // stricter are the checks that new rules must pass, and stored ones need not. Each returns what is wrong with a
 // rule and how to correct it, or nothing.
-var stricter []func(*Rule) (mistake string)
+var stricter = []func(*Rule) (mistake string){longRuleNames}
 
 // Vet makes those checks of Parse that Accepted leaves out, for the rules that an edit adds or changes. So a stored
 // rule does not stand in the way of an edit of other rules. The error is of type Problems.
 func Vet(old, new *Set) error {
 	var problems Problems
+	for _, domain := range new.Domains() {
+		var was *node
+		if old != nil {
+			was = old.domains[domain]
+		}
+		problems = append(problems, new.domains[domain].newLongNames(was)...)
+	}
 	var untouched func(id string) bool
 	for _, r := range new.Rules() {
 		for _, check := range stricter {

@@ -92,7 +92,7 @@ func (f Field) with(n *yaml.Node) Field {
 	}
 	f.Value = n
 	if f.r.budget--; f.r.budget == -1 {
-		f.Problem("the aliases of this file expand to more than %d values; write them out or use fewer", maxAliased)
+		f.Problem("the aliases of this file expand to more than %d values; write them out or use fewer", MaxAliased)
 	}
 	return f
 }

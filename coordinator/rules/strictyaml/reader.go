@@ -20,8 +20,8 @@ import (
 const (
 	// MaxProblems bounds how many problems a Reader collects.
 	MaxProblems = 10_000
-	// maxAliased bounds how many more nodes than bytes a file can have through aliases.
-	maxAliased = 100_000
+	// MaxAliased bounds how many more nodes than bytes a file can have through aliases.
+	MaxAliased = 100_000
 	// maxMerged bounds the nesting of merge keys.
 	maxMerged = 32
 )
@@ -43,7 +43,7 @@ type Reader struct {
 // Documents yields the YAML documents of a file that are not empty.
 func (r *Reader) Documents(file, text string) iter.Seq[Field] {
 	return func(yield func(Field) bool) {
-		r.file, r.budget = file, len(text)+maxAliased
+		r.file, r.budget = file, len(text)+MaxAliased
 		if valid := validPrefix(text); len(valid) < len(text) {
 			line, col := position(valid)
 			r.Report(line, col, "the text is not valid UTF-8 here; save the file as UTF-8")
@@ -103,6 +103,9 @@ func (r *Reader) syntax(err error, text string) {
 	}
 	if strings.Contains(msg, "cannot start any token") {
 		msg += " (YAML is indented with spaces, not tabs)"
+	}
+	if strings.Contains(msg, "did not find expected <document start>") {
+		msg += " (two documents need a line `---` between them)"
 	}
 	// The parser does not say where the alias is.
 	if name, ok := strings.CutPrefix(msg, "unknown anchor '"); ok {

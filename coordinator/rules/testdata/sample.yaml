@@ -5,6 +5,7 @@
 # separated by `---`, each with its own domain.
 domain: shop
 allow_override: true            # default; false: limits that requests bring are ignored, unless a rule allows them
+merge: false                    # default; true: the descriptors are added to those of other documents of this domain
 
 # YAML anchors may be defined where they are first used and merged with `<<`.
 descriptors:

@@ -1,0 +1,109 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// This file names the cause where one mistake would otherwise show as many. It only looks at documents that are refused anyway.
+
+func keyName(key *yaml.Node) string {
+	if key.Alias != nil {
+		return key.Alias.Value
+	}
+	return key.Value
+}
+
+// keyed returns the value of a key in a mapping, or nil.
+func keyed(n *yaml.Node, key string) *yaml.Node {
+	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+		if keyName(n.Content[i]) == key {
+			return n.Content[i+1]
+		}
+	}
+	return nil
+}
+
+// ruleSets returns a document, or each of the rule sets that it has without `---` between them. Those are reported, and
+// are read so that their other mistakes are found, too.
+func ruleSets(doc field) []field {
+	content, lastDomain := doc.Value.Content, -1
+	for i := 0; doc.Value.Kind == yaml.MappingNode && i+1 < len(content); i += 2 {
+		if keyName(content[i]) == "domain" {
+			lastDomain = i
+		}
+	}
+	var sets []field
+	from, seen := 0, map[string]bool{}
+	for i := 0; i <= lastDomain; i += 2 {
+		if key := content[i]; seen[keyName(key)] && seen["domain"] && seen["descriptors"] {
+			second := doc
+			second.Value = key
+			second.Problem("another rule set begins here; put a line `---` before line %d", key.Line)
+			sets, from, seen = append(sets, withContent(doc, content[from:i])), i, map[string]bool{}
+		}
+		seen[keyName(content[i])] = true
+	}
+	if from == 0 {
+		return []field{doc}
+	}
+	return append(sets, withContent(doc, content[from:]))
+}
+
+func withContent(doc field, content []*yaml.Node) field {
+	doc.Value = &yaml.Node{Kind: yaml.MappingNode, Line: content[0].Line, Column: content[0].Column, Content: content}
+	return doc
+}
+
+// misspelt reports whether a descriptor has an unknown key that is meant as this one.
+func misspelt(descriptor field, key string) bool {
+	n := descriptor.Value
+	for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
+		if name := keyName(n.Content[i]); !slices.Contains(descriptorKeys, name) && Nearest(name, descriptorKeys) == key {
+			return true
+		}
+	}
+	return false
+}
+
+// reportForeign reports a document of another program, whose keys would all be unknown.
+func reportForeign(doc field) (foreign bool) {
+	n := doc.Value
+	merges := slices.ContainsFunc(n.Content, func(c *yaml.Node) bool { return c.ShortTag() == "!!merge" })
+	if merges || keyed(n, "domain") != nil || keyed(n, "descriptors") != nil {
+		return false
+	}
+	if kind := keyed(n, "kind"); kind != nil && keyed(n, "apiVersion") != nil {
+		doc.Problem("this is a Kubernetes %s, not a rule document; rules begin with `domain`, also in the `data` of a ConfigMap", quoted(kind.Value))
+		return true
+	}
+	path, line := nestedRules(n, 0)
+	if path == nil {
+		return false
+	}
+	doc.Problem("this is no rule document, but has one below %s on line %d, as the values of a Helm chart do; "+
+		"put that into a file of its own, or give the ConfigMap that `helm template` prints", quoted(strings.Join(path, ".")), line)
+	return true
+}
+
+// nestedRules returns the keys that lead to the first rule document below n, as a mapping or as text, and its line.
+func nestedRules(n *yaml.Node, depth int) (path []string, line int) {
+	if depth > 0 && (keyed(n, "domain") != nil && keyed(n, "descriptors") != nil || strings.Contains(n.Value, "domain:") && strings.Contains(n.Value, "descriptors:")) {
+		return []string{}, n.Line
+	}
+	if depth == MaxDepth || depth == 0 && n.Kind != yaml.MappingNode {
+		return nil, 0
+	}
+	for i, c := range n.Content {
+		if path, line = nestedRules(c, depth+1); path == nil {
+			continue
+		}
+		if n.Kind == yaml.MappingNode && i%2 == 1 {
+			path = slices.Insert(path, 0, n.Content[i-1].Value)
+		}
+		return path, line
+	}
+	return nil, 0
+}
