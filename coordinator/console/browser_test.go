@@ -41,6 +41,7 @@ func TestPage(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, context.Context){
 		"moments": testMoments, "values are text": testMarkup, "keyboard": testKeyboard, "buttons": testButtons,
 		"no leader, then no server": testLoss, "empty": testEmpty,
+		"what is not known": testUnknown, "denials lie on the traffic": testDenialsInTheChart, "list and panel agree": testAgreement,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, browser) })
 	}
@@ -70,7 +71,7 @@ func testMoments(t *testing.T, browser context.Context) {
 		for _, size := range []struct {
 			name          string
 			width, height int64
-		}{{"desk", 1440, 900}, {"phone", 390, 1500}} {
+		}{{"desk", 1440, 1500}, {"phone", 390, 1500}} {
 			for _, scheme := range []string{"light", "dark"} {
 				v.Show(size.width, size.height, scheme)
 				v.Await("nothing is wider than the screen", `document.documentElement.scrollWidth <= innerWidth`)

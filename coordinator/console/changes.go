@@ -11,11 +11,10 @@ import (
 
 // change is one edit of the rules or regions, or a temporary limit.
 type change struct {
-	What    string `json:"what"`
-	Who     string `json:"who"`
-	Proven  bool   `json:"proven"` // by a certificate
-	When    string `json:"when"`
-	Message string `json:"message,omitempty"`
+	What    []string `json:"what"` // lines
+	Who     string   `json:"who"`  // a sentence, empty if it is not known
+	When    string   `json:"when"`
+	Message string   `json:"message,omitempty"`
 }
 
 // maxChanges is how many edits the page shows.
@@ -44,15 +43,11 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 	}{[]change{}, []string{}}
 	for _, e := range edits.GetEdits() {
 		if e.GetChange() != "" { // quorate-dev does not say what it has changed
-			out.Changes = append(out.Changes, change{e.GetChange(), e.GetWho(), e.GetProven(), e.GetTime(), e.GetMessage()})
+			out.Changes = append(out.Changes, change{sayEdit(e.GetChange()), sayWho(e.GetWho(), e.GetProven()), e.GetTime(), e.GetMessage()})
 		}
 	}
 	for _, l := range limits.GetLimits() {
-		what := "what was spent is forgiven"
-		if l.GetUntilS() > 0 {
-			what = l.GetLimit() + " until " + clock(l.GetUntilS())
-		}
-		out.Changes = append(out.Changes, change{l.GetDescriptor_() + ": " + what, l.GetWho(), l.GetProven(), l.GetTime(), l.GetReason()})
+		out.Changes = append(out.Changes, change{[]string{sayLimit(l)}, sayWho(l.GetWho(), l.GetProven()), l.GetTime(), l.GetReason()})
 	}
 	slices.SortStableFunc(out.Changes, func(a, b change) int { return cmp.Compare(b.When, a.When) })
 	out.Changes = out.Changes[:min(len(out.Changes), maxChanges)]

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -27,6 +28,8 @@ type story struct {
 	leaderless bool
 	busy       bool // the leader does not answer
 	empty      bool
+	drifts     bool // each answer has one more denial of the chart's key than the one before
+	drift      float64
 	keys       []*quoratev1.KeyActivity // nil for those of the story
 	asked      *quoratev1.ActivityRequest
 	cut        string // by a button
@@ -167,6 +170,11 @@ func (s *story) Activity(_ context.Context, req *quoratev1.ActivityRequest) (*qu
 			}
 		}
 	}
+	if s.drifts { // as a real leader, which counts on between two questions
+		s.drift++
+		chart.Key = proto.CloneOf(chart.GetKey())
+		chart.Key.Denied += s.drift
+	}
 	out.Rules = []*quoratev1.RuleTotal{{Rule: "demo/api=public", AdmittedPerS: 870, Denied: 120}, {Rule: "demo/api_key", AdmittedPerS: 420, Denied: 4200}}
 	return out, nil
 }
@@ -215,16 +223,16 @@ func (s *story) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) (*quor
 
 func (s *story) ListEdits(context.Context, *quoratev1.ListEditsRequest) (*quoratev1.ListEditsResponse, error) {
 	return &quoratev1.ListEditsResponse{Edits: []*quoratev1.Edit{
-		{Change: "+ demo/team (2000000 per day)", Who: "operator/jonas", Proven: true, Time: "2026-12-12T10:00:00Z"},
-		{Change: "~ demo/api=public limit 800 → 1000 per second", Who: "operator/deploy", Proven: true, Time: "2026-12-22T16:40:00Z", Message: "more servers"},
-		{Change: "~ demo/address limit 10 → 5 per minute", Who: "mira@laptop", Time: "2026-12-23T14:02:00Z"},
+		{Change: "+ demo/team, - demo/user|path=/export", Who: "operator/jonas", Proven: true, Time: "2026-12-12T10:00:00Z"},
+		{Change: "~ demo/api=public: 800 per second → 1000 per second", Who: "operator/deploy", Proven: true, Time: "2026-12-22T16:40:00Z", Message: "more servers"},
+		{Change: "~ demo/address: 10 per minute → 5 per minute", Who: "mira@laptop", Time: "2026-12-23T14:02:00Z"},
 	}}, nil
 }
 
 func (s *story) ListLimits(context.Context, *quoratev1.ListLimitsRequest) (*quoratev1.ListLimitsResponse, error) {
 	return &quoratev1.ListLimitsResponse{Limits: []*quoratev1.TemporaryLimit{
-		{Descriptor_: "api_key=acme", Limit: "400 per second", UntilS: 1_798_300_800, Who: "support/sue", Proven: true, Time: "2026-12-23T14:10:00Z", Reason: "big sale"},
-		{Descriptor_: "user=mira", Who: "support/sue", Proven: true, Time: "2026-12-20T08:00:00Z"},
+		{Domain: "demo", Descriptor_: "api_key=acme", Limit: "400 per second", RuleLimit: "200 per second", UntilS: 1_798_300_800, Who: "support/sue", Proven: true, Time: "2026-12-23T14:10:00Z", Reason: "big sale"},
+		{Domain: "demo", Descriptor_: "user=mira", Who: "support/sue", Proven: true, Time: "2026-12-20T08:00:00Z"},
 	}}, nil
 }
 

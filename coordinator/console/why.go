@@ -23,6 +23,8 @@ type reason struct {
 	Details []detail `json:"details"`
 	// Chart is the id of the key, if the chart can show it.
 	Chart string `json:"chart,omitempty"`
+	// Row has the figures of Says. The list shows it in place of its own, which are of another moment.
+	Row *key `json:"row,omitempty"`
 }
 
 type detail struct {
@@ -134,8 +136,13 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	out := reason{Text: l.GetAccount().GetDescriptor_(), Details: details(l)}
 	if k != nil {
 		out.Text = k.GetDescriptor_()
-		out.Chart = keyFrom(k).ID
+		row := keyFrom(k)
+		if b := l.GetBudget(); b != nil {
+			row.Used = usedOf(b)
+		}
+		out.Chart, out.Row = row.ID, &row
 	}
+	cut, _ := cutOff(a)
 	denied := k.GetDenied() >= 0.5
 	switch {
 	case l.GetUnlimited():
@@ -151,12 +158,27 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	case !denied && counted(a.GetChart()) < 60:
 		out.Says = unsure(l, a.GetChart())
 	case !denied:
-		out.Says = []string{"No.", fmt.Sprintf("Nothing was denied in the last minute. %.0f %% of the limit is used.", 100*k.GetUsed())}
+		out.Says = []string{"No.", "Nothing was denied in the last minute. " + percent(out.Row.Used) + " of the limit is used."}
 	default:
 		out.Says = append(because(l, a, now), passes(a.GetChart()))
 	}
+	if len(cut) > 0 && !l.GetUnlimited() && l.GetBudget() == nil {
+		out.Says = without(cut, out.Says, k.GetShadow())
+	}
 	return out
 }
+
+// without adds that the figures lack the regions that are cut off. They may deny, so a no holds only for the others.
+func without(cut, says []string, shadow bool) []string {
+	names := strings.Join(cut, " and ")
+	if strings.HasPrefix(says[0], "No") && !shadow {
+		says[0] = "Perhaps in " + names + ". Elsewhere: n" + says[0][1:]
+	}
+	return append(says, "These figures lack what "+names+" admitted and denied while cut off.")
+}
+
+// percent rounds a part as the list does.
+func percent(part float64) string { return fmt.Sprintf("%.0f %%", math.Round(100*part)) }
 
 // counted returns for how many seconds the leader has counted all requests for a key, 0 if it does not.
 func counted(c *quoratev1.Chart) int {
@@ -304,15 +326,18 @@ func asked(k *quoratev1.KeyActivity, c *quoratev1.Chart) string {
 	return fmt.Sprintf(", and it asks for %s%s: %s.", number(total), unit, strings.Join(where, ", "))
 }
 
-// passes says which part of the requests is admitted.
+// passes says which part of the requests is admitted. The denials are those of the list.
 func passes(c *quoratev1.Chart) string {
-	var admitted, denied float64
+	admitted, denied := 0.0, number(c.GetKey().GetDenied())
 	for _, r := range c.GetRegions() {
-		for i := max(0, len(r.GetAdmitted())-60); i < len(r.GetAdmitted()); i++ {
-			admitted, denied = admitted+float64(r.GetAdmitted()[i]), denied+float64(r.GetDenied()[i])
+		for _, n := range r.GetAdmitted()[max(0, len(r.GetAdmitted())-60):] {
+			admitted += float64(n)
 		}
 	}
-	return fmt.Sprintf("In the %s %s passed and %s were denied.", lately(c), number(admitted), number(denied))
+	if counted(c) < 60 {
+		return fmt.Sprintf("In the %s %s passed, and in the last minute at least %s were denied.", lately(c), number(admitted), denied)
+	}
+	return fmt.Sprintf("In the last minute %s passed and %s were denied.", number(admitted), denied)
 }
 
 // amount returns the limit as "200 requests a second".

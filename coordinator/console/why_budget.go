@@ -13,8 +13,7 @@ import (
 // count the key's requests.
 func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	b := l.GetBudget()
-	used := fmt.Sprintf("%s of %s are used (%.0f %%), and %s are left", number(spent(b)), number(tokens(b.GetLimitMicrotokens())),
-		100*tokens(b.GetUsedMicrotokens())/max(tokens(b.GetLimitMicrotokens()), 1), number(left(b)))
+	used := fmt.Sprintf("%s of %s are used (%s), and %s are left", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), percent(usedOf(b)), number(left(b)))
 	if end := b.GetWindowEndUs(); end > 0 {
 		used += " until " + clock(end/int64(quota.Second))
 	}
@@ -66,6 +65,11 @@ func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 
 // left returns the whole tokens that are left of a budget, as X-RateLimit-Remaining does.
 func left(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetLeftMicrotokens())) }
+
+// usedOf returns the part of a budget that is used.
+func usedOf(b *quoratev1.BudgetUsage) float64 {
+	return tokens(b.GetUsedMicrotokens()) / max(tokens(b.GetLimitMicrotokens()), 1)
+}
 
 // spent is rounded up, so that it makes the limit together with left.
 func spent(b *quoratev1.BudgetUsage) float64 { return math.Ceil(tokens(b.GetUsedMicrotokens())) }

@@ -1,14 +1,14 @@
 import { $, calm, fill, html, number, quiet, say, sum, svg } from './dom.js'
-import { says } from './words.js'
+import { absent, says } from './words.js'
 
 // steps are the colours for so many parts.
 const steps = [[], [3], [2, 4], [1, 3, 5], [1, 2, 4, 5], [1, 2, 3, 4, 5]]
 const most = 5
 
-// group returns the regions of the chart: if there are many, the largest ones and the others together.
+// group returns the regions of the chart: if there are many, those that are cut off, the largest ones, and the others together.
 export function group(regions) {
   if (regions.length <= most) return regions
-  const large = [...regions].sort((a, b) => b.part - a.part).slice(0, most - 1), rest = regions.filter(r => !large.includes(r))
+  const large = [...regions].sort((a, b) => absent(b) - absent(a) || b.part - a.part).slice(0, most - 1), rest = regions.filter(r => !large.includes(r))
   const total = name => sum(rest.map(r => r[name]))
   const lists = name => rest[0][name].map((_, i) => sum(rest.map(r => r[name][i])))
   return [...regions.filter(r => large.includes(r)), {
@@ -36,8 +36,10 @@ export function draw(state, its, seconds, fresh) {
   measure()
   drawChart(fresh)
   drawParts()
-  const now = seconds.at(-1)
-  say($('admitted-is'), now.away.some(Boolean) ? 'Admitted, at most' : 'Admitted')
+  const now = seconds.at(-1), unknown = now.away.some(Boolean) || regions.some(absent)
+  say($('admitted-is'), unknown ? 'Admitted, at most' : 'Admitted')
+  say($('denied-is'), unknown ? 'Denied, at least' : 'Denied')
+  $('legend-cut').hidden = !unknown
   say($('admitted'), calm(sum(now.admitted) * unit.scale))
   say($('denied'), calm(now.denied * unit.scale))
   for (const e of document.querySelectorAll('.unit')) say(e, unit.text)
@@ -45,20 +47,22 @@ export function draw(state, its, seconds, fresh) {
 
 export const width = () => $('plot').clientWidth < 620 || unit?.scale > 1 ? 60 : 118
 
+// measure sets the scale. The line is the limit. Above it the scale is the same, or smaller if the peak would not fit.
 function measure() {
   const w = $('plot').clientWidth, h = $('plot').clientHeight
-  const seconds = width(), line = h * .33, floor = h - 24, top = ceiling(limit, unit)
-  box = { w, seconds, line, floor, step: w / seconds, y: v => floor - v * (floor - line) / top }
-  const rate = limit.rate * unit.scale, limited = `Limit ${number(rate)}${unit.text}`
-  // With a large burst the line is above the number.
-  const atOnce = top < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `anew each ${limit.every}` : `and ${number(limit.burst)} at once`
-  const marks = [[line / 2, 'Denied'], [line, atOnce ? `Limit\n${number(rate)}${unit.text}${atOnce.replace('and ', ' and\n').replace('anew ', '\nanew ')}` : `Limit\n${number(rate)}${unit.text}`, 'line'],
-    [box.y(top * .75), 'Admitted'], [box.y(limit.rate / 2), number(rate / 2)], [floor, '0']]
-  if (Math.abs(marks[2][0] - marks[3][0]) < 22) marks.splice(2, 1)
+  const seconds = width(), line = h * .33, floor = h - 24, below = (floor - line) / limit.rate
+  const peak = Math.max(...shown.seconds.slice(-seconds - 6).map(u => sum(u.admitted) + u.denied))
+  const above = Math.min(below, (line - 26) / Math.max(peak - limit.rate, 1e-9))
+  const y = v => line - (v - limit.rate) * (v > limit.rate ? above : below)
+  box = { w, seconds, line, floor, step: w / seconds, y }
+  const rate = limit.rate * unit.scale
+  const marks = [[line, `Limit\n${number(rate)}${unit.text}`, 'line'], [y(limit.rate / 2), number(rate / 2)], [floor, '0']]
+  if (line - y(peak) > 28) marks.unshift([y(peak), calm(peak * unit.scale)])
   fill($('scale'), marks, m => m[1], ([, text, c = '']) => html('span', { class: c }, text), (span, [y]) => { span.style.top = y + 'px' })
-  $('here').style.top = line - 3 + 'px'
   $('parts').style.top = line + 'px'
-  say($('here'), atOnce ? `${limited}, ${atOnce}` : limited)
+  // A burst or a new window lets admitted requests pass the line for a moment.
+  const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, anew each ${limit.every}` : `, and ${number(limit.burst)} at once`
+  say($('legend-limit'), `Limit ${number(rate)}${unit.text}${atOnce}`)
   say($('ago'), seconds === 60 ? '1 minute ago' : '2 minutes ago')
 }
 
@@ -85,13 +89,12 @@ function drawChart(fresh) {
     }
     if (i) parts.push(svg('path', { class: 'between', d: path(past.map((u, k) => [x(k), stack(u, i)])) }))
   })
-  parts.push(svg('path', { class: 'sum-edge', d: path(past.map((u, k) => [x(k), stack(u, 0)])) }))
 
-  // What is denied stands on the line. If it is much, it is drawn smaller.
-  const top = y(ceiling(limit, unit)), scale = Math.min(y(0) - y(1), (line - 26) / Math.max(...past.map(u => u.denied), 1e-9))
-  const over = past.map((u, k) => [x(k), top - u.denied * scale])
-  parts.push(svg('path', { fill: 'url(#over)', d: `${path(over)}V${top}H${x(0)}Z` }), svg('path', { class: 'over-edge', d: path(over) }),
-    svg('path', { class: 'most', d: `M0 ${top}H${w + extra}` }))
+  // What is denied lies on what is admitted, so the upper edge is what requests have asked for.
+  const admitted = past.map((u, k) => [x(k), stack(u, 0)]), asked = past.map((u, k) => [x(k), y(sum(u.admitted) + u.denied)])
+  parts.push(svg('path', { class: 'over', fill: 'url(#over)', d: path([...asked, ...[...admitted].reverse()]) + 'Z' }),
+    svg('path', { class: 'over-edge', d: path(asked) }), svg('path', { class: 'sum-edge', d: path(admitted) }),
+    svg('path', { class: 'most', d: `M0 ${line}H${w + extra}` }))
 
   // Names of events stand left of their lines, or right of them at the left edge. Where two would touch, the later one goes
   // a row down. If there are too many, some lines have no name. The lines are drawn first, so that no name is crossed out.
@@ -143,8 +146,7 @@ function drawParts() {
 }
 
 function drawSplit() {
-  // The regions also share the burst, so the column is as high as the line.
-  const scale = ceiling(limit, unit) / limit.rate, y = v => box.y(v * scale), wide = $('split').parentNode.clientWidth, ribbons = wide > 40, col = ribbons ? 30 : wide - 6, all = []
+  const y = v => box.floor - v * (box.floor - box.line) / limit.rate, wide = $('split').parentNode.clientWidth, ribbons = wide > 40, col = ribbons ? 30 : wide - 6, all = []
   let top = y(limit.rate)
   const free = y(sum(parts)) - top
   if (free > 5) all.push(svg('rect', { class: 'free', x: 6.5, y: top + 1, width: col - 1, height: free - 3, rx: 2 }))
@@ -172,14 +174,15 @@ function point(ago) {
   $('tip').hidden = $('cross').hidden = hide
   if (hide) return
   const u = shown.seconds.at(-1 - cross), x = box.w - cross * box.step, per = n => calm(n * unit.scale) + unit.text
+  const denied = (u.away.some(Boolean) ? 'at least ' : '') + per(u.denied)
   $('cross').style.left = x + 'px'
   $('tip').style.left = Math.max(0, x > box.w / 2 ? x - 222 : x + 12) + 'px'
   const row = (a, b, c = '') => html('div', { class: c }, html('span', {}, a), html('span', {}, b))
   $('tip').replaceChildren(row(cross ? cross + ' s ago' : 'Now', '', 'soft'),
     ...regions.map((r, i) => row(r.name, (u.away[i] ? 'up to ' : '') + per(u.admitted[i]))),
-    row('Together', per(sum(u.admitted)), 'sum'), row('Denied', per(u.denied)))
+    row('Together', per(sum(u.admitted)), 'sum'), row('Denied', denied))
   $('plot').setAttribute('aria-valuenow', -cross)
-  $('plot').setAttribute('aria-valuetext', `${cross ? cross + ' s ago' : 'now'}: ${per(sum(u.admitted))} admitted, ${per(u.denied)} denied`)
+  $('plot').setAttribute('aria-valuetext', `${cross ? cross + ' s ago' : 'now'}: ${per(sum(u.admitted))} admitted, ${denied} denied`)
 }
 
 $('plot').onpointermove = e => point(Math.round((box.w - (e.clientX - $('plot').getBoundingClientRect().left)) / box.step))

@@ -1,4 +1,5 @@
-import { $, every, fill, html, number, say } from './dom.js'
+import { $, every, fill, html, list, number, say } from './dom.js'
+import { absent } from './words.js'
 
 // The rows change every five seconds at most. Under the pointer or the focus, each key keeps its place.
 let order = [], ordered = 0, asked = ''
@@ -9,6 +10,10 @@ let find = ''
 export const typed = () => { find = $('find').value.trim() }
 const sortedBy = () => document.querySelector('[name=sort]:checked').value
 export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sortedBy(), find })
+
+// The panel is asked at other moments than the list. The row of its key shows its figures, so that the two agree.
+let explained = null
+export const agreeWith = key => { explained = key }
 
 // keep gives the places of keys that are gone to new ones.
 function keep(order, keys) {
@@ -22,8 +27,10 @@ export function drawList(state, now) {
   document.querySelector('table').classList.toggle('rules', rules)
   say($('first'), rules ? 'Rule' : 'Key')
   say($('second'), rules ? '' : 'Limit')
-  say($('third'), rules ? 'Admitted' : 'Used')
-  if (rules) return drawRules(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())))
+  say($('third'), rules ? 'Admitted' : 'Used now')
+  const gone = state.regions.filter(absent).map(r => r.name), lacks = gone.length ? ` Requests in ${list(gone)} are missing.` : ''
+  say($('fourth'), gone.length ? ' in a minute, at least' : ' in a minute')
+  if (rules) return drawRules(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), lacks)
 
   const query = sort + '\n' + find
   if (query !== asked || now - ordered >= 5000) {
@@ -31,7 +38,7 @@ export function drawList(state, now) {
     ordered = now
     asked = query
   }
-  const rows = order.map(old => state.keys.find(k => k.id === old.id) ?? old)
+  const rows = order.map(old => [explained, ...state.keys].find(k => k?.id === old.id) ?? old)
   chosen ??= (rows.find(k => k.denied) ?? rows[0])?.id ?? null
   fill($('keys'), rows, k => 'key ' + k.id, k => {
     const row = html('tr', {}, html('td', {}, html('button', { title: k.text }, k.text)), html('td', { class: 'soft' }),
@@ -48,20 +55,22 @@ export function drawList(state, now) {
     say(denied.firstChild, number(k.denied))
     denied.firstChild.className = k.denied ? '' : 'zero'
   })
-  say($('found'), rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
+  const below = rows.some(k => k.denied && k.used <= .97)
+    ? ' A key below 100 % has denials if it was full earlier, if a region had used its part, or if a request was too large: choose it to see which.' : ''
+  say($('found'), (rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
     : `The first ${rows.length === 1 ? 'one' : rows.length} of the keys that were used in the last two minutes.`
     : find ? 'No key with this text was used just now. Press Enter to see which limit it has.'
-    : 'Keys appear here with their first request.')
+    : 'Keys appear here with their first request.') + lacks + below)
 }
 
-function drawRules(rules) {
+function drawRules(rules, lacks) {
   fill($('keys'), rules, r => 'rule ' + r.rule, r => html('tr', {}, html('td', { colspan: 2, title: r.rule }, html('b', {}, r.rule === 'none' ? 'No rule: admitted' : r.rule)),
     html('td'), html('td', { class: 'n' }, html('span'))), (row, r) => {
     say(row.cells[1], `${number(r.admitted)}/s`)
     say(row.cells[2].firstChild, number(r.denied))
     row.cells[2].firstChild.className = r.denied ? '' : 'zero'
   })
-  say($('found'), 'Requests in all regions together.')
+  say($('found'), 'Requests in all regions together.' + lacks)
 }
 
 let changed = () => {}

@@ -1,8 +1,8 @@
 import { $, every, fill, html, list, number, say } from './dom.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
-import { chosen, drawList, onChoice, question, typed } from './list.js'
-import { happens, health, leaderless, missing, time, versions } from './words.js'
+import { agreeWith, chosen, drawList, onChoice, question, typed } from './list.js'
+import { absent, happens, health, leaderless, missing, time, versions } from './words.js'
 
 const past = new History()
 let state = null          // the last answer of a leader
@@ -47,7 +47,7 @@ function show(news, now) {
   say($('name'), limit.rule === limit.text ? limit.text : `${limit.rule} · ${limit.text}`)
   say($('title'), `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
-  if (limit.seconds > 60 || !limit.rate) return slow(limit)
+  if (limit.seconds > 60 || !limit.rate) return slow(limit, state.regions.filter(absent).map(r => r.name))
   document.body.dataset.state = 'live'
   const unit = unitOf(limit), drawn = { ...state, regions: group(state.regions) }
   const fresh = past.take(drawn, now)
@@ -108,9 +108,9 @@ function empty() {
 }
 
 // slow shows a limit by the hour or day. It changes too slowly for a chart of two minutes.
-function slow(limit) {
+function slow(limit, away) {
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `About ${number(limit.burst * (1 - limit.used))} of ${number(limit.burst)} are left, for all regions together.`, '', limit.used)
-  say($('happens'), 'Each region has a part of it, and decides by itself.')
+  say($('happens'), 'Each region has a part of it, and decides by itself.' + (away.length ? ` What is used in ${list(away)} is not known meanwhile.` : ''))
 }
 
 // budget shows a limit that the coordinators count.
@@ -145,9 +145,10 @@ let explaining = 0
 async function why(aloud, query = { key: chosen ?? '' }) {
   if (!query.key && !query.find) return say($('why'), 'Nothing was denied yet.')
   const turn = ++explaining
-  let reason
-  try { reason = await get('why', query) } catch { return }
+  const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['It is not known at the moment.', 'No leader has answered.'] }))
   if (turn !== explaining) return
+  agreeWith(reason.row)
+  drawList(state, performance.now())
   say($('why-for'), reason.text)
   fill($('why'), reason.says.map((text, i) => ({ text, i })), s => s.i, () => html('p'), (p, s) => say(p, s.text))
   fill($('facts'), (reason.details ?? []).flatMap((d, i) => [['dt', d.name, i], ['dd', d.value, i]]), d => d[0] + d[2], d => html(d[0]), (e, d) => say(e, d[1]))
@@ -168,10 +169,11 @@ async function changes() {
     const at = new Date(text), today = at.toDateString() === new Date().toDateString()
     return isNaN(at) ? text : at.toLocaleString('en-GB', today ? { hour: '2-digit', minute: '2-digit' } : { day: 'numeric', month: 'short' })
   }
-  fill($('changes'), news.changes.map((c, i) => ({ ...c, i })), c => c.when + c.what, c => html('li', {}, html('div', {}, c.what), html('span', {}, when(c.when)), html('span')), (li, c) => {
-    const who = c.who === 'unknown' ? '' : c.who + (c.proven ? '' : '?')
-    const force = c.i ? '' : news.missing.length ? `not yet in ${news.missing.join(', ')}` : 'in force everywhere'
-    say(li.lastChild, [who, force].filter(Boolean).join(', ') + (c.message ? `: ${c.message}` : ''))
+  const create = c => html('li', {}, html('div', {}, ...c.what.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
+    ...(c.message ? [html('q', {}, c.message)] : []), html('p'))
+  fill($('changes'), news.changes.map((c, i) => ({ ...c, i })), c => c.when + c.what + c.message, create, (li, c) => {
+    const force = c.i ? '' : news.missing.length ? `Not yet in force in ${list(news.missing)}.` : 'In force everywhere.'
+    say(li.lastChild, [c.who, force].filter(Boolean).join(' '))
   })
   if (!news.changes.length) say($('changes'), 'None yet.')
 }

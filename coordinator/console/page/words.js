@@ -3,6 +3,9 @@ import { calm, list, sum } from './dom.js'
 // leaving is true for a region that a button has cut off, until the coordinators notice it.
 const leaving = r => r.cut && !r.away && r.joined
 
+// absent is true for a region that goes on without reporting what it admits and denies.
+export const absent = r => r.joined && (r.away > 0 || r.cut)
+
 // denies is true if so much is denied that it is worth a word.
 const denies = (denied, unit) => denied * unit.scale >= (unit.scale > 1 ? 1 : 10)
 
@@ -34,7 +37,8 @@ let said = { at: -Infinity }
 // happens says what the limit does now, made from the figures. A sentence stays for four seconds at least, unless
 // something has failed or is well again, or it is about what is denied.
 export function happens(state, shown, unit, now) {
-  const [kind, says] = sentence(state, shown, unit)
+  const [kind, text] = sentence(state, shown, unit), gone = state.regions.filter(absent).map(r => r.name)
+  const says = gone.length ? `${text} Denials in ${list(gone)} are not known meanwhile.` : text
   const urgent = [kind, said.kind].some(k => ['failed', 'over', 'short'].includes(k))
   if (kind !== said.kind && !urgent && now - said.at < 4000) return said.says
   if (kind !== said.kind) said = { kind, at: now }
@@ -71,7 +75,7 @@ function sentence(state, { names, seconds }, unit) {
 // says is the line below a region's name.
 export function says(region, admitted, denied, unit) {
   if (!region.joined) return 'has no agent yet'
-  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `cut off, keeps it for ${time(region.keeps)}` : 'cut off, on its own'
+  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `cut off, keeps it for ${time(region.keeps)}` : 'cut off, denials not known'
   if (leaving(region)) return 'is being cut off'
   if (denies(denied, unit)) return `denies ${calm(denied * unit.scale)}${unit.text}`
   return `uses ${calm(admitted * unit.scale)}${unit.text}`
