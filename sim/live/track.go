@@ -1,6 +1,7 @@
 package live
 
 import (
+	"maps"
 	"sync"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -31,6 +32,7 @@ type Track struct {
 	meter      *check.Meter
 	reference  check.Reference // by the times of the answers
 	wrong      quota.Tokens    // wrong denials, by the reference
+	wrongIn    map[string]quota.Tokens
 	admissions []check.Admission
 	admittedIn []string                // the region of each admission
 	latency    *hdrhistogram.Histogram // microseconds
@@ -55,7 +57,7 @@ func (w *World) Track(id Identity, limit quota.Capacity) *Track {
 		Identity: id, Limit: limit, world: w,
 		ideal: check.NewIdeal(limit), meter: check.NewMeter(limit), reference: check.Reference{check.NewMeter(limit)},
 		latency: hdrhistogram.New(1, 60_000_000, 2),
-		regions: map[string]*Counts{},
+		regions: map[string]*Counts{}, wrongIn: map[string]quota.Tokens{},
 	}
 	t.descriptor = &ratelimitv3.RateLimitDescriptor{}
 	for _, e := range id.Entries {
@@ -113,6 +115,7 @@ func (t *Track) record(region string, cost quota.Tokens, sent quota.Micros, o ou
 	}
 	if o == denied && t.reference.Deny(now, cost) {
 		t.wrong += cost
+		t.wrongIn[region] += cost
 	}
 	if o == admitted {
 		t.meter.Admit(now, cost)
@@ -137,6 +140,8 @@ type Tally struct {
 	// WrongDenials is what was denied although one central bucket would have admitted it, see
 	// check.Reference.
 	WrongDenials quota.Tokens
+	// WrongDenialsIn are the same by region.
+	WrongDenialsIn map[string]quota.Tokens
 	// Headroom is what can be admitted now within the Bound, by the times of the answers.
 	Headroom quota.Tokens
 	// Latencies of the decisions, from sending to the answer.
@@ -174,7 +179,7 @@ func (t *Track) Tally() Tally {
 	}
 	return Tally{
 		At: now, Counts: t.counts, Regions: regions,
-		Ideal: t.ideal.Admitted(), WrongDenials: t.wrong, Headroom: t.meter.Headroom(now),
+		Ideal: t.ideal.Admitted(), WrongDenials: t.wrong, WrongDenialsIn: maps.Clone(t.wrongIn), Headroom: t.meter.Headroom(now),
 		P50: quota.Micros(t.latency.ValueAtQuantile(50)), P99: quota.Micros(t.latency.ValueAtQuantile(99)),
 		Worst: quota.Micros(t.latency.Max()),
 	}

@@ -47,6 +47,7 @@ type customer struct {
 	options Options
 	world   *live.World
 	note    func(string)
+	wiped   func(region string)
 	BudgetSummary
 }
 
@@ -88,6 +89,7 @@ func (c *customer) spend(ctx context.Context) error {
 
 func (c *customer) wipe(ctx context.Context) (err error) {
 	r := c.world.Region(tokyo)
+	c.wiped(tokyo)
 	if r.Redis() != nil {
 		err = r.ResetStore(false)
 	} else { // an embedded store ends with its agent

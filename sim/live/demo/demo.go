@@ -35,7 +35,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	playing, end := context.WithCancel(ctx)
 	defer end()
 	script := &script{options: o, start: time.Now()}
-	script.faults = &faults{world: world, note: script.note, away: o.cycle() / 9, ctx: playing}
+	script.faults = &faults{world: world, watch: watch, note: script.note, away: o.cycle() / 9, ctx: playing}
 	defer script.faults.running.Wait()
 	defer end()
 	page, err := serveConsole(world, o, script.faults)
@@ -58,17 +58,22 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		}
 		lines(playing, o.Out, camera)
 	})
+	causes := newCauses()
+	counting, counted := context.WithCancel(context.WithoutCancel(ctx)) // until the last answer, also after Ctrl-C
+	showing.Go(func() { causes.follow(counting, script, track, watch) })
+	wiped := func(region string) { causes.wiped(time.Since(script.start), region) }
 	budget := make(chan *BudgetSummary, 1)
-	go func() { budget <- (&customer{options: o, world: world, note: script.note}).tell(playing) }()
+	go func() { budget <- (&customer{options: o, world: world, note: script.note, wiped: wiped}).tell(playing) }()
 	script.run(playing)
 	for _, l := range loads {
 		l.Stop()
 	}
+	counted()
 	took := min(time.Since(script.start), o.length())
 	told := <-budget // a short demo waits for it
 	end()
 	showing.Wait()
 	summary := summarize(o, world, took, track.Tally(), track.Audit(), watch.Sight(), script.history(), script.faults.cuts())
-	summary.Budget = told
+	summary.Budget, summary.Causes = told, causes.summary()
 	return summary, shown
 }

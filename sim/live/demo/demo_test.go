@@ -101,6 +101,7 @@ func TestSummaryIsWritten(t *testing.T) {
 		Regions: 3, DurationS: 60, Seed: 7, Store: "redis", LimitPerS: 400, Burst: 200,
 		Offered: 48_000, Admitted: 23_600, Denied: 24_390, WrongDenials: 120, Failed: 10, Ideal: 24_200, Utilization: 0.9752,
 		OvershootPossibleTokens: 1.5, LeaderChanges: 1, Partitions: 1, DecisionP50US: 840, DecisionP99US: 5120,
+		Pace: 1.5, Causes: []CauseSummary{{frankfurt, "while it was cut off, and had only its own part", 100}, {tokyo, "just after the start", 20}},
 		Budget: &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 6000},
 	}
 	var b bytes.Buffer

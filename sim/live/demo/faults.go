@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/sim/live"
@@ -17,11 +18,14 @@ var errNoRegion = errors.New("there is no such region")
 // implements console.Faults.
 type faults struct {
 	world *live.World
+	watch *live.Watch
 	note  func(string)
 	away  time.Duration // how long a leader stays stopped
 
 	ctx     context.Context //nolint:containedctx // the buttons have only that of their request
 	running sync.WaitGroup
+
+	killedTerm atomic.Uint64 // of the leader that was killed last
 
 	mu         sync.Mutex
 	pressed    bool // a button was pressed: the script leaves the faults to the people
@@ -73,6 +77,7 @@ func (f *faults) stopLeader(pressed bool) error {
 		return err
 	}
 	f.stopped = true
+	f.killedTerm.Store(f.watch.Sight().Term)
 	leader.Kill()
 	f.note("leader " + leader.Name + " killed")
 	f.running.Go(func() {

@@ -100,8 +100,10 @@ func rates(name string, before, now live.Counts, seconds float64) row {
 	per := func(before, now quota.Tokens) float64 {
 		return float64(now-before) / float64(quota.Token) / seconds
 	}
-	return row{
-		name: name, demand: per(before.Offered, now.Offered), admitted: per(before.Admitted, now.Admitted),
+	r := row{
+		name: name, admitted: per(before.Admitted, now.Admitted),
 		denied: per(before.Denied, now.Denied), failed: per(before.Failed+before.Dropped, now.Failed+now.Dropped),
 	}
+	r.demand = r.admitted + r.denied + r.failed // counted when it is answered, like its parts
+	return r
 }

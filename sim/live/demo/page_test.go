@@ -25,7 +25,7 @@ func TestPicture(t *testing.T) {
 		t.Skip("`make picture` takes it")
 	}
 	v := open(t)
-	v.Show(1280, 566, "light")
+	v.Show(1280, 590, "light")
 	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Connect Frankfurt"]')`)
 	time.Sleep(story + 15*time.Second) // one story later, the chart is full
 	v.Save(file)

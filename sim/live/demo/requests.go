@@ -54,6 +54,15 @@ var others = []struct {
 	{virginia, "email", "mira@example.com", 0.05}, {frankfurt, "team", "search", 1}, {virginia, "team", "support", 0.2},
 }
 
+// The seconds of the story between which the crowd is in Tokyo.
+const crowdComes, crowdIsGone = 67, 84
+
+// crowded reports whether the crowd is there at a time since the load began.
+func crowded(o Options, at time.Duration) bool {
+	second := float64(at%o.cycle()) / float64(o.cycle()) * story.Seconds()
+	return crowdComes <= second && second < crowdIsGone
+}
+
 // point is the demand at a second of the story, as a part of the limit.
 type point struct{ at, demand float64 }
 
@@ -72,7 +81,7 @@ func demand(o Options) map[string]workload.Curve {
 	return map[string]workload.Curve{
 		frankfurt: curve(point{0, .41}, point{6, .41}, point{20, .19}, point{62, .20}, point{82, .36}, point{90, .41}),
 		virginia:  curve(point{0, .24}, point{6, .24}, point{20, .54}, point{58, .54}, point{66, .33}, point{90, .24}),
-		tokyo:     curve(point{0, .13}, point{67, .13}, point{71, .92}, point{79, .88}, point{84, .16}, point{90, .13}),
+		tokyo:     curve(point{0, .13}, point{crowdComes, .13}, point{71, .92}, point{79, .88}, point{crowdIsGone, .16}, point{90, .13}),
 	}
 }
 

@@ -34,7 +34,7 @@ func (s *script) steps() []step {
 		{27, func() error { return s.faults.stopLeader(false) }},
 		{43, func() error { return s.faults.cut(frankfurt, true, false) }},
 		{62, func() error { return s.faults.cut(frankfurt, false, false) }},
-		{67, func() error { s.note("a crowd comes to Tokyo"); return nil }},
+		{crowdComes, func() error { s.note("a crowd comes to Tokyo"); return nil }},
 	}
 }
 

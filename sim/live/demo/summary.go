@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -16,6 +17,8 @@ type Summary struct {
 	Regions   int     `json:"regions"`
 	DurationS float64 `json:"duration_s"`
 	Seed      uint64  `json:"seed"`
+	// Pace is how many times faster than usual the story was played, because the demo is shorter.
+	Pace float64 `json:"pace"`
 	// Partial is true if the demo was ended early.
 	Partial   bool   `json:"partial"`
 	Store     string `json:"store"`
@@ -30,6 +33,8 @@ type Summary struct {
 	Dropped  int64 `json:"dropped"`
 	// WrongDenials is the part of Denied that one central bucket would have admitted.
 	WrongDenials int64 `json:"wrong_denials"`
+	// Causes divide WrongDenials by region, and by what was going on.
+	Causes []CauseSummary `json:"causes"`
 	// Ideal is what one central bucket would have admitted of the same requests.
 	Ideal       int64   `json:"ideal"`
 	Utilization float64 `json:"utilization"`
@@ -76,6 +81,7 @@ type EventSummary struct {
 func summarize(o Options, w *live.World, took time.Duration, t live.Tally, audit check.Report, sight live.Sight, events []Event, partitions int) Summary {
 	s := Summary{
 		Regions: len(w.Regions()), DurationS: math.Round(took.Seconds()*1000) / 1000, Seed: o.Seed,
+		Pace:    math.Round(float64(story)/float64(o.cycle())*100) / 100,
 		Partial: took < o.Duration, Store: "embedded", LimitPerS: o.Rate, Burst: o.Burst,
 		Offered: t.Counts.Offered.Floor(), Admitted: t.Counts.Admitted.Floor(), Denied: t.Counts.Denied.Floor(),
 		Failed: t.Counts.Failed.Floor(), Dropped: t.Counts.Dropped.Floor(),
@@ -125,6 +131,7 @@ func (s Summary) Write(out io.Writer) {
 	if s.WallClockAheadMS > 0 {
 		clock = fmt.Sprintf("; this machine's wall clock jumped %g ms ahead, which is allowed for", s.WallClockAheadMS)
 	}
+	wrong := append([]string{fmt.Sprintf("%d, although one central bucket had the tokens", s.WrongDenials)}, s.whyWrong()...)
 	for _, line := range []struct {
 		name  string
 		value string
@@ -133,7 +140,7 @@ func (s Summary) Write(out io.Writer) {
 		{"offered", fmt.Sprint(s.Offered)},
 		{"admitted", fmt.Sprint(s.Admitted)},
 		{"denied", fmt.Sprint(s.Denied)},
-		{"wrong denials", fmt.Sprintf("%d, although one central bucket had the tokens", s.WrongDenials)},
+		{"wrong denials", strings.Join(wrong, "\n"+strings.Repeat(" ", 16))},
 		{"no answer", fmt.Sprintf("%d (%d failed, %d not sent)", s.Failed+s.Dropped, s.Failed, s.Dropped)},
 		{"ideal", fmt.Sprintf("%d, by one central bucket", s.Ideal)},
 		{"utilization", fmt.Sprintf("%.1f %%", 100*s.Utilization)},
