@@ -19,6 +19,8 @@ import (
 const (
 	// answerWithin bounds one question to one coordinator.
 	answerWithin = 1500 * time.Millisecond
+	// explainWithin does so for Explain, which waits 1.5 s for a region that is away.
+	explainWithin = 3 * time.Second
 	// maxConns bounds the open connections. After a move there can be old addresses among them.
 	maxConns = 16
 )
@@ -81,6 +83,10 @@ func ask[Q, A any](ctx context.Context, c *Cluster, call func(quoratev1.AdminCli
 	c.mu.Lock()
 	targets := append([]string{c.leader}, c.endpoints...)
 	c.mu.Unlock()
+	within := answerWithin
+	if _, slow := any(q).(*quoratev1.ExplainRequest); slow {
+		within = explainWithin
+	}
 	var none A
 	failure := errNoLeader
 	tried := map[string]bool{"": true}
@@ -96,7 +102,7 @@ func ask[Q, A any](ctx context.Context, c *Cluster, call func(quoratev1.AdminCli
 			failure = err
 			continue
 		}
-		attempt, done := context.WithTimeout(ctx, answerWithin)
+		attempt, done := context.WithTimeout(ctx, within)
 		answer, err := call(client, attempt, q)
 		done()
 		if err == nil {

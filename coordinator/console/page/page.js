@@ -141,12 +141,13 @@ function lost(news, now) {
 }
 
 // The reason is asked for when a key is chosen, and again while it is shown.
-let explaining = 0
+let explaining = 0, answered = 0
 async function why(aloud, query = { key: chosen ?? '' }) {
   if (!query.key && !query.find) return say($('why'), 'Nothing was denied yet.')
   const turn = ++explaining
   const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['It is not known at the moment.', 'No leader has answered.'] }))
   if (turn !== explaining) return
+  answered = turn
   agreeWith(reason.row)
   drawList(state, performance.now())
   say($('why-for'), reason.text)
@@ -160,7 +161,7 @@ async function why(aloud, query = { key: chosen ?? '' }) {
 let entered = null          // what somebody has asked about with Enter
 const again = aloud => { if (!document.hidden && state) why(aloud, entered ? { find: entered } : undefined) }
 onChoice(() => { entered = null; drawList(state, performance.now()); again(true) })
-setInterval(again, 2000)
+setInterval(() => { if (answered === explaining) again() }, 2000)
 
 async function changes() {
   let news
