@@ -135,13 +135,14 @@ func (r *Rule) AsBudget(override *Limit, k quota.Key) (*Limit, quota.Key) {
 	if r.dialect == DialectEnvoyproxy {
 		like.Algorithm = FixedWindow
 	}
-	samePeriod := func(o Limit) bool { return o.Rate.Per == l.Rate.Per }
+	samePeriod := func(o Limit) bool { return o.Rate.Per == l.Rate.Per && !o.prepaid }
 	if i := slices.IndexFunc(r.Limits, samePeriod); i >= 0 && !slices.ContainsFunc(r.Limits[i+1:], samePeriod) {
 		like = &r.Limits[i]
 		l.Unit, l.Multiplier = like.Unit, like.Multiplier
 	}
 	if like.windowed() {
 		l.Algorithm, l.Align, l.TimeZone, l.windows, l.Window = like.Algorithm, like.Align, like.TimeZone, like.windows, like.Window
+		l.phase = like.phase
 		l.Rate.Tokens, l.MaxDebt, l.Settle = 0, 0, false
 	}
 	seconds := strconv.FormatInt(int64(l.Rate.Per/quota.Second), 10)

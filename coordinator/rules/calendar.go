@@ -83,18 +83,15 @@ func (l *Limit) byDate() bool {
 // calendarWindow returns the window of a time if windows follow the calendar.
 func (l *Limit) calendarWindow(unix quota.Micros, zone *time.Location) Window {
 	year, month, date := onDate(unix, zone)
-	begin := func(n int) quota.Micros { return midnight(year, month, date+n, zone) }
+	begin := func(n int) quota.Micros { return l.phase.on(year, month, date+n, zone) }
 	switch l.Unit {
 	case UnitWeek:
-		weekday := time.Date(year, month, date, 0, 0, 0, 0, time.UTC).Weekday()
-		date -= (int(weekday) + 6) % 7 // since Monday
-		begin = func(n int) quota.Micros { return midnight(year, month, date+7*n, zone) }
-	case UnitMonth:
-		every := int(l.Multiplier)
-		month -= time.Month((int(month) - 1) % every)
-		begin = func(n int) quota.Micros { return midnight(year, month+time.Month(n*every), 1, zone) }
-	case UnitYear:
-		begin = func(n int) quota.Micros { return midnight(year+n, time.January, 1, zone) }
+		date += l.phase.day - sinceMonday(time.Date(year, month, date, 0, 0, 0, 0, time.UTC))
+		begin = func(n int) quota.Micros { return l.phase.on(year, month, date+7*n, zone) }
+	case UnitMonth, UnitYear:
+		every := l.months()
+		month += time.Month(l.phase.month - (int(month)-1)%every)
+		begin = func(n int) quota.Micros { return l.phase.in(year, month+time.Month(n*every), zone) }
 	}
 	// If clocks change at midnight, a time can be before the midnight of its date, or after
 	// the next one.

@@ -41,8 +41,10 @@ func (b *builder) counter(rule *Rule, l *Limit, q strictyaml.Fields) {
 	case first.node == rule.node:
 		f.Problem("two limits of this rule have the counter %s, so each request would count twice; give one of them another", quoted(name))
 	case first.limit.Rate.Per != l.Rate.Per || first.limit.ownCalendar() != l.ownCalendar() || first.limit.Window != l.Window:
-		f.Problem("the counter %s counts in another period or by another algorithm %s; give both limits the same `unit`, `algorithm`, `align` and `time_zone`",
+		f.Problem("the counter %s counts in another period or by another algorithm %s; give both limits the same `unit`, `algorithm`, `align`, `time_zone` and `starts`",
 			quoted(name), b.place(first.node))
+	case !slices.Equal(first.limit.notifyAt, l.notifyAt):
+		f.Problem("the counter %s has other thresholds %s; give both limits the same `notify_at`", quoted(name), b.place(first.node))
 	case customerOf(first.node) != customerOf(rule.node):
 		f.Problem("the counter %s counts for each %s here, and for each %s %s; the descriptors without a fixed `value` must have the same keys, order and `hash_value`",
 			quoted(name), customerOf(rule.node), customerOf(first.node), b.place(first.node))

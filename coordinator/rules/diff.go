@@ -201,6 +201,12 @@ func (l Limit) facts() []fact {
 		{"on_store_failure", l.OnStoreFailure.String()}, {"cold_start_wait", l.ColdStartWait.String()},
 		{"on_cold_start", l.OnColdStart.String()},
 	}
+	if l.phase != (phase{}) {
+		f = append(f, fact{"starts", l.startsText()})
+	}
+	if len(l.notifyAt) > 0 {
+		f = append(f, fact{"notify_at", strings.Trim(fmt.Sprint(l.notifyAt), "[]") + " percent"})
+	}
 	if l.Counter != "" {
 		f = append(f, fact{"counter", l.Counter})
 	}
@@ -215,6 +221,9 @@ func (l Limit) facts() []fact {
 
 // String returns the rate as people say it: "100 per minute", "5 per 10 seconds".
 func (l Limit) String() string {
+	if l.prepaid {
+		return "prepaid"
+	}
 	if l.Multiplier == 1 {
 		return fmt.Sprintf("%d per %s", l.RequestsPerUnit, l.Unit)
 	}

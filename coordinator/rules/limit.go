@@ -36,7 +36,7 @@ const (
 
 var (
 	limitKeys = []string{"unit", "requests_per_unit", "unlimited", "name", "replaces", "unit_multiplier", "quota"}
-	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter"}
+	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts", "prepaid", "notify_at"}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
 	replacesKeys    = []string{"name"}
@@ -143,6 +143,11 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 		}
 		return parsed, true
 	}
+	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {
+		l.prepay(q, unit, requests, multiplier)
+		b.notify(q.Get("notify_at"), l)
+		return parsed, true
+	}
 	if !unit.Exists() {
 		f.Problem("`unit` is missing; write one of %s", strings.Join(unitsByLength, ", "))
 	}
@@ -171,6 +176,8 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 		b.fixedWindow(q.Get("time_zone"), multiplier, l)
 	}
 	l.check(q)
+	b.starts(q.Get("starts"), l)
+	b.notify(q.Get("notify_at"), l)
 	b.counter(rule, l, q)
 	return parsed, true
 }
@@ -264,9 +271,9 @@ func (l *Limit) check(q strictyaml.Fields) {
 }
 
 // MostDebt returns how far below zero a bucket without max_debt may get: what the limit refills in 30 days.
-// A fixed window has no refill, and its debt ends with it.
+// A fixed window has no refill, and its debt ends with it. A top-up pays that of a prepaid budget.
 func (l *Limit) MostDebt() quota.Tokens {
-	if l.InFixedWindows() {
+	if l.InFixedWindows() || l.prepaid {
 		return quota.MaxTokens
 	}
 	return mostDebt(l.Rate)

@@ -106,6 +106,10 @@ type Limit struct {
 	// Only budgets have class and calendar.
 	class    string
 	calendar Calendar
+	phase    phase
+	notifyAt []uint32
+	// temporary says that the number is that of a single key: see Set.With.
+	prepaid, temporary bool
 
 	windows *windows // nil without windows
 	// reset renames a key, see quota.KeyLimit. If the limit has fixed windows, it renames that of

@@ -54,6 +54,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 			l.reset, l.resetWindow = kl.Reset, WindowOf(kl.Key)
 		} else {
 			*l = l.allowing(uint32(kl.Requests))
+			l.temporary = true
 		}
 	}
 	return &next

@@ -111,6 +111,13 @@ descriptors:
         align: calendar         # the default; epoch: blocks of unit x unit_multiplier since 1970
         time_zone: Europe/Berlin # default UTC
         counter: quarter        # limits with this name share one count for each account
+        starts: February 1 06:00 # also sunday, 17 or "06:00"; default: midnight, Monday, 1 January
+        notify_at: [80%, 100%]  # an event when a customer has used so much
+
+  # No period: each wallet spends what `quoratectl customers top-up` has given it.
+  - key: wallet
+    rate_limit:
+      quota: {prepaid: true}
 
   # At most 100 in any minute.
   - key: login
