@@ -120,9 +120,12 @@ const keysPerPost = 128
 
 // inParts divides the posting of a tick. Clients choose the length of keys, and commit can spread only whole operations over entries.
 func inParts(tick budget.Posting) []budget.Posting {
-	parts := []budget.Posting{{Now: tick.Now, Windows: tick.Windows}}
+	parts := []budget.Posting{{Now: tick.Now, Windows: tick.Windows, Absences: tick.Absences}}
 	for keys := range slices.Chunk(tick.Forgive, keysPerPost) {
 		parts = append(parts, budget.Posting{Forgive: keys})
+	}
+	for keys := range slices.Chunk(tick.Forget, keysPerPost) {
+		parts = append(parts, budget.Posting{Forget: keys})
 	}
 	for keys := range slices.Chunk(tick.Close, keysPerPost) {
 		parts = append(parts, budget.Posting{Close: keys})

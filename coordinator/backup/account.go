@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -13,10 +15,10 @@ import (
 
 // Account is what a customer has used of a budget. A file can have millions, so each is one short text:
 //
-//	USED AT CHOSEN[ AT:TOKENS]... KEY
+//	USED AT CHOSEN[ AT:TOKENS]... KEY[<tab>CUSTOMER]
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds. The pairs are the slots of a sliding window. The
-// key is in single quotes, with the escapes of a Go string: it need not be UTF-8.
+// key is in single quotes, with the escapes of a Go string: it need not be UTF-8. The customer is JSON.
 type Account budget.Account
 
 // MarshalText implements encoding.TextMarshaler.
@@ -31,11 +33,16 @@ func (a Account) MarshalText() ([]byte, error) {
 	open := len(text)
 	text = strconv.AppendQuote(text, string(a.Key))
 	text[open], text[len(text)-1] = '\'', '\'' // JSON would escape the others
-	return text, nil
+	if a.Customer == nil {
+		return text, nil
+	}
+	customer, err := json.Marshal(a.Customer)
+	return append(append(text, '\t'), customer...), err
 }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (a *Account) UnmarshalText(text []byte) error {
+	text, customer, has := bytes.Cut(text, []byte("\t"))
 	numbers, quoted, _ := strings.Cut(string(text), "'")
 	quoted, closed := strings.CutSuffix(quoted, "'")
 	key, err := strconv.Unquote(`"` + quoted + `"`)
@@ -51,12 +58,26 @@ func (a *Account) UnmarshalText(text []byte) error {
 			at, tokens, _ := strings.Cut(slot, ":")
 			a.Slots = append(a.Slots, budget.Slot{At: quota.Micros(number(at)), Tokens: quota.Tokens(number(tokens))})
 		}
-		if ok {
+		if ok && has {
+			return a.readCustomer(customer)
+		} else if ok {
 			return nil
 		}
 	}
 	return fmt.Errorf("the account %.200q is not USED AT CHOSEN 'KEY'", text)
 }
+
+func (a *Account) readCustomer(text []byte) error {
+	strict := json.NewDecoder(bytes.NewReader(text))
+	strict.DisallowUnknownFields()
+	if err := strict.Decode(&a.Customer); err != nil {
+		return fmt.Errorf("the customer of the account %.200q: %w", a.Key, err)
+	}
+	return nil
+}
+
+// Bytes returns about how large the account is in a file or a log entry.
+func (a Account) Bytes() int { return len(a.Key) + 40*(1+len(a.Slots)) + a.Customer.Bytes() }
 
 // partBytes is about the size of the accounts of one posting.
 const partBytes = 1 << 20
@@ -64,24 +85,26 @@ const partBytes = 1 << 20
 // Postings returns the accounts in parts that each fit a log entry and a message. A part may be posted more than once.
 func (b *Backup) Postings() iter.Seq[budget.Posting] {
 	return func(yield func(budget.Posting) bool) {
-		part, bytes := budget.Posting{Now: b.BookedAt}, 0
+		part, size := budget.Posting{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences}, 0
 		for i, a := range b.Accounts {
 			part.Accounts = append(part.Accounts, budget.Account(a))
-			if bytes += len(a.Key) + 32*(1+len(a.Slots)); bytes < partBytes && i < len(b.Accounts)-1 {
+			if size += a.Bytes(); size < partBytes && i < len(b.Accounts)-1 {
 				continue
 			}
 			if !yield(part) {
 				return
 			}
-			part.Accounts, bytes = nil, 0
+			part, size = budget.Posting{Now: b.BookedAt}, 0
 		}
 	}
 }
 
 // checkAccounts returns why a new cluster would not get all accounts.
 func (b *Backup) checkAccounts() error {
-	if len(b.Accounts) > 0 && b.Version < quota.BudgetVersion {
-		return fmt.Errorf(`its accounts need cluster version %d. Correct "cluster_version", or use another copy`, quota.BudgetVersion)
+	for part := range b.Postings() {
+		if b.Version < part.Needs() {
+			return fmt.Errorf(`its accounts need cluster version %d. Correct "cluster_version", or use another copy`, part.Needs())
+		}
 	}
 	books := budget.NewBooks()
 	for _, a := range b.Accounts {

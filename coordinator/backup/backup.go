@@ -4,6 +4,7 @@ package backup
 import (
 	"errors"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -21,6 +22,9 @@ type Backup struct {
 	// BookedAt is the time of the books that Accounts are from, as a Unix time.
 	BookedAt quota.Micros `json:"booked_at_us,omitempty"`
 	Accounts []Account    `json:"accounts,omitempty"`
+	// Windows are the fixed windows of that time, so that the new cluster can close them. Absences are for the export of closed ones.
+	Windows  []budget.Window  `json:"windows,omitempty"`
+	Absences []budget.Absence `json:"absences,omitempty"`
 	// Version is the cluster version. Zero means quota.FirstVersion. Encode writes it, together with the checksum.
 	Version quota.ClusterVersion `json:"-"`
 }

@@ -18,6 +18,8 @@ type account struct {
 	used   quota.Tokens // at the time at, never below 0
 	at     quota.Micros
 	slots  []Slot // of a sliding window, the oldest first; their sum is used
+	// customer is nil for most accounts. What its balance pays is not in used.
+	customer *Customer
 }
 
 // Slot is what was booked of a sliding window, at the time of its last booking.
@@ -34,13 +36,19 @@ const longest = 20 * 365 * 24 * 3600 * quota.Second
 
 // capacity returns the account's limit in numbers.
 func (a *account) capacity() quota.Capacity {
+	n := a.ownLimit()
 	switch {
 	case a.limit == nil:
 		return quota.Capacity{}
+	case n != None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
+		return a.limit.ForCustomer(n).Capacity
+	case n != None:
 	case a.chosen == 0 || !a.limit.Chosen():
 		return a.limit.Capacity
+	default:
+		n = a.chosen
 	}
-	return quota.Capacity{Rate: quota.Rate{Tokens: a.chosen, Per: a.limit.Rate.Per}, Burst: a.chosen}
+	return quota.Capacity{Rate: quota.Rate{Tokens: n, Per: a.limit.Rate.Per}, Burst: n}
 }
 
 // used returns what an account has used now.
@@ -72,8 +80,10 @@ func (b *Books) expired(a *account) (n int) {
 	return n
 }
 
-// left returns what is left of an account's limit. It is below 0 after late costs, or if the limit was lowered.
-func (b *Books) left(a *account) quota.Tokens { return a.capacity().Burst - b.used(a) }
+// left returns what is left of an account's limit and balance. It is below 0 after late costs, or if the limit was lowered.
+func (b *Books) left(a *account) quota.Tokens {
+	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)
+}
 
 // settle moves an account to the present.
 func (b *Books) settle(a *account) {
@@ -88,9 +98,13 @@ func (b *Books) charge(a *account, e Entry) {
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen
 	}
-	used := max(0, add(a.used, e.Net))
+	b.notify(e.Key, a)
+	defer b.notify(e.Key, a)
+	net := a.pay(e.Net)
+	used := max(0, add(a.used, net))
 	change := used - a.used
 	a.used = used
+	b.waive(a, net-change)
 	if a.limit == nil || a.limit.Window == 0 {
 		a.slots = nil
 		return
@@ -127,10 +141,17 @@ func (b *Books) count(a *account, l *rules.Limit) {
 
 // hint returns what regions should know of an account, which may be nil.
 func (b *Books) hint(k quota.Key, a *account) Hint {
-	if a == nil || a.limit == nil || b.used(a) == 0 {
+	if a == nil || a.limit == nil {
 		return Hint{Key: k}
 	}
-	h := Hint{Key: k, Used: b.used(a)}
+	h := Hint{Key: k, Terms: a.terms()}
+	if h.Used = h.Terms.Total(a.capacity().Burst) - b.left(a); h.Used <= 0 {
+		return Hint{Key: k, Terms: h.Terms}
+	}
+	if a.of().Balance < 0 { // only a top-up pays it back
+		h.Lasts, h.Next = longest, longest
+		return h
+	}
 	switch a.limit.Algorithm {
 	case rules.FixedWindow:
 		h.Lasts = max(quota.Second, b.windows[a.limit.Calendar()].End-b.now)
@@ -140,7 +161,7 @@ func (b *Books) hint(k quota.Key, a *account) Hint {
 		h.Lasts = a.slots[len(a.slots)-1].At + a.limit.Window - b.now
 	default:
 		var ok bool
-		if h.Lasts, ok = (quota.Capacity{Rate: a.capacity().Rate}).TimeTo(-h.Used, 0); !ok || h.Lasts > longest {
+		if h.Lasts, ok = (quota.Capacity{Rate: a.capacity().Rate}).TimeTo(-b.used(a), 0); !ok || h.Lasts > longest {
 			h.Lasts = longest
 		}
 	}

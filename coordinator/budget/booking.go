@@ -14,20 +14,37 @@ type Posting struct {
 	// up a time zone.
 	Now     quota.Micros
 	Windows []Window
-	// Accounts are opened as they are, from a backup. Those that have used something stay as they are.
+	// Absences are added to those that the books know.
+	Absences []Absence
+	// Accounts are opened as they are, from a backup. Those that have used something, or have a record, stay as they are.
 	Accounts []Account
 	// Forgive sets what these keys have used to 0.
 	Forgive []quota.Key
+	// Forget is Forgive without a trace: these keys also lose their closed periods, unless they have records.
+	Forget []quota.Key
 	// Close deletes accounts, unless a new one would differ (R9). An account that no rule counts goes with what it has used.
 	Close []quota.Key
+	// Amendment changes records.
+	Amendment *Amendment
+	// Delivered moves Queue.Delivered.
+	Delivered uint64
 	// Bookings are batches of Region, at most one for each line.
 	Region   string
 	Bookings []Booking
 }
 
+// Needs returns the oldest version of a cluster that has all parts of the posting.
+func (p *Posting) Needs() quota.ClusterVersion {
+	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 ||
+		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil }) {
+		return quota.CustomerVersion
+	}
+	return quota.BudgetVersion
+}
+
 // Window is the present window of a calendar.
 type Window struct {
-	Calendar rules.Calendar
+	Calendar rules.Calendar `json:"calendar"`
 	rules.Window
 }
 
@@ -48,27 +65,57 @@ func (b *Books) Post(p Posting) error {
 	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return r == nil || !bk.valid() }) || slices.ContainsFunc(p.Accounts, Account.invalid) {
 		return ErrPosting
 	}
+	if p.Amendment != nil {
+		if err := b.Check(p.Amendment.Changes); err != nil {
+			return err
+		}
+	}
+	defer b.publish()
 	b.advance(p.Now, p.Windows)
+	for _, x := range p.Absences {
+		b.noteAbsence(x)
+	}
 	for _, a := range p.Accounts {
-		if had := b.account(a.Key); had == nil || had.used == 0 {
+		if had := b.account(a.Key); had == nil || had.used == 0 && !had.of().matters() {
 			b.put(a)
 			b.recount(a.Key, b.account(a.Key))
 			b.shards[ShardOf(a.Key)].edits++
 		}
 	}
 	for _, k := range p.Forgive {
-		if a := b.account(k); a != nil {
-			b.change(k, a, func() { a.used, a.at, a.slots = 0, b.now, nil })
-			b.shards[ShardOf(k)].edits++
+		b.forgive(k)
+	}
+	for _, k := range p.Forget {
+		if a := b.account(k); a != nil && a.of().Record == nil {
+			b.forgive(k)
+			b.change(k, a, func() { a.customer = nil })
 		}
 	}
 	for _, k := range p.Close {
 		b.close(k)
 	}
+	if p.Amendment != nil {
+		b.amend(p.Amendment)
+	}
+	b.queue.Delivered = max(b.queue.Delivered, p.Delivered)
 	for i := range p.Bookings {
 		b.book(r, &p.Bookings[i])
 	}
 	return nil
+}
+
+func (b *Books) forgive(k quota.Key) {
+	a := b.account(k)
+	if a == nil {
+		return
+	}
+	b.change(k, a, func() {
+		b.waive(a, b.used(a))
+		if a.used, a.at, a.slots = 0, b.now, nil; a.customer != nil {
+			a.customer.Told = 0
+		}
+	})
+	b.shards[ShardOf(k)].edits++
 }
 
 func (bk *Booking) valid() bool {
@@ -89,14 +136,16 @@ func (b *Books) advance(now quota.Micros, windows []Window) {
 		b.begin(now)
 	}
 	b.now = max(b.now, now)
+	ended := map[rules.Calendar]rules.Window{}
 	for _, w := range windows {
-		if old, ok := b.windows[w.Calendar]; w.Start <= b.now && (!ok || w.Start > old.Start) && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar) {
-			b.windows[w.Calendar] = w.Window
+		if old, ok := b.windows[w.Calendar]; w.Start <= b.now && (!ok || w.Start > old.Start) && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar.OfRule()) {
+			b.windows[w.Calendar], ended[w.Calendar] = w.Window, old
 			for i := range b.shards {
 				b.shards[i].edits++
 			}
 		}
 	}
+	b.closeWindows(ended)
 }
 
 // begin gives the first time to the accounts that were opened without one. Otherwise all years since 1970 would refill them.
@@ -111,10 +160,18 @@ func (b *Books) begin(now quota.Micros) {
 }
 
 func (b *Books) close(k quota.Key) {
-	if a := b.account(k); a != nil && (a.limit == nil || b.used(a) == 0) && !b.own[k] && !b.excepted(k) {
+	if a := b.account(k); a != nil && b.isSpare(a) && !b.own[k] && !b.excepted(k) {
 		b.sum -= a.digest(k)
 		delete(b.shards[ShardOf(k)].accounts, k)
 	}
+}
+
+// isSpare reports whether an account has nothing that must be kept.
+func (b *Books) isSpare(a *account) bool {
+	if a.limit == nil {
+		return !a.of().matters() || a.of().Record == nil && b.now-a.at >= keepUninvoiced
+	}
+	return b.used(a) == 0 && !a.of().matters()
 }
 
 // excepted reports whether some region holds an exception for a key.

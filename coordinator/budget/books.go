@@ -15,15 +15,28 @@ type Books struct {
 	windows map[rules.Calendar]rules.Window // the present ones, as the leader has named them
 	shards  [Shards]shard
 	regions []*region // sorted by name
-	sum     uint64    // of the digests of all accounts
+	sum     uint64    // of the digests of all accounts and events
+
+	absences []Absence // sorted; the list never changes
+	queue    Queue
+	noted    []Event // by the present operation
+	records  int
 
 	// The rest follows from the configuration.
 	cfg     Config
 	classes map[string]rules.Budget
 	// overrides has a limit for each class of overrides, which its accounts share.
 	overrides map[string]*rules.Limit
+	// anchored has the limits of records with anchors, which their accounts share, and calendars has theirs.
+	anchored  map[anchoring]*rules.Limit
+	calendars map[rules.Calendar]bool
 	// own has the keys with limits of their own. They always have accounts.
 	own map[quota.Key]bool
+}
+
+type anchoring struct {
+	limit  *rules.Limit
+	anchor rules.Date
 }
 
 type shard struct {
@@ -48,11 +61,18 @@ type Config struct {
 	Older []*rules.Set
 	// Regions are all that may have something to book, sorted. This includes those that are being removed.
 	Regions []string
+	// Cluster is the cluster's version.
+	Cluster quota.ClusterVersion
 }
+
+func (b *Books) hasCustomers() bool { return b.cfg.Cluster >= quota.CustomerVersion }
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{windows: map[rules.Calendar]rules.Window{}, overrides: map[string]*rules.Limit{}}
+	b := &Books{
+		windows: map[rules.Calendar]rules.Window{}, overrides: map[string]*rules.Limit{},
+		anchored: map[anchoring]*rules.Limit{}, calendars: map[rules.Calendar]bool{},
+	}
 	for i := range b.shards {
 		b.shards[i].accounts = map[quota.Key]*account{}
 	}
@@ -66,6 +86,10 @@ func (b *Books) Follow(cfg Config) {
 	b.followRegions()
 	if cfg.Version == was.Version {
 		return
+	}
+	defer b.publish()
+	if clear(b.anchored); cfg.RulesVersion != was.RulesVersion {
+		clear(b.calendars)
 	}
 	ownBefore := b.own
 	b.index()
@@ -86,7 +110,9 @@ func (b *Books) Follow(cfg Config) {
 			b.recountShard(i)
 		}
 	}
-	maps.DeleteFunc(b.windows, func(c rules.Calendar, _ rules.Window) bool { return !slices.Contains(cfg.Rules.Calendars(), c) })
+	maps.DeleteFunc(b.windows, func(c rules.Calendar, _ rules.Window) bool {
+		return !slices.Contains(cfg.Rules.Calendars(), c.OfRule())
+	})
 }
 
 // recountShard is recount for all keys of a shard, also those without an account.
@@ -154,12 +180,29 @@ func (b *Books) followRegions() {
 
 // recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard (R8).
 func (b *Books) recount(k quota.Key, a *account) {
-	b.change(k, a, func() { b.count(a, b.limitOf(k)) })
+	b.change(k, a, func() {
+		if b.count(a, b.limitFor(k, a)); a.limit != nil && b.hasCustomers() {
+			b.closePeriod(k, a, rules.Window{})
+		}
+	})
 	if a.limit != nil && b.room(nil, k, a) < 0 {
 		for _, r := range b.regions {
 			r.pages[ShardOf(k)].stale = true
 		}
 	}
+}
+
+// limitFor is limitOf with the anchor of an account.
+func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
+	x := anchoring{b.limitOf(k), a.anchor()}
+	if x.limit == nil || x.anchor == 0 || !x.limit.TakesAnchor() {
+		return x.limit
+	}
+	if b.anchored[x] == nil {
+		b.anchored[x] = x.limit.AnchoredAt(x.anchor)
+		b.calendars[b.anchored[x].Calendar()] = true
+	}
+	return b.anchored[x]
 }
 
 func (b *Books) limitOf(k quota.Key) *rules.Limit {
@@ -208,7 +251,7 @@ func (b *Books) region(name string) *region {
 // account returns the account of a key, nil if there is none.
 func (b *Books) account(k quota.Key) *account { return b.shards[ShardOf(k)].accounts[k] }
 
-// peek returns a copy of the account of a key, or what a new one would be. Its slots must not be changed.
+// peek returns a copy of the account of a key, or what a new one would be. Its slots and its customer must not be changed.
 func (b *Books) peek(k quota.Key) account {
 	if a := b.account(k); a != nil {
 		return *a
@@ -239,6 +282,9 @@ func (a *account) digest(k quota.Key) uint64 {
 	for _, s := range a.slots {
 		h = mix(mix(h, int64(s.At)), int64(s.Tokens))
 	}
+	if a.customer != nil {
+		h = a.customer.digest(h)
+	}
 	return h
 }
 
@@ -247,6 +293,12 @@ func (b *Books) Hash() uint64 {
 	h := mix(b.sum, int64(b.now))
 	for c, w := range b.windows {
 		h += digest(c, int64(w.Start), int64(w.End))
+	}
+	for _, x := range b.absences {
+		h += digest(x.Region, int64(x.At))
+	}
+	if q := b.queue; q.Gone+q.Delivered > 0 {
+		h += digest("queue", int64(q.Gone), int64(q.Delivered), int64(q.Dropped))
 	}
 	for _, r := range b.regions {
 		h = mix(h, int64(digest(r.name)))

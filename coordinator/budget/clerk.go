@@ -107,7 +107,7 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.need(atOnce, line)
 	case charged && a.Cost != 0:
 		c.need(soon, line)
-	case !v.Fits && (a.Need <= a.Limit-v.Used || v.Next < 0) && !c.refused(now, a):
+	case !v.Fits && (a.Need <= v.Terms.Total(a.Limit)-v.Used || v.Next < 0) && !c.refused(now, a):
 		return c.want(atOnce, Want{a.Key, a.Need, max(a.Need, a.Cost), a.Chosen})
 	case v.Age >= hintAge:
 		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})

@@ -41,6 +41,9 @@
 // hold, and by R7 that is at most what is left. A recall needs no message of its own: the next batch confirms the smaller
 // allowance, and brings all that was spent under the larger one.
 //
+// A customer's record changes only what is left: it has a limit, an anchor for the windows, and a balance (customer*.go). Closed periods
+// (period.go) and events (event.go) are found when time passes or a batch is booked.
+//
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.
 package budget

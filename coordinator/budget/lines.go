@@ -50,6 +50,10 @@ type hint struct {
 	at quota.Micros
 }
 
+func (h hint) isOver(now quota.Micros) bool {
+	return max(0, now-h.at) >= h.Lasts && h.Terms == (Terms{})
+}
+
 // addedFor is how long a line remembers the batches of Add.
 const addedFor = 3600 * quota.Second
 
@@ -90,8 +94,11 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	load := add(open.loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
 	v.Allowance = allowance / parts
 	v.Room, v.Used = v.Allowance-load, load
-	if h, ok := l.hints[a.Key]; ok && max(0, now-h.at) < h.Lasts {
-		known, v.Age = true, max(0, now-h.at)
+	h := l.hints[a.Key]
+	if !h.isOver(now) {
+		known, v.Age, v.Terms = true, max(0, now-h.at), h.Terms
+	}
+	if max(0, now-h.at) < h.Lasts {
 		v.Lasts = h.Lasts - v.Age
 		if h.Next == 0 { // floats are exact enough for a hint, and a script has no others
 			h.Used = quota.Tokens(math.Ceil(float64(h.Used) * float64(v.Lasts) / float64(h.Lasts)))
@@ -121,7 +128,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 		case v.Crowded:
 			cost = 0
 		case a.Need == 0:
-			cost = min(cost, max(0, a.Most-add(v.Used, change)))
+			cost = min(cost, max(0, add(a.Most, v.Terms.Total(a.Limit)-a.Limit)-add(v.Used, change)))
 		}
 		if v.Uncharged = max(a.Cost-cost, cost-a.Cost); cost != 0 {
 			change += ls.lines[ShardOf(a.Key)].open.add(now, Entry{a.Key, cost, a.Chosen}, a.Expires)
@@ -205,7 +212,7 @@ func (l *line) note(now quota.Micros, hints []Hint) {
 	for _, h := range hints {
 		had := len(l.hints)
 		if l.hints[h.Key] = (hint{h, now}); len(l.hints) > had && had&(had-1) == 0 {
-			maps.DeleteFunc(l.hints, func(_ quota.Key, h hint) bool { return now-h.at >= h.Lasts })
+			maps.DeleteFunc(l.hints, func(_ quota.Key, h hint) bool { return h.isOver(now) })
 		}
 	}
 }

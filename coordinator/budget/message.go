@@ -96,6 +96,8 @@ type Hint struct {
 	Used quota.Tokens
 	// Lasts is how long until nothing is used. Next is how long until Used falls for the first time, and 0 if it falls evenly.
 	Lasts, Next quota.Micros
+	// Terms last until the next hint. With them, Used is what is gone of their Total.
+	Terms Terms
 }
 
 // Answer answers the batch To of a line.
@@ -137,7 +139,9 @@ func (a *Answer) bytes() (n int) {
 		}
 	}
 	for _, h := range a.Hints {
-		n += keyBytes(h.Key)
+		if n += keyBytes(h.Key); h.Terms != (Terms{}) {
+			n += keyBytes("")
+		}
 	}
 	return n
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // clock chooses the time of postings. The time of the books never goes back, so a leader whose clock is far ahead would close
@@ -49,17 +50,17 @@ func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure
 	return now + c.offset, false
 }
 
-// posting returns a posting with the time, and with the windows that begin. doubtful says that a jump waits for more regions. Nothing
+// posting returns a posting with the time, and with the windows that begin, also of some more calendars. doubtful says that a jump waits for more regions. Nothing
 // must be booked meanwhile: it would count in a window that is about to close.
-func (c *clock) posting(now, wall quota.Micros, b *Books) (post Posting, doubtful bool) {
+func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar) (post Posting, doubtful bool) {
 	latest, sure := c.confirmed(now, b)
 	post.Now = min(wall, latest)
 	if post.Now > 0 {
 		c.offset = post.Now - now
 	}
 	at := max(post.Now, b.now)
-	for _, calendar := range b.cfg.Rules.Calendars() {
-		if at > 0 && at >= b.windows[calendar].End {
+	for _, calendar := range append(b.Calendars(), more...) {
+		if at > 0 && at >= b.windows[calendar].End && !slices.ContainsFunc(post.Windows, func(w Window) bool { return w.Calendar == calendar }) {
 			if w, err := calendar.At(at); err == nil { // without its time zone, a leader lets the window go on
 				post.Windows = append(post.Windows, Window{calendar, w})
 			}

@@ -28,6 +28,8 @@ const (
 	sweepAccounts = 20_000
 	// keepUncounted is how long an account that no rule counts is kept, in case the rule comes back.
 	keepUncounted = 7 * 24 * 3600 * quota.Second
+	// keepUninvoiced takes its place for an account with closed periods.
+	keepUninvoiced = 100 * 24 * 3600 * quota.Second
 	// maxClose bounds the keys that one posting closes or forgets.
 	maxClose = 20_000
 )
@@ -49,7 +51,11 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 		s.next = (s.next + 1) % Shards
 	}
 	post, _ = p.clock.posting(now, wall, b)
-	post.Forgive, post.Close = s.forget, slices.Concat(s.close, s.forget)
+	if post.Absences, post.Close = p.absences(now, max(post.Now, b.now), b), slices.Concat(s.close, s.forget); b.hasCustomers() {
+		post.Forget = s.forget
+	} else {
+		post.Forgive = s.forget
+	}
 	s.forgotten += len(s.forget)
 	for _, r := range b.regions { // or their hints would fill the stores
 		for pr, i := p.peer(r), 0; !pr.silent(now) && i < len(s.forget); i++ {
@@ -57,7 +63,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 		}
 	}
 	s.forget, s.close = nil, nil
-	return post, b.Len() > 0
+	return post, b.Len()+len(b.queue.Events) > 0
 }
 
 // Sweep looks at one shard that an edit, a reset or a new window has changed. Call it until it returns false, after each of them and
@@ -116,11 +122,11 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 		}
 		p.review(now, b, k)
 		switch age := b.now - a.at; {
-		case a.limit == nil && age >= keepUncounted, b.used(a) == 0 && age >= idleAfter:
+		case b.isSpare(a) && (age >= keepUncounted || b.used(a) == 0 && age >= idleAfter):
 			if !b.own[k] && !b.excepted(k) {
 				idle = append(idle, k)
 			}
-		case b.used(a) > 0:
+		case a.of().Record == nil && (b.used(a) > 0 || a.of().matters()):
 			counts[a.limit.Class()]++
 		}
 	}
@@ -137,11 +143,15 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	p.reviewDefaults(now, b, shard)
 }
 
-// smallest returns the n accounts of a class that have used least, and among equal ones the newest: a flood is new.
+// smallest returns the n accounts of a class that have used least, also in closed periods, and among equal ones the newest: a flood is
+// new. It leaves out those with records.
 func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
 	var all []Usage
 	for u := range b.Usages(shard) {
-		if u.Counted.Class() == class && u.Used > 0 {
+		if u.Counted.Class() == class && u.Customer.Record == nil && (u.Used > 0 || u.Customer.matters()) {
+			for _, p := range u.Customer.Closed {
+				u.Used = add(u.Used, p.Charged)
+			}
 			all = append(all, u)
 		}
 	}

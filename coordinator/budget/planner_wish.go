@@ -98,7 +98,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 // spent ends the claim of a region that has spent something, unless the key is in steady use and about to run out.
 func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
 	a := b.account(e.Key)
-	if a != nil && a.limit != nil && a.used > 0 && b.now-a.at < steadyWithin && ahead(e.Net) > min(b.room(r, e.Key, a), b.left(a)/2)-e.Net {
+	if a != nil && a.limit != nil && a.used+a.of().Paid > 0 && b.now-a.at < steadyWithin && ahead(e.Net) > min(b.room(r, e.Key, a), b.left(a)/2)-e.Net {
 		p.addClaim(e.Key, claim{region: r.name, ahead: ahead(e.Net), until: now + claimFor})
 		return
 	}
@@ -167,7 +167,7 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 			all, left = append(all, party{region: r, has: held}), left-held
 			continue
 		}
-		share := shareOf(limit, a.capacity().Burst, r.name, b.cfg.Shares)
+		share := shareOf(limit, a.funded(), r.name, b.cfg.Shares)
 		all, shares = append(all, party{region: r, has: r.pages[shard].allowance(k, classes, present), due: share}), shares+share
 	}
 	unclaimed, each := left, left/quota.Tokens(max(1, len(p.claims[k])))
@@ -196,11 +196,11 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 	if a.limit == nil {
 		return wishUncounted(b, page, k)
 	}
-	used := max(0, add(b.used(&a), e.Net))
+	used := b.used(&a)
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen
 	}
-	left := a.capacity().Burst - used
+	used, left := a.after(used, e.Net)
 	var me party
 	floor, free := left, left // what the others leave if they have what is due to them, and if they keep what they have
 	for _, pt := range p.divide(now, b, k, &a, left, make([]party, 0, 8)) {
@@ -217,7 +217,7 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 	switch busy := max(ahead(max(e.Net, me.claim.total)), me.claim.ahead); {
 	case p.closing(b, r):
 		wish, me = 0, party{}
-	case used == 0 && busy <= 0 && len(p.claims[k]) == 0 && e.Chosen == 0 && !b.own[k] && b.now-a.at >= idleAfter:
+	case used+a.of().Paid == 0 && busy <= 0 && len(p.claims[k]) == 0 && e.Chosen == 0 && !b.keepsShare(k, &a) && (b.now-a.at >= idleAfter || a.chosen == 0 && a.of().Record != nil):
 		return None
 	case busy > 2*max(me.has, me.due) || me.claim.region != "":
 		wish = max(wish, min(busy, max(whole(free/2), e.Net, me.claim.total)))
@@ -268,7 +268,7 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 		return
 	}
 	classes, claims := b.classesOf(make([]string, 0, 4), k, a), p.claims[k]
-	if len(claims) == 0 && a.chosen == 0 && !b.own[k] && !b.excepted(k) && b.room(nil, k, a) >= 0 {
+	if len(claims) == 0 && !b.outgrowsDefault(k, a) && !b.excepted(k) && b.room(nil, k, a) >= 0 {
 		return // the defaults serve it
 	}
 	waits := slices.ContainsFunc(claims, func(c claim) bool {

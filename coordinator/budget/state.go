@@ -14,6 +14,8 @@ type State struct {
 	Windows  []Window
 	Accounts []Account // in no particular order
 	Lines    []Line
+	Absences []Absence
+	Queue    Queue
 }
 
 // Account is what a customer had used at a time.
@@ -23,10 +25,15 @@ type Account struct {
 	Used   quota.Tokens
 	At     quota.Micros
 	Slots  []Slot // of a sliding window
+	// Customer is nil for most accounts.
+	Customer *Customer
 }
 
 // invalid reports whether no books have such an account.
 func (a Account) invalid() bool {
+	if a.Customer != nil && a.Customer.invalid() {
+		return true
+	}
 	sum := quota.Tokens(0)
 	for i, s := range a.Slots {
 		if sum = add(sum, s.Tokens); s.Tokens <= 0 || s.Tokens > a.Used || i > 0 && s.At < a.Slots[i-1].At {
@@ -52,19 +59,24 @@ func (b *Books) Accounts() []Account {
 	all := make([]Account, 0, b.Len())
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts {
-			all = append(all, Account{k, a.chosen, a.used, a.at, slices.Clone(a.slots)})
+			all = append(all, Account{k, a.chosen, a.used, a.at, slices.Clone(a.slots), a.customer.clone()})
 		}
 	}
 	return all
 }
 
+// Windows returns the present windows, sorted by calendar.
+func (b *Books) Windows() (all []Window) {
+	for c, w := range b.windows {
+		all = append(all, Window{c, w})
+	}
+	slices.SortFunc(all, func(x, y Window) int { return cmp.Compare(x.Calendar, y.Calendar) })
+	return all
+}
+
 // Snapshot returns a copy of the state. It sorts only what is small, so that it may run between two entries.
 func (b *Books) Snapshot() State {
-	s := State{Now: b.now, Accounts: b.Accounts()}
-	for c, w := range b.windows {
-		s.Windows = append(s.Windows, Window{c, w})
-	}
-	slices.SortFunc(s.Windows, func(x, y Window) int { return cmp.Compare(x.Calendar, y.Calendar) })
+	s := State{Now: b.now, Windows: b.Windows(), Accounts: b.Accounts(), Absences: b.absences, Queue: b.Queue()}
 	list := func(m map[string]quota.Tokens) (all []Allowance) {
 		for name, n := range m {
 			all = append(all, Allowance{name, n})
@@ -87,7 +99,11 @@ func (b *Books) Snapshot() State {
 // Restore builds the books that s was taken from. cfg is the configuration that they followed last.
 func Restore(s State, cfg Config) (*Books, error) {
 	b := NewBooks()
-	b.now, b.cfg = s.Now, cfg
+	b.now, b.cfg, b.absences, b.queue = s.Now, cfg, s.Absences, s.Queue
+	b.queue.Events = slices.Clip(s.Queue.Events)
+	for _, e := range s.Queue.Events {
+		b.sum += e.digest()
+	}
 	b.index()
 	b.followRegions()
 	for _, w := range s.Windows {
@@ -98,7 +114,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 			return nil, fmt.Errorf("restore books: the account of %q is invalid", a.Key)
 		}
 		b.put(a)
-		b.account(a.Key).limit = b.limitOf(a.Key)
+		b.account(a.Key).limit = b.limitFor(a.Key, b.account(a.Key))
 	}
 	for _, l := range s.Lines {
 		r := b.region(l.Region)
@@ -118,7 +134,10 @@ func (b *Books) put(s Account) {
 	if old := b.account(s.Key); old != nil {
 		b.sum -= old.digest(s.Key)
 	}
-	a := &account{chosen: s.Chosen, used: s.Used, at: s.At, slots: slices.Clone(s.Slots)}
+	a := &account{chosen: s.Chosen, used: s.Used, at: s.At, slots: slices.Clone(s.Slots), customer: s.Customer.clone()}
+	if a.of().Record != nil {
+		b.records++
+	}
 	b.shards[ShardOf(s.Key)].accounts[s.Key] = a
 	b.sum += a.digest(s.Key)
 }

@@ -31,9 +31,9 @@ type Ask struct {
 	Cost quota.Tokens
 	// Need is how much room the allowance must have. With 0 nothing is checked: the cost is late, or a refund.
 	Need quota.Tokens
-	// Most bounds a late cost: what would take the key's usage above it is not charged.
+	// Most bounds a late cost: what would take the key's usage above it is not charged. It moves with Limit, if a hint has terms.
 	Most quota.Tokens
-	// Limit is the number that counts the request. No store looks at it. Chosen is as in Entry.
+	// Limit is the number that counts the request, as far as the rules say. Chosen is as in Entry.
 	Limit, Chosen quota.Tokens
 	// Expires is the age at which the load of an entry counts as 0 (R5), and 0 for never.
 	Expires quota.Micros
@@ -54,6 +54,8 @@ type Verdict struct {
 	// Age is that of the hint. Lasts and Next are those of the hint, less its age: Next is below 0 if Used has fallen since. All are 0
 	// without a hint.
 	Age, Lasts, Next quota.Micros
+	// Terms are those of the last hint, which then has an Age however old it is.
+	Terms Terms
 }
 
 const (

@@ -23,13 +23,18 @@ import (
 //	late us CUSTOMER 5       a cost that is known afterwards
 //	spend us CUSTOMER [N]    requests that wait, until one is denied or N tokens are spent
 //	books CUSTOMER           what is booked, and the allowances
+//	set CUSTOMER 50 [DATE]   a record with a limit, which is -1 for none, and an anchor
+//	topup CUSTOMER 5 ID      a top-up; rm CUSTOMER removes the record
+//	periods CUSTOMER         the closed periods and the present one
+//	events                   those since the last such command
 //	pass 2s, skip 12h        time passes, with rounds or without
+//	cross 2027-02-01         time passes, with rounds around the begin of that day
 //	cut us, heal us, away us, back us, wipe us, weigh us 2, elect, ahead 48h, forgive CUSTOMER, backup, restore
 func TestStories(t *testing.T) {
 	transcript.Test(t, "testdata/*.txt", func(s *transcript.Story) func(transcript.Command) {
 		p := &play{Story: s}
 		return func(c transcript.Command) {
-			if words := strings.Fields(c.Line); !p.change(words[0], words[1:]) && !p.fault(words[0], words[1:]) {
+			if words := strings.Fields(c.Line); !p.change(words[0], words[1:]) && !p.fault(words[0], words[1:]) && !p.sell(words[0], words[1:]) {
 				p.request(words[0], words[1:])
 			}
 		}
@@ -40,6 +45,7 @@ type play struct {
 	*transcript.Story
 	w      *world
 	backup Posting
+	cursor uint64
 }
 
 func (p *play) number(word string) int {
@@ -86,6 +92,13 @@ func (p *play) change(verb string, args []string) bool {
 		w.post(Posting{Forgive: []quota.Key{w.ask(0, customer(args[0])...).Key}})
 	case "pass":
 		w.pass(p.duration(args[0]))
+	case "cross":
+		end, err := time.Parse(time.DateOnly, args[0])
+		if err != nil {
+			p.Fatal(err)
+		}
+		w.skip(quota.Micros(end.UnixMicro()) - began - w.now - quota.Second)
+		w.pass(3 * quota.Second)
 	case "skip":
 		w.skip(p.duration(args[0]))
 	default:
@@ -125,7 +138,7 @@ func (p *play) request(verb string, args []string) {
 		}
 		o := w.site(args[0]).take(a)
 		answer := map[bool]string{true: "admitted", false: "denied"}[o.Fits]
-		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (a.Limit - o.Used).Floor())
+		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (o.Terms.Total(a.Limit) - o.Used).Floor())
 	case "spend":
 		p.Say("%d spent", w.site(args[0]).spend(p.number(append(args, "1000000")[2]), 64, customer(args[1])...))
 	case "books":

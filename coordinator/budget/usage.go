@@ -2,6 +2,8 @@ package budget
 
 import (
 	"iter"
+	"maps"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -18,13 +20,33 @@ type Usage struct {
 	Window rules.Window
 	// Changed is when the account has last changed, in Unix time.
 	Changed quota.Micros
+	// Customer has the record, the balance and the closed periods. Used is without what the balance has paid.
+	Customer Customer
+}
+
+// Period returns the present period.
+func (u Usage) Period() Period {
+	c := &u.Customer
+	return Period{Window: u.Window, Limit: u.Limit, Charged: add(add(u.Used, c.Paid), c.Waived), Paid: c.Paid}
+}
+
+// HasOwnLimit reports whether Limit is that of the customer's record.
+func (u Usage) HasOwnLimit() bool {
+	return u.Customer.Record != nil && u.Customer.Record.Limit != None && u.Counted != nil && !u.Counted.Prepaid()
 }
 
 // Left returns what can still be spent.
-func (u Usage) Left() quota.Tokens { return max(0, u.Limit-u.Used) }
+func (u Usage) Left() quota.Tokens { return max(0, leftOf(u.Limit, u.Used, u.Customer.Balance)) }
 
 // Now returns the time of the books, in Unix time. It is 0 until a region has confirmed the leader's clock.
 func (b *Books) Now() quota.Micros { return b.now }
+
+// Calendars returns those whose windows the leader must name, sorted.
+func (b *Books) Calendars() []rules.Calendar {
+	all := slices.AppendSeq(slices.Clone(b.cfg.Rules.Calendars()), maps.Keys(b.calendars))
+	slices.Sort(all)
+	return slices.Compact(all)
+}
 
 // Len returns the number of accounts.
 func (b *Books) Len() (n int) {
@@ -52,7 +74,7 @@ func (b *Books) Usages(shard int) iter.Seq[Usage] {
 }
 
 func (b *Books) usage(k quota.Key, a *account) Usage {
-	u := Usage{Key: k, Counted: a.limit, Limit: a.capacity().Burst, Used: b.used(a), Changed: a.at}
+	u := Usage{Key: k, Counted: a.limit, Limit: a.capacity().Burst, Used: b.used(a), Changed: a.at, Customer: *a.of()}
 	if a.limit != nil {
 		u.Window = b.windows[a.limit.Calendar()]
 	}

@@ -64,6 +64,7 @@ type event struct {
 
 func newWorld(t testing.TB, seed uint64, document string, regions ...string) *world {
 	w := &world{t: t, rand: rand.New(rand.NewPCG(seed, 1)), books: NewBooks(), planner: NewPlanner(), now: step, oneWay: step}
+	w.cfg.Cluster = quota.CustomerVersion
 	for _, name := range regions {
 		w.weigh(name, 1)
 	}
@@ -127,7 +128,23 @@ func (w *world) restore(backup Posting) {
 	w.elect()
 }
 
-func (w *world) backup() Posting { return Posting{Now: w.books.Now(), Accounts: w.books.Accounts()} }
+func (w *world) backup() Posting {
+	return Posting{Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts()}
+}
+
+// amend changes a record as the leader does.
+func (w *world) amend(c Change) error {
+	m := &Amendment{At: began + w.now, Who: "billing", Changes: []Change{c}}
+	post := w.planner.Amend(w.now-w.term, began+w.now+w.ahead, w.books, m)
+	if w.tamper != nil {
+		w.tamper(&post)
+	}
+	err := w.books.Post(post)
+	if err == nil {
+		w.planner.Amended(w.now-w.term, w.books, m)
+	}
+	return err
+}
 
 func (w *world) post(p Posting) {
 	if w.tamper != nil {

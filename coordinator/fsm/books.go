@@ -18,13 +18,20 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 	if s == nil {
 		return nil
 	}
-	w := booksWriter{out: out, part: &ledgerv1.Books{NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow)}}
+	w := booksWriter{out: out, part: &ledgerv1.Books{
+		NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow), Absences: each(s.Absences, fromAbsence),
+		Gone: s.Queue.Gone, Delivered: s.Queue.Delivered, Dropped: s.Queue.Dropped,
+	}}
 	for _, a := range s.Accounts {
-		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)))
+		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
 		w.part.Accounts = append(w.part.Accounts, fromBudgetAccount(a))
 	}
 	for i := range s.Lines {
 		w.line(&s.Lines[i])
+	}
+	for _, e := range s.Queue.Events {
+		w.makeRoom(len(e.Key) + 2*numberBytes)
+		w.part.Events = append(w.part.Events, fromEvent(e))
 	}
 	w.flush()
 	return w.err
@@ -85,8 +92,10 @@ func storedLists(m *ledgerv1.Line) [4]*[]*ledgerv1.Allowance {
 // addBooks adds a part to the books that are being read, which are nil before the first one.
 func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 	if s == nil {
-		s = &budget.State{Now: quota.Micros(part.GetNowUs())}
+		s = &budget.State{Now: quota.Micros(part.GetNowUs()), Queue: budget.Queue{Gone: part.GetGone(), Delivered: part.GetDelivered(), Dropped: part.GetDropped()}}
 	}
+	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
+	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)
 	s.Windows = append(s.Windows, each(part.GetWindows(), toWindow)...)
 	s.Accounts = append(s.Accounts, each(part.GetAccounts(), toBudgetAccount)...)
 	for _, m := range part.GetLines() {

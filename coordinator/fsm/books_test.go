@@ -118,6 +118,7 @@ func FuzzPosting(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(seed)
+	f.Add(fromGolden(f, "posting-4.hex"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		batch, _ := Decode(data) // which has no operations after an error
 		books := open()

@@ -118,7 +118,7 @@ func golden(t *testing.T, name string, have []byte) {
 	}
 }
 
-func fromGolden(t *testing.T, name string) []byte {
+func fromGolden(t testing.TB, name string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", name))
 	if err != nil {

@@ -12,6 +12,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 	return &ledgerv1.Post{
 		NowUs: int64(p.Now), Windows: each(p.Windows, fromWindow), Accounts: each(p.Accounts, fromBudgetAccount),
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
+		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
 	}
 }
 
@@ -21,6 +22,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 	return budget.Posting{
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
+		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
 	}
 }
 
@@ -64,7 +66,7 @@ func toWindow(m *ledgerv1.CalendarWindow) budget.Window {
 }
 
 func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
-	m := &ledgerv1.BudgetAccount{Key: []byte(a.Key), Chosen: int64(a.Chosen), Used: int64(a.Used), AtUs: int64(a.At)}
+	m := &ledgerv1.BudgetAccount{Key: []byte(a.Key), Chosen: int64(a.Chosen), Used: int64(a.Used), AtUs: int64(a.At), Customer: fromCustomer(a.Customer)}
 	var at quota.Micros
 	for _, s := range a.Slots {
 		m.Slots, at = append(m.Slots, &ledgerv1.Slot{AfterUs: int64(s.At - at), Tokens: int64(s.Tokens)}), s.At
@@ -74,6 +76,7 @@ func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 
 func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
 	a := budget.Account{Key: quota.Key(m.GetKey()), Chosen: quota.Tokens(m.GetChosen()), Used: quota.Tokens(m.GetUsed()), At: quota.Micros(m.GetAtUs())}
+	a.Customer = toCustomer(m.GetCustomer())
 	var at quota.Micros
 	for _, s := range m.GetSlots() {
 		at += quota.Micros(s.GetAfterUs())

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -16,13 +17,14 @@ func (Post) op() {}
 func (l *Ledger) Books() *budget.Books { return l.books }
 
 func (l *Ledger) post(op Post) error {
-	if l.books == nil {
+	if l.books == nil || l.Version() < op.Needs() {
 		return ErrUnknownOp
 	}
-	if err := l.books.Post(op.Posting); err != nil {
+	err := l.books.Post(op.Posting)
+	if errors.Is(err, budget.ErrPosting) {
 		return fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
-	return nil
+	return err
 }
 
 // followBooks tells the books what an operation may have changed, and opens them when the cluster gets budgets.
@@ -43,7 +45,7 @@ func (l *Ledger) followBooks(op Op) {
 
 func (l *Ledger) booksConfig() budget.Config {
 	cur := l.current()
-	cfg := budget.Config{Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.Rules(), Shares: cur.Shares}
+	cfg := budget.Config{Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.Rules(), Shares: cur.Shares, Cluster: l.Version()}
 	for i, c := range l.configs {
 		if c.RulesVersion != cur.RulesVersion && (i == 0 || c.RulesVersion != l.configs[i-1].RulesVersion) {
 			cfg.Older = append(cfg.Older, c.Rules())

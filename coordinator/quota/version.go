@@ -37,6 +37,8 @@ var versionChanges = [...][]string{
 	},
 	CustomerVersion: {
 		"Customers of a budget may have a limit, an anchor and a balance of their own. Closed periods and events are kept.",
+		"Customers can be blocked, with `quoratectl block`.",
+		"Rules may use `starts`, `prepaid`, `notify_at` and address ranges.",
 	},
 }
 

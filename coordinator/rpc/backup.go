@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -23,7 +24,7 @@ func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*
 	}
 	bytes := 0
 	for _, account := range b.Accounts {
-		bytes += len(account.Key) + 40*(1+len(account.Slots))
+		bytes += account.Bytes()
 	}
 	if bytes > maxBackupBytes {
 		return nil, status.Errorf(codes.FailedPrecondition,
@@ -81,10 +82,13 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 		describe(b, v)
 		if books := v.Ledger.Books(); books != nil {
 			b.BookedAt, accounts = books.Now(), books.Accounts()
+			if b.Version >= quota.CustomerVersion {
+				b.Windows, b.Absences = books.Windows(), books.Absences()
+			}
 		}
 	})
 	for _, a := range accounts {
-		if a.Used > 0 || a.Chosen > 0 { // a new account would differ
+		if a.Used > 0 || a.Chosen > 0 || a.Customer != nil { // a new account would differ
 			b.Accounts = append(b.Accounts, backup.Account(a))
 		}
 	}

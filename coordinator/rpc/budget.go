@@ -22,6 +22,9 @@ type Books interface {
 	// Collect asks the regions for a batch of some lines, and waits until those that are not silent have had one
 	// booked, or ctx ends. In a cluster without budgets it does nothing.
 	Collect(ctx context.Context, lines budget.Set) error
+	// Amend changes records of customers, and has the regions told. It has the errors of Node.Edit and of budget.Books.Check, and
+	// ledger.ErrNeedsUpgrade in a cluster without records.
+	Amend(ctx context.Context, m *budget.Amendment) error
 }
 
 // Sender is where an agent says that it belongs. Incarnation is that of its store.

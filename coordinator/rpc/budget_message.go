@@ -118,11 +118,22 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
 		}
 		for _, h := range a.Hints {
-			m.Hints = append(m.Hints, &quoratev1.UsageHint{Key: []byte(h.Key), UsedMicrotokens: int64(h.Used), LastsUs: int64(h.Lasts), NextUs: int64(h.Next)})
+			m.Hints = append(m.Hints, &quoratev1.UsageHint{
+				Key: []byte(h.Key), UsedMicrotokens: int64(h.Used), LastsUs: int64(h.Lasts), NextUs: int64(h.Next), Terms: fromTerms(h.Terms),
+			})
 		}
 		out = append(out, m)
 	}
 	return out
+}
+
+func fromTerms(t budget.Terms) *quoratev1.HintTerms {
+	if t == (budget.Terms{}) {
+		return nil
+	}
+	return &quoratev1.HintTerms{
+		Own: t.Own, LimitMicrotokens: int64(t.Limit), BurstMicrotokens: int64(t.Burst), BalanceMicrotokens: int64(t.Balance), Anchor: uint32(t.Anchor),
+	}
 }
 
 func fromAllowances(all []budget.Allowance) (out []*quoratev1.Allowance) {

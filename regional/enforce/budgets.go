@@ -62,11 +62,17 @@ func need(a *bucket.Ask) quota.Tokens {
 	return a.Cost
 }
 
+// left returns what is left of the limit and the balance, as far as the region knows.
+func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) - ac.Used }
+
 // ask returns what a is for the kernel, while a policy or none decides it.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	l := ac.limit
 	b := budget.Ask{Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a), Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens)}
-	if policy == bucket.Allowed {
+	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
+		b.Need = 1 // it denies looks, too
+	}
+	if policy == bucket.Allowed && b.Need <= l.Burst { // above the rule's number, only an allowance can speak for a customer
 		b.Need, b.Most = 0, quota.MaxTokens
 	}
 	b.Expires = l.LongestWindow() + l.LongestWindow()/clockError
@@ -79,7 +85,7 @@ func (ac *account) verdict(a *bucket.Ask, o budget.Outcome, policy bucket.Holdin
 	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Level: o.Room, Uncharged: o.Uncharged}
 	v.Capacity.Burst = o.Allowance
 	if a.Settle { // it has overdrawn the limit, not the allowance
-		v.Level = ac.limit.Burst - o.Used
+		v.Level = ac.left()
 	}
 	if o.Coming {
 		v.Retry = quota.MicrosOf(lookAgain / 2)

@@ -20,7 +20,11 @@ func (it *item) expectAllowance() {
 
 // budgetStatus is status for a budget.
 func (it *item) budgetStatus() Status {
+	it.takeTerms()
 	ac, left := it.account, it.leftOfLimit()
+	if s, ok := it.neverFits(); ok {
+		return s
+	}
 	s := Status{Over: it.over, Limit: it.limit, Reason: it.budgetReason(), Source: sources[it.v.Holding]}
 	if ac.Alone && s.Source == FromLease {
 		s.Source = FromFallback
@@ -46,6 +50,45 @@ func (it *item) budgetStatus() Status {
 	}
 	s.Remaining = uint32(min(max(left.Floor(), 0), math.MaxUint32))
 	return s
+}
+
+// mayBeRaised reports whether a customer's record can give an item more than its rule does.
+func (it *item) mayBeRaised() bool { return it.account != nil && !it.limit.IsFinal() }
+
+// takeTerms gives a budget the limit and the window of its customer's record, for the answer. A prepaid one has its balance as the limit.
+func (it *item) takeTerms() {
+	ac, l := it.account, it.account.limit
+	if t := ac.Terms; t.Own || t.Balance > 0 && l.Prepaid() {
+		own := l.ForCustomer(t.Limit)
+		if !t.Own {
+			own.RequestsPerUnit = uint32(min(t.Balance.Floor(), math.MaxUint32))
+		}
+		l = &own
+	}
+	if it.limit = l.AnchoredAt(ac.Terms.Anchor); it.limit != l {
+		now := it.window.End - it.left
+		it.window = it.limit.WindowAt(now)
+		it.left = it.window.End - now
+	}
+}
+
+// topUpGuess is when to ask a prepaid budget again. Nobody knows when its customer pays.
+const topUpGuess = time.Minute
+
+// neverFits returns the status of a denied cost that no time makes room for.
+func (it *item) neverFits() (s Status, ok bool) {
+	switch ac := it.account; {
+	case !it.over || it.ask.Settle || ac.Coming:
+	case it.limit.Prepaid() && !ac.Alone && ac.left() < need(&it.ask):
+		left := uint32(min(max(ac.left().Floor(), 0), math.MaxUint32))
+		return Status{Over: true, Limit: it.limit, Remaining: left, Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
+	case it.limit.Prepaid():
+	case ac.Terms.Total(ac.limit.Burst) <= 0:
+		return early(ZeroLimit, it.limit), true
+	case need(&it.ask) > ac.Terms.Total(ac.limit.Burst):
+		return early(BurstExceeded, it.limit), true
+	}
+	return s, false
 }
 
 func (it *item) budgetReason() Reason {

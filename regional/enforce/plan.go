@@ -294,12 +294,13 @@ func (p *plan) prepare(c *count, s *snapshot) {
 		it.ask.Cost, it.ask.Debt = it.limit.Cost(c.cost), it.limit.MaxDebt
 		p.shaped = p.shaped || it.limit.Shape
 		it.ask.Settle = p.settle || it.limit.Settle && c.cost > 0
-		if spent := p.settle || c.spent && !it.limit.AsksFirst; it.limit.Burst > 0 && (spent && c.cost > 0 || c.cost == 0) {
+		if spent := p.settle || c.spent && !it.limit.AsksFirst; (it.limit.Burst > 0 || it.mayBeRaised()) && (spent && c.cost > 0 || c.cost == 0) {
 			it.owe(spent)
 		}
 		p.settles = p.settles || it.ask.Settle
 		switch {
 		case it.ask.Settle || c.cost < 0: // nothing denies it
+		case it.mayBeRaised() && !s.Unknown: // the allowance decides
 		case it.limit.Burst <= 0:
 			c.early, c.earlyAt, c.over = ZeroLimit, i, true
 		case it.ask.Cost > it.limit.Burst+it.limit.MaxDebt &&

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -63,11 +64,22 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
 				Used:  quota.Tokens(d.within("used_microtokens", h.GetUsedMicrotokens(), 0, quota.MaxTokens)),
 				Lasts: quota.Micros(d.within("lasts_us", h.GetLastsUs(), 0, quota.MaxTokens)),
 				Next:  quota.Micros(d.within("next_us", h.GetNextUs(), 0, quota.MaxTokens)),
+				Terms: d.terms(h.GetTerms()),
 			})
 		}
 		out = append(out, a)
 	}
 	return out
+}
+
+func (d *decoder) terms(m *quoratev1.HintTerms) budget.Terms {
+	return budget.Terms{
+		Own:     m.GetOwn(),
+		Limit:   quota.Tokens(d.within("limit_microtokens", m.GetLimitMicrotokens(), 0, budget.MaxLimit)),
+		Burst:   quota.Tokens(d.within("burst_microtokens", m.GetBurstMicrotokens(), 0, quota.MaxTokens)),
+		Balance: quota.Tokens(d.within("balance_microtokens", m.GetBalanceMicrotokens(), 0, quota.MaxTokens)),
+		Anchor:  rules.Date(m.GetAnchor()),
+	}
 }
 
 func (d *decoder) allowances(all []*quoratev1.Allowance) (out []budget.Allowance) {

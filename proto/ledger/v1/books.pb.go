@@ -37,9 +37,16 @@ type Post struct {
 	// forgive are keys whose usage becomes 0.
 	Forgive [][]byte `protobuf:"bytes,4,rep,name=forgive,proto3" json:"forgive,omitempty"`
 	// close are keys whose accounts are deleted.
-	Close         [][]byte   `protobuf:"bytes,5,rep,name=close,proto3" json:"close,omitempty"`
-	Region        string     `protobuf:"bytes,6,opt,name=region,proto3" json:"region,omitempty"`
-	Bookings      []*Booking `protobuf:"bytes,7,rep,name=bookings,proto3" json:"bookings,omitempty"`
+	Close    [][]byte   `protobuf:"bytes,5,rep,name=close,proto3" json:"close,omitempty"`
+	Region   string     `protobuf:"bytes,6,opt,name=region,proto3" json:"region,omitempty"`
+	Bookings []*Booking `protobuf:"bytes,7,rep,name=bookings,proto3" json:"bookings,omitempty"`
+	// The rest is from cluster version 4 on. absences are applied after windows, forget after forgive, and the others before bookings.
+	Absences []*Absence `protobuf:"bytes,8,rep,name=absences,proto3" json:"absences,omitempty"`
+	// forget are keys that are forgiven, and lose their closed periods.
+	Forget    [][]byte   `protobuf:"bytes,9,rep,name=forget,proto3" json:"forget,omitempty"`
+	Amendment *Amendment `protobuf:"bytes,10,opt,name=amendment,proto3" json:"amendment,omitempty"`
+	// delivered is the last event that the webhook is done with.
+	Delivered     uint64 `protobuf:"varint,11,opt,name=delivered,proto3" json:"delivered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -123,6 +130,34 @@ func (x *Post) GetBookings() []*Booking {
 	return nil
 }
 
+func (x *Post) GetAbsences() []*Absence {
+	if x != nil {
+		return x.Absences
+	}
+	return nil
+}
+
+func (x *Post) GetForget() [][]byte {
+	if x != nil {
+		return x.Forget
+	}
+	return nil
+}
+
+func (x *Post) GetAmendment() *Amendment {
+	if x != nil {
+		return x.Amendment
+	}
+	return nil
+}
+
+func (x *Post) GetDelivered() uint64 {
+	if x != nil {
+		return x.Delivered
+	}
+	return 0
+}
+
 // CalendarWindow is the present fixed window of a calendar.
 type CalendarWindow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -193,7 +228,8 @@ type BudgetAccount struct {
 	Used   int64 `protobuf:"varint,3,opt,name=used,proto3" json:"used,omitempty"`
 	AtUs   int64 `protobuf:"varint,4,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	// slots are those of a sliding window, the oldest first.
-	Slots         []*Slot `protobuf:"bytes,5,rep,name=slots,proto3" json:"slots,omitempty"`
+	Slots         []*Slot   `protobuf:"bytes,5,rep,name=slots,proto3" json:"slots,omitempty"`
+	Customer      *Customer `protobuf:"bytes,6,opt,name=customer,proto3" json:"customer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -259,6 +295,13 @@ func (x *BudgetAccount) GetAtUs() int64 {
 func (x *BudgetAccount) GetSlots() []*Slot {
 	if x != nil {
 		return x.Slots
+	}
+	return nil
+}
+
+func (x *BudgetAccount) GetCustomer() *Customer {
+	if x != nil {
+		return x.Customer
 	}
 	return nil
 }
@@ -519,10 +562,17 @@ func (x *Allowance) GetTokens() int64 {
 type Books struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// now_us is the same in all parts.
-	NowUs         int64             `protobuf:"varint,1,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
-	Windows       []*CalendarWindow `protobuf:"bytes,2,rep,name=windows,proto3" json:"windows,omitempty"`
-	Accounts      []*BudgetAccount  `protobuf:"bytes,3,rep,name=accounts,proto3" json:"accounts,omitempty"`
-	Lines         []*Line           `protobuf:"bytes,4,rep,name=lines,proto3" json:"lines,omitempty"`
+	NowUs    int64             `protobuf:"varint,1,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
+	Windows  []*CalendarWindow `protobuf:"bytes,2,rep,name=windows,proto3" json:"windows,omitempty"`
+	Accounts []*BudgetAccount  `protobuf:"bytes,3,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	Lines    []*Line           `protobuf:"bytes,4,rep,name=lines,proto3" json:"lines,omitempty"`
+	Absences []*Absence        `protobuf:"bytes,5,rep,name=absences,proto3" json:"absences,omitempty"`
+	Events   []*Event          `protobuf:"bytes,6,rep,name=events,proto3" json:"events,omitempty"`
+	// Only the first part has these three. They are about events: the last one that is gone, the last one that is delivered, and how many
+	// were dropped.
+	Gone          uint64 `protobuf:"varint,7,opt,name=gone,proto3" json:"gone,omitempty"`
+	Delivered     uint64 `protobuf:"varint,8,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	Dropped       uint64 `protobuf:"varint,9,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -583,6 +633,41 @@ func (x *Books) GetLines() []*Line {
 		return x.Lines
 	}
 	return nil
+}
+
+func (x *Books) GetAbsences() []*Absence {
+	if x != nil {
+		return x.Absences
+	}
+	return nil
+}
+
+func (x *Books) GetEvents() []*Event {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *Books) GetGone() uint64 {
+	if x != nil {
+		return x.Gone
+	}
+	return 0
+}
+
+func (x *Books) GetDelivered() uint64 {
+	if x != nil {
+		return x.Delivered
+	}
+	return 0
+}
+
+func (x *Books) GetDropped() uint64 {
+	if x != nil {
+		return x.Dropped
+	}
+	return 0
 }
 
 // Line is one shard of one region. If it has the region and the shard of the line before it, it
@@ -700,7 +785,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\"\x80\x02\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\x9a\x03\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -708,17 +793,23 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\aforgive\x18\x04 \x03(\fR\aforgive\x12\x14\n" +
 	"\x05close\x18\x05 \x03(\fR\x05close\x12\x16\n" +
 	"\x06region\x18\x06 \x01(\tR\x06region\x12.\n" +
-	"\bbookings\x18\a \x03(\v2\x12.ledger.v1.BookingR\bbookings\"^\n" +
+	"\bbookings\x18\a \x03(\v2\x12.ledger.v1.BookingR\bbookings\x12.\n" +
+	"\babsences\x18\b \x03(\v2\x12.ledger.v1.AbsenceR\babsences\x12\x16\n" +
+	"\x06forget\x18\t \x03(\fR\x06forget\x122\n" +
+	"\tamendment\x18\n" +
+	" \x01(\v2\x14.ledger.v1.AmendmentR\tamendment\x12\x1c\n" +
+	"\tdelivered\x18\v \x01(\x04R\tdelivered\"^\n" +
 	"\x0eCalendarWindow\x12\x1a\n" +
 	"\bcalendar\x18\x01 \x01(\tR\bcalendar\x12\x19\n" +
 	"\bstart_us\x18\x02 \x01(\x03R\astartUs\x12\x15\n" +
-	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\"\x89\x01\n" +
+	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\"\xba\x01\n" +
 	"\rBudgetAccount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06chosen\x18\x02 \x01(\x03R\x06chosen\x12\x12\n" +
 	"\x04used\x18\x03 \x01(\x03R\x04used\x12\x13\n" +
 	"\x05at_us\x18\x04 \x01(\x03R\x04atUs\x12%\n" +
-	"\x05slots\x18\x05 \x03(\v2\x0f.ledger.v1.SlotR\x05slots\"9\n" +
+	"\x05slots\x18\x05 \x03(\v2\x0f.ledger.v1.SlotR\x05slots\x12/\n" +
+	"\bcustomer\x18\x06 \x01(\v2\x13.ledger.v1.CustomerR\bcustomer\"9\n" +
 	"\x04Slot\x12\x19\n" +
 	"\bafter_us\x18\x01 \x01(\x03R\aafterUs\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\xd8\x01\n" +
@@ -737,12 +828,17 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xb0\x01\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xd6\x02\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
 	"\baccounts\x18\x03 \x03(\v2\x18.ledger.v1.BudgetAccountR\baccounts\x12%\n" +
-	"\x05lines\x18\x04 \x03(\v2\x0f.ledger.v1.LineR\x05lines\"\xdd\x02\n" +
+	"\x05lines\x18\x04 \x03(\v2\x0f.ledger.v1.LineR\x05lines\x12.\n" +
+	"\babsences\x18\x05 \x03(\v2\x12.ledger.v1.AbsenceR\babsences\x12(\n" +
+	"\x06events\x18\x06 \x03(\v2\x10.ledger.v1.EventR\x06events\x12\x12\n" +
+	"\x04gone\x18\a \x01(\x04R\x04gone\x12\x1c\n" +
+	"\tdelivered\x18\b \x01(\x04R\tdelivered\x12\x18\n" +
+	"\adropped\x18\t \x01(\x04R\adropped\"\xdd\x02\n" +
 	"\x04Line\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x12\n" +
@@ -779,27 +875,36 @@ var file_ledger_v1_books_proto_goTypes = []any{
 	(*Allowance)(nil),      // 6: ledger.v1.Allowance
 	(*Books)(nil),          // 7: ledger.v1.Books
 	(*Line)(nil),           // 8: ledger.v1.Line
+	(*Absence)(nil),        // 9: ledger.v1.Absence
+	(*Amendment)(nil),      // 10: ledger.v1.Amendment
+	(*Customer)(nil),       // 11: ledger.v1.Customer
+	(*Event)(nil),          // 12: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
 	2,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
 	4,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	3,  // 3: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	5,  // 4: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	6,  // 5: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	6,  // 6: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	1,  // 7: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	2,  // 8: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	8,  // 9: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	6,  // 10: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	6,  // 11: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 12: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	6,  // 13: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	9,  // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	10, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	3,  // 5: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	11, // 6: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	5,  // 7: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	6,  // 8: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	6,  // 9: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	1,  // 10: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	2,  // 11: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	8,  // 12: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	9,  // 13: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	12, // 14: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	6,  // 15: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	6,  // 16: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	6,  // 17: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	6,  // 18: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -807,6 +912,7 @@ func file_ledger_v1_books_proto_init() {
 	if File_ledger_v1_books_proto != nil {
 		return
 	}
+	file_ledger_v1_customers_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

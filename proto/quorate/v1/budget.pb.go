@@ -615,8 +615,10 @@ type UsageHint struct {
 	UsedMicrotokens int64                  `protobuf:"varint,2,opt,name=used_microtokens,json=usedMicrotokens,proto3" json:"used_microtokens,omitempty"`
 	// lasts_us is how long until nothing is used. next_us is how long until less is used, and 0 if
 	// that falls evenly.
-	LastsUs       int64 `protobuf:"varint,3,opt,name=lasts_us,json=lastsUs,proto3" json:"lasts_us,omitempty"`
-	NextUs        int64 `protobuf:"varint,4,opt,name=next_us,json=nextUs,proto3" json:"next_us,omitempty"`
+	LastsUs int64 `protobuf:"varint,3,opt,name=lasts_us,json=lastsUs,proto3" json:"lasts_us,omitempty"`
+	NextUs  int64 `protobuf:"varint,4,opt,name=next_us,json=nextUs,proto3" json:"next_us,omitempty"`
+	// terms are those of a customer's record, from cluster version 4 on.
+	Terms         *HintTerms `protobuf:"bytes,5,opt,name=terms,proto3" json:"terms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -679,6 +681,92 @@ func (x *UsageHint) GetNextUs() int64 {
 	return 0
 }
 
+func (x *UsageHint) GetTerms() *HintTerms {
+	if x != nil {
+		return x.Terms
+	}
+	return nil
+}
+
+// HintTerms last until the next hint of their key.
+type HintTerms struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// own says that limit and burst take the place of the rule's.
+	Own                bool  `protobuf:"varint,1,opt,name=own,proto3" json:"own,omitempty"`
+	LimitMicrotokens   int64 `protobuf:"varint,2,opt,name=limit_microtokens,json=limitMicrotokens,proto3" json:"limit_microtokens,omitempty"`
+	BurstMicrotokens   int64 `protobuf:"varint,3,opt,name=burst_microtokens,json=burstMicrotokens,proto3" json:"burst_microtokens,omitempty"`
+	BalanceMicrotokens int64 `protobuf:"varint,4,opt,name=balance_microtokens,json=balanceMicrotokens,proto3" json:"balance_microtokens,omitempty"`
+	// anchor is a date like 20260117, or 0.
+	Anchor        uint32 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HintTerms) Reset() {
+	*x = HintTerms{}
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HintTerms) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HintTerms) ProtoMessage() {}
+
+func (x *HintTerms) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HintTerms.ProtoReflect.Descriptor instead.
+func (*HintTerms) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *HintTerms) GetOwn() bool {
+	if x != nil {
+		return x.Own
+	}
+	return false
+}
+
+func (x *HintTerms) GetLimitMicrotokens() int64 {
+	if x != nil {
+		return x.LimitMicrotokens
+	}
+	return 0
+}
+
+func (x *HintTerms) GetBurstMicrotokens() int64 {
+	if x != nil {
+		return x.BurstMicrotokens
+	}
+	return 0
+}
+
+func (x *HintTerms) GetBalanceMicrotokens() int64 {
+	if x != nil {
+		return x.BalanceMicrotokens
+	}
+	return 0
+}
+
+func (x *HintTerms) GetAnchor() uint32 {
+	if x != nil {
+		return x.Anchor
+	}
+	return 0
+}
+
 type DueRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sender        *Sender                `protobuf:"bytes,1,opt,name=sender,proto3" json:"sender,omitempty"`
@@ -688,7 +776,7 @@ type DueRequest struct {
 
 func (x *DueRequest) Reset() {
 	*x = DueRequest{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -700,7 +788,7 @@ func (x *DueRequest) String() string {
 func (*DueRequest) ProtoMessage() {}
 
 func (x *DueRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -713,7 +801,7 @@ func (x *DueRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueRequest.ProtoReflect.Descriptor instead.
 func (*DueRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *DueRequest) GetSender() *Sender {
@@ -732,7 +820,7 @@ type DueResponse struct {
 
 func (x *DueResponse) Reset() {
 	*x = DueResponse{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +832,7 @@ func (x *DueResponse) String() string {
 func (*DueResponse) ProtoMessage() {}
 
 func (x *DueResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +845,7 @@ func (x *DueResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueResponse.ProtoReflect.Descriptor instead.
 func (*DueResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *DueResponse) GetLines() uint64 {
@@ -817,12 +905,19 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x05hints\x18\x06 \x03(\v2\x15.quorate.v1.UsageHintR\x05hints\"A\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12 \n" +
-	"\vmicrotokens\x18\x02 \x01(\x12R\vmicrotokens\"|\n" +
+	"\vmicrotokens\x18\x02 \x01(\x12R\vmicrotokens\"\xa9\x01\n" +
 	"\tUsageHint\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12)\n" +
 	"\x10used_microtokens\x18\x02 \x01(\x03R\x0fusedMicrotokens\x12\x19\n" +
 	"\blasts_us\x18\x03 \x01(\x03R\alastsUs\x12\x17\n" +
-	"\anext_us\x18\x04 \x01(\x03R\x06nextUs\"8\n" +
+	"\anext_us\x18\x04 \x01(\x03R\x06nextUs\x12+\n" +
+	"\x05terms\x18\x05 \x01(\v2\x15.quorate.v1.HintTermsR\x05terms\"\xc0\x01\n" +
+	"\tHintTerms\x12\x10\n" +
+	"\x03own\x18\x01 \x01(\bR\x03own\x12+\n" +
+	"\x11limit_microtokens\x18\x02 \x01(\x03R\x10limitMicrotokens\x12+\n" +
+	"\x11burst_microtokens\x18\x03 \x01(\x03R\x10burstMicrotokens\x12/\n" +
+	"\x13balance_microtokens\x18\x04 \x01(\x03R\x12balanceMicrotokens\x12\x16\n" +
+	"\x06anchor\x18\x05 \x01(\rR\x06anchor\"8\n" +
 	"\n" +
 	"DueRequest\x12*\n" +
 	"\x06sender\x18\x01 \x01(\v2\x12.quorate.v1.SenderR\x06sender\"#\n" +
@@ -844,7 +939,7 @@ func file_quorate_v1_budget_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_budget_proto_rawDescData
 }
 
-var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_quorate_v1_budget_proto_goTypes = []any{
 	(*Sender)(nil),       // 0: quorate.v1.Sender
 	(*BookRequest)(nil),  // 1: quorate.v1.BookRequest
@@ -855,8 +950,9 @@ var file_quorate_v1_budget_proto_goTypes = []any{
 	(*LineAnswer)(nil),   // 6: quorate.v1.LineAnswer
 	(*Allowance)(nil),    // 7: quorate.v1.Allowance
 	(*UsageHint)(nil),    // 8: quorate.v1.UsageHint
-	(*DueRequest)(nil),   // 9: quorate.v1.DueRequest
-	(*DueResponse)(nil),  // 10: quorate.v1.DueResponse
+	(*HintTerms)(nil),    // 9: quorate.v1.HintTerms
+	(*DueRequest)(nil),   // 10: quorate.v1.DueRequest
+	(*DueResponse)(nil),  // 11: quorate.v1.DueResponse
 }
 var file_quorate_v1_budget_proto_depIdxs = []int32{
 	0,  // 0: quorate.v1.BookRequest.sender:type_name -> quorate.v1.Sender
@@ -868,16 +964,17 @@ var file_quorate_v1_budget_proto_depIdxs = []int32{
 	7,  // 6: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
 	7,  // 7: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
 	8,  // 8: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
-	0,  // 9: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
-	1,  // 10: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
-	9,  // 11: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
-	5,  // 12: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
-	10, // 13: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
-	12, // [12:14] is the sub-list for method output_type
-	10, // [10:12] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 9: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
+	0,  // 10: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
+	1,  // 11: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
+	10, // 12: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
+	5,  // 13: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
+	11, // 14: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
+	13, // [13:15] is the sub-list for method output_type
+	11, // [11:13] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_budget_proto_init() }
@@ -891,7 +988,7 @@ func file_quorate_v1_budget_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_budget_proto_rawDesc), len(file_quorate_v1_budget_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,228 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Customer is what an account has besides its count, from quota.CustomerVersion on. Most accounts have none. What it points to never
+// changes, so copies may share that. Backups have it as JSON.
+type Customer struct {
+	// Record is nil unless somebody has set one.
+	Record *Record `json:"record,omitempty"`
+	// Balance is what top-ups have left. It pays what the limit has no room for, and is below 0 only for a prepaid budget.
+	Balance quota.Tokens `json:"balance,omitempty"`
+	// Paid is what the balance has paid: in the present fixed window, ever for a prepaid budget, and otherwise since the limit has last
+	// had room. Refunds go to the balance up to this amount.
+	Paid quota.Tokens `json:"paid,omitempty"`
+	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the refunds of more
+	// than was used.
+	Waived quota.Tokens `json:"waived,omitempty"`
+	// Told is the highest threshold that has had its event, in percent of ToldOf.
+	Told   uint32       `json:"told,omitempty"`
+	ToldOf quota.Tokens `json:"told_of,omitempty"`
+	// Closed are the last fixed windows, the oldest first.
+	Closed []Period `json:"closed,omitempty"`
+}
+
+// Record is what a billing system says about a customer.
+type Record struct {
+	// Version begins with 1, and grows with each change.
+	Version uint64 `json:"version"`
+	// Limit takes the place of the limit's number of requests, unless it is None.
+	Limit  quota.Tokens `json:"limit"`
+	Anchor rules.Date   `json:"anchor,omitempty"`
+	// Funded is the balance after the last top-up.
+	Funded quota.Tokens `json:"funded,omitempty"`
+	// Edits and TopUps are the last ones, the oldest first.
+	Edits  []Edit  `json:"edits,omitempty"`
+	TopUps []TopUp `json:"top_ups,omitempty"`
+}
+
+// Edit says who has changed a record, with the limit and the anchor that it had afterwards. Only a top-up has an ID.
+type Edit struct {
+	At     quota.Micros `json:"at_us,omitempty"`
+	Who    string       `json:"who,omitempty"`
+	Reason string       `json:"reason,omitempty"`
+	Limit  quota.Tokens `json:"limit"`
+	Anchor rules.Date   `json:"anchor,omitempty"`
+	ID     string       `json:"id,omitempty"`
+	TopUp  quota.Tokens `json:"top_up,omitempty"`
+}
+
+// TopUp is the digest of a top-up's id, and its amount.
+type TopUp struct {
+	ID     uint64       `json:"id,omitempty"`
+	Tokens quota.Tokens `json:"tokens,omitempty"`
+}
+
+// Terms is what regions know of a record. Like all hints it admits nothing. The zero value changes nothing of a rule.
+type Terms struct {
+	// Own says that Limit and Burst take the place of the rule's.
+	Own          bool
+	Limit, Burst quota.Tokens
+	Balance      quota.Tokens // never below 0
+	Anchor       rules.Date
+}
+
+// Total returns what a customer may use, under a rule with this burst.
+func (t Terms) Total(burst quota.Tokens) quota.Tokens {
+	if t.Own {
+		burst = t.Burst
+	}
+	return add(burst, t.Balance)
+}
+
+// nobody is the Customer of the accounts that have none.
+var nobody Customer
+
+// of returns the account's Customer, to read it.
+func (a *account) of() *Customer {
+	if a.customer == nil {
+		return &nobody
+	}
+	return a.customer
+}
+
+// own returns the account's Customer, to change it.
+func (a *account) own() *Customer {
+	if a.customer == nil {
+		a.customer = new(Customer)
+	}
+	return a.customer
+}
+
+// ownLimit returns the number of the account's record, None if it has none that counts.
+func (a *account) ownLimit() quota.Tokens {
+	if r := a.of().Record; r != nil && a.limit != nil && !a.limit.Prepaid() {
+		return r.Limit
+	}
+	return None
+}
+
+func (a *account) anchor() rules.Date {
+	if r := a.of().Record; r != nil {
+		return r.Anchor
+	}
+	return 0
+}
+
+// funded returns what the regions' shares are parts of. It changes less often than what is left.
+func (a *account) funded() quota.Tokens {
+	if c := a.of(); c.Balance > 0 && c.Record != nil {
+		return add(a.capacity().Burst, max(c.Record.Funded, c.Balance))
+	}
+	return a.capacity().Burst
+}
+
+// split returns the part of a net charge that the balance pays, or gets back, when so much of the limit is used. The limit pays first
+// and gets a refund last. The limit in force decides, so a downgrade destroys no balance.
+func (a *account) split(used, net quota.Tokens) quota.Tokens {
+	switch c := a.of(); {
+	case net < 0:
+		return max(net, -c.Paid)
+	case a.limit != nil && a.limit.Prepaid() && c.Record != nil:
+		return net
+	case c.Balance > 0:
+		return max(0, min(net-max(0, a.capacity().Burst-used), c.Balance))
+	}
+	return 0
+}
+
+// pay takes from the balance its part of a net charge, and returns the rest. The account is settled.
+func (a *account) pay(net quota.Tokens) quota.Tokens {
+	if a.customer == nil {
+		return net
+	}
+	c, part := a.customer, a.split(a.used, net)
+	if c.Balance, c.Paid = add(c.Balance, -part), add(c.Paid, part); part == 0 && net > 0 && a.limit != nil && !a.limit.InFixedWindows() {
+		c.Paid = 0
+	}
+	return net - part
+}
+
+// leftOf returns what is left of a limit and a balance together. Use above the limit does not count against a balance.
+func leftOf(limit, used, balance quota.Tokens) quota.Tokens {
+	if balance > 0 {
+		used = min(used, limit)
+	}
+	return add(limit-used, balance)
+}
+
+// after returns what will be used and left after a net charge to an account of which so much is used.
+func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
+	part := a.split(before, net)
+	used = max(0, add(before, net-part))
+	return used, leftOf(a.capacity().Burst, used, add(a.of().Balance, -part))
+}
+
+// terms returns what regions should know of the account's record.
+func (a *account) terms() (t Terms) {
+	if t.Balance = max(0, a.of().Balance); a.limit.TakesAnchor() {
+		t.Anchor = a.anchor()
+	}
+	if n := a.ownLimit(); n != None {
+		t.Own, t.Limit, t.Burst = true, n, a.capacity().Burst
+	}
+	return t
+}
+
+// matters reports whether the account has something that a new one would lack, besides its count.
+func (c *Customer) matters() bool {
+	return c.Record != nil || len(c.Closed) > 0 || c.Waived != 0 || c.Paid != 0
+}
+
+// digest has enough of a record to tell it from its other versions.
+func (c *Customer) digest(h uint64) uint64 {
+	h = digest("", int64(h), int64(c.Balance), int64(c.Paid), int64(c.Waived), int64(c.Told), int64(c.ToldOf))
+	if r := c.Record; r != nil {
+		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded), int64(len(r.Edits)), int64(len(r.TopUps)))
+	}
+	for _, p := range c.Closed {
+		h = digest("", int64(h), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged), int64(p.Paid))
+	}
+	return h
+}
+
+// invalid reports whether no books have such a customer.
+func (c *Customer) invalid() bool {
+	outside := func(least quota.Tokens, all ...quota.Tokens) bool {
+		return slices.Min(all) < least || slices.Max(all) > quota.MaxTokens
+	}
+	if r := c.Record; r != nil && (r.Version == 0 || !validLimit(r.Limit) || r.Anchor != 0 && !r.Anchor.Valid() || outside(-quota.MaxTokens, r.Funded)) {
+		return true
+	}
+	return outside(0, c.Paid, c.ToldOf) || outside(-quota.MaxTokens, c.Balance, c.Waived) || slices.ContainsFunc(c.Closed, func(p Period) bool {
+		return p.Start >= p.End || outside(0, p.Limit, p.Paid) || outside(-quota.MaxTokens, p.Charged)
+	})
+}
+
+// Bytes returns about how large the customer is in a snapshot or a backup. It is 0 for nil.
+func (c *Customer) Bytes() (n int) {
+	const numbers = 100
+	if c == nil {
+		return 0
+	}
+	if r := c.Record; r != nil {
+		n = numbers + numbers/2*len(r.TopUps)
+		for _, e := range r.Edits {
+			n += numbers + len(e.Who) + len(e.Reason) + len(e.ID)
+		}
+	}
+	return n + numbers*(1+len(c.Closed))
+}
+
+func (c *Customer) clone() *Customer {
+	if c == nil {
+		return nil
+	}
+	copied := *c
+	return &copied
+}
+
+// appendLast returns the last n of a list and one more, in new memory.
+func appendLast[T any](list []T, v T, n int) []T {
+	return slices.Concat(list[max(0, len(list)+1-n):], []T{v})
+}
