@@ -32,6 +32,7 @@ type address struct {
 	db                 int
 	username, password string
 	tls                bool
+	urlOptions
 }
 
 var errURL = errors.New("is none of " + Schemes)
@@ -63,7 +64,8 @@ func parseURL(text string) (address, error) {
 
 // parseSingle reads the URL of a single server as go-redis does.
 func parseSingle(text string) (address, error) {
-	if _, err := url.Parse(text); err != nil {
+	u, err := url.Parse(text)
+	if err != nil {
 		var cause *url.Error
 		if errors.As(err, &cause) {
 			err = cause.Err
@@ -73,20 +75,22 @@ func parseSingle(text string) (address, error) {
 		}
 		return address{}, errors.New("is no URL: write characters like %, /, @ and # of user and password as %25, %2F, %40 and %23")
 	}
-	o, err := redis.ParseURL(text)
+	query := u.RawQuery
+	u.RawQuery = ""
+	o, err := redis.ParseURL(u.String())
 	if err != nil {
 		return address{}, fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
 	}
-	return address{
-		network: o.Network, hosts: []string{o.Addr}, db: o.DB, username: o.Username, password: o.Password, tls: o.TLSConfig != nil,
-	}, nil
+	a := address{network: o.Network, hosts: []string{o.Addr}, db: o.DB, username: o.Username, password: o.Password, tls: o.TLSConfig != nil}
+	err = a.parseOptions(query)
+	return a, err
 }
 
 // parseMany reads a list of hosts and the path after it. net/url does not accept lists.
 func parseMany(a address, rest, port string) (address, error) {
 	rest, query, _ := strings.Cut(rest, "?")
-	if query != "" {
-		return a, errors.New("takes no ?options")
+	if err := a.parseOptions(query); err != nil {
+		return a, err
 	}
 	hosts, path, _ := strings.Cut(rest, "/")
 	if at := strings.LastIndexByte(hosts, '@'); at >= 0 {

@@ -40,13 +40,20 @@ func TestURLs(t *testing.T) {
 		{"redis+sentinel:///name", address{}, "HOST:PORT"},
 		{"redis+cluster://a,,b", address{}, "HOST:PORT"},
 		{"redis+cluster://a/1", address{}, "no databases"},
-		{"redis+cluster://a?x=1", address{}, "?options"},
+		{"redis+cluster://a?x=1", address{}, "option: x"},
+		{"redis+cluster://:a?s3c@h", address{}, "%3F"},
+		{"redis+cluster://a?db=1", address{}, "has none"},
+		{"redis+cluster://a?sharded=true", address{}, "single address"},
+		{"redis://h?sharded=perhaps", address{}, "true or false"},
+		{"redis://h?skip_verify=true", address{}, "skip_verify"},
+		{"redis://h?sharded=true", address{network: "tcp", hosts: []string{"h:6379"}, urlOptions: urlOptions{sharded: true}}, ""},
 		{"redis+cluster://:s3c%ret@a", address{}, "%25"},
 	} {
 		have, err := parseURL(tc.text)
 		if (err == nil) != (tc.err == "") || err != nil && !strings.Contains(err.Error(), tc.err) {
 			t.Errorf("%q: have error %v, want %q", tc.text, err, tc.err)
 		}
+		have.client = nil // see TestOptionsOfAURL
 		if err == nil && !reflect.DeepEqual(have, tc.want) {
 			t.Errorf("%q:\nhave %+v\nwant %+v", tc.text, have, tc.want)
 		}

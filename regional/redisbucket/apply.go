@@ -17,6 +17,11 @@ import (
 // request waits for assignments, and one pipeline carries many.
 const applyTimeout = time.Second
 
+// forLongCalls returns c with at least applyTimeout.
+func forLongCalls(c *redis.Client) *redis.Client {
+	return c.WithTimeout(max(applyTimeout, c.Options().ReadTimeout))
+}
+
 // Apply applies assignments in one flush and returns an answer for each one that is applied, now or
 // before. The error joins the reasons why others are not: enforce.ErrStale, bucket.ErrOldSession,
 // bucket.ErrExpired, bucket.ErrStaleEpoch or enforce.ErrStoreDown. Applying an assignment again
@@ -42,10 +47,10 @@ func (s *Store) Apply(ctx context.Context, incarnation string, asks []bucket.App
 	cmds := make([]redis.Cmder, len(asks))
 	for i := range asks {
 		a := &asks[i]
-		cmds[i] = newInts(ctx, evalsha(s.scripts.apply, []string{s.stateKey, s.bucketKey(a.Assignment.Key), s.leasedKey}, applyArgs(incarnation, a)))
+		cmds[i] = newInts(ctx, evalsha(s.scripts.apply, []string{s.names().state, s.bucketKey(a.Assignment.Key), s.names().leased}, applyArgs(incarnation, a)))
 	}
 	down := s.call(ctx, "apply", func(c *redis.Client) error {
-		return s.flush(ctx, c.WithTimeout(max(applyTimeout, s.cfg.Timeout)), s.scripts.apply, cmds)
+		return s.flush(ctx, forLongCalls(c), s.scripts.apply, cmds, 0)
 	})
 	return s.applications(asks, cmds, down)
 }

@@ -29,16 +29,16 @@ func (f *flusher) flush(s *Store, groups []*group) {
 	}
 	ctx := context.Background() // the waiters have their own deadlines
 	f.cmds = f.cmds[:0]
-	requests := 0
+	n, requests := s.names(), 0
 	for _, c := range calls {
-		c.to = target{state: s.stateKey, head: s.bucketHead, tail: "}", incarnation: c.incarnation}
+		c.to = target{state: n.state, bucket: n.bucket, incarnation: c.incarnation}
 		c.compose(s)
 		f.cmds = append(f.cmds, newInts(ctx, c.args))
 		requests += c.requests
 	}
 	s.metrics.takes.Add(float64(requests))
 	s.metrics.calls.Add(float64(len(calls)))
-	down := s.guard(ctx, "take", func(c *redis.Client) error { return s.flush(ctx, c, s.scripts.take, f.cmds) })
+	down := s.guard(ctx, "take", func(c *redis.Client) error { return s.flush(ctx, c, s.scripts.take, f.cmds, 0) })
 	deliver(calls, f.cmds, down)
 	clear(f.cmds)
 }
@@ -85,13 +85,9 @@ func (f *flusher) divide(groups []*group) []*call {
 }
 
 // flush sends cmds, all calls of one script, in one pipeline. Calls that met a server without the
-// script are sent again.
-func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []redis.Cmder) error {
-	send := func(cmds []redis.Cmder) error {
-		_, err := c.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
-		return err
-	}
-	err := send(cmds)
+// script are sent again. watched is the one partition 0 if the calls need a witness.
+func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []redis.Cmder, watched ...int) error {
+	err := s.pipeline(ctx, c, firstTry, watched, cmds)
 	if err == nil {
 		return nil
 	}
@@ -99,17 +95,18 @@ func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []r
 	if !noScript(err) {
 		return err
 	}
-	if err := c.ScriptLoad(ctx, sc.source).Err(); err != nil {
-		return fmt.Errorf("load script: %w", err)
-	}
 	var again []redis.Cmder
 	for i, cmd := range cmds {
 		if noScript(cmd.Err()) {
-			cmds[i] = newInts(ctx, cmd.Args())
+			words := cmd.Args()
+			if len(again) == 0 { // SCRIPT LOAD has no key, so a proxy may refuse it, or send it to another shard
+				words = append([]any{"eval", sc.source}, words[2:]...)
+			}
+			cmds[i] = newInts(ctx, words)
 			again = append(again, cmds[i])
 		}
 	}
-	if err = send(again); err != nil {
+	if err = s.pipeline(ctx, c, afterNoScript, watched, again); err != nil {
 		keepAnswers(again)
 	}
 	return err

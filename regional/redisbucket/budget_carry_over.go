@@ -93,12 +93,7 @@ func (s *Store) eachPrimary(ctx context.Context, f func(ctx context.Context, c *
 }
 
 // markKey returns the name of the mark that counts for a shard.
-func (b *budgetStore) markKey(shard int) string {
-	if b.s.cluster != nil {
-		return b.s.cfg.Prefix + "{" + tags[shard] + "}carry-over"
-	}
-	return b.s.cfg.Prefix + "carry-over"
-}
+func (b *budgetStore) markKey(shard int) string { return b.s.head(shard) + "carry-over" }
 
 // mark runs budget_mark.lua on all marks, and reports whether some are set afterwards.
 func (b *budgetStore) mark(ctx context.Context, argv ...any) (set bool, err error) {
@@ -107,7 +102,7 @@ func (b *budgetStore) mark(ctx context.Context, argv ...any) (set bool, err erro
 		calls = make([]lineCall, partitions)
 	}
 	for shard := range calls {
-		calls[shard] = lineCall{shard: shard, words: append([]any{"evalsha", sc.sha, 2, b.lines[shard].state, b.markKey(shard)}, argv...)}
+		calls[shard] = lineCall{shard: shard, words: append([]any{"evalsha", sc.sha, 2, b.line(shard).state, b.markKey(shard)}, argv...)}
 	}
 	err = b.send(ctx, sc, brief, calls)
 	return slices.ContainsFunc(calls, func(c lineCall) bool { return slices.Contains(c.reply, any(int64(1))) }), err
@@ -132,7 +127,7 @@ func (b *budgetStore) move(ctx context.Context, incarnation string, names []stri
 		if to.Key == "" {
 			continue
 		}
-		shard, leased, own, region := budget.ShardOf(key), s.leasedKey, incarnation, []any(nil)
+		shard, leased, own, region := budget.ShardOf(key), s.names().leased, incarnation, []any(nil)
 		if v != nil {
 			leased, own, region, share = s.cluster.parts[shard].leasedKey, v.parts[shard].incarnation, []any{incarnation}, v.onClockOf(shard, share)
 		}
@@ -153,9 +148,11 @@ func (b *budgetStore) move(ctx context.Context, incarnation string, names []stri
 
 // keyOfRecord is the reverse of recordKey. ok is false for the name of anything else.
 func (s *Store) keyOfRecord(name string) (key quota.Key, ok bool) {
-	_, text, _ := strings.Cut(strings.TrimPrefix(name, s.cfg.Prefix), "b:")
 	if s.cluster == nil {
-		text = strings.TrimSuffix(strings.TrimPrefix(text, "{"), "}")
+		key = s.names().bucket.key(name)
+	} else {
+		_, text, _ := strings.Cut(strings.TrimPrefix(name, s.cfg.Prefix), "b:")
+		key = quota.Key(text)
 	}
-	return quota.Key(text), s.recordKey(quota.Key(text)) == name
+	return key, s.recordKey(key) == name
 }

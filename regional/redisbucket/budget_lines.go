@@ -3,7 +3,6 @@ package redisbucket
 import (
 	"context"
 	"errors"
-	"strconv"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -19,7 +18,6 @@ func (s *Store) Budgets() budget.Store { return s.budgets }
 // budgetStore is budget.Store on Redis. The package comment has the layout.
 type budgetStore struct {
 	s     *Store
-	lines [budget.Shards]lineKeys
 	lanes []budgetLane
 }
 
@@ -28,13 +26,19 @@ type lineKeys struct {
 	state any    // the region's, or in a cluster the partition's
 	own   [4]any // the head, the two hashes of entries, the exceptions
 	head  string // begins all names of the line
+	hints keyName
 }
 
-func newLineKeys(state, head string) lineKeys {
-	return lineKeys{state: state, head: head, own: [4]any{head, head + ":0", head + ":1", head + ":exceptions"}}
+func newLineKeys(state, head string, escaped bool) lineKeys {
+	return lineKeys{
+		state: state, head: head, own: [4]any{head, head + ":0", head + ":1", head + ":exceptions"},
+		hints: keyName{head: head + ":hint:", escaped: escaped},
+	}
 }
 
-func (l *lineKeys) hint(k quota.Key) string { return l.head + ":hint:" + string(k) }
+func (l *lineKeys) hint(k quota.Key) string { return l.hints.of(k) }
+
+func (b *budgetStore) line(shard int) *lineKeys { return &b.s.names().lines[shard] }
 
 // defaultField names the field of a line's head that has the default allowance of a class.
 func defaultField(class string) string { return "default:" + class }
@@ -43,13 +47,6 @@ func newBudgetStore(s *Store) *budgetStore {
 	b := &budgetStore{s: s, lanes: make([]budgetLane, len(s.lanes))}
 	for i := range b.lanes {
 		b.lanes[i].partition = i
-	}
-	for shard := range b.lines {
-		state, head := s.stateKey, s.cfg.Prefix+"line:"+strconv.Itoa(shard)
-		if s.cluster != nil {
-			state, head = s.cluster.parts[shard].stateKey, s.cfg.Prefix+"{"+tags[shard]+"}line"
-		}
-		b.lines[shard] = newLineKeys(state, head)
 	}
 	return b
 }
@@ -64,7 +61,7 @@ type lineCall struct {
 
 // newCall returns a call whose KEYS are the state, the keys of a line, and more.
 func (b *budgetStore) newCall(sc *script, shard int, more, argv []any) lineCall {
-	l := &b.lines[shard]
+	l := b.line(shard)
 	words := make([]any, 0, 8+len(more)+len(argv))
 	words = append(append(words, "evalsha", sc.sha, 1+len(l.own)+len(more), l.state), l.own[:]...)
 	return lineCall{shard: shard, words: append(append(words, more...), argv...)}
@@ -92,7 +89,7 @@ func (b *budgetStore) send(ctx context.Context, sc *script, d duration, calls []
 	}
 	err := b.s.guard(ctx, sc.name, func(c *redis.Client) error {
 		if d == lengthy {
-			c = c.WithTimeout(max(applyTimeout, b.s.cfg.Timeout))
+			c = forLongCalls(c)
 		}
 		return pipe(ctx, c, sc, all)
 	})
@@ -175,7 +172,7 @@ func pipe(ctx context.Context, client redis.Cmdable, sc *script, calls []*lineCa
 
 // noteLostLine tells the operator that a script has deleted a line that it could not read.
 func (b *budgetStore) noteLostLine(shard int) {
-	b.noteLost(quota.Key(b.lines[shard].head), "a line of budgets in Redis cannot be read: it begins anew with what the coordinators have booked", shard)
+	b.noteLost(quota.Key(b.line(shard).head), "a line of budgets in Redis cannot be read: it begins anew with what the coordinators have booked", shard)
 }
 
 // noteLostEntry tells the operator that the entry of a key could not be read.
@@ -187,6 +184,6 @@ func (b *budgetStore) noteLost(key quota.Key, what string, shard int) {
 	b.s.metrics.unreadable.Inc()
 	if b.s.damage.news(time.Now(), key) {
 		b.s.log.Error(what+", so charges that were not booked yet are lost; find out what else writes to this Redis",
-			"key", key, "redis_key", b.lines[shard].head)
+			"key", key, "redis_key", b.line(shard).head)
 	}
 }

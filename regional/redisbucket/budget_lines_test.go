@@ -260,7 +260,7 @@ func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
 			lines := s.Budgets()
 			giveTables(t, lines, 10)
 			mustTake(t, lines, spend(key, 1), spend(neighbour, 2), spend(other, 3))
-			tc.damage[1] = s.budgets.lines[budget.ShardOf(key)].head + tc.damage[1].(string)
+			tc.damage[1] = s.budgets.line(budget.ShardOf(key)).head + tc.damage[1].(string)
 			do(t, s, tc.damage...)
 			late := budget.Ask{Key: key, Class: "c", Cost: 1, Most: 10}
 			if v := mustTake(t, lines, late, spend(other, 1)); v[1].Room != 6 {
@@ -288,7 +288,7 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
-	do(t, s, "HSET", s.stateKey, "layout", "2")
+	do(t, s, "HSET", s.names().state, "layout", "2")
 	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
 	_, addErr := lines.Add(ctx, budget.Batch{ID: 1})

@@ -97,8 +97,8 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 // forget gives the lines new names, so that they are empty.
 func (w *lineTwins) forget() {
 	for shard := range twinLines.Each() {
-		l := &w.real.lines[shard]
-		*l = newLineKeys(l.state.(string), l.state.(string)+newPrefix())
+		l := w.real.line(shard)
+		*l = newLineKeys(l.state.(string), l.state.(string)+newPrefix(), false)
 	}
 }
 
@@ -109,7 +109,7 @@ func (w *lineTwins) tick(by quota.Micros) {
 		p = c.client
 	}
 	for shard := range twinLines.Each() {
-		words := []any{"hset", w.real.lines[shard].state, "s", int64(w.now / quota.Second), "us", int64(w.now % quota.Second)}
+		words := []any{"hset", w.real.line(shard).state, "s", int64(w.now / quota.Second), "us", int64(w.now % quota.Second)}
 		w.must(p.Process(context.Background(), redis.NewCmd(context.Background(), words...)))
 	}
 }

@@ -63,7 +63,7 @@ func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64, listed
 			forced[i] = '1'
 		}
 		if i > 0 {
-			more = append(more, b.lines[shard].own[:]...)
+			more = append(more, b.line(shard).own[:]...)
 		}
 	}
 	return b.newCall(b.s.scripts.budgetSeal, shards[0], more, []any{id, forced, listed})
@@ -186,7 +186,7 @@ func (b *budgetStore) applyCall(a *budget.Answer) lineCall {
 		if h.Lasts > 0 {
 			life = (exact(h.Lasts) + int64(hintMargin)) / 1000
 		}
-		hintKeys = append(hintKeys, b.lines[a.Shard].hint(h.Key))
+		hintKeys = append(hintKeys, b.line(a.Shard).hint(h.Key))
 		hints = append(hints, fmt.Sprint(exact(h.Used), exact(h.Lasts), exact(h.Next)), life)
 	}
 	head := []any{a.To, a.Last, len(defaults) / 2, len(exceptions) / 2, len(ending)}
@@ -205,7 +205,7 @@ func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, 
 	for _, e := range batch.Entries {
 		argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen))
 	}
-	sc, mark := b.s.scripts.budgetAdd, b.lines[batch.Shard].head+":added:"+strconv.FormatUint(batch.ID, 10)
+	sc, mark := b.s.scripts.budgetAdd, b.line(batch.Shard).head+":added:"+strconv.FormatUint(batch.ID, 10)
 	calls := []lineCall{b.newCall(sc, batch.Shard, []any{mark}, argv)}
 	if err := b.send(ctx, sc, lengthy, calls); err != nil {
 		return false, err

@@ -116,7 +116,7 @@ func placeOf[T comparable](list *[]T, v T) int {
 func (c *budgetCall) compose(b *budgetStore) []any {
 	w, lines := append(c.words[:0], "evalsha", b.s.scripts.budgetTake.sha, nil, nil), 0
 	for shard := range c.lines.Each() {
-		l := &b.lines[shard]
+		l := b.line(shard)
 		w[3], lines = l.state, lines+1
 		w = append(w, l.own[:]...)
 		for _, i := range c.ofLine[shard] {

@@ -1,6 +1,7 @@
 package redisbucket
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -16,34 +17,79 @@ import (
 // returns the same errors, and the agent logs these itself.
 func init() { logging.Disable() }
 
-// dial returns a client that has no connection yet. It never sends a command again. The commands
-// forbid it, too (script_call.go), because the client's options do not cover every case.
-func (s *Store) dial() *redis.Client {
-	at := s.address
+// options returns the options of every client: those of the URL, and the store's own. A client never sends a command again. The
+// commands forbid it, too (script_call.go), because the client's options do not cover every case.
+func (s *Store) options() *redis.Options {
+	at, u := s.address, cmp.Or(s.address.client, &redis.Options{})
 	// RESP2 without identity, because both would cost a round trip for each connection.
-	o := &redis.Options{
-		Network: at.network, Addr: at.hosts[0], DB: at.db, Username: at.username, Password: at.password, Dialer: s.dialer(),
-		Protocol: 2, DisableIdentity: true,
+	return &redis.Options{
+		Network: at.network, Addr: at.hosts[0], DB: at.db, CredentialsProvider: s.credentials, Dialer: s.dialer(),
+		Protocol: cmp.Or(u.Protocol, 2), DisableIdentity: true,
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		MaxRetries:               -1, DialerRetries: 1, DialTimeout: s.cfg.DialTimeout,
-		ReadTimeout: s.cfg.Timeout, WriteTimeout: s.cfg.Timeout, PoolTimeout: s.cfg.Timeout,
-		ContextTimeoutEnabled: true, PoolSize: s.cfg.PoolSize, OnConnect: s.connected,
+		ReadTimeout: cmp.Or(u.ReadTimeout, s.cfg.Timeout), WriteTimeout: cmp.Or(u.WriteTimeout, s.cfg.Timeout), PoolTimeout: cmp.Or(u.PoolTimeout, s.cfg.Timeout),
+		ContextTimeoutEnabled: true, PoolSize: s.cfg.PoolSize, PoolFIFO: u.PoolFIFO, MaxConcurrentDials: u.MaxConcurrentDials,
+		MinIdleConns: u.MinIdleConns, MaxIdleConns: u.MaxIdleConns, MaxActiveConns: u.MaxActiveConns,
+		ConnMaxIdleTime: u.ConnMaxIdleTime, ConnMaxLifetime: u.ConnMaxLifetime, ConnMaxLifetimeJitter: u.ConnMaxLifetimeJitter,
+		OnConnect: s.connected,
 	}
+}
+
+// dial returns a client that has no connection yet.
+func (s *Store) dial() *redis.Client {
+	at, o := s.address, s.options()
 	if at.kind != sentinel {
 		return redis.NewClient(o)
 	}
 	c := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: at.primary, SentinelAddrs: at.hosts, SentinelUsername: s.cfg.SentinelUsername, SentinelPassword: s.cfg.SentinelPassword,
-		DB: o.DB, Username: o.Username, Password: o.Password, Dialer: s.dialer(),
+		MasterName: at.primary, SentinelAddrs: at.hosts, DB: o.DB, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
 		Protocol: o.Protocol, DisableIdentity: true, MaxRetries: o.MaxRetries, DialerRetries: o.DialerRetries, DialTimeout: o.DialTimeout,
 		ReadTimeout: o.ReadTimeout, WriteTimeout: o.WriteTimeout, PoolTimeout: o.PoolTimeout,
-		ContextTimeoutEnabled: true, PoolSize: o.PoolSize,
+		ContextTimeoutEnabled: true, PoolSize: o.PoolSize, PoolFIFO: o.PoolFIFO, MaxConcurrentDials: o.MaxConcurrentDials,
+		MinIdleConns: o.MinIdleConns, MaxIdleConns: o.MaxIdleConns, MaxActiveConns: o.MaxActiveConns,
+		ConnMaxIdleTime: o.ConnMaxIdleTime, ConnMaxLifetime: o.ConnMaxLifetime, ConnMaxLifetimeJitter: o.ConnMaxLifetimeJitter,
 		// Pipelines share the connections of all other calls.
 		PipelinePoolSize: -1,
+		OnConnect:        s.logInAtSentinel,
 	})
 	// If OnConnect is set here, it does not run on the connections to the sentinels.
 	c.Options().OnConnect = s.connected
 	return c
+}
+
+// credentials returns the user and the password of the next connection.
+func (s *Store) credentials() (user, password string) {
+	if s.cfg.NextPassword != nil {
+		return s.address.username, s.cfg.NextPassword()
+	}
+	return s.address.username, s.address.password
+}
+
+// logInAtSentinel is needed because go-redis keeps one password of the sentinels for ever.
+func (s *Store) logInAtSentinel(ctx context.Context, cn *redis.Conn) error {
+	password := s.cfg.SentinelPassword
+	if s.cfg.NextSentinelPassword != nil {
+		password = s.cfg.NextSentinelPassword()
+	}
+	if password == "" {
+		return nil
+	}
+	// With the user's name, a sentinel that asks for no password accepts any.
+	if err := cn.AuthACL(ctx, cmp.Or(s.cfg.SentinelUsername, "default"), password).Err(); err != nil {
+		return fmt.Errorf("log in at sentinel: %w", err)
+	}
+	return nil
+}
+
+// name gives a connection the client_name of the URL. go-redis would use CLIENT SETNAME, which needs one more right.
+func (s *Store) name(ctx context.Context, cn *redis.Conn) {
+	u := s.address.client
+	if u == nil || u.ClientName == "" {
+		return
+	}
+	if err := cn.Do(ctx, "hello", cmp.Or(u.Protocol, 2), "setname", u.ClientName).Err(); unsupported(err) && !s.unnamed.Swap(true) {
+		s.log.Warn(refusedOption, "option", "client_name: "+err.Error())
+	}
 }
 
 // dialer returns what opens connections, nil for go-redis's own, which has no TLS here. If the TLS
@@ -57,12 +103,17 @@ func (s *Store) dialer() func(ctx context.Context, network, address string) (net
 		if s.cfg.TLS != nil {
 			d.Config = s.cfg.TLS()
 		}
+		if s.address.skipVerify {
+			d.Config = d.Config.Clone()
+			d.Config.InsecureSkipVerify = true
+		}
 		return d.DialContext(ctx, network, address)
 	}
 }
 
 // connected identifies the server behind a new connection.
 func (s *Store) connected(ctx context.Context, cn *redis.Conn) error {
+	s.name(ctx, cn)
 	return s.identify(ctx, cn, true)
 }
 
@@ -94,8 +145,8 @@ func (s *Store) replaceClient(old *redis.Client, err error) {
 	}
 	s.client.Store(s.dial())
 	s.mu.Unlock()
-	err = old.Close()
-	if lost {
+	_ = old.Close() // nobody uses it any more
+	if lost && (errors.Is(err, errReplica) || says(err, "READONLY")) {
 		s.log.Warn("regional store is no primary any more: all connections to it are given up", "connections", n, "err", err)
 	}
 }

@@ -2,7 +2,6 @@ package redisbucket
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
-	"github.com/redis/go-redis/v9/maintnotifications"
 	"github.com/sony/gobreaker/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -28,6 +26,7 @@ type clustered struct {
 	parts       [partitions]part
 	view        atomic.Pointer[view]
 	reading     chan struct{} // holds a token while all partitions are read
+	primaries   primaries     // of the last check; guarded by reading
 	tidied      atomic.Uint32
 }
 
@@ -59,97 +58,32 @@ var errElsewhere = errors.New("the partition has moved on")
 func (s *Store) newClustered() *clustered {
 	c := &clustered{s: s, reading: make(chan struct{}, 1)}
 	for p := range c.parts {
-		head := s.cfg.Prefix + "{" + tags[p] + "}"
+		head := partitionHead(s.cfg.Prefix, p)
 		// Each partition has its own breaker, so that one node that fails does not stop the others.
 		c.parts[p] = part{stateKey: head + "state", leasedKey: head + "leased", bucket: head + "b:", breaker: s.newBreaker()}
 	}
-	c.client, c.applyClient = c.dial(s.cfg.Timeout), c.dial(max(applyTimeout, s.cfg.Timeout))
+	c.client, c.applyClient = c.dial(0), c.dial(applyTimeout)
 	return c
 }
 
-// dial returns a client that has no connection yet.
-func (c *clustered) dial(timeout time.Duration) *redis.ClusterClient {
-	s := c.s
+// dial returns a client that has no connection yet. Its reads and writes may take least, or longer if the store's do.
+func (c *clustered) dial(least time.Duration) *redis.ClusterClient {
+	o := c.s.options()
 	return redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: s.address.hosts, Username: s.address.username, Password: s.address.password, Dialer: s.dialer(),
-		Protocol: 2, DisableIdentity: true, DisableRoutingPolicies: true,
-		MaintNotificationsConfig:   &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-		ClusterStateReloadInterval: 5 * time.Second,
-		MaxRetries:                 -1, DialerRetries: 1, DialTimeout: s.cfg.DialTimeout,
-		ReadTimeout: timeout, WriteTimeout: timeout, PoolTimeout: timeout,
-		ContextTimeoutEnabled: true, PoolSize: s.cfg.PoolSize,
-		OnConnect: func(ctx context.Context, cn *redis.Conn) error { return c.identifyNode(ctx, cn, true) },
+		Addrs: c.s.address.hosts, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
+		Protocol: o.Protocol, DisableIdentity: true, DisableRoutingPolicies: true,
+		MaintNotificationsConfig: o.MaintNotificationsConfig, ClusterStateReloadInterval: 5 * time.Second,
+		MaxRetries: o.MaxRetries, DialerRetries: o.DialerRetries, DialTimeout: o.DialTimeout,
+		ReadTimeout: max(least, o.ReadTimeout), WriteTimeout: max(least, o.WriteTimeout), PoolTimeout: max(least, o.PoolTimeout),
+		ContextTimeoutEnabled: true, PoolSize: o.PoolSize, PoolFIFO: o.PoolFIFO, MaxConcurrentDials: o.MaxConcurrentDials,
+		MinIdleConns: o.MinIdleConns, MaxIdleConns: o.MaxIdleConns, MaxActiveConns: o.MaxActiveConns,
+		ConnMaxIdleTime: o.ConnMaxIdleTime, ConnMaxLifetime: o.ConnMaxLifetime, ConnMaxLifetimeJitter: o.ConnMaxLifetimeJitter,
+		OnConnect: c.connected,
 	})
 }
 
 // close closes all connections.
 func (c *clustered) close() error { return errors.Join(c.client.Close(), c.applyClient.Close()) }
-
-// identifyNode checks the node behind a connection. A partition that began on another node, or
-// before this node restarted, gets a new incarnation, and cannot be used until the region is read
-// again. identifyNode runs on every new connection before its first use, and from time to time on
-// an old one.
-func (c *clustered) identifyNode(ctx context.Context, cn *redis.Conn, fresh bool) error {
-	s := c.s
-	if err := s.checkRights(ctx, cn, fresh); err != nil {
-		return fmt.Errorf("identify redis node: %w", err)
-	}
-	var info, id *redis.Cmd
-	load := s.scripts.all
-	if !fresh {
-		load = []*script{s.scripts.incarnate}
-	}
-	if _, err := cn.Pipelined(ctx, func(p redis.Pipeliner) error {
-		info, id = p.Do(ctx, "info", "server", "replication", "memory", "persistence"), p.Do(ctx, "cluster", "myid")
-		for _, sc := range load {
-			p.ScriptLoad(ctx, sc.source)
-		}
-		return nil
-	}); err != nil {
-		return fmt.Errorf("identify redis node: %w", err)
-	}
-	text, _ := info.Text()
-	node, _ := id.Text()
-	about := parseInfo(text)
-	if about["role"] == "slave" {
-		// A replica redirects every script to its primary. If it becomes the primary itself, its
-		// partitions still name the old node, and scripts refuse them.
-		return nil
-	}
-	if err := usable(about); err != nil {
-		return fmt.Errorf("identify redis node: %w", err)
-	}
-	if fresh {
-		s.warn(about)
-	}
-	life, replid := node+"/"+about["run_id"], about["master_replid"]
-	cmds := make([]redis.Cmder, partitions)
-	for p := range c.parts {
-		cmds[p] = newValues(ctx, evalsha(s.scripts.incarnate, []string{c.parts[p].stateKey}, []any{rand.Text(), life, replid, s.wakeAfter(), s.cfg.Region, s.keeps(about)}))
-	}
-	// For partitions of other nodes the answer is a redirect.
-	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
-	begun, explained := 0, false
-	for _, cmd := range cmds {
-		reply, err := cmd.(values).Result()
-		switch {
-		case err == nil:
-			if err := ownData(reply); err != nil {
-				return err
-			}
-			if created, _ := reply[1].(int64); created == 1 {
-				begun++
-			}
-			explained = explained || s.clockWentBack(reply) || s.replacedOldData(reply) // logged once for the node
-		case !redirected(err):
-			return fmt.Errorf("find incarnation: %w", err)
-		}
-	}
-	if begun > 0 {
-		s.log.Info("partitions of the regional store begin anew", "node", node, "partitions", begun, "run_id", about["run_id"], "replid", replid)
-	}
-	return nil
-}
 
 // elsewhere reports whether err says that a partition has changed.
 func elsewhere(err error) bool {
@@ -158,26 +92,7 @@ func elsewhere(err error) bool {
 
 // redirected reports whether err says that the keys are not on this node, or not available now.
 func redirected(err error) bool {
-	for _, word := range []string{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN"} {
-		if redis.HasErrorPrefix(err, word) {
-			return true
-		}
-	}
-	return false
-}
-
-// check identifies every primary, on a connection that may be old.
-func (c *clustered) check(ctx context.Context) error {
-	err := c.client.ForEachMaster(ctx, func(ctx context.Context, node *redis.Client) error {
-		cn := node.Conn()
-		defer cn.Close() //nolint:errcheck // it only goes back to the pool
-		return c.identifyNode(ctx, cn, false)
-	})
-	if err != nil {
-		return c.s.failure("identify", err)
-	}
-	c.s.checked.Store(int64(time.Since(c.s.start)))
-	return nil
+	return says(err, "MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN")
 }
 
 // guard is Store.guard for one partition.

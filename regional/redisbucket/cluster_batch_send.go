@@ -20,7 +20,7 @@ func (c *clustered) flush(f *flusher, p int, groups []*group, refunds []refund) 
 			continue
 		}
 		call.to = target{
-			state: c.parts[p].stateKey, head: c.parts[p].bucket,
+			state: c.parts[p].stateKey, bucket: keyName{head: c.parts[p].bucket},
 			incarnation: v.parts[p].incarnation, later: v.parts[p].high, region: v.incarnation,
 		}
 		call.compose(c.s)
@@ -36,7 +36,7 @@ func (c *clustered) flush(f *flusher, p int, groups []*group, refunds []refund) 
 		if err := c.send(ctx, c.client, c.s.scripts.refund, back); err != nil {
 			return err
 		}
-		return c.send(ctx, c.client, c.s.scripts.take, f.cmds)
+		return c.send(ctx, c.client, c.s.scripts.take, f.cmds, p)
 	})
 	for _, cmd := range back {
 		if err := cmd.Err(); err != nil {
@@ -53,14 +53,14 @@ func (c *clustered) flush(f *flusher, p int, groups []*group, refunds []refund) 
 }
 
 // send sends calls of one script in one flush to each node. Calls that met a node without the script
-// are sent again. It returns the first failure.
-func (c *clustered) send(ctx context.Context, client *redis.ClusterClient, sc *script, cmds []redis.Cmder) error {
-	flush := func(cmds []redis.Cmder) {
+// are sent again. It returns the first failure. watched are the partitions that need a witness of the calls.
+func (c *clustered) send(ctx context.Context, client *redis.ClusterClient, sc *script, cmds []redis.Cmder, watched ...int) error {
+	flush := func(try attempt, cmds []redis.Cmder) {
 		if len(cmds) > 0 {
-			_, _ = client.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
+			_ = c.s.pipeline(ctx, client, try, watched, cmds) // each command has its own error
 		}
 	}
-	flush(cmds)
+	flush(firstTry, cmds)
 	var again []redis.Cmder
 	for i, cmd := range cmds {
 		if noScript(cmd.Err()) {
@@ -68,7 +68,7 @@ func (c *clustered) send(ctx context.Context, client *redis.ClusterClient, sc *s
 			again = append(again, cmds[i])
 		}
 	}
-	flush(again)
+	flush(afterNoScript, again)
 	for _, cmd := range cmds {
 		if err := cmd.Err(); err != nil {
 			return err

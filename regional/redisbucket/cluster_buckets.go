@@ -61,15 +61,17 @@ func (c *clustered) apply(ctx context.Context, incarnation string, asks []bucket
 		return nil, fmt.Errorf("apply in regional store: %w", err)
 	}
 	cmds := make([]redis.Cmder, len(asks))
+	var watched []int
 	for i := range asks {
 		a := &asks[i]
 		p := partitionOf(a.Assignment.Key)
+		placeOf(&watched, p)
 		words := applyArgs(v.parts[p].incarnation, &bucket.ApplyAsk{
 			Assignment: a.Assignment, Standing: v.onClockOf(p, a.Standing),
 		})
 		cmds[i] = newInts(ctx, evalsha(c.s.scripts.apply, []string{c.parts[p].stateKey, c.bucketKey(a.Assignment.Key), c.parts[p].leasedKey}, append(words, v.incarnation)))
 	}
-	_ = c.send(ctx, c.applyClient, c.s.scripts.apply, cmds) // each command has its own error
+	_ = c.send(ctx, c.applyClient, c.s.scripts.apply, cmds, watched...) // each command has its own error
 	for i, cmd := range cmds {
 		if err := cmd.Err(); err != nil {
 			if elsewhere(err) {

@@ -59,6 +59,7 @@ func (c *clustered) state(ctx context.Context) (bucket.State, error) {
 			return bucket.State{}, fmt.Errorf("read region state: %w: %w", enforce.ErrStoreDown, err)
 		}
 		c.view.Store(v)
+		c.s.problem.clear()
 		return st, nil
 	}
 	return bucket.State{}, fmt.Errorf("read region state: partitions change faster than they can be read: %w", enforce.ErrStoreDown)
@@ -283,7 +284,7 @@ func (c *clustered) adopt(ctx context.Context, incarnation string, version uint6
 }
 
 func (c *clustered) configKeys() []string {
-	head := c.s.cfg.Prefix + "{" + tags[0] + "}"
+	head := c.s.head(0)
 	return []string{c.parts[0].stateKey, head + "config", head + "config:prev"}
 }
 

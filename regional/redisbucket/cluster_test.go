@@ -104,7 +104,8 @@ func TestCluster(t *testing.T) {
 		{"records are carried over into lines", func(t *testing.T, c *redistest.Cluster) { testCarryOver(t, c.URL()) }},
 		{"lines move with their slot", testLinesMoveWithTheirSlot},
 		{"a node that is away leaves the other lines", testANodeAwayLeavesOtherLines},
-		{"a partition that moved begins a new incarnation", testMovedPartition},
+		{"a partition that moved goes on", testMovedPartition},
+		{"one that moved after a restart begins anew", testDoubtfulMove},
 		{"a slot moves under load", testMovesUnderLoad},
 	} {
 		t.Run(tc.name, func(t *testing.T) { tc.test(t, c) })
@@ -340,7 +341,7 @@ func testClusterRights(t *testing.T, c *redistest.Cluster) {
 	everywhere(strings.Fields(strings.Replace(ACL("agent", prefix, true), ">PASSWORD", ">pw", 1))...)
 	user := func(cfg *Config) { cfg.Prefix, cfg.Username, cfg.Password = prefix, "agent", "pw" }
 	everything(t, openAt(t, c.URL(), user))
-	for _, right := range []string{"cluster|slots", "cluster|myid", "asking", "hset"} {
+	for _, right := range []string{"cluster|slots", "asking", "hset"} {
 		if _, err := c.Nodes[2].Do("ACL", "SETUSER", "agent", "-"+right); err != nil {
 			t.Fatal(err)
 		}

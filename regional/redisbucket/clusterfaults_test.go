@@ -6,6 +6,8 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -142,23 +144,51 @@ func testClusterLostReply(t *testing.T, c *redistest.Cluster) {
 	}
 }
 
-func testMovedPartition(t *testing.T, c *redistest.Cluster) {
-	s := openAt(t, c.URL(), nil)
-	other := openAt(t, c.URL(), func(cfg *Config) { cfg.Prefix = s.cfg.Prefix })
-	st := connected(t, s)
-	state(t, other)
-	share := full(per(0, day, 10))
-	moved, stays := apart(partitions)[0], apart(partitions)[1]
+// movedPartition spends one of ten tokens in each partition, lets something happen to a node, and moves a slot of it.
+func movedPartition(t *testing.T, c *redistest.Cluster, s *Store, happen func(from *redistest.Server)) (st bucket.State, moved, stays quota.Key) {
+	t.Helper()
+	st = connected(t, s)
 	for _, k := range apart(partitions) {
-		take(t, s, of(st, ask(k, 1, share)))
+		take(t, s, of(st, ask(k, 1, full(per(0, day, 10)))))
 	}
+	moved, stays = apart(partitions)[0], apart(partitions)[1]
 	slot := slotOf(tags[partitionOf(moved)])
-	from := c.Nodes[slot*3/clusterSlots]
-	to := c.Nodes[(slot*3/clusterSlots+1)%3]
-	if err := c.Move(slot, from, to); err != nil {
+	from := slices.IndexFunc(c.Nodes, func(n *redistest.Server) bool {
+		keys, err := n.Do("CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot))
+		return err == nil && keys != "0"
+	})
+	happen(c.Nodes[from])
+	if err := c.Move(slot, c.Nodes[from], c.Nodes[(from+1)%3]); err != nil {
 		t.Fatal(err)
 	}
-	// Its clock and its data are another node's now: nobody may use the old view there.
+	return st, moved, stays
+}
+
+func testMovedPartition(t *testing.T, c *redistest.Cluster) {
+	s := openAt(t, c.URL(), nil)
+	st, moved, _ := movedPartition(t, c, s, func(*redistest.Server) {})
+	// The first to find it is an agent that has just started.
+	for _, agent := range []*Store{openAt(t, c.URL(), func(cfg *Config) { cfg.Prefix = s.cfg.Prefix }), s} {
+		if now := state(t, agent); now.Incarnation != st.Incarnation || now.Session != st.Session || agent.Replaced() != "" {
+			t.Errorf("have %+v, want what was there before: %+v", now, st)
+		}
+	}
+	if v := take(t, s, of(st, ask(moved, 1, full(per(0, day, 10))))).Verdicts[0]; v.Level != quota.Whole(8) {
+		t.Errorf("have %+v, want 8 tokens", v)
+	}
+}
+
+// The node had another life when the partition was last used, so the partition may have lost data before it moved.
+func testDoubtfulMove(t *testing.T, c *redistest.Cluster) {
+	s := openAt(t, c.URL(), func(cfg *Config) { cfg.CheckEvery = time.Hour })
+	other := openAt(t, c.URL(), func(cfg *Config) { cfg.Prefix = s.cfg.Prefix })
+	state(t, other)
+	st, moved, stays := movedPartition(t, c, s, func(from *redistest.Server) {
+		if _, err := from.Do("HSET", stateKeyOf(s, apart(1)[0]), "run", "an earlier life"); err != nil {
+			t.Fatal(err)
+		}
+	})
+	share := full(per(0, day, 10))
 	for _, agent := range []*Store{s, other} {
 		if _, err := agent.Take(t.Context(), of(st, ask(moved, 1, share))); !errors.Is(err, enforce.ErrStale) {
 			t.Errorf("want %v, have %v", enforce.ErrStale, err)
@@ -184,6 +214,35 @@ func testMovedPartition(t *testing.T, c *redistest.Cluster) {
 	}
 	if res := take(t, s, of(now, ask(stays, 1, empty))); !res.Admitted || res.Verdicts[0].Level != quota.Whole(8) {
 		t.Errorf("the others' records go on: have %+v", res)
+	}
+}
+
+func TestFromWhereAPartitionComesWithoutLoss(t *testing.T) {
+	const never, promoted = "0000", "1234"
+	at := time.Unix(1000, 0)
+	now := primaries{at: at, lives: map[string]string{"a": "a/1:x", "b": "b/1:y"}}
+	for _, tc := range []struct {
+		reason  string
+		before  map[string]string
+		age     time.Duration
+		replid2 string // of b, to which the partition comes
+		from    string
+		want    bool
+	}{
+		{"both are primaries as before", now.lives, time.Second, promoted, "a/1:x", true},
+		{"a new node", map[string]string{"a": "a/1:x"}, time.Second, never, "a/1:x", true},
+		{"the agent has just started", nil, 0, never, "a/1:x", true},
+		{"the old node has given away its last slot", map[string]string{"b": "b/1:y", "c": "c/1:z"}, time.Second, promoted, "c/1:z", true},
+		{"that was long ago", map[string]string{"b": "b/1:y", "c": "c/1:z"}, time.Minute, promoted, "c/1:z", false},
+		{"a replica took over", map[string]string{"a": "a/1:x", "c": "c/1:z"}, time.Second, promoted, "c/1:z", false},
+		{"the old node has restarted", map[string]string{"a": "a/0:w", "b": "b/1:y"}, time.Second, never, "a/0:w", false},
+		{"the new node has restarted", map[string]string{"a": "a/1:x", "b": "b/0:w"}, time.Second, never, "a/1:x", false},
+	} {
+		b := server{node: "b", run: "b/1", replid: "y", info: map[string]string{"master_replid2": tc.replid2}}
+		list := now.sources(primaries{at: at.Add(-tc.age), lives: tc.before}, b)
+		if have := strings.Contains(list, " "+tc.from+" "); have != tc.want {
+			t.Errorf("%s: have %q, want %s in it: %t", tc.reason, list, tc.from, tc.want)
+		}
 	}
 }
 

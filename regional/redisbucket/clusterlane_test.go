@@ -144,17 +144,7 @@ func testMovesUnderLoad(t *testing.T, c *redistest.Cluster) {
 	share := full(per(0, day, burst))
 	keys := apart(4)
 	moved := partitionOf(keys[0])
-	type counts struct{ admitted, unknown atomic.Int64 }
-	var mu sync.Mutex
-	seen := make(map[string]*[4]counts) // by incarnation
-	of1 := func(incarnation string) *[4]counts {
-		mu.Lock()
-		defer mu.Unlock()
-		if seen[incarnation] == nil {
-			seen[incarnation] = new([4]counts)
-		}
-		return seen[incarnation]
-	}
+	var counts [4]struct{ admitted, unknown atomic.Int64 }
 	var view atomic.Pointer[bucket.State]
 	view.Store(&st)
 	var stop atomic.Bool
@@ -164,7 +154,7 @@ func testMovesUnderLoad(t *testing.T, c *redistest.Cluster) {
 		wg.Go(func() {
 			for n := i; !stop.Load(); n++ {
 				now := view.Load()
-				at := &of1(now.Incarnation)[n%4]
+				at := &counts[n%4]
 				switch res, err := s.Take(t.Context(), of(*now, ask(keys[n%4], 1, share))); {
 				case err == nil && res.Admitted:
 					at.admitted.Add(1)
@@ -196,21 +186,16 @@ func testMovesUnderLoad(t *testing.T, c *redistest.Cluster) {
 	if err := c.Move(slot, c.Nodes[from], c.Nodes[to]); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a new incarnation", func() bool { return view.Load().Incarnation != st.Incarnation })
 	before := answers.Load()
-	eventually(t, "answers in it", func() bool { return answers.Load() > before+200 })
+	eventually(t, "answers after the move", func() bool { return answers.Load() > before+200 })
 	stop.Store(true)
 	wg.Wait()
 	now := state(t, s)
+	if now.Incarnation != st.Incarnation || now.Session != st.Session {
+		t.Errorf("have %+v, want what was there before: %+v", now, st)
+	}
 	for i, k := range keys {
-		var admitted, unknown int64
-		for incarnation, counts := range seen {
-			// The record that moved is void, the others go on.
-			if incarnation == now.Incarnation || partitionOf(k) != moved {
-				admitted += counts[i].admitted.Load()
-			}
-			unknown += counts[i].unknown.Load()
-		}
+		admitted, unknown := counts[i].admitted.Load(), counts[i].unknown.Load()
 		level := take(t, s, of(now, ask(k, 0, share))).Verdicts[0].Level
 		spent := int64(burst - level/quota.Whole(1))
 		if spent < admitted || spent > admitted+unknown {

@@ -3,6 +3,7 @@ package redisbucket
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -26,7 +27,8 @@ import (
 // defaults.
 type Config struct {
 	// URL is one of Schemes: a single server, a primary that sentinels watch, or a
-	// cluster.
+	// cluster. It may end in the ?options of go-redis, and in sharded=true for a proxy that shards without saying so.
+	// Fields of Config win over pool_size and dial_timeout. An option that would break the store is logged and not used.
 	URL string
 	Access
 	// Region is the name of the region. Data of another one is refused.
@@ -70,6 +72,9 @@ type Access struct {
 	Username, Password string
 	// SentinelUsername and SentinelPassword are for the sentinels, which have their own users.
 	SentinelUsername, SentinelPassword string
+	// NextPassword and NextSentinelPassword return the password of the next connection, in place of the fixed ones. So a password can
+	// change while the process runs. They are called concurrently.
+	NextPassword, NextSentinelPassword func() string
 	// TLS returns the configuration of the next connection, if the URL asks for TLS. So a CA can change
 	// while the process runs. Default: the machine's trusted certificates.
 	TLS func() *tls.Config
@@ -77,7 +82,8 @@ type Access struct {
 
 // IsZero reports whether nothing is set.
 func (a Access) IsZero() bool {
-	return a.Username == "" && a.Password == "" && a.SentinelUsername == "" && a.SentinelPassword == "" && a.TLS == nil
+	return a.Username == "" && a.Password == "" && a.SentinelUsername == "" && a.SentinelPassword == "" && a.TLS == nil &&
+		a.NextPassword == nil && a.NextSentinelPassword == nil
 }
 
 // Validate returns all problems of c.
@@ -91,13 +97,13 @@ func (c Config) Validate() error {
 		problems = append(problems, fmt.Errorf("redis URL %w", err))
 	case c.TLS != nil && !a.tls:
 		problems = append(problems, errors.New("redis URL has no TLS, but TLS is configured: begin it with rediss, or leave the TLS settings out"))
-	case a.kind != sentinel && c.SentinelUsername+c.SentinelPassword != "":
+	case a.kind != sentinel && (c.SentinelUsername+c.SentinelPassword != "" || c.NextSentinelPassword != nil):
 		problems = append(problems, errors.New("redis URL has no sentinels, but a user or password for them is given: begin it with redis+sentinel, or leave those out"))
 	}
-	if cmp.Or(c.Username, a.username) != "" && cmp.Or(c.Password, a.password) == "" { // Redis would take the user default
+	if cmp.Or(c.Username, a.username) != "" && cmp.Or(c.Password, a.password) == "" && c.NextPassword == nil { // Redis would take the user default
 		problems = append(problems, errors.New("redis user name is given without a password: give both"))
 	}
-	if c.SentinelUsername != "" && c.SentinelPassword == "" {
+	if c.SentinelUsername != "" && c.SentinelPassword == "" && c.NextSentinelPassword == nil {
 		problems = append(problems, errors.New("sentinel user name is given without a password"))
 	}
 	if strings.ContainsAny(c.Prefix, "{}") {
@@ -160,15 +166,19 @@ type Store struct {
 	// The errors of a Take that had no answer within its budget, or within its patience.
 	late, tooLate error
 
-	stateKey, configKey, prevKey, leasedKey, bucketHead string
+	named    atomic.Pointer[names]
+	keyRight string // the prefix that the user needs rights for
+	witness  witness
+	problem  problem
 
 	hasRights atomic.Bool  // the user has all rights that it needs
+	warned    atomic.Bool  // about the server's settings
+	unnamed   atomic.Bool  // the server has refused client_name
 	checked   atomic.Int64 // when State last checked the server's identity, in nanoseconds since start
 	start     time.Time
 
 	mu      sync.Mutex
 	history history
-	warned  bool                 // about the eviction policy
 	refused bucket.UnknownLayout // the last one that was logged
 	closed  bool
 }
@@ -184,7 +194,6 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("open regional store: %w", err)
 	}
-	cfg = cfg.withDefaults()
 	if cfg.ServerID != "" {
 		inner := edit
 		// The embedded interpreter reads no shebang.
@@ -194,11 +203,20 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open regional store: %w", err)
 	}
+	cfg = cfg.withOptions(at.urlOptions).withDefaults()
 	at.username, at.password = cmp.Or(cfg.Username, at.username), cmp.Or(cfg.Password, at.password)
 	s := &Store{
 		cfg: cfg, address: at, log: cfg.Logger, scripts: build(at.kind == cluster, edit), metrics: newMetrics(cfg.Registerer), start: time.Now(),
-		stateKey: cfg.Prefix + "state", configKey: cfg.Prefix + "config", prevKey: cfg.Prefix + "config:prev", leasedKey: cfg.Prefix + "leased",
-		bucketHead: cfg.Prefix + "b:{", seed: maphash.MakeSeed(),
+		keyRight: cfg.Prefix, witness: witness{id: rand.Text()[:12]}, seed: maphash.MakeSeed(),
+	}
+	s.warnOfOptions()
+	switch {
+	case at.kind == cluster:
+		s.named.Store(clusterNames(cfg.Prefix))
+	case at.sharded:
+		s.named.Store(taggedNames(cfg.Prefix))
+	default:
+		s.named.Store(plainNames(cfg.Prefix))
 	}
 	s.waiters.New = newWaiter
 	s.groups.New = func() any { return new(group) }

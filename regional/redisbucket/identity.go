@@ -3,19 +3,13 @@ package redisbucket
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
-
-// errNotUsable: the server answers, but buckets must not be kept on it.
-var errNotUsable = errors.New("this redis server cannot hold the region's buckets")
 
 // history holds the incarnations that this process has seen at its address.
 type history struct {
@@ -71,41 +65,19 @@ func (s *Store) recordIncarnation(incarnation string, session bool) error {
 // a new one. It runs on every new connection before its first use (fresh), and from time to time on
 // an old one.
 func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error {
-	run, replid, keeps := s.cfg.ServerID, s.cfg.ServerID, 0
+	sv := server{run: s.cfg.ServerID, replid: s.cfg.ServerID}
+	var err error
 	if s.cfg.ServerID == "" {
-		if err := s.checkRights(ctx, cn, fresh); err != nil {
-			return fmt.Errorf("identify redis server: %w", err)
-		}
-		// INFO needs one round trip, and has the role, too.
-		sections := []any{"info", "server", "replication"}
-		if fresh {
-			sections = append(sections, "memory", "persistence")
-		}
-		cmd := redis.NewStringCmd(ctx, sections...)
-		if err := cn.Process(ctx, cmd); err != nil {
-			return fmt.Errorf("identify redis server: %w", err)
-		}
-		info := parseInfo(cmd.Val())
-		if err := usable(info); err != nil {
-			return fmt.Errorf("identify redis server: %w", err)
-		}
-		if fresh {
-			s.warn(info)
-		}
-		run, replid, keeps = info["run_id"], info["master_replid"], s.keeps(info)
+		sv, err = s.examine(ctx, cn, fresh)
 	}
-	if fresh {
-		if _, err := cn.Pipelined(ctx, func(p redis.Pipeliner) error {
-			for _, sc := range s.scripts.all {
-				p.ScriptLoad(ctx, sc.source)
-			}
-			return nil
-		}); err != nil {
-			return fmt.Errorf("load scripts: %w", err)
-		}
+	if err == nil && fresh {
+		err = loadScripts(ctx, cn, s.scripts.all)
+	}
+	if err != nil {
+		return fmt.Errorf("identify redis server: %w", err)
 	}
 	sc := s.scripts.incarnate
-	reply, err := runValues(ctx, cn, sc, evalsha(sc, []string{s.stateKey}, []any{rand.Text(), run, replid, s.wakeAfter(), s.cfg.Region, keeps}))
+	reply, err := runValues(ctx, cn, sc, evalsha(sc, []string{s.names().state}, []any{rand.Text(), sv.run, sv.replid, s.wakeAfter(), s.cfg.Region, sv.keeps}))
 	if err != nil {
 		return fmt.Errorf("find incarnation: %w", err)
 	}
@@ -118,11 +90,33 @@ func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error 
 	}
 	// The script may have ended an incarnation that this process has never seen. Replaced must not
 	// name that one.
-	if created, _ := reply[1].(int64); created == 1 && !s.clockWentBack(reply) {
-		s.log.Info("new incarnation of the regional store", "incarnation", id, "before", reply[2], "run_id", run, "replid", replid)
+	if created, _ := reply[1].(int64); created == createdAnew && !s.clockWentBack(reply) {
+		s.log.Info("new incarnation of the regional store", "incarnation", id, "before", reply[2], "run_id", sv.run, "replid", sv.replid)
 	}
 	s.replacedOldData(reply)
+	if s.witness.needed.Load() {
+		mark, err := runInts(ctx, cn, s.scripts.witness, s.witnessWords(0))
+		if err != nil {
+			return fmt.Errorf("look for lost data: %w", err)
+		}
+		if s.witnessed(0, mark) {
+			return nil // id has ended, and State reads the new one
+		}
+	}
 	return s.recordIncarnation(id, false)
+}
+
+// loadScripts spares later calls the sources. Where the server does not offer that, each script is sent when it is missing.
+func loadScripts(ctx context.Context, cn *redis.Conn, list []*script) error {
+	if _, err := cn.Pipelined(ctx, func(p redis.Pipeliner) error {
+		for _, sc := range list {
+			p.ScriptLoad(ctx, sc.source)
+		}
+		return nil
+	}); err != nil && !unsupported(err) {
+		return fmt.Errorf("load scripts: %w", err)
+	}
+	return nil
 }
 
 // ownData checks that a reply of incarnate.lua is about data of this region.
@@ -146,60 +140,4 @@ func (s *Store) clockWentBack(reply []any) bool {
 			"by", quota.Micros(ahead).Duration(), "incarnation", reply[0], "before", reply[2])
 	}
 	return ahead > 0
-}
-
-// usable refuses a server that is not a primary, is too old or does not identify itself.
-func usable(info map[string]string) error {
-	if role := info["role"]; role != "master" {
-		return fmt.Errorf("%w: its role is %q, not master", errNotUsable, role)
-	}
-	version := info["redis_version"]
-	major, _, _ := strings.Cut(version, ".")
-	if n, err := strconv.Atoi(major); err != nil || n < 7 {
-		return fmt.Errorf("%w: its version is %q, 7.0 or later is needed", errNotUsable, version)
-	}
-	if info["run_id"] == "" || info["master_replid"] == "" {
-		return fmt.Errorf("%w: INFO has no run_id or master_replid, so lost data could not be noticed", errNotUsable)
-	}
-	return nil
-}
-
-// keeps returns what incarnate.lua needs to know of a server that has another run_id or replication id than before: 2 if
-// it keeps its data all the same, and 1 if it was no replica since it has this replication id. Redis also takes a new one
-// when the first replica of a primary comes, or the last one has been away for long. Then no data is lost, and
-// there is no second id. After a fail-over, that is the id of the other server.
-func (s *Store) keeps(info map[string]string) int {
-	second := info["master_replid2"]
-	switch {
-	case s.cfg.Durable:
-		return 2
-	case second != "" && strings.Trim(second, "0") == "":
-		return 1
-	}
-	return 0
-}
-
-// warn logs, once, settings of the server by which it loses buckets.
-func (s *Store) warn(info map[string]string) {
-	s.mu.Lock()
-	first := !s.warned
-	s.warned = true
-	s.mu.Unlock()
-	if policy := info["maxmemory_policy"]; first && policy != "noeviction" {
-		s.log.Warn("redis may evict buckets, and an evicted bucket counts as refilled: set maxmemory-policy noeviction", "maxmemory_policy", policy)
-	}
-	if first && s.cfg.Durable && info["aof_enabled"] == "0" {
-		s.log.Warn("redis forgets what was spent since its last snapshot when it restarts: set appendonly yes, or leave out redis_durable")
-	}
-}
-
-// parseInfo reads the field:value lines of INFO.
-func parseInfo(text string) map[string]string {
-	info := make(map[string]string)
-	for line := range strings.Lines(text) {
-		if k, v, ok := strings.Cut(strings.TrimRight(line, "\r\n"), ":"); ok {
-			info[k] = v
-		}
-	}
-	return info
 }

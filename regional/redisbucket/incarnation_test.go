@@ -161,7 +161,9 @@ func TestUsable(t *testing.T) {
 		{"a primary", good, ""},
 		{"a replica", strings.Replace(good, "master\r", "slave\r", 1), "role"},
 		{"too old for shebangs", strings.Replace(good, "7.0.15", "6.2.1", 1), "7.0 or later"},
-		{"a proxy that hides run_id", strings.Replace(good, "run_id:a\r\n", "", 1), "no run_id"},
+		{"a proxy that hides run_id", strings.Replace(good, "run_id:a\r\n", "", 1), ""},
+		{"a proxy that says nothing", "", ""},
+		{"a sentinel", "server_mode:sentinel\r\n", "redis+sentinel://"},
 	} {
 		err := usable(parseInfo(tc.info))
 		if tc.want == "" && err != nil || tc.want != "" && (!errors.Is(err, errNotUsable) || !strings.Contains(err.Error(), tc.want)) {
@@ -289,7 +291,7 @@ func TestAnEvictedConfigurationIsWrittenAgain(t *testing.T) {
 		if c, _, err := s.Config(t.Context()); err != nil || string(c.Blob) != "rules" {
 			t.Errorf("have version %d with %q, %v", c.Version, c.Blob, err)
 		}
-		if err := s.client.Load().Del(t.Context(), s.configKey).Err(); err != nil {
+		if err := s.client.Load().Del(t.Context(), s.names().config).Err(); err != nil {
 			t.Fatal(err)
 		}
 	}

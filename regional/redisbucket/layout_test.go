@@ -18,7 +18,7 @@ func stateKeyOf(s *Store, key quota.Key) string {
 	if s.cluster != nil {
 		return s.cluster.parts[partitionOf(key)].stateKey
 	}
-	return s.stateKey
+	return s.names().state
 }
 
 func TestDataWithoutALayoutGoesOn(t *testing.T) { testNoLayout(t, shared.URL()) }
@@ -189,8 +189,8 @@ func TestNamesOfLayout1(t *testing.T) {
 		}
 	}
 	for have, want := range map[string]string{
-		strings.Join([]string{single.stateKey, single.configKey, single.prevKey, single.leasedKey}, " "): "quorate:state quorate:config quorate:config:prev quorate:leased",
-		strings.Join(append(parted.cluster.configKeys(), parted.cluster.parts[0].leasedKey), " "):        "quorate:{10}state quorate:{10}config quorate:{10}config:prev quorate:{10}leased",
+		strings.Join([]string{single.names().state, single.names().config, single.names().prev, single.names().leased}, " "): "quorate:state quorate:config quorate:config:prev quorate:leased",
+		strings.Join(append(parted.cluster.configKeys(), parted.cluster.parts[0].leasedKey), " "):                            "quorate:{10}state quorate:{10}config quorate:{10}config:prev quorate:{10}leased",
 		strings.Join(tags[:], " "): "10 18 113 342 29 21 3 122 69 61 72 162 50 58 153 43 11 19 112 343 28 20 2 123 68 60 73 163 51 59 152 42 " +
 			"12 102 111 119 133 23 1 9 173 63 70 78 52 142 49 41 13 103 110 118 132 22 0 8 172 62 71 79 53 143 48 40",
 	} {

@@ -101,8 +101,7 @@ func histories(t *testing.T, run func(w *twins)) {
 	t.Cleanup(func() { _ = real.Close() })
 	rapid.Check(t, func(t *rapid.T) {
 		prefix := newPrefix()
-		real.stateKey, real.configKey, real.prevKey, real.leasedKey = prefix+"state", prefix+"config", prefix+"config:prev", prefix+"leased"
-		real.bucketHead = prefix + "b:{"
+		real.named.Store(plainNames(prefix))
 		real.history = history{}
 		w := &twins{t: t, ctx: ctx, real: real, ref: bucket.NewStore(quota.MicrosOf(real.cfg.WakeAfter)), now: 1 << 40}
 		w.tick(0)

@@ -77,7 +77,7 @@ func TestRefundsKeepTheBound(t *testing.T) {
 				open = append(open[:i], open[i+1:]...)
 				was := take(t, s, of(st, ask(key, 0, share))).Verdicts[0].Level
 				argv := appendShare([]any{st.Incarnation, st.Config, int64(c.n), 0, int64(c.at), int64(c.before)}, bucket.ModeStanding, share)
-				reply, err := runInts(ctx, s.client.Load(), give, append([]any{"eval", give.source, 2, s.stateKey, s.bucketKey(key)},
+				reply, err := runInts(ctx, s.client.Load(), give, append([]any{"eval", give.source, 2, s.names().state, s.bucketKey(key)},
 					argv...))
 				if err != nil {
 					t.Fatal(err)

@@ -37,6 +37,7 @@ func (s *Store) State(ctx context.Context) (bucket.State, error) {
 	if !ok {
 		return bucket.State{}, fmt.Errorf("read region state: it vanishes as it is written: %w", enforce.ErrStoreDown)
 	}
+	s.problem.clear()
 	return st, nil
 }
 
@@ -55,7 +56,7 @@ func (s *Store) check(ctx context.Context) error {
 
 // readState runs the state script; ok is false when there is no state.
 func (s *Store) readState(ctx context.Context) (st bucket.State, ok bool, err error) {
-	reply, err := s.runValues(ctx, s.scripts.state, []string{s.stateKey}, s.cfg.Region)
+	reply, err := s.runValues(ctx, s.scripts.state, []string{s.names().state}, s.cfg.Region)
 	if err != nil || len(reply) == 0 {
 		return st, false, err
 	}
@@ -90,7 +91,7 @@ func (s *Store) Renew(ctx context.Context, incarnation string, session quota.Ses
 	if s.cluster != nil {
 		return s.cluster.renew(ctx, incarnation, session, deadline, trust)
 	}
-	reply, err := s.run(ctx, s.scripts.renew, []string{s.stateKey}, incarnation, uint64(session), int64(deadline), int64(trust), s.wakeAfter())
+	reply, err := s.run(ctx, s.scripts.renew, []string{s.names().state}, incarnation, uint64(session), int64(deadline), int64(trust), s.wakeAfter())
 	if err != nil {
 		return err
 	}
@@ -122,7 +123,7 @@ func (s *Store) Drop(ctx context.Context, session quota.SessionID) error {
 	if s.cluster != nil {
 		return s.cluster.drop(ctx, session)
 	}
-	_, err := s.run(ctx, s.scripts.drop, []string{s.stateKey}, uint64(session))
+	_, err := s.run(ctx, s.scripts.drop, []string{s.names().state}, uint64(session))
 	return err
 }
 
@@ -132,11 +133,16 @@ func (s *Store) Adopt(ctx context.Context, incarnation string, version uint64, b
 	if s.cluster != nil {
 		return s.cluster.adopt(ctx, incarnation, version, blob)
 	}
-	reply, err := s.run(ctx, s.scripts.adopt, []string{s.stateKey, s.configKey, s.prevKey}, incarnation, version, blob)
+	reply, err := s.run(ctx, s.scripts.adopt, s.configKeys(), incarnation, version, blob)
 	if err != nil {
 		return err
 	}
 	return adoption(reply[0], version)
+}
+
+func (s *Store) configKeys() []string {
+	n := s.names()
+	return []string{n.state, n.config, n.prev}
 }
 
 // adoption turns the code of adopt.lua into an error.
@@ -155,7 +161,7 @@ func (s *Store) Config(ctx context.Context) (current, prev bucket.Adopted, err e
 	if s.cluster != nil {
 		return s.cluster.config(ctx)
 	}
-	reply, err := s.runValues(ctx, s.scripts.config, []string{s.stateKey, s.configKey, s.prevKey})
+	reply, err := s.runValues(ctx, s.scripts.config, s.configKeys())
 	if err != nil {
 		return current, prev, err
 	}
@@ -187,7 +193,7 @@ func (s *Store) MarkFirst(ctx context.Context, incarnation string) error {
 	if s.cluster != nil {
 		return s.cluster.markFirst(ctx, incarnation)
 	}
-	reply, err := s.run(ctx, s.scripts.first, []string{s.stateKey}, incarnation)
+	reply, err := s.run(ctx, s.scripts.first, []string{s.names().state}, incarnation)
 	if err != nil {
 		return err
 	}

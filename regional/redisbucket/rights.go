@@ -25,6 +25,9 @@ func ACL(user, prefix string, inCluster bool) string {
 	return line + " +scan"
 }
 
+// nodeRight is the only right that a store does without: see witness.go.
+const nodeRight = "+cluster|myid"
+
 // probe is a right, and a harmless command that needs it.
 type probe struct {
 	right string
@@ -53,7 +56,7 @@ func probes(prefix string, inCluster bool) []probe {
 	if inCluster {
 		list = append(list,
 			probe{"+cluster|slots", []any{"cluster", "slots"}},
-			probe{"+cluster|myid", []any{"cluster", "myid"}},
+			probe{nodeRight, []any{"cluster", "myid"}},
 			probe{"+asking", []any{"asking"}})
 	}
 	return list
@@ -65,7 +68,7 @@ func (s *Store) checkRights(ctx context.Context, cn *redis.Conn, fresh bool) err
 	if s.hasRights.Load() && !(fresh && s.address.kind == cluster) {
 		return nil
 	}
-	list := probes(s.cfg.Prefix, s.address.kind == cluster)
+	list := probes(s.keyRight, s.address.kind == cluster)
 	cmds := make([]*redis.Cmd, len(list))
 	// A probe may also fail for reasons that have nothing to do with rights.
 	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error {
@@ -77,13 +80,13 @@ func (s *Store) checkRights(ctx context.Context, cn *redis.Conn, fresh bool) err
 	var missing []string
 	for i, cmd := range cmds {
 		switch err := cmd.Err(); {
-		case err == nil:
+		case err == nil, list[i].right == nodeRight:
 		case redis.HasErrorPrefix(err, "NOPERM"):
 			// The server words errors about commands and about keys differently.
 			if aboutKeys := strings.Contains(err.Error(), "key"); aboutKeys == (list[i].right[0] == '~') {
 				missing = append(missing, list[i].right)
 			}
-		case !answered(err):
+		case !answered(err), says(err, "NOAUTH"):
 			return fmt.Errorf("ask for rights: %w", err)
 		}
 	}
@@ -97,10 +100,4 @@ func (s *Store) checkRights(ctx context.Context, cn *redis.Conn, fresh bool) err
 	}
 	s.hasRights.Store(true)
 	return nil
-}
-
-// answered reports whether err is an answer of the server, and not a missing one.
-func answered(err error) bool {
-	var said redis.Error
-	return errors.As(err, &said)
 }

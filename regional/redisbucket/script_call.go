@@ -141,7 +141,7 @@ func (s *Store) call(ctx context.Context, op string, f func(c *redis.Client) err
 
 // failure counts and returns the error of a call that had no usable answer.
 func (s *Store) failure(op string, err error) error {
-	err = s.explainLayout(err)
+	err = s.explain(s.explainLayout(err))
 	s.metrics.failed(op, reason(err))
 	return fmt.Errorf("%s in regional store: %w: %w", op, enforce.ErrStoreDown, err)
 }
@@ -164,7 +164,11 @@ func (s *Store) newBreaker() *gobreaker.CircuitBreaker[struct{}] {
 			switch {
 			case from == gobreaker.StateClosed && s.tripped.Add(1) == 1:
 				s.metrics.breaker(false)
-				s.log.Warn("Redis does not answer, so this agent decides from memory", "redis", s.address.hosts, "asks_again_every", s.cfg.Probe)
+				what, about := "Redis does not answer", []any{"redis", s.address.hosts, "asks_again_every", s.cfg.Probe}
+				if cause := s.Problem(); cause != nil {
+					what, about = "Redis refuses calls", append(about, "err", cause)
+				}
+				s.log.Warn(what+", so this agent decides from memory", about...)
 			case to == gobreaker.StateClosed && s.tripped.Add(-1) == 0:
 				s.metrics.breaker(true)
 				s.log.Info("Redis answers again")
@@ -187,7 +191,9 @@ func reason(err error) string {
 		return "timeout"
 	case errors.Is(err, errNotUsable):
 		return "not_usable"
-	case errors.Is(err, errRights):
+	case errors.Is(err, errFull):
+		return "full"
+	case errors.Is(err, errRights), errors.Is(err, errLogin):
 		return "not_permitted"
 	case errors.As(err, new(bucket.UnknownLayout)):
 		return "unknown_layout"

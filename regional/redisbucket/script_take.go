@@ -26,7 +26,7 @@ type call struct {
 // target is where a call goes: the server, or a partition of a cluster.
 type target struct {
 	state       string // the key of the region's state
-	head, tail  string // what a bucket's key has before and after the quota.Key
+	bucket      keyName
 	incarnation string
 	// In a cluster: how far the partition's clock is ahead of the region's, at most, and the
 	// region's incarnation.
@@ -106,7 +106,7 @@ func (c *call) compose(s *Store) {
 		}
 		for i := range g.asks {
 			a := &g.asks[i]
-			c.keys = append(c.keys, c.to.head+string(a.Key)+c.to.tail)
+			c.keys = append(c.keys, c.to.bucket.of(a.Key))
 			c.nums = append(c.nums, c.paramsNumber(bucketParams{a.Mode, a.Standing, a.Debt, a.Settle}))
 		}
 		for _, want := range g.prefetch {

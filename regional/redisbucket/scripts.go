@@ -18,7 +18,7 @@ type scripts struct {
 	take, charge, apply, tidy                                  *script
 	incarnate, state, renew, drop, adopt, config, first        *script
 	budgetTake, budgetSeal, budgetPage, budgetApply, budgetAdd *script
-	budgetMark, budgetMove                                     *script
+	budgetMark, budgetMove, witness, trial                     *script
 	// In a cluster only; state is read by part there.
 	part, seal, version, refund *script
 	all                         []*script
@@ -27,38 +27,40 @@ type scripts struct {
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
 // shebang, and tests insert their own clock. In a cluster a script works on one partition.
 func build(inCluster bool, edit func(source string) string) (sc scripts) {
-	here, arrive := "", ""
+	node, here, arrive := "", "", ""
 	if inCluster {
-		here, arrive = "here", "arrive"
+		node, here, arrive = "node", "here", "arrive"
 	}
 	one := func(parts ...string) *script {
 		s := assemble(edit, parts...)
 		sc.all = append(sc.all, s)
 		return s
 	}
-	sc.take = one(here, "region", "record", "bucket", "window", "take")
-	sc.charge = one(here, "region", "record", "bucket", "window", "charge")
-	sc.apply = one(here, "region", "record", "bucket", "window", "apply")
-	sc.tidy = one("layout", here, "record", "tidy")
-	sc.incarnate = one("layout", arrive, "incarnate")
+	sc.take = one(node, here, "region", "record", "bucket", "window", "take")
+	sc.charge = one(node, here, "region", "record", "bucket", "window", "charge")
+	sc.apply = one(node, here, "region", "record", "bucket", "window", "apply")
+	sc.tidy = one("layout", node, here, "record", "tidy")
+	sc.incarnate = one("layout", node, "begin", arrive, "incarnate")
+	sc.witness = one("layout", node, "begin", "witness")
+	sc.trial = assemble(edit, node, "trial")
 	sc.state = one("layout", "state")
-	sc.renew = one("layout", here, "renew")
-	sc.drop = one("layout", here, "drop")
-	sc.adopt = one("layout", here, "adopt")
-	sc.config = one("layout", here, "config")
-	sc.first = one("layout", here, "first")
+	sc.renew = one("layout", node, here, "renew")
+	sc.drop = one("layout", node, here, "drop")
+	sc.adopt = one("layout", node, here, "adopt")
+	sc.config = one("layout", node, here, "config")
+	sc.first = one("layout", node, here, "first")
 	sc.budgetTake = one("layout", "budget_line", "budget_take")
 	sc.budgetSeal = one("layout", "budget_line", "budget_list", "budget_seal")
 	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
 	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
 	sc.budgetMark = one("layout", "budget_mark")
-	sc.budgetMove = one(here, "region", "record", "bucket", "window", "budget_line", "budget_late", "budget_move")
+	sc.budgetMove = one(node, here, "region", "record", "bucket", "window", "budget_line", "budget_late", "budget_move")
 	if inCluster {
-		sc.part = one("layout", "part")
-		sc.seal = one("layout", "seal")
-		sc.version = one("layout", here, "version")
-		sc.refund = one(here, "region", "record", "bucket", "window", "refund")
+		sc.part = one("layout", node, "part")
+		sc.seal = one("layout", node, "seal")
+		sc.version = one("layout", node, here, "version")
+		sc.refund = one(node, here, "region", "record", "bucket", "window", "refund")
 	}
 	return sc
 }
@@ -69,7 +71,7 @@ func assemble(edit func(source string) string, parts ...string) *script {
 	// With a shebang, a server that is out of memory refuses a script before it runs, not in the
 	// middle. Without flags it also says that the script declares all its keys. It needs Redis 7.
 	s.source = "#!lua\n"
-	if s.name == "config" {
+	if s.name == "config" || s.name == "trial" {
 		s.source = "#!lua flags=no-writes\n"
 	}
 	for _, part := range append([]string{"prelude"}, parts...) {

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-func (s *Store) bucketKey(k quota.Key) string { return s.bucketHead + string(k) + "}" }
+func (s *Store) bucketKey(k quota.Key) string { return s.names().bucket.of(k) }
 
 // Take charges all buckets of t in one atomic step, together with other requests that wait at that
 // moment: see lane. In a cluster it takes one step for each partition.
@@ -145,7 +145,7 @@ func (s *Store) Charge(ctx context.Context, incarnation string, charges []bucket
 	}
 	for len(charges) > 0 {
 		n := min(len(charges), chargeBatch)
-		keys := []string{s.stateKey}
+		keys := []string{s.names().state}
 		argv := []any{incarnation}
 		for _, c := range charges[:n] {
 			keys = append(keys, s.bucketKey(c.Key))

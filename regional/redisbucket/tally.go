@@ -27,10 +27,10 @@ func (s *Store) AddTally(ctx context.Context, rule string, more enforce.Tally) (
 	argv := []any{more.Looks, more.Charges, enforce.TallyLife.Microseconds()}
 	var reply []int64
 	if c := s.cluster; c == nil {
-		reply, err = s.run(ctx, tallyScript, []string{s.cfg.Prefix + "looks:" + digest}, argv...)
+		reply, err = s.run(ctx, tallyScript, []string{s.head(0) + "looks:" + digest}, argv...)
 	} else {
 		p := partitionOf(quota.Key(digest))
-		keys := []string{s.cfg.Prefix + "{" + tags[p] + "}looks:" + digest}
+		keys := []string{s.head(p) + "looks:" + digest}
 		err = c.guard(ctx, tallyScript.name, p, func() (err error) {
 			reply, err = runInts(ctx, c.client, tallyScript, evalsha(tallyScript, keys, argv))
 			return err

@@ -25,13 +25,13 @@ func before(leased string, session quota.SessionID) redis.ZRangeArgs {
 func (s *Store) tidy(ctx context.Context, incarnation string, session quota.SessionID) error {
 	var old []string
 	err := s.guard(ctx, "tidy", func(c *redis.Client) (err error) {
-		old, err = c.ZRangeArgs(ctx, before(s.leasedKey, session)).Result()
+		old, err = c.ZRangeArgs(ctx, before(s.names().leased, session)).Result()
 		return err
 	})
 	if err != nil || len(old) == 0 {
 		return err
 	}
-	keys, argv := tidyArgs([]string{s.stateKey, s.leasedKey}, incarnation, old, s.bucketKey)
+	keys, argv := tidyArgs([]string{s.names().state, s.names().leased}, incarnation, old, s.bucketKey)
 	_, err = s.run(ctx, s.scripts.tidy, keys, argv...)
 	return err
 }

@@ -53,7 +53,7 @@ func TestRecordsGetALifetimeAfterTheirSession(t *testing.T) {
 	}
 
 	// The next session begins, and much happens before somebody tidies up.
-	if _, err := s.run(ctx, s.scripts.renew, []string{s.stateKey}, st.Incarnation, 6, int64(st.Now+600*quota.Second), int64(st.Now+600*quota.Second), s.wakeAfter()); err != nil {
+	if _, err := s.run(ctx, s.scripts.renew, []string{s.names().state}, st.Incarnation, 6, int64(st.Now+600*quota.Second), int64(st.Now+600*quota.Second), s.wakeAfter()); err != nil {
 		t.Fatal(err)
 	}
 	st = state(t, s)
@@ -81,7 +81,7 @@ func TestRecordsGetALifetimeAfterTheirSession(t *testing.T) {
 			t.Errorf("%s: %s: have %v, want %v", tc.key, tc.reason, have, tc.want)
 		}
 	}
-	if left, err := s.client.Load().ZRange(ctx, s.leasedKey, 0, -1).Result(); err != nil || len(left) != 1 || left[0] != "again" {
+	if left, err := s.client.Load().ZRange(ctx, s.names().leased, 0, -1).Result(); err != nil || len(left) != 1 || left[0] != "again" {
 		t.Errorf("have %v, %v, want one lease", left, err)
 	}
 	if n, err := s.client.Load().Exists(ctx, s.bucketKey("gone")).Result(); err != nil || n != 0 {
@@ -102,7 +102,7 @@ func TestManyRecordsAreTidiedByManyRenewals(t *testing.T) {
 		if err := s.Renew(t.Context(), st.Incarnation, 6, st.Now+60*quota.Second, st.Now+60*quota.Second); err != nil {
 			t.Fatal(err)
 		}
-		if left, err := s.client.Load().ZCard(t.Context(), s.leasedKey).Result(); err != nil || left != want {
+		if left, err := s.client.Load().ZCard(t.Context(), s.names().leased).Result(); err != nil || left != want {
 			t.Fatalf("have %d records without a lifetime, %v, want %d", left, err, want)
 		}
 	}

@@ -1,11 +1,11 @@
--- Runs before incarnate.lua in a cluster. If a new incarnation begins in a partition, the partition
--- belongs to no incarnation of the region until seal.lua.
+-- Runs before incarnate.lua in a cluster, for a partition that was last on another node. ARGV[7] lists
+-- the nodes from which it can only have come with its slot: see cluster_moves.go. Then it goes on.
+-- Without that list nothing changes, and the reply has the code 3 in the place of created.
 do
-  local was, node = redis.call('HMGET', KEYS[1], 'run', 'repl', 'hwm', 'region'), redis.call('CLUSTER', 'MYID')
-  local keeps = ARGV[6]
-  if not was[4] or keeps ~= '2' and (was[1] ~= ARGV[2] or was[2] ~= ARGV[3] and keeps ~= '1') or was[3] - clock() > BEHIND then
-    redis.call('HSET', KEYS[1], 'node', node, 'of', '')
-  else
-    redis.call('HSET', KEYS[1], 'node', node) -- another one only if the data are durable
+  local inc, was, run, repl, owner = unpack(call('HMGET', KEYS[1], 'inc', 'node', 'run', 'repl', 'region'))
+  if owner == ARGV[5] and was ~= node() then
+    if ARGV[6] ~= '2' and not ARGV[7] then return { inc, 3, '', 0 } end
+    if string.find(ARGV[7] or '', ' ' .. run .. ':' .. repl .. ' ', 1, true) then ARGV[6] = '2' end
+    call('HSET', KEYS[1], 'node', (node()))
   end
 end

@@ -1,10 +1,9 @@
 -- Runs before every operation on a partition of a cluster. The partition's state counts only on the
--- node on which it began, and in the incarnation of the region that the caller knows. The caller
+-- node on which it has arrived, and in the incarnation of the region that the caller knows. The caller
 -- adds that incarnation as the last argument; it is removed for the operation.
 do
   local here = redis.call('HMGET', KEYS[1], 'node', 'of')
-  if here[1] ~= redis.call('CLUSTER', 'MYID') or here[2] ~= table.remove(ARGV) then
+  if here[1] ~= node() or here[2] ~= table.remove(ARGV) then
     return redis.error_reply('ELSEWHERE the region has moved on from this partition')
   end
-  apart = true
 end

@@ -6,7 +6,7 @@
 --   behind it.
 local s = call('HMGET', KEYS[1], 'hwm', 'inc', 'session', 'min', 'deadline', 'cfg', 'since', 'first', 'cfgsince', 'prev', 'prevsince',
   'owns', 'trust', 'wake', 'woke', 'began', 'of', 'node', 'region')
-if not s[2] or s[18] ~= call('CLUSTER', 'MYID') or s[19] ~= ARGV[1] then return {} end
+if not s[2] or s[18] ~= node() or s[19] ~= ARGV[1] then return {} end
 local now = clock()
 local hwm = tonumber(s[1])
 if hwm - now > BEHIND then return {} end

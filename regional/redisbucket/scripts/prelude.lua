@@ -3,7 +3,7 @@
 local floor, format = math.floor, string.format
 local call = redis.call
 local MAX = 9007199254740991
-local apart = false -- whether the keys of a request may be on different servers: see here.lua
+local apart = false -- whether the keys of a request may be on different servers: see node.lua
 
 -- The layout that these scripts read and write, and their answer to data of another one: see layout.go.
 local LAYOUT = '1'

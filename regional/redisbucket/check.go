@@ -1,0 +1,143 @@
+package redisbucket
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// checkTimeout replaces the timeouts that cfg leaves open. A check may run far from the server.
+const checkTimeout = 3 * time.Second
+
+// Check tries a server as an agent would use it, and describes it. It logs the warnings of an agent, and its error is the one that
+// an agent would have. It works on keys of its own below the prefix and removes them, so a region may be running there. It is for
+// quorate's own use.
+func Check(ctx context.Context, cfg Config) (about string, err error) {
+	prefix := cfg.withDefaults().Prefix
+	cfg.Prefix = prefix + "check:" + rand.Text()[:8] + ":"
+	cfg.Timeout, cfg.DialTimeout, cfg.Budget = cmp.Or(cfg.Timeout, checkTimeout), cmp.Or(cfg.DialTimeout, checkTimeout), checkTimeout
+	s, err := New(cfg)
+	if err != nil {
+		return "", err
+	}
+	defer s.Close() //nolint:errcheck // all answers are read
+	s.keyRight = prefix
+	st, err := s.State(ctx)
+	if err != nil {
+		return "", cmp.Or(s.Problem(), err)
+	}
+	about = s.describe(ctx)
+	if err := errors.Join(s.tryRate(ctx, st), s.tryBudget(ctx), s.checkOwner(ctx, prefix), s.removeTrial(context.WithoutCancel(ctx))); err != nil {
+		return "", cmp.Or(s.Problem(), err)
+	}
+	return about, nil
+}
+
+// trialKey is the key of the rate and of the budget that Check uses.
+const trialKey quota.Key = "check"
+
+// tryRate asks twice for the only token of a bucket.
+func (s *Store) tryRate(ctx context.Context, st bucket.State) error {
+	one := quota.Capacity{Rate: quota.Rate{Tokens: quota.Token, Per: quota.MicrosOf(time.Hour)}, Burst: quota.Token}
+	ask := bucket.Ask{Key: trialKey, Cost: quota.Token, Standing: bucket.Standing{Capacity: one, Base: one.Burst}}
+	for _, want := range []bool{true, false} {
+		res, err := s.Take(ctx, enforce.Take{Incarnation: st.Incarnation, Config: st.Config, Asks: []bucket.Ask{ask}})
+		if err != nil {
+			return fmt.Errorf("try a rate: %w", err)
+		}
+		if res.Admitted != want {
+			return fmt.Errorf("%w: a bucket with one token does not admit exactly one request", errNotUsable)
+		}
+	}
+	if _, ok, err := s.Read(ctx, trialKey); err != nil || ok {
+		return err
+	}
+	return fmt.Errorf("%w: it spreads the keys of one script over several servers: add ?sharded=true to the URL", errNotUsable)
+}
+
+// tryBudget charges a late cost, and finds it in the next batch.
+func (s *Store) tryBudget(ctx context.Context) error {
+	if _, err := s.budgets.Take(ctx, []budget.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
+		return fmt.Errorf("try a budget: %w", err)
+	}
+	batches, _, err := s.budgets.Seal(ctx, budget.Only(budget.ShardOf(trialKey)), 0, 1)
+	if err != nil {
+		return fmt.Errorf("try a budget: %w", err)
+	}
+	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
+		return fmt.Errorf("%w: it does not keep the charge of a budget", errNotUsable)
+	}
+	return nil
+}
+
+// commands returns the client for commands with one key.
+func (s *Store) commands() redis.Cmdable {
+	if s.cluster != nil {
+		return s.cluster.client
+	}
+	return s.client.Load()
+}
+
+// checkOwner refuses a server that has the data of another region under prefix.
+func (s *Store) checkOwner(ctx context.Context, prefix string) error {
+	owner, err := s.commands().HGet(ctx, prefix+strings.TrimPrefix(s.head(0), s.cfg.Prefix)+"state", "region").Result()
+	switch {
+	case errors.Is(err, redis.Nil):
+	case err != nil:
+		return fmt.Errorf("read the region's state: %w", err)
+	case s.cfg.Region != "" && owner != s.cfg.Region:
+		return bucket.OtherRegion(owner)
+	}
+	return nil
+}
+
+// removeTrial removes the keys that Check has written.
+func (s *Store) removeTrial(ctx context.Context) error {
+	keys := []string{s.recordKey(trialKey)}
+	for _, name := range s.budgets.line(budget.ShardOf(trialKey)).own {
+		keys = append(keys, name.(string))
+	}
+	for p := range partitions {
+		if p == 0 || s.cluster != nil {
+			keys = append(keys, s.head(p)+"state", s.markKey(p))
+		}
+	}
+	if _, err := s.commands().Pipelined(ctx, func(p redis.Pipeliner) error {
+		for _, k := range keys {
+			p.PExpire(ctx, k, 0)
+		}
+		return nil
+	}); err != nil {
+		return fmt.Errorf("remove the keys %s*: %w", s.cfg.Prefix, err)
+	}
+	return nil
+}
+
+// describe names the server, and says how the store uses it.
+func (s *Store) describe(ctx context.Context) string {
+	info := parseInfo(s.commands().Info(ctx, "server").Val()) // empty if it is refused
+	name := "Redis " + cmp.Or(info["redis_version"], "of unknown version")
+	if v := info["valkey_version"]; v != "" {
+		name = "Valkey " + v
+	}
+	switch {
+	case s.cluster != nil:
+		return name + ", a cluster"
+	case s.address.kind == sentinel:
+		return name + ", a primary that sentinels watch"
+	case s.sharded():
+		return name + ", sharded behind one address"
+	}
+	return name + ", one server"
+}

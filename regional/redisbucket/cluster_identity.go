@@ -1,0 +1,126 @@
+package redisbucket
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Values of created in a reply of incarnate.lua or arrive.lua.
+const (
+	createdAnew = 1
+	undecided   = 3
+)
+
+// connected identifies the node behind a new connection, before its first use.
+func (c *clustered) connected(ctx context.Context, cn *redis.Conn) error {
+	c.s.name(ctx, cn)
+	if _, _, err := c.identifyNode(ctx, cn, true, nil); err != nil {
+		return fmt.Errorf("identify redis node: %w", err)
+	}
+	return nil
+}
+
+// check identifies every primary, on a connection that may be old. The caller holds the token of reading.
+func (c *clustered) check(ctx context.Context) error {
+	found, arrivals, err := c.identifyAll(ctx, nil)
+	if err == nil && arrivals > 0 {
+		before := c.primaries
+		_, _, err = c.identifyAll(ctx, func(to server) string { return found.sources(before, to) })
+	}
+	if err != nil {
+		return c.s.failure("identify", fmt.Errorf("identify redis node: %w", err))
+	}
+	c.primaries = found
+	c.s.checked.Store(int64(time.Since(c.s.start)))
+	return nil
+}
+
+// identifyAll runs identifyNode on all primaries at once.
+func (c *clustered) identifyAll(ctx context.Context, sources func(to server) string) (found primaries, arrivals int, err error) {
+	var mu sync.Mutex
+	found = primaries{at: time.Now(), lives: make(map[string]string)}
+	err = c.client.ForEachMaster(ctx, func(ctx context.Context, node *redis.Client) error {
+		cn := node.Conn()
+		defer cn.Close() //nolint:errcheck // it only goes back to the pool
+		sv, n, err := c.identifyNode(ctx, cn, false, sources)
+		mu.Lock()
+		defer mu.Unlock()
+		if arrivals += n; sv.run != "" {
+			found.lives[sv.node] = sv.life()
+		}
+		return err
+	})
+	return found, arrivals, err
+}
+
+// identifyNode checks the node behind a connection. A partition that began before the node restarted gets a new incarnation, and
+// cannot be used until the region is read again. One that was on another node stays unusable, and counts as an arrival. If sources
+// is given, that decides whether it goes on.
+func (c *clustered) identifyNode(ctx context.Context, cn *redis.Conn, fresh bool, sources func(to server) string) (sv server, arrivals int, err error) {
+	s := c.s
+	// If a replica becomes the primary itself, its partitions still name the old node, and scripts refuse them.
+	if sv, err = s.examine(ctx, cn, fresh); err != nil || sv.replica() {
+		return sv, 0, err
+	}
+	load := s.scripts.all
+	if !fresh {
+		load = []*script{s.scripts.incarnate, s.scripts.witness}
+	}
+	if err := loadScripts(ctx, cn, load); err != nil {
+		return sv, 0, err
+	}
+	argv := []any{"", sv.run, sv.replid, s.wakeAfter(), s.cfg.Region, sv.keeps}
+	if sources != nil {
+		argv = append(argv, sources(sv))
+	}
+	cmds := make([]redis.Cmder, partitions)
+	for p := range c.parts {
+		argv[0] = rand.Text()
+		cmds[p] = newValues(ctx, evalsha(s.scripts.incarnate, []string{c.parts[p].stateKey}, argv))
+	}
+	// For partitions of other nodes the answer is a redirect.
+	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
+	own, arrivals, err := c.readIncarnations(sv, cmds)
+	if err != nil {
+		return sv, 0, err
+	}
+	if err := s.pipeline(ctx, cn, firstTry, own, nil); err != nil && !redirected(err) {
+		return sv, 0, fmt.Errorf("look for lost data: %w", err)
+	}
+	return sv, arrivals, nil
+}
+
+// readIncarnations reads a node's replies of incarnate.lua, one for each partition. It returns those that the node serves.
+func (c *clustered) readIncarnations(sv server, cmds []redis.Cmder) (own []int, arrivals int, err error) {
+	s, begun, explained := c.s, 0, false
+	for p, cmd := range cmds {
+		reply, err := cmd.(values).Result()
+		if redirected(err) {
+			continue
+		}
+		if err != nil {
+			return nil, 0, fmt.Errorf("find incarnation: %w", err)
+		}
+		if err := ownData(reply); err != nil {
+			return nil, 0, err
+		}
+		switch created, _ := reply[1].(int64); created {
+		case undecided:
+			arrivals++
+			continue
+		case createdAnew:
+			begun++
+		}
+		own = append(own, p)
+		explained = explained || s.clockWentBack(reply) || s.replacedOldData(reply) // logged once for the node
+	}
+	if begun > 0 {
+		s.log.Info("partitions of the regional store begin anew", "node", sv.node, "partitions", begun, "run_id", sv.info["run_id"], "replid", sv.replid)
+	}
+	return own, arrivals, nil
+}

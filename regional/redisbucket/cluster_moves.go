@@ -1,0 +1,42 @@
+package redisbucket
+
+import (
+	"strings"
+	"time"
+)
+
+// A partition comes to another node in two ways. A replica takes over, and may lack the last writes. Or its slot moves from one
+// primary to another, with all keys. It has moved if both nodes were primaries all along: the new one has not been promoted or
+// restarted, and the old one has still the life that the partition names. If the old one has given away its last slot, it is no
+// longer found, and the previous check speaks for it. In doubt a new incarnation begins.
+
+// recently is how long a check speaks for a node that is no longer found.
+const recently = 10 * time.Second
+
+// primaries are the nodes that had slots at one check.
+type primaries struct {
+	at    time.Time
+	lives map[string]string // by node
+}
+
+// life is the run and the replication id, as arrive.lua looks for them.
+func (sv server) life() string { return sv.run + ":" + sv.replid }
+
+// sources lists, between spaces, the lives from which a partition reaches the node to without loss.
+func (now primaries) sources(before primaries, to server) string {
+	was, known := before.lives[to.node]
+	sameProcess := !known || strings.HasPrefix(was, to.run+":")
+	if steady := was == to.life() || sameProcess && to.neverReplica(); !steady {
+		return ""
+	}
+	list := " "
+	for _, life := range now.lives {
+		list += life + " "
+	}
+	for node, life := range before.lives {
+		if _, found := now.lives[node]; !found && now.at.Sub(before.at) <= recently {
+			list += life + " "
+		}
+	}
+	return list
+}

@@ -1,0 +1,92 @@
+package redisbucket
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// oneTag follows the prefix behind an address that shards, and so puts all keys into one slot.
+const oneTag = "{quorate}"
+
+// names are the names of keys outside a cluster, and those of lines everywhere. The package comment lists them.
+type names struct {
+	head                        string // begins all of them
+	state, config, prev, leased string
+	bucket                      keyName
+	lines                       [budget.Shards]lineKeys
+}
+
+// keyName makes names that contain a quota.Key.
+type keyName struct {
+	head, tail string
+	// escaped keeps the braces of a key out of its name. Proxies differ in which of several pairs is the hash tag.
+	escaped bool
+}
+
+var (
+	escapeBraces   = strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D")
+	unescapeBraces = strings.NewReplacer("%25", "%", "%7B", "{", "%7D", "}")
+)
+
+func (n keyName) of(k quota.Key) string {
+	if n.escaped {
+		return n.head + escapeBraces.Replace(string(k)) + n.tail
+	}
+	return n.head + string(k) + n.tail
+}
+
+// key is the reverse of of, for a name that of has made.
+func (n keyName) key(name string) quota.Key {
+	text := strings.TrimSuffix(strings.TrimPrefix(name, n.head), n.tail)
+	if n.escaped {
+		text = unescapeBraces.Replace(text)
+	}
+	return quota.Key(text)
+}
+
+// plainNames are those on one server.
+func plainNames(prefix string) *names {
+	return namesUnder(prefix, keyName{head: prefix + "b:{", tail: "}"})
+}
+
+// taggedNames are those behind one address that shards.
+func taggedNames(prefix string) *names {
+	return namesUnder(prefix+oneTag, keyName{head: prefix + oneTag + "b:", escaped: true})
+}
+
+func namesUnder(head string, bucket keyName) *names {
+	n := &names{head: head, state: head + "state", config: head + "config", prev: head + "config:prev", leased: head + "leased", bucket: bucket}
+	for shard := range n.lines {
+		n.lines[shard] = newLineKeys(n.state, head+"line:"+strconv.Itoa(shard), bucket.escaped)
+	}
+	return n
+}
+
+// clusterNames has only the lines. The other names of a cluster are in its parts.
+func clusterNames(prefix string) *names {
+	n := &names{head: prefix}
+	for shard := range n.lines {
+		head := partitionHead(prefix, shard)
+		n.lines[shard] = newLineKeys(head+"state", head+"line", false)
+	}
+	return n
+}
+
+func partitionHead(prefix string, p int) string { return prefix + "{" + tags[p] + "}" }
+
+// names returns the names in use. They change at most once, when the address turns out to shard.
+func (s *Store) names() *names { return s.named.Load() }
+
+// sharded reports whether the store is behind one address that shards.
+func (s *Store) sharded() bool { return s.names().head != s.cfg.Prefix }
+
+// head returns what begins the names of partition p, or outside a cluster all names.
+func (s *Store) head(p int) string {
+	if s.cluster != nil {
+		return partitionHead(s.cfg.Prefix, p)
+	}
+	return s.names().head
+}

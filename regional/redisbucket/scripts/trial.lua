@@ -1,0 +1,5 @@
+-- Does once what all scripts need of a server, and writes nothing.
+-- KEYS: some keys that other scripts use together; none in a cluster.
+-- Reply: in a cluster what node returns, else {}.
+clock()
+return apart and { node() } or {}

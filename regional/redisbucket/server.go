@@ -1,0 +1,198 @@
+package redisbucket
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// server is what a server says about itself.
+type server struct {
+	info map[string]string // empty if it refuses INFO
+	node string            // its id in a cluster, if it tells
+	// run changes when the server restarts, and replid also when it has been a replica. Either can be empty.
+	run, replid string
+	keeps       keeping
+}
+
+// keeping is what incarnate.lua needs to know of a server that has another run or replication id than before.
+type keeping = int
+
+const (
+	mayHaveLost keeping = iota
+	// neverReplica: it was no replica since it has this replication id. Redis also takes a new one when the first replica of a
+	// primary comes, or the last one has been away for long. Then no data is lost, and there is no second id. After a fail-over,
+	// that is the id of the other server.
+	neverReplica
+	// keepsAll: it keeps its data all the same, or only the witness can tell.
+	keepsAll
+)
+
+// examine asks the server behind a connection who it is, and refuses one that cannot hold a region. It writes nothing that stays.
+// A replica in a cluster is not refused, because it redirects every script.
+func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv server, err error) {
+	if err := s.checkRights(ctx, cn, fresh); err != nil {
+		return sv, err
+	}
+	sections := []any{"info", "server", "replication"}
+	if fresh {
+		sections = append(sections, "memory", "persistence")
+	}
+	info, trial := redis.NewStringCmd(ctx, sections...), s.trial(ctx)
+	_, err = cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, info, trial) })
+	if err != nil && info.Err() == nil && trial.Err() == nil {
+		return sv, err // there was no connection
+	}
+	if unsupported(info.Err()) {
+		info = cn.Info(ctx) // before version 7 it takes one section at most
+	}
+	if err := info.Err(); err != nil && !unsupported(err) {
+		return sv, err
+	}
+	sv.info = parseInfo(info.Val())
+	if s.cluster != nil && sv.replica() {
+		return sv, nil
+	}
+	if err := usable(sv.info); err != nil {
+		return sv, err
+	}
+	if redis.HasErrorPrefix(trial.Err(), "CROSSSLOT") && !s.sharded() {
+		if err := s.shard(ctx, cn, sv); err != nil {
+			return sv, err
+		}
+		trial = s.trial(ctx)
+		_ = cn.Process(ctx, trial) // it keeps its error
+	}
+	if sv.node, err = readTrial(trial); err != nil {
+		return sv, err
+	}
+	s.recognise(&sv)
+	if fresh {
+		s.warn(sv.info)
+	}
+	return sv, nil
+}
+
+// trial returns a call of trial.lua, with its source.
+func (s *Store) trial(ctx context.Context) values {
+	if s.cluster != nil {
+		return newValues(ctx, []any{"eval", s.scripts.trial.source, 0})
+	}
+	n := s.names()
+	return newValues(ctx, []any{"eval", s.scripts.trial.source, 3, n.state, n.config, n.leased})
+}
+
+// readTrial returns the id of a cluster's node, or what the server lacks.
+func readTrial(trial values) (node string, err error) {
+	reply, err := trial.Result()
+	switch {
+	case unsupported(err):
+		return "", fmt.Errorf("%w: it does not run Lua scripts that begin with #!lua and call TIME (%w): allow scripts, or use Redis 7 or later, or Valkey",
+			errNotUsable, err)
+	case len(reply) == 2 && strings.Contains(fmt.Sprint(reply[1]), "cluster support disabled"):
+		return "", errNoCluster
+	case len(reply) > 0:
+		node, _ = reply[0].(string)
+	}
+	return node, err
+}
+
+// shard moves the store under one hash tag, because the server refuses keys of several slots. It refuses a server that is a cluster.
+// No region can have data under the other names there.
+func (s *Store) shard(ctx context.Context, cn *redis.Conn, sv server) error {
+	switch err := cn.Do(ctx, "cluster", "slots").Err(); {
+	case err == nil, redis.HasErrorPrefix(err, "NOPERM") && mode(sv.info) == "cluster":
+		return errCluster
+	case !answered(err):
+		return err
+	}
+	if was := s.named.Swap(taggedNames(s.cfg.Prefix)); was.head == s.cfg.Prefix {
+		s.log.Info("Redis shards behind one address, so all keys of the region are in one slot", "keys", s.names().head+"*")
+	}
+	return nil
+}
+
+// recognise sets the ids by which lost data is noticed. If some are missing, it calls the witness.
+func (s *Store) recognise(sv *server) {
+	run, replid := sv.info["run_id"], sv.info["master_replid"]
+	switch {
+	case s.sharded():
+		s.needWitness("the ids of the shard that has the keys")
+		run, replid = "", ""
+	case s.cluster != nil && sv.node == "":
+		// Scripts would not notice another node, and INFO may be that of a proxy.
+		s.needWitness("CLUSTER MYID")
+		run, replid = "", ""
+	case run == "" && replid == "":
+		s.needWitness("run_id and master_replid in INFO")
+	case run == "":
+		s.needWitness("run_id in INFO")
+	case replid == "":
+		s.needWitness("master_replid in INFO")
+	}
+	sv.run, sv.replid = cmp.Or(run, replid), replid
+	if sv.node != "" {
+		sv.run = sv.node + "/" + sv.run
+	}
+	switch {
+	case s.cfg.Durable || sv.run == "":
+		sv.keeps = keepsAll
+	case sv.neverReplica():
+		sv.keeps = neverReplica
+	}
+}
+
+func (sv server) replica() bool { return sv.info["role"] == "slave" }
+
+func (sv server) neverReplica() bool {
+	second := sv.info["master_replid2"]
+	return second != "" && strings.Trim(second, "0") == ""
+}
+
+// mode returns standalone, cluster or sentinel. Valkey has a name of its own for the field.
+func mode(info map[string]string) string { return cmp.Or(info["redis_mode"], info["server_mode"]) }
+
+// usable refuses a server that says that it is no primary, or too old.
+func usable(info map[string]string) error {
+	if mode(info) == "sentinel" {
+		return fmt.Errorf("%w: it is a sentinel: write redis+sentinel://SENTINEL,.../PRIMARY", errNotUsable)
+	}
+	if role := info["role"]; role != "" && role != "master" {
+		return errReplica
+	}
+	version := info["redis_version"]
+	major, _, _ := strings.Cut(version, ".")
+	if n, err := strconv.Atoi(major); err == nil && n < 7 {
+		return fmt.Errorf("%w: its version is %q, 7.0 or later is needed", errNotUsable, version)
+	}
+	return nil
+}
+
+// warn logs, once, settings of the server by which it loses buckets.
+func (s *Store) warn(info map[string]string) {
+	if s.warned.Swap(true) {
+		return
+	}
+	if policy := info["maxmemory_policy"]; policy != "noeviction" {
+		s.log.Warn("redis may evict buckets, and an evicted bucket counts as refilled: set maxmemory-policy noeviction",
+			"maxmemory_policy", cmp.Or(policy, "not shown"))
+	}
+	if s.cfg.Durable && info["aof_enabled"] == "0" {
+		s.log.Warn("redis forgets what was spent since its last snapshot when it restarts: set appendonly yes, or leave out redis_durable")
+	}
+}
+
+// parseInfo reads the field:value lines of INFO.
+func parseInfo(text string) map[string]string {
+	info := make(map[string]string)
+	for line := range strings.Lines(text) {
+		if k, v, ok := strings.Cut(strings.TrimRight(line, "\r\n"), ":"); ok {
+			info[k] = v
+		}
+	}
+	return info
+}

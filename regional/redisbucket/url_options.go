@@ -1,0 +1,119 @@
+package redisbucket
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// urlOptions are the options after the ? of a URL: those of go-redis, and sharded.
+type urlOptions struct {
+	// sharded says that the address shards, for a proxy that does not refuse keys of several slots.
+	sharded    bool
+	skipVerify bool
+	client     *redis.Options // nil without options
+	// refused has a sentence for each option that would break the store. The URL stays valid, because other programs may share it.
+	refused []string
+}
+
+// parseOptions reads the query of a URL for a store at a.
+func (a *address) parseOptions(query string) error {
+	if query == "" {
+		return nil
+	}
+	if a.kind != single && strings.Contains(query, "@") {
+		return errors.New("has an @ after its ?: write a ? in the password as %3F")
+	}
+	q, _ := url.ParseQuery(query) // go-redis skips malformed pairs, too
+	if text := q.Get("sharded"); q.Has("sharded") {
+		var err error
+		if a.sharded, err = strconv.ParseBool(text); err != nil || a.kind != single {
+			return errors.New("has the option sharded, which is true or false, and only for a single address")
+		}
+		q.Del("sharded")
+	}
+	if a.kind != single && q.Has("db") {
+		return errors.New("has the option db: give the database after the name of the primary; a cluster has none")
+	}
+	scheme := "redis"
+	if a.tls {
+		scheme = "rediss"
+	}
+	o, err := redis.ParseURL(scheme + "://host?" + q.Encode())
+	if err != nil {
+		return fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
+	}
+	if q.Get("db") != "" {
+		a.db = o.DB
+	}
+	a.client, a.skipVerify = o, a.tls && o.TLSConfig.InsecureSkipVerify
+	for _, name := range slices.Sorted(maps.Keys(q)) {
+		if why := refuseOption(name, o); why != "" {
+			a.refused = append(a.refused, name+": "+why)
+		}
+	}
+	return nil
+}
+
+// refuseOption says why an option cannot be used, and takes it out of o. It is empty for one that is used.
+func refuseOption(name string, o *redis.Options) (why string) {
+	timeouts := map[string]*time.Duration{
+		"dial_timeout": &o.DialTimeout, "read_timeout": &o.ReadTimeout, "write_timeout": &o.WriteTimeout, "pool_timeout": &o.PoolTimeout,
+	}
+	counts := map[string]*int{
+		"pool_size": &o.PoolSize, "min_idle_conns": &o.MinIdleConns, "max_idle_conns": &o.MaxIdleConns, "max_active_conns": &o.MaxActiveConns,
+		"max_concurrent_dials": &o.MaxConcurrentDials,
+	}
+	switch timeout, count := timeouts[name], counts[name]; {
+	case name == "max_retries" && o.MaxRetries >= 0, strings.HasSuffix(name, "_retry_backoff"):
+		return "a call is never sent again, because it could be charged twice"
+	case strings.HasPrefix(name, "pipeline_"):
+		return "the store sizes its pipelines itself"
+	case name == "protocol" && o.Protocol != 2 && o.Protocol != 3:
+		o.Protocol = 0
+		return "it is 2 or 3"
+	case timeout != nil && *timeout < 0:
+		*timeout = 0
+		return "without a timeout, one call could hold up all requests for ever"
+	case count != nil && (*count < 0 || *count > maxConnections):
+		*count = 0
+		return fmt.Sprintf("it is 0 to %d", maxConnections)
+	}
+	return ""
+}
+
+// maxConnections bounds the options that count connections. One address has no more ports to connect from.
+const maxConnections = 1 << 16
+
+// withOptions returns c with what the URL says of fields that c leaves open. The timeouts of reads and writes stay in the options.
+func (c Config) withOptions(o urlOptions) Config {
+	if o.client != nil {
+		c.PoolSize, c.DialTimeout = cmp.Or(c.PoolSize, o.client.PoolSize), cmp.Or(c.DialTimeout, o.client.DialTimeout)
+	}
+	return c
+}
+
+const refusedOption = "an option of the Redis URL is refused, so take it out"
+
+// warnOfOptions logs the options that are not used, and the one that is dangerous.
+func (s *Store) warnOfOptions() {
+	o := s.address.urlOptions
+	refused := o.refused
+	if o.client != nil && o.client.PoolSize != 0 && o.client.PoolSize != s.cfg.PoolSize {
+		refused = append(refused, "pool_size: redis_pool_size is set, too")
+	}
+	for _, why := range refused {
+		s.log.Warn(refusedOption, "option", why)
+	}
+	if o.skipVerify {
+		s.log.Warn("the Redis URL has skip_verify: the certificate of Redis is not checked, so an attacker in the network can read and change all limits")
+	}
+}
