@@ -273,3 +273,17 @@ func TestBinariesLinkOnlyTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+// A service that only asks an agent gets no other module, and none of the agent's code.
+func TestTheClientImportsOnlyTheStandardLibrary(t *testing.T) {
+	all := load(t)
+	imports := all["regional/client"].Imports
+	if len(imports) == 0 {
+		t.Fatal("regional/client is missing")
+	}
+	for _, i := range imports {
+		if !all[i].Standard {
+			t.Errorf("regional/client imports %s", i)
+		}
+	}
+}

@@ -4,7 +4,7 @@ package arch
 // name must stay for ever, so new code goes into a folder internal below its user.
 var public = append([]string{
 	// Packages that were made public on purpose since 2816024.
-	"coordinator/budget",
+	"coordinator/budget", "coordinator/rules/normal", "coordinator/rules/typed", "regional/client",
 }, publicIn2816024...)
 
 // publicIn2816024 does not grow.

@@ -9,6 +9,8 @@ var pure = map[string][]string{
 	"coordinator/quota":            nil,
 	"coordinator/rules":            {"go.yaml.in/yaml/v3"},
 	"coordinator/rules/strictyaml": {"go.yaml.in/yaml/v3"},
+	"coordinator/rules/normal":     {"net/netip", "net/url"},
+	"coordinator/rules/typed":      nil,
 	"coordinator/budget":           nil,
 	"coordinator/fairshare":        nil,
 	"coordinator/ledger":           nil,

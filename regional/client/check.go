@@ -1,0 +1,137 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// maxHold is the longest that an agent holds one request.
+const maxHold = 30 * time.Second
+
+// Descriptor has the keys of one rule with their values, like {"api_key": "k1"}. A value is never
+// interpreted, so it can be a customer's text.
+type Descriptor map[string]string
+
+// Request is charged to all of its descriptors, or to none.
+type Request struct {
+	Descriptors []Descriptor
+	// Hits is the cost; nil means 1. A cost of 0 only asks whether something is left.
+	Hits *uint64
+	// Override is a limit in place of the rules', like "10/minute".
+	Override string
+}
+
+// Decision is the answer to a request.
+type Decision struct {
+	Allowed bool
+	// Reason is the agent's, like "no_rule" if nothing matched, or "no_agent".
+	Reason string
+	Rule   string
+	// Remaining is nil if it is not known.
+	Remaining *uint64
+	// Delay is how long a shaped limit wants admitted work held back. Wait and middleware do that.
+	Delay time.Duration
+	// RetryAfter says when a denied request may pass, unless it Never can.
+	RetryAfter time.Duration
+	Never      bool
+	// Header has the rate limit fields for the response to the customer.
+	Header http.Header
+	// Reservation is what Settle takes. It contains the request's values: keep it from logs and customers.
+	Reservation string
+	// Failure is ErrNoAgent with its cause if Config.OnFailure has decided, and otherwise nil.
+	Failure error
+
+	problem []byte // the agent's body of a denial
+}
+
+// Check decides a request now. It is sent once, because a second try could count twice.
+func (c *Client) Check(ctx context.Context, r Request) (Decision, error) {
+	return c.decide(ctx, c.question(r), 0)
+}
+
+// Wait returns when the request may go, or denies it as soon as that would take longer than most.
+func (c *Client) Wait(ctx context.Context, r Request, most time.Duration) (Decision, error) {
+	if deadline, ok := ctx.Deadline(); ok {
+		most = min(most, time.Until(deadline))
+	}
+	for began := time.Now(); ; {
+		d, err := c.decide(ctx, c.question(r), min(max(most-time.Since(began), 0), maxHold))
+		if err != nil || !d.Allowed && (d.Never || d.Failure != nil || d.RetryAfter > most-time.Since(began)) {
+			return d, err
+		}
+		if err := sleep(ctx, max(d.Delay, d.RetryAfter)); err != nil {
+			return Decision{}, err
+		}
+		if d.Allowed {
+			return d, nil
+		}
+	}
+}
+
+// Reserve is Check for an estimated cost, which replaces r.Hits. Settle corrects it later.
+func (c *Client) Reserve(ctx context.Context, r Request, estimate uint64) (Decision, error) {
+	r.Hits = &estimate
+	question := c.question(r)
+	question["reserve"] = true
+	return c.decide(ctx, question, 0)
+}
+
+func (c *Client) question(r Request) map[string]any {
+	question := map[string]any{"domain": c.cfg.Domain, "descriptors": r.Descriptors}
+	if r.Hits != nil && *r.Hits != 1 { // the field needs the token
+		question["hits"] = *r.Hits
+	}
+	if r.Override != "" {
+		question["override"] = r.Override
+	}
+	return question
+}
+
+func (c *Client) decide(ctx context.Context, question map[string]any, hold time.Duration) (Decision, error) {
+	if hold >= time.Millisecond {
+		question["wait_ms"] = hold.Milliseconds()
+	}
+	r, err := c.post(ctx, "/v1/check", question, hold)
+	switch {
+	case err == nil:
+		return r.decision()
+	case !errors.Is(err, ErrNoAgent):
+		return Decision{}, err
+	case c.cfg.OnFailure == Allow:
+		return Decision{Allowed: true, Reason: "no_agent", Header: http.Header{}, Failure: err}, nil
+	}
+	return Decision{Reason: "no_agent", RetryAfter: time.Second, Header: http.Header{"Retry-After": {"1"}}, Failure: err}, nil
+}
+
+func (r reply) decision() (Decision, error) {
+	var a struct {
+		Allowed, Never            bool
+		Reason, Rule, Reservation string
+		Remaining                 *uint64
+		DelayMS                   int64 `json:"delay_ms"`
+		RetryAfterS               int64 `json:"retry_after_s"`
+	}
+	err := json.Unmarshal(r.body, &a)
+	allowed, denied := r.status == http.StatusOK && a.Allowed, r.status == http.StatusTooManyRequests && a.RetryAfterS > 0
+	if err != nil || !allowed && !denied {
+		return Decision{}, r.invalid()
+	}
+	d := Decision{
+		Allowed: allowed, Reason: a.Reason, Rule: a.Rule, Remaining: a.Remaining, Never: a.Never, Reservation: a.Reservation,
+		Delay: time.Duration(a.DelayMS) * time.Millisecond, RetryAfter: time.Duration(a.RetryAfterS) * time.Second,
+		Header: http.Header{},
+	}
+	if denied {
+		d.problem = r.body
+	}
+	for name, values := range r.header {
+		if name == "Retry-After" || strings.Contains(name, "Ratelimit") && name != "X-Ratelimit-Delay-Ms" {
+			d.Header[name] = values
+		}
+	}
+	return d, nil
+}
