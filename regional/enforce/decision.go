@@ -159,13 +159,19 @@ type Status struct {
 	// Uncharged is the part of a cost to settle that could not be charged, for the limit with the
 	// least room. Of a refund, it is the part that was not given back, or perhaps not, because the store is away.
 	Uncharged quota.Tokens
-	Reason    Reason
+	// Waived is the cost of the descriptor, a token for each hit, if the request is admitted although no limit of Rule was charged:
+	// in shadow mode, by a policy that allows everything, or because another quota rule has paid.
+	Waived quota.Tokens
+	Reason Reason
 	// Source says whose tokens Reason is about.
 	Source Source
 }
 
 // Denies reports whether the request is denied as long as this descriptor is over its limit.
 func (s *Status) Denies() bool { return s.Over && !s.Spared }
+
+// Charged reports whether an admitted request has paid for this descriptor. If not, there is nothing to settle.
+func (s *Status) Charged() bool { return s.Limit != nil && !s.Over && !s.Shadowed && s.Waived == 0 }
 
 // Decision is the answer to a request.
 type Decision struct {

@@ -336,6 +336,12 @@ func (e *Enforcer) countShadows(ctx context.Context, t *task) *Wait {
 	return w
 }
 
+// Validate returns the error that Decide would return for req because it is invalid, or because no rules are loaded.
+func (e *Enforcer) Validate(req Request) error {
+	_, err := e.rules(&req)
+	return err
+}
+
 // rules returns the snapshot that decides the request, or an error if the request is invalid.
 func (e *Enforcer) rules(req *Request) (*snapshot, error) {
 	switch s := e.snap.Load(); {
@@ -387,7 +393,8 @@ func (e *Enforcer) take(ctx context.Context, t *task) error {
 		}
 	}
 	for p.gather(t.shadow) {
-		patient := !t.shadow && p.strict && (!e.local.down.Load() || e.patient(t.now, p))
+		// A settlement is worth the wait, too: the fallback would charge it again.
+		patient := !t.shadow && (p.strict || p.settle) && (!e.local.down.Load() || e.patient(t.now, p))
 		res, err := e.ask(ctx, t.s, p, Take{
 			Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: p.asks, Patient: patient,
 			at: t.now, copies: p.copied, verdicts: p.verdicts,

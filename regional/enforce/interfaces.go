@@ -62,8 +62,8 @@ type Take struct {
 	Incarnation string
 	Config      uint64
 	Asks        []bucket.Ask
-	// Patient says that the request is denied if the store does not answer. So it is worth waiting
-	// longer for a slow store.
+	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
+	// waiting longer for a slow store.
 	Patient bool
 
 	// Only for copies: when the request came, the copies of the buckets, empty if none may answer, and

@@ -33,6 +33,25 @@ func Settlement(req Request, estimate, actual uint64) (Request, error) {
 	return out, nil
 }
 
+// markWaived sets Waived in the statuses of an admitted request.
+func (p *plan) markWaived(statuses []Status) {
+	for i := range statuses {
+		if at := p.descriptors[i].count; at >= 0 && !p.paid(&p.counts[at]) {
+			statuses[i].Waived = max(0, p.counts[at].cost)
+		}
+	}
+}
+
+// paid reports whether any limit of a count was charged. A budget also counts what a policy allows.
+func (p *plan) paid(c *count) bool {
+	for j := c.first; c.charged && j < c.first+c.n; j++ {
+		if it := &p.items[j]; it.account != nil || it.v.Holding != bucket.Allowed {
+			return true
+		}
+	}
+	return false
+}
+
 // uncharged returns how much of a cost to settle a count could not charge.
 func (p *plan) uncharged(c *count) (most quota.Tokens) {
 	for i := c.first; i < c.first+c.n; i++ {

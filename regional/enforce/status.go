@@ -40,6 +40,9 @@ func (e *Enforcer) answer(s *snapshot, p *plan, req *Request, into *Decision) {
 	if e.cfg.ShadowMode {
 		d.Over, d.Shadowed, d.Delay = false, d.Over, 0
 	}
+	if !d.Over {
+		p.markWaived(d.Statuses)
+	}
 	*into = d
 }
 
