@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -40,6 +41,7 @@ type Store struct {
 type counts struct {
 	tallies map[string]tally // by the ID of the rule
 	lines   budget.Lines
+	marks   once.Table
 	toCarry bool // records hold usage of budgets: see CarryOver
 }
 

@@ -1,0 +1,188 @@
+package once
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// region is a store whose calls and answers can get lost, and counts what its agents settle.
+type region struct {
+	marks   ownMarks
+	lose    atomic.Pointer[func() (call, answer bool)]
+	mu      sync.Mutex
+	settled map[string]int // by the value of the first entry
+}
+
+func newRegion(lose func() (call, answer bool)) *region {
+	r := &region{settled: map[string]int{}}
+	r.lose.Store(&lose)
+	return r
+}
+
+func away() (call, answer bool) { return true, true }
+
+func (r *region) comeBack() {
+	never := func() (call, answer bool) { return false, false }
+	r.lose.Store(&never)
+}
+
+func (r *region) Mark(ctx context.Context, name, value string) (string, error) {
+	call, answer := (*r.lose.Load())()
+	if call {
+		return "", enforce.ErrStoreDown
+	}
+	first, err := r.marks.Mark(ctx, name, value)
+	if answer {
+		return "", enforce.ErrStoreDown
+	}
+	return first, err
+}
+
+func (r *region) count(job string) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.settled[job]
+}
+
+// agent runs a settler until stop, or the end of the test.
+func (r *region) agent(t *testing.T) (s *Settler, stop func()) {
+	s = New(Config{
+		Marks: r, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
+		Apply: func(_ context.Context, req enforce.Request) (enforce.Decision, error) {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.settled[req.Descriptors[0].Entries[0].Value]++
+			return enforce.Decision{}, nil
+		},
+	})
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { s.Run(ctx) })
+	t.Cleanup(running.Wait)
+	return s, func() { cancel(); running.Wait() }
+}
+
+func charge(job string, hits uint64) enforce.Request {
+	return enforce.Request{Domain: "d", Settle: true, Descriptors: []enforce.Descriptor{{Entries: []rules.Entry{{Key: "job", Value: job}}, Hits: &hits}}}
+}
+
+func TestEachSettlementCountsOnceWhateverGetsLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var mu sync.Mutex
+		random := rand.New(rand.NewPCG(4, 4))
+		r := newRegion(func() (call, answer bool) {
+			mu.Lock()
+			defer mu.Unlock()
+			return random.IntN(3) == 0, random.IntN(3) == 0
+		})
+		var all sync.WaitGroup
+		for range 3 {
+			s, _ := r.agent(t)
+			for i := range 400 {
+				all.Go(func() {
+					job := strconv.Itoa(i % 200)
+					if _, err := s.Settle(t.Context(), job, charge(job, 5)); err != nil && !errors.Is(err, ErrRepeated) && !errors.Is(err, ErrDeferred) {
+						t.Error(err)
+					}
+				})
+			}
+		}
+		all.Wait()
+		time.Sleep(time.Minute)
+		for i := range 200 {
+			if n := r.count(strconv.Itoa(i)); n != 1 {
+				t.Errorf("job %d was settled %d times", i, n)
+			}
+		}
+	})
+}
+
+func TestAnIDIsForOneSettlement(t *testing.T) {
+	r := newRegion(away)
+	r.comeBack()
+	s, _ := r.agent(t)
+	refund := charge("a", 5)
+	refund.Descriptors[0].Refund = true
+	for i, c := range []struct {
+		req  enforce.Request
+		want error
+	}{{charge("a", 5), nil}, {charge("a", 6), ErrDifferent}, {charge("b", 5), ErrDifferent}, {refund, ErrDifferent}, {charge("a", 5), ErrRepeated}} {
+		if _, err := s.Settle(t.Context(), "id", c.req); !errors.Is(err, c.want) {
+			t.Errorf("%d: want %v, have %v", i, c.want, err)
+		}
+	}
+}
+
+func TestWhatIsDeferredIsBoundedInTimeAndSize(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRegion(away)
+		s, stop := r.agent(t)
+		settle := func(id, job string) error {
+			_, err := s.Settle(t.Context(), id, charge(job, 1))
+			return err
+		}
+		large, n := strings.Repeat("x", 1<<20), 0
+		for ; n < 100 && errors.Is(settle(strconv.Itoa(n), large), ErrDeferred); n++ {
+		}
+		if err := settle("one more", large); n == 0 || n > maxDeferredBytes>>20 || !errors.Is(err, ErrFull) {
+			t.Errorf("after %d of 1 MiB: have %v", n, err)
+		}
+		time.Sleep(maxDeferral + time.Second)
+		if err := settle("later", large+"y"); !errors.Is(err, ErrDeferred) {
+			t.Errorf("when the old ones are dropped: have %v", err)
+		}
+		r.comeBack()
+		if stop(); r.count(large) != 0 || r.count(large+"y") != 1 {
+			t.Errorf("at the agent's end %d old and %d new ones are settled", r.count(large), r.count(large+"y"))
+		}
+	})
+}
+
+func TestATableKeepsTheLatestMarksForTheirLife(t *testing.T) {
+	var table Table
+	now, name := time.Unix(1_800_000_000, 0), func(i int) string { return digest(strconv.Itoa(i))[:nameLength] }
+	var mine []string // of one shard
+	perShard := make([]int, Shards)
+	for i := 0; i < 300_000 || len(mine) < PerShard+2; i++ {
+		n := name(i)
+		if i < 300_000 {
+			if perShard[ShardOf(n)]++; perShard[ShardOf(n)] > PerShard {
+				t.Fatalf("a shard is full after %d settlements", i)
+			}
+		}
+		if ShardOf(n) == 7 {
+			mine = append(mine, n)
+		}
+	}
+	for _, n := range mine {
+		table.Mark(now, n, "first")
+	}
+	oldest := mine[len(mine)-1-PerShard]
+	have := fmt.Sprint(len(table.shards[7]), table.Mark(now.Add(Life), oldest, "second"), table.Mark(now.Add(Life+time.Second), oldest, "third"), len(table.shards[7]))
+	if want := fmt.Sprint(PerShard+1, "first", "third", 1); have != want {
+		t.Errorf("have %s, want %s", have, want)
+	}
+}
+
+// Agents of different releases must find each other's marks.
+func TestTheFormOfMarksStays(t *testing.T) {
+	a := newAttempt(`key "d" "job-7"`, charge("seven", 12))
+	if have, want := fmt.Sprint(a.name, " ", ShardOf(a.name), " ", a.value[:contentsLength]), "q6ZD7uN5c8r683IN 376 6GwkBZ"; have != want {
+		t.Errorf("have %s, want %s", have, want)
+	}
+}

@@ -1,0 +1,19 @@
+-- Marks a settlement unless it has a mark: see package once. A shard is two hashes. Marks go into one until it
+-- is full; then the other is emptied and takes over. The field # of a hash is the number of its last mark in the shard.
+-- KEYS: the two hashes
+-- ARGV: the name, the value, how many marks a hash takes, how long it lives after its last one in milliseconds
+-- Reply: {the value that the name has now}
+local at, last = 1, 0
+for i = 1, 2 do
+  local have = call('HMGET', KEYS[i], ARGV[1], '#')
+  if have[1] then return { have[1] } end
+  local n = have[2] and tonumber(have[2]) or 0
+  if n > last then at, last = i, n end
+end
+if last > 0 and last % tonumber(ARGV[3]) == 0 then
+  at = 3 - at
+  call('PEXPIRE', KEYS[at], 0) -- agents have no right to DEL
+end
+call('HSET', KEYS[at], ARGV[1], ARGV[2], '#', int(last + 1))
+call('PEXPIRE', KEYS[at], ARGV[4])
+return { ARGV[2] }
