@@ -20,6 +20,8 @@ import (
 	"github.com/quorate/quorate/regional/envoyrls"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/once"
+	"github.com/quorate/quorate/regional/internal/waiting"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/embedded"
 	"github.com/quorate/quorate/regional/uplink"
@@ -32,6 +34,7 @@ type Agent struct {
 	start        time.Time // decisions count time from here
 	unboundedLog sampler
 	failureLog   sampler
+	escapedLog   sampler
 	unmatched    unmatchedLog
 	denials      *denialLog // nil when denials are not logged
 	metrics      *metrics
@@ -43,6 +46,7 @@ type Agent struct {
 	enforcer     *enforce.Enforcer
 	uplink       *uplink.Uplink
 	carrier      *carrier
+	settler      *once.Settler
 
 	rls         *envoyrls.Server
 	http, admin *http.Server
@@ -51,6 +55,7 @@ type Agent struct {
 	draining    chan struct{} // closed when the shutdown begins
 
 	queues  waitQueues    // of limiters that wait
+	room    *waiting.Room // of requests from the network that wait
 	stopped chan struct{} // closed when Run has ended everything except what New opened
 	// Only Start sets these.
 	cancel context.CancelFunc
@@ -108,6 +113,7 @@ func (a *Agent) assemble() error {
 		turn: make(chan struct{}, 1), debtsDue: make(chan struct{}, 1), refreshDue: make(chan struct{}, 1), ready: make(chan struct{}),
 		start: a.start,
 	}
+	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
 	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
 	var creds credentials.TransportCredentials
 	if cfg.CoordinatorTLS != nil {
@@ -189,7 +195,7 @@ func (a *Agent) frontEnds() error {
 			err = a.decideFor(ctx, r, &d)
 			return d, err
 		},
-		Wait: a.decideWithin,
+		Wait: a.decideWithin, SettleOnce: a.settleOnce, Region: a.cfg.Region, EscapedSource: a.escapedSource,
 		TrustQuery: func(r *http.Request) bool {
 			return a.cfg.TrustQuery || a.isToken(r.Header.Get("Authorization"))
 		},

@@ -3,6 +3,7 @@ package regional
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -56,5 +57,14 @@ func (a *Agent) storeFailed(err error) {
 	}
 	if more, ok := a.failureLog.sample(time.Now()); ok {
 		a.log.Warn("a call to the region's Redis failed; each rule's on_store_failure decides", "err", err, "more_since_last_line", more)
+	}
+}
+
+// escapedSource logs that a query has a source as plain text, but not each time.
+func (a *Agent) escapedSource(domain, key string) {
+	if more, ok := a.escapedLog.sample(time.Now()); ok {
+		a.log.Warn("a query has a value like header%3AX-User: with its colon escaped it is plain text, so all such requests share one bucket; "+
+			"leave the colon as it is, or POST the value itself as JSON",
+			"domain", fmt.Sprintf("%.128s", domain), "key", fmt.Sprintf("%.128s", key), "more_since_last_line", more)
 	}
 }

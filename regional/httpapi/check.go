@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -13,6 +14,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
+	"github.com/quorate/quorate/regional/internal/waiting"
 	"github.com/quorate/quorate/regional/problem"
 )
 
@@ -22,7 +24,7 @@ const maxEntries = 64
 // maxWait bounds wait=DURATION. It is shorter than the server's WriteTimeout.
 const maxWait = 30 * time.Second
 
-// Allowed is the body of a 200 of /v1/check with body=true.
+// Allowed is the body of a 200 of /v1/check with body=true, or with a JSON body.
 type Allowed struct {
 	Allowed   bool           `json:"allowed"`
 	Rule      string         `json:"rule,omitempty"`
@@ -30,54 +32,98 @@ type Allowed struct {
 	Remaining *uint32        `json:"remaining,omitempty"`
 	// DelayMS is the X-RateLimit-Delay-Ms header field: hold the request back for so long.
 	DelayMS int64 `json:"delay_ms,omitempty"`
+	// Reservation is the id that /v1/settle takes, if the request has asked for one.
+	Reservation string `json:"reservation,omitempty"`
 }
 
 func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
-	q, err := parse("/v1/check", r.URL.RawQuery, cfg.sources(r))
-	if err == nil && q.priced && !cfg.TrustQuery(r) {
-		err = fmt.Errorf("%w: hits and override are not accepted, because a client may have written them into the query: "+
-			"send client_token, or start the agent with trust_query", ErrBadRequest)
+	q, err := cfg.readCheck(r)
+	var reserved *reservation
+	if err == nil && q.reserve {
+		reserved, err = newReservation(cfg.Region, &q.Request)
 	}
 	if err != nil {
 		fail(w, err)
 		return
 	}
-	decide := cfg.Decide
-	if q.wait > 0 {
-		decide = func(ctx context.Context, r enforce.Request) (enforce.Decision, error) {
-			return cfg.Wait(ctx, r, q.wait)
-		}
+	cfg.warnOfEscapes(w, q.Domain, r.URL.RawQuery)
+	d, notHeld, err := cfg.decide(r.Context(), &q)
+	if err != nil {
+		fail(w, err)
+		return
 	}
-	switch d, ok := cfg.answer(w, r, q.Request, decide); {
-	case !ok:
+	cfg.setHeaders(w, r, d)
+	switch {
 	case d.Over:
-		problem.Write(w, problem.Denied(d))
+		p := problem.Denied(d)
+		p.Detail += notHeld
+		problem.Write(w, p)
 	case q.body:
-		writeJSON(w, allowed(d))
+		a := allowed(d)
+		if reserved != nil {
+			reserved.admitted(d)
+			a.Reservation = reserved.id()
+		}
+		writeJSON(w, a)
 	default:
 		// Without a body, gateways that read none can use the connection again.
 		w.Header().Set("Cache-Control", "no-store")
 	}
 }
 
+// readCheck reads a request from its query or, if it has none, from JSON. Beside a query a body means nothing, because gateways
+// may forward that of their client.
+func (cfg *Config) readCheck(r *http.Request) (q query, err error) {
+	if r.Method == http.MethodPost && r.URL.RawQuery == "" {
+		q, err = readCheckBody(r)
+	} else {
+		q, err = parse("/v1/check", r.URL.RawQuery, cfg.sources(r))
+	}
+	switch {
+	case err != nil:
+	case q.priced && !cfg.TrustQuery(r):
+		err = fmt.Errorf("%w: hits and override are not accepted, because a client may have written them into the query or the body: "+
+			"send client_token, or start the agent with trust_query", ErrBadRequest)
+	case q.reserve && cfg.SettleOnce == nil:
+		err = fmt.Errorf("%w: this server has no reservations", ErrBadRequest)
+	}
+	return q, err
+}
+
+func readCheckBody(r *http.Request) (query, error) {
+	switch body, kind, err := readBody(r); {
+	case err != nil:
+		return query{}, err
+	case len(body) == 0:
+		return query{}, fmt.Errorf("%w: domain is missing, ask /v1/check?domain=DOMAIN&KEY=VALUE, or send a body of type %s", ErrBadRequest, jsonType)
+	case kind != jsonType:
+		return query{}, fmt.Errorf("%w: a body must be of type %s, not %q", ErrBadRequest, jsonType, r.Header.Get("Content-Type"))
+	default:
+		return parseCheckBody(body)
+	}
+}
+
+// decide makes the decision. If the request should have waited and could not, notHeld says why, as the end of a sentence.
+func (cfg *Config) decide(ctx context.Context, q *query) (d enforce.Decision, notHeld string, err error) {
+	if q.wait == 0 {
+		d, err = cfg.Decide(ctx, q.Request)
+	} else if d, err = cfg.Wait(ctx, q.Request, q.wait); errors.Is(err, waiting.ErrFull) {
+		return d, "; " + err.Error(), nil
+	}
+	return d, "", err
+}
+
 func (cfg *Config) sources(r *http.Request) *sources {
 	return &sources{header: r.Header, clients: cfg.Clients}
 }
 
-// answer makes a decision and writes its header fields. Without a decision it writes the error, and
-// ok is false.
-func (cfg *Config) answer(w http.ResponseWriter, r *http.Request, req enforce.Request, decide decideFunc) (d enforce.Decision, ok bool) {
-	d, err := decide(r.Context(), req)
-	if err != nil {
-		fail(w, err)
-		return d, false
-	}
+// setHeaders writes the header fields of a decision.
+func (cfg *Config) setHeaders(w http.ResponseWriter, r *http.Request, d enforce.Decision) {
 	style := cfg.Headers
 	style.Explain = style.Explain || headers.Asked(r.Header.Get(headers.Explain))
 	for _, h := range headers.Render(d, style, time.Now()) {
 		w.Header().Set(h.Name, h.Value)
 	}
-	return d, true
 }
 
 func allowed(d enforce.Decision) Allowed {
@@ -97,12 +143,13 @@ func allowed(d enforce.Decision) Allowed {
 	return a
 }
 
-// query is what the query of a request asks for.
+// query is what the query or the body of a request asks for.
 type query struct {
 	enforce.Request
-	priced bool // it has hits or override
-	wait   time.Duration
-	body   bool
+	priced  bool // it has hits or override
+	wait    time.Duration
+	body    bool
+	reserve bool
 }
 
 // parse reads the query of /v1/check. The order of its pairs does not matter. If rules match in

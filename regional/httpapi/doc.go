@@ -3,14 +3,15 @@
 //
 //	POST /json        Envoy's RateLimitRequest as JSON; 200, or 429 when over
 //	any  /v1/check    ?domain=api&user=header:X-User&path=/login; 200, or 429 with a problem body
+//	POST /v1/check    the same as JSON, if there is no query; it can return a reservation
 //	POST /v1/settle   ?domain=api&user=42&estimate=10&actual=7; 200 says what was charged or given back;
-//	                  403 for clients that have not proven who they are
+//	                  403 for clients that have not proven who they are. With a reservation or an Idempotency-Key it counts once
 //	GET  /healthz     the process is alive
 //	GET  /readyz      the agent can decide; the body says what is missing
 //	GET  /healthcheck 200 until a shutdown begins, for the probes of envoyproxy/ratelimit
 //
 // /v1/check suits nginx auth_request, and forward_auth of Traefik and Caddy. It answers any method,
-// reads no body and gives the whole answer in status and header fields. It reads values from the
+// reads no body beside a query, and gives the whole answer in status and header fields. It reads values from the
 // header fields that gateways send (see sources), so that no client can write into the query. nginx turns a 429 into a 500;
 // deployments/nginx/nginx.conf turns it back.
 //

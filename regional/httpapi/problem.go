@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/problem"
 )
 
@@ -19,7 +20,9 @@ func fail(w http.ResponseWriter, err error) {
 		status = http.StatusBadRequest
 	case errors.Is(err, enforce.ErrGiveBack):
 		status = http.StatusForbidden
-	case errors.Is(err, enforce.ErrNoConfig):
+	case errors.Is(err, once.ErrDifferent), errors.Is(err, errOtherRegion):
+		status = http.StatusUnprocessableEntity
+	case errors.Is(err, enforce.ErrNoConfig), errors.Is(err, once.ErrFull):
 		status = http.StatusServiceUnavailable
 	case errors.Is(err, context.Canceled):
 		// The client has gone; 499 is what proxies log for it.

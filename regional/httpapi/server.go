@@ -28,7 +28,14 @@ type Config struct {
 	Decide decideFunc
 	// Wait is Decide, but holds a request that is denied or delayed, for up to most, until it may go.
 	Wait func(ctx context.Context, r enforce.Request, most time.Duration) (enforce.Decision, error)
-	// TrustQuery reports whether the query of a request may have hits and override.
+	// SettleOnce is Decide for a settlement that counts once for its id, however often it comes. If it is nil, there are no
+	// reservations, and an Idempotency-Key is ignored.
+	SettleOnce func(ctx context.Context, id string, r enforce.Request) (enforce.Decision, error)
+	// Region is where reservations are made and settled.
+	Region string
+	// EscapedSource is told of each query that has a source as plain text, which is usually a mistake. It may be nil.
+	EscapedSource func(domain, key string)
+	// TrustQuery reports whether the query or the body of a request may have hits and override.
 	TrustQuery func(r *http.Request) bool
 	// Clients finds the address of a gateway's client.
 	Clients *caller.Addresses
@@ -138,7 +145,9 @@ func text(w http.ResponseWriter, status int, s string) {
 	_, _ = io.WriteString(w, s)
 }
 
-func writeJSON(w http.ResponseWriter, v any) {
+func writeJSON(w http.ResponseWriter, v any) { writeJSONAs(w, http.StatusOK, v) }
+
+func writeJSONAs(w http.ResponseWriter, status int, v any) {
 	b, err := json.Marshal(v)
 	if err != nil { // cannot happen: v comes from this agent
 		text(w, http.StatusInternalServerError, "encode reply: "+err.Error()+"\n")
@@ -146,5 +155,6 @@ func writeJSON(w http.ResponseWriter, v any) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(status)
 	_, _ = w.Write(append(b, '\n'))
 }

@@ -2,22 +2,22 @@ package httpapi
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"mime"
+	"errors"
 	"net/http"
-	"net/url"
-	"strconv"
-	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/once"
 )
 
-// maxSettleBytes bounds the body of /v1/settle to the usual size of a URL.
-const maxSettleBytes = 64 << 10
+// The values of Settled.Outcome.
+const (
+	outcomeSettled  = "settled"
+	outcomeRepeated = "repeated"
+	outcomeDeferred = "deferred"
+)
 
-// Settled is the body of a 200 of /v1/settle, in hits for each descriptor.
+// Settled is the body of a 200 or 202 of /v1/settle, in hits for each descriptor.
 type Settled struct {
 	// Charged is what was charged beyond the estimate. Refunded is what was given back of it, up to a
 	// full bucket; while Redis is away, nothing can be given back. Uncharged could not be charged, because
@@ -26,21 +26,20 @@ type Settled struct {
 	Refunded  uint64         `json:"refunded"`
 	Uncharged uint64         `json:"uncharged"`
 	Rule      string         `json:"rule,omitempty"`
-	Reason    enforce.Reason `json:"reason"`
+	Reason    enforce.Reason `json:"reason,omitempty"`
 	Remaining *uint32        `json:"remaining,omitempty"`
+	// Outcome is "settled"; or "repeated" if it was settled before; or, in a 202, "deferred" until Redis is back. The last two change
+	// nothing now, and have no rule and no reason.
+	Outcome string `json:"outcome"`
 }
 
 func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
-	query, err := settleQuery(r)
+	s, err := cfg.readSettlement(r)
 	if err != nil {
 		fail(w, err)
 		return
 	}
-	req, err := parseSettle(query, cfg.sources(r))
-	if err != nil {
-		fail(w, err)
-		return
-	}
+	cfg.warnOfEscapes(w, s.Domain, s.query)
 	// The cost is spent, also if the client does not wait for the answer.
 	ctx := context.WithoutCancel(r.Context())
 	if deadline, ok := r.Context().Deadline(); ok {
@@ -48,15 +47,34 @@ func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
-	if d, ok := cfg.answer(w, r.WithContext(ctx), req, cfg.Decide); ok {
-		writeJSON(w, settled(req, d))
+	var d enforce.Decision
+	if s.id != "" && cfg.SettleOnce != nil {
+		d, err = cfg.SettleOnce(ctx, s.id, s.Request)
+	} else {
+		d, err = cfg.Decide(ctx, s.Request)
+	}
+	switch {
+	case errors.Is(err, once.ErrRepeated):
+		writeJSON(w, Settled{Outcome: outcomeRepeated})
+	case errors.Is(err, once.ErrDeferred):
+		writeJSONAs(w, http.StatusAccepted, Settled{Outcome: outcomeDeferred})
+	case err != nil:
+		fail(w, err)
+	default:
+		cfg.setHeaders(w, r, d)
+		writeJSON(w, settled(s.Request, d))
 	}
 }
 
 func settled(req enforce.Request, d enforce.Decision) Settled {
 	a := allowed(d)
-	s := Settled{Rule: a.Rule, Reason: a.Reason, Remaining: a.Remaining}
-	first := req.Descriptors[0] // all have the same cost
+	s := Settled{Outcome: outcomeSettled, Rule: a.Rule, Reason: a.Reason, Remaining: a.Remaining}
+	first := req.Descriptors[0]
+	for _, other := range req.Descriptors {
+		if *other.Hits > 0 { // all have this cost, or none
+			first = other
+		}
+	}
 	for i := range d.Statuses {
 		if st := &d.Statuses[i]; st.Limit != nil && st.Uncharged > 0 && !st.Rule.Shadow {
 			// Rounded up, so that Charged is never too much.
@@ -72,63 +90,4 @@ func settled(req enforce.Request, d enforce.Decision) Settled {
 		s.Charged = done
 	}
 	return s
-}
-
-// settleQuery returns the parameters of a request, from its URL or from a form in its body.
-func settleQuery(r *http.Request) (string, error) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, maxSettleBytes+1))
-	switch {
-	case err != nil:
-		return "", fmt.Errorf("%w: read body: %w", ErrBadRequest, err)
-	case len(body) > maxSettleBytes:
-		return "", fmt.Errorf("%w: the body has more than %d bytes", ErrBadRequest, maxSettleBytes)
-	case len(body) == 0:
-		return r.URL.RawQuery, nil
-	case r.URL.RawQuery != "":
-		return "", fmt.Errorf("%w: give the parameters in the URL or in the body, not in both", ErrBadRequest)
-	}
-	const form = "application/x-www-form-urlencoded"
-	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != form {
-		return "", fmt.Errorf("%w: a body must be of type %s, not %q", ErrBadRequest, form, r.Header.Get("Content-Type"))
-	}
-	return strings.TrimRight(string(body), "\r\n"), nil
-}
-
-// parseSettle reads the parameters of /v1/settle: those of /v1/check without hits, wait and body, and
-//
-//	estimate=N          the hits that /v1/check was asked for
-//	actual=N            the real cost
-func parseSettle(raw string, from *sources) (enforce.Request, error) {
-	var rest []string
-	var estimate, actual *uint64
-	for part := range strings.SplitSeq(raw, "&") {
-		k, v, _ := strings.Cut(part, "=")
-		var amount **uint64
-		switch name, _ := url.QueryUnescape(k); name {
-		case "estimate":
-			amount = &estimate
-		case "actual":
-			amount = &actual
-		default:
-			rest = append(rest, part)
-			continue
-		}
-		n, err := strconv.ParseUint(v, 10, 64)
-		if err != nil || *amount != nil {
-			return enforce.Request{}, fmt.Errorf("%w: %q: give one whole number from 0 to 2^64-1", ErrBadRequest, part)
-		}
-		*amount = &n
-	}
-	q, err := parse("/v1/settle", strings.Join(rest, "&"), from)
-	switch {
-	case err != nil:
-		return enforce.Request{}, err
-	case estimate == nil || actual == nil:
-		return enforce.Request{}, fmt.Errorf("%w: give estimate=N, the hits that were asked for, and actual=N, what it has cost", ErrBadRequest)
-	case q.Descriptors[0].Hits != nil:
-		return enforce.Request{}, fmt.Errorf("%w: hits has no meaning here, give estimate and actual", ErrBadRequest)
-	case q.wait > 0 || q.body:
-		return enforce.Request{}, fmt.Errorf("%w: wait and body have no meaning here", ErrBadRequest)
-	}
-	return enforce.Settlement(q.Request, *estimate, *actual)
 }

@@ -1,0 +1,108 @@
+package httpapi
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"math"
+	"strings"
+
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// reservation is all that a settlement needs to know of its check. Its id is the reservation itself, encoded. So a check stores
+// nothing, a reservation that is never settled costs nothing, and any agent can read one.
+//
+// The id is not signed: only clients that may give any tokens back can settle. Ids that a release has issued stay readable in all
+// later ones.
+type reservation struct {
+	Nonce    string `json:"n"`
+	Region   string `json:"r"`
+	Estimate uint64 `json:"e"`
+	// Waived has bit i set if descriptor i was admitted without a charge. There are at most maxEntries descriptors.
+	Waived uint64 `json:"w,omitempty"`
+	// Request has domain, descriptors and override, as the body of a check has them.
+	Request json.RawMessage `json:"q"`
+}
+
+const (
+	// reservationHead begins an id, and names its format.
+	reservationHead = "r1."
+	// maxReservation bounds an id, so that it fits into a body or a URL.
+	maxReservation = 32 << 10
+)
+
+// errOtherRegion means that a reservation is not of this agent's region, which has none of its tokens and cannot know whether it is settled.
+var errOtherRegion = errors.New("the reservation is of another region")
+
+// newReservation returns the reservation for a check that is yet to be decided.
+func newReservation(region string, req *enforce.Request) (*reservation, error) {
+	first := req.Descriptors[0] // all have the same cost and override
+	var descriptors []map[string]string
+	for _, d := range req.Descriptors {
+		values := map[string]string{}
+		for _, e := range d.Entries {
+			values[e.Key] = e.Value
+		}
+		descriptors = append(descriptors, values)
+	}
+	fields := map[string]any{"domain": req.Domain, "descriptors": descriptors}
+	if !first.Override.IsZero() {
+		fields["override"] = first.Override.String()
+	}
+	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: 1, Waived: math.MaxUint64}
+	r.Request, _ = json.Marshal(fields) // it has only text
+	if first.Hits != nil {
+		r.Estimate = *first.Hits
+	}
+	if n := len(r.id()); n > maxReservation {
+		return nil, fmt.Errorf("%w: the reservation would have %d bytes, at most %d are allowed: send shorter values, or settle with an Idempotency-Key",
+			ErrBadRequest, n, maxReservation)
+	}
+	return r, nil
+}
+
+// admitted notes which descriptors d has not charged.
+func (r *reservation) admitted(d enforce.Decision) {
+	r.Waived = 0
+	for i := range d.Statuses {
+		if !d.Statuses[i].Charged() {
+			r.Waived |= 1 << i
+		}
+	}
+}
+
+func (r *reservation) id() string {
+	b, _ := json.Marshal(r) // it has only text, numbers and valid JSON
+	return reservationHead + base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
+}
+
+func parseReservation(id string) (*reservation, error) {
+	text, ok := strings.CutPrefix(id, reservationHead)
+	b, err := base64.RawURLEncoding.DecodeString(text)
+	r, n := new(reservation), len(b)-crc32.Size
+	if !ok || err != nil || n < 0 || crc32.ChecksumIEEE(b[:n]) != binary.BigEndian.Uint32(b[n:]) || json.Unmarshal(b[:n], r) != nil {
+		return nil, fmt.Errorf("%w: reservation: it is cut off or changed; send it exactly as /v1/check has returned it", ErrBadRequest)
+	}
+	return r, nil
+}
+
+// settlement returns the request that corrects the reservation to the actual cost. It only looks at what was not charged.
+func (r *reservation) settlement(actual uint64) (enforce.Request, error) {
+	o := readObject(r.Request, checkFields)
+	req := o.request()
+	if o.err != nil {
+		return req, fmt.Errorf("reservation: %w", o.err)
+	}
+	req, err := enforce.Settlement(req, r.Estimate, actual)
+	for i := range req.Descriptors {
+		if r.Waived&(1<<i) != 0 {
+			req.Descriptors[i].Hits, req.Descriptors[i].Refund = new(uint64), false
+		}
+	}
+	return req, err
+}

@@ -1,0 +1,153 @@
+package httpapi
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// idempotencyKey is the header field that names a settlement without a reservation. maxKeyBytes bounds its value.
+const (
+	idempotencyKey = "Idempotency-Key"
+	maxKeyBytes    = 255
+)
+
+// settlement is what a request to /v1/settle asks for.
+type settlement struct {
+	enforce.Request
+	id    string // the same for all that count once together, empty if it counts each time
+	query string // empty if it came as JSON
+}
+
+// readSettlement reads a request from its URL, from a form or from JSON.
+func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
+	body, kind, err := readBody(r)
+	switch {
+	case err != nil:
+	case len(body) == 0:
+		s, err = cfg.parseSettleQuery(r.URL.RawQuery, cfg.sources(r))
+	case r.URL.RawQuery != "":
+		err = fmt.Errorf("%w: give the parameters in the URL or in the body, not in both", ErrBadRequest)
+	case kind == formType:
+		s, err = cfg.parseSettleQuery(strings.TrimRight(string(body), "\r\n"), cfg.sources(r))
+	case kind == jsonType:
+		s, err = cfg.parseSettleBody(body)
+	default:
+		err = fmt.Errorf("%w: a body must be of type %s or %s, not %q", ErrBadRequest, jsonType, formType, r.Header.Get("Content-Type"))
+	}
+	keys := r.Header.Values(idempotencyKey)
+	if err != nil || s.id != "" || len(keys) == 0 {
+		return s, err
+	}
+	key := keys[0]
+	if len(key) >= 2 && key[0] == '"' && key[len(key)-1] == '"' { // as the IETF's draft writes it
+		key = key[1 : len(key)-1]
+	}
+	if len(keys) > 1 || key == "" || len(key) > maxKeyBytes {
+		return s, fmt.Errorf("%w: %s: give one, of 1 to %d bytes", ErrBadRequest, idempotencyKey, maxKeyBytes)
+	}
+	s.id = fmt.Sprintf("key %q %q", s.Domain, key)
+	return s, nil
+}
+
+// parseSettleBody reads a reservation and the actual cost, or all that a reservation would have.
+func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
+	o := readObject(body, settleFields)
+	actual := o.number("actual", math.MaxUint64)
+	if actual == nil {
+		o.fail("actual is missing, give what the request has cost")
+	}
+	if raw := o.fields["reservation"]; raw != nil {
+		id := o.text("reservation", raw)
+		if len(o.fields) > 2 {
+			o.fail("a reservation says what was asked for: give only reservation and actual")
+		}
+		if o.err != nil {
+			return s, o.err
+		}
+		return cfg.reserved(id, *actual)
+	}
+	estimate := o.number("estimate", math.MaxUint64)
+	if estimate == nil {
+		o.fail("give reservation, or domain, descriptors and estimate, the hits that were asked for")
+	}
+	req := o.request()
+	if o.err != nil {
+		return s, o.err
+	}
+	s.Request, err = enforce.Settlement(req, *estimate, *actual)
+	return s, err
+}
+
+// parseSettleQuery reads reservation=ID&actual=N, or the parameters of parseSettle. Beside a domain, reservation is the key of an entry.
+func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, err error) {
+	values, _ := url.ParseQuery(raw) // parseSettle says what is wrong
+	if !values.Has("reservation") || values.Has("domain") {
+		s.Request, err = parseSettle(raw, from)
+		s.query = raw
+		return s, err
+	}
+	actual, err := strconv.ParseUint(values.Get("actual"), 10, 64)
+	if err != nil || len(values) != 2 || len(values["reservation"])+len(values["actual"]) != 2 {
+		return s, fmt.Errorf("%w: give reservation=ID&actual=N, with a whole number from 0 to 2^64-1, and nothing else", ErrBadRequest)
+	}
+	return cfg.reserved(values.Get("reservation"), actual)
+}
+
+// reserved returns the settlement of a reservation.
+func (cfg *Config) reserved(id string, actual uint64) (s settlement, err error) {
+	r, err := parseReservation(id)
+	if err != nil {
+		return s, err
+	}
+	if r.Region != cfg.Region {
+		return s, fmt.Errorf("%w: settle it at an agent of %.128q, this one is in %q", errOtherRegion, r.Region, cfg.Region)
+	}
+	s.Request, err = r.settlement(actual)
+	s.id = "reservation " + r.Nonce
+	return s, err
+}
+
+// parseSettle reads the parameters of /v1/settle: those of /v1/check without hits, wait and body, and
+//
+//	estimate=N          the hits that /v1/check was asked for
+//	actual=N            the real cost
+func parseSettle(raw string, from *sources) (enforce.Request, error) {
+	var rest []string
+	var estimate, actual *uint64
+	for part := range strings.SplitSeq(raw, "&") {
+		k, v, _ := strings.Cut(part, "=")
+		var amount **uint64
+		switch name, _ := url.QueryUnescape(k); name {
+		case "estimate":
+			amount = &estimate
+		case "actual":
+			amount = &actual
+		default:
+			rest = append(rest, part)
+			continue
+		}
+		n, err := strconv.ParseUint(v, 10, 64)
+		if err != nil || *amount != nil {
+			return enforce.Request{}, fmt.Errorf("%w: %q: give one whole number from 0 to 2^64-1", ErrBadRequest, part)
+		}
+		*amount = &n
+	}
+	q, err := parse("/v1/settle", strings.Join(rest, "&"), from)
+	switch {
+	case err != nil:
+		return enforce.Request{}, err
+	case estimate == nil || actual == nil:
+		return enforce.Request{}, fmt.Errorf("%w: give estimate=N, the hits that were asked for, and actual=N, what it has cost", ErrBadRequest)
+	case q.Descriptors[0].Hits != nil:
+		return enforce.Request{}, fmt.Errorf("%w: hits has no meaning here, give estimate and actual", ErrBadRequest)
+	case q.wait > 0 || q.body:
+		return enforce.Request{}, fmt.Errorf("%w: wait and body have no meaning here", ErrBadRequest)
+	}
+	return enforce.Settlement(q.Request, *estimate, *actual)
+}
