@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -191,7 +192,7 @@ func (w *lineTwins) request() []budget.Ask {
 		case "debt":
 			a.Need = 1
 		case "late":
-			a.Most = w.amount("most")
+			a.Most, a.Limit = w.amount("most"), w.amount("limit")
 		case "refund":
 			a.Cost = -a.Cost
 		}
@@ -271,10 +272,20 @@ func (w *lineTwins) answer(b budget.Batch, breaks bool) budget.Answer {
 			a.Table.Exceptions = append(a.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: tokens})
 		}
 		if lasts := pick(w, "hint lasts", -1, 10*minute, 31*day+1, 0); lasts >= 0 {
-			a.Hints = append(a.Hints, budget.Hint{Key: k, Used: w.amount("used"), Lasts: lasts, Next: pick(w, "next", 0, minute, lasts)})
+			a.Hints = append(a.Hints, budget.Hint{Key: k, Used: w.amount("used"), Lasts: lasts, Next: pick(w, "next", 0, minute, lasts), Terms: w.terms()})
 		}
 	}
 	return a
+}
+
+func (w *lineTwins) terms() budget.Terms {
+	if rapid.Bool().Draw(w.t, "no terms") {
+		return budget.Terms{}
+	}
+	return budget.Terms{
+		Own: rapid.Bool().Draw(w.t, "own"), Limit: w.amount("own limit"), Burst: w.amount("own burst"), Balance: w.amount("balance"),
+		Anchor: pick[rules.Date](w, "anchor", 0, 20260131),
+	}
 }
 
 func (w *lineTwins) apply(answers []budget.Answer) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -169,6 +170,21 @@ func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error 
 // hintMargin keeps a hint a little longer than it lasts, because lifetimes are coarser than the scripts' clock.
 const hintMargin = quota.Second
 
+// termsLife is the lifetime of a hint with a customer's terms, which last until the next hint. It has one because nothing lists the
+// hints of an era that has ended.
+const termsLife = 10 * 365 * 24 * time.Hour
+
+// hintEnd returns what follows the time in a stored hint, and its lifetime in milliseconds.
+func hintEnd(h *budget.Hint) (customer string, life int64) {
+	if h.Lasts > 0 {
+		life = (exact(h.Lasts) + int64(hintMargin)) / 1000
+	}
+	if t := h.Terms; t != (budget.Terms{}) {
+		return " " + fmt.Sprint(flag(t.Own), exact(t.Limit), exact(t.Burst), exact(t.Balance), uint32(t.Anchor)), max(life, termsLife.Milliseconds())
+	}
+	return "", life
+}
+
 func (b *budgetStore) applyCall(a *budget.Answer) lineCall {
 	var defaults, exceptions, ending, hintKeys, hints []any
 	for _, d := range a.Table.Defaults {
@@ -182,12 +198,9 @@ func (b *budgetStore) applyCall(a *budget.Answer) lineCall {
 		}
 	}
 	for _, h := range a.Hints {
-		var life int64
-		if h.Lasts > 0 {
-			life = (exact(h.Lasts) + int64(hintMargin)) / 1000
-		}
+		customer, life := hintEnd(&h)
 		hintKeys = append(hintKeys, b.line(a.Shard).hint(h.Key))
-		hints = append(hints, fmt.Sprint(exact(h.Used), exact(h.Lasts), exact(h.Next)), life)
+		hints = append(hints, fmt.Sprint(exact(h.Used), exact(h.Lasts), exact(h.Next)), customer, life)
 	}
 	head := []any{a.To, a.Last, len(defaults) / 2, len(exceptions) / 2, len(ending)}
 	return b.newCall(b.s.scripts.budgetApply, a.Shard, hintKeys, slices.Concat(head, defaults, exceptions, ending, hints))

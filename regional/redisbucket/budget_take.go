@@ -126,7 +126,7 @@ func (b *budgetStore) flush(l *budgetLane) {
 			c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStoreDown, s.explainLayout(err)))
 		case len(reply) == 0 && down != nil:
 			c.fail(down) // never sent
-		case len(reply) != c.replyLength():
+		case !c.fits(reply):
 			c.fail(misfit("take"))
 		default:
 			c.answer(b, reply)

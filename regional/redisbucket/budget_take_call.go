@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // budgetCall is one call of budget_take.lua. It names each line, key and set of terms once. Its memory is used again.
@@ -37,8 +38,8 @@ type callKey struct {
 
 // terms are what the script needs of an ask besides its key.
 type terms struct {
-	class                             int
-	cost, need, most, chosen, expires int64
+	class                                    int
+	cost, need, most, chosen, expires, limit int64
 }
 
 func newBudgetCall() *budgetCall { return &budgetCall{byKey: map[quota.Key]int{}} }
@@ -99,7 +100,7 @@ func (c *budgetCall) keyOf(k quota.Key) int {
 }
 
 func (c *budgetCall) termsOf(a *budget.Ask) int {
-	t := terms{placeOf(&c.classes, a.Class), signed(a.Cost), exact(a.Need), exact(a.Most), exact(a.Chosen), exact(a.Expires)}
+	t := terms{placeOf(&c.classes, a.Class), signed(a.Cost), exact(a.Need), exact(a.Most), exact(a.Chosen), exact(a.Expires), exact(a.Limit)}
 	return placeOf(&c.terms, t)
 }
 
@@ -131,7 +132,7 @@ func (c *budgetCall) compose(b *budgetStore) []any {
 	w = append(w, len(c.terms))
 	for i := range c.terms {
 		t := &c.terms[i] // pointers need no allocation
-		w = append(w, t.class+1, &t.cost, &t.need, &t.most, &t.chosen, &t.expires)
+		w = append(w, t.class+1, &t.cost, &t.need, &t.most, &t.chosen, &t.expires, &t.limit)
 	}
 	w = append(w, lines)
 	number := 0
@@ -169,10 +170,33 @@ const (
 	flagLineLost
 )
 
-func (c *budgetCall) replyLength() int { return len(c.runs) + verdictLength*len(c.asks) }
+// customerLength is how many numbers the end of a reply has for each budget with a customer's terms.
+const customerLength = 6
+
+// verdictsLength is how many numbers a reply has before these.
+func (c *budgetCall) verdictsLength() int { return len(c.runs) + verdictLength*len(c.asks) }
+
+func (c *budgetCall) fits(reply []int64) bool {
+	rest := len(reply) - c.verdictsLength()
+	return rest >= 0 && rest%customerLength == 0
+}
+
+// readCustomers reads the end of a reply, by the numbers of the budgets. It is nil if none has terms.
+func readCustomers(words []int64) (customers map[int]budget.Terms) {
+	for w := range slices.Chunk(words, customerLength) {
+		if customers == nil {
+			customers = make(map[int]budget.Terms, len(words)/customerLength)
+		}
+		customers[int(w[0])] = budget.Terms{
+			Own: w[1] == 1, Limit: quota.Tokens(w[2]), Burst: quota.Tokens(w[3]), Balance: quota.Tokens(w[4]), Anchor: rules.Date(w[5]),
+		}
+	}
+	return customers
+}
 
 // answer gives each waiter its verdicts.
 func (c *budgetCall) answer(b *budgetStore, reply []int64) {
+	customers, asks := readCustomers(reply[c.verdictsLength():]), c.asks
 	for i := range c.runs {
 		r := &c.runs[i]
 		admitted, n := int(reply[0]), len(r.asks)
@@ -180,6 +204,7 @@ func (c *budgetCall) answer(b *budgetStore, reply []int64) {
 		for j := range r.asks {
 			a, words := &r.asks[j], reply[1+j*verdictLength:]
 			all[j] = b.readVerdict(a.Key, words)
+			all[j].Terms = customers[c.keys[asks[j].key].number]
 			for place := 1; place < len(r.waiters); place++ {
 				all[place*n+j] = repeated(all[j], a, place, admitted)
 			}
@@ -187,7 +212,7 @@ func (c *budgetCall) answer(b *budgetStore, reply []int64) {
 		for place, w := range r.waiters {
 			w.verdicts = all[place*n : (place+1)*n : (place+1)*n]
 		}
-		reply = reply[1+n*verdictLength:]
+		reply, asks = reply[1+n*verdictLength:], asks[n:]
 		r.end()
 	}
 }

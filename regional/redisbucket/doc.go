@@ -57,7 +57,8 @@
 //	<line>:0, <line>:1      hashes of entries. <key>: "net load chosen at"; #1, #2...: the keys in the
 //	                        order of their first charge; #count; #places, against budget.MaxOpen
 //	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
-//	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only
+//	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only.
+//	                        A customer's terms follow as " own limit burst balance anchor"; then it lives for years
 //	<line>:added:<id>       string with a lifetime: when Add has added this batch
 //	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each
 //	                        partition: see budget_carry_over.go

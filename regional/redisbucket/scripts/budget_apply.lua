@@ -1,8 +1,8 @@
 -- Applies the answer to the sealed batch of a line (R4), and ignores any other.
 -- KEYS: state, the four keys of the line, the hints.
 -- ARGV: what the first line names; then field and tokens of each default, tokens and key of each
---   exception, the key of each exception that ends; then for each hint "used lasts next" and its
---   lifetime in milliseconds, 0 to delete it.
+--   exception, the key of each exception that ends; then for each hint "used lasts next", what
+--   follows its time, and its lifetime in milliseconds, 0 to delete it.
 -- Reply: {1 if the line was lost, else 0}.
 local to, last, defaults, exceptions, ending = unpack(ARGV, 1, 5)
 
@@ -35,7 +35,7 @@ call('HSET', head, 'last', last, 'sealed', '0', 'exceptions', int(max(0, line.ex
 
 local era, at = line.era .. ' ', ' ' .. int(clock())
 for i = 6, #KEYS do
-  if ARGV[a + 1] == '0' then delete(KEYS[i]) else call('SET', KEYS[i], era .. ARGV[a] .. at, 'PX', ARGV[a + 1]) end
-  a = a + 2
+  if ARGV[a + 2] == '0' then delete(KEYS[i]) else call('SET', KEYS[i], era .. ARGV[a] .. at .. ARGV[a + 1], 'PX', ARGV[a + 2]) end
+  a = a + 3
 end
 return { 0 }

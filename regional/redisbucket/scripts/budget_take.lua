@@ -2,26 +2,44 @@
 -- KEYS: state; then for each line its four keys, and the hints of its budgets.
 -- ARGV: four lists, each but the last after its length:
 --   the fields of the defaults;
---   terms: the number of a default, cost, need, most, chosen, expires;
+--   terms: the number of a default, cost, need, most, chosen, expires, limit;
 --   lines: the number of its budgets, and their keys;
 --   runs: how many equal requests, how many asks, and for each ask the numbers of its budget and its
 --     terms. A run of 0 requests is judged and not charged. In a run of several, each ask has
 --     0 <= cost <= need, need > 0 and a budget of its own.
 -- Reply: for each run how many of its requests are admitted, always the first ones, and for each ask
---   the verdict of the first request: flags, allowance, room, used, uncharged, age, lasts, next.
+--   the verdict of the first request: flags, allowance, room, used, uncharged, age, lasts, next. Then
+--   for each budget whose hint has a customer's terms: its number, own, limit, burst, balance, anchor.
 local FITS, CROWDED, ENTRY_LOST, LINE_LOST = 1, 2, 4, 8
 local MAX_OPEN, MAX_OPEN_KNOWN = 16384, 65536 -- as in package budget
 local now, defaults = clock(), ARGV[1] + 0
-local budgets = {}
+local budgets, customers = {}, false
+
+-- The terms at the end of a hint, as the reply has them; nothing if they cannot be read.
+local function readCustomer(text)
+  local own, limit, burst, balance, anchor = match(text, '^ ([01]) (%d+) (%d+) (%d+) (%d+)$')
+  if own then return { own + 0, min(limit + 0, MAX), min(burst + 0, MAX), min(balance + 0, MAX), min(anchor + 0, MAX) } end
+end
+
+-- By how much a customer's terms raise a limit: Terms.Total, less the limit.
+local function raise(customer, limit)
+  local own, _, burst, balance = unpack(customer)
+  return add(own == 1 and burst or limit, balance) - limit
+end
 
 -- Adds to a budget what its hint says now. One that cannot be read counts as missing.
 local function readHint(budget, key, era)
   local text = redis.pcall('GET', key)
   if type(text) ~= 'string' then return end
-  local of, used, lasts, falls, at = match(text, '^(%d+) (%d+) (%d+) (%d+) (%d+)$')
+  local of, used, lasts, falls, at, rest = match(text, '^(%d+) (%d+) (%d+) (%d+) (%d+)(.*)')
   if of ~= era then return end
   used, lasts, falls = min(used + 0, MAX), min(lasts + 0, MAX), min(falls + 0, MAX)
   local age = max(0, now - at)
+  if rest ~= '' then
+    budget.customer = readCustomer(rest)
+    if not budget.customer then return end
+    budget.known, budget.age, customers = true, age, true
+  end
   if age >= lasts then return end
   budget.known, budget.age, budget.lasts = true, age, lasts - age
   if falls == 0 then
@@ -57,9 +75,9 @@ end
 
 local a, allTerms, lines = 2 + defaults, {}, {}
 for i = 1, ARGV[a] + 0 do
-  local default, cost, need, most, chosen, expires = unpack(ARGV, a + 1, a + 6)
-  allTerms[i] = { default = 4 + default, cost = cost + 0, need = need + 0, most = most + 0, chosen = chosen, expires = expires + 0 }
-  a = a + 6
+  local default, cost, need, most, chosen, expires, limit = unpack(ARGV, a + 1, a + 7)
+  allTerms[i] = { default = 4 + default, cost = cost + 0, need = need + 0, most = most + 0, chosen = chosen, expires = expires + 0, limit = limit }
+  a = a + 7
 end
 local k = 2
 a = a + 2
@@ -96,7 +114,8 @@ local function admit(budget, terms, v, n)
   if reply[v + 1] % ENTRY_LOST >= CROWDED then
     cost = 0
   elseif terms.need == 0 then
-    cost = min(cost, max(0, terms.most - add(reply[v + USED], budget.change)))
+    local most = budget.customer and add(terms.most, raise(budget.customer, terms.limit + 0)) or terms.most
+    cost = min(cost, max(0, most - add(reply[v + USED], budget.change)))
   end
   if cost ~= 0 then
     budget.change = budget.change + charge(budget.line, budget, cost * n, terms.chosen, now, terms.expires) - cost * (n - 1)
@@ -121,6 +140,13 @@ while a <= words do
     for i = 1, asks do admit(asked[i], termsOf[i], r + (i - 1) * VERDICT, admitted) end
   end
   a, r = a + 2 + 2 * asks, r + 1 + asks * VERDICT
+end
+for number = 1, customers and #budgets or 0 do
+  if budgets[number].customer then
+    reply[r] = number
+    for i, word in ipairs(budgets[number].customer) do reply[r + i] = word end
+    r = r + 6
+  end
 end
 -- All results are computed. From here on, only the server can fail.
 for _, line in ipairs(lines) do writeOpen(line) end
