@@ -81,16 +81,21 @@ func (e *entry) readBudget(books *budget.Books, set *rules.Set, regions []string
 
 // take notes what is booked of a budget.
 func (e *entry) take(set *rules.Set, u budget.Usage) {
-	if e.budget.Counted != u.Counted || e.budget.Limit != u.Limit {
+	limit, spent := u.Limit, u.Used
+	r := u.Customer.Record
+	if r != nil && u.Counted.Prepaid() { // as thresholds see it
+		limit, spent = max(0, r.Funded), max(0, r.Funded-u.Customer.Balance)
+	}
+	if e.budget.Counted != u.Counted || e.budget.Limit != u.Limit || e.budget.Customer.Record != r {
 		e.rule, _ = set.BudgetOf(u.Key)
-		if e.limit = u.Counted; e.limit.Chosen() {
+		if e.limit = u.Counted; e.limit.Chosen() || r != nil {
 			chosen := *u.Counted
-			chosen.Burst, chosen.RequestsPerUnit = u.Limit, uint32(u.Limit/quota.Token)
+			chosen.Burst, chosen.RequestsPerUnit = limit, uint32(min(limit/quota.Token, quota.MaxWhole))
 			if chosen.Algorithm != rules.FixedWindow && chosen.Window == 0 {
-				chosen.Rate.Tokens = u.Limit
+				chosen.Rate.Tokens = limit
 			}
 			e.limit = &chosen
 		}
 	}
-	e.budget, e.spent = u, u.Used
+	e.budget, e.spent = u, spent
 }

@@ -25,6 +25,8 @@ type Books interface {
 	// Amend changes records of customers, and has the regions told. It has the errors of Node.Edit and of budget.Books.Check, and
 	// ledger.ErrNeedsUpgrade in a cluster without records.
 	Amend(ctx context.Context, m *budget.Amendment) error
+	// Peek is Node.Read without the leadership check, for a change whose commit is one.
+	Peek(read func(View)) error
 }
 
 // Sender is where an agent says that it belongs. Incarnation is that of its store.

@@ -10,7 +10,7 @@ import (
 // changedBudgets is changedKeys for the accounts of budgets. There can be millions, so it reads them a few shards at a time, and looks
 // them up without the lock.
 func (a adminService) changedBudgets(ctx context.Context, next *rules.Set) (lost, changed int64, err error) {
-	inUse := func(u budget.Usage) bool { return u.Used > 0 }
+	inUse := func(u budget.Usage) bool { return u.Counted != nil && (u.Used > 0 || u.Customer.Record != nil) }
 	for shard := 0; shard < budget.Shards; {
 		var shards [][]budget.Usage
 		if err := a.read(ctx, func(v View) { shards = copyAccounts(v.Ledger.Books(), shard, inUse) }); err != nil {

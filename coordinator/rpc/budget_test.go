@@ -32,6 +32,8 @@ func (*anyBooks) Book(context.Context, Sender, *budget.Request) (budget.Response
 
 func (*anyBooks) Due(context.Context, Sender) (budget.Set, error) { return 0, nil }
 
+func (*anyBooks) Peek(func(View)) error { return ErrNotLeader }
+
 func (*anyBooks) Amend(context.Context, *budget.Amendment) error { return nil }
 
 func (b *anyBooks) Collect(ctx context.Context, _ budget.Set) error {

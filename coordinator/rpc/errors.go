@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -31,6 +32,13 @@ var codesOf = []struct {
 	{ledger.ErrNeedsUpgrade, codes.FailedPrecondition},
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
 	{errNoBudget, codes.NotFound},
+	{errCustomer, codes.InvalidArgument},
+	{errHasBalance, codes.FailedPrecondition},
+	{errNotKept, codes.OutOfRange},
+	{budget.ErrRecordVersion, codes.Aborted},
+	{budget.ErrRecords, codes.FailedPrecondition},
+	{budget.ErrOtherTopUp, codes.AlreadyExists},
+	{budget.ErrBalance, codes.FailedPrecondition},
 	{errNoKeyLimit, codes.NotFound},
 	{ledger.ErrInvalid, codes.InvalidArgument},
 	{ledger.ErrVersion, codes.Aborted},

@@ -19,10 +19,10 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b namedBudget, fresh fre
 	m.Budget, m.Away = budgetUsage(b.rule, u), fresh.away(v)
 	m.Rule, m.LimitName, m.Algorithm = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class()), m.GetBudget().GetLimitName(), m.GetBudget().GetAlgorithm()
 	left := m.GetBudget().GetLeftMicrotokens()
-	m.LeftMicrotokens, m.AccountOpen = &left, u.Used > 0
+	m.LeftMicrotokens, m.AccountOpen = &left, u.Used > 0 || u.Customer.Record != nil
 
 	whole := u.Counted.Capacity
-	if whole.Burst = u.Limit; u.Counted.Chosen() && u.Counted.LongestWindow() == 0 {
+	if whole.Burst = u.Limit; (u.Counted.Chosen() || u.HasOwnLimit()) && u.Counted.LongestWindow() == 0 {
 		whole.Rate.Tokens = u.Limit
 	}
 	id, _ := rules.DecodeBudgetKey(u.Key) // a key that is counted decodes
@@ -62,7 +62,7 @@ func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*
 	}
 	away := slices.ContainsFunc(allAway, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == d.GetRegion() })
 	switch {
-	case u.Limit == 0:
+	case isBan(u.Counted) || u.Limit == 0 && u.Left() == 0 && !u.Counted.Prepaid():
 		return reasonZero
 	case u.Left() < max(denied, u.Counted.Cost(quota.Token)):
 		return reasonExhausted

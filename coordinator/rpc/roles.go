@@ -63,6 +63,15 @@ var callers = map[string][]identity.Role{
 	quoratev1.Accounts_ListUsage_FullMethodName: readers,
 	quoratev1.Backups_Stream_FullMethodName:     readers,
 
+	quoratev1.Customers_SetCustomer_FullMethodName:     support,
+	quoratev1.Customers_RemoveCustomer_FullMethodName:  support,
+	quoratev1.Customers_TopUpCustomer_FullMethodName:   support,
+	quoratev1.Customers_ImportCustomers_FullMethodName: support,
+	quoratev1.Customers_GetCustomer_FullMethodName:     readers,
+	quoratev1.Customers_ListCustomers_FullMethodName:   readers,
+	quoratev1.Customers_ExportUsage_FullMethodName:     readers,
+	quoratev1.Customers_ListEvents_FullMethodName:      readers,
+
 	reflectionv1.ServerReflection_ServerReflectionInfo_FullMethodName:      readers,
 	reflectionv1alpha.ServerReflection_ServerReflectionInfo_FullMethodName: readers,
 

@@ -119,6 +119,7 @@ func New(cfg Config, node Node) *Server {
 	quoratev1.RegisterBudgetServer(s.grpc, budgetService{Server: s})
 	quoratev1.RegisterBackupsServer(s.grpc, backupsService{Server: s})
 	quoratev1.RegisterAccountsServer(s.grpc, usageService{Server: s})
+	quoratev1.RegisterCustomersServer(s.grpc, customersService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
 		reflection.Register(s.grpc)

@@ -3,14 +3,12 @@ package rpc
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -18,59 +16,6 @@ import (
 
 // errNoBudget means that a domain or a key has no budget.
 var errNoBudget = errors.New("no budget")
-
-type usageService struct {
-	quoratev1.UnimplementedAccountsServer
-	*Server
-}
-
-// ListUsage implements quoratev1.AccountsServer.
-func (u usageService) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest) (resp *quoratev1.ListUsageResponse, err error) {
-	var c ledger.Config
-	var tooOld error
-	if err := u.node.Read(ctx, func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(quota.BudgetVersion) }); err != nil {
-		return nil, u.toStatus(err)
-	}
-	switch {
-	case tooOld != nil:
-		err = tooOld
-	case !c.Rules().HasDomain(req.GetDomain()):
-		_, trace := c.Rules().Explain(req.GetDomain(), nil)
-		err = fmt.Errorf("%w: %s", errNoBudget, trace[0])
-	case len(req.GetEntries()) == 0:
-		resp, err = u.ofDomain(ctx, req.GetDomain(), req.GetPage())
-	default:
-		resp, err = u.ofCustomer(ctx, c, &quoratev1.KeyName{Domain: req.GetDomain(), Entries: req.GetEntries()})
-	}
-	return resp, u.toStatus(err)
-}
-
-// ofCustomer returns the budgets that some entries name, and those that their requests have brought.
-func (u usageService) ofCustomer(ctx context.Context, c ledger.Config, name *quoratev1.KeyName) (*quoratev1.ListUsageResponse, error) {
-	k, unmatched := findKey(c, name)
-	all := k.budgets()
-	fresh, err := u.freshen(ctx, linesOf(all))
-	if err != nil {
-		return nil, err
-	}
-	resp := &quoratev1.ListUsageResponse{AsOfUs: int64(fresh.asOf)}
-	err = u.node.Read(ctx, func(v View) {
-		resp.Away = fresh.away(v)
-		for _, b := range all {
-			if used := b.usage(v); used.Counted != nil && (!used.Counted.Override || used.Limit > 0 || used.Used > 0) {
-				resp.Budgets = append(resp.Budgets, budgetUsage(b.rule, used))
-			}
-		}
-	})
-	switch {
-	case err != nil || len(resp.GetBudgets()) > 0:
-		return resp, err
-	case unmatched != nil:
-		return nil, fmt.Errorf("%w: %s", errNoBudget, strings.TrimPrefix(unmatched.Error(), rules.ErrKeyLimit.Error()+": "))
-	}
-	return nil, fmt.Errorf("%w: the rule %s has only rates, and the coordinators count only limits by the day or longer, without `shape` and `on_disconnect: hold`",
-		errNoBudget, k.rule.ID)
-}
 
 // namedBudget is a budget that somebody asks about. It has a limit if the question says which one counts the key.
 type namedBudget struct {
@@ -99,25 +44,48 @@ func linesOf(all []namedBudget) (lines budget.Set) {
 }
 
 // usage returns what is booked, with the limit that a request for b would meet: of a counter or an override the books have that of the
-// last request.
+// last request. That of a record comes first.
 func (b namedBudget) usage(v View) budget.Usage {
 	u := v.Ledger.Books().Usage(b.key)
-	if b.limit != nil {
-		u.Counted, u.Limit = b.limit, b.limit.Burst
+	if b.limit == nil {
+		return u
+	}
+	if !u.HasOwnLimit() {
+		u.Limit = b.limit.Burst
+	}
+	if u.Counted = b.limit; u.Customer.Record != nil {
+		u.Counted = b.limit.AnchoredAt(u.Customer.Record.Anchor)
 	}
 	return u
 }
 
-// budgets returns those of k's rule, the counters that its entries name, and the overrides that its requests can bring.
-func (k foundKey) budgets() (all []namedBudget) {
+// customerBudgets returns those that can have a record: the budgets of k's rule, and the counters that its entries name.
+func (k foundKey) customerBudgets() (all []namedBudget) {
 	for i := 0; k.rule != nil && i < len(k.rule.Limits); i++ {
 		if k.rule.Limits[i].IsBudget() {
 			all = append(all, budgetOfRule(k.rule, k.domain, k.entries, i))
 		}
 	}
-	for _, key := range slices.Concat(k.config.Rules().CounterKeys(k.domain, k.entries), k.overrides(0)) {
-		if !slices.ContainsFunc(all, func(b namedBudget) bool { return b.key == key }) {
-			all = append(all, budgetOfKey(k.config.Rules(), key))
+	for _, key := range k.config.Rules().CounterKeys(k.domain, k.entries) {
+		all = appendBudgets(all, budgetOfKey(k.config.Rules(), key))
+	}
+	return all
+}
+
+// budgets is customerBudgets with the overrides that k's requests can bring.
+func (k foundKey) budgets() []namedBudget {
+	all := k.customerBudgets()
+	for _, key := range k.overrides(0) {
+		all = appendBudgets(all, budgetOfKey(k.config.Rules(), key))
+	}
+	return all
+}
+
+// appendBudgets appends those that the list does not have yet.
+func appendBudgets(all []namedBudget, more ...namedBudget) []namedBudget {
+	for _, next := range more {
+		if !slices.ContainsFunc(all, func(b namedBudget) bool { return b.key == next.key }) {
+			all = append(all, next)
 		}
 	}
 	return all
@@ -156,26 +124,27 @@ func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
 	return nil
 }
 
-// budgetUsage returns the message for a usage that some limit counts. rule may be nil.
+// budgetUsage returns the message for the present period of a usage. rule may be nil.
 func budgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
-	l := u.Counted
+	o, period := whose(u.Key), u.Period()
+	limit, left := inForce(u)
 	m := &quoratev1.BudgetUsage{
-		Key: escaped(string(u.Key)), Counter: l.Counter, Override: l.Override, Algorithm: l.Algorithm.String(), Period: l.Unit.String(),
-		LimitMicrotokens: int64(u.Limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(u.Left()),
+		Key: escaped(string(u.Key)), Descriptor_: o.descriptor, Keys: o.keys, Name: o.budget, Period: per(u.Counted),
+		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
+		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged), FromBalanceMicrotokens: int64(period.Paid),
 	}
-	if l.Multiplier > 1 {
-		m.Period = fmt.Sprintf("%d %ss", l.Multiplier, l.Unit)
+	l := u.Counted
+	if l == nil {
+		return m
+	}
+	m.Counter, m.Override, m.Algorithm, m.Prepaid, m.OwnLimit = l.Counter, l.Override, l.Algorithm.String(), l.Prepaid(), u.HasOwnLimit() && !isBan(l)
+	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
+		m.Anchor = r.Anchor.String()
 	}
 	if rule != nil {
 		m.Rule, m.LimitName = rule.ID, l.Name
 	}
-	id, _ := rules.DecodeBudgetKey(u.Key) // a key that is counted decodes
-	parts := make([]string, len(id.Parts))
-	for i, p := range id.Parts {
-		parts[i] = escaped(p.String())
-	}
-	m.Descriptor_ = strings.Join(parts, ", ")
 	return m
 }
 

@@ -2,73 +2,77 @@ package rpc
 
 import (
 	"cmp"
-	"context"
+	"encoding/base64"
+	"encoding/binary"
 	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 const (
 	// pageAccounts is the number of accounts, of any domain, from which a page reads no further shard. It holds the leader's lock meanwhile.
 	pageAccounts = 4096
-	// pageBytes is about the size of the largest page, and usageBytes that of an account in it without its texts.
-	pageBytes, usageBytes = 2 << 20, 80
+	// pageBytes is about the size of the largest page.
+	pageBytes = 2 << 20
+	// defaultPage and maxPage are the numbers of customers or events in a page.
+	defaultPage, maxPage = 1000, 10_000
 )
+
+func pageSize(asked uint32) int { return int(min(cmp.Or(asked, defaultPage), maxPage)) }
+
+// rowBytes returns about the size of a message about a key, which has it in up to three forms.
+func rowBytes(k quota.Key) int { return 130 + 3*len(k) }
 
 // bookmark is where a page begins: in a shard, after a key. Accounts are sorted by both.
 type bookmark struct {
 	shard int
 	after quota.Key
+	// asOf is periods.asOf, or 0.
+	asOf quota.Micros
 }
 
-func parseBookmark(page []byte) (bookmark, error) {
+// withTime begins a bookmark that has asOf. It is no shard.
+const withTime = 0xff
+
+var errPage = malformed("page", "not the next_page of an answer")
+
+func parseBookmark(page []byte) (b bookmark, err error) {
+	if len(page) > 9 && page[0] == withTime {
+		b.asOf, page = quota.Micros(binary.BigEndian.Uint64(page[1:])), page[9:]
+	}
 	switch {
 	case len(page) == 0:
-		return bookmark{}, nil
-	case page[0] >= budget.Shards:
-		return bookmark{}, malformed("page", "not the next_page of an answer")
+		return b, nil
+	case page[0] >= budget.Shards || b.asOf < 0:
+		return b, errPage
 	}
-	return bookmark{int(page[0]), quota.Key(page[1:])}, nil
+	b.shard, b.after = int(page[0]), quota.Key(page[1:])
+	return b, nil
 }
 
 // bytes is empty after the last shard.
-func (b bookmark) bytes() []byte {
+func (b bookmark) bytes() (page []byte) {
 	if b.shard == budget.Shards {
 		return nil
 	}
-	return append([]byte{byte(b.shard)}, b.after...)
+	if b.asOf != 0 {
+		page = binary.BigEndian.AppendUint64([]byte{withTime}, uint64(b.asOf))
+	}
+	return append(append(page, byte(b.shard)), b.after...)
 }
 
-// ofDomain returns a page of the accounts of a domain.
-func (u usageService) ofDomain(ctx context.Context, domain string, page []byte) (*quoratev1.ListUsageResponse, error) {
-	from, err := parseBookmark(page)
-	var fresh freshness
-	if err == nil && len(page) == 0 {
-		fresh, err = u.freshen(ctx, budget.All)
-	}
+// pageText returns a bookmark as it can be in a URL.
+func pageText(page []byte) string { return base64.RawURLEncoding.EncodeToString(page) }
+
+func parsePageText(text string) (bookmark, error) {
+	page, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return nil, err
+		return bookmark{}, errPage
 	}
-	resp := &quoratev1.ListUsageResponse{AsOfUs: int64(fresh.asOf)}
-	var set *rules.Set
-	var shards [][]budget.Usage
-	err = u.node.Read(ctx, func(v View) {
-		set, shards = v.Ledger.Current().Rules(), copyAccounts(v.Ledger.Books(), from.shard, inDomain(domain))
-		if len(page) == 0 {
-			resp.Away = fresh.away(v)
-		}
-	})
-	if err != nil {
-		return nil, err
-	}
-	var next bookmark
-	resp.Budgets, next = fillPage(set, from, shards)
-	resp.NextPage = next.bytes()
-	return resp, nil
+	return parseBookmark(page)
 }
 
 // inDomain returns a test for the accounts of a domain.
@@ -80,12 +84,12 @@ func inDomain(domain string) func(budget.Usage) bool {
 	}
 }
 
-// copyAccounts returns some of the counted accounts of a shard, and of the next shards while these are small.
+// copyAccounts returns some of the accounts of a shard, and of the next shards while these are small.
 func copyAccounts(b *budget.Books, shard int, wanted func(budget.Usage) bool) (shards [][]budget.Usage) {
 	for seen := 0; shard < budget.Shards && seen < pageAccounts; shard++ {
 		var all []budget.Usage
 		for u := range b.Usages(shard) {
-			if seen++; u.Counted != nil && wanted(u) {
+			if seen++; wanted(u) {
 				all = append(all, u)
 			}
 		}
@@ -94,19 +98,22 @@ func copyAccounts(b *budget.Books, shard int, wanted func(budget.Usage) bool) (s
 	return shards
 }
 
-// fillPage returns as many of the copied accounts as fit a page, and where the next one begins.
-func fillPage(set *rules.Set, from bookmark, shards [][]budget.Usage) (page []*quoratev1.BudgetUsage, next bookmark) {
+// cutPage returns as many of the copied accounts as fit a page, if each has so many rows, and where the next one begins.
+func cutPage(from bookmark, shards [][]budget.Usage, most, rows int) (page []budget.Usage, next bookmark) {
 	room := pageBytes
-	shards[0] = slices.DeleteFunc(shards[0], func(u budget.Usage) bool { return u.Key <= from.after })
 	for i, all := range shards {
-		slices.SortFunc(all, func(a, b budget.Usage) int { return cmp.Compare(a.Key, b.Key) })
-		for _, u := range all {
-			m := budgetUsage(ruleOf(set, u.Key), u)
-			page = append(page, m)
-			if room -= usageBytes + len(m.GetKey()) + len(m.GetDescriptor_()) + len(m.GetRule()) + len(m.GetLimitName()) + len(m.GetCounter()); room < 0 {
-				return page, bookmark{from.shard + i, u.Key}
+		order := make([]*budget.Usage, 0, len(all)) // these are faster to sort
+		for j := range all {
+			if i > 0 || all[j].Key > from.after {
+				order = append(order, &all[j])
+			}
+		}
+		slices.SortFunc(order, func(a, b *budget.Usage) int { return cmp.Compare(a.Key, b.Key) })
+		for _, u := range order {
+			if page, room = append(page, *u), room-rows*rowBytes(u.Key); room < 0 || len(page) == most {
+				return page, bookmark{from.shard + i, u.Key, from.asOf}
 			}
 		}
 	}
-	return page, bookmark{shard: from.shard + len(shards)}
+	return page, bookmark{shard: from.shard + len(shards), asOf: from.asOf}
 }

@@ -58,7 +58,11 @@ func TestPagesHaveEachAccountOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all, next := fillPage(set, from, copyAccounts(books, from.shard, inDomain("shop")))
+		accounts, next := cutPage(from, copyAccounts(books, from.shard, inDomain("shop")), maxPage, 1)
+		var all []*quoratev1.BudgetUsage
+		for _, u := range accounts {
+			all = appendPeriods(all, ruleOf(set, u.Key), u, &periods{}, nil)
+		}
 		if size := proto.Size(&quoratev1.ListUsageResponse{Budgets: all}); size > pageBytes+1000 {
 			t.Errorf("page %d has %d bytes", pages, size)
 		}

@@ -2535,7 +2535,7 @@ type BudgetUsage struct {
 	// window_start_us and window_end_us are the Unix times of the present fixed window, and 0 for other algorithms.
 	WindowStartUs int64 `protobuf:"varint,12,opt,name=window_start_us,json=windowStartUs,proto3" json:"window_start_us,omitempty"`
 	WindowEndUs   int64 `protobuf:"varint,13,opt,name=window_end_us,json=windowEndUs,proto3" json:"window_end_us,omitempty"`
-	// keys and name are the keys and the budget of Customer. Only ListUsage sets keys.
+	// keys and name are the keys and the budget of Customer.
 	Keys map[string]string `protobuf:"bytes,14,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	Name string            `protobuf:"bytes,15,opt,name=name,proto3" json:"name,omitempty"`
 	// own_limit says that the limit is that of the customer's record. A prepaid budget has neither limit nor period.

@@ -345,7 +345,7 @@ type ListCustomersResponse struct {
 	Customers []*Customer `protobuf:"bytes,1,rep,name=customers,proto3" json:"customers,omitempty"`
 	// Empty in the last page.
 	NextPage string `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
-	// The keys that the budgets of the domain have.
+	// The keys that the budgets of the domain have. Only the first page has them.
 	KeyNames      []string `protobuf:"bytes,3,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -415,7 +415,9 @@ type RemoveCustomerRequest struct {
 	// Removes the record even if it has a balance, which is lost.
 	Force bool `protobuf:"varint,5,opt,name=force,proto3" json:"force,omitempty"`
 	// Why, in at most 200 characters.
-	Reason        string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The id of a Customer, in place of keys and budget. It also finds a record that no rule counts any more.
+	Id            string `protobuf:"bytes,7,opt,name=id,proto3" json:"id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -488,6 +490,13 @@ func (x *RemoveCustomerRequest) GetForce() bool {
 func (x *RemoveCustomerRequest) GetReason() string {
 	if x != nil {
 		return x.Reason
+	}
+	return ""
+}
+
+func (x *RemoveCustomerRequest) GetId() string {
+	if x != nil {
+		return x.Id
 	}
 	return ""
 }
@@ -817,12 +826,14 @@ type ImportCustomersResponse struct {
 	Unchanged uint32 `protobuf:"varint,3,opt,name=unchanged,proto3" json:"unchanged,omitempty"`
 	// The wrong rows of a dry run.
 	Problems []*RowProblem `protobuf:"bytes,4,rep,name=problems,proto3" json:"problems,omitempty"`
-	// In a dry run, the id of each row's customer, "" for a wrong row. Two rows with one id are the same customer.
+	// In a dry run, the id of each row's customer, "" if it names none. Two rows with one id are the same customer.
 	Ids []string `protobuf:"bytes,5,rep,name=ids,proto3" json:"ids,omitempty"`
 	// How many more records the cluster had room for before the call.
 	Room uint32 `protobuf:"varint,6,opt,name=room,proto3" json:"room,omitempty"`
 	// The keys that the budgets of the domain have.
-	KeyNames      []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
+	KeyNames []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
+	// The rows that may not do what was meant.
+	Warnings      []*RowProblem `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -902,6 +913,13 @@ func (x *ImportCustomersResponse) GetRoom() uint32 {
 func (x *ImportCustomersResponse) GetKeyNames() []string {
 	if x != nil {
 		return x.KeyNames
+	}
+	return nil
+}
+
+func (x *ImportCustomersResponse) GetWarnings() []*RowProblem {
+	if x != nil {
+		return x.Warnings
 	}
 	return nil
 }
@@ -1463,17 +1481,17 @@ func (x *ExportUsageRequest) GetKeys() map[string]string {
 
 type ExportUsageResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A customer without a record has rows only if they have used something. A page can be empty without being the last one.
+	// A customer without a record may lack the periods in which they have used nothing. A page can be empty without being the last one.
 	Rows []*UsageRow `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
 	// Empty in the last page.
 	NextPage string `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
-	// All that was spent before this time is counted, except in away_regions.
+	// All that was spent before this time is counted, except in away_regions. Only the first page has it.
 	AsOf *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
 	// The regions that are away now. Only the first page has them.
 	AwayRegions []string `protobuf:"bytes,4,rep,name=away_regions,json=awayRegions,proto3" json:"away_regions,omitempty"`
 	// Why rows may be missing, for example because their period is not kept any more. Any page can have some.
 	Warnings []string `protobuf:"bytes,5,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	// The keys that the budgets of the domain have.
+	// The keys that the budgets of the domain have. Only the first page has them.
 	KeyNames      []string `protobuf:"bytes,6,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1959,7 +1977,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x15ListCustomersResponse\x122\n" +
 	"\tcustomers\x18\x01 \x03(\v2\x14.quorate.v1.CustomerR\tcustomers\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12\x1b\n" +
-	"\tkey_names\x18\x03 \x03(\tR\bkeyNames\"\xa2\x02\n" +
+	"\tkey_names\x18\x03 \x03(\tR\bkeyNames\"\xb2\x02\n" +
 	"\x15RemoveCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12?\n" +
 	"\x04keys\x18\x02 \x03(\v2+.quorate.v1.RemoveCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
@@ -1967,7 +1985,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"if_version\x18\x04 \x01(\x04H\x00R\tifVersion\x88\x01\x01\x12\x14\n" +
 	"\x05force\x18\x05 \x01(\bR\x05force\x12\x16\n" +
-	"\x06reason\x18\x06 \x01(\tR\x06reason\x1a7\n" +
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x0e\n" +
+	"\x02id\x18\a \x01(\tR\x02id\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
@@ -2005,7 +2024,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\xe2\x01\n" +
+	"\a_anchor\"\x96\x02\n" +
 	"\x17ImportCustomersResponse\x12\x18\n" +
 	"\acreated\x18\x01 \x01(\rR\acreated\x12\x18\n" +
 	"\aupdated\x18\x02 \x01(\rR\aupdated\x12\x1c\n" +
@@ -2013,7 +2032,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\bproblems\x18\x04 \x03(\v2\x16.quorate.v1.RowProblemR\bproblems\x12\x10\n" +
 	"\x03ids\x18\x05 \x03(\tR\x03ids\x12\x12\n" +
 	"\x04room\x18\x06 \x01(\rR\x04room\x12\x1b\n" +
-	"\tkey_names\x18\a \x03(\tR\bkeyNames\"8\n" +
+	"\tkey_names\x18\a \x03(\tR\bkeyNames\x122\n" +
+	"\bwarnings\x18\b \x03(\v2\x16.quorate.v1.RowProblemR\bwarnings\"8\n" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
@@ -2189,43 +2209,44 @@ var file_quorate_v1_customers_proto_depIdxs = []int32{
 	9,  // 11: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
 	26, // 12: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
 	11, // 13: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	27, // 14: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	13, // 15: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	31, // 16: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	31, // 17: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	31, // 18: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	31, // 19: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	28, // 20: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	18, // 21: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	31, // 22: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	29, // 23: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	13, // 24: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	21, // 25: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	31, // 26: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	30, // 27: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	31, // 28: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	31, // 29: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	0,  // 30: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	1,  // 31: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	3,  // 32: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	5,  // 33: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	6,  // 34: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	8,  // 35: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	16, // 36: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	19, // 37: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	7,  // 38: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	2,  // 39: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	4,  // 40: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	7,  // 41: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	7,  // 42: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	10, // 43: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	17, // 44: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	20, // 45: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	38, // [38:46] is the sub-list for method output_type
-	30, // [30:38] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	11, // 14: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	27, // 15: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	13, // 16: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	31, // 17: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	31, // 18: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	31, // 19: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	31, // 20: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	28, // 21: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	18, // 22: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	31, // 23: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	29, // 24: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	13, // 25: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	21, // 26: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	31, // 27: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	30, // 28: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	31, // 29: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	31, // 30: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	0,  // 31: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	1,  // 32: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	3,  // 33: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	5,  // 34: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	6,  // 35: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	8,  // 36: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	16, // 37: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	19, // 38: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	7,  // 39: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	2,  // 40: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	4,  // 41: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	7,  // 42: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	7,  // 43: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	10, // 44: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	17, // 45: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	20, // 46: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	39, // [39:47] is the sub-list for method output_type
+	31, // [31:39] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }

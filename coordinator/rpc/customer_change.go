@@ -1,0 +1,269 @@
+package rpc
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/typed"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const (
+	// maxReason bounds the characters of a reason, and maxTopUpID the bytes of an id. Each of a million records keeps some.
+	maxReason, maxTopUpID = 200, 128
+
+	needsAnchorRule = "it needs a limit by the week, the month or the year with `quota: {algorithm: fixed_window, align: calendar}`"
+)
+
+// errHasBalance means that a record is not removed, because of its balance.
+var errHasBalance = errors.New("the record has a balance")
+
+// customerTerms is the part of a request that has a limit and an anchor.
+type customerTerms struct {
+	limit      *uint32
+	clearLimit bool
+	anchor     *string
+}
+
+// change returns the change of a customer's record.
+func (t customerTerms) change(found foundCustomer) (budget.Change, error) {
+	c := budget.Change{Key: found.key}
+	switch {
+	case t.limit != nil && t.clearLimit:
+		return c, wrongf("give `limit` or `clear_limit`, not both")
+	case t.limit != nil && found.terms.Prepaid():
+		return c, wrongf("the budget is prepaid, so it has no limit; top up its balance instead")
+	case t.limit != nil:
+		c.Limit = new(quota.Whole(uint64(*t.limit)))
+	case t.clearLimit:
+		c.Limit = new(quota.Tokens(budget.None))
+	}
+	if t.anchor == nil {
+		return c, nil
+	}
+	anchor, err := parseAnchor(*t.anchor, found.terms)
+	c.Anchor = &anchor
+	return c, err
+}
+
+func parseAnchor(text string, l *rules.Limit) (rules.Date, error) {
+	if text == "" {
+		return 0, nil
+	}
+	if !l.TakesAnchor() {
+		return 0, wrongf("this budget (%s, %s) takes no anchor: %s. Change the rule, or leave the anchor out", per(l), l.Algorithm, needsAnchorRule)
+	}
+	zone, err := zoneOf(l)
+	if err != nil {
+		return 0, err
+	}
+	at, err := typed.Time(text, zone)
+	if err != nil {
+		return 0, wrongf("the anchor %w", err)
+	}
+	date := rules.DateOf(at.In(zone))
+	if !date.Valid() {
+		return 0, wrongf("the anchor %.40q is not in the years from 1970 to 9999", text)
+	}
+	return date, nil
+}
+
+// alters reports whether a change of limit and anchor makes a record, or another version of it.
+func alters(c budget.Change, r *budget.Record) bool {
+	return r == nil || c.Limit != nil && *c.Limit != r.Limit || c.Anchor != nil && *c.Anchor != r.Anchor
+}
+
+// SetCustomer implements quoratev1.CustomersServer.
+func (s customersService) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {
+	found, err := s.find(req.GetDomain(), req)
+	var c budget.Change
+	if err == nil {
+		c, err = customerTerms{req.Limit, req.GetClearLimit(), req.Anchor}.change(found)
+	}
+	if err != nil {
+		return nil, s.refuse(ctx, req.GetDomain(), "set a customer", err)
+	}
+	c.Version = req.IfVersion
+	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) { return c, alters(c, has.Record), nil })
+}
+
+// TopUpCustomer implements quoratev1.CustomersServer.
+func (s customersService) TopUpCustomer(ctx context.Context, req *quoratev1.TopUpCustomerRequest) (*quoratev1.CustomerChange, error) {
+	found, err := s.find(req.GetDomain(), req)
+	switch id, n := req.GetId(), req.GetAmount(); {
+	case err != nil:
+	case id == "" || len(id) > maxTopUpID || id != oneLine(id):
+		err = wrongf("a top-up needs an id of 1 to %d bytes that print, without space around them, like order-17; with it the top-up counts once", maxTopUpID)
+	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
+		err = wrongf("the amount is %d; give 1 to %d requests, or as many below 0 to take some back", n, quota.MaxWhole)
+	}
+	if err != nil {
+		return nil, s.refuse(ctx, req.GetDomain(), "top up a customer", err)
+	}
+	c := budget.Change{Key: found.key, Version: req.IfVersion, ID: req.GetId(), TopUp: quota.Tokens(req.GetAmount()) * quota.Token}
+	if c.TopUp < 0 { // what the regions have spent is no longer there to be taken back
+		if err := s.flush(ctx, budget.Only(budget.ShardOf(c.Key))); err != nil {
+			return nil, err
+		}
+	}
+	return s.changeOne(ctx, found, req.GetReason(), func(budget.Customer) (budget.Change, bool, error) { return c, true, nil })
+}
+
+// RemoveCustomer implements quoratev1.CustomersServer.
+func (s customersService) RemoveCustomer(ctx context.Context, req *quoratev1.RemoveCustomerRequest) (*quoratev1.CustomerChange, error) {
+	found, err := s.findToRemove(req)
+	if err != nil {
+		return nil, s.refuse(ctx, req.GetDomain(), "remove a customer", err)
+	}
+	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) {
+		c := budget.Change{Key: found.key, Version: req.IfVersion, Remove: true}
+		switch {
+		case req.GetForce() || has.Record == nil:
+		case has.Balance != 0:
+			return c, false, fmt.Errorf("%w of %s, which would be lost; give `force` (--force) to remove it anyway", errHasBalance, has.Balance)
+		case c.Version == nil: // a top-up may come in between
+			c.Version = &has.Record.Version
+		}
+		return c, true, nil
+	})
+}
+
+// findToRemove also finds a record that no rule counts, by its id.
+func (s customersService) findToRemove(req *quoratev1.RemoveCustomerRequest) (foundCustomer, error) {
+	if req.GetId() == "" {
+		return s.find(req.GetDomain(), req)
+	}
+	key := quota.Key(req.GetId())
+	if id, err := rules.DecodeBudgetKey(key); err != nil || id.Domain != req.GetDomain() || len(req.GetKeys()) > 0 {
+		return foundCustomer{}, wrongf("give either keys, or the id of a customer of this domain as the list shows it")
+	}
+	_, err := s.config()
+	return foundCustomer{namedBudget: namedBudget{key: key, single: key}}, err
+}
+
+// refuse logs a change that is wrong, and returns its status.
+func (s customersService) refuse(ctx context.Context, domain, what string, err error) error {
+	err = s.confirm(ctx, err)
+	s.logChange(ctx, oneLine(fmt.Sprintf("%.100s: %s", domain, what)), "", err)
+	return err
+}
+
+// amendment returns one without changes, by the caller.
+func (s customersService) amendment(ctx context.Context, reason string) (*budget.Amendment, error) {
+	if n := utf8.RuneCountInString(reason); n > maxReason {
+		return nil, wrongf("the reason has %d characters, and may have %d", n, maxReason)
+	}
+	who, proven := s.who(ctx)
+	if !proven {
+		who += " (not proven)"
+	}
+	return &budget.Amendment{At: UnixTime(), Who: who, Reason: oneLine(reason)}, nil
+}
+
+// recordEdit returns the change for a customer as they are now, and whether it would change anything.
+type recordEdit func(has budget.Customer) (c budget.Change, changes bool, err error)
+
+// changeOne changes a record, and logs it. The commit is its only leadership check.
+func (s customersService) changeOne(ctx context.Context, found foundCustomer, reason string, edit recordEdit) (*quoratev1.CustomerChange, error) {
+	var has budget.Customer
+	var c budget.Change
+	resp := &quoratev1.CustomerChange{Warnings: found.warnings}
+	m, err := s.amendment(ctx, reason)
+	if err == nil {
+		err = s.cfg.Books.Peek(func(v View) { has = found.usage(v).Customer })
+	}
+	if err == nil {
+		c, resp.Changed, err = edit(has)
+	}
+	if err != nil {
+		return nil, s.refuse(ctx, string(found.key), "change a customer", err)
+	}
+	m.Changes = []budget.Change{c}
+	if err = s.cfg.Books.Amend(ctx, m); errors.Is(err, budget.ErrRepeated) || errors.Is(err, budget.ErrNoRecord) {
+		resp.Changed, err = false, nil
+	}
+	err = s.toStatus(err)
+	if resp.GetChanged() || err != nil {
+		s.logChange(ctx, string(found.key)+": "+because(describeChange(c), reason), "done", err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.cfg.Books.Peek(func(v View) { found.showIn(v, resp) }); err != nil {
+		resp.Warnings = append(resp.Warnings, "the change is made, but the leader has changed since; get the customer to see it")
+	}
+	return resp, nil
+}
+
+// showIn adds the customer to the answer to a change.
+func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange) {
+	u := f.usage(v)
+	resp.Customer = customerMessage(u, absencesFor(v.Ledger.Books(), u))
+	if why := resp.GetCustomer().GetNoEffect(); why != "" {
+		resp.Warnings = append(resp.Warnings, why)
+	} else if u.HasOwnLimit() && f.rule != nil && f.rule.Only != "" && hasTemporaryLimit(v.Ledger.Current(), f.single) {
+		resp.Warnings = append(resp.Warnings, "the customer has a temporary limit, which has no effect beside an own limit; quoratectl limits rm removes it")
+	}
+}
+
+func hasTemporaryLimit(c *ledger.Config, k quota.Key) bool {
+	for _, l := range c.Limits {
+		if l.Key == k && l.Reset == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// describeChange returns a change for the log.
+func describeChange(c budget.Change) string {
+	switch {
+	case c.Remove:
+		return "remove the record"
+	case c.ID != "":
+		return fmt.Sprintf("top up %s as %s", c.TopUp, c.ID)
+	}
+	parts := []string{"set the record"}
+	if c.Limit != nil && *c.Limit == budget.None {
+		parts = append(parts, "no own limit")
+	} else if c.Limit != nil {
+		parts = append(parts, "limit "+c.Limit.String())
+	}
+	if c.Anchor != nil && *c.Anchor == 0 {
+		parts = append(parts, "no anchor")
+	} else if c.Anchor != nil {
+		parts = append(parts, "anchor "+c.Anchor.String())
+	}
+	return strings.Join(parts, ", ")
+}
+
+// beatenByRecord says why a temporary limit has no effect because of the customer's record, "" if that is not so.
+func beatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) string {
+	id, err := rules.DecodeKey(l.Key)
+	if err != nil || led.Books() == nil || !replaced.IsBudget() || l.Reset > 0 || l.Requests == 0 {
+		return ""
+	}
+	entries := make([]rules.Entry, len(id.Parts))
+	for i, p := range id.Parts {
+		if entries[i] = (rules.Entry{Key: p.Key, Value: p.Value}); p.Digest != "" {
+			entries[i].Value += "=" + p.Digest
+		}
+	}
+	rule, _ := led.Current().Rules().Explain(id.Domain, entries) // it knows digests
+	if rule == nil {
+		return ""
+	}
+	for i := range rule.Limits {
+		if u := led.Books().Usage(budgetOfRule(rule, id.Domain, entries, i).key); rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
+			return fmt.Sprintf("the customer's record has the limit %s, which counts instead; change it with quoratectl customers set, or top up", u.Limit)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,195 @@
+package rpc
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// errCustomer means that a request about a customer is wrong. The text says why.
+var errCustomer = errors.New("invalid request")
+
+func wrongf(format string, args ...any) error {
+	return fmt.Errorf("%w: %w", errCustomer, fmt.Errorf(format, args...))
+}
+
+// customerName is the part of a request that names a customer of a domain.
+type customerName interface {
+	GetKeys() map[string]string
+	GetBudget() string
+}
+
+// foundCustomer is the budget that a request names, with what its caller should know about the name.
+type foundCustomer struct {
+	namedBudget
+	// terms is the limit that says what a record can have.
+	terms    *rules.Limit
+	warnings []string
+}
+
+// findCustomer returns the one budget that a request names: a limit of the rule that matches, or a counter.
+func findCustomer(c ledger.Config, domain string, name customerName) (foundCustomer, error) {
+	set, typed := c.Rules(), entriesOfKeys(name.GetKeys())
+	if err := knowsDomain(set, domain); err != nil {
+		return foundCustomer{}, err
+	}
+	if len(typed) == 0 || len(typed) > rules.MaxDepth {
+		return foundCustomer{}, wrongf("a customer has 1 to %d keys, like customer=ann, and this one has %d", rules.MaxDepth, len(typed))
+	}
+	set.Arrange(domain, typed)
+	k := foundKey{config: c, domain: domain, entries: typed, rule: set.Match(domain, typed)}
+	if slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
+		k, _ = findEntries(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
+	}
+	all := k.customerBudgets()
+	if len(all) == 0 {
+		return foundCustomer{}, noBudget(findEntries(c, domain, typed))
+	}
+	b, err := chooseBudget(all, name.GetBudget())
+	if err != nil {
+		return foundCustomer{}, err
+	}
+	found := foundCustomer{namedBudget: b, terms: b.limit}
+	if found.terms == nil {
+		_, found.terms = set.BudgetOf(b.key)
+	}
+	if strings.Contains(string(b.key), "*") && b.rule != nil && b.rule.ShareThreshold {
+		found.warnings = append(found.warnings, fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.rule.ID))
+	}
+	return found, nil
+}
+
+// findEntries is findKey for entries that are no message.
+func findEntries(c ledger.Config, domain string, entries []rules.Entry) (foundKey, error) {
+	name := &quoratev1.KeyName{Domain: domain}
+	for _, e := range entries {
+		name.Entries = append(name.Entries, &quoratev1.Entry{Key: e.Key, Value: e.Value})
+	}
+	return findKey(c, name)
+}
+
+func knowsDomain(set *rules.Set, domain string) error {
+	if set.HasDomain(domain) {
+		return nil
+	}
+	_, trace := set.Explain(domain, nil)
+	return fmt.Errorf("%w: %s", errNoBudget, trace[0])
+}
+
+// noBudget takes the results of findKey for a key without a budget, and says why it has none.
+func noBudget(k foundKey, unmatched error) error {
+	if unmatched != nil {
+		return fmt.Errorf("%w: %s", errNoBudget, strings.TrimPrefix(unmatched.Error(), rules.ErrKeyLimit.Error()+": "))
+	}
+	return fmt.Errorf("%w: the rule %s has only rates, and the coordinators count only limits by the day or longer, without `shape` and `on_disconnect: hold`",
+		errNoBudget, k.rule.ID)
+}
+
+// chooseBudget returns the budget with a name. It need not be named if it is the only one.
+func chooseBudget(all []namedBudget, name string) (namedBudget, error) {
+	if name == "" && len(all) == 1 {
+		return all[0], nil
+	}
+	var names []string
+	for _, b := range all {
+		own := whose(b.key).budget
+		if own == name || name != "" && b.limit != nil && b.limit.Name == name {
+			return b, nil
+		}
+		names = append(names, cmp.Or(own, "one without a name"))
+	}
+	if name == "" {
+		return namedBudget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s", strings.Join(names, ", "))
+	}
+	return namedBudget{}, wrongf("the customer has no budget %.60q, only: %s", name, strings.Join(names, ", "))
+}
+
+// entriesOfKeys returns the entries for the keys of a message, sorted.
+func entriesOfKeys(keys map[string]string) []rules.Entry {
+	entries := make([]rules.Entry, 0, len(keys))
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		e := rules.Entry{Key: key, Value: keys[key]}
+		if first, number, ok := strings.Cut(key, "#"); ok && strings.Trim(number, "0123456789") == "" {
+			if _, repeated := keys[first]; repeated {
+				e.Key = first
+			}
+		}
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+// owner is the key of a budget as messages have it.
+type owner struct {
+	domain, budget, descriptor string
+	keys                       map[string]string
+}
+
+// whose decodes the key of a budget.
+func whose(k quota.Key) owner {
+	id, _ := rules.DecodeBudgetKey(k) // nothing is known of a key that does not decode
+	o := owner{domain: validText(id.Domain), budget: validText(id.Limit), keys: make(map[string]string, len(id.Parts))}
+	if id.Limit == "" && strings.Contains(string(k), "##") {
+		o.budget = "override"
+	}
+	parts := make([]string, len(id.Parts))
+	for i, p := range id.Parts {
+		key, value := validText(p.Key), validText(p.Value)
+		if p.Digest != "" {
+			value += "=" + p.Digest
+		}
+		for n := 2; hasKey(o.keys, key); n++ {
+			key = validText(p.Key) + "#" + strconv.Itoa(n)
+		}
+		o.keys[key], parts[i] = value, escaped(p.String())
+	}
+	o.descriptor = strings.Join(parts, ", ")
+	return o
+}
+
+func hasKey(keys map[string]string, key string) bool {
+	_, ok := keys[key]
+	return ok
+}
+
+// validText returns a text that clients have chosen, escaped if a message cannot have it.
+func validText(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return escaped(text)
+}
+
+// keyNames returns the keys that the accounts of a domain's budgets have, in the order of the rules.
+func keyNames(set *rules.Set, domain string) (names []string) {
+	for _, b := range set.Budgets() {
+		if b.Rule.Domain != domain {
+			continue
+		}
+		limit := slices.IndexFunc(b.Rule.Limits, func(l rules.Limit) bool { return l.Name == b.Limit.Name })
+		sample, _ := rules.DecodeKey(b.Rule.Sample(limit)) // a sample decodes
+		entries := make([]rules.Entry, len(sample.Parts))
+		for i, p := range sample.Parts {
+			entries[i].Key = p.Key
+		}
+		keys := whose(quota.Key(b.Rule.AppendBudgetKey(nil, domain, entries, limit))).keys // a counter has only some
+		for _, e := range entries {
+			for _, key := range slices.Sorted(maps.Keys(keys)) {
+				if (key == e.Key || strings.HasPrefix(key, e.Key+"#")) && !slices.Contains(names, key) {
+					names = append(names, key)
+				}
+			}
+		}
+	}
+	return names
+}

@@ -1,0 +1,154 @@
+package rpc
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+type usageService struct {
+	quoratev1.UnimplementedAccountsServer
+	*Server
+}
+
+// ListUsage implements quoratev1.AccountsServer.
+func (u usageService) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
+	from, err := parseBookmark(req.GetPage())
+	if err != nil {
+		return nil, u.toStatus(err)
+	}
+	resp, err := u.listUsage(ctx, usageQuestion{
+		needs: quota.BudgetVersion, domain: req.GetDomain(), entries: entriesOf(&quoratev1.KeyName{Entries: req.GetEntries()}), period: req.GetPeriod(),
+		from: from, first: len(req.GetPage()) == 0, most: maxPage,
+	})
+	return resp, u.toStatus(err)
+}
+
+// usageQuestion asks for the use of one customer, or without entries for a page of a domain.
+type usageQuestion struct {
+	needs          quota.ClusterVersion
+	domain, period string
+	entries        []rules.Entry
+	from           bookmark
+	first          bool
+	most           int // accounts
+}
+
+func (s *Server) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.ListUsageResponse, error) {
+	chosen, err := parsePeriods(q.period)
+	if err != nil {
+		return nil, err
+	}
+	if chosen.kind != currentPeriod {
+		q.needs = quota.CustomerVersion
+	}
+	var c ledger.Config
+	var tooOld error
+	if err := s.node.Read(ctx, func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(q.needs) }); err != nil {
+		return nil, err
+	}
+	if tooOld != nil {
+		return nil, tooOld
+	}
+	if err := knowsDomain(c.Rules(), q.domain); err != nil {
+		return nil, err
+	}
+	resp := &quoratev1.ListUsageResponse{Period: chosen.text}
+	if len(q.entries) == 0 {
+		err = s.usageOfDomain(ctx, c.Rules(), q, chosen, resp)
+	} else {
+		err = s.usageOfCustomer(ctx, c, q, chosen, resp)
+	}
+	if resp.Warnings = chosen.warnings; q.first {
+		resp.KeyNames = keyNames(c.Rules(), q.domain)
+	}
+	return resp, err
+}
+
+// usageOfCustomer answers with the budgets that some entries name, and those that their requests have brought.
+func (s *Server) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) error {
+	k, unmatched := findEntries(c, q.domain, q.entries)
+	all := k.budgets()
+	fresh, err := s.freshen(ctx, linesOf(all))
+	if err != nil {
+		return err
+	}
+	var counted []rules.Budget
+	err = s.node.Read(ctx, func(v View) {
+		resp.AsOfUs, resp.Away, chosen.asOf = int64(fresh.asOf), fresh.away(v), v.Ledger.Books().Now()
+		for _, b := range all {
+			if u := b.usage(v); u.Counted != nil && (!u.Counted.Override || u.Limit > 0 || u.Used > 0) {
+				counted = append(counted, rules.Budget{Limit: u.Counted})
+				resp.Budgets = appendPeriods(resp.Budgets, b.rule, u, chosen, absencesFor(v.Ledger.Books(), u))
+			}
+		}
+	})
+	switch {
+	case err != nil:
+		return err
+	case len(counted) == 0:
+		return noBudget(k, unmatched)
+	case len(resp.GetBudgets()) > 0 && chosen.kind == periodOfDate && len(counted) == 1:
+		return nil // an anchor can reach further back than the rule
+	}
+	return chosen.check(counted)
+}
+
+// usageOfDomain answers with a page of the accounts of a domain.
+func (s *Server) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) (err error) {
+	var fresh freshness
+	if q.first {
+		if fresh, err = s.freshen(ctx, budget.All); err != nil {
+			return err
+		}
+	}
+	var shards [][]budget.Usage
+	var away []budget.Absence
+	err = s.node.Read(ctx, func(v View) {
+		books := v.Ledger.Books()
+		shards, away = copyAccounts(books, q.from.shard, inDomain(q.domain)), books.Absences()
+		if q.first {
+			resp.AsOfUs, resp.Away = int64(fresh.asOf), fresh.away(v)
+		}
+		if q.first && chosen.kind != currentPeriod {
+			q.from.asOf = books.Now()
+		}
+	})
+	if chosen.asOf = q.from.asOf; err == nil && q.first {
+		err = chosen.check(slices.DeleteFunc(slices.Clone(set.Budgets()), func(b rules.Budget) bool { return b.Rule.Domain != q.domain }))
+	}
+	if err != nil {
+		return err
+	}
+	rows := 1
+	if chosen.kind == allPeriods || chosen.kind == periodsOfMonth {
+		rows += budget.KeptPeriods
+	}
+	page, next := cutPage(q.from, shards, q.most, rows)
+	at := absencesOf(away)
+	for _, u := range page {
+		resp.Budgets = appendPeriods(resp.Budgets, ruleOf(set, u.Key), u, chosen, at)
+	}
+	resp.NextPage = next.bytes()
+	return nil
+}
+
+// appendPeriods appends a message for each of the account's periods that are asked for.
+func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away absences) []*quoratev1.BudgetUsage {
+	for _, p := range chosen.of(u) {
+		m := budgetUsage(rule, u)
+		m.AwayAtStart, m.AwayAtEnd = away[p.Start], away[p.End]
+		if m.Closed = p.closed; p.closed {
+			m.WindowStartUs, m.WindowEndUs, m.OwnLimit = int64(p.Start), int64(p.End), false
+			m.LimitMicrotokens, m.UsedMicrotokens, m.LeftMicrotokens, m.BalanceMicrotokens = int64(p.Limit), int64(p.Charged-p.Paid), 0, 0
+			m.ChargedMicrotokens, m.FromBalanceMicrotokens = int64(p.Charged), int64(p.Paid)
+		}
+		dst = append(dst, m)
+	}
+	return dst
+}
