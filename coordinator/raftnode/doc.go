@@ -18,8 +18,8 @@
 //     VerifyLeader also counts answers to earlier messages.
 //   - A node stops if it cannot write its log, or if it leads and cannot commit. Raft would
 //     keep its followers waiting for ever.
-//   - Leadership is transferred only at shutdown, because after a transfer that gets stuck a
-//     leader refuses all writes.
+//   - Leadership is transferred only to a voter that has just answered, because a leader refuses all
+//     writes while it waits for its successor.
 //   - A node that has lost its data directory does not vote.
 //
 // # A lost data directory

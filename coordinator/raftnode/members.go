@@ -279,22 +279,3 @@ func (n *Node) Remove(member string) error {
 	}
 	return err
 }
-
-// StepDown lets another node lead. If that gets stuck, this node ends, because raft would refuse all
-// writes from then on (hashicorp/raft#696).
-func (n *Node) StepDown() error {
-	switch {
-	case n.raft.State() != raft.Leader:
-		return fmt.Errorf("step down: %w", ErrNotLeader)
-	case len(n.voters()) < 2:
-		return fmt.Errorf("%w: there is no other voter that could lead", ErrMember)
-	}
-	err := within(n.cfg.Timeouts.Transfer, func() error { return n.raft.LeadershipTransfer().Error() })
-	if errors.Is(err, errLate) {
-		n.fail(fmt.Errorf("%w: it did not hand over its leadership", ErrStalled))
-	}
-	if err != nil {
-		return fmt.Errorf("step down: %w", err)
-	}
-	return nil
-}

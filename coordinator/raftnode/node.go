@@ -159,17 +159,6 @@ func (n *Node) Run(ctx context.Context) error {
 	return errors.Join(failure, n.close())
 }
 
-// HandOver transfers the leadership to another node, if this one leads and there is another voter. Call it only
-// before a shutdown: if it fails, this node may refuse all writes.
-func (n *Node) HandOver() {
-	if n.raft.State() != raft.Leader || len(n.voters()) < 2 {
-		return
-	}
-	if err := within(n.cfg.Timeouts.Transfer, func() error { return n.raft.LeadershipTransfer().Error() }); err != nil {
-		n.cfg.Logger.Warn("leadership was not handed over; the others will elect", slog.Any("error", err))
-	}
-}
-
 // errLate is the error of within.
 var errLate = errors.New("not done within the deadline")
 

@@ -1,0 +1,76 @@
+package raftnode
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// StepDown lets another node lead. If that fails, this node goes on leading.
+func (n *Node) StepDown() error {
+	switch {
+	case n.raft.State() != raft.Leader:
+		return fmt.Errorf("step down: %w", ErrNotLeader)
+	case len(n.voters()) < 2:
+		return fmt.Errorf("%w: there is no other voter that could lead", ErrMember)
+	}
+	next, ok := n.successor(askTimeout)
+	if !ok {
+		return fmt.Errorf("%w: no other voter answers and has the whole log, so node %s goes on leading; see `quoratectl cluster status`", ErrMember, n.cfg.Node)
+	}
+	// Raft gives up after one election timeout for the log, and another one for the election.
+	err := n.transfer(next, 2*n.cfg.Timeouts.Election+n.cfg.Timeouts.Transfer)
+	if err != nil && n.raft.State() == raft.Leader {
+		return fmt.Errorf("%w: node %s did not take over, so node %s goes on leading; try again: %w", ErrMember, nodeOf(next.ID), n.cfg.Node, err)
+	}
+	return nil
+}
+
+// HandOver transfers the leadership to another node, if this one leads and there is another voter. It is StepDown for a
+// shutdown, which has less time.
+func (n *Node) HandOver() {
+	if n.raft.State() != raft.Leader || len(n.voters()) < 2 {
+		return
+	}
+	end := time.Now().Add(n.cfg.Timeouts.Transfer)
+	err := errors.New("no other voter answers and has the whole log")
+	if next, ok := n.successor(min(askTimeout, n.cfg.Timeouts.Transfer/2)); ok {
+		err = n.transfer(next, time.Until(end))
+	}
+	if err != nil {
+		n.cfg.Logger.Warn("leadership was not handed over; the others will elect", slog.Any("error", err))
+	}
+}
+
+func (n *Node) transfer(to raft.Server, patience time.Duration) error {
+	return within(patience, func() error { return n.raft.LeadershipTransferToServer(to.ID, to.Address).Error() })
+}
+
+// successor returns the first voter that answers now, and has all that is committed. Raft by itself takes the one with the
+// longest log, even if it is silent, and refuses all writes while it waits for it.
+func (n *Node) successor(patience time.Duration) (raft.Server, bool) {
+	others := slices.DeleteFunc(slices.Clone(n.servers()), func(s raft.Server) bool { return s.ID == n.id || s.Suffrage != raft.Voter })
+	committed := n.raft.CommitIndex()
+	fit := make(chan *raft.Server, len(others)) // nil for one that is not
+	for _, s := range others {
+		go func() { // ends with its question
+			_, address := splitAddress(s.Address)
+			h, err := n.stream.ask(address, purposeAsk, patience)
+			if err != nil || memberID(h.Node, h.Directory) != s.ID || h.LastIndex < committed {
+				fit <- nil
+				return
+			}
+			fit <- &s
+		}()
+	}
+	for range others {
+		if s := <-fit; s != nil {
+			return *s, true
+		}
+	}
+	return raft.Server{}, false
+}
