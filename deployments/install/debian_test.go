@@ -48,4 +48,10 @@ func TestDebianPackage(t *testing.T) {
 			t.Errorf("%s: want that it asks for its certificate, have %v\n%s", command, err, out)
 		}
 	}
+
+	output(t, "systemctl", "--root="+root, "enable", "quorate-agent.service")
+	output(t, "dpkg", "--root="+root, "--force-script-chrootless", "--purge", "quorate")
+	if enabled, _ := filepath.Glob(filepath.Join(root, "etc/systemd/system/*/*")); len(enabled) > 0 {
+		t.Errorf("a purge leaves %q", enabled)
+	}
 }

@@ -40,10 +40,6 @@ func (r release) debian(p platform) ([]byte, error) {
 			fmt.Fprintf(&configuration, "/%s\n", path)
 		}
 	}
-	installScript, err := os.ReadFile("deployments/systemd/postinst")
-	if err != nil {
-		return nil, err
-	}
 	about := fmt.Sprintf(`Package: quorate
 Version: %s
 Architecture: %s
@@ -57,9 +53,15 @@ Description: one rate limit for all your regions
  Coordinators divide each limit among the regions, and agents decide in their
  region. Nothing starts before you enable quorate-coordinator or quorate-agent.
 `, debianVersion(r.version), p.arch, size/1024)
-	control, err := r.gzip(tree{
-		"control": {text: []byte(about)}, "conffiles": {text: []byte(configuration.String())}, "postinst": {text: installScript, mode: 0o755},
-	})
+	forDpkg := tree{"control": {text: []byte(about)}, "conffiles": {text: []byte(configuration.String())}}
+	for _, script := range []string{"postinst", "prerm", "postrm"} {
+		text, err := os.ReadFile("deployments/systemd/" + script)
+		if err != nil {
+			return nil, err
+		}
+		forDpkg[script] = entry{text: text, mode: 0o755}
+	}
+	control, err := r.gzip(forDpkg)
 	if err != nil {
 		return nil, err
 	}
@@ -84,11 +86,22 @@ Description: one rate limit for all your regions
 
 var tagged = regexp.MustCompile(`^v\d+\.\d+\.\d+`)
 
-// debianVersion returns a version that dpkg can compare: 1.2.3~rc1 is before 1.2.3, and a commit without a
-// tag is before all releases.
+// described has the parts of what `git describe` prints: a tag or a commit, the commits since the tag, and a sign of changes.
+var described = regexp.MustCompile(`^(.*?)(?:-(\d+)-(g[0-9a-f]+))?(-dirty)?$`)
+
+// debianVersion returns a version that dpkg can compare: 1.2.3~rc1 is before 1.2.3, 1.2.3+git4.gabcdef is four commits after it,
+// and a commit without a tag is before all releases. It has no hyphen, which would begin a revision of the package.
 func debianVersion(version string) string {
-	if !tagged.MatchString(version) {
-		return "0~" + version
+	m := described.FindStringSubmatch(version)
+	out := "0~" + m[1]
+	if tagged.MatchString(m[1]) {
+		out = strings.Replace(m[1][1:], "-", "~", 1)
 	}
-	return strings.Replace(version[1:], "-", "~", 1)
+	if m[2] != "" {
+		out += "+git" + m[2] + "." + m[3]
+	}
+	if m[4] != "" {
+		out += "+dirty"
+	}
+	return strings.ReplaceAll(out, "-", ".")
 }

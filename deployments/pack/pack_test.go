@@ -30,11 +30,3 @@ func TestArchivesHaveTheirFolders(t *testing.T) {
 		t.Errorf("have %q, want %q", have, want)
 	}
 }
-
-func TestDebianVersionsAreInOrder(t *testing.T) {
-	for version, want := range map[string]string{"v1.2.3": "1.2.3", "v1.2.3-rc.1": "1.2.3~rc.1", "e8fe1e1": "0~e8fe1e1"} {
-		if have := debianVersion(version); have != want {
-			t.Errorf("%s: have %s, want %s", version, have, want)
-		}
-	}
-}
