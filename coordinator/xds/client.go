@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -42,7 +43,7 @@ type client struct {
 func (c *client) run(ctx context.Context) {
 	secure := insecure.NewCredentials()
 	if c.TLS != nil {
-		secure = renewed{credentials.NewTLS(nil), c.TLS}
+		secure = renewed{credentials.NewTLS(nil), c.TLS, c.Name}
 	}
 	conn, err := grpc.NewClient(c.Address, grpc.WithTransportCredentials(secure),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: time.Second, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 15 * time.Second}, MinConnectTimeout: 10 * time.Second}),
@@ -124,8 +125,13 @@ func (c *client) expectAnswer() (answered func()) {
 // explain says why there is no connection, and what to do about it.
 func (c *client) explain(err error) error {
 	why := status.Convert(err).Message()
-	if c.TLS == nil && strings.Contains(why, "server preface") { // it speaks, but not HTTP/2
+	switch {
+	case c.TLS == nil && strings.Contains(why, "server preface"): // it speaks, but not HTTP/2
 		why += ". Perhaps it wants TLS: add ?certs=DIR to the URL"
+	case strings.Contains(why, "certificate is valid for"), strings.Contains(why, "cannot validate certificate for"):
+		why += ". If its certificate has another name than its address, add &server_name=NAME to the URL (for Envoy Gateway: envoy-gateway)"
+	case strings.Contains(why, "unknown authority"):
+		why += ". Put the certificates of that server's own installation into " + c.Certs
 	}
 	return errors.New("no connection, its last rules stay: " + why)
 }
@@ -134,10 +140,11 @@ func (c *client) explain(err error) error {
 type renewed struct {
 	credentials.TransportCredentials
 	config func() *tls.Config
+	name   string // see Server.Name
 }
 
 func (r renewed) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	return credentials.NewTLS(r.config()).ClientHandshake(ctx, authority, conn)
+	return credentials.NewTLS(r.config()).ClientHandshake(ctx, cmp.Or(r.name, authority), conn)
 }
 
 func (r renewed) Clone() credentials.TransportCredentials { return r }

@@ -20,11 +20,13 @@ type Server struct {
 	Node    string // the id of the node whose rules it sends
 	// Certs is a directory with tls.crt, tls.key and ca.crt, "" for a connection without TLS.
 	Certs string
+	// Name is the name that the server's certificate must have, "" for the host of Address.
+	Name string
 	// TLS makes the configuration of the next connection. It is nil without TLS.
 	TLS func() *tls.Config
 }
 
-// ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&node=ID. It sets all fields but TLS.
+// ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; write xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -48,9 +50,14 @@ func ParseServer(text string) (Server, error) {
 			s.Certs = values[0]
 		case key == "node":
 			s.Node = values[0]
+		case key == "server_name":
+			s.Name = values[0]
 		default:
-			return bad("has the unknown parameter " + key)
+			return bad("has the unknown parameter " + key + " (there are certs, server_name and node)")
 		}
+	}
+	if s.Name != "" && s.Certs == "" {
+		return bad("has a server_name, which only TLS checks")
 	}
 	return s, nil
 }

@@ -31,6 +31,11 @@ func follow(t *testing.T, servers ...*xdstest.Server) *reader {
 	for _, s := range servers {
 		all = append(all, Server{Address: s.Address, Node: DefaultNode})
 	}
+	return watch(t, all...)
+}
+
+func watch(t *testing.T, all ...Server) *reader {
+	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	r := &reader{t: t, source: New(all...)}
 	r.changed = r.source.Watch(ctx, slog.New(slog.DiscardHandler))
@@ -185,6 +190,7 @@ func TestParseServer(t *testing.T) {
 	for _, tt := range []struct{ text, want, err string }{
 		{"xds://eg:18001", "eg:18001 envoy-ratelimit ", ""},
 		{"xds://eg:18001?certs=/certs&node=n", "eg:18001 n /certs", ""},
+		{"xds://eg:18001?server_name=x", "", "which only TLS checks"},
 		{"xds://eg", "", "has no host and port"},
 		{"xds://eg:18001/x", "", "has more than a host and a port"},
 		{"xds://eg:18001?cert=/x", "", "has the unknown parameter cert"},
