@@ -24,6 +24,7 @@ func TestCharts(t *testing.T) {
 		{"coordinator", "regions.us=1,rules.a=b"},
 		{"coordinator", "regions.us=1,certificates="},
 		{"coordinator", "regions.us=1,envoyGateway=true"},
+		{"coordinator", manyServers},
 		{"coordinator", "regions.us=1,replicas=1,nodes={us-0,eu-0,ap-0},domain=example.com,loadBalancerAnnotations.a=b,storageClass=s"},
 		{"agent", "region=us,coordinators={a:7600,b:7600},redis=built-in,certificates="},
 		{"agent", "region=us,coordinators={a:7600},redis=redis://r:6379,settings.redis_password.name=s,settings.redis_password.key=k"},
@@ -59,6 +60,12 @@ type podTemplate struct {
 				Name      string
 				MountPath string `yaml:"mountPath"`
 			} `yaml:"volumeMounts"`
+		}
+		Volumes []struct {
+			Name   string
+			Secret struct {
+				SecretName string `yaml:"secretName"`
+			}
 		}
 	}
 }

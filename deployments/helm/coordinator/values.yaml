@@ -12,6 +12,13 @@ regions: {}
 rules: {}
 # true takes the rules from Envoy Gateway instead. Then install this chart in the namespace of Envoy Gateway.
 envoyGateway: false
+# More xDS servers for the rules, or all of them. In a conflict the first one wins, so name them in the same order everywhere.
+xds: []
+#  - address: envoy-gateway.eu.example.com:18001   # Envoy Gateway in another Kubernetes cluster
+#    serverName: envoy-gateway                     # the name in its certificate
+#    certificates: envoy-rate-limit-eu             # a secret with tls.crt, tls.key and ca.crt: a copy of envoy-rate-limit from there
+#  - address: ai-gateway-controller.envoy-ai-gateway-system:18002
+#    node: envoy-ai-gateway-ratelimit
 
 # The secret with the certificates. Without it (""), everybody who reaches a coordinator can change all limits.
 certificates: quorate-certificates
@@ -32,6 +39,6 @@ storageClass: ""     # default: that of the Kubernetes cluster
 resources:
   requests: {cpu: 100m, memory: 128Mi}
 
-# Other settings of quorate-coordinator, by the names in deployments/coordinator.yaml.
+# Other settings of quorate-coordinator, by the names in deployments/coordinator.yaml. They replace what the chart sets.
 settings:
   log_format: json

@@ -28,14 +28,10 @@ spec:
           image: {{ .Values.image | default (printf "ghcr.io/quorate/quorate:%s" .Chart.AppVersion) }}
           command: [quorate-agent]
           env:
-            - {name: QUORATE_REGION, value: {{ .Values.region | quote }}}
-            - {name: QUORATE_COORDINATORS, value: {{ join "," .Values.coordinators | quote }}}
-            - {name: QUORATE_REDIS, value: {{ eq .Values.redis "built-in" | ternary (printf "redis://%s-redis:6379" .Release.Name) .Values.redis | quote }}}
-            - {name: QUORATE_ADMIN_ADDR, value: ":6070"}   # for the probes and Prometheus
-            {{- if .Values.certificates }}
-            - {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
-            - {name: QUORATE_TLS_CERT, value: /certificates/tls.crt}
-            - {name: QUORATE_TLS_KEY, value: /certificates/tls.key}
+            {{- range include "quorate-agent.variables" . | fromYamlArray }}
+            {{- if not (hasKey ($.Values.settings | default dict) (.name | trimPrefix "QUORATE_" | lower)) }}
+            - {{ toJson . }}
+            {{- end }}
             {{- end }}
             {{- range $key, $value := .Values.settings }}
             {{- if kindIs "map" $value }}
@@ -61,3 +57,15 @@ spec:
       volumes:
         - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
           {{- end }}
+{{- /* The variables that the chart sets, unless settings has them: Kubernetes refuses one that is there twice. */}}
+{{- define "quorate-agent.variables" }}
+- {name: QUORATE_REGION, value: {{ .Values.region | quote }}}
+- {name: QUORATE_COORDINATORS, value: {{ join "," .Values.coordinators | quote }}}
+- {name: QUORATE_REDIS, value: {{ eq .Values.redis "built-in" | ternary (printf "redis://%s-redis:6379" .Release.Name) .Values.redis | quote }}}
+- {name: QUORATE_ADMIN_ADDR, value: ":6070"}   # for the probes and Prometheus
+{{- if .Values.certificates }}
+- {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
+- {name: QUORATE_TLS_CERT, value: /certificates/tls.crt}
+- {name: QUORATE_TLS_KEY, value: /certificates/tls.key}
+{{- end }}
+{{- end }}

@@ -13,6 +13,16 @@
 {{- range $name, $weight := .Values.regions }}{{ $regions = append $regions (printf "%s=%v" $name $weight) }}{{ end }}
 {{- if and .Values.domain (not .Values.certificates) }}{{ fail "certificates: missing, and domain lets others than this Kubernetes cluster reach the coordinators" }}{{ end }}
 {{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: leave them out, because the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
+{{- if and .Values.xds .Values.rules }}{{ fail "rules: leave them out, because the rules come from xDS servers (xds)" }}{{ end }}
+{{- $servers := list }}
+{{- if .Values.envoyGateway }}{{ $servers = list "xds://envoy-gateway:18001?certs=/certs" }}{{ end }}
+{{- range $i, $server := .Values.xds }}
+  {{- $query := list }}
+  {{- if .certificates }}{{ $query = append $query (printf "certs=/xds/%d" $i) }}{{ end }}
+  {{- with .serverName }}{{ $query = append $query (printf "server_name=%s" (urlquery .)) }}{{ end }}
+  {{- with .node }}{{ $query = append $query (printf "node=%s" (urlquery .)) }}{{ end }}
+  {{- $servers = append $servers (printf "xds://%s?%s" .address (join "&" $query) | trimSuffix "?") }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -52,30 +62,11 @@ spec:
             - --tls-key=/certificates/coordinator-$(QUORATE_NODE).key
           {{- end }}
           env:
-            - {name: QUORATE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: QUORATE_DATA_DIR, value: /var/lib/quorate}
-            - {name: QUORATE_INITIAL_CLUSTER, value: {{ join "," $cluster | quote }}}
-            - {name: QUORATE_RAFT_ADVERTISE, value: "$(QUORATE_NODE).{{ $domain }}:7601"}
-            - {name: QUORATE_REGIONS, value: {{ join "," $regions | quote }}}
-            - {name: QUORATE_ADMIN_ADDR, value: ":7680"}   # for the probes and Prometheus
-            {{- if .Values.nodes }}
-            - {name: QUORATE_RAFT_HEARTBEAT, value: 5s}
+            {{- range include "quorate-coordinator.variables" (dict "Values" .Values "Release" .Release "cluster" $cluster "domain" $domain "regions" $regions "servers" $servers "endpoints" $endpoints) | fromYamlArray }}
+            {{- if not (hasKey ($.Values.settings | default dict) (.name | trimPrefix "QUORATE_" | lower)) }}
+            - {{ toJson . }}
             {{- end }}
-            {{- if .Values.rules }}
-            - {name: QUORATE_RULES, value: /rules}
-            {{- if not .Values.nodes }}
-            - {name: QUORATE_RULES_SHARED, value: "true"}
             {{- end }}
-            {{- else if .Values.envoyGateway }}
-            - {name: QUORATE_RULES, value: "xds://envoy-gateway:18001?certs=/certs"}
-            {{- end }}
-            {{- if .Values.certificates }}
-            - {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
-            # For `kubectl exec {{ .Release.Name }}-0 -- quoratectl …`. The coordinator has flags instead.
-            - {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
-            - {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}
-            {{- end }}
-            - {name: QUORATE_ENDPOINTS, value: {{ join "," $endpoints | quote }}}
             {{- range $key, $value := .Values.settings }}
             - {name: QUORATE_{{ upper $key }}, value: {{ $value | quote }}}
             {{- end }}
@@ -97,6 +88,9 @@ spec:
             {{- else if .Values.envoyGateway }}
             - {name: certs, mountPath: /certs, readOnly: true}
             {{- end }}
+            {{- range $i, $server := .Values.xds }}{{ if .certificates }}
+            - {name: xds-{{ $i }}, mountPath: /xds/{{ $i }}, readOnly: true}
+            {{- end }}{{ end }}
             {{- if .Values.certificates }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
@@ -106,6 +100,9 @@ spec:
         {{- else if .Values.envoyGateway }}
         - {name: certs, secret: {secretName: envoy-rate-limit, defaultMode: 0440}}   # Envoy Gateway makes it
         {{- end }}
+        {{- range $i, $server := .Values.xds }}{{ if .certificates }}
+        - {name: xds-{{ $i }}, secret: {secretName: {{ .certificates }}, defaultMode: 0440}}
+        {{- end }}{{ end }}
         {{- if .Values.certificates }}
         - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
         {{- end }}
@@ -117,3 +114,30 @@ spec:
         storageClassName: {{ . }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.storage }}}}
+{{- /* The variables that the chart sets, unless settings has them: Kubernetes refuses one that is there twice. */}}
+{{- define "quorate-coordinator.variables" }}
+- {name: QUORATE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+- {name: QUORATE_DATA_DIR, value: /var/lib/quorate}
+- {name: QUORATE_INITIAL_CLUSTER, value: {{ join "," .cluster | quote }}}
+- {name: QUORATE_RAFT_ADVERTISE, value: "$(QUORATE_NODE).{{ .domain }}:7601"}
+- {name: QUORATE_REGIONS, value: {{ join "," .regions | quote }}}
+- {name: QUORATE_ADMIN_ADDR, value: ":7680"}   # for the probes and Prometheus
+{{- if .Values.nodes }}
+- {name: QUORATE_RAFT_HEARTBEAT, value: 5s}
+{{- end }}
+{{- if .Values.rules }}
+- {name: QUORATE_RULES, value: /rules}
+{{- if not .Values.nodes }}
+- {name: QUORATE_RULES_SHARED, value: "true"}
+{{- end }}
+{{- else if .servers }}
+- {name: QUORATE_RULES, value: {{ join "," .servers | quote }}}
+{{- end }}
+{{- if .Values.certificates }}
+- {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
+# For `kubectl exec {{ .Release.Name }}-0 -- quoratectl …`. The coordinator has flags instead.
+- {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
+- {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}
+{{- end }}
+- {name: QUORATE_ENDPOINTS, value: {{ join "," .endpoints | quote }}}
+{{- end }}
