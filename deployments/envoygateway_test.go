@@ -97,21 +97,27 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 	}
 	const deployment = "config.envoyGateway.provider.kubernetes.rateLimitDeployment."
 	env := append(os.Environ(), gatewayEnv...)
-	for _, v := range at[[]struct{ Name, Value string }](t, &values, deployment+"container.env") {
+	for _, users := range []string{deployment + "container.env", "config.envoyGateway.rateLimit.backend"} {
+		if at[any](t, &values, users) != nil {
+			t.Errorf("the values replace the user's %s, which has their settings of Redis", users)
+		}
+	}
+	container := at[[]struct {
+		Command   []string
+		Env       []struct{ Name, Value string }
+		Readiness struct {
+			HTTPGet struct{ Path string } `yaml:"httpGet"`
+		} `yaml:"readinessProbe"`
+	}](t, &values, deployment+"patch.value.spec.template.spec.containers")[0]
+	for _, v := range container.Env {
 		env = append(env, v.Name+"="+v.Value)
 	}
-	env = append(env, "REDIS_URL="+at[string](t, &values, "config.envoyGateway.rateLimit.backend.redis.url"), "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
+	env = append(env, "REDIS_URL=redis.redis-system:6379", "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
 	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":", "redis.redis-system:6379", redistest.Run(t).Addr(), "quorate-0.quorate:", host+":",
 		",quorate-1.quorate:7600,quorate-2.quorate:7600", "")
 	for i := range env {
 		env[i] = here.Replace(env[i])
 	}
-	container := at[[]struct {
-		Command   []string
-		Readiness struct {
-			HTTPGet struct{ Path string } `yaml:"httpGet"`
-		} `yaml:"readinessProbe"`
-	}](t, &values, deployment+"patch.value.spec.template.spec.containers")[0]
 	background(t, env, container.Command[0])
 
 	// The other probes are those of envoyproxy/ratelimit.
