@@ -35,7 +35,7 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
 		return nil, nil, errors.New("TLS needs a certificate, its key and the CA: all three or none")
 	}
-	if server, err = s.Server(f); err != nil {
+	if server, err = s.server(f, explaining); err != nil {
 		return nil, nil, err
 	}
 	own, err := identity.Own(server)
@@ -64,8 +64,17 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 }
 
 // Server returns the configuration of a server, or nil if no file is named. With a CA, clients need a
-// certificate that the CA has signed.
-func (s *Store) Server(f Files) (*tls.Config, error) {
+// certificate that the CA has signed, and their connections have VerifiedChains.
+func (s *Store) Server(f Files) (*tls.Config, error) { return s.server(f, proving) }
+
+// The two ways to verify a client. Only package tls can fill VerifiedChains, but it tells no callback why it refuses a
+// certificate.
+const (
+	proving    = tls.RequireAndVerifyClientCert
+	explaining = tls.RequireAnyClientCert // VerifyConnection verifies, so that the log can say what is wrong
+)
+
+func (s *Store) server(f Files, way tls.ClientAuthType) (*tls.Config, error) {
 	if f == (Files{}) {
 		return nil, nil
 	}
@@ -88,14 +97,16 @@ func (s *Store) Server(f Files) (*tls.Config, error) {
 	c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		one := c.Clone()
 		one.GetConfigForClient = nil
-		if ca != nil {
-			// VerifyConnection verifies, so that the log can say what is wrong.
-			one.ClientAuth = tls.RequireAnyClientCert
-		}
 		var verdict atomic.Pointer[error]
 		verdict.Store(&errUnfinished)
+		if ca != nil {
+			if one.ClientAuth = way; way == proving {
+				one.ClientCAs = ca.now()
+				verdict.Store(&errUnproven)
+			}
+		}
 		one.VerifyConnection = func(state tls.ConnectionState) (err error) {
-			if ca != nil {
+			if ca != nil && way == explaining {
 				err = verify(state, ca.now(), x509.ExtKeyUsageClientAuth)
 			}
 			verdict.Store(&err)
@@ -114,6 +125,10 @@ func (s *Store) Server(f Files) (*tls.Config, error) {
 
 // errUnfinished is why a handshake has failed if the certificate of the client is not the reason.
 var errUnfinished = errors.New("the client has sent no certificate, or refuses that of this server; the client's log says more")
+
+// errUnproven is why a handshake has failed that package tls has verified.
+var errUnproven = errors.New("the client has sent no certificate, or one that has expired, is not for clients, or is of another CA; " +
+	"or it refuses that of this server. The client's log says more")
 
 // Client returns what makes the configuration of the next connection, or nil if no file is named. It is
 // for servers that are not part of quorate, so their host names count. The client trusts only CA;
