@@ -22,6 +22,8 @@ descriptors:
   - {key: lax, rate_limit: {unit: day, requests_per_unit: 10, quota: {on_disconnect: allow, on_store_failure: allow}}}
   - {key: strict, rate_limit: {unit: day, requests_per_unit: 10, quota: {on_disconnect: deny, on_store_failure: deny}}}
   - {key: model, dialect: envoyproxy, rate_limit: {unit: day, requests_per_unit: 10000}}
+  - {key: member, rate_limit: {unit: month, requests_per_unit: 0, quota: {algorithm: token_bucket}}}
+  - {key: wallet, rate_limit: {quota: {prepaid: true}}}
   - {key: first, quota_mode: true, rate_limit: {unit: day, requests_per_unit: 2}}
   - {key: second, quota_mode: true, rate_limit: {unit: day, requests_per_unit: 100}}
   - {key: plan, value: free, descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 20, quota: {counter: plan}}}]}

@@ -1,0 +1,61 @@
+package enforce
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// amend changes a record, and lets the region learn of it.
+func (w *budgetWorld) amend(c budget.Change) {
+	m, now := &budget.Amendment{Changes: []budget.Change{c}}, quota.MicrosOf(w.now)
+	if err := w.books.Post(w.planner.Amend(now, w.wall(), w.books, m)); err != nil {
+		w.t.Fatal(err)
+	}
+	w.planner.Amended(now, w.books, m)
+	w.clerk.Nudge(budget.All)
+	w.book()
+}
+
+func TestAnAnswerHasTheCustomersOwnLimitAndMonth(t *testing.T) {
+	w := newBudgetWorld(t)
+	anchor := time.UnixMicro(int64(w.wall())).UTC().AddDate(0, -2, 3)
+	w.amend(budget.Change{Key: "api|user=ann", Limit: new(quota.Whole(5000)), Anchor: new(rules.DateOf(anchor))})
+	s := w.wantStatus(w.decide(2000, d("user=ann")), false, WithinLease, 3000)
+	if s.Limit.RequestsPerUnit != 5000 || s.Reset > 3*24*time.Hour || s.Reset < 2*24*time.Hour {
+		t.Errorf("have %v, which begins anew in %v", s.Limit, s.Reset)
+	}
+	if s := w.wantStatus(w.decide(5001, d("user=ann")), true, BurstExceeded, 0); !s.Never {
+		t.Error("a cost above the plan can fit")
+	}
+	w.amend(budget.Change{Key: "api|user=ann", ID: "a", TopUp: quota.Whole(2500)})
+	w.wantStatus(w.decide(5001, d("user=ann")), false, WithinLease, 499)
+	w.wantStatus(w.decide(1001, d("user=bob")), true, BurstExceeded, 0)
+}
+
+func TestARuleOfZeroAdmitsOnlyCustomersWithARecord(t *testing.T) {
+	w := newBudgetWorld(t)
+	w.amend(budget.Change{Key: "api|member=ann", Limit: new(quota.Whole(10))})
+	if dec := w.decide(1, d("member=ann")); dec.Waited || w.wantStatus(dec, false, WithinLease, 9).Limit.RequestsPerUnit != 10 {
+		t.Errorf("have %+v", dec)
+	}
+	w.wantStatus(w.decide(1, d("member=bob")), true, ZeroLimit, 0)
+	w.wantStatus(w.decide(0, d("member=bob", 0)), true, ZeroLimit, 0)
+}
+
+func TestAPrepaidBudgetHasItsBalance(t *testing.T) {
+	w := newBudgetWorld(t)
+	if s := w.wantStatus(w.decide(1, d("wallet=ann")), true, GlobalExhausted, 0); s.Never || s.Retry != time.Minute {
+		t.Errorf("have %+v, want a retry in a minute", s)
+	}
+	w.amend(budget.Change{Key: "api|wallet=ann", ID: "a", TopUp: quota.Whole(100)})
+	if s := w.wantStatus(w.decide(95, d("wallet=ann")), false, WithinLease, 5); s.Limit.RequestsPerUnit != 100 {
+		t.Errorf("have the limit %d", s.Limit.RequestsPerUnit)
+	}
+	w.wantStatus(w.decide(6, d("wallet=ann")), true, GlobalExhausted, 5)
+	w.wantStatus(w.decide(5, d("wallet=ann")), false, WithinLease, 0)
+	w.wantStatus(w.decide(0, d("wallet=ann", 0)), true, GlobalExhausted, 0)
+}
