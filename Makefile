@@ -130,7 +130,7 @@ lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all 
 	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(RELEASED) ./...
 
 proto: $(BUF) ## regenerate the code of proto/
-	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate
+	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate && $(CURDIR)/$(BUF) generate --template buf.gen.http.yaml
 
 .PHONY: compatible compatible-go compatible-proto compatible-names record-names history test-upgrade test-budgets test-alerts
 compatible: compatible-go compatible-proto compatible-names ## check that all names of the last release are still there

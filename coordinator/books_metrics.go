@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/webhook"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/rpc"
 )
@@ -19,7 +20,7 @@ const (
 
 // booksMetrics are those of budgets.
 type booksMetrics struct {
-	rounds             *prometheus.CounterVec
+	rounds, webhooks   *prometheus.CounterVec
 	seconds            prometheus.Histogram
 	entries, forgotten prometheus.Counter
 }
@@ -29,6 +30,10 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 		rounds: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_budget_bookings_total",
 			Help: "Rounds in which agents asked this node to book budgets while it led, by outcome: answered, refused (another cluster, an unknown region or a second Redis) or failed (not committed in time; the agent repeats it).",
+		}, []string{"outcome"}),
+		webhooks: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "quorate_webhook_events_total",
+			Help: "Events that this node has sent to the webhook while it led, by outcome: delivered, failed (it is tried again) or dropped (it has failed for three days, or a million newer ones have pushed it out).",
 		}, []string{"outcome"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "quorate_budget_booking_duration_seconds",
@@ -47,18 +52,26 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 	for _, o := range []string{outcomeAnswered, outcomeRefused, outcomeFailed} {
 		m.rounds.WithLabelValues(o)
 	}
-	accounts := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	for _, o := range []webhook.Outcome{webhook.Delivered, webhook.Failed, webhook.Dropped} {
+		m.webhooks.WithLabelValues(string(o))
+	}
+	gauge := func(opts prometheus.GaugeOpts, read func(*budget.Books) int) prometheus.Collector {
+		return prometheus.NewGaugeFunc(opts, func() (value float64) {
+			n.fsm.View(func(l *ledger.Ledger) {
+				if b := l.Books(); b != nil {
+					value = float64(read(b))
+				}
+			})
+			return value
+		})
+	}
+	reg.MustRegister(m.rounds, m.webhooks, m.seconds, m.entries, m.forgotten, gauge(prometheus.GaugeOpts{
 		Name: "quorate_budget_accounts",
 		Help: "Keys of budgets that have an account, over all limits. Each costs memory on every node.",
-	}, func() (accounts float64) {
-		n.fsm.View(func(l *ledger.Ledger) {
-			if b := l.Books(); b != nil {
-				accounts = float64(b.Len())
-			}
-		})
-		return accounts
-	})
-	reg.MustRegister(m.rounds, m.seconds, m.entries, m.forgotten, accounts)
+	}, (*budget.Books).Len), gauge(prometheus.GaugeOpts{
+		Name: "quorate_customer_records",
+		Help: "Customers that have a record. A cluster may have 1,048,576.",
+	}, (*budget.Books).Records))
 	return m
 }
 

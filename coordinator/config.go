@@ -36,6 +36,12 @@ type Config struct {
 	DataDir string
 	// RaftAddr and GRPCAddr are where the node listens; AdminAddr may be empty.
 	RaftAddr, GRPCAddr, AdminAddr string
+	// APIAddr, when set, is where the node serves the HTTP API for billing systems. Without TLS it must be a loopback address, and
+	// one without a host is.
+	APIAddr string
+	// WebhookURL, when set, gets the events of customers while this node leads, so all nodes should have it. WebhookSecret signs them
+	// as Standard Webhooks has it: whsec_ and base64, or several of these with spaces between.
+	WebhookURL, WebhookSecret string
 	// RaftAdvertise is the address that other nodes dial. The default is Node's address in
 	// InitialCluster, or RaftAddr if the node is not in that list.
 	RaftAdvertise string
@@ -159,6 +165,7 @@ func (c Config) Validate() error {
 	}
 	c.validateTLS(bad)
 	c.validateDeprecated(bad)
+	c.validateBilling(bad)
 	if c.Drain < 0 {
 		bad("drain: %s is negative", c.Drain)
 	}

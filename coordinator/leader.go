@@ -68,6 +68,7 @@ func (n *Node) serveTerm(ctx context.Context, number uint64) error {
 	var followed sync.WaitGroup
 	followed.Go(func() { t.follow(following) })
 	followed.Go(func() { t.keepBooks(following) })
+	followed.Go(func() { t.sendEvents(following) })
 	t.rounds(ctx)
 	stop()
 	followed.Wait()

@@ -93,6 +93,11 @@ func (n *Node) Run(ctx context.Context) error {
 		return err
 	}
 	defer stopAdmin()
+	stopAPI, err := n.startAPI(p)
+	if err != nil {
+		return err
+	}
+	defer stopAPI()
 	listener, err := n.cfg.Listen("tcp", n.cfg.GRPCAddr)
 	if err != nil {
 		return fmt.Errorf("listen for agents: %w", err)

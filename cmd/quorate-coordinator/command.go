@@ -49,7 +49,11 @@ type options struct {
 	GRPCAddr      string `key:"grpc_addr" usage:"address to listen on for agents and quoratectl"`
 	GRPCAdvertise string `key:"grpc_advertise" usage:"address at which agents reach this node (default: grpc_addr, with the host of raft_advertise if it has none)"`
 	AdminAddr     string `key:"admin_addr" usage:"address of metrics, health and pprof, without authentication; :7680 lets everybody in who reaches this machine; empty for none"`
+	APIAddr       string `key:"api_addr" usage:"address of the HTTP API for billing systems, like :7690; without TLS it listens on loopback only; empty for none"`
 	Reflection    bool   `key:"reflection" usage:"let gRPC tools list the services"`
+
+	WebhookURL    string `key:"webhook_url" secret:"url" usage:"address that gets the events of customers; the same on all nodes"`
+	WebhookSecret string `key:"webhook_secret" secret:"true" usage:"secret that signs these events, as whsec_ and base64 (Standard Webhooks); give two with a space between while it changes"`
 
 	Cert string `key:"tls_cert" usage:"PEM file with this node's certificate, made by quoratectl certs issue; turns TLS on, for nodes, agents and quoratectl"`
 	Key  string `key:"tls_key" usage:"PEM file with the key of that certificate"`
@@ -146,6 +150,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		AdminAddr: o.AdminAddr, Reflection: o.Reflection, ServerTLS: server, ClientTLS: client,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
+		APIAddr:      o.APIAddr, WebhookURL: o.WebhookURL, WebhookSecret: o.WebhookSecret,
 	}
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
 		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown, give one from %d to %d", o.ClusterVersion, quota.FirstVersion, quota.NewestVersion))

@@ -30,12 +30,16 @@ type options struct {
 	port            uint16
 	coordinatorPort uint16
 	consolePort     uint16
+	apiPort         uint16
+	webhookURL      string
 	readyFile       string
 	logLevel        string
 }
 
 // portStep is the distance between the ports of two regions.
 const portStep = 10
+
+const defaultCoordinatorPort, defaultAPIPort = 7600, 7690
 
 func command() *cobra.Command {
 	o := options{}
@@ -77,8 +81,10 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f.StringSliceVar(&o.regions, "regions", []string{"us", "eu"}, "`NAMES` of the regions")
 	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; Envoy's rate limit service (gRPC) has the next port,\nand the ports of each further region are 10 higher; 0 takes free ports")
-	f.Uint16Var(&o.coordinatorPort, "coordinator-port", 7600, "`PORT` for quoratectl; 0 takes a free port")
+	f.Uint16Var(&o.coordinatorPort, "coordinator-port", defaultCoordinatorPort, "`PORT` for quoratectl; 0 takes a free port")
 	f.Uint16Var(&o.consolePort, "console-port", 7680, "`PORT` of the web page; if it is in use, the page gets a free one")
+	f.Uint16Var(&o.apiPort, "api-port", defaultAPIPort, "`PORT` of the HTTP API for billing systems, on 127.0.0.1; if it is in use, or only --coordinator-port is changed,\nthe API gets a free one")
+	f.StringVar(&o.webhookURL, "webhook-url", "", "send the events of customers to this `URL`, signed with the secret "+webhookSecret)
 	f.StringVar(&o.host, "host", "127.0.0.1", "`ADDRESS` to listen on; 0.0.0.0 also accepts other machines and containers")
 	f.StringVar(&o.readyFile, "ready-file", "", "write the addresses as JSON to this `FILE` when the regions are ready, and remove it at the end")
 	f.StringVar(&o.logLevel, "log-level", "warn", "least severe `LEVEL` to log: debug, info, warn or error")
@@ -159,6 +165,9 @@ func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writ
 func (o options) config() (cfg quoratetest.Config, err error) {
 	address := func(port int) string { return net.JoinHostPort(o.host, strconv.Itoa(port)) }
 	cfg.CoordinatorAddr = address(int(o.coordinatorPort))
+	if cfg.APIAddr = o.apiAddress(); o.webhookURL != "" {
+		cfg.WebhookURL, cfg.WebhookSecret = o.webhookURL, webhookSecret
+	}
 	if len(o.regions) == 0 {
 		return cfg, errors.New("--regions: give at least one name, as us,eu")
 	}

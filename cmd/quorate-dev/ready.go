@@ -17,6 +17,8 @@ type ready struct {
 	Coordinator string `json:"coordinator"`
 	// Console is the URL of the web page.
 	Console string `json:"console"`
+	// API is the URL of the HTTP API for billing systems.
+	API string `json:"api"`
 	// Regions has the regions by name.
 	Regions map[string]readyRegion `json:"regions"`
 }
@@ -31,7 +33,7 @@ func (s *session) writeReady() error {
 	if s.readyFile == "" {
 		return nil
 	}
-	content := ready{Coordinator: s.cluster.CoordinatorAddr, Console: s.console, Regions: map[string]readyRegion{}}
+	content := ready{Coordinator: s.cluster.CoordinatorAddr, Console: s.console, API: s.cluster.APIURL, Regions: map[string]readyRegion{}}
 	for _, r := range s.cluster.Regions {
 		content.Regions[r.Name] = readyRegion{HTTP: r.URL, GRPC: r.GRPCAddr}
 	}

@@ -33,6 +33,9 @@ func (s *session) welcome() {
 		envoy = append(envoy, fmt.Sprintf("%s (%s)", shown(r.GRPCAddr), r.Name))
 	}
 	fmt.Fprintf(s.stdout, "Envoy's rate limit service (gRPC): %s\n", strings.Join(envoy, ", "))
+	if len(s.set.Budgets()) > 0 {
+		fmt.Fprintf(s.stdout, "The HTTP API for billing systems: %s/openapi.json\n", shown(s.cluster.APIURL))
+	}
 	fmt.Fprintf(s.stdout, "Edit %s and save: it applies at once. Ctrl-C ends everything.\n", strings.Join(s.paths, ", "))
 }
 

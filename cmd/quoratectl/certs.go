@@ -96,13 +96,14 @@ func (t *tool) certsIssue() *cobra.Command {
 			"  agent/REGION/NAME  an agent of one region; several agents of a region can share it\n" +
 			"  operator/NAME      somebody who may change rules and regions\n" +
 			"  support/NAME       somebody who may change the limits of single customers for a time\n" +
+			"  billing/NAME       a program that may read and change the records of customers and block them, and nothing else\n" +
 			"  reader/NAME        somebody who may look, and change nothing\n\n" +
 			"To renew a certificate, issue it again with --force and copy it to its place. Coordinators and\n" +
 			"agents use the new one without a restart.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Fail(cli.Usage, errors.New("want at least one of "+identity.Forms), "See "+c.CommandPath()+" --help.")
+				return cli.Fail(cli.Usage, errors.New("want at least one of "+identity.AllForms), "See "+c.CommandPath()+" --help.")
 			}
 			if err := o.valid(); err != nil {
 				return err

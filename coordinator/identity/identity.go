@@ -6,6 +6,7 @@
 //	spiffe://DOMAIN/quorate/agent/REGION/NAME
 //	spiffe://DOMAIN/quorate/operator/NAME
 //	spiffe://DOMAIN/quorate/support/NAME
+//	spiffe://DOMAIN/quorate/billing/NAME
 //	spiffe://DOMAIN/quorate/reader/NAME
 //
 // DOMAIN is the trust domain. Two clusters with the same CA and different domains refuse each
@@ -31,6 +32,7 @@ const (
 	Agent       Role = "agent"       // an agent of one region
 	Operator    Role = "operator"    // may change rules and regions
 	Support     Role = "support"     // may change the limits of single customers for a time
+	Billing     Role = "billing"     // may read and change the records of customers and block them, and nothing else
 	Reader      Role = "reader"      // may look at everything, and change nothing
 )
 
@@ -45,7 +47,12 @@ type ID struct {
 // ErrNone means that a certificate or a text has no identity; the text says why.
 var ErrNone = errors.New("no quorate identity")
 
-// Forms are the texts that Parse reads.
+// AllForms are the texts that Parse reads.
+const AllForms = "coordinator/NODE, agent/REGION/NAME, operator/NAME, support/NAME, billing/NAME or reader/NAME"
+
+// Forms are some of the texts that Parse reads.
+//
+// Deprecated: Use AllForms.
 const Forms = "coordinator/NODE, agent/REGION/NAME, operator/NAME, support/NAME or reader/NAME"
 
 // segment is what SPIFFE allows between two slashes, except for dots alone.
@@ -62,12 +69,12 @@ func Parse(domain, text string) (ID, error) {
 	switch id.Role {
 	case Agent:
 		want = 3
-	case Coordinator, Operator, Support, Reader:
+	case Coordinator, Operator, Support, Billing, Reader:
 	default:
 		want = 0
 	}
 	if len(parts) != want {
-		return ID{}, fmt.Errorf("%w: %q is not %s", ErrNone, text, Forms)
+		return ID{}, fmt.Errorf("%w: %q is not %s", ErrNone, text, AllForms)
 	}
 	if id.Role == Agent {
 		id.Region = parts[1]

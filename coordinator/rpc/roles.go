@@ -109,7 +109,7 @@ func (s *Server) permit(ctx context.Context, method string) error {
 		return err
 	}
 	allowed := callers[method]
-	if slices.Contains(allowed, id.Role) {
+	if slices.Contains(allowed, id.Role) || id.Role == identity.Billing && isForBilling(method) {
 		return nil
 	}
 	name := path.Base(method)
@@ -133,6 +133,9 @@ func connection(ctx context.Context) tls.ConnectionState {
 // caller returns who calls, by the certificate.
 func (s *Server) caller(ctx context.Context) (identity.ID, error) {
 	id, err := identity.Peer(connection(ctx), s.domain)
+	if err == nil {
+		id, err = inWhoseName(ctx, id)
+	}
 	if err != nil {
 		return id, status.Errorf(codes.PermissionDenied, "%v. `quoratectl certs issue` makes certificates", err)
 	}

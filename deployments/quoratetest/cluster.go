@@ -55,6 +55,10 @@ type Config struct {
 	// CoordinatorAddr is the address of the coordinator for quoratectl and other agents.
 	// Default: a free port.
 	CoordinatorAddr string
+	// APIAddr is the loopback address of the coordinator's HTTP API for billing systems. Default: a free port.
+	APIAddr string
+	// WebhookURL and WebhookSecret are those of coordinator.Config.
+	WebhookURL, WebhookSecret string
 	// TrustedProxies is the trusted_proxies of all agents: the load balancers before the gateways.
 	TrustedProxies []string
 	// Logger gets the log of coordinator and agents. Default: there is no log.
@@ -103,6 +107,8 @@ type Cluster struct {
 	Regions []*Region
 	// CoordinatorAddr is the address for `quoratectl --endpoints`.
 	CoordinatorAddr string
+	// APIURL is that of the HTTP API for billing systems.
+	APIURL string
 
 	dir    string // of the coordinator's log
 	node   atomic.Pointer[coordinator.Node]
@@ -161,6 +167,8 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 	defer p.close()
 	raft := p.open("Raft", "")
 	grpc := p.open("coordinator", cfg.CoordinatorAddr)
+	api := p.open("HTTP API", cfg.APIAddr)
+	c.APIURL = "http://" + api
 	agents, lines, stores := make([]regional.Config, len(cfg.Regions)), make([]*line, len(cfg.Regions)), make([]*memory.Store, len(cfg.Regions))
 	weights := map[string]int64{}
 	for i, r := range cfg.Regions {
@@ -189,6 +197,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: grpc, Regions: weights, Listen: p.listen,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Stall: time.Minute, Transfer: drain},
 		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version, WhyNoRules: cfg.WhyNoRules,
+		APIAddr: api, WebhookURL: cfg.WebhookURL, WebhookSecret: cfg.WebhookSecret,
 	}); err != nil {
 		return err
 	}
