@@ -1,0 +1,179 @@
+package rules
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/normal"
+)
+
+// Blocks finds the blocks that deny a descriptor: those whose entries it has all, in any order and beside any others.
+// Addresses and networks match if they overlap. So a block can be a range, and that of one IPv6 address denies the network as which
+// a source counts it.
+//
+// Blocks is immutable and safe for concurrent use. A nil one has none.
+type Blocks struct{ domains map[string]*blockedDomain }
+
+type blockedDomain struct {
+	blockNode
+	rule *Rule
+}
+
+// blockNode stands for the first entries of some blocks.
+type blockNode struct {
+	block  quota.Block               // has just these entries; its key is empty if there is none
+	values map[string]*blockedValues // by the key of the next entry
+}
+
+// blockedValues are the values of one key with which blocks go on.
+type blockedValues struct {
+	plain, digests map[string]*blockNode
+	networks       map[normal.Network]*blockNode
+	sorted         []normal.Network // those of networks, by their first address
+	lengths        []int            // of their prefixes, each once
+}
+
+// With returns other blocks in the place of b. It leaves out keys that it cannot read.
+func (b *Blocks) With(blocks iter.Seq[quota.Block]) *Blocks {
+	next := &Blocks{domains: map[string]*blockedDomain{}}
+	var all []*blockedValues
+	var buf [maxBlockEntries]Part
+	for block := range blocks {
+		domain, parts, ok := decodeBlock(block.Key, buf[:0])
+		if !ok {
+			continue
+		}
+		if next.domains[domain] == nil {
+			next.domains[domain] = &blockedDomain{rule: b.Rule(domain)}
+		}
+		n := &next.domains[domain].blockNode
+		for _, p := range parts {
+			if n.values[p.Key] == nil {
+				all = append(all, n.addKey(p.Key))
+			}
+			n = n.values[p.Key].child(p)
+		}
+		if was := n.block; was.Key == "" || was.Until != 0 && (block.Until == 0 || block.Until > was.Until) {
+			n.block = block // two spellings of an address have one node
+		}
+	}
+	if len(next.domains) == 0 {
+		return nil
+	}
+	for _, v := range all {
+		slices.SortFunc(v.sorted, func(a, b normal.Network) int { return cmp.Or(a.Addr().Compare(b.Addr()), a.Bits()-b.Bits()) })
+	}
+	return next
+}
+
+func (n *blockNode) addKey(key string) *blockedValues {
+	if n.values == nil {
+		n.values = map[string]*blockedValues{}
+	}
+	n.values[key] = &blockedValues{}
+	return n.values[key]
+}
+
+// child returns the node after a part, which it adds if there is none.
+func (v *blockedValues) child(p Part) *blockNode {
+	if p.Digest != "" {
+		return nodeIn(&v.digests, p.Digest)
+	}
+	network, ok := normal.ParseNetwork(p.Value)
+	if !ok {
+		return nodeIn(&v.plain, p.Value)
+	}
+	if v.networks[network] == nil {
+		v.sorted = append(v.sorted, network)
+	}
+	if !slices.Contains(v.lengths, network.Bits()) {
+		v.lengths = append(v.lengths, network.Bits())
+	}
+	return nodeIn(&v.networks, network)
+}
+
+func nodeIn[K comparable](m *map[K]*blockNode, key K) *blockNode {
+	if *m == nil {
+		*m = map[K]*blockNode{}
+	}
+	n := (*m)[key]
+	if n == nil {
+		n = &blockNode{}
+		(*m)[key] = n
+	}
+	return n
+}
+
+// Rule returns what stands in the place of a rule in answers to blocked requests. Its ID is "domain#block", its limit is 0, and it
+// shows no value. It stays the same from With to With.
+func (b *Blocks) Rule(domain string) *Rule {
+	if b != nil && b.domains[domain] != nil {
+		return b.domains[domain].rule
+	}
+	none := Limit{Unit: UnitMinute, Multiplier: 1}
+	none.Rate.Per = none.Unit.Period()
+	return &Rule{
+		ID: escapeLabel(domain, "/") + "#block", Domain: domain, Limits: []Limit{none},
+		node: &node{}, encodings: slices.Repeat([]encoding{{hash: true}}, MaxDepth),
+	}
+}
+
+// Each calls found for the blocks that deny a descriptor, also for those that have ended, until it returns false. It may
+// call it more than once for a block.
+func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bool) {
+	if b != nil && b.domains[domain] != nil {
+		b.domains[domain].each(entries, found)
+	}
+}
+
+// each reports whether to go on. So do the functions that it calls.
+func (n *blockNode) each(entries []Entry, found func(quota.Block) bool) bool {
+	if n == nil {
+		return true
+	}
+	if n.block.Key != "" && !found(n.block) {
+		return false
+	}
+	for i := 0; i < len(entries) && n.values != nil; i++ {
+		// Without the second test, an entry that is repeated would multiply the work at every level.
+		if v := n.values[entries[i].Key]; v != nil && !slices.Contains(entries[:i], entries[i]) && !v.each(entries[i].Value, entries, found) {
+			return false
+		}
+	}
+	return true
+}
+
+func (v *blockedValues) each(value string, entries []Entry, found func(quota.Block) bool) bool {
+	var digest [2 * digestBytes]byte
+	if !v.plain[value].each(entries, found) || v.digests != nil && !v.digests[string(appendDigest(digest[:0], value))].each(entries, found) {
+		return false
+	}
+	if v.networks == nil {
+		return true
+	}
+	network, ok := normal.ParseNetwork(value)
+	return !ok || v.eachOverlapping(network, entries, found)
+}
+
+func (v *blockedValues) eachOverlapping(network normal.Network, entries []Entry, found func(quota.Block) bool) bool {
+	for _, bits := range v.lengths {
+		if bits > network.Bits() {
+			continue
+		}
+		if around, _ := network.Addr().Prefix(bits); !v.networks[around].each(entries, found) {
+			return false
+		}
+	}
+	if network.IsSingleIP() {
+		return true
+	}
+	i, _ := slices.BinarySearchFunc(v.sorted, network, func(a, b normal.Network) int { return a.Addr().Compare(b.Addr()) })
+	for ; i < len(v.sorted) && network.Contains(v.sorted[i].Addr()); i++ {
+		if !v.networks[v.sorted[i]].each(entries, found) {
+			return false
+		}
+	}
+	return true
+}
