@@ -17,7 +17,7 @@ func (t *term) restoreAccounts(ctx context.Context) error {
 	var cluster string
 	var finished bool
 	n.fsm.View(func(l *ledger.Ledger) { cluster, finished = l.Cluster(), l.Leader().Node != "" || l.Books() == nil })
-	switch has := b != nil && len(b.Accounts) > 0; {
+	switch has := b != nil && len(b.Accounts)+len(b.Blocks) > 0; {
 	case cluster != "" && finished, cluster == "" && !has:
 		return nil
 	case cluster == "":
@@ -33,6 +33,9 @@ func (t *term) restoreAccounts(ctx context.Context) error {
 	}
 	if err != nil {
 		return fmt.Errorf("restore the rules: %w", err)
+	}
+	if err := t.restoreBlocks(ctx); err != nil {
+		return fmt.Errorf("restore blocks: %w", err)
 	}
 	for part := range b.Postings() {
 		if err := t.post(ctx, part); err != nil {

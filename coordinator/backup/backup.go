@@ -19,6 +19,7 @@ type Backup struct {
 	Regions map[string]int64 `json:"regions"` // weights by name
 	Rules   []Document       `json:"rules"`
 	Limits  []Limit          `json:"limits,omitempty"`
+	Blocks  []Blocks         `json:"blocks,omitempty"`
 	// BookedAt is the time of the books that Accounts are from, as a Unix time.
 	BookedAt quota.Micros `json:"booked_at_us,omitempty"`
 	Accounts []Account    `json:"accounts,omitempty"`

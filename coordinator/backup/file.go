@@ -83,7 +83,7 @@ func (f *file) check(text []byte) error {
 	if err := f.checkSum(text); err != nil {
 		return err
 	}
-	return cmp.Or(f.checkContent(), f.checkAccounts())
+	return cmp.Or(f.checkContent(), f.checkBlocks(), f.checkAccounts())
 }
 
 func (f *file) checkSum(text []byte) error {

@@ -23,6 +23,7 @@ func everyOp() ledger.Batch {
 	found := b.Ops[0].(ledger.Found)
 	found.Version = quota.DialectVersion
 	b.Ops[0] = found
+	b.Ops = append(b.Ops, wholeSetBlocks())
 	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}}, ledger.Post{Posting: wholePosting()})
 	return b
 }

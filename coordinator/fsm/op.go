@@ -53,6 +53,8 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_SetLimits{SetLimits: &ledgerv1.SetLimits{
 			Config: op.Config, Set: fromKeyLimits(op.Set), Remove: fromKeyLimits(op.Remove),
 		}}}, nil
+	case ledger.SetBlocks:
+		return &ledgerv1.Op{Kind: &ledgerv1.Op_SetBlocks{SetBlocks: fromSetBlocks(op)}}, nil
 	case ledger.AddRegion:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_AddRegion{AddRegion: &ledgerv1.AddRegion{
 			Region: op.Region, Weight: op.Weight, Origin: fromOrigin(op.Origin),
@@ -116,6 +118,8 @@ func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 	case *ledgerv1.Op_SetLimits:
 		o := k.SetLimits
 		return ledger.SetLimits{Config: o.GetConfig(), Set: toKeyLimits(o.GetSet()), Remove: toKeyLimits(o.GetRemove())}, nil
+	case *ledgerv1.Op_SetBlocks:
+		return toSetBlocks(k.SetBlocks), nil
 	case *ledgerv1.Op_AddRegion:
 		o := k.AddRegion
 		return ledger.AddRegion{Region: o.GetRegion(), Weight: o.GetWeight(), Origin: toOrigin(o.GetOrigin())}, nil

@@ -105,6 +105,8 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 		s.Edits = append(s.Edits, ledger.Edit{
 			Rules: e.GetRulesVersion(), Config: e.GetConfigVersion(), Origin: toOrigin(e.GetOrigin()), Sources: toSources(e.GetSources()), Forgotten: e.GetForgotten(),
 		})
+	case *ledgerv1.Record_Block:
+		s.Blocks = append(s.Blocks, toBlock(k.Block))
 	case *ledgerv1.Record_Account:
 		s.Accounts = append(s.Accounts, toAccount(k.Account))
 	case *ledgerv1.Record_Books:

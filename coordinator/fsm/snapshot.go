@@ -53,6 +53,11 @@ func WriteSnapshot(w io.Writer, s ledger.State) error {
 			return err
 		}
 	}
+	for i := range s.Blocks {
+		if err := out.write(fromBlock(&s.Blocks[i])); err != nil {
+			return err
+		}
+	}
 	for i := range s.Regions {
 		if err := out.write(fromRegion(&s.Regions[i])); err != nil {
 			return err

@@ -27,7 +27,8 @@ func (l *Ledger) Hash() [32]byte {
 	// Two empty lists and an empty hash stand in the place of State.Accounts, State.Edits and State.Hash.
 	b = append(appendUints(b, 0, 0, sha256.Size), make([]byte, sha256.Size)...)
 	b = append(binary.BigEndian.AppendUint64(b, l.sum), l.edits.hash[:]...)
-	return sha256.Sum256(appendLater(appendLater(b, "version", int64(l.version)), "books", l.booksHash()))
+	b = appendLater(appendLater(b, "version", int64(l.version)), "books", l.booksHash())
+	return sha256.Sum256(appendLater(b, "blocks", l.blocks.hash()))
 }
 
 // appendLater appends a field that cluster version 1 does not have. It counts only when it is set, so a state that

@@ -44,7 +44,7 @@ func hashOf(s State) [32]byte {
 	l := &Ledger{
 		index: s.Index, term: s.Term, at: s.At, clock: s.Clock, stood: s.Stood, idle: s.Idle,
 		cluster: s.Cluster, leader: s.Leader, sessions: s.Sessions, limits: s.Limits, edits: newEdits(s.Edits),
-		version: s.Version,
+		version: s.Version, blocks: restoreBlocks(s.Blocks),
 	}
 	if s.Books != nil { // package budget tests their fields
 		l.books = budget.NewBooks()

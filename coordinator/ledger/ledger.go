@@ -27,6 +27,7 @@ type Ledger struct {
 	limits  uint64    // the oldest version whose limits count: see oldest and limitOf
 	splits  *splits   // of the configurations in use
 	edits   edits
+	blocks  Blocks
 	books   *budget.Books // nil before quota.BudgetVersion
 
 	accounts  map[quota.Key]*Account
@@ -149,6 +150,8 @@ func (l *Ledger) apply(op Op) error {
 		return l.setRules(op)
 	case SetLimits:
 		return l.setLimits(op)
+	case SetBlocks:
+		return l.setBlocks(op)
 	case AddRegion:
 		return l.addRegion(op)
 	case DrainRegion:

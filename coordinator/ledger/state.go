@@ -29,6 +29,8 @@ type State struct {
 	Version quota.ClusterVersion
 	// Books is nil before quota.BudgetVersion.
 	Books *budget.State
+	// Blocks are in no particular order.
+	Blocks []Block
 }
 
 // AccountState is one account. Limit is the limit it last had, needed only
@@ -82,6 +84,7 @@ func (a *Account) state() AccountState {
 func (l *Ledger) Snapshot() State {
 	s := l.state()
 	s.Books = l.booksState()
+	s.Blocks = slices.Collect(l.blocks.At(0))
 	s.Hash, s.Edits, s.Accounts = l.Hash(), l.edits.all, make([]AccountState, 0, len(l.accounts)+len(l.unseen))
 	for a := range l.all() {
 		state := a.state()
@@ -100,7 +103,7 @@ func Restore(s State) (*Ledger, error) {
 	l.cluster, l.leader, l.sessions = s.Cluster, s.Leader, s.Sessions
 	l.limits = s.Limits
 	l.raise(s.Version)
-	l.edits = newEdits(s.Edits)
+	l.edits, l.blocks = newEdits(s.Edits), restoreBlocks(s.Blocks)
 	if len(s.Configs) == 0 {
 		return nil, fmt.Errorf("restore ledger: no configuration")
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -78,8 +79,10 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 	}
 	b := &backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
 	var accounts []budget.Account
+	var blocks ledger.Blocks
 	err := s.node.Read(ctx, func(v View) {
 		describe(b, v)
+		blocks = v.Ledger.Blocks()
 		if books := v.Ledger.Books(); books != nil {
 			b.BookedAt, accounts = books.Now(), books.Accounts()
 			if b.Version >= quota.CustomerVersion {
@@ -87,6 +90,7 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 			}
 		}
 	})
+	b.Blocks = backup.Grouped(blocks.At(UnixTime()))
 	for _, a := range accounts {
 		if a.Used > 0 || a.Chosen > 0 || a.Customer != nil { // a new account would differ
 			b.Accounts = append(b.Accounts, backup.Account(a))

@@ -31,6 +31,8 @@ var codesOf = []struct {
 	{rules.ErrUnits, codes.InvalidArgument},
 	{ledger.ErrNeedsUpgrade, codes.FailedPrecondition},
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
+	{ledger.ErrBlocks, codes.FailedPrecondition},
+	{rules.ErrBlock, codes.InvalidArgument},
 	{errNoBudget, codes.NotFound},
 	{errCustomer, codes.InvalidArgument},
 	{errHasBalance, codes.FailedPrecondition},

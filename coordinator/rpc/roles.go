@@ -35,6 +35,12 @@ var callers = map[string][]identity.Role{
 	quoratev1.Budget_Book_FullMethodName: agents, // likewise
 	quoratev1.Budget_Due_FullMethodName:  agents,
 
+	quoratev1.BlockFeed_Follow_FullMethodName: agents, // likewise
+
+	quoratev1.Blocks_AddBlocks_FullMethodName:    support,
+	quoratev1.Blocks_RemoveBlocks_FullMethodName: support,
+	quoratev1.Blocks_ListBlocks_FullMethodName:   readers,
+
 	quoratev1.Admin_ApplyRules_FullMethodName:   operators,
 	quoratev1.Admin_AddRegion_FullMethodName:    operators,
 	quoratev1.Admin_DrainRegion_FullMethodName:  operators,

@@ -70,6 +70,7 @@ type Server struct {
 	health  *health.Server
 	streams streams
 	looks   looks
+	feed    *blockFeed
 	metrics metrics
 }
 
@@ -87,7 +88,7 @@ func New(cfg Config, node Node) *Server {
 	if cfg.Registerer == nil {
 		cfg.Registerer = prometheus.NewRegistry()
 	}
-	s := &Server{cfg: cfg, node: node, health: health.NewServer()}
+	s := &Server{cfg: cfg, node: node, health: health.NewServer(), feed: newBlockFeed()}
 	s.streams = streams{open: map[*stream]bool{}, inRegion: map[string]int{}, byAgent: map[agentID]*stream{}}
 	s.looks.open = map[*look]bool{}
 	s.metrics = newMetrics(cfg.Registerer, func() float64 { return float64(s.streams.count()) })
@@ -120,6 +121,8 @@ func New(cfg Config, node Node) *Server {
 	quoratev1.RegisterBackupsServer(s.grpc, backupsService{Server: s})
 	quoratev1.RegisterAccountsServer(s.grpc, usageService{Server: s})
 	quoratev1.RegisterCustomersServer(s.grpc, customersService{Server: s})
+	quoratev1.RegisterBlocksServer(s.grpc, blocksService{Server: s})
+	quoratev1.RegisterBlockFeedServer(s.grpc, blockFeedService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
 		reflection.Register(s.grpc)
@@ -177,6 +180,7 @@ func (s *Server) EndStreams(err error) { s.streams.end(err) }
 // everything has stopped, or after the deadline and connectionTimeout.
 func (s *Server) Stop(deadline time.Duration) {
 	s.health.Shutdown()
+	s.feed.stop()
 	s.EndStreams(ErrNotLeader)
 	late := time.AfterFunc(deadline, s.grpc.Stop)
 	defer late.Stop()

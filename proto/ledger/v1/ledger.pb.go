@@ -135,6 +135,7 @@ type Op struct {
 	//	*Op_SetLimits
 	//	*Op_Upgrade
 	//	*Op_Post
+	//	*Op_SetBlocks
 	Kind          isOp_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -330,6 +331,15 @@ func (x *Op) GetPost() *Post {
 	return nil
 }
 
+func (x *Op) GetSetBlocks() *SetBlocks {
+	if x != nil {
+		if x, ok := x.Kind.(*Op_SetBlocks); ok {
+			return x.SetBlocks
+		}
+	}
+	return nil
+}
+
 type isOp_Kind interface {
 	isOp_Kind()
 }
@@ -402,6 +412,10 @@ type Op_Post struct {
 	Post *Post `protobuf:"bytes,17,opt,name=post,proto3,oneof"`
 }
 
+type Op_SetBlocks struct {
+	SetBlocks *SetBlocks `protobuf:"bytes,30,opt,name=set_blocks,json=setBlocks,proto3,oneof"`
+}
+
 func (*Op_Found) isOp_Kind() {}
 
 func (*Op_Lead) isOp_Kind() {}
@@ -435,6 +449,8 @@ func (*Op_SetLimits) isOp_Kind() {}
 func (*Op_Upgrade) isOp_Kind() {}
 
 func (*Op_Post) isOp_Kind() {}
+
+func (*Op_SetBlocks) isOp_Kind() {}
 
 type Found struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -1210,6 +1226,146 @@ func (x *KeyLimit) GetOrigin() *Origin {
 	return nil
 }
 
+// SetBlocks needs cluster version 4. until_s and origin are those of the keys in add.
+type SetBlocks struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Add    [][]byte               `protobuf:"bytes,1,rep,name=add,proto3" json:"add,omitempty"`
+	Remove [][]byte               `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"`
+	UntilS int64                  `protobuf:"varint,3,opt,name=until_s,json=untilS,proto3" json:"until_s,omitempty"`
+	Origin *Origin                `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
+	// now_us is the leader's wall clock, as a Unix time.
+	NowUs         int64 `protobuf:"varint,5,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetBlocks) Reset() {
+	*x = SetBlocks{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetBlocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetBlocks) ProtoMessage() {}
+
+func (x *SetBlocks) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetBlocks.ProtoReflect.Descriptor instead.
+func (*SetBlocks) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *SetBlocks) GetAdd() [][]byte {
+	if x != nil {
+		return x.Add
+	}
+	return nil
+}
+
+func (x *SetBlocks) GetRemove() [][]byte {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *SetBlocks) GetUntilS() int64 {
+	if x != nil {
+		return x.UntilS
+	}
+	return 0
+}
+
+func (x *SetBlocks) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *SetBlocks) GetNowUs() int64 {
+	if x != nil {
+		return x.NowUs
+	}
+	return 0
+}
+
+// Block is a key that is blocked.
+type Block struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// until_s is a Unix time, 0 for no end.
+	UntilS        int64   `protobuf:"varint,2,opt,name=until_s,json=untilS,proto3" json:"until_s,omitempty"`
+	Origin        *Origin `protobuf:"bytes,3,opt,name=origin,proto3" json:"origin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Block) Reset() {
+	*x = Block{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Block) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Block) ProtoMessage() {}
+
+func (x *Block) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Block.ProtoReflect.Descriptor instead.
+func (*Block) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Block) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Block) GetUntilS() int64 {
+	if x != nil {
+		return x.UntilS
+	}
+	return 0
+}
+
+func (x *Block) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
 type AddRegion struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
@@ -1221,7 +1377,7 @@ type AddRegion struct {
 
 func (x *AddRegion) Reset() {
 	*x = AddRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1233,7 +1389,7 @@ func (x *AddRegion) String() string {
 func (*AddRegion) ProtoMessage() {}
 
 func (x *AddRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1246,7 +1402,7 @@ func (x *AddRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRegion.ProtoReflect.Descriptor instead.
 func (*AddRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AddRegion) GetRegion() string {
@@ -1280,7 +1436,7 @@ type DrainRegion struct {
 
 func (x *DrainRegion) Reset() {
 	*x = DrainRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1292,7 +1448,7 @@ func (x *DrainRegion) String() string {
 func (*DrainRegion) ProtoMessage() {}
 
 func (x *DrainRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1305,7 +1461,7 @@ func (x *DrainRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRegion.ProtoReflect.Descriptor instead.
 func (*DrainRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DrainRegion) GetRegion() string {
@@ -1333,7 +1489,7 @@ type RemoveRegion struct {
 
 func (x *RemoveRegion) Reset() {
 	*x = RemoveRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1345,7 +1501,7 @@ func (x *RemoveRegion) String() string {
 func (*RemoveRegion) ProtoMessage() {}
 
 func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1358,7 +1514,7 @@ func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRegion.ProtoReflect.Descriptor instead.
 func (*RemoveRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RemoveRegion) GetRegion() string {
@@ -1398,7 +1554,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1410,7 +1566,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1423,7 +1579,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Origin) GetTime() string {
@@ -1471,7 +1627,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1483,7 +1639,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1496,7 +1652,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Offer) GetRegion() string {
@@ -1523,7 +1679,7 @@ type Adopted struct {
 
 func (x *Adopted) Reset() {
 	*x = Adopted{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1535,7 +1691,7 @@ func (x *Adopted) String() string {
 func (*Adopted) ProtoMessage() {}
 
 func (x *Adopted) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1548,7 +1704,7 @@ func (x *Adopted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopted.ProtoReflect.Descriptor instead.
 func (*Adopted) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Adopted) GetRegion() string {
@@ -1577,7 +1733,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1589,7 +1745,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1602,7 +1758,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Capacity) GetRate() int64 {
@@ -1636,7 +1792,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1648,7 +1804,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1661,7 +1817,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Source) GetName() string {
@@ -1688,7 +1844,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1700,7 +1856,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1713,7 +1869,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Share) GetRegion() string {
@@ -1744,6 +1900,7 @@ type Record struct {
 	//	*Record_End
 	//	*Record_Edit
 	//	*Record_Books
+	//	*Record_Block
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1751,7 +1908,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1763,7 +1920,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1776,7 +1933,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Record) GetKind() isRecord_Kind {
@@ -1849,6 +2006,15 @@ func (x *Record) GetBooks() *Books {
 	return nil
 }
 
+func (x *Record) GetBlock() *Block {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Block); ok {
+			return x.Block
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -1881,6 +2047,10 @@ type Record_Books struct {
 	Books *Books `protobuf:"bytes,7,opt,name=books,proto3,oneof"`
 }
 
+type Record_Block struct {
+	Block *Block `protobuf:"bytes,30,opt,name=block,proto3,oneof"`
+}
+
 func (*Record_Header) isRecord_Kind() {}
 
 func (*Record_Region) isRecord_Kind() {}
@@ -1894,6 +2064,8 @@ func (*Record_End) isRecord_Kind() {}
 func (*Record_Edit) isRecord_Kind() {}
 
 func (*Record_Books) isRecord_Kind() {}
+
+func (*Record_Block) isRecord_Kind() {}
 
 type Header struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1923,7 +2095,7 @@ type Header struct {
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1935,7 +2107,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1948,7 +2120,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Header) GetFormat() uint32 {
@@ -2057,7 +2229,7 @@ type RegionState struct {
 
 func (x *RegionState) Reset() {
 	*x = RegionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2069,7 +2241,7 @@ func (x *RegionState) String() string {
 func (*RegionState) ProtoMessage() {}
 
 func (x *RegionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2082,7 +2254,7 @@ func (x *RegionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionState.ProtoReflect.Descriptor instead.
 func (*RegionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RegionState) GetName() string {
@@ -2147,7 +2319,7 @@ type SessionState struct {
 
 func (x *SessionState) Reset() {
 	*x = SessionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2159,7 +2331,7 @@ func (x *SessionState) String() string {
 func (*SessionState) ProtoMessage() {}
 
 func (x *SessionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2172,7 +2344,7 @@ func (x *SessionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionState.ProtoReflect.Descriptor instead.
 func (*SessionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SessionState) GetId() uint64 {
@@ -2223,7 +2395,7 @@ type ConfigState struct {
 
 func (x *ConfigState) Reset() {
 	*x = ConfigState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2235,7 +2407,7 @@ func (x *ConfigState) String() string {
 func (*ConfigState) ProtoMessage() {}
 
 func (x *ConfigState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2248,7 +2420,7 @@ func (x *ConfigState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigState.ProtoReflect.Descriptor instead.
 func (*ConfigState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ConfigState) GetVersion() uint64 {
@@ -2302,7 +2474,7 @@ type EditState struct {
 
 func (x *EditState) Reset() {
 	*x = EditState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2314,7 +2486,7 @@ func (x *EditState) String() string {
 func (*EditState) ProtoMessage() {}
 
 func (x *EditState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2327,7 +2499,7 @@ func (x *EditState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditState.ProtoReflect.Descriptor instead.
 func (*EditState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *EditState) GetRulesVersion() uint64 {
@@ -2393,7 +2565,7 @@ type AccountState struct {
 
 func (x *AccountState) Reset() {
 	*x = AccountState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2405,7 +2577,7 @@ func (x *AccountState) String() string {
 func (*AccountState) ProtoMessage() {}
 
 func (x *AccountState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2418,7 +2590,7 @@ func (x *AccountState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountState.ProtoReflect.Descriptor instead.
 func (*AccountState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *AccountState) GetKey() []byte {
@@ -2524,7 +2696,7 @@ type Overflow struct {
 
 func (x *Overflow) Reset() {
 	*x = Overflow{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2536,7 +2708,7 @@ func (x *Overflow) String() string {
 func (*Overflow) ProtoMessage() {}
 
 func (x *Overflow) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2549,7 +2721,7 @@ func (x *Overflow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Overflow.ProtoReflect.Descriptor instead.
 func (*Overflow) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Overflow) GetTokens() int64 {
@@ -2586,7 +2758,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2598,7 +2770,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2611,7 +2783,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Memory) GetMost() []*Most {
@@ -2653,7 +2825,7 @@ type Most struct {
 
 func (x *Most) Reset() {
 	*x = Most{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2665,7 +2837,7 @@ func (x *Most) String() string {
 func (*Most) ProtoMessage() {}
 
 func (x *Most) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2678,7 +2850,7 @@ func (x *Most) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Most.ProtoReflect.Descriptor instead.
 func (*Most) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Most) GetLimit() int64 {
@@ -2707,7 +2879,7 @@ type Return struct {
 
 func (x *Return) Reset() {
 	*x = Return{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2719,7 +2891,7 @@ func (x *Return) String() string {
 func (*Return) ProtoMessage() {}
 
 func (x *Return) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2732,7 +2904,7 @@ func (x *Return) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Return.ProtoReflect.Descriptor instead.
 func (*Return) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Return) GetAtUs() int64 {
@@ -2773,7 +2945,7 @@ type Limit struct {
 
 func (x *Limit) Reset() {
 	*x = Limit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2785,7 +2957,7 @@ func (x *Limit) String() string {
 func (*Limit) ProtoMessage() {}
 
 func (x *Limit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2798,7 +2970,7 @@ func (x *Limit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limit.ProtoReflect.Descriptor instead.
 func (*Limit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Limit) GetCapacity() *Capacity {
@@ -2851,7 +3023,7 @@ type Holding struct {
 
 func (x *Holding) Reset() {
 	*x = Holding{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2863,7 +3035,7 @@ func (x *Holding) String() string {
 func (*Holding) ProtoMessage() {}
 
 func (x *Holding) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2876,7 +3048,7 @@ func (x *Holding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holding.ProtoReflect.Descriptor instead.
 func (*Holding) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Holding) GetRegion() string {
@@ -2932,7 +3104,7 @@ type Flight struct {
 
 func (x *Flight) Reset() {
 	*x = Flight{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2944,7 +3116,7 @@ func (x *Flight) String() string {
 func (*Flight) ProtoMessage() {}
 
 func (x *Flight) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2957,7 +3129,7 @@ func (x *Flight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flight.ProtoReflect.Descriptor instead.
 func (*Flight) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Flight) GetLease() *Capacity {
@@ -2994,7 +3166,7 @@ type End struct {
 
 func (x *End) Reset() {
 	*x = End{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3006,7 +3178,7 @@ func (x *End) String() string {
 func (*End) ProtoMessage() {}
 
 func (x *End) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3019,7 +3191,7 @@ func (x *End) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use End.ProtoReflect.Descriptor instead.
 func (*End) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *End) GetRecords() uint64 {
@@ -3046,7 +3218,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x13\n" +
 	"\x05at_us\x18\x03 \x01(\x03R\x04atUs\x12\x1f\n" +
 	"\x03ops\x18\x04 \x03(\v2\r.ledger.v1.OpR\x03ops\x12\x19\n" +
-	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\xe2\x06\n" +
+	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\x99\a\n" +
 	"\x02Op\x12(\n" +
 	"\x05found\x18\x01 \x01(\v2\x10.ledger.v1.FoundH\x00R\x05found\x12%\n" +
 	"\x04lead\x18\x02 \x01(\v2\x0f.ledger.v1.LeadH\x00R\x04lead\x12;\n" +
@@ -3069,7 +3241,9 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\n" +
 	"set_limits\x18\x0f \x01(\v2\x14.ledger.v1.SetLimitsH\x00R\tsetLimits\x12.\n" +
 	"\aupgrade\x18\x10 \x01(\v2\x12.ledger.v1.UpgradeH\x00R\aupgrade\x12%\n" +
-	"\x04post\x18\x11 \x01(\v2\x0f.ledger.v1.PostH\x00R\x04postB\x06\n" +
+	"\x04post\x18\x11 \x01(\v2\x0f.ledger.v1.PostH\x00R\x04post\x125\n" +
+	"\n" +
+	"set_blocks\x18\x1e \x01(\v2\x14.ledger.v1.SetBlocksH\x00R\tsetBlocksB\x06\n" +
 	"\x04kind\"\xad\x01\n" +
 	"\x05Found\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12(\n" +
@@ -3128,7 +3302,17 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x06per_us\x18\x03 \x01(\x03R\x05perUs\x12!\n" +
 	"\freset_number\x18\x04 \x01(\x04R\vresetNumber\x12\x17\n" +
 	"\auntil_s\x18\x05 \x01(\x03R\x06untilS\x12)\n" +
-	"\x06origin\x18\x06 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"f\n" +
+	"\x06origin\x18\x06 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"\x90\x01\n" +
+	"\tSetBlocks\x12\x10\n" +
+	"\x03add\x18\x01 \x03(\fR\x03add\x12\x16\n" +
+	"\x06remove\x18\x02 \x03(\fR\x06remove\x12\x17\n" +
+	"\auntil_s\x18\x03 \x01(\x03R\x06untilS\x12)\n" +
+	"\x06origin\x18\x04 \x01(\v2\x11.ledger.v1.OriginR\x06origin\x12\x15\n" +
+	"\x06now_us\x18\x05 \x01(\x03R\x05nowUs\"]\n" +
+	"\x05Block\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x17\n" +
+	"\auntil_s\x18\x02 \x01(\x03R\x06untilS\x12)\n" +
+	"\x06origin\x18\x03 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"f\n" +
 	"\tAddRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
 	"\x06weight\x18\x02 \x01(\x03R\x06weight\x12)\n" +
@@ -3161,7 +3345,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
 	"\x05Share\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
-	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xd0\x02\n" +
+	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xfa\x02\n" +
 	"\x06Record\x12+\n" +
 	"\x06header\x18\x01 \x01(\v2\x11.ledger.v1.HeaderH\x00R\x06header\x120\n" +
 	"\x06region\x18\x02 \x01(\v2\x16.ledger.v1.RegionStateH\x00R\x06region\x120\n" +
@@ -3169,7 +3353,8 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\aaccount\x18\x04 \x01(\v2\x17.ledger.v1.AccountStateH\x00R\aaccount\x12\"\n" +
 	"\x03end\x18\x05 \x01(\v2\x0e.ledger.v1.EndH\x00R\x03end\x12*\n" +
 	"\x04edit\x18\x06 \x01(\v2\x14.ledger.v1.EditStateH\x00R\x04edit\x12(\n" +
-	"\x05books\x18\a \x01(\v2\x10.ledger.v1.BooksH\x00R\x05booksB\x06\n" +
+	"\x05books\x18\a \x01(\v2\x10.ledger.v1.BooksH\x00R\x05books\x12(\n" +
+	"\x05block\x18\x1e \x01(\v2\x10.ledger.v1.BlockH\x00R\x05blockB\x06\n" +
 	"\x04kind\"\xde\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\rR\x06format\x12\x14\n" +
@@ -3277,7 +3462,7 @@ func file_ledger_v1_ledger_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_ledger_proto_rawDescData
 }
 
-var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
+var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Entry)(nil),        // 0: ledger.v1.Entry
 	(*Op)(nil),           // 1: ledger.v1.Op
@@ -3293,32 +3478,34 @@ var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*SetRules)(nil),     // 11: ledger.v1.SetRules
 	(*SetLimits)(nil),    // 12: ledger.v1.SetLimits
 	(*KeyLimit)(nil),     // 13: ledger.v1.KeyLimit
-	(*AddRegion)(nil),    // 14: ledger.v1.AddRegion
-	(*DrainRegion)(nil),  // 15: ledger.v1.DrainRegion
-	(*RemoveRegion)(nil), // 16: ledger.v1.RemoveRegion
-	(*Origin)(nil),       // 17: ledger.v1.Origin
-	(*Offer)(nil),        // 18: ledger.v1.Offer
-	(*Adopted)(nil),      // 19: ledger.v1.Adopted
-	(*Capacity)(nil),     // 20: ledger.v1.Capacity
-	(*Source)(nil),       // 21: ledger.v1.Source
-	(*Share)(nil),        // 22: ledger.v1.Share
-	(*Record)(nil),       // 23: ledger.v1.Record
-	(*Header)(nil),       // 24: ledger.v1.Header
-	(*RegionState)(nil),  // 25: ledger.v1.RegionState
-	(*SessionState)(nil), // 26: ledger.v1.SessionState
-	(*ConfigState)(nil),  // 27: ledger.v1.ConfigState
-	(*EditState)(nil),    // 28: ledger.v1.EditState
-	(*AccountState)(nil), // 29: ledger.v1.AccountState
-	(*Overflow)(nil),     // 30: ledger.v1.Overflow
-	(*Memory)(nil),       // 31: ledger.v1.Memory
-	(*Most)(nil),         // 32: ledger.v1.Most
-	(*Return)(nil),       // 33: ledger.v1.Return
-	(*Limit)(nil),        // 34: ledger.v1.Limit
-	(*Holding)(nil),      // 35: ledger.v1.Holding
-	(*Flight)(nil),       // 36: ledger.v1.Flight
-	(*End)(nil),          // 37: ledger.v1.End
-	(*Post)(nil),         // 38: ledger.v1.Post
-	(*Books)(nil),        // 39: ledger.v1.Books
+	(*SetBlocks)(nil),    // 14: ledger.v1.SetBlocks
+	(*Block)(nil),        // 15: ledger.v1.Block
+	(*AddRegion)(nil),    // 16: ledger.v1.AddRegion
+	(*DrainRegion)(nil),  // 17: ledger.v1.DrainRegion
+	(*RemoveRegion)(nil), // 18: ledger.v1.RemoveRegion
+	(*Origin)(nil),       // 19: ledger.v1.Origin
+	(*Offer)(nil),        // 20: ledger.v1.Offer
+	(*Adopted)(nil),      // 21: ledger.v1.Adopted
+	(*Capacity)(nil),     // 22: ledger.v1.Capacity
+	(*Source)(nil),       // 23: ledger.v1.Source
+	(*Share)(nil),        // 24: ledger.v1.Share
+	(*Record)(nil),       // 25: ledger.v1.Record
+	(*Header)(nil),       // 26: ledger.v1.Header
+	(*RegionState)(nil),  // 27: ledger.v1.RegionState
+	(*SessionState)(nil), // 28: ledger.v1.SessionState
+	(*ConfigState)(nil),  // 29: ledger.v1.ConfigState
+	(*EditState)(nil),    // 30: ledger.v1.EditState
+	(*AccountState)(nil), // 31: ledger.v1.AccountState
+	(*Overflow)(nil),     // 32: ledger.v1.Overflow
+	(*Memory)(nil),       // 33: ledger.v1.Memory
+	(*Most)(nil),         // 34: ledger.v1.Most
+	(*Return)(nil),       // 35: ledger.v1.Return
+	(*Limit)(nil),        // 36: ledger.v1.Limit
+	(*Holding)(nil),      // 37: ledger.v1.Holding
+	(*Flight)(nil),       // 38: ledger.v1.Flight
+	(*End)(nil),          // 39: ledger.v1.End
+	(*Post)(nil),         // 40: ledger.v1.Post
+	(*Books)(nil),        // 41: ledger.v1.Books
 }
 var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Entry.ops:type_name -> ledger.v1.Op
@@ -3331,55 +3518,59 @@ var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	9,  // 7: ledger.v1.Op.confirm:type_name -> ledger.v1.Confirm
 	10, // 8: ledger.v1.Op.drop:type_name -> ledger.v1.Drop
 	11, // 9: ledger.v1.Op.set_rules:type_name -> ledger.v1.SetRules
-	14, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
-	15, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
-	16, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
-	18, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
-	19, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
+	16, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
+	17, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
+	18, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
+	20, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
+	21, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
 	12, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
 	3,  // 16: ledger.v1.Op.upgrade:type_name -> ledger.v1.Upgrade
-	38, // 17: ledger.v1.Op.post:type_name -> ledger.v1.Post
-	22, // 18: ledger.v1.Found.shares:type_name -> ledger.v1.Share
-	17, // 19: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
-	20, // 20: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
-	21, // 21: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
-	17, // 22: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
-	13, // 23: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
-	13, // 24: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
-	17, // 25: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
-	17, // 26: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
-	17, // 27: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
-	17, // 28: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
-	24, // 29: ledger.v1.Record.header:type_name -> ledger.v1.Header
-	25, // 30: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
-	27, // 31: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
-	29, // 32: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
-	37, // 33: ledger.v1.Record.end:type_name -> ledger.v1.End
-	28, // 34: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
-	39, // 35: ledger.v1.Record.books:type_name -> ledger.v1.Books
-	4,  // 36: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
-	26, // 37: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
-	21, // 38: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
-	22, // 39: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
-	13, // 40: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
-	17, // 41: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
-	21, // 42: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
-	34, // 43: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
-	35, // 44: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
-	33, // 45: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
-	31, // 46: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
-	30, // 47: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
-	32, // 48: ledger.v1.Memory.most:type_name -> ledger.v1.Most
-	20, // 49: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
-	22, // 50: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
-	20, // 51: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
-	36, // 52: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
-	20, // 53: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
-	54, // [54:54] is the sub-list for method output_type
-	54, // [54:54] is the sub-list for method input_type
-	54, // [54:54] is the sub-list for extension type_name
-	54, // [54:54] is the sub-list for extension extendee
-	0,  // [0:54] is the sub-list for field type_name
+	40, // 17: ledger.v1.Op.post:type_name -> ledger.v1.Post
+	14, // 18: ledger.v1.Op.set_blocks:type_name -> ledger.v1.SetBlocks
+	24, // 19: ledger.v1.Found.shares:type_name -> ledger.v1.Share
+	19, // 20: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
+	22, // 21: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
+	23, // 22: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
+	19, // 23: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
+	13, // 24: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
+	13, // 25: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
+	19, // 26: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
+	19, // 27: ledger.v1.SetBlocks.origin:type_name -> ledger.v1.Origin
+	19, // 28: ledger.v1.Block.origin:type_name -> ledger.v1.Origin
+	19, // 29: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
+	19, // 30: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
+	19, // 31: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
+	26, // 32: ledger.v1.Record.header:type_name -> ledger.v1.Header
+	27, // 33: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
+	29, // 34: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
+	31, // 35: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
+	39, // 36: ledger.v1.Record.end:type_name -> ledger.v1.End
+	30, // 37: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
+	41, // 38: ledger.v1.Record.books:type_name -> ledger.v1.Books
+	15, // 39: ledger.v1.Record.block:type_name -> ledger.v1.Block
+	4,  // 40: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
+	28, // 41: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
+	23, // 42: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
+	24, // 43: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
+	13, // 44: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
+	19, // 45: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
+	23, // 46: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
+	36, // 47: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
+	37, // 48: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
+	35, // 49: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
+	33, // 50: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
+	32, // 51: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
+	34, // 52: ledger.v1.Memory.most:type_name -> ledger.v1.Most
+	22, // 53: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
+	24, // 54: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
+	22, // 55: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
+	38, // 56: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
+	22, // 57: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
+	58, // [58:58] is the sub-list for method output_type
+	58, // [58:58] is the sub-list for method input_type
+	58, // [58:58] is the sub-list for extension type_name
+	58, // [58:58] is the sub-list for extension extendee
+	0,  // [0:58] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_ledger_proto_init() }
@@ -3406,9 +3597,10 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Op_SetLimits)(nil),
 		(*Op_Upgrade)(nil),
 		(*Op_Post)(nil),
+		(*Op_SetBlocks)(nil),
 	}
 	file_ledger_v1_ledger_proto_msgTypes[11].OneofWrappers = []any{}
-	file_ledger_v1_ledger_proto_msgTypes[23].OneofWrappers = []any{
+	file_ledger_v1_ledger_proto_msgTypes[25].OneofWrappers = []any{
 		(*Record_Header)(nil),
 		(*Record_Region)(nil),
 		(*Record_Config)(nil),
@@ -3416,6 +3608,7 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Record_End)(nil),
 		(*Record_Edit)(nil),
 		(*Record_Books)(nil),
+		(*Record_Block)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -3423,7 +3616,7 @@ func file_ledger_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_ledger_proto_rawDesc), len(file_ledger_v1_ledger_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   38,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

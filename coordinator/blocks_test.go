@@ -1,0 +1,99 @@
+package coordinator
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func blocksOfUsers(n int) *quoratev1.AddBlocksRequest {
+	q := &quoratev1.AddBlocksRequest{Domain: "api", Reason: "fraud", Until: timestamppb.New(time.Now().Add(time.Hour))}
+	for i := range n {
+		q.Keys = append(q.Keys, &quoratev1.BlockKey{Entries: []*quoratev1.Entry{{Key: "user", Value: fmt.Sprint("ü ", i)}}})
+	}
+	return q
+}
+
+func (c *cluster) blocks() (all *quoratev1.ListBlocksResponse) {
+	c.t.Helper()
+	eventually(c.t, "list the blocks", func() bool {
+		all = &quoratev1.ListBlocksResponse{}
+		for client := quoratev1.NewBlocksClient(dial(c.t, c.leader())); ; {
+			page, err := client.ListBlocks(c.t.Context(), &quoratev1.ListBlocksRequest{Page: all.GetNextPage()})
+			if all.Blocks, all.NextPage = append(all.Blocks, page.GetBlocks()...), page.GetNextPage(); all.GetNextPage() == "" {
+				return err == nil
+			}
+		}
+	})
+	return all
+}
+
+func TestBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
+	t.Parallel()
+	old := newCluster(t, 3)
+	old.rules(document)
+	eventually(t, "block", func() bool {
+		_, err := quoratev1.NewBlocksClient(dial(t, old.leader())).AddBlocks(t.Context(), blocksOfUsers(1500))
+		return err == nil
+	})
+	want := old.blocks()
+	if b := want.GetBlocks(); len(b) != 1500 || b[0].GetReason() != "fraud" || b[0].GetUntil() == nil || b[0].GetTime() == nil {
+		t.Fatalf("have %d blocks, the first %v", len(b), b[0])
+	}
+	old.agree()
+	old.kill(old.leader())
+	var answer *quoratev1.BackupResponse
+	eventually(t, "a backup", func() (ok bool) {
+		answer, _ = admin(t, old.leader()).Backup(t.Context(), &quoratev1.BackupRequest{})
+		return answer != nil
+	})
+	b, err := backup.Read(answer.GetJson())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if have := newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b }).blocks(); !proto.Equal(have, want) {
+		t.Errorf("the restored cluster has %d blocks, or others", len(have.GetBlocks()))
+	}
+	b, _ = backup.Read(answer.GetJson())
+	b.Blocks[0].Keys[7] = "api|user=a b"
+	text, _ := b.Encode("test")
+	if _, err := backup.Read(text); err == nil || !strings.Contains(err.Error(), `item 1 of "blocks"`) {
+		t.Errorf("a backup with a key that no agent could read: have %v", err)
+	}
+}
+
+func TestBlocksThatAreRefused(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	before := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = quota.BudgetVersion })
+	c.rules(document)
+	ended, wrong := blocksOfUsers(1), blocksOfUsers(3)
+	ended.Until, wrong.Keys[1].Entries[0].Value = timestamppb.New(time.Now().Add(-time.Minute)), ""
+	for _, row := range []struct {
+		in   *cluster
+		q    *quoratev1.AddBlocksRequest
+		code codes.Code
+		want string
+	}{
+		{before, blocksOfUsers(1), codes.FailedPrecondition, "cluster version 4"},
+		{c, blocksOfUsers(0), codes.InvalidArgument, "give at least one"},
+		{c, blocksOfUsers(50_001), codes.FailedPrecondition, "at most 50000"},
+		{c, ended, codes.InvalidArgument, "give a later one"},
+		{c, wrong, codes.InvalidArgument, "key 2 cannot be blocked"},
+	} {
+		_, err := quoratev1.NewBlocksClient(dial(t, row.in.leader())).AddBlocks(t.Context(), row.q)
+		if status.Code(err) != row.code || !strings.Contains(err.Error(), row.want) || len(row.in.blocks().GetBlocks()) > 0 {
+			t.Errorf("have %v, want %q and no block", err, row.want)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package ledger
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"iter"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// MaxBlocks is how many keys can be blocked at the same time. Every agent has them all in memory.
+const MaxBlocks = 50_000
+
+// ErrBlocks means that more than MaxBlocks keys would be blocked.
+var ErrBlocks = errors.New("too many blocks")
+
+// SetBlocks blocks some keys and unblocks others, all or none. It is no edit of the configuration: no account changes,
+// and regions adopt nothing.
+type SetBlocks struct {
+	Add, Remove []quota.Key
+	// Until and Origin are those of the blocks of Add. They replace those of a key that is blocked already.
+	Until  int64
+	Origin Origin
+	// Now is the leader's wall clock. Blocks that have ended by then may be forgotten.
+	Now quota.Micros
+}
+
+func (SetBlocks) op() {}
+
+// Block is a block, with who has set it and why.
+type Block struct {
+	quota.Block
+	Origin Origin
+}
+
+// Blocks are the blocks of a ledger, also some that have ended. A value never changes, so it may be used after
+// the ledger has.
+type Blocks struct{ shards [quota.BlockShards]blockShard }
+
+type blockShard struct {
+	sorted []*Block // by key
+	sum    uint64   // of their digests
+}
+
+// Blocks returns the blocks. There are none before quota.CustomerVersion.
+func (l *Ledger) Blocks() Blocks { return l.blocks }
+
+func (l *Ledger) setBlocks(op SetBlocks) (err error) {
+	if err = l.Allows(quota.CustomerVersion); err == nil {
+		l.blocks, err = l.blocks.With(op)
+	}
+	return err
+}
+
+// With returns the blocks after an operation, or b and the reason why it is refused. It copies only the shards that change.
+func (b Blocks) With(op SetBlocks) (Blocks, error) {
+	if op.Until < 0 || slices.Contains(op.Add, "") {
+		return b, ErrInvalid
+	}
+	next := b
+	var copied [quota.BlockShards]bool
+	own := func(i int) *blockShard {
+		if !copied[i] {
+			next.shards[i], copied[i] = b.shards[i].withoutEnded(op.Now), true
+		}
+		return &next.shards[i]
+	}
+	for _, k := range op.Remove {
+		own(blockShardOf(k)).remove(k)
+	}
+	for _, k := range op.Add {
+		own(blockShardOf(k)).add(&Block{quota.Block{Key: k, Until: op.Until}, op.Origin})
+	}
+	for i := 0; i < quota.BlockShards && next.len() > MaxBlocks; i++ {
+		own(i)
+	}
+	if n := next.len(); n > MaxBlocks {
+		return b, fmt.Errorf("%w: there would be %d, and at most %d are allowed. Unblock some, or give new ones an end", ErrBlocks, n, MaxBlocks)
+	}
+	return next, nil
+}
+
+// blockShardOf returns the shard of a key. The state hash does not depend on it, but the sums that agents have stored do.
+func blockShardOf(k quota.Key) int { return int(crc32.ChecksumIEEE([]byte(k)) % quota.BlockShards) }
+
+func (s *blockShard) withoutEnded(now quota.Micros) blockShard {
+	next := blockShard{sorted: make([]*Block, 0, len(s.sorted)+1), sum: s.sum}
+	for _, b := range s.sorted {
+		if b.Over(now) {
+			next.sum -= b.digest()
+		} else {
+			next.sorted = append(next.sorted, b)
+		}
+	}
+	return next
+}
+
+func (s *blockShard) find(k quota.Key) (int, bool) {
+	return slices.BinarySearchFunc(s.sorted, k, func(b *Block, k quota.Key) int { return cmp.Compare(b.Key, k) })
+}
+
+func (s *blockShard) remove(k quota.Key) {
+	if i, ok := s.find(k); ok {
+		s.sum -= s.sorted[i].digest()
+		s.sorted = slices.Delete(s.sorted, i, i+1)
+	}
+}
+
+func (s *blockShard) add(b *Block) {
+	s.remove(b.Key)
+	i, _ := s.find(b.Key)
+	s.sum += b.digest()
+	s.sorted = slices.Insert(s.sorted, i, b)
+}
+
+// digest is the block's part in the sum of its shard, and so in the state hash.
+func (b *Block) digest() uint64 {
+	d := sha256.Sum256(appendOrigin(appendInts(appendText(make([]byte, 0, 256), string(b.Key)), b.Until), b.Origin))
+	return binary.LittleEndian.Uint64(d[:])
+}
+
+func (b Blocks) len() (n int) {
+	for i := range b.shards {
+		n += len(b.shards[i].sorted)
+	}
+	return n
+}
+
+func (b Blocks) hash() (sum int64) {
+	for i := range b.shards {
+		sum += int64(b.shards[i].sum)
+	}
+	return sum
+}
+
+// Has reports whether a key is blocked at a Unix time.
+func (b Blocks) Has(k quota.Key, now quota.Micros) bool {
+	s := &b.shards[blockShardOf(k)]
+	i, ok := s.find(k)
+	return ok && !s.sorted[i].Over(now)
+}
+
+// At returns the blocks that have not ended at a Unix time, in an order that depends only on their keys.
+func (b Blocks) At(now quota.Micros) iter.Seq[Block] {
+	return func(yield func(Block) bool) {
+		for i := range b.shards {
+			for _, one := range b.shards[i].sorted {
+				if !one.Over(now) && !yield(*one) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Unless returns a shard as agents get it, unless it has this sum.
+func (b Blocks) Unless(shard int, sum uint64) (s quota.BlockShard, differs bool) {
+	if s.Sum = b.shards[shard].sum; s.Sum == sum {
+		return s, false
+	}
+	for _, one := range b.shards[shard].sorted {
+		s.Blocks = append(s.Blocks, one.Block)
+	}
+	return s, true
+}
+
+func restoreBlocks(all []Block) (b Blocks) {
+	for _, one := range all {
+		b.shards[blockShardOf(one.Key)].add(&one)
+	}
+	return b
+}

@@ -1,0 +1,86 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// pageBlocks is how many blocks a page has. They fit a message of 4 MiB.
+const pageBlocks = 1000
+
+// ListBlocks implements quoratev1.BlocksServer. A page is named by the last key before it.
+func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocksRequest) (*quoratev1.ListBlocksResponse, error) {
+	if req.GetDomain() == "" && len(req.GetEntries()) > 0 {
+		return nil, s.toStatus(malformed("entries", "needs a domain"))
+	}
+	var blocks ledger.Blocks
+	if err := s.node.Read(ctx, func(v View) { blocks = v.Ledger.Blocks() }); err != nil {
+		return nil, s.toStatus(err)
+	}
+	now := UnixTime()
+	wanted := wantedBlocks(req, blocks, now)
+	var all []ledger.Block
+	for b := range blocks.At(now) {
+		if string(b.Key) > req.GetPage() && wanted(b.Key) {
+			all = append(all, b)
+		}
+	}
+	slices.SortFunc(all, func(a, b ledger.Block) int { return cmp.Compare(a.Key, b.Key) })
+	resp := &quoratev1.ListBlocksResponse{}
+	if len(all) > pageBlocks {
+		all, resp.NextPage = all[:pageBlocks], string(all[pageBlocks-1].Key)
+	}
+	for _, b := range all {
+		resp.Blocks = append(resp.Blocks, fromBlock(b))
+	}
+	return resp, nil
+}
+
+// wantedBlocks returns a test for the keys that a request asks for.
+func wantedBlocks(req *quoratev1.ListBlocksRequest, blocks ledger.Blocks, now quota.Micros) func(quota.Key) bool {
+	if len(req.GetEntries()) == 0 {
+		prefix := string(rules.Identity{Domain: req.GetDomain()}.Key()) + "|"
+		return func(k quota.Key) bool { return req.GetDomain() == "" || strings.HasPrefix(string(k), prefix) }
+	}
+	entries, found := entriesOf(&quoratev1.KeyName{Entries: req.GetEntries()}), map[quota.Key]bool{}
+	indexOf(blocks, now).Each(req.GetDomain(), entries, func(b quota.Block) bool { found[b.Key] = true; return true })
+	spellings, _ := rules.UnblockKeys(req.GetDomain(), entries) // of digests and of sources; none if no block can have just these entries
+	return func(k quota.Key) bool { return found[k] || slices.Contains(spellings, k) }
+}
+
+// indexOf returns the blocks that have not ended, as agents look them up.
+func indexOf(blocks ledger.Blocks, now quota.Micros) *rules.Blocks {
+	return new(rules.Blocks).With(func(yield func(quota.Block) bool) {
+		for b := range blocks.At(now) {
+			if !yield(b.Block) {
+				return
+			}
+		}
+	})
+}
+
+func fromBlock(b ledger.Block) *quoratev1.Block {
+	name := nameOf(b.Key)
+	m := &quoratev1.Block{Domain: name.GetDomain(), Descriptor_: oneLine(name.GetDescriptor_()), Who: b.Origin.Who, Proven: b.Origin.Proven, Reason: b.Origin.Message}
+	_, entries, _ := rules.BlockedBy(b.Key) // the leader has made or checked it
+	for _, e := range entries {
+		m.Entries = append(m.Entries, &quoratev1.Entry{Key: strings.ToValidUTF8(e.Key, "�"), Value: strings.ToValidUTF8(e.Value, "�")})
+	}
+	if b.Until != 0 {
+		m.Until = timestamppb.New(time.Unix(b.Until, 0))
+	}
+	if at, err := time.Parse(time.RFC3339, b.Origin.Time); err == nil {
+		m.Time = timestamppb.New(at)
+	}
+	return m
+}
