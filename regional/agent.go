@@ -47,6 +47,7 @@ type Agent struct {
 	uplink       *uplink.Uplink
 	carrier      *carrier
 	settler      *once.Settler
+	blocks       *blocks
 
 	rls         *envoyrls.Server
 	http, admin *http.Server
@@ -108,10 +109,11 @@ func (a *Agent) assemble() error {
 	if cfg.EnvoyproxyMetrics {
 		a.metrics.envoyproxy = newEnvoyproxyMetrics(a.registry)
 	}
+	a.blocks = a.newBlocks()
 	a.region = &region{
 		name: cfg.Region, store: a.store, enforcer: a.enforcer, metrics: a.metrics, log: a.log,
 		turn: make(chan struct{}, 1), debtsDue: make(chan struct{}, 1), refreshDue: make(chan struct{}, 1), ready: make(chan struct{}),
-		start: a.start,
+		start: a.start, blocks: a.blocks,
 	}
 	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
 	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
@@ -121,7 +123,7 @@ func (a *Agent) assemble() error {
 	}
 	a.uplink = uplink.New(uplink.Config{
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
-		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle,
+		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle, Blocks: a.blocks,
 		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
 		Activity: &activity{metrics: a.metrics, denials: denials, version: cfg.Version, reported: decided{at: a.start}},
 		Logger:   a.log, Registerer: a.registry,

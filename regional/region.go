@@ -22,6 +22,7 @@ type region struct {
 	name     string
 	store    Store
 	enforcer *enforce.Enforcer
+	blocks   *blocks
 	metrics  *metrics
 	log      *slog.Logger
 	start    time.Time // decisions count time from here
@@ -244,6 +245,11 @@ func (r *region) read(ctx context.Context) error {
 				return err
 			}
 			continue
+		}
+		if r.enforcer.Adoption() == nil && s.Config > 0 { // no request may be decided before the blocks are read
+			if err := r.blocks.sync(ctx); err != nil {
+				return err
+			}
 		}
 		current, prev, err := r.store.Config(ctx)
 		if err != nil {

@@ -29,6 +29,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	}
 	loops.Go(func() error { a.region.watch(loopCtx); return nil })
 	loops.Go(func() error { a.settler.Run(loopCtx); return nil })
+	loops.Go(func() error { a.blocks.watch(loopCtx); return nil })
 	loops.Go(func() error { a.health(loopCtx); return nil })
 
 	serving, failed := errgroup.WithContext(ctx)

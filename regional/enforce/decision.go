@@ -76,6 +76,8 @@ const (
 	Unlimited Reason = "unlimited"
 	// ZeroLimit: the limit is zero and denies everything.
 	ZeroLimit Reason = "zero_limit"
+	// Blocked: an operator has blocked the descriptor. The status has a stand-in for Rule and Limit: see rules.Blocks.Rule.
+	Blocked Reason = "blocked"
 	// Replaced: another rule of the request replaces this one.
 	Replaced Reason = "replaced"
 	// NotAsked: the request was denied before this bucket was asked.
@@ -91,7 +93,7 @@ func (r Reason) Scope() string {
 		return "world"
 	case LeaseEmpty, CoordinatorUnreachable, UnknownRegion, StoreDegraded, DelayTooLong:
 		return "region"
-	case BurstExceeded, ZeroLimit:
+	case BurstExceeded, ZeroLimit, Blocked:
 		return "limit"
 	}
 	return ""

@@ -85,6 +85,7 @@ type Enforcer struct {
 	cfg       Config
 	snap      atomic.Pointer[snapshot]
 	view      atomic.Pointer[View]
+	blocks    atomic.Pointer[rules.Blocks]
 	local     *local
 	cold      *cold
 	plans     sync.Pool
@@ -232,6 +233,9 @@ func (e *Enforcer) begin(ctx context.Context, now time.Duration, req *Request, i
 	if err != nil {
 		*into = Decision{}
 		return nil, err
+	}
+	if e.denyBlocked(s, req, into) {
+		return nil, nil
 	}
 	if e.repeats != nil && int64(now) < e.repeats.until.Load() && e.decideRepeat(now, s, req, into) {
 		return nil, nil

@@ -17,6 +17,9 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 	if err != nil {
 		return Decision{}, err
 	}
+	if d := (Decision{}); e.denyBlocked(s, &req, &d) {
+		return d, nil
+	}
 	p := e.plan(s, now, &req, 0)
 	if err = ErrStoreDown; !e.decidesAlone(p) {
 		err = e.look(ctx, s, p)

@@ -15,7 +15,7 @@
 // passes the answer to Region.
 //
 // For budgets, two more goroutines share the loop's connection: one runs the rounds of a budget.Clerk,
-// and one asks the leader which lines it waits for.
+// and one asks the leader which lines it waits for. Another one asks it for changes of the blocks.
 //
 // Invariant: the store's time is read before a request is sent, and every answer goes through the
 // keeper. A lost message or a crash of this process costs only time: assignments are repeated until

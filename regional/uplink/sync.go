@@ -270,6 +270,7 @@ func (u *Uplink) send(l *link, req quota.SyncRequest) error {
 func (u *Uplink) answer(ctx context.Context, m received) error {
 	u.last.CoordinatorProtocol = m.protocol
 	u.rounds.answered(u.link, &m.resp, u.last.Incarnation)
+	u.follower.answered(u.link, &m)
 	e, err := u.keeper.Response(m.at, m.resp)
 	if e.Ahead != nil {
 		if err := u.cfg.Local.Ahead(*e.Ahead); err != nil {

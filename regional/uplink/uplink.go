@@ -103,6 +103,7 @@ type Config struct {
 	Demand    Demand
 	Activity  Activity // may be nil
 	Budgets   *Budgets // nil if budgets stay on leases
+	Blocks    Blocks   // may be nil
 	// Obstacle returns why the cluster should not get budgets yet, "" for no reason. It may be nil.
 	Obstacle func() string
 
@@ -113,13 +114,14 @@ type Config struct {
 // Uplink is the sync loop. Its methods other than Run are safe for concurrent use.
 type Uplink struct {
 	Waiters
-	cfg     Config
-	keeper  *lease.Keeper
-	metrics *metrics
-	rounds  *rounds // nil without Config.Budgets
-	began   time.Time
-	urgent  chan struct{} // holds one token
-	status  atomic.Pointer[Status]
+	cfg      Config
+	keeper   *lease.Keeper
+	metrics  *metrics
+	rounds   *rounds // nil without Config.Budgets
+	follower follower
+	began    time.Time
+	urgent   chan struct{} // holds one token
+	status   atomic.Pointer[Status]
 
 	// Only the goroutine of Run uses these fields.
 	link           *link
@@ -176,7 +178,7 @@ func New(cfg Config) *Uplink {
 		applied:   make(map[quota.Key]quota.Applied),
 		last:      Status{Phase: lease.Connecting},
 	}
-	u.rounds = newRounds(u)
+	u.rounds, u.follower.rerouted = newRounds(u), make(chan struct{}, 1)
 	u.status.Store(&Status{Phase: lease.Connecting})
 	cfg.Demand.Collect(u.readNow().Mono) // the first report is about the time from now on
 	return u
@@ -201,10 +203,13 @@ const poll = 50 * time.Millisecond
 // complete.
 func (u *Uplink) Run(ctx context.Context) error {
 	defer u.disconnect()
-	var budgets sync.WaitGroup
+	var beside sync.WaitGroup
+	if u.cfg.Blocks != nil {
+		beside.Go(func() { u.followBlocks(ctx) })
+	}
 	if u.rounds != nil {
-		budgets.Go(func() { u.rounds.run(ctx) })
-		budgets.Go(func() { u.rounds.poll(ctx) })
+		beside.Go(func() { u.rounds.run(ctx) })
+		beside.Go(func() { u.rounds.poll(ctx) })
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -233,7 +238,7 @@ func (u *Uplink) Run(ctx context.Context) error {
 		}
 		u.observe()
 	}
-	budgets.Wait()
+	beside.Wait()
 	u.leave(context.WithoutCancel(ctx))
 	return nil
 }
@@ -308,6 +313,7 @@ func (u *Uplink) broken(err error) {
 func (u *Uplink) disconnect() {
 	if u.link != nil {
 		u.rounds.disconnected()
+		u.follower.route.Store(nil)
 		u.link.close()
 		u.link = nil
 	}

@@ -1,0 +1,84 @@
+package regional
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/blocklist"
+	"github.com/quorate/quorate/regional/redisbucket"
+)
+
+var _ blocklist.Store = (*redisbucket.Store)(nil)
+
+// blocks are the agent's blocks, and their copy in the region's store.
+type blocks struct {
+	*blocklist.List
+	store   blocklist.Store // nil if the region's store keeps no copy
+	log     *slog.Logger
+	sampler sampler
+}
+
+// newBlocks needs the store and the enforcer.
+func (a *Agent) newBlocks() *blocks {
+	count := prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "quorate_blocks",
+		Help: "Blocks that this agent knows, also some that have ended. An agent that differs from the others for long reaches neither the coordinators nor a Redis that has them.",
+	})
+	a.registry.MustRegister(count)
+	b := &blocks{log: a.log, List: blocklist.New(func(index *rules.Blocks, n int) {
+		a.enforcer.SetBlocks(index)
+		count.Set(float64(n))
+	})}
+	b.store, _ = a.store.(blocklist.Store)
+	return b
+}
+
+// sync compares the blocks with their copy. Its error says that the store did not answer.
+func (b *blocks) sync(ctx context.Context) error {
+	if b.store == nil {
+		return nil
+	}
+	err := b.Sync(ctx, b.store)
+	if err == nil || errors.Is(err, enforce.ErrStoreDown) {
+		return err
+	}
+	if more, ok := b.sampler.sample(time.Now()); ok {
+		b.log.Warn("the blocks in the region's Redis cannot all be used", "err", err, "more_since_last_line", more)
+	}
+	return nil
+}
+
+// watch syncs after each change and every watchEvery, until ctx ends.
+func (b *blocks) watch(ctx context.Context) {
+	tick := time.NewTicker(watchEvery)
+	defer tick.Stop()
+	for b.store != nil {
+		select {
+		case <-ctx.Done():
+			return
+		case <-b.Changed():
+		case <-tick.C:
+		}
+		once, cancel := context.WithTimeout(ctx, watchTimeout)
+		_ = b.sync(once) // the store logs that it is away
+		cancel()
+	}
+}
+
+// explainBlock fills in an explanation if its descriptor is blocked, and reports whether it is.
+func (a *Agent) explainBlock(ctx context.Context, x *Explanation, d enforce.Descriptor) bool {
+	looked, err := a.enforcer.Look(ctx, time.Since(a.start), enforce.Request{Domain: x.Domain, Descriptors: []enforce.Descriptor{d}})
+	if err != nil || looked.Statuses[0].Reason != enforce.Blocked {
+		return false
+	}
+	s := looked.Statuses[0]
+	x.Rule, x.Over, x.Reason, x.Scope, x.Never, x.RetryUS = s.Rule.ID, true, s.Reason, s.Reason.Scope(), s.Never, s.Retry.Microseconds()
+	x.Considered = append(x.Considered, "a block denies it before any rule counts; `quoratectl blocks` says who has set it, and why")
+	return true
+}

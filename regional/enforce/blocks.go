@@ -1,0 +1,69 @@
+package enforce
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A block is looked up before a request is planned. So it beats every limit, rule and policy, asks no store, and neither
+// charges the customer nor counts as their demand.
+//
+// Only requests for new work are blocked. Settlements and refunds are about work that is done, and must be counted.
+
+// SetBlocks puts blocks in force for all decisions that start from now on. Those with an end need Config.Wall.
+func (e *Enforcer) SetBlocks(b *rules.Blocks) { e.blocks.Store(b) }
+
+// denyBlocked answers a request if one of its descriptors is blocked, and reports whether that is so.
+func (e *Enforcer) denyBlocked(s *snapshot, req *Request, into *Decision) bool {
+	blocks := e.blocks.Load()
+	if blocks == nil || req.Settle {
+		return false
+	}
+	blocked := func(d Descriptor) bool { _, is := e.blockStatus(blocks, req.Domain, &d); return is }
+	if !slices.ContainsFunc(req.Descriptors, blocked) {
+		return false
+	}
+	d := Decision{Statuses: into.Statuses[:0]}
+	for i := range req.Descriptors {
+		status, is := e.blockStatus(blocks, req.Domain, &req.Descriptors[i])
+		if !is {
+			status = Status{Rule: s.Set.Match(req.Domain, req.Descriptors[i].Entries), Reason: NotAsked}
+		}
+		d.Statuses, d.Over, d.Retry = append(d.Statuses, status), d.Over || is, max(d.Retry, status.Retry)
+	}
+	if !d.Over { // the block has ended between the two looks
+		return false
+	}
+	if e.cfg.ShadowMode {
+		d.Over, d.Shadowed, d.Retry = false, true, 0
+	}
+	*into = d
+	return true
+}
+
+// blockStatus returns the status of a descriptor if it is blocked. If several blocks deny it, the one that ends last counts.
+func (e *Enforcer) blockStatus(blocks *rules.Blocks, domain string, d *Descriptor) (s Status, blocked bool) {
+	if d.Refund {
+		return s, false
+	}
+	blocks.Each(domain, d.Entries, func(b quota.Block) bool {
+		if s.Never = b.Until == 0; !s.Never {
+			s.Retry = max(s.Retry, min(maxBlockWait, quota.Micros(b.Until)*quota.Second-e.cfg.Wall()).Duration())
+		}
+		return !s.Never
+	})
+	if !s.Never && s.Retry == 0 {
+		return s, false
+	}
+	s.Over, s.Reason, s.Rule = true, Blocked, blocks.Rule(domain)
+	if s.Limit = &s.Rule.Limits[0]; s.Never {
+		s.Retry = maxWait(s.Limit)
+	}
+	s.Reset = s.Retry
+	return s, true
+}
+
+// maxBlockWait bounds the Retry of a block, whose end may be too far for a time.Duration.
+const maxBlockWait = 366 * 24 * 3600 * quota.Second

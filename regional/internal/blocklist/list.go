@@ -1,0 +1,100 @@
+// Package blocklist has the blocks of one agent.
+//
+//	leader ──Take──► List ──► decisions
+//	                  ▲│
+//	          Load    │▼ Save
+//	            the region's store
+//
+// Every agent asks the leader itself, and decides from memory. So blocks hold and change while the store is away. The store has
+// a copy for agents that start, or that do not reach the leader. An agent that finds an older copy there, or none, writes its own.
+//
+// Invariant: blocks are replaced only by an answer of the leader, or by a copy of a later answer.
+package blocklist
+
+import (
+	"cmp"
+	"sync"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Stamp orders the answers of all leaders, also of a cluster that is restored: its configurations have higher versions.
+type Stamp struct{ Config, Index uint64 }
+
+func (s Stamp) compare(o Stamp) int {
+	return cmp.Or(cmp.Compare(s.Config, o.Config), cmp.Compare(s.Index, o.Index))
+}
+
+// List is safe for concurrent use.
+type List struct {
+	use     func(blocks *rules.Blocks, count int)
+	changed chan struct{} // holds a token when the store lacks something
+
+	mu sync.Mutex
+	state
+	index *rules.Blocks
+}
+
+// state is the blocks at one moment.
+type state struct {
+	stamp  Stamp // zero before anything is known
+	shards [quota.BlockShards]quota.BlockShard
+}
+
+// New returns an empty list. It calls use after each change, one call at a time.
+func New(use func(blocks *rules.Blocks, count int)) *List {
+	return &List{use: use, changed: make(chan struct{}, 1)}
+}
+
+func (l *List) now() state {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.state
+}
+
+// Sums returns the sum of each shard that decisions use.
+func (l *List) Sums() []uint64 {
+	h := l.now().head()
+	return h.Sums[:]
+}
+
+// Changed holds a token when the leader has changed the list.
+func (l *List) Changed() <-chan struct{} { return l.changed }
+
+// Take takes the leader's answer to a request with these sums: the shards that differ, by number. It is dropped if
+// the list has changed since the request. The leader has proven that it leads, so its stamp counts even if it seems older.
+func (l *List) Take(sums []uint64, config, index uint64, shards map[int]quota.BlockShard) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.head().Sums != [quota.BlockShards]uint64(sums) {
+		return
+	}
+	if l.replace(Stamp{config, index}, shards); len(shards) > 0 {
+		select {
+		case l.changed <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// replace needs the lock.
+func (l *List) replace(stamp Stamp, shards map[int]quota.BlockShard) {
+	if l.stamp = stamp; len(shards) == 0 {
+		return
+	}
+	for i, s := range shards {
+		l.shards[i] = s
+	}
+	count := 0
+	l.index = l.index.With(func(yield func(quota.Block) bool) {
+		for i := range l.shards {
+			for _, b := range l.shards[i].Blocks {
+				if count++; !yield(b) {
+					return
+				}
+			}
+		}
+	})
+	l.use(l.index, count)
+}
