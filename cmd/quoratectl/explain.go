@@ -108,6 +108,7 @@ func (t *tool) explainCommand() *cobra.Command {
 				}
 			}
 			all, matched := &quoratev1.ExplainResponse{}, true
+			var blocks []block
 			descriptors := [][]string{args}
 			for _, d := range more {
 				descriptors = append(descriptors, strings.Split(d, "&"))
@@ -122,6 +123,11 @@ func (t *tool) explainCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				denying, err := t.blocksOf(c.Context(), domain, entries)
+				if err != nil {
+					return err
+				}
+				blocks = append(blocks, denying...)
 				found := len(a.GetLimits()) > 0
 				if found && !slices.EqualFunc(q.GetEntries(), a.GetKeys(), func(e *quoratev1.Entry, key string) bool { return e.GetKey() == key }) {
 					fmt.Fprintf(c.ErrOrStderr(), "the rule takes the keys in the order %s; Envoy must send them in this order\n", strings.Join(a.GetKeys(), ", "))
@@ -131,7 +137,7 @@ func (t *tool) explainCommand() *cobra.Command {
 				all.Considered = append(all.Considered, a.GetConsidered()...)
 				matched = matched && found
 			}
-			return t.printExplanation(c, all, matched, trace)
+			return t.printExplanation(c, all, blocks, matched, trace)
 		},
 	}
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
@@ -159,7 +165,7 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 	return all, nil
 }
 
-func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, matched, trace bool) error {
+func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, blocks []block, matched, trace bool) error {
 	result := struct {
 		Matched      bool   `json:"matched"`
 		RulesVersion uint64 `json:"rules_version"`
@@ -167,14 +173,17 @@ func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, 
 		Keys       []string    `json:"keys"`
 		Limits     []explained `json:"limits"`
 		Considered []string    `json:"considered"`
+		// Blocks deny the request whatever its limits say.
+		Blocks []block `json:"blocks,omitempty"`
 	}{
 		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
-		append([]string{}, a.GetConsidered()...),
+		append([]string{}, a.GetConsidered()...), blocks,
 	}
 	for _, l := range a.GetLimits() {
 		result.Limits = append(result.Limits, toExplained(l))
 	}
 	err := t.print(c, result, func(w io.Writer) error {
+		drawBlocks(w, blocks)
 		if !result.Matched {
 			fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
 		}

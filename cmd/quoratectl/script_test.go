@@ -89,6 +89,7 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"regions add": {"sa"}, "regions drain": {"us"}, "regions rm": {"us"}, "explain": {"--domain", "api", "user=alice"},
 		"usage":      {"--domain", "api", "user=ann"},
 		"limits set": {"--domain", "api", "user=bob", "5/minute", "--for", "1h"}, "limits reset": {"--domain", "api", "user=bob"}, "limits rm": {"--domain", "api", "user=eve"},
+		"block": {"--domain", "api", "user=eve"}, "unblock": {"--domain", "api", "user=eve"},
 		"cluster upgrade": {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"}, "cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
 		"certs init": {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
 	}

@@ -1,0 +1,183 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const blockFileHelp = "A file has one key on each line, written as on the command line. With --key it has only values, like a list of\n" +
+	"addresses or one column of a spreadsheet. Empty lines and those that begin with # are skipped. If a line is\n" +
+	"wrong, nothing changes.\n" +
+	"With certificates, this needs the role support or operator."
+
+// blockFlags are the flags of block and unblock.
+type blockFlags struct {
+	domain, file, key, reason string
+	dryRun                    bool
+}
+
+func (f *blockFlags) add(c *cobra.Command, reason string) {
+	c.Flags().StringVar(&f.domain, "domain", "", "domain of the requests")
+	c.Flags().StringVarP(&f.file, "file", "f", "", "file with one key on each line, or - for standard input")
+	c.Flags().StringVar(&f.key, "key", "", "key of the values in --file, like customer")
+	c.Flags().StringVar(&f.reason, "reason", "", reason)
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "only say what would change")
+}
+
+// keys returns the keys that the arguments or the file name.
+func (f *blockFlags) keys(c *cobra.Command, args []string) ([]*quoratev1.BlockKey, error) {
+	switch {
+	case f.domain == "" || (len(args) == 0) == (f.file == ""):
+		return nil, cli.Fail(cli.Usage, errors.New("want --domain, and either key=value or --file"), "See "+c.CommandPath()+" --help.")
+	case f.file != "":
+		return readBlockFile(f.file, c.InOrStdin(), f.key)
+	case f.key != "":
+		return nil, cli.Usagef("--key is for the values in --file; here write %s=VALUE", f.key)
+	}
+	key, err := toBlockKey(args)
+	if err != nil {
+		return nil, cli.Fail(cli.Usage, err, "")
+	}
+	return []*quoratev1.BlockKey{key}, nil
+}
+
+func (t *tool) blockCommand() *cobra.Command {
+	var f blockFlags
+	var lasts lasting
+	end := moment{lasts: &lasts}
+	c := &cobra.Command{
+		Use: "block --domain DOMAIN {key=value...|--file FILE}", Short: "Deny all requests of a customer, or of many",
+		Long: "Denies every request with a descriptor that has these entries, beside any others, whatever the rules or the\n" +
+			"request say of its limit. What the customer has used or bought stays as it is. An address can be a range,\n" +
+			"like 203.0.113.0/24. A block lasts until unblock, --for or --until ends it. It needs cluster version 4.\n" + blockFileHelp,
+		Example: "  quoratectl block --domain shop user=mallory --reason 'chargeback'\n" +
+			"  quoratectl block --domain shop --key ip --file scrapers.txt --for 7d",
+		SuggestFor: []string{"ban", "deny"},
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := t.load(); err != nil {
+				return err
+			}
+			keys, err := f.keys(c, args)
+			if err != nil {
+				return err
+			}
+			q := &quoratev1.AddBlocksRequest{Domain: f.domain, Keys: keys, Reason: f.reason, DryRun: f.dryRun}
+			switch {
+			case c.Flag("until").Changed:
+				q.Until = timestamppb.New(end.at)
+			case c.Flag("for").Changed && time.Duration(lasts) < time.Second:
+				return cli.Usagef("--for: want a second at least, like 90m or 3d; leave it out for a block without an end")
+			case c.Flag("for").Changed:
+				q.Until = timestamppb.New(time.Now().Add(time.Duration(lasts)).Round(time.Second))
+			}
+			a, err := askService(c.Context(), t, changes, quoratev1.NewBlocksClient, quoratev1.BlocksClient.AddBlocks, q)
+			if err != nil {
+				return err
+			}
+			return t.printBlocksChange(c, &f, a, until(q.GetUntil().GetSeconds()))
+		},
+	}
+	f.add(c, "why, for quoratectl blocks and the log of the coordinators; the customer does not see it")
+	c.Flags().Var(&lasts, "for", "how long, like 90m, 24h or 3d")
+	c.Flags().Var(&end, "until", "until when, like 2027-01-01 or 2027-01-01T18:00, in the time zone of this machine")
+	c.MarkFlagsMutuallyExclusive("for", "until")
+	return c
+}
+
+func (t *tool) unblockCommand() *cobra.Command {
+	var f blockFlags
+	c := &cobra.Command{
+		Use: "unblock --domain DOMAIN {key=value...|--file FILE}", Short: "End the block of a customer, or of many",
+		Long: "Ends blocks. Name each as it was blocked, or as quoratectl blocks shows it.\n" +
+			"Exit code 1 means that none of the keys was blocked.\n" + blockFileHelp,
+		Example: "  quoratectl unblock --domain shop user=mallory --reason 'has paid'",
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := t.load(); err != nil {
+				return err
+			}
+			keys, err := f.keys(c, args)
+			if err != nil {
+				return err
+			}
+			q := &quoratev1.RemoveBlocksRequest{Domain: f.domain, Keys: keys, Reason: f.reason, DryRun: f.dryRun}
+			a, err := askService(c.Context(), t, changes, quoratev1.NewBlocksClient, quoratev1.BlocksClient.RemoveBlocks, q)
+			if err == nil {
+				err = t.printBlocksChange(c, &f, a, nil)
+			}
+			if err == nil && a.GetChanged() == 0 {
+				return cli.Answer(cli.No)
+			}
+			return err
+		},
+	}
+	f.add(c, "why, for the log of the coordinators")
+	return c
+}
+
+// blocksChange is the result of block and unblock. Scripts depend on the JSON names.
+type blocksChange struct {
+	Domain string `json:"domain"`
+	// Changed is how many keys are blocked now and were not, or the other way round. Unchanged are the others.
+	Changed   int32 `json:"changed"`
+	Unchanged int32 `json:"unchanged"`
+	// Descriptors are the first 100 keys.
+	Descriptors    []string `json:"descriptors"`
+	Until          *string  `json:"until"` // null without an end
+	DryRun         bool     `json:"dry_run"`
+	Warnings       []string `json:"warnings"`
+	PendingRegions []string `json:"pending_regions"`
+}
+
+func (t *tool) printBlocksChange(c *cobra.Command, f *blockFlags, a *quoratev1.BlocksChange, end *string) error {
+	result := blocksChange{
+		Domain: f.domain, Changed: a.GetChanged(), Unchanged: a.GetUnchanged(), Descriptors: append([]string{}, a.GetDescriptors()...), Until: end,
+		DryRun: f.dryRun, Warnings: append([]string{}, a.GetWarnings()...), PendingRegions: append([]string{}, a.GetPendingRegions()...),
+	}
+	for _, w := range result.Warnings {
+		fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
+	}
+	return t.print(c, result, func(w io.Writer) error {
+		_, err := fmt.Fprintln(w, result.text(c.Name()))
+		return err
+	})
+}
+
+// text says what a command has done, block or unblock.
+func (r blocksChange) text(command string) string {
+	who := fmt.Sprintf("%d keys", r.Changed+r.Unchanged)
+	if len(r.Descriptors) == 1 {
+		who = r.Descriptors[0]
+	}
+	who = r.Domain + ", " + who + ": "
+	what, others := command+"ed", "blocked already"
+	if command == "unblock" {
+		others = "not blocked"
+	}
+	if r.Until != nil {
+		what += " until " + *r.Until
+	}
+	switch {
+	case command == "unblock" && r.Changed == 0:
+		return who + others
+	case r.Unchanged > 0 && len(r.Descriptors) == 1:
+		what += " (it was " + others + ")"
+	case r.Unchanged > 0:
+		what += fmt.Sprintf(" (%d repeated or %s)", r.Unchanged, others)
+	}
+	switch {
+	case r.DryRun:
+		return who + "would be " + what + "; nothing was changed"
+	case len(r.PendingRegions) > 0:
+		return who + what + ", not yet in force in " + strings.Join(r.PendingRegions, ", ") + ". You need not do anything: a region follows when it reaches the coordinators"
+	}
+	return who + what + ", in force in all regions"
+}
