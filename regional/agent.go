@@ -55,9 +55,10 @@ type Agent struct {
 	ports       ports
 	draining    chan struct{} // closed when the shutdown begins
 
-	queues  waitQueues    // of limiters that wait
-	room    *waiting.Room // of requests from the network that wait
-	stopped chan struct{} // closed when Run has ended everything except what New opened
+	waivers waivers
+	queues  waiting.Queues // of limiters that wait
+	room    *waiting.Room  // of requests from the network that wait
+	stopped chan struct{}  // closed when Run has ended everything except what New opened
 	// Only Start sets these.
 	cancel context.CancelFunc
 	ended  chan struct{} // closed when Run has returned
@@ -141,7 +142,7 @@ func wall() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
 type leases struct{ a *Agent }
 
 func (l leases) Await(ctx context.Context, keys []quota.Key, limit time.Duration) (waited time.Duration, applied bool) {
-	return l.a.uplink.Await(ctx, keys, limit)
+	return l.a.uplink.Await(callerOf(ctx), keys, limit)
 }
 
 func (a *Agent) openStore() (err error) {

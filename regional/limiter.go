@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -77,25 +76,25 @@ func (l *Limiter) Allow(ctx context.Context) (Decision, error) { return l.AllowN
 //
 // It does not wait for the turn in a shaped limit. If the decision is not Over, hold the work back
 // for its Delay. Wait does that.
-func (l *Limiter) AllowN(ctx context.Context, n int) (Decision, error) { return l.allow(ctx, n, 0) }
+func (l *Limiter) AllowN(ctx context.Context, n int) (d Decision, err error) {
+	err = l.AllowInto(ctx, n, &d)
+	return d, err
+}
 
 // AllowInto is AllowN with the memory of an old decision, like Agent.DecideInto. With prefetched
 // tokens it allocates nothing.
 func (l *Limiter) AllowInto(ctx context.Context, n int, d *Decision) error {
-	return l.allowInto(ctx, n, 0, d)
-}
-
-func (l *Limiter) allow(ctx context.Context, n int, maxDelay time.Duration) (d Decision, err error) {
-	err = l.allowInto(ctx, n, maxDelay, &d)
-	return d, err
-}
-
-func (l *Limiter) allowInto(ctx context.Context, n int, maxDelay time.Duration, d *Decision) error {
-	req := Request{Domain: l.domain, Descriptors: l.entries, MaxDelay: maxDelay}
-	switch {
-	case n < 0:
+	if n < 0 {
 		*d = Decision{}
 		return negative(n)
+	}
+	return l.allow(ctx, l.request(n), d)
+}
+
+// request returns the request for a cost that is not negative.
+func (l *Limiter) request(n int) Request {
+	req := Request{Domain: l.domain, Descriptors: l.entries}
+	switch {
 	case n == 0:
 		req.Descriptors = l.looking
 	case uint64(n) <= math.MaxUint32:
@@ -104,7 +103,7 @@ func (l *Limiter) allowInto(ctx context.Context, n int, maxDelay time.Duration, 
 		hits := uint64(n)
 		req.Descriptors = []Descriptor{{Entries: l.entries[0].Entries, Hits: &hits, Override: l.entries[0].Override}}
 	}
-	return l.ask(ctx, req, d)
+	return req
 }
 
 // Wait is WaitN with a cost of 1.
@@ -113,8 +112,8 @@ func (l *Limiter) Wait(ctx context.Context) error { return l.WaitN(ctx, 1) }
 // WaitN blocks until n tokens are taken and their turn in a shaped limit has come, and returns nil.
 // These errors mean that nothing was taken:
 //
-//   - a *DeniedError with ErrDeadline, at once, if the wait would be longer than the deadline of ctx,
-//     as far as this region can tell now;
+//   - a *DeniedError with ErrDeadline, at once, if the whole limit cannot serve it and the waits before it by the deadline of ctx;
+//     or just before the deadline, if only this region lacks the tokens, because it may get them at any moment;
 //   - a *DeniedError with ErrNever, at once, if waiting does not help: the cost is above the burst, or
 //     the limit is zero;
 //   - ctx's error, if it ended first;
@@ -127,12 +126,12 @@ func (l *Limiter) Wait(ctx context.Context) error { return l.WaitN(ctx, 1) }
 //     limit and charging it, so that the turn comes after the deadline (see Decision.Delay).
 //
 // Waits for the same descriptor in one process are served in their order, and only the first of them
-// asks.
+// asks. It can outlast ctx as ReserveN does.
 func (l *Limiter) WaitN(ctx context.Context, n int) error {
 	if n < 0 {
 		return negative(n)
 	}
-	return l.wait(ctx, l.identity, func() (Decision, error) { return l.allow(ctx, n, maxDelay(ctx)) })
+	return l.wait(ctx, l.identity, l.request(n), n)
 }
 
 // Reserve is ReserveN with a cost of 1.
@@ -140,19 +139,23 @@ func (l *Limiter) Reserve(ctx context.Context) (Reservation, error) { return l.R
 
 // ReserveN takes n tokens now or none, as AllowN does and with its errors. It returns the result as a
 // Reservation.
+//
+// If ctx ends while the store is asked, ReserveN waits up to a second longer for the answer. So it has taken tokens exactly if the
+// reservation is OK, unless the store fails or the rule counts denied costs.
 func (l *Limiter) ReserveN(ctx context.Context, n int) (Reservation, error) {
-	d, err := l.AllowN(ctx, n)
-	r := Reservation{decision: d, cost: n}
-	if err == nil && !d.Over {
-		r.settling = &settling{settle: l.Settle}
+	if n < 0 {
+		return Reservation{cost: n}, negative(n)
 	}
-	return r, err
+	return l.reserve(ctx, l.request(n), n)
 }
 
-// Settle corrects an estimate: AllowN, WaitN or ReserveN was called with the cost estimate, and the
+// Settle corrects an estimate: AllowN or WaitN was called with the cost estimate, and the
 // real cost is actual. See Reservation.Settle. Call it once: Limiter.Settle does not check that.
+//
+// It cannot tell which call it corrects. If this agent has admitted calls for the descriptor without a charge in the last ten minutes,
+// the next settlements give back so much less. A Reservation is exact.
 func (l *Limiter) Settle(ctx context.Context, estimate, actual int) (Decision, error) {
-	return l.settlement(ctx, l.domain, l.entries, estimate, actual)
+	return l.settleEstimate(ctx, l.domain, l.entries, estimate, actual)
 }
 
 // asker is the common part of all limiters.
@@ -168,6 +171,22 @@ func (a *asker) ask(ctx context.Context, req Request, d *Decision) error {
 		return fmt.Errorf("%w: domain %q; ask /v1/explain on the admin port why", ErrNoRule, req.Domain)
 	}
 	return err
+}
+
+// allow is ask for a request that Settle may correct.
+func (a *asker) allow(ctx context.Context, req Request, d *Decision) error {
+	err := a.ask(ctx, req, d)
+	a.agent.waivers.note(&req, d)
+	return err
+}
+
+// askToTheEnd is ask for a caller that must learn whether tokens were taken.
+func (a *asker) askToTheEnd(ctx *lingering, req Request, d *Decision) error {
+	if ctx.caller.Err() != nil {
+		return a.ask(ctx.caller, req, d) // it refuses
+	}
+	defer ctx.release()
+	return a.ask(ctx, req, d)
 }
 
 func negative(n int) error { return fmt.Errorf("%w: a cost of %d", ErrArgument, n) }

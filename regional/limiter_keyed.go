@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -80,7 +79,12 @@ func (l *Keyed[K]) AllowN(ctx context.Context, k K, n int) (Decision, error) {
 func (l *Keyed[K]) AllowInto(ctx context.Context, k K, n int, d *Decision) error {
 	c := l.begin(k)
 	defer l.end(c)
-	return l.allow(ctx, c, n, 0, d)
+	req, err := l.request(c, n)
+	if err != nil {
+		*d = Decision{}
+		return err
+	}
+	return l.allow(ctx, req, d)
 }
 
 // Wait is WaitN with a cost of 1.
@@ -90,14 +94,12 @@ func (l *Keyed[K]) Wait(ctx context.Context, k K) error { return l.WaitN(ctx, k,
 func (l *Keyed[K]) WaitN(ctx context.Context, k K, n int) error {
 	c := l.begin(k)
 	defer l.end(c)
-	if err := l.valid(c, n); err != nil {
+	req, err := l.request(c, n)
+	if err != nil {
 		return err
 	}
 	c.identity = appendIdentity(c.identity[:0], l.domain, c.entries, l.override)
-	return l.wait(ctx, string(c.identity), func() (d Decision, err error) {
-		err = l.allow(ctx, c, n, maxDelay(ctx), &d)
-		return d, err
-	})
+	return l.wait(ctx, string(c.identity), req, n)
 }
 
 // Reserve is ReserveN with a cost of 1.
@@ -107,25 +109,24 @@ func (l *Keyed[K]) Reserve(ctx context.Context, k K) (Reservation, error) {
 
 // ReserveN is Limiter.ReserveN for the descriptor of k.
 func (l *Keyed[K]) ReserveN(ctx context.Context, k K, n int) (Reservation, error) {
-	d, err := l.AllowN(ctx, k, n)
-	r := Reservation{decision: d, cost: n}
-	if err == nil && !d.Over {
-		r.settling = &settling{settle: func(ctx context.Context, estimate, actual int) (Decision, error) {
-			return l.Settle(ctx, k, estimate, actual)
-		}}
+	c := l.begin(k)
+	defer l.end(c)
+	req, err := l.request(c, n)
+	if err != nil {
+		return Reservation{cost: n}, err
 	}
-	return r, err
+	return l.reserve(ctx, req, n)
 }
 
 // Settle is Limiter.Settle for the descriptor of k.
 func (l *Keyed[K]) Settle(ctx context.Context, k K, estimate, actual int) (Decision, error) {
 	c := l.begin(k)
 	defer l.end(c)
-	if err := l.valid(c, 0); err != nil {
+	if err := valid(l.domain, c.entries); err != nil {
 		return Decision{}, err
 	}
 	c.descriptor[0] = Descriptor{Entries: c.entries, Override: l.override}
-	return l.settlement(ctx, l.domain, c.descriptor[:], estimate, actual)
+	return l.settleEstimate(ctx, l.domain, c.descriptor[:], estimate, actual)
 }
 
 func (l *Keyed[K]) begin(k K) *call {
@@ -140,19 +141,12 @@ func (l *Keyed[K]) end(c *call) {
 	l.calls.Put(c)
 }
 
-func (l *Keyed[K]) allow(ctx context.Context, c *call, n int, maxDelay time.Duration, d *Decision) error {
-	if err := l.valid(c, n); err != nil {
-		*d = Decision{}
-		return err
+// request returns the request of a call. It uses the memory of c.
+func (l *Keyed[K]) request(c *call, n int) (Request, error) {
+	if n < 0 {
+		return Request{}, negative(n)
 	}
 	c.hits = uint64(n)
 	c.descriptor[0] = Descriptor{Entries: c.entries, Hits: &c.hits, Override: l.override}
-	return l.ask(ctx, Request{Domain: l.domain, Descriptors: c.descriptor[:], MaxDelay: maxDelay}, d)
-}
-
-func (l *Keyed[K]) valid(c *call, n int) error {
-	if n < 0 {
-		return negative(n)
-	}
-	return valid(l.domain, c.entries)
+	return Request{Domain: l.domain, Descriptors: c.descriptor[:]}, valid(l.domain, c.entries)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,10 +25,26 @@ type Reservation struct {
 	settling *settling
 }
 
-// settling lets a reservation be settled only once. Its copies share it.
+// settling is what a reservation corrects, and lets it do so only once. Its copies share it.
 type settling struct {
-	done   atomic.Bool
-	settle func(ctx context.Context, estimate, actual int) (Decision, error)
+	done       atomic.Bool
+	asker      *asker
+	domain     string
+	descriptor Descriptor
+}
+
+// reserve asks for req, whose one descriptor costs n.
+func (a *asker) reserve(ctx context.Context, req Request, n int) (Reservation, error) {
+	memory := &struct { // one allocation for both
+		ctx      lingering
+		statuses [1]enforce.Status
+	}{ctx: lingering{caller: ctx}}
+	r := Reservation{decision: Decision{Statuses: memory.statuses[:0]}, cost: n}
+	err := a.askToTheEnd(&memory.ctx, req, &r.decision)
+	if d := req.Descriptors[0]; err == nil && !r.decision.Over {
+		r.settling = &settling{asker: a, domain: req.Domain, descriptor: Descriptor{Entries: slices.Clone(d.Entries), Override: d.Override}}
+	}
+	return r, err
 }
 
 // InfDuration is the Delay of a reservation that can never be OK.
@@ -59,8 +76,7 @@ func (r Reservation) Decision() Decision { return r.decision }
 // Redis is away.
 //
 // It settles although ctx has ended, because work that was cancelled has tokens to give back. It changes
-// nothing if nothing was charged, because a shadow rule or on_store_failure: allow has admitted the request.
-// Limiter.Settle does not know that.
+// nothing if nothing was charged, because shadow mode or a policy of allow has admitted the request.
 //
 // A reservation can be settled once, also if that fails: after an error of Agent.Decide it is
 // unknown whether it was. The error can also be ErrArgument: the reservation is not OK, it was
@@ -74,17 +90,26 @@ func (r Reservation) Settle(ctx context.Context, actual int) (Decision, error) {
 	case !r.settling.done.CompareAndSwap(false, true):
 		return Decision{}, fmt.Errorf("%w: the reservation was settled before", ErrArgument)
 	}
-	if s := r.decision.Statuses[0]; s.Over || s.Shadowed || s.Source == enforce.FromPolicy {
-		return r.decision, nil // nothing was charged
+	if !r.decision.Statuses[0].Charged() {
+		return r.decision, nil
 	}
-	return r.settling.settle(ctx, r.cost, actual)
+	s := r.settling
+	return s.asker.settlement(ctx, s.domain, []Descriptor{s.descriptor}, r.cost, actual)
 }
 
-// settlement corrects an estimate for one descriptor.
-func (a *asker) settlement(ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int) (Decision, error) {
+// settleEstimate is settlement for an estimate that may not have been charged.
+func (a *asker) settleEstimate(ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int) (Decision, error) {
 	if estimate < 0 || actual < 0 {
 		return Decision{}, negative(min(estimate, actual))
 	}
+	if waived := int(a.agent.waivers.use(domain, &descriptors[0], uint64(estimate))); actual < estimate {
+		estimate = max(actual, estimate-waived)
+	}
+	return a.settlement(ctx, domain, descriptors, estimate, actual)
+}
+
+// settlement corrects an estimate for one descriptor. Neither number is negative.
+func (a *asker) settlement(ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int) (Decision, error) {
 	req, err := enforce.Settlement(Request{Domain: domain, Descriptors: descriptors}, uint64(estimate), uint64(actual))
 	if err != nil {
 		return Decision{}, fmt.Errorf("%w: %w", ErrArgument, err)

@@ -6,12 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
+	"github.com/quorate/quorate/regional/internal/waiting"
 )
 
 // The reasons why a wait is denied; see DeniedError.
@@ -25,8 +24,8 @@ var (
 
 // DeniedError is a wait that ended with a denial. Nothing was taken.
 type DeniedError struct {
-	// Decision is the denial. It is empty if others wait for the same descriptor and the first of
-	// them has to wait longer than the deadline.
+	// Decision is the denial. It is empty if others wait for the same descriptor, and the limit cannot serve
+	// them and this wait before the deadline.
 	Decision Decision
 	// Err is ErrNever or ErrDeadline.
 	Err error
@@ -49,115 +48,109 @@ const (
 	// longestPause is how long a wait trusts the decision's Retry. A larger lease, a new rule
 	// or a store that comes back can make the wait shorter.
 	longestPause = time.Second
+	// lastMoment is how long before its deadline a wait gives up that may be admitted at any moment.
+	lastMoment = 20 * time.Millisecond
 )
 
-// waitQueues holds the waits of one agent: one queue for each descriptor, first come, first served.
-type waitQueues struct {
-	waiting atomic.Int64
-	mu      sync.Mutex
-	byName  map[string]*waitQueue
+// waiter is one wait for tokens.
+type waiter struct {
+	agent *Agent
+	name  string // of its queue
+	cost  uint64 // in hits
+	ask   func() (Decision, error)
 }
 
-type waitQueue struct {
-	head  chan struct{} // holds a token while somebody is at the head
-	n     int           // how many wait; guarded by waitQueues.mu
-	until time.Time     // when the head asks again; guarded by waitQueues.mu
-}
-
-// wait waits until it is admitted, and then for as long as shaped limits hold it back.
-func (a *asker) wait(ctx context.Context, name string, ask func() (Decision, error)) error {
-	d, err := a.admission(ctx, name, ask)
+// wait waits until req is admitted, and then for as long as shaped limits hold it back.
+func (a *asker) wait(ctx context.Context, name string, req Request, n int) error {
+	w := waiter{agent: a.agent, name: name, cost: uint64(n), ask: func() (d Decision, err error) {
+		req.MaxDelay = maxDelay(ctx)
+		err = a.askToTheEnd(&lingering{caller: ctx}, req, &d)
+		a.agent.waivers.note(&req, &d)
+		return d, err
+	}}
+	d, err := w.admission(ctx)
 	if err != nil {
 		return err
 	}
 	return hold(ctx, d.Delay)
 }
 
-// admission waits in the queue of name and asks until it is admitted.
-func (a *asker) admission(ctx context.Context, name string, ask func() (Decision, error)) (Decision, error) {
-	var d Decision
+// admission waits in the queue and asks until it is admitted.
+func (w *waiter) admission(ctx context.Context) (d Decision, err error) {
 	if err := ctx.Err(); err != nil {
 		return d, err
 	}
-	asked := a.agent.queues.waiting.Load() == 0 // nobody waits for anything
-	if asked {
-		var err error
-		if d, err = ask(); err != nil || !d.Over {
-			return d, err
-		}
-		if err := denied(ctx, d); err != nil {
+	if w.agent.queues.Len() == 0 { // nobody waits for anything
+		if d, err = w.try(ctx); err != nil || !d.Over {
 			return d, err
 		}
 	}
-	l := a.agent.queues.enter(name)
-	defer a.agent.queues.leave(name, l)
-	select {
-	case l.head <- struct{}{}:
-	default:
-		asked = false // the decision is old when its turn comes
-		if deadline, ok := ctx.Deadline(); ok && deadline.Before(a.agent.queues.next(l)) {
-			return d, &DeniedError{Err: ErrDeadline}
-		}
-		if err := a.turn(ctx, l); err != nil {
-			return d, err
-		}
-	}
-	for ; ; asked = false {
-		var err error
-		if d, err = a.serve(ctx, l, d, asked, ask); err != nil || !d.Over {
+	for {
+		if d, err = w.queue(ctx, d); err != nil || !d.Over {
 			return d, err
 		}
 		// The region cannot hold so many tokens now. Until it can, others need not wait.
-		if err := a.pause(ctx, d.Retry); err != nil {
+		if err := w.pause(ctx, d); err != nil {
 			return d, err
 		}
-		if err := a.turn(ctx, l); err != nil {
-			return d, err
-		}
+		d = Decision{}
 	}
 }
 
-// serve asks at the head of a queue until the request is admitted, or too large for the region's part
-// of the limit. Then it leaves the head. asked says that d is the decision of a moment ago.
-func (a *asker) serve(ctx context.Context, l *waitQueue, d Decision, asked bool, ask func() (Decision, error)) (Decision, error) {
-	defer func() {
-		a.agent.queues.setNext(l, 0) // the next one asks at once
-		<-l.head
-	}()
+// queue waits for the head of the queue. There it asks until the request is admitted, or too large for the region's part of the limit.
+// d is the denial of a moment ago, or empty.
+func (w *waiter) queue(ctx context.Context, d Decision) (_ Decision, err error) {
+	deadline, _ := ctx.Deadline()
+	ticket := w.agent.queues.Enter(w.name, w.cost, deadline)
+	defer ticket.Leave()
+	asked := d.Over && len(ticket.Turn) > 0 // else the denial is old when its turn comes
+	select {
+	case head := <-ticket.Turn:
+		if !head {
+			return d, &DeniedError{Err: ErrDeadline}
+		}
+	case <-ctx.Done():
+		return d, ctx.Err()
+	case <-w.agent.stopped:
+		return d, ErrStopped
+	}
 	for ; ; asked = false {
 		if !asked {
-			var err error
-			if d, err = ask(); err != nil || !d.Over {
-				return d, err
-			}
-			if err := denied(ctx, d); err != nil {
+			if d, err = w.try(ctx); err != nil || !d.Over {
 				return d, err
 			}
 		}
 		if tooLarge(d) {
 			return d, nil
 		}
-		a.agent.queues.setNext(l, d.Retry)
-		if err := a.pause(ctx, d.Retry); err != nil {
+		ticket.Denied(d)
+		if err := w.pause(ctx, d); err != nil {
 			return d, err
 		}
 	}
 }
 
-// turn waits until the caller is at the head of a queue.
-func (a *asker) turn(ctx context.Context, l *waitQueue) error {
-	select {
-	case l.head <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-a.agent.stopped:
-		return ErrStopped
+// try asks once. A denial is an error only if it ends the wait.
+func (w *waiter) try(ctx context.Context) (Decision, error) {
+	d, err := w.ask()
+	if err != nil || !d.Over {
+		return d, err
 	}
+	if never(d) {
+		return d, &DeniedError{Decision: d, Err: ErrNever}
+	}
+	if deadline, ok := ctx.Deadline(); ok && (tooLate(d) || time.Until(deadline) < max(waiting.Soonest(d, w.cost), min(d.Retry, lastMoment))) {
+		return d, &DeniedError{Decision: d, Err: ErrDeadline}
+	}
+	return d, nil
 }
 
-// pause waits before the next attempt.
-func (a *asker) pause(ctx context.Context, retry time.Duration) error {
+// pause waits before the attempt after the denial d. If its Retry is too late and may be wrong, that comes after half of the time that is left.
+func (w *waiter) pause(ctx context.Context, d Decision) error {
+	retry := d.Retry
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < retry {
+		retry = time.Until(deadline) / 2
+	}
 	timer := time.NewTimer(min(max(retry, shortestPause), longestPause))
 	defer timer.Stop()
 	select {
@@ -165,20 +158,9 @@ func (a *asker) pause(ctx context.Context, retry time.Duration) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-a.agent.stopped:
+	case <-w.agent.stopped:
 		return ErrStopped
 	}
-}
-
-// denied returns the error that ends a wait after d, nil if the wait goes on.
-func denied(ctx context.Context, d Decision) error {
-	if never(d) {
-		return &DeniedError{Decision: d, Err: ErrNever}
-	}
-	if deadline, ok := ctx.Deadline(); ok && (tooLate(d) || time.Until(deadline) < d.Retry) {
-		return &DeniedError{Decision: d, Err: ErrDeadline}
-	}
-	return nil
 }
 
 // never reports whether d denies because its cost can never be admitted.
@@ -189,43 +171,6 @@ func never(d Decision) bool {
 // tooLarge reports whether the region's part of a limit cannot hold the cost now.
 func tooLarge(d Decision) bool {
 	return d.Over && slices.ContainsFunc(d.Statuses, func(s enforce.Status) bool { return s.Denies() && s.TooLarge })
-}
-
-func (l *waitQueues) enter(name string) *waitQueue {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	one := l.byName[name]
-	if one == nil {
-		if l.byName == nil {
-			l.byName = make(map[string]*waitQueue)
-		}
-		one = &waitQueue{head: make(chan struct{}, 1)}
-		l.byName[name] = one
-	}
-	one.n++
-	l.waiting.Add(1)
-	return one
-}
-
-func (l *waitQueues) leave(name string, one *waitQueue) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if one.n--; one.n == 0 {
-		delete(l.byName, name)
-	}
-	l.waiting.Add(-1)
-}
-
-func (l *waitQueues) setNext(one *waitQueue, rest time.Duration) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	one.until = time.Now().Add(rest)
-}
-
-func (l *waitQueues) next(one *waitQueue) time.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return one.until
 }
 
 // appendIdentity appends a unique name of a descriptor.

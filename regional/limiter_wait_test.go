@@ -118,7 +118,7 @@ func TestWaitThatIsGivenUpTakesNothing(t *testing.T) {
 		if d, err := l.Allow(t.Context()); err != nil || d.Over {
 			t.Errorf("the token of 100 ms is gone: %+v, %v", d, err)
 		}
-		if n := len(l.agent.queues.byName); n != 0 {
+		if n := l.agent.queues.Len(); n != 0 {
 			t.Errorf("%d lines are left", n)
 		}
 	})

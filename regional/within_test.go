@@ -3,12 +3,18 @@ package regional
 import (
 	"context"
 	"errors"
+	"net/http"
+	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/waiting"
+	"github.com/quorate/quorate/regional/memory"
 )
 
 // The rules of alone: a user has 10 a second and a burst of 3.
@@ -72,6 +78,61 @@ func TestDecideWithin(t *testing.T) {
 		_, err := a.decideWithin(gone, enforce.Request{Domain: "shop", Descriptors: []Descriptor{{Entries: []Entry{{Key: "user", Value: "bob"}}}}}, time.Second)
 		if !errors.Is(err, context.Canceled) {
 			t.Errorf("the caller has gone: have %v", err)
+		}
+	})
+}
+
+// Of many requests for a used-up key, those that the limit cannot serve in time are answered at once.
+func TestAWaitWithoutAChanceIsNotHeld(t *testing.T) {
+	for algorithm, mostHeld := range map[string]int32{"token_bucket": 3, "sliding_window_log": 0, "fixed_window": 12} {
+		synctest.Test(t, func(t *testing.T) {
+			store, err := memory.WithRules("here", "domain: ai\ndescriptors:\n- {key: k, rate_limit: {unit: minute, requests_per_unit: 8, quota: {standing_share: 1, algorithm: "+algorithm+"}}}")
+			if err != nil {
+				t.Fatal(err)
+			}
+			a := settlingAgent(t, &slowStore{store, time.Millisecond}) // all arrive before the first has its answer
+			time.Sleep(2*time.Minute + 40*time.Second)
+			postJSON(t, a, "/v1/check", checkBody("k", 8))
+			var all sync.WaitGroup
+			var held, admitted atomic.Int32
+			for range 200 {
+				all.Go(func() {
+					began := time.Now()
+					if postJSON(t, a, "/v1/check", `{"domain":"ai","descriptors":[{"k":"x"}],"wait_ms":29000}`).Status == http.StatusOK {
+						admitted.Add(1)
+					}
+					if time.Since(began) > time.Second {
+						held.Add(1)
+					}
+				})
+			}
+			all.Wait()
+			if held.Load() > mostHeld || admitted.Load() != min(mostHeld, 8) {
+				t.Errorf("%s: %d were held, and %d admitted", algorithm, held.Load(), admitted.Load())
+			}
+		})
+	}
+}
+
+func TestARequestThatFindsNoPlaceIsAnsweredAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := alone(t)
+		for i := range waiting.Places {
+			if _, err := a.room.Enter(strconv.Itoa(i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		began := time.Now()
+		for key, admits := range map[string]int{"user": 3, "smooth": 1} {
+			body := `{"domain":"shop","descriptors":[{"` + key + `":"x"}],"wait_ms":5000}`
+			for range admits {
+				if r := postJSON(t, a, "/v1/check", body); r.Status != http.StatusOK {
+					t.Errorf("%s need not wait: have %+v", key, r)
+				}
+			}
+			if r := postJSON(t, a, "/v1/check", body); r.Status != http.StatusTooManyRequests || !strings.Contains(r.Detail, "at most 4096") || time.Since(began) > 0 {
+				t.Errorf("%s: have %+v after %v", key, r, time.Since(began))
+			}
 		}
 	})
 }
