@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/pprof"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/quorate/quorate/coordinator/adminport"
 	"github.com/quorate/quorate/coordinator/console"
 )
 
@@ -32,13 +32,10 @@ func (n *Node) adminServer(page http.Handler) *http.Server {
 	}
 	mux.Handle("GET /{$}", page)
 	mux.Handle("GET /console/", page)
-	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
-	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
-	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+	mux.Handle("GET /debug/pprof/", adminport.Profiles())
 	return &http.Server{
-		Handler: mux, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second,
+		Handler:           adminport.Guard(mux, n.cfg.AdminHosts, n.cfg.GRPCAdvertise, n.cfg.RaftAdvertise, n.cfg.AdminAddr),
+		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second,
 		IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
 	}
 }
@@ -60,6 +57,9 @@ func (n *Node) console() (page http.Handler, stop func()) {
 	var hosts []string
 	for _, address := range []string{n.cfg.GRPCAdvertise, n.cfg.RaftAdvertise} {
 		name, _, _ := net.SplitHostPort(address)
+		hosts = append(hosts, strings.ToLower(name))
+	}
+	for _, name := range n.cfg.AdminHosts {
 		hosts = append(hosts, strings.ToLower(name))
 	}
 	return console.New(console.Config{Cluster: cluster, Hosts: hosts}), cluster.Close

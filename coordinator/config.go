@@ -36,6 +36,8 @@ type Config struct {
 	DataDir string
 	// RaftAddr and GRPCAddr are where the node listens; AdminAddr may be empty.
 	RaftAddr, GRPCAddr, AdminAddr string
+	// AdminHosts are further names by which AdminAddr is reached: see adminport.Guard.
+	AdminHosts []string
 	// APIAddr, when set, is where the node serves the HTTP API for billing systems. Without TLS it must be a loopback address, and
 	// one without a host is.
 	APIAddr string

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"google.golang.org/grpc/credentials"
 
+	"github.com/quorate/quorate/coordinator/adminport"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/demand"
@@ -205,9 +206,9 @@ func (a *Agent) frontEnds() error {
 		Clients: clients, JSON: a.json, NotReady: a.NotReady, Stopping: a.stopping, Headers: headers.Style{Epoch: a.cfg.Headers.Epoch}.OrFull(),
 	})), a.log)
 	a.http.TLSConfig = a.cfg.HTTPTLS
-	a.admin = httpapi.NewServer(httpapi.Admin(httpapi.AdminConfig{
+	a.admin = httpapi.NewServer(adminport.Guard(httpapi.Admin(httpapi.AdminConfig{
 		Metrics: a.metricsHandler(), NotReady: a.NotReady, Rules: a.rulesText, Explain: a.explain,
-	}), a.log)
+	}), a.cfg.AdminHosts, a.cfg.AdminAddr), a.log)
 	return nil
 }
 

@@ -63,6 +63,8 @@ type Config struct {
 
 	// GRPCAddr, HTTPAddr and AdminAddr are where the agent listens.
 	GRPCAddr, HTTPAddr, AdminAddr string
+	// AdminHosts are further names by which AdminAddr is reached: see adminport.Guard.
+	AdminHosts []string
 	// Listen opens the ports, DialCoordinator the connections to coordinators, and
 	// Clocks reads the machine's clocks. Default are net.Listen, TCP and the
 	// kernel's clocks; tests with virtual time replace all three.

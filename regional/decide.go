@@ -44,7 +44,7 @@ func (a *Agent) notice(req *enforce.Request, d *enforce.Decision, i int) {
 	if p == "" {
 		return
 	}
-	a.metrics.unbounded.WithLabelValues(s.Rule.ID, p).Inc()
+	a.metrics.unbounded.WithLabelValues(escapeControls(s.Rule.ID), p).Inc()
 	if more, ok := a.unboundedLog.sample(time.Now()); ok {
 		a.log.Warn("admitting outside the global bound, as the rule's policy asks", "rule", s.Rule.ID, "policy", p, "more_since_last_line", more)
 	}

@@ -236,9 +236,9 @@ func (a *Agent) rulesText() (string, bool) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# configuration %d, region %s\n", ad.Version, a.cfg.Region)
 	for _, r := range ad.Set.Rules() {
-		fmt.Fprintf(&b, "%s:", r.ID)
+		fmt.Fprintf(&b, "%s:", escapeControls(r.ID))
 		if r.Name != "" {
-			fmt.Fprintf(&b, " name=%s", r.Name)
+			fmt.Fprintf(&b, " name=%s", escapeControls(r.Name))
 		}
 		if r.Unlimited {
 			b.WriteString(" unlimited")
@@ -246,7 +246,7 @@ func (a *Agent) rulesText() (string, bool) {
 		for i := range r.Limits {
 			l := &r.Limits[i]
 			if l.Name != "" {
-				fmt.Fprintf(&b, " [%s]", l.Name)
+				fmt.Fprintf(&b, " [%s]", escapeControls(l.Name))
 			}
 			fmt.Fprintf(&b, " unit=%s requests_per_unit=%d", l.Unit, l.RequestsPerUnit)
 			if l.Multiplier > 1 {

@@ -18,8 +18,7 @@ import (
 // bounds the number of series. Only the label value comes from requests, for rules that ask for it,
 // and values bounds it.
 type metrics struct {
-	decisions  *prometheus.CounterVec
-	unbounded  *prometheus.CounterVec
+	ruleMetrics
 	requests   *prometheus.CounterVec
 	ok, over   prometheus.Counter // of requests
 	failed     prometheus.Counter
@@ -34,8 +33,6 @@ type metrics struct {
 	first      prometheus.Gauge
 	deadline   prometheus.Gauge
 	ready      prometheus.Gauge
-	limit      *prometheus.GaugeVec
-	standing   *prometheus.GaugeVec
 
 	// series caches the counters of decisions, because looking them up by labels would take longer
 	// than the rest of a decision. admissions caches the most frequent ones: admissions by rules in
@@ -44,14 +41,15 @@ type metrics struct {
 	series     sync.Map           // seriesKey -> prometheus.Counter
 	admissions atomic.Pointer[map[*rules.Rule]*admissionCounters]
 	values     values
-	mu         sync.Mutex
-	ids        map[string]bool // rules that may have series; guarded by mu
 }
 
 // admissionCounters are the counters of one rule's admissions.
 type admissionCounters struct {
 	lease, share atomic.Pointer[prometheus.Counter]
 }
+
+// noRule is the label rule of a descriptor that no rule matches.
+const noRule = "none"
 
 type seriesKey struct {
 	rule     *rules.Rule
@@ -65,14 +63,25 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 		return prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
 	m := &metrics{
-		decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "quorate_decisions_total",
-			Help: "Decisions by rule (none: no rule matched), decision (ok, over, shadow: a shadow rule would have denied) and reason. One for each descriptor. value is empty unless the rule has detailed_metric or value_to_metric; of a rule it has at most 100 values, and other for all further ones. over with lease_empty while other regions are idle means that leases follow demand too slowly.",
-		}, []string{"rule", "value", "decision", "reason"}),
-		unbounded: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "quorate_unbounded_admissions_total",
-			Help: "Admissions outside the global bound, by rule and the policy that asked for them (on_disconnect_hold, on_disconnect_allow, on_store_failure_allow, on_cold_start_admit). Anything but a flat line means that a limit may be overspent right now.",
-		}, []string{"rule", "policy"}),
+		ruleMetrics: ruleMetrics{
+			decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
+				Name: "quorate_decisions_total",
+				Help: "Decisions by rule (none: no rule matched), decision (ok, over, shadow: a shadow rule would have denied) and reason. One for each descriptor. value is empty unless the rule has detailed_metric or value_to_metric; of a rule it has at most 100 values, of all rules 10,000, and other for all further ones. over with lease_empty while other regions are idle means that leases follow demand too slowly.",
+			}, []string{"rule", "value", "decision", "reason"}),
+			unbounded: prometheus.NewCounterVec(prometheus.CounterOpts{
+				Name: "quorate_unbounded_admissions_total",
+				Help: "Admissions outside the global bound, by rule and the policy that asked for them (on_disconnect_hold, on_disconnect_allow, on_store_failure_allow, on_cold_start_admit). Anything but a flat line means that a limit may be overspent right now.",
+			}, []string{"rule", "policy"}),
+			limit: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+				Name: "quorate_limit_tokens_per_second",
+				Help: "Rate of the whole limit of one key, by rule and limit name (empty for a single limit). Beyond the first 1,000 limits, a rule has it when a request has met it.",
+			}, []string{"rule", "limit"}),
+			standing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+				Name: "quorate_standing_share_tokens_per_second",
+				Help: "Rate of the part of the limit that this region owns without asking, by rule and limit name. 0 means that already the first request of a key waits for a lease.",
+			}, []string{"rule", "limit"}),
+			used: map[string][][4]string{},
+		},
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_requests_total",
 			Help: "Requests by result (ok, over, error). error is a request that makes no sense, or one before the first rules; a store that is away is no error.",
@@ -111,15 +120,6 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 		first:    gauge("quorate_first_incarnation", "1 while the region's Redis has never lost its data. At 0 its buckets began empty when the present incarnation began."),
 		deadline: gauge("quorate_lease_deadline_seconds", "Time until all leases of the region end unless they are renewed, when it was last read. It saws between about half the session's TTL and the TTL; at 0 each rule's on_disconnect decides."),
 		ready:    gauge("quorate_ready", "1 while /readyz says yes."),
-		limit: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "quorate_limit_tokens_per_second",
-			Help: "Rate of the whole limit of one key, by rule and limit name (empty for a single limit).",
-		}, []string{"rule", "limit"}),
-		standing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "quorate_standing_share_tokens_per_second",
-			Help: "Rate of the part of the limit that this region owns without asking, by rule and limit name. 0 means that already the first request of a key waits for a lease.",
-		}, []string{"rule", "limit"}),
-		ids: make(map[string]bool),
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "quorate_build_info", Help: "1, with the version of this agent.",
@@ -223,11 +223,11 @@ func (m *metrics) counter(s *enforce.Status, entries []rules.Entry) prometheus.C
 	}
 	c, ok := m.series.Load(k)
 	if !ok {
-		id := "none"
+		id := noRule
 		if s.Rule != nil {
 			id = s.Rule.ID
 		}
-		c, _ = m.series.LoadOrStore(k, m.decisions.WithLabelValues(id, k.value, k.decision, string(k.reason)))
+		c, _ = m.series.LoadOrStore(k, m.decision(id, k.value, k.decision, string(k.reason)))
 	}
 	return c.(prometheus.Counter)
 }
@@ -268,42 +268,22 @@ func (m *metrics) region(s bucket.State) {
 
 // adopted publishes the limits in force and removes the series of rules that are gone.
 func (m *metrics) adopted(a *lease.Adoption) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	m.config.Set(float64(a.Version))
-	m.limit.Reset()
-	m.standing.Reset()
-	now := make(map[string]bool)
+	m.adopt(a, m.values.adopted(a.Set.Rules()))
 	counters := make(map[*rules.Rule]*admissionCounters)
-	for _, id := range m.values.adopted(a.Set.Rules()) {
-		m.decisions.DeletePartialMatch(prometheus.Labels{"rule": id})
-	}
 	for _, r := range a.Set.Rules() {
-		now[r.ID] = true
 		if !r.MetricValues() {
 			counters[r] = new(admissionCounters)
 		}
-		for i := range r.Limits {
-			l := &r.Limits[i]
-			m.limit.WithLabelValues(r.ID, l.Name).Set(l.Steady(l.Capacity).PerSecond())
-			m.standing.WithLabelValues(r.ID, l.Name).Set(l.Steady(l.StandingShare(a.Region, a.Shares)).PerSecond())
-		}
 	}
-	for _, r := range a.Set.Unmatched() {
-		now[r.ID] = true
-	}
-	for id := range m.ids {
-		if !now[id] {
-			m.decisions.DeletePartialMatch(prometheus.Labels{"rule": id})
-			m.unbounded.DeletePartialMatch(prometheus.Labels{"rule": id})
-		}
-	}
-	m.ids = now
 	// A decision that began under the old rules may put one of them back; the
 	// next change clears it.
 	m.series.Clear()
 	m.admissions.Store(&counters)
 }
+
+// policies are the results of policy.
+var policies = []string{"on_cold_start_admit", "on_store_failure_allow", "on_disconnect_allow", "on_disconnect_hold"}
 
 // policy returns the policy that admitted s outside the bound, empty for none.
 func policy(s *enforce.Status) string {

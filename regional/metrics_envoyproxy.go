@@ -41,7 +41,7 @@ func (m *envoyproxyMetrics) decided(req *enforce.Request, d *enforce.Decision, l
 		if own := req.Descriptors[i].Hits; own != nil {
 			hits = float64(*own)
 		}
-		labels := envoyproxyLabels(s.Rule.Domain, s.Rule.ID, label(i))
+		labels := envoyproxyLabels(escapeControls(s.Rule.Domain), escapeControls(s.Rule.ID), label(i))
 		add := func(c *prometheus.CounterVec) { c.WithLabelValues(labels[:]...).Add(hits) }
 		add(m.total)
 		if s.Over || s.Shadowed {

@@ -10,6 +10,8 @@ const (
 	// maxValues is how many values of one rule get their own label. They come from requests, so there
 	// may be any number of them.
 	maxValues = 100
+	// maxAllValues is the same for all rules together.
+	maxAllValues = 10_000
 	// otherValues is the label of all further ones. It differs from every value, because each value
 	// has its key and a "=".
 	otherValues = "other"
@@ -20,6 +22,7 @@ const (
 type values struct {
 	mu     sync.RWMutex
 	byRule map[string]*valuesOf // by ID of the rule
+	all    int                  // values in byRule
 }
 
 type valuesOf struct {
@@ -60,6 +63,7 @@ func (v *values) of(r *rules.Rule, entries []rules.Entry) string {
 	}
 	label = string(text)
 	v.byRule[r.ID].seen[label] = label
+	v.all++
 	return label
 }
 
@@ -67,9 +71,9 @@ func (v *values) of(r *rules.Rule, entries []rules.Entry) string {
 func (v *values) known(r *rules.Rule, text []byte) (label string, full bool) {
 	of := v.byRule[r.ID]
 	if of == nil {
-		return "", false
+		return "", v.all >= maxAllValues
 	}
-	return of.seen[string(text)], len(of.seen) >= maxValues
+	return of.seen[string(text)], len(of.seen) >= maxValues || v.all >= maxAllValues
 }
 
 // adopted forgets the values of rules that are gone or that now build the label from other entries.
@@ -89,6 +93,7 @@ func (v *values) adopted(all []*rules.Rule) (gone []string) {
 			continue
 		}
 		delete(v.byRule, id)
+		v.all -= len(of.seen)
 		gone = append(gone, id)
 	}
 	return gone

@@ -35,10 +35,11 @@ type options struct {
 
 	Redis redisOptions
 
-	GRPCAddr  string `key:"grpc_addr" usage:"address of Envoy's rate limit service, empty for none"`
-	HTTPAddr  string `key:"http_addr" usage:"address of /json, /v1/check and /v1/settle, empty for none"`
-	AdminAddr string `key:"admin_addr" usage:"address of metrics, health, explain and pprof, without authentication; :6070 lets everybody in who reaches this machine; empty for none"`
-	Token     string `key:"client_token" secret:"true" usage:"token that clients send (Authorization: Bearer TOKEN) to use /v1/settle and to give tokens back; without it only clients with certificates can"`
+	GRPCAddr   string   `key:"grpc_addr" usage:"address of Envoy's rate limit service, empty for none"`
+	HTTPAddr   string   `key:"http_addr" usage:"address of /json, /v1/check and /v1/settle, empty for none"`
+	AdminAddr  string   `key:"admin_addr" usage:"address of metrics, health, explain and pprof, without authentication; :6070 lets everybody in who reaches this machine; empty for none"`
+	AdminHosts []string `key:"admin_hosts" usage:"DNS names by which admin_addr is reached, as a.example.com,*.example.net; IP addresses, localhost and names of services (*.svc, *.local, *.internal) need no entry"`
+	Token      string   `key:"client_token" secret:"true" usage:"token that clients send (Authorization: Bearer TOKEN) to use /v1/settle and to give tokens back; without it only clients with certificates can"`
 
 	TrustQuery     bool     `key:"trust_query" usage:"accept hits and override in the query of /v1/check; only if no gateway writes text of its clients into it unescaped. Clients with client_token can always send them"`
 	TrustedProxies []string `key:"trusted_proxies" usage:"addresses or networks of proxies before the gateways that ask /v1/check, like 10.0.0.0/8; client:ip is the last address in X-Forwarded-For that is none of them"`
@@ -155,7 +156,7 @@ func (o options) config(files *tlsfiles.Store) (regional.Config, error) {
 	cfg := regional.Config{
 		Region: o.Region, Agent: o.Agent, Coordinators: o.Coordinators, CoordinatorTLS: client,
 		Redis: o.Redis.URL, RedisPrefix: o.Redis.Prefix, RedisAccess: redis, RedisDurable: o.Redis.Durable, RedisPoolSize: o.Redis.PoolSize, RedisTimeout: o.Redis.Timeout,
-		GRPCAddr: o.GRPCAddr, HTTPAddr: o.HTTPAddr, AdminAddr: o.AdminAddr,
+		GRPCAddr: o.GRPCAddr, HTTPAddr: o.HTTPAddr, AdminAddr: o.AdminAddr, AdminHosts: o.AdminHosts,
 		ServerTLS: server, HTTPTLS: web, ClientToken: o.Token, TrustQuery: o.TrustQuery, TrustedProxies: o.TrustedProxies,
 		Headers: style, Metadata: o.Metadata, EnvoyproxyMetrics: o.EnvoyMetrics, Reflection: o.Reflection, ShadowMode: o.ShadowMode, QuotaMode: o.QuotaMode, Exact: o.Exact,
 		DenialLog: o.DenialLog, DrainDelay: o.DrainDelay, Drain: o.Drain,

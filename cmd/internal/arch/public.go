@@ -5,6 +5,7 @@ package arch
 var public = append([]string{
 	// Packages that were made public on purpose since 2816024.
 	"coordinator/budget", "coordinator/rules/normal", "coordinator/rules/typed", "regional/client",
+	"coordinator/adminport",
 }, publicIn2816024...)
 
 // publicIn2816024 does not grow.
