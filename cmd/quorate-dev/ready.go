@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 )
 
 // ready is the content of the ready file. Scripts depend on the JSON names.
@@ -63,7 +65,7 @@ func removeReady(path string) error {
 	if path == "" {
 		return nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := smallfile.Read(path, smallfile.Settings)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/sim/report"
 )
 
@@ -60,12 +60,15 @@ Exit code 1 means that a promise was broken.`,
 	return c
 }
 
+// maxSweep bounds the file of a sweep.
+const maxSweep = 64 << 20
+
 func readSweep(file string, stdin io.Reader) (s report.Sweep, err error) {
 	var data []byte
 	if file == "-" {
-		data, err = io.ReadAll(stdin)
+		data, err = smallfile.ReadAll(stdin, "stdin", maxSweep)
 	} else {
-		data, err = os.ReadFile(file)
+		data, err = smallfile.Read(file, maxSweep)
 	}
 	if err != nil {
 		return s, fmt.Errorf("read sweep: %w", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/coordinator/identity"
 )
 
@@ -180,8 +181,8 @@ func (o *certs) path(name string) string { return filepath.Join(o.dir, name) }
 
 // authority reads the CA.
 func (o *certs) authority() (*identity.Authority, error) {
-	cert, err1 := os.ReadFile(o.path("ca.crt"))
-	key, err2 := os.ReadFile(o.path("ca.key"))
+	cert, err1 := smallfile.Read(o.path("ca.crt"), smallfile.PEM)
+	key, err2 := smallfile.Read(o.path("ca.key"), smallfile.PEM)
 	if err := errors.Join(err1, err2); err != nil {
 		return nil, cli.Fail(cli.Usage, fmt.Errorf("read CA: %w", err), "Make a CA with quoratectl certs init, or name its directory with --dir.")
 	}

@@ -97,7 +97,8 @@ func (t *tool) clusterStepDown() *cobra.Command {
 }
 
 func waitFlag(c *cobra.Command, wait *time.Duration) {
-	c.Flags().DurationVar(wait, "wait", time.Minute, "how long to wait until the change is complete")
+	*wait = time.Minute
+	c.Flags().Var((*lasting)(wait), "wait", "how long to wait until the change is complete")
 }
 
 // oneNode checks that the only argument is the name of a node.
@@ -139,9 +140,15 @@ func (t *tool) leader(ctx context.Context) (node, error) {
 	ctx, cancel := context.WithTimeout(ctx, electionTime)
 	defer cancel()
 	for {
-		for _, n := range t.askAll(ctx).Nodes {
+		nodes := t.askAll(ctx).Nodes
+		for _, n := range nodes {
 			if n.Role == "leader" {
 				return n, nil
+			}
+		}
+		if !slices.ContainsFunc(nodes, func(n node) bool { return n.Reachable }) { // no election helps a caller without permission
+			if _, err := ask(ctx, t, reads, quoratev1.AdminClient.NodeStatus, &quoratev1.NodeStatusRequest{}); cli.CodeOf(err) == cli.NotPermitted {
+				return node{}, err
 			}
 		}
 		if !sleep(ctx, 200*time.Millisecond) {

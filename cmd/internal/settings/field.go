@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
 // field is one setting.
@@ -102,7 +104,7 @@ func (f *field) set(texts ...string) error {
 		}
 		f.value.SetInt(n)
 	case time.Duration:
-		d, err := time.ParseDuration(text)
+		d, err := typed.Duration(text)
 		if err != nil {
 			return fmt.Errorf("want a duration like 250ms, 10s or 5m, have %q", text)
 		}

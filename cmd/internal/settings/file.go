@@ -5,17 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/cmd/internal/suggest"
 )
 
 // applyFile reads the settings from a YAML file. It does not decode into the struct, because that
 // would lose line numbers and stop at the first mistake.
 func (s *Settings) applyFile(path string) Problems {
-	b, err := os.ReadFile(path)
+	b, err := smallfile.Read(path, smallfile.Settings)
 	if err != nil {
 		return Problems{{"--config", err.Error()}}
 	}

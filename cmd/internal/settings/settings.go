@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -240,7 +241,7 @@ func (s *Settings) applyFlags() (all Problems) {
 
 // setFromFile reads a secret from path, without its last newline.
 func (f *field) setFromFile(path, origin, where string) Problems {
-	b, err := os.ReadFile(path)
+	b, err := smallfile.Read(path, smallfile.Secret)
 	if err != nil {
 		return Problems{{where, err.Error()}}
 	}

@@ -8,11 +8,12 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"os"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 )
 
 // Store holds the TLS files of a process. It is a prometheus.Collector. Its metrics say when the
@@ -119,7 +120,7 @@ func (f Files) certificate() (*tls.Certificate, time.Time, error) {
 	if f.Cert == "" || f.Key == "" {
 		return nil, time.Time{}, errors.New("TLS certificate and key must both be named")
 	}
-	pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
+	pair, err := f.pair()
 	if err != nil {
 		return nil, time.Time{}, fmt.Errorf("load TLS certificate %s with key %s: %w", f.Cert, f.Key, err)
 	}
@@ -132,8 +133,20 @@ func (f Files) certificate() (*tls.Certificate, time.Time, error) {
 	return &pair, end, nil
 }
 
+func (f Files) pair() (tls.Certificate, error) {
+	cert, err := smallfile.Read(f.Cert, smallfile.PEM)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	key, err := smallfile.Read(f.Key, smallfile.PEM)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(cert, key)
+}
+
 func pool(name string) (*x509.CertPool, time.Time, error) {
-	text, err := os.ReadFile(name)
+	text, err := smallfile.Read(name, smallfile.PEM)
 	if err != nil {
 		return nil, time.Time{}, fmt.Errorf("read CA: %w", err)
 	}
