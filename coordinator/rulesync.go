@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -57,6 +58,8 @@ type ruleSync struct {
 	read    []quota.Source       // the documents that were read last
 	digest  [32]byte             // of these documents
 	dialect rules.Dialect        // in which they were read
+	against uint64               // the version of the rules that were in force then
+	skipped string               // the files that the source has left out
 	set     *rules.Set           // these documents, if they are valid
 	invalid error                // why they are not, nil if they are
 	partial error                // what the source said beside them
@@ -128,14 +131,14 @@ func (r *ruleSync) otherLed() (other bool) {
 func (r *ruleSync) load(old ledger.Config) bool {
 	servers, remote := r.source.(ruleServers)
 	silent := remote && !servers.Heard()
-	sources, err := r.source.Read(old.Sources)
+	sources, err := r.readSource(old.Sources)
 	if silent || err != nil && len(sources) == 0 {
 		if err != nil {
 			r.report(err)
 		}
 		return false
 	}
-	r.parse(sources)
+	r.parse(sources, &old)
 	if r.invalid != nil {
 		r.report(r.invalid)
 		return false
@@ -148,20 +151,37 @@ func (r *ruleSync) load(old ledger.Config) bool {
 	return true
 }
 
-// parse reads the documents, unless they and their dialect are the same as last time.
-func (r *ruleSync) parse(sources []quota.Source) {
+// readSource reads the source, and logs the files that it skips, but not again while they stay the same.
+func (r *ruleSync) readSource(inForce []quota.Source) ([]quota.Source, error) {
+	dir, ok := r.source.(rulefiles.Dir)
+	if !ok {
+		return r.source.Read(inForce)
+	}
+	found, err := dir.Find(inForce)
+	if skipped := found.Skipped.Error(); err == nil && skipped != r.skipped {
+		if r.skipped = skipped; skipped != "" {
+			r.node.log.Warn("not all files among the rules are read", slog.String("source", dir.String()), slog.String("files", skipped))
+		}
+	}
+	return found.Sources, err
+}
+
+// parse reads the documents, unless they and their dialect are the same as last time. Those that were refused are read
+// again when other rules are in force: a node that starts may not know yet that they are the stored ones.
+func (r *ruleSync) parse(sources []quota.Source, inForce *ledger.Config) {
 	digest, dialect := digestOf(sources), r.node.cfg.Dialect
 	if servers, remote := r.source.(ruleServers); remote && dialect == "" && r.version >= quota.DialectVersion {
 		dialect = servers.Dialect()
 	}
-	if digest == r.digest && dialect == r.dialect {
+	if digest == r.digest && dialect == r.dialect && (r.invalid == nil || inForce.RulesVersion == r.against) {
 		return
 	}
 	if digest != r.digest && r.digest != [32]byte{} { // what the node finds at its start is no change
 		r.changed, r.index = true, r.node.fsm.Last().Index
 	}
-	r.read, r.digest, r.dialect = sources, digest, dialect
-	r.set, r.want, r.invalid = dialect.Parse(sources)
+	r.read, r.digest, r.dialect, r.against = sources, digest, dialect, inForce.RulesVersion
+	dir, _ := r.source.(rulefiles.Dir)
+	r.set, r.want, r.invalid = rules.Input{Dialect: dialect, MergeDomains: dir.MergeDomains, InForce: inForce.Rules()}.Parse(sources)
 }
 
 // report logs a problem, but not again while it stays the same.

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/settings"
+	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
@@ -40,17 +41,20 @@ type options struct {
 	Regions        map[string]int64 `key:"regions" usage:"regions of a new cluster with their weights, as us=1,eu=1; the same on all nodes; use quoratectl regions to change them later"`
 	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; 1 admits agents of release 0.1.0; use quoratectl cluster upgrade to raise it later (default: the newest, or that of the backup)"`
 	Restore        string           `key:"restore" usage:"backup of a lost cluster, from quoratectl cluster backup; a new cluster goes on in its place; all of its nodes need the file"`
-	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
+	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"largest backup that is read, in MiB; reading takes several times as much memory"`
+	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml, *.json), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
 	Dialect        string           `key:"dialect" usage:"dialect of the documents in rules that name none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
+	MergeDomains   bool             `key:"merge_domains" usage:"join the documents of the directory that have the same domain, as merge: true in each does"`
 	RulesShared    bool             `key:"rules_shared" usage:"all nodes have the same directory of rules, like a ConfigMap: then it counts also if it has changed while they did not run"`
 
-	RaftAddr      string `key:"raft_addr" usage:"address to listen on for the other nodes"`
-	RaftAdvertise string `key:"raft_advertise" usage:"address at which the other nodes reach this one (default: the one in initial_cluster, or raft_addr)"`
-	GRPCAddr      string `key:"grpc_addr" usage:"address to listen on for agents and quoratectl"`
-	GRPCAdvertise string `key:"grpc_advertise" usage:"address at which agents reach this node (default: grpc_addr, with the host of raft_advertise if it has none)"`
-	AdminAddr     string `key:"admin_addr" usage:"address of metrics, health and pprof, without authentication; :7680 lets everybody in who reaches this machine; empty for none"`
-	APIAddr       string `key:"api_addr" usage:"address of the HTTP API for billing systems, like :7690; without TLS it listens on loopback only; empty for none"`
-	Reflection    bool   `key:"reflection" usage:"let gRPC tools list the services"`
+	RaftAddr      string   `key:"raft_addr" usage:"address to listen on for the other nodes"`
+	RaftAdvertise string   `key:"raft_advertise" usage:"address at which the other nodes reach this one (default: the one in initial_cluster, or raft_addr)"`
+	GRPCAddr      string   `key:"grpc_addr" usage:"address to listen on for agents and quoratectl"`
+	GRPCAdvertise string   `key:"grpc_advertise" usage:"address at which agents reach this node (default: grpc_addr, with the host of raft_advertise if it has none)"`
+	AdminAddr     string   `key:"admin_addr" usage:"address of metrics, health and pprof, without authentication; :7680 lets everybody in who reaches this machine; empty for none"`
+	AdminHosts    []string `key:"admin_hosts" usage:"DNS names by which admin_addr is reached, as a.example.com,*.example.net; IP addresses, localhost and names of services (*.svc, *.local, *.internal) need no entry"`
+	APIAddr       string   `key:"api_addr" usage:"address of the HTTP API for billing systems, like :7690; without TLS it listens on loopback only; empty for none"`
+	Reflection    bool     `key:"reflection" usage:"let gRPC tools list the services"`
 
 	WebhookURL    string `key:"webhook_url" secret:"url" usage:"address that gets the events of customers; the same on all nodes"`
 	WebhookSecret string `key:"webhook_secret" secret:"true" usage:"secret that signs these events, as whsec_ and base64 (Standard Webhooks); give two with a space between while it changes"`
@@ -71,7 +75,7 @@ type options struct {
 
 func defaults() options {
 	return options{
-		RaftAddr: ":7601", GRPCAddr: ":7600", AdminAddr: "127.0.0.1:7680", Reflection: true,
+		RaftAddr: ":7601", GRPCAddr: ":7600", AdminAddr: "127.0.0.1:7680", Reflection: true, RestoreMaxMiB: 512,
 		Heartbeat: 2 * time.Second, Apply: 5 * time.Second, Drain: 5 * time.Second, Log: logging.Default(),
 	}
 }
@@ -147,7 +151,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	cfg := coordinator.Config{
 		Node: o.Node, DataDir: o.DataDir, InitialCluster: o.InitialCluster, Regions: o.Regions,
 		RaftAddr: o.RaftAddr, RaftAdvertise: o.RaftAdvertise, GRPCAddr: o.GRPCAddr, GRPCAdvertise: o.GRPCAdvertise,
-		AdminAddr: o.AdminAddr, Reflection: o.Reflection, ServerTLS: server, ClientTLS: client,
+		AdminAddr: o.AdminAddr, AdminHosts: o.AdminHosts, Reflection: o.Reflection, ServerTLS: server, ClientTLS: client,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
 		APIAddr:      o.APIAddr, WebhookURL: o.WebhookURL, WebhookSecret: o.WebhookSecret,
@@ -157,13 +161,15 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	} else {
 		cfg.ClusterVersion = quota.ClusterVersion(o.ClusterVersion)
 	}
-	source, wrong := ruleSource(o.Rules, o.RulesShared, files)
+	source, wrong := o.ruleSource(files)
 	cfg.Rules, cfg.Dialect, err = source, rules.Dialect(o.Dialect), errors.Join(err, wrong)
 	err = errors.Join(err, o.Deprecated.secure(&cfg, files))
 	if o.Restore != "" {
-		text, unreadable := os.ReadFile(o.Restore)
+		text, unreadable := smallfile.Read(o.Restore, smallfile.Limit(o.RestoreMaxMiB)<<20)
 		if unreadable == nil {
 			cfg.Restore, unreadable = backup.Read(text)
+		} else if errors.Is(unreadable, smallfile.ErrTooLarge) {
+			unreadable = fmt.Errorf("%w, and if it is, raise --restore-max-mib", unreadable)
 		}
 		_, noLog := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
 		switch startedBefore := noLog == nil; {
@@ -179,15 +185,17 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 }
 
 // ruleSource returns the source that --rules names, nil for "".
-func ruleSource(rules string, shared bool, files *tlsfiles.Store) (coordinator.RuleSource, error) {
+func (o options) ruleSource(files *tlsfiles.Store) (coordinator.RuleSource, error) {
 	switch {
-	case rules == "":
+	case o.Rules != "" && !strings.HasPrefix(o.Rules, xds.Scheme):
+		return rulefiles.Dir{Path: o.Rules, Shared: o.RulesShared, MergeDomains: o.MergeDomains}, nil
+	case o.MergeDomains:
+		return nil, errors.New("merge-domains: it is for a directory in the setting `rules`; remove it, or give it to `quoratectl rules apply`")
+	case o.Rules == "":
 		return nil, nil
-	case !strings.HasPrefix(rules, xds.Scheme):
-		return rulefiles.Dir{Path: rules, Shared: shared}, nil
 	}
 	var servers []xds.Server
-	for text := range strings.SplitSeq(rules, ",") {
+	for text := range strings.SplitSeq(o.Rules, ",") {
 		s, err := xds.ParseServer(text)
 		if err == nil && s.Certs != "" {
 			s.TLS, err = files.Client(tlsfiles.Files{

@@ -17,7 +17,6 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
-	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
@@ -25,7 +24,7 @@ import (
 // options are the flags.
 type options struct {
 	regions         []string
-	dialect         rules.Dialect
+	input           rules.Input
 	host            string
 	port            uint16
 	coordinatorPort uint16
@@ -45,7 +44,7 @@ func command() *cobra.Command {
 	o := options{}
 	c := cli.Root("quorate-dev", "Try rate limits for several regions on your laptop",
 		`quorate-dev runs two regions in one process, without Redis, and enforces the limits
-of your rule documents over both. From a directory it takes all *.yaml and *.yml files.
+of your rule documents over both. From a directory it takes *.yaml, *.yml and *.json files.
 
 Edit the rules and save: they apply at once. If there is a mistake, quorate-dev prints
 file and line, and the old rules stay in force. All buckets are in memory: after the
@@ -79,7 +78,8 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f := c.Flags()
 	f.SortFlags = false
 	f.StringSliceVar(&o.regions, "regions", []string{"us", "eu"}, "`NAMES` of the regions")
-	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
+	f.Var(&o.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
+	f.BoolVar(&o.input.MergeDomains, "merge-domains", false, "join documents with the same domain, as merge: true in each does")
 	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; Envoy's rate limit service (gRPC) has the next port,\nand the ports of each further region are 10 higher; 0 takes free ports")
 	f.Uint16Var(&o.coordinatorPort, "coordinator-port", defaultCoordinatorPort, "`PORT` for quoratectl; 0 takes a free port")
 	f.Uint16Var(&o.consolePort, "console-port", 7680, "`PORT` of the web page; if it is in use, the page gets a free one")
@@ -129,8 +129,9 @@ func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writ
 	if err := removeReady(o.readyFile); err != nil {
 		return cli.Fail(cli.Usage, err, "")
 	}
-	s := &session{paths: paths, dialect: o.dialect, stdout: stdout, stderr: stderr, readyFile: o.readyFile, log: log}
-	_, cfg.Documents, _ = s.parse(rulefiles.Read(paths...)) // run prints the problem
+	s := &session{paths: paths, input: o.input, stdout: stdout, stderr: stderr, readyFile: o.readyFile, log: log}
+	first, err := s.reader().Read(paths...)
+	_, cfg.Documents, _ = s.parse(first.Sources, err) // run prints the problem
 	cfg.WhyNoRules = s.whyNoRules
 	cluster, err := quoratetest.Start(ctx, cfg)
 	switch {

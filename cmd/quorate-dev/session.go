@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rulefiles"
@@ -32,7 +33,7 @@ var errStopped = errors.New("the coordinator does not answer. The edit is applie
 type session struct {
 	cluster        *quoratetest.Cluster
 	paths          []string
-	dialect        rules.Dialect
+	input          rules.Input
 	stdout, stderr io.Writer
 	log            *slog.Logger
 	readyFile      string
@@ -41,6 +42,7 @@ type session struct {
 	mistake        atomic.Pointer[error]  // of the documents that were parsed last
 
 	read    []quota.Source // the documents when they were last read
+	skipped rules.Problems // the files that were left out then
 	problem string         // the error of the last read, or empty
 	waits   bool           // the documents cannot be applied now: a region is cut off, or the coordinator stopped
 	set     *rules.Set     // the rules that were applied last; nil before the first
@@ -78,8 +80,12 @@ func (s *session) run(ctx context.Context) error {
 // update applies the documents if they have changed. It prints problems of the documents, and
 // returns only errors of the program.
 func (s *session) update(ctx context.Context) error {
-	sources, err := rulefiles.Reread(s.read, s.paths...)
-	problem := ""
+	found, err := s.reader().Reread(s.read, s.paths...)
+	if !slices.Equal(found.Skipped, s.skipped) {
+		s.skipped = found.Skipped
+		output.Warnings(s.stderr, s.skipped)
+	}
+	sources, problem := found.Sources, ""
 	if err != nil {
 		problem = err.Error()
 	}
@@ -134,10 +140,14 @@ func (s *session) update(ctx context.Context) error {
 	return nil
 }
 
+func (s *session) reader() rulefiles.Reader {
+	return rulefiles.Reader{MergeDomains: s.input.MergeDomains}
+}
+
 // parse takes the result of reading the files. It returns their rules, and the documents to apply.
 func (s *session) parse(read []quota.Source, unread error) (set *rules.Set, documents []quota.Source, err error) {
 	if err = unread; err == nil {
-		set, documents, err = s.dialect.Parse(read)
+		set, documents, err = s.input.Parse(read)
 	}
 	s.mistake.Store(new(err))
 	return set, documents, err
@@ -168,7 +178,7 @@ func (s *session) refuse(err error) {
 	if s.set == nil {
 		what, instead = "no rules yet", "Correct it and save. Until then requests get the status 503."
 	}
-	fmt.Fprintf(s.stderr, "%s:\n  %s\n%s\n", what, strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "\n  "), instead)
+	fmt.Fprintf(s.stderr, "%s:\n  %s\n%s\n", what, strings.ReplaceAll(output.Lines(strings.TrimSpace(err.Error())), "\n", "\n  "), instead)
 }
 
 // maxListed bounds how many changes summary lists.
@@ -186,5 +196,5 @@ func summary(changes []rules.Change) string {
 	if more := len(changes) - maxListed; more > 0 {
 		all = append(all, fmt.Sprintf("and %d more", more))
 	}
-	return strings.Join(all, ", ")
+	return output.Line(strings.Join(all, ", "))
 }

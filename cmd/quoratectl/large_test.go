@@ -50,7 +50,7 @@ func TestLargestRulesTravel(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text+"#"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr := run(cli.Usage, "rules", "apply", "-f", file); !strings.Contains(stderr, "api.yaml") || !strings.Contains(stderr, "larger than 4 MiB") {
+	if _, stderr := run(cli.Usage, "rules", "apply", "-f", file); !strings.Contains(stderr, "api.yaml") || !strings.Contains(stderr, "more than 4 MiB") {
 		t.Errorf("one byte more: have %q", stderr)
 	}
 }

@@ -4,17 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 func (t *tool) rulesDiff() *cobra.Command {
-	var files []string
-	var dialect rules.Dialect
+	var flags ruleFlags
 	var prune bool
 	c := &cobra.Command{
 		Use: "diff FILE|DIR...", Short: "Show what rules apply would change",
@@ -24,7 +25,7 @@ func (t *tool) rulesDiff() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := readRules(append(files, args...), dialect, c.InOrStdin())
+			docs, given, err := flags.readValid(c, args)
 			if err != nil {
 				return err
 			}
@@ -42,8 +43,7 @@ func (t *tool) rulesDiff() *cobra.Command {
 			return t.printDiff(c, e, a)
 		},
 	}
-	addFiles(c, &files)
-	addDialect(c, &dialect)
+	flags.add(c)
 	addPrune(c, &prune)
 	return c
 }
@@ -72,17 +72,16 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 }
 
 func (t *tool) rulesValidate() *cobra.Command {
-	var files []string
-	var dialect rules.Dialect
+	var flags ruleFlags
 	c := &cobra.Command{
 		Use: "validate FILE|DIR...", Short: "Check rule documents without a cluster",
 		Long: "Checks rule documents on this machine and lists every problem with file and line.\nExit code 1 means that there are problems.",
 		RunE: func(c *cobra.Command, args []string) error {
-			docs, err := readDocuments(append(files, args...), c.InOrStdin())
+			docs, err := flags.read(c, args)
 			if err != nil {
 				return err
 			}
-			set, _, err := dialect.Parse(forMessages(docs))
+			set, _, err := flags.input.Parse(docs.Sources)
 			var found rules.Problems
 			if err != nil && !errors.As(err, &found) {
 				return cli.Fail(cli.Usage, err, "")
@@ -90,12 +89,11 @@ func (t *tool) rulesValidate() *cobra.Command {
 			return t.printProblems(c, docs, set, found)
 		},
 	}
-	addFiles(c, &files)
-	addDialect(c, &dialect)
+	flags.add(c)
 	return c
 }
 
-func (t *tool) printProblems(c *cobra.Command, docs []document, set *rules.Set, found rules.Problems) error {
+func (t *tool) printProblems(c *cobra.Command, docs rulefiles.Found, set *rules.Set, found rules.Problems) error {
 	type problem struct {
 		File    string `json:"file"`
 		Line    int    `json:"line"`
@@ -115,7 +113,7 @@ func (t *tool) printProblems(c *cobra.Command, docs []document, set *rules.Set, 
 		Rules    int       `json:"rules"`
 		Problems []problem `json:"problems"`
 		Warnings []problem `json:"warnings"`
-	}{Valid: len(found) == 0, Problems: list(found), Warnings: list(set.Doubts())}
+	}{Valid: len(found) == 0, Problems: list(found), Warnings: list(slices.Concat(docs.Skipped, set.Doubts()))}
 	if result.Valid {
 		result.Rules = len(set.Rules())
 	}
@@ -129,10 +127,10 @@ func (t *tool) printProblems(c *cobra.Command, docs []document, set *rules.Set, 
 		return err
 	}
 	if !result.Valid {
-		fmt.Fprintf(c.ErrOrStderr(), "%s in %s\n", plural(len(found), "problem"), plural(len(docs), "document"))
+		fmt.Fprintf(c.ErrOrStderr(), "%s in %s\n", plural(len(found), "problem"), plural(len(docs.Sources), "document"))
 		return cli.Answer(cli.No)
 	}
 	warnOfDoubts(c, set)
-	fmt.Fprintf(c.ErrOrStderr(), "valid: %s in %s\n", plural(result.Rules, "rule"), plural(len(docs), "document"))
+	fmt.Fprintf(c.ErrOrStderr(), "valid: %s in %s\n", plural(result.Rules, "rule"), plural(len(docs.Sources), "document"))
 	return nil
 }

@@ -42,25 +42,9 @@ func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, ol
 	}
 }
 
-// readRules reads documents and fails if they are not valid. Those that name no dialect get this one.
-func readRules(paths []string, dialect rules.Dialect, stdin io.Reader) ([]document, *rules.Set, error) {
-	docs, err := readDocuments(paths, stdin)
-	if err != nil {
-		return nil, nil, err
-	}
-	given, stored, err := dialect.Parse(forMessages(docs))
-	if err != nil {
-		return nil, nil, cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid:\n%w", err), "")
-	}
-	for i := range docs {
-		docs[i].text = stored[i].Text
-	}
-	return docs, given, nil
-}
-
 // editRules reads the rules in force and replaces the documents with the same domains by docs, or
 // with prune all documents. given are the parsed docs.
-func (t *tool) editRules(ctx context.Context, docs []document, given *rules.Set, prune bool) (ruleEdit, error) {
+func (t *tool) editRules(ctx context.Context, docs []quota.Source, given *rules.Set, prune bool) (ruleEdit, error) {
 	inForce, old, err := t.currentRules(ctx)
 	if err != nil {
 		return ruleEdit{}, err
@@ -69,14 +53,15 @@ func (t *tool) editRules(ctx context.Context, docs []document, given *rules.Set,
 	if !prune {
 		current = quoratev1.ToSources(inForce.GetSources())
 	}
-	sources, err := rules.Merge(current, forStorage(docs))
+	sources, err := rules.Merge(current, docs)
 	if err != nil {
 		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("merge the documents with the rules of the cluster: %w", err),
 			"Give all documents, and --prune to replace all.")
 	}
 	new, err := rules.Accepted(sources)
 	if err != nil {
-		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err), "")
+		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err),
+			"Correct them, or give all documents, and --prune to replace all.")
 	}
 	e := newRuleEdit(inForce, sources, old, new)
 	e.kept = slices.DeleteFunc(new.Domains(), given.HasDomain)
@@ -99,9 +84,7 @@ func (t *tool) currentRules(ctx context.Context) (*quoratev1.GetRulesResponse, *
 
 // warnOfDoubts prints what is allowed in the documents and probably a mistake.
 func warnOfDoubts(c *cobra.Command, given *rules.Set) {
-	for _, d := range given.Doubts() {
-		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(d.String()))
-	}
+	output.Warnings(c.ErrOrStderr(), given.Doubts())
 }
 
 // warnOfRegions prints a warning for each region that has a weight in the rules and is not in the

@@ -12,23 +12,12 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 func (t *tool) rulesCommand() *cobra.Command {
 	return cli.Group("rules", "Check, compare and apply rule documents",
 		t.rulesApply(), t.rulesDiff(), t.rulesGet(), t.rulesValidate(), t.rulesHistory(), t.rulesShow(), t.rulesRollback())
-}
-
-// addFiles adds the flag that names rule documents.
-func addFiles(c *cobra.Command, files *[]string) {
-	c.Flags().StringArrayVarP(files, "file", "f", nil, "rule document, or a folder with *.yaml and *.yml, or - for standard input (repeatable)")
-}
-
-// addDialect adds the flag for the dialect of documents that name none.
-func addDialect(c *cobra.Command, dialect *rules.Dialect) {
-	c.Flags().Var(dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
 }
 
 // addPrune adds the flag that removes all other documents.
@@ -76,14 +65,14 @@ func (o outstanding) String() string {
 const maxMerges = 5
 
 func (t *tool) rulesApply() *cobra.Command {
-	var files []string
-	var dialect rules.Dialect
+	var flags ruleFlags
 	var o applyOptions
 	var prune bool
 	c := &cobra.Command{
 		Use: "apply FILE|DIR...", Short: "Apply rule documents; each replaces the one with the same domain",
 		Long: "Applies rule documents and prints the changes. A document replaces the one with the same domain;\n" +
 			"the names of the files do not matter. Documents of other domains stay, unless you give --prune.\n" +
+			"A document with merge: true is a part of its domain, and replaces only the part from a file of the same name.\n" +
 			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
 			"bucket on leases is lowered that takes a day or more to fill. Without a terminal, say --yes.\n" +
 			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used through every edit\n" +
@@ -95,7 +84,7 @@ func (t *tool) rulesApply() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := readRules(append(files, args...), dialect, c.InOrStdin())
+			docs, given, err := flags.readValid(c, args)
 			if err != nil {
 				return err
 			}
@@ -105,8 +94,7 @@ func (t *tool) rulesApply() *cobra.Command {
 			return t.applyEdit(c, o, func() (ruleEdit, error) { return t.editRules(c.Context(), docs, given, prune) })
 		},
 	}
-	addFiles(c, &files)
-	addDialect(c, &dialect)
+	flags.add(c)
 	addPrune(c, &prune)
 	o.addFlags(c)
 	return c

@@ -106,9 +106,9 @@ func (a adminService) ApplyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 
 // PreviewRules implements quoratev1.AdminServer.
 func (a adminService) PreviewRules(ctx context.Context, req *quoratev1.PreviewRulesRequest) (*quoratev1.ApplyRulesResponse, error) {
-	e, err := newRulesEdit(req.GetSources(), nil)
+	e, err := a.newRulesEdit(ctx, req.GetSources(), nil)
 	if err != nil {
-		return nil, a.toStatus(err)
+		return nil, err
 	}
 	resp, old, err := a.compare(ctx, e)
 	if err != nil || !resp.GetChanged() {
@@ -137,11 +137,15 @@ type rulesEdit struct {
 }
 
 // newRulesEdit sorts the documents by name, so that their order in the request does not matter.
-func newRulesEdit(documents []*quoratev1.Source, ifVersion *uint64) (rulesEdit, error) {
+func (a adminService) newRulesEdit(ctx context.Context, documents []*quoratev1.Source, ifVersion *uint64) (rulesEdit, error) {
 	sources := quoratev1.ToSources(documents)
 	slices.SortStableFunc(sources, func(x, y quota.Source) int { return strings.Compare(x.Name, y.Name) })
-	set, err := rules.AcceptedHere(sources) // some may be stored ones, so compare vets only what changes
-	return rulesEdit{sources, set, ifVersion}, err
+	var input rules.Input // some documents may be stored ones
+	if err := a.read(ctx, func(v View) { input.InForce = v.Ledger.Current().Rules() }); err != nil {
+		return rulesEdit{}, err
+	}
+	set, _, err := input.Parse(sources)
+	return rulesEdit{sources, set, ifVersion}, a.toStatus(err)
 }
 
 // compare returns what an edit would change, and the configuration in force.
@@ -162,9 +166,6 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	}
 	if tooNew != nil {
 		return nil, old, a.toStatus(tooNew)
-	}
-	if err := rules.Vet(old.Rules(), e.set); err != nil {
-		return nil, old, a.toStatus(err)
 	}
 	if err := rules.SameUnits(old.Rules(), e.set); err != nil {
 		return nil, old, a.toStatus(err)
@@ -208,9 +209,9 @@ func (a adminService) applyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 	if a.cfg.Rules != "" {
 		return nil, change, a.toStatus(fmt.Errorf("%w %s; change them there", ErrRuleSource, a.cfg.Rules))
 	}
-	e, err := newRulesEdit(req.GetSources(), req.IfVersion)
+	e, err := a.newRulesEdit(ctx, req.GetSources(), req.IfVersion)
 	if err != nil {
-		return nil, change, a.toStatus(err)
+		return nil, change, err
 	}
 	done, err := a.node.Turn(ctx)
 	defer done()

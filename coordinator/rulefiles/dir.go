@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"path/filepath"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -17,6 +16,8 @@ type Dir struct {
 	// Shared says that all nodes have the same directory, for example a ConfigMap. Then its documents count also if they have
 	// changed while a node did not run.
 	Shared bool
+	// MergeDomains is rules.Input.MergeDomains.
+	MergeDomains bool
 }
 
 func (d Dir) String() string { return d.Path }
@@ -26,13 +27,19 @@ func (d Dir) Watch(ctx context.Context, log *slog.Logger) <-chan struct{} {
 	return Watch(ctx, log, cmp.Or(d.Poll, 3*time.Second), d.Path)
 }
 
-// Read reads the documents. Their names are the same on all nodes, wherever the directory is.
+// Read returns the sources of Find.
 func (d Dir) Read(inForce []quota.Source) ([]quota.Source, error) {
-	sources, err := Reread(inForce, d.Path)
-	for i := range sources {
-		sources[i].Name = filepath.Base(sources[i].Name)
+	found, err := d.Find(inForce)
+	return found.Sources, err
+}
+
+// Find reads the documents. The names of the sources are the same on all nodes, wherever the directory is.
+func (d Dir) Find(inForce []quota.Source) (Found, error) {
+	found, err := Reader{MergeDomains: d.MergeDomains}.Reread(inForce, d.Path)
+	for i, name := range found.Names {
+		found.Sources[i].Name = name
 	}
-	return sources, err
+	return found, err
 }
 
 // Central implements coordinator.RuleSource. Kubernetes updates a ConfigMap on all machines within about a minute.

@@ -1,6 +1,7 @@
 package output
 
 import (
+	"fmt"
 	"io"
 	"strings"
 	"unicode"
@@ -36,4 +37,11 @@ func (w forPeople) Write(text []byte) (int, error) {
 		return 0, err //nolint:wrapcheck // Write wraps it
 	}
 	return len(text), nil
+}
+
+// Warnings prints one line for each warning.
+func Warnings[T fmt.Stringer](w io.Writer, warnings []T) {
+	for _, warning := range warnings {
+		_, _ = fmt.Fprintln(w, "warning:", Line(warning.String())) // nobody could be told
+	}
 }
