@@ -13,5 +13,5 @@ redis: redis+cluster://redis-1:6379,redis-2:6379,redis-3:6379
 redis_pool_size: 20
 
 # The region is in 64 partitions, spread evenly over the slots. A primary that is
-# replaced, and a partition that moves, begin a new incarnation of the region: leases
-# are void, and all buckets of the region start empty, unless you set redis_durable.
+# replaced begins a new incarnation of the region: leases are void, and buckets start
+# empty, unless you set redis_durable. A slot that moves keeps its buckets.

@@ -17,6 +17,7 @@ tls_cert: /etc/quorate/agent-us-us-1.crt
 tls_key: /etc/quorate/agent-us-us-1.key
 tls_ca: /etc/quorate/ca.crt
 
+# `quorate-agent check-redis --config agent.yaml` tries the server.
 # The region's Redis, of version 7 or later. Give it `maxmemory-policy noeviction`:
 # an evicted bucket can come back with all its tokens. unix:///run/redis.sock is a socket;
 # agent-sentinel.yaml and agent-cluster.yaml are for the others.

@@ -177,6 +177,8 @@ func TestTLS(t *testing.T) {
 	_, port, _ := net.SplitHostPort(addr)
 	redistest.Run(t, "--tls-port", port, "--tls-cert-file", p.file("server.crt"), "--tls-key-file", p.file("server.key"),
 		"--tls-ca-cert-file", p.file("ca.crt"), "--tls-auth-clients", "yes")
+	unchecked := &tls.Config{Certificates: []tls.Certificate{client}}
+	everything(t, openAt(t, "rediss://"+addr+"?skip_verify=true", func(c *Config) { c.TLS = func() *tls.Config { return unchecked } }))
 	for _, tc := range []struct {
 		reason string
 		cfg    *tls.Config

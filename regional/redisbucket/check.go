@@ -57,13 +57,13 @@ func (s *Store) tryRate(ctx context.Context, st bucket.State) error {
 			return fmt.Errorf("try a rate: %w", err)
 		}
 		if res.Admitted != want {
-			return fmt.Errorf("%w: a bucket with one token does not admit exactly one request", errNotUsable)
+			return unusable("a bucket with one token does not admit exactly one request")
 		}
 	}
 	if _, ok, err := s.Read(ctx, trialKey); err != nil || ok {
 		return err
 	}
-	return fmt.Errorf("%w: it spreads the keys of one script over several servers: add ?sharded=true to the URL", errNotUsable)
+	return unusable("it spreads the keys of one script over several servers: add ?sharded=true to the URL")
 }
 
 // tryBudget charges a late cost, and finds it in the next batch.
@@ -76,7 +76,7 @@ func (s *Store) tryBudget(ctx context.Context) error {
 		return fmt.Errorf("try a budget: %w", err)
 	}
 	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
-		return fmt.Errorf("%w: it does not keep the charge of a budget", errNotUsable)
+		return unusable("it does not keep the charge of a budget")
 	}
 	return nil
 }

@@ -106,6 +106,8 @@ func TestCluster(t *testing.T) {
 		{"a node that is away leaves the other lines", testANodeAwayLeavesOtherLines},
 		{"a partition that moved goes on", testMovedPartition},
 		{"one that moved after a restart begins anew", testDoubtfulMove},
+		{"nodes refuse CLUSTER MYID", testNoNodeID},
+		{"redis:// names redis+cluster://", func(t *testing.T, c *redistest.Cluster) { testRefusal(t, c.Nodes[1].URL(), "redis+cluster://") }},
 		{"a slot moves under load", testMovesUnderLoad},
 	} {
 		t.Run(tc.name, func(t *testing.T) { tc.test(t, c) })

@@ -20,6 +20,10 @@
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
 //	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go
+//	<prefix>seen:<agent>    string with a lifetime, only on a server that hides who it is: see witness.go
+//
+// Behind one address that shards, <prefix> is followed by the hash tag {quorate}, and no name has
+// other braces: see names.go.
 //
 // This is layout 1: see layout.go. A record that does not have this form harms no other key: see
 // unreadable.go.
@@ -30,6 +34,7 @@
 //   - Every connection is identified before its first use. A replica is refused. If the run_id or
 //     the replication id is not the one under which the data was written, a new incarnation begins.
 //     A new replication id of a server that was never a replica does not count.
+//     Where these ids are hidden, a new incarnation begins when an agent misses its own writes.
 //   - A script is sent once. If the reply does not come, its outcome is unknown and counts as spent.
 //     Only after NOSCRIPT, which means that nothing ran, it is sent again.
 //   - Time is the server's TIME; no caller can pass one. If it is behind what the region has seen by
@@ -94,8 +99,8 @@
 //
 // Each partition has a copy of the region's state. The copies need no consensus:
 //
-//   - Each partition has an incarnation of its own. It ends when the partition is on another node (a
-//     replica took over, the slot moved), or when its node has another run_id or replication id.
+//   - Each partition has an incarnation of its own. It ends when a replica has taken over, or when
+//     its node has another run_id or replication id. It goes on when its slot moves (cluster_moves.go).
 //     Every script compares the node (CLUSTER MYID). The ids are compared at every new connection
 //     and by the periodic check.
 //   - The region's incarnation is a hash of the partitions' incarnations. Every agent that reads the
@@ -131,6 +136,6 @@
 //
 // A cluster has these costs. If a primary does not answer, the region's state cannot be read until a
 // replica has taken over. So leases end with the session, while the other partitions go on with
-// standing shares. If a slot with a partition moves, a new incarnation begins, so reshard in quiet
-// hours. A renewal is 64 small calls, a few milliseconds of all nodes together every few seconds.
+// standing shares. While the keys of a partition's slot are on two nodes, its calls fail.
+// A renewal is 64 small calls, a few milliseconds of all nodes together every few seconds.
 package redisbucket

@@ -37,8 +37,8 @@ func (s *Store) recordIncarnation(incarnation string, session bool) error {
 	defer s.mu.Unlock()
 	l := &s.history
 	if l.ended[incarnation] {
-		return fmt.Errorf("%w: it is incarnation %s, which %s has replaced: two servers answer at one address, or old data was restored; if you have restored it, restart the agents of this region",
-			errNotUsable, incarnation, l.current)
+		return unusable(fmt.Sprintf("it is incarnation %s, which %s has replaced: two servers answer at one address, or old data was restored; if you have restored it, restart the agents of this region",
+			incarnation, l.current))
 	}
 	if incarnation != l.current {
 		s.metrics.incarnations.Inc()

@@ -16,8 +16,8 @@ var markScript = assemble(stripShebang, "mark")
 // markKeys returns the keys of a shard.
 func (s *Store) markKeys(shard int) []string {
 	head := s.cfg.Prefix + "settled:{" + strconv.Itoa(shard) + "}"
-	if s.cluster != nil {
-		head = s.cfg.Prefix + "{" + tags[shard%partitions] + "}settled:" + strconv.Itoa(shard)
+	if s.cluster != nil || s.sharded() {
+		head = s.head(shard%partitions) + "settled:" + strconv.Itoa(shard)
 	}
 	return []string{head + "a", head + "b"}
 }

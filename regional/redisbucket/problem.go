@@ -14,13 +14,21 @@ import (
 // Each of these errors says what is wrong with a server that answers, and what to do.
 var (
 	errNotUsable = errors.New("this redis server cannot hold the region's buckets")
-	errReplica   = fmt.Errorf("%w: its role is replica: give the address of the primary", errNotUsable)
-	errCluster   = fmt.Errorf("%w: it is a node of a cluster: begin the URL with redis+cluster://, or with rediss+cluster:// for TLS", errNotUsable)
-	errNoCluster = fmt.Errorf("%w: it is no cluster: take +cluster out of the URL", errNotUsable)
+	errReplica   = unusable("its role is replica: give the address of the primary")
+	errCluster   = unusable("it is a node of a cluster: begin the URL with redis+cluster://, or with rediss+cluster:// for TLS")
+	errNoCluster = unusable("it is no cluster: take +cluster out of the URL")
 	errFull      = errors.New("redis is full: raise its maxmemory, or remove data of others")
 	errLogin     = errors.New("redis refuses the login: check redis_username and redis_password_file")
 	errDistrust  = errors.New("the certificate of redis is not trusted: set redis_tls_ca, or redis_tls_server_name")
 )
+
+// lack is an error that says by itself what to do, without the words of the calls that pass it on.
+type lack struct{ error }
+
+func (l *lack) Unwrap() error { return l.error }
+
+// unusable returns an errNotUsable with its reason.
+func unusable(why string) error { return &lack{fmt.Errorf("%w: %s", errNotUsable, why)} }
 
 // problem is the server's reason for refusing calls.
 type problem struct {
@@ -68,10 +76,11 @@ func (s *Store) explain(err error) error {
 // advise returns err with what to do about it, or nil if it may go away by itself. Its text is the same for every call.
 func (s *Store) advise(err error) error {
 	var said redis.Error
+	var lacking *lack
 	var certificate *tls.CertificateVerificationError
 	switch {
-	case errors.Is(err, errNotUsable), errors.Is(err, errRights):
-		return err
+	case errors.As(err, &lacking):
+		return lacking
 	case errors.As(err, &certificate):
 		return fmt.Errorf("%w (%w)", errDistrust, certificate)
 	case !errors.As(err, &said):

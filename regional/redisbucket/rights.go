@@ -69,14 +69,14 @@ func (s *Store) checkRights(ctx context.Context, cn *redis.Conn, fresh bool) err
 		return nil
 	}
 	list := probes(s.keyRight, s.address.kind == cluster)
-	cmds := make([]*redis.Cmd, len(list))
+	cmds := make([]redis.Cmder, len(list))
+	for i := range list {
+		cmds[i] = redis.NewCmd(ctx, list[i].words...)
+	}
 	// A probe may also fail for reasons that have nothing to do with rights.
-	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error {
-		for i := range list {
-			cmds[i] = p.Do(ctx, list[i].words...)
-		}
-		return nil
-	})
+	if err := tryEach(ctx, cn, cmds...); err != nil {
+		return err
+	}
 	var missing []string
 	for i, cmd := range cmds {
 		switch err := cmd.Err(); {
@@ -95,8 +95,8 @@ func (s *Store) checkRights(ctx context.Context, cn *redis.Conn, fresh bool) err
 		if user == "" {
 			user = "default"
 		}
-		return fmt.Errorf("%w: user %q lacks %s; an operator gives them with: ACL SETUSER %s %s",
-			errRights, user, strings.Join(missing, ", "), user, strings.Join(missing, " "))
+		return &lack{fmt.Errorf("%w: user %q lacks %s; an operator gives them with: ACL SETUSER %s %s",
+			errRights, user, strings.Join(missing, ", "), user, strings.Join(missing, " "))}
 	}
 	s.hasRights.Store(true)
 	return nil

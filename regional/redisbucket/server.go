@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,9 +44,8 @@ func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv ser
 		sections = append(sections, "memory", "persistence")
 	}
 	info, trial := redis.NewStringCmd(ctx, sections...), s.trial(ctx)
-	_, err = cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, info, trial) })
-	if err != nil && info.Err() == nil && trial.Err() == nil {
-		return sv, err // there was no connection
+	if err := tryEach(ctx, cn, info, trial); err != nil {
+		return sv, err
 	}
 	if unsupported(info.Err()) {
 		info = cn.Info(ctx) // before version 7 it takes one section at most
@@ -77,6 +77,15 @@ func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv ser
 	return sv, nil
 }
 
+// tryEach sends commands that may fail, each with its own error. It returns an error if the server has refused the connection.
+func tryEach(ctx context.Context, cn *redis.Conn, cmds ...redis.Cmder) error {
+	_, err := cn.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
+	if slices.ContainsFunc(cmds, func(c redis.Cmder) bool { return c.Err() != nil }) {
+		return nil
+	}
+	return err
+}
+
 // trial returns a call of trial.lua, with its source.
 func (s *Store) trial(ctx context.Context) values {
 	if s.cluster != nil {
@@ -91,8 +100,7 @@ func readTrial(trial values) (node string, err error) {
 	reply, err := trial.Result()
 	switch {
 	case unsupported(err):
-		return "", fmt.Errorf("%w: it does not run Lua scripts that begin with #!lua and call TIME (%w): allow scripts, or use Redis 7 or later, or Valkey",
-			errNotUsable, err)
+		return "", unusable("it does not run Lua scripts that begin with #!lua and call TIME (" + err.Error() + "): allow scripts, or use Redis 7 or later, or Valkey")
 	case len(reply) == 2 && strings.Contains(fmt.Sprint(reply[1]), "cluster support disabled"):
 		return "", errNoCluster
 	case len(reply) > 0:
@@ -159,7 +167,7 @@ func mode(info map[string]string) string { return cmp.Or(info["redis_mode"], inf
 // usable refuses a server that says that it is no primary, or too old.
 func usable(info map[string]string) error {
 	if mode(info) == "sentinel" {
-		return fmt.Errorf("%w: it is a sentinel: write redis+sentinel://SENTINEL,.../PRIMARY", errNotUsable)
+		return unusable("it is a sentinel: write redis+sentinel://SENTINEL,.../PRIMARY")
 	}
 	if role := info["role"]; role != "" && role != "master" {
 		return errReplica
@@ -167,7 +175,7 @@ func usable(info map[string]string) error {
 	version := info["redis_version"]
 	major, _, _ := strings.Cut(version, ".")
 	if n, err := strconv.Atoi(major); err == nil && n < 7 {
-		return fmt.Errorf("%w: its version is %q, 7.0 or later is needed", errNotUsable, version)
+		return unusable(fmt.Sprintf("its version is %q, 7.0 or later is needed", version))
 	}
 	return nil
 }

@@ -1,0 +1,167 @@
+// Package hostedtest puts a proxy before a real Redis, which behaves as hosted services do: it hides fields of INFO, refuses commands
+// and keys of several slots, and keeps the connections of clients when the server behind it restarts.
+package hostedtest
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// Service says how a proxy differs from the server behind it.
+type Service struct {
+	// Hides are fields of INFO.
+	Hides []string
+	// Refuses are commands in lower case, like "script".
+	Refuses []string
+	// Shards refuses scripts whose keys have different hash tags. A tag reaches from the first { to the last }.
+	Shards bool
+}
+
+// Run starts a proxy on the loopback that ends with the test, and returns its URL.
+func (s Service) Run(tb testing.TB, backend string) string {
+	tb.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	var clients []net.Conn
+	accepted := make(chan struct{})
+	go func() {
+		defer close(accepted)
+		for {
+			client, err := l.Accept()
+			if err != nil {
+				return
+			}
+			clients = append(clients, client)
+			serving.Go(func() { s.serve(client, &upstream{addr: backend}) })
+		}
+	}()
+	tb.Cleanup(func() {
+		_ = l.Close()
+		<-accepted
+		for _, c := range clients {
+			_ = c.Close()
+		}
+		serving.Wait()
+	})
+	return "redis://" + l.Addr().String()
+}
+
+// serve answers the commands of a client, one after the other.
+func (s Service) serve(client net.Conn, server *upstream) {
+	defer client.Close() //nolint:errcheck // the peer is gone
+	defer server.close()
+	for in := bufio.NewReader(client); ; {
+		command, words, err := read(in)
+		if err != nil || len(words) == 0 {
+			return
+		}
+		reply, err := s.answer(server, command, words)
+		if err != nil {
+			return
+		}
+		if _, err := io.WriteString(client, reply); err != nil {
+			return
+		}
+	}
+}
+
+func (s Service) answer(server *upstream, command string, words []string) (string, error) {
+	name := strings.ToLower(words[0])
+	switch {
+	case slices.Contains(s.Refuses, name):
+		return "-ERR unknown command '" + name + "'\r\n", nil
+	case s.Shards && strings.HasPrefix(name, "eval") && crossesSlots(words):
+		return "-CROSSSLOT Keys in request don't hash to the same slot\r\n", nil
+	}
+	reply, texts, err := server.do(command)
+	if name != "info" || len(texts) != 1 {
+		return reply, err
+	}
+	shown := strings.Join(slices.DeleteFunc(strings.Split(texts[0], "\r\n"), func(line string) bool {
+		field, _, _ := strings.Cut(line, ":")
+		return slices.Contains(s.Hides, field)
+	}), "\r\n")
+	return fmt.Sprintf("$%d\r\n%s\r\n", len(shown), shown), err
+}
+
+func crossesSlots(words []string) bool {
+	n, _ := strconv.Atoi(words[2])
+	keys := words[3 : 3+n]
+	return slices.ContainsFunc(keys, func(k string) bool { return tag(k) != tag(keys[0]) })
+}
+
+func tag(key string) string {
+	if from, to := strings.Index(key, "{"), strings.LastIndex(key, "}"); from >= 0 && to > from {
+		return key[from+1 : to]
+	}
+	return key
+}
+
+// upstream is a connection to the server, opened when it is needed.
+type upstream struct {
+	addr string
+	conn net.Conn
+	in   *bufio.Reader
+}
+
+// do sends a command. If an old connection is dead, it takes a new one: tests restart servers only between commands.
+func (u *upstream) do(command string) (reply string, texts []string, err error) {
+	if u.conn != nil {
+		if reply, texts, err = u.exchange(command); err == nil {
+			return reply, texts, nil
+		}
+		u.close()
+	}
+	if u.conn, err = net.Dial("tcp", u.addr); err != nil {
+		return "", nil, fmt.Errorf("reach redis: %w", err)
+	}
+	u.in = bufio.NewReader(u.conn)
+	return u.exchange(command)
+}
+
+func (u *upstream) exchange(command string) (reply string, texts []string, err error) {
+	if _, err := io.WriteString(u.conn, command); err != nil {
+		return "", nil, fmt.Errorf("send to redis: %w", err)
+	}
+	return read(u.in)
+}
+
+func (u *upstream) close() {
+	if u.conn != nil {
+		_ = u.conn.Close()
+	}
+}
+
+// read returns one value of RESP2 as it was sent, and the bulk strings in it.
+func read(in *bufio.Reader) (raw string, texts []string, err error) {
+	var all strings.Builder
+	for left := 1; left > 0; left-- {
+		line, err := in.ReadString('\n')
+		if err != nil {
+			return "", nil, fmt.Errorf("read value: %w", err)
+		}
+		all.WriteString(line)
+		switch n, _ := strconv.Atoi(strings.TrimSpace(line[1:])); {
+		case line[0] == '*':
+			left += max(0, n)
+		case line[0] == '$' && n >= 0:
+			text := make([]byte, n+2)
+			if _, err := io.ReadFull(in, text); err != nil {
+				return "", nil, fmt.Errorf("read value: %w", err)
+			}
+			all.Write(text)
+			texts = append(texts, string(text[:n]))
+		}
+	}
+	return all.String(), texts, nil
+}
