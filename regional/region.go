@@ -380,7 +380,7 @@ func (r *region) missing(said uplink.Status) (out []string) {
 	if f := r.foreign.Load(); f != nil {
 		out = append(out, (*f).Error())
 	} else if !r.answered.Load() {
-		out = append(out, "the region's Redis has not answered yet")
+		out = append(out, whyNoStore(r.store))
 	}
 	if r.enforcer.Alone(time.Since(r.start)) {
 		out = append(out, "this agent does not reach the region's Redis, and other agents do")

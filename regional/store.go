@@ -27,6 +27,16 @@ type Store interface {
 
 var _ Store = (*redisbucket.Store)(nil)
 
+// whyNoStore says why the region's state has never been read.
+func whyNoStore(store Store) string {
+	if s, ok := store.(*redisbucket.Store); ok {
+		if err := s.Problem(); err != nil {
+			return "the region's Redis cannot be used: " + err.Error()
+		}
+	}
+	return "the region's Redis has not answered yet"
+}
+
 // syncedStore is the store that the sync loop uses. When a lease changes, decisions forget what they have
 // cached of its bucket.
 type syncedStore struct {

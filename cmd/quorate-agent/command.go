@@ -99,6 +99,7 @@ func command() *cobra.Command {
 	s := settings.New(&o)
 	s.Translate(envoyproxy)
 	s.Attach(root)
+	attachRedis(root, s, &o)
 	root.RunE = func(c *cobra.Command, _ []string) error {
 		if err := s.Load(); err != nil {
 			return cli.Fail(cli.Usage, err, whatToDo)

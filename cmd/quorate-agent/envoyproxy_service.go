@@ -15,8 +15,9 @@ var without = []struct {
 }{
 	{"the rules come from the coordinators; give them there, by `quoratectl rules apply` or --rules", []string{
 		"RUNTIME_ROOT", "RUNTIME_SUBDIRECTORY", "RUNTIME_APPDIRECTORY", "RUNTIME_IGNOREDOTFILES", "RUNTIME_WATCH_ROOT", "CONFIG_TYPE",
-		"MERGE_DOMAIN_CONFIG", "FORCE_START_WITHOUT_INITIAL_CONFIG", "HEALTHY_WITH_AT_LEAST_ONE_CONFIG_LOADED", "CONFIG_GRPC_XDS_SERVER_URL",
+		"FORCE_START_WITHOUT_INITIAL_CONFIG", "HEALTHY_WITH_AT_LEAST_ONE_CONFIG_LOADED", "CONFIG_GRPC_XDS_SERVER_URL",
 	}},
+	{"give --merge-domains to quorate-coordinator or to `quoratectl rules apply`", []string{"MERGE_DOMAIN_CONFIG"}},
 	{"metrics are for Prometheus, at the path /metrics of admin_addr", []string{
 		"PROMETHEUS_ADDR", "PROMETHEUS_PATH", "PROMETHEUS_MAPPER_YAML", "USE_STATSD", "USE_DOG_STATSD", "STATSD_HOST", "EXTRA_TAGS", "DISABLE_STATS",
 	}},

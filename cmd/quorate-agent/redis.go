@@ -16,7 +16,7 @@ type redisOptions struct {
 	URL              string        `key:"redis" secret:"url" usage:"the region's Redis: redis://, rediss:// or unix:// URL, redis+sentinel://S1,S2,S3/PRIMARY, redis+cluster://H1,H2,H3 (rediss+ for TLS), or embedded to try it without Redis"`
 	Prefix           string        `key:"redis_prefix" usage:"prefix of all keys in Redis"`
 	Username         string        `key:"redis_username" usage:"ACL user in Redis, instead of one in the URL"`
-	Password         string        `key:"redis_password" secret:"true" usage:"password in Redis, instead of one in the URL"`
+	Password         string        `key:"redis_password" secret:"true" usage:"password in Redis, instead of one in the URL; a file is read for each new connection"`
 	SentinelUsername string        `key:"redis_sentinel_username" usage:"ACL user at the sentinels"`
 	SentinelPassword string        `key:"redis_sentinel_password" secret:"true" usage:"password at the sentinels"`
 	CA               string        `key:"redis_tls_ca" usage:"PEM file with the CA of Redis (default: the CAs of this machine)"`
@@ -28,12 +28,18 @@ type redisOptions struct {
 	Durable          bool          `key:"redis_durable" usage:"Redis keeps its data when it restarts or fails over (appendonly yes): buckets then go on, and what it forgets can be spent again"`
 	PoolSize         int           `key:"redis_pool_size" usage:"connections to Redis, or to each node of a Redis cluster (default: 10 per CPU)"`
 	Timeout          time.Duration `key:"redis_timeout" usage:"how long a request waits for Redis before on_store_failure decides; if that would deny it, it waits up to 250ms (default: 25ms)"`
+
+	// reread is Settings.Reread, nil without settings.
+	reread func(key string) func() string
 }
 
 // access returns the credentials and the TLS configuration. It reads the TLS files.
 func (o redisOptions) access(files *tlsfiles.Store) (redisbucket.Access, error) {
 	a := redisbucket.Access{
 		Username: o.Username, Password: o.Password, SentinelUsername: o.SentinelUsername, SentinelPassword: o.SentinelPassword,
+	}
+	if o.reread != nil {
+		a.NextPassword, a.NextSentinelPassword = o.reread("redis_password"), o.reread("redis_sentinel_password")
 	}
 	next, err := files.Client(tlsfiles.Files{Cert: o.Cert, Key: o.Key, CA: o.CA})
 	switch {

@@ -20,6 +20,7 @@ type field struct {
 	secret     secrecy
 	value      reflect.Value // in the settings struct
 	origin     string        // where the value comes from
+	path       string        // of the file that holds the value alone, if there is one
 	// given has the texts of the flag, and givenFile those of the flag for key_file.
 	given, givenFile []string
 }
@@ -88,6 +89,7 @@ func (f *field) typeName() string {
 // several elements with commas between them. Other types use the last text.
 func (f *field) set(texts ...string) error {
 	text := texts[len(texts)-1]
+	f.path = ""
 	switch f.value.Interface().(type) {
 	case string:
 		f.value.SetString(text)

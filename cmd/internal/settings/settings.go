@@ -252,7 +252,7 @@ func (f *field) setFromFile(path, origin, where string) Problems {
 	if err := f.set(text); err != nil {
 		return Problems{{where, f.guard(err)}}
 	}
-	f.origin = "file " + path + " (" + origin + ")"
+	f.origin, f.path = "file "+path+" ("+origin+")", path
 	return nil
 }
 

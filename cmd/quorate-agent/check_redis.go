@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/internal/settings"
+	"github.com/quorate/quorate/cmd/internal/tlsfiles"
+	"github.com/quorate/quorate/regional"
+	"github.com/quorate/quorate/regional/redisbucket"
+)
+
+// attachRedis adds the command check-redis to root, and lets o read the files of passwords again.
+func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
+	o.Redis.reread = s.Reread
+	root.AddCommand(&cobra.Command{
+		Use: "check-redis", Short: "Try whether a Redis can hold a region", Args: cobra.NoArgs,
+		Long: "check-redis connects with the settings of an agent, counts a rate and a budget, and logs\n" +
+			"the warnings that an agent would. It uses keys of its own and removes them, so a region\n" +
+			"may be running there.\n\n" +
+			"The exit code is 0 if agents can use the server, 1 if they cannot, and 3 if it is not reached.",
+		Example: "  quorate-agent check-redis --redis rediss://cache.example.com:6379 --redis-password-file token\n" +
+			"  quorate-agent check-redis --config agent.yaml",
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := s.Load(); err != nil {
+				return cli.Fail(cli.Usage, err, whatToDo)
+			}
+			return checkRedis(c, *o, s.Warnings())
+		},
+	})
+}
+
+func checkRedis(c *cobra.Command, o options, warnings []string) error {
+	if o.Redis.URL == "" || o.Redis.URL == regional.Embedded {
+		return cli.Fail(cli.Usage, errors.New("redis: give the server to try, as "+redisbucket.Schemes), whatToDo)
+	}
+	log, err := logging.New(c.ErrOrStderr(), logging.Options{Level: "warn", Format: o.Log.Format})
+	if err != nil {
+		return cli.Fail(cli.Usage, err, "")
+	}
+	for _, w := range warnings {
+		log.Warn(w)
+	}
+	access, err := o.Redis.access(tlsfiles.New(log))
+	cfg := redisbucket.Config{
+		URL: o.Redis.URL, Access: access, Region: o.Region, Prefix: o.Redis.Prefix, Durable: o.Redis.Durable, PoolSize: o.Redis.PoolSize, Logger: log,
+	}
+	if err := errors.Join(err, cfg.Validate()); err != nil {
+		return cli.Fail(cli.Usage, err, whatToDo)
+	}
+	about, err := redisbucket.Check(c.Context(), cfg)
+	switch {
+	case errors.As(err, new(net.Error)):
+		return cli.Fail(cli.Unavailable, err, "Check the address, the firewall, and whether the server wants TLS (rediss://).")
+	case err != nil:
+		return cli.Fail(cli.No, err, "")
+	}
+	_, err = fmt.Fprintf(c.OutOrStdout(), "Agents can use this server: %s.\n", about)
+	return err
+}
