@@ -17,7 +17,10 @@ const maxArranged = 1000
 // The result does not depend on the given order, so the same entries are always counted in the
 // same bucket. A descriptor without limit and children exempts requests, and Arrange treats it as
 // a rule. If no rule matches, the result is the order that matches the most entries.
-func (s *Set) Arrange(domain string, entries []Entry) {
+func (s *Set) Arrange(domain string, entries []Entry) { s.ArrangeFrom(domain, entries, nil) }
+
+// ArrangeFrom is Arrange for entries of which some come from sources. Resolve comes after it.
+func (s *Set) ArrangeFrom(domain string, entries []Entry, sources []Source) {
 	if len(entries) < 2 {
 		return
 	}
@@ -27,7 +30,7 @@ func (s *Set) Arrange(domain string, entries []Entry) {
 	if !s.HasDomain(domain) || len(entries) > MaxDepth {
 		return
 	}
-	a := arrangement{domain: domain, entries: entries, best: slices.Clone(entries), at: s.domains[domain]}
+	a := arrangement{domain: domain, entries: entries, sources: sources, best: slices.Clone(entries), at: s.domains[domain]}
 	a.visit(a.at, score{})
 	copy(entries, a.best)
 }
@@ -36,6 +39,7 @@ func (s *Set) Arrange(domain string, entries []Entry) {
 type arrangement struct {
 	domain  string
 	entries []Entry // first the matched entries, then the others, sorted
+	sources []Source
 	best    []Entry
 	at      *node // the descriptor that best matches
 	score   score // of best
@@ -70,7 +74,7 @@ func (a *arrangement) visit(n *node, f score) {
 		if i > 0 && e == rest[i-1] {
 			continue
 		}
-		child := n.child(e)
+		child := n.child(n.respelled(e, formOf(a.sources, e.Key)))
 		if child == nil {
 			continue
 		}

@@ -3,7 +3,7 @@ package rules
 import "strings"
 
 var descriptorKeys = []string{
-	"key", "value", "rate_limit", "rate_limits", "shadow_mode", "quota_mode", "detailed_metric",
+	"key", "value", "range", "rate_limit", "rate_limits", "shadow_mode", "quota_mode", "detailed_metric",
 	"value_to_metric", "denial_log_values", "share_threshold", "hash_value", "allow_override", "dialect", "metadata", "descriptors",
 }
 
@@ -42,6 +42,9 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	var named bool
 	n.key, named = at.Text()
 	n.value, sound = fields.Get("value").Text()
+	if f := fields.Get("range"); f.Exists() {
+		sound = b.addressRange(n, f, fields.Get("value"))
+	}
 	limit, limits := fields.Get("rate_limit"), fields.Get("rate_limits")
 	if limit.IsNull() {
 		limit = field{} // Envoy Gateway writes it for a descriptor without a limit
@@ -52,7 +55,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	case at.Exists() && named && n.key == "":
 		at.Problem("`key` is empty; a descriptor needs the key of a request entry")
 	}
-	if n.share && !strings.Contains(n.value, "*") {
+	if n.share && !fields.Get("range").Exists() && !strings.Contains(n.value, "*") {
 		share.KeyProblem("`share_threshold` needs a `value` with a `*`: it makes all values of a pattern share one limit")
 	}
 	if n.share && n.hash {

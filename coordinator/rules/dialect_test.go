@@ -158,7 +158,7 @@ func TestDialectKeepsTheLines(t *testing.T) {
 		t.Errorf("have %+v and %v, want a rule on line 5", set.Rules(), err)
 	}
 	var problems Problems
-	if _, _, err = DialectEnvoyproxy.Parse([]quota.Source{{Text: fmt.Sprintf(text, "days")}}); !errors.As(err, &problems) || problems[0].Line != 5 {
+	if _, _, err = DialectEnvoyproxy.Parse([]quota.Source{{Text: fmt.Sprintf(text, "dais")}}); !errors.As(err, &problems) || problems[0].Line != 5 {
 		t.Errorf("have %v, want a problem on line 5", err)
 	}
 }

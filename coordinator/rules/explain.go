@@ -131,6 +131,8 @@ func (t *trace) hit(at, found *node, e Entry, shown string) {
 		t.say("entry %s: key only, %s", shown, where)
 	case found.value == e.Value:
 		t.say("entry %s: exact value, %s", shown, where)
+	case found.ranged:
+		t.say("entry %s: the smallest range that has the address, %s", shown, where)
 	default:
 		t.say("entry %s: first pattern that fits is %s, %s", shown, quoted(found.value), where)
 	}
@@ -189,7 +191,7 @@ func (t *trace) backtrack(root *node, entries []Entry, shown []string, failed in
 func (n *node) keys() []string {
 	var keys []string
 	for _, c := range n.children {
-		if !slices.Contains(keys, c.key) {
+		if n.byKey[c.key][0] == c {
 			keys = append(keys, c.key)
 		}
 	}

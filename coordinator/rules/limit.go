@@ -125,8 +125,8 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	parsed.replaces = replaces(fields.Get("replaces"))
 	l := &parsed.limit
 	l.Name, _ = parsed.name.Text()
-	i, timed := unit.Word(unitsByLength, true)
-	l.Unit = Unit(slices.Index(unitNames, unitsByLength[i]))
+	var timed bool
+	l.Unit, timed = b.unit(unit)
 	n, rated := requests.Whole(0, math.MaxUint32)
 	times, multiplied := multiplier.Whole(1, math.MaxUint32)
 	if !multiplier.Exists() {

@@ -16,6 +16,7 @@ type Set struct {
 	doubts  []Problem
 	needs   quota.ClusterVersion
 	budgets budgets
+	ranges  bool // some descriptor has a `range`
 	size    size
 	files   []string // the names of the sources
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
@@ -35,6 +36,8 @@ type node struct {
 	valued bool
 	// hash is hash_value: keys have the digest of the value.
 	hash bool
+	// ranged says that value is the pattern of a `range`, and hasRanges that some child has one.
+	ranged, hasRanges bool
 	// Only roots have hides, unmatched and comparison. hides has the keys whose values are hidden
 	// anywhere in the domain. unmatched is the rule for overrides if no other rule matches.
 	hides      map[string]bool
@@ -55,6 +58,7 @@ type node struct {
 	// digests has children by key and digest of their value. It has only long values, and keys for
 	// which a child has hash_value.
 	digests map[Entry]*node
+	spelled spellings
 	rule    *Rule // nil for a descriptor without limit
 
 	file string

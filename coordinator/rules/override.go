@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
 // Override is a limit that a request brings for one of its descriptors, like Envoy's
@@ -32,18 +33,22 @@ func NewOverride(requests uint32, unit Unit) (Override, error) {
 	return Override{requests, per}, nil
 }
 
-// ParseOverride reads an override as people write it, "10/minute": requests from 0 to
-// 4294967295, and a unit of the document. The error is ErrOverride.
+// ParseOverride reads an override as people write it, "10/minute" or "10/m": requests from 0 to
+// 4294967295, and a period that is a unit of the document. The error is ErrOverride.
 func ParseOverride(text string) (Override, error) {
-	number, name, _ := strings.Cut(text, "/")
-	n, err := strconv.ParseUint(number, 10, 32)
-	if err != nil || strconv.FormatUint(n, 10) != number {
-		return Override{}, fmt.Errorf("%w: %s: give REQUESTS/UNIT like 10/minute, with a whole number from 0 to 4294967295", ErrOverride, quoted(text))
+	n, period, err := typed.Rate(text)
+	if err != nil {
+		_, name, _ := strings.Cut(text, "/")
+		hint := ""
+		if _, unknown := typed.Period(name); unknown != nil {
+			hint = didYouMean(name, unitsByLength)
+		}
+		return Override{}, fmt.Errorf("%w: %w%s", ErrOverride, err, hint)
 	}
-	if !slices.Contains(unitsByLength, name) {
-		return Override{}, fmt.Errorf("%w: %s has the unit %s: give one of %s%s", ErrOverride, quoted(text), quoted(name), strings.Join(unitsByLength, ", "), didYouMean(name, unitsByLength))
+	if unitOf(period) == UnitUnknown {
+		return Override{}, fmt.Errorf("%w: the period of %s is not one unit: give one of %s", ErrOverride, quoted(text), strings.Join(unitsByLength, ", "))
 	}
-	return NewOverride(uint32(n), Unit(slices.Index(unitNames, name)))
+	return NewOverride(n, unitOf(period))
 }
 
 // IsZero reports whether there is no override.
@@ -58,14 +63,7 @@ func (o Override) String() string {
 }
 
 // unit returns the unit with the length o.per, or UnitUnknown.
-func (o Override) unit() Unit {
-	for u, length := range unitLengths {
-		if length > 0 && quota.MicrosOf(length) == o.per {
-			return Unit(u)
-		}
-	}
-	return UnitUnknown
-}
+func (o Override) unit() Unit { return unitOf(o.per.Duration()) }
 
 // OverrideOf returns the override in a key, or the zero Override if there is none.
 func OverrideOf(k quota.Key) Override {

@@ -40,8 +40,8 @@ func TestOverrideTexts(t *testing.T) {
 		"4294967295/year":   {math.MaxUint32, 365 * 86400 * quota.Second},
 		"1/month":           {1, 30 * 86400 * quota.Second},
 		"1/week":            {1, 7 * 86400 * quota.Second},
-		"4294967296/second": {}, "-1/second": {}, "+1/second": {}, "01/second": {}, "1.5/second": {}, "1e3/second": {},
-		"1/unknown": {}, "1/seconds": {}, "1/SECOND": {}, "1/": {}, "/second": {}, "1": {}, "": {}, "1/second/2": {}, " 1/second": {},
+		"4294967296/second": {}, "-1/second": {}, "+1/second": {}, "1.5/second": {}, "1e3/second": {},
+		"1/unknown": {}, "1/5minutes": {}, "1/ms": {}, "1/": {}, "/second": {}, "1": {}, "": {}, "1/second/2": {},
 	} {
 		have, err := ParseOverride(text)
 		if have != want || errors.Is(err, ErrOverride) != want.IsZero() {
@@ -49,6 +49,11 @@ func TestOverrideTexts(t *testing.T) {
 		}
 		if err == nil && have.String() != text {
 			t.Errorf("%q is said as %q", text, have)
+		}
+	}
+	for _, text := range []string{"1_000/day", "1000/d", "1000/1d", "1000/DAYS", "1000/24h", "1000 per day"} {
+		if have, err := ParseOverride(text); have.String() != "1000/day" {
+			t.Errorf("%q: have %v, %v", text, have, err)
 		}
 	}
 	if _, err := ParseOverride("1/minut"); err == nil || !strings.Contains(err.Error(), "did you mean `minute`?") {

@@ -77,6 +77,7 @@ func (b *builder) index() {
 		root.hides, root.comparison = root.hiddenKeys(), new(comparison)
 		root.walk(func(n *node) {
 			n.indexDigests()
+			b.doubtNeighbours(n)
 			b.grow(patternPairs, n.indexPatterns(), n.file, n.line)
 		})
 	}

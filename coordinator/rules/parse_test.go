@@ -54,6 +54,9 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 		{ID: "shop/remote_address|path=/login", Domain: "shop", Replaces: []string{"per-address", "per-user"}, Limits: []Limit{
 			{Limit: plain(5, 10), RequestsPerUnit: 5, Unit: UnitSecond, Multiplier: 10, ColdStartWait: DefaultColdStartWait},
 		}},
+		{ID: "shop/remote_address=*@192.0.2.0/24", Domain: "shop", Limits: []Limit{
+			{Limit: plain(1000, 60), RequestsPerUnit: 1000, Unit: UnitMinute, Multiplier: 1, ColdStartWait: DefaultColdStartWait},
+		}},
 		{ID: "shop/user", Domain: "shop", Metadata: map[string]any{"plan": "free", "retries": int64(3), "tags": []any{"a", "b"}}, Limits: []Limit{
 			{Limit: plain(10, 1), Name: "burst", RequestsPerUnit: 10, Unit: UnitSecond, Multiplier: 1, ColdStartWait: DefaultColdStartWait},
 			{Limit: daily, Name: "daily", RequestsPerUnit: 250, Unit: UnitDay, Multiplier: 1, MaxDebt: 50 * quota.Token, AsksFirst: true, ColdStartWait: 100 * time.Millisecond, OnDisconnect: OnDisconnectDeny},

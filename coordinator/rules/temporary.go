@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
 // A single key can have another number of requests than its rule says, for a time. Everything else stays
@@ -96,12 +96,14 @@ func (l *Limit) Renamed(k quota.Key) quota.Key {
 // Knows reports whether the limit has had the last reset of a key. If it has not, nothing was counted under this key.
 func (l *Limit) Knows(k quota.Key) bool { return ResetOf(k) <= l.reset }
 
-// ParseRequests reads a number of requests for the period of this limit, like 200/minute or 500/5minutes, and also
-// 200/min as commands print it. The error is ErrKeyLimit.
+// ParseRequests reads a number of requests for the period of this limit, like 200/minute, 200/m or 500/5minutes. The
+// error is ErrKeyLimit.
 func (l Limit) ParseRequests(text string) (uint32, error) {
-	number, period, _ := strings.Cut(text, "/")
-	n, err := strconv.ParseUint(number, 10, 32)
-	if err != nil || parsePeriod(period) != l.Unit.Period()*quota.Micros(l.Multiplier) {
+	n, period, err := typed.Rate(text)
+	if err != nil {
+		return 0, fmt.Errorf("%w to %s: %w", ErrKeyLimit, quoted(text), err)
+	}
+	if period != (l.Unit.Period() * quota.Micros(l.Multiplier)).Duration() {
 		want := l.Unit.String()
 		if l.Multiplier > 1 {
 			want = fmt.Sprintf("%d%ss", l.Multiplier, l.Unit)
@@ -109,24 +111,7 @@ func (l Limit) ParseRequests(text string) (uint32, error) {
 		return 0, fmt.Errorf("%w to %s: the rule allows %s, so give a whole number and the same period, like %d/%s",
 			ErrKeyLimit, quoted(text), l, 2*uint64(l.RequestsPerUnit), want)
 	}
-	return uint32(n), nil
-}
-
-// parsePeriod reads a period like minute, min, 5minutes or 10s. It returns 0 for any other text.
-func parsePeriod(text string) quota.Micros {
-	name := strings.TrimLeft(text, "0123456789")
-	times := uint64(1)
-	if number := strings.TrimSuffix(text, name); number != "" {
-		times, _ = strconv.ParseUint(number, 10, 32) // 0 if it is too large
-	}
-	if long := map[string]string{"s": "second", "min": "minute", "h": "hour"}[name]; long != "" {
-		name = long
-	}
-	i := slices.Index(unitNames, strings.TrimSuffix(name, "s"))
-	if i < 0 {
-		return 0
-	}
-	return Unit(i).Period() * quota.Micros(times)
+	return n, nil
 }
 
 // limitFor returns the rule and the limit of the documents that kl changes.

@@ -43,6 +43,12 @@ descriptors:
             - name: per-address
             - name: per-user
 
+  # Each address of this network has a bucket with this limit instead. The smallest range that has an address
+  # counts. With share_threshold they would share one bucket.
+  - key: remote_address
+    range: 192.0.2.0/24
+    rate_limit: {unit: minute, requests_per_unit: 1000}
+
   # Several limits on one descriptor: a request has to fit all of them.
   - key: user
     rate_limits:

@@ -112,7 +112,7 @@ var per = regexp.MustCompile(`/|(?i: per )`)
 func Rate(text string) (requests uint32, period time.Duration, err error) {
 	parts := per.Split(text, 2)
 	if len(parts) < 2 {
-		return 0, 0, fmt.Errorf("%s has no period: write REQUESTS/PERIOD, like 200/minute", quote(text))
+		return 0, 0, fmt.Errorf("%s has no period: write REQUESTS/UNIT, like 200/minute", quote(text))
 	}
 	n, err := Number(parts[0], math.MaxUint32)
 	if err != nil {

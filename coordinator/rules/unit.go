@@ -1,0 +1,32 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/typed"
+)
+
+// unitOf returns the unit with a length, or UnitUnknown.
+func unitOf(length time.Duration) Unit { return Unit(max(0, slices.Index(unitLengths, length))) }
+
+// unit reads the unit of a limit. Older clusters know only its name, and not minutes, min or 1d.
+func (b *builder) unit(f field) (Unit, bool) {
+	if f.Exists() && f.Value.Kind == yaml.ScalarNode && !slices.ContainsFunc(unitsByLength, func(name string) bool { return strings.EqualFold(name, f.Value.Value) }) {
+		switch length, err := typed.Period(f.Value.Value); {
+		case err != nil || length < time.Second:
+		case unitOf(length) == UnitUnknown:
+			f.Problem("`unit` is %s, which is more than a unit; write for example `unit: minute` and `unit_multiplier: 5`", quoted(f.Value.Value))
+			return UnitSecond, false
+		default:
+			b.since(quota.CustomerVersion, f)
+			return unitOf(length), true
+		}
+	}
+	i, ok := f.Word(unitsByLength, true)
+	return Unit(slices.Index(unitNames, unitsByLength[i])), ok
+}
