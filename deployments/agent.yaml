@@ -42,6 +42,9 @@ admin_addr: 127.0.0.1:6070
 # Proxies before the gateways that ask /v1/check, so that client:ip is not their address.
 # trusted_proxies: [10.0.0.0/8]
 
+# How many bits of an IPv6 address client:ip counts. A client can use all addresses of its network.
+# ipv6_prefix_length: 64
+
 # How long a shutdown goes on serving with /readyz off. A load balancer that polls
 # /readyz needs two of its intervals to notice; the default is 0s, for gRPC clients
 # like Envoy, which are told to go elsewhere before the port closes. It must fit

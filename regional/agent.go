@@ -187,7 +187,7 @@ func (a *Agent) listen() error {
 }
 
 func (a *Agent) frontEnds() error {
-	clients, err := caller.NewAddresses(caller.AddressConfig{Trusted: a.cfg.TrustedProxies})
+	clients, err := caller.NewAddresses(caller.AddressConfig{Trusted: a.cfg.TrustedProxies, IPv6Bits: a.cfg.IPv6Bits})
 	if err != nil {
 		return err
 	}

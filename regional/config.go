@@ -83,6 +83,8 @@ type Config struct {
 	// TrustedProxies are the proxies before the gateways that ask /v1/check, as addresses or networks.
 	// The value client:ip is the last address of X-Forwarded-For that is none of them.
 	TrustedProxies []string
+	// IPv6Bits is how many bits of an IPv6 address client:ip counts. Default 64.
+	IPv6Bits int
 	// Headers are added to RLS replies. /v1/check always has the full set and uses only Epoch.
 	Headers headers.Style
 	// Metadata adds the deciding rules to RLS replies as dynamic metadata.
@@ -182,7 +184,7 @@ func (c Config) Validate() error {
 			bad("%s: %q is not host:port or :port", a.field, a.addr)
 		}
 	}
-	if _, err := caller.NewAddresses(caller.AddressConfig{Trusted: c.TrustedProxies}); err != nil {
+	if _, err := caller.NewAddresses(caller.AddressConfig{Trusted: c.TrustedProxies, IPv6Bits: c.IPv6Bits}); err != nil {
 		bad("trusted-proxies: %w", err)
 	}
 	if c.DenialLog < 0 || c.DenialLog > MaxDenialLog {

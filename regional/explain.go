@@ -3,6 +3,7 @@ package regional
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,7 +106,14 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 	if ad == nil {
 		return nil, enforce.ErrNoConfig
 	}
+	readings := ad.Set.Readings(domain, entries)
+	if slices.ContainsFunc(readings[0], func(e rules.Entry) bool { return !slices.Contains(entries, e) }) {
+		entries = readings[0]
+	}
 	rule, considered := ad.Set.ExplainAnyOrder(domain, entries)
+	if len(readings) > 1 {
+		considered = append(considered, "this is for the values as written; from a source like client:ip they have another key, which `quoratectl explain` shows")
+	}
 	whose, own, key, line := ad.Set.ExplainOverride(domain, entries, d.Override)
 	if line != "" {
 		considered = append(considered, line)

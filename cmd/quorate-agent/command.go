@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/headers"
 )
@@ -43,6 +44,7 @@ type options struct {
 
 	TrustQuery     bool     `key:"trust_query" usage:"accept hits and override in the query of /v1/check; only if no gateway writes text of its clients into it unescaped. Clients with client_token can always send them"`
 	TrustedProxies []string `key:"trusted_proxies" usage:"addresses or networks of proxies before the gateways that ask /v1/check, like 10.0.0.0/8; client:ip is the last address in X-Forwarded-For that is none of them"`
+	IPv6Bits       int      `key:"ipv6_prefix_length" usage:"how many bits of an IPv6 address client:ip counts, from 1 to 128"`
 
 	Headers      []string `key:"headers" usage:"header fields in replies of the rate limit service: x-ratelimit, ietf, retry-after, reason, delay, or all of these; explain: the reason for each descriptor; epoch: X-RateLimit-Reset as a Unix time (in /v1/check, too)"`
 	Metadata     bool     `key:"metadata" usage:"add the rules that decided to replies of the rate limit service, as dynamic metadata"`
@@ -77,7 +79,7 @@ func defaults() options {
 	return options{
 		Redis:    redisOptions{Prefix: "quorate:"},
 		GRPCAddr: ":8081", HTTPAddr: ":8080", AdminAddr: "127.0.0.1:6070",
-		Reflection: true, Drain: 5 * time.Second, Log: logging.Default(),
+		IPv6Bits: normal.IPv6Bits, Reflection: true, Drain: 5 * time.Second, Log: logging.Default(),
 	}
 }
 
@@ -158,7 +160,7 @@ func (o options) config(files *tlsfiles.Store) (regional.Config, error) {
 		Region: o.Region, Agent: o.Agent, Coordinators: o.Coordinators, CoordinatorTLS: client,
 		Redis: o.Redis.URL, RedisPrefix: o.Redis.Prefix, RedisAccess: redis, RedisDurable: o.Redis.Durable, RedisPoolSize: o.Redis.PoolSize, RedisTimeout: o.Redis.Timeout,
 		GRPCAddr: o.GRPCAddr, HTTPAddr: o.HTTPAddr, AdminAddr: o.AdminAddr, AdminHosts: o.AdminHosts,
-		ServerTLS: server, HTTPTLS: web, ClientToken: o.Token, TrustQuery: o.TrustQuery, TrustedProxies: o.TrustedProxies,
+		ServerTLS: server, HTTPTLS: web, ClientToken: o.Token, TrustQuery: o.TrustQuery, TrustedProxies: o.TrustedProxies, IPv6Bits: o.IPv6Bits,
 		Headers: style, Metadata: o.Metadata, EnvoyproxyMetrics: o.EnvoyMetrics, Reflection: o.Reflection, ShadowMode: o.ShadowMode, QuotaMode: o.QuotaMode, Exact: o.Exact,
 		DenialLog: o.DenialLog, DrainDelay: o.DrainDelay, Drain: o.Drain,
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // AddressConfig says how to find the address of a client, and how much of it counts.
@@ -61,7 +63,7 @@ func NewAddresses(cfg AddressConfig) (*Addresses, error) {
 		name         string
 		bits         *int
 		usual, whole int
-	}{{"IPv4", &a.v4, 32, 32}, {"IPv6", &a.v6, 64, 128}} {
+	}{{"IPv4", &a.v4, 32, 32}, {"IPv6", &a.v6, normal.IPv6Bits, 128}} {
 		if *b.bits == 0 {
 			*b.bits = b.usual
 		}
@@ -154,17 +156,9 @@ func (a *Addresses) behind(at netip.Addr, forwarded []string) (netip.Addr, error
 	return at, nil
 }
 
-// Value returns the part of an address that counts: all of it, or its network.
-func (a *Addresses) Value(addr netip.Addr) string {
-	bits := a.v6
-	if addr.Is4() {
-		bits = a.v4
-	}
-	if bits == addr.BitLen() {
-		return addr.String()
-	}
-	return netip.PrefixFrom(addr, bits).Masked().String()
-}
+// Value returns the part of an address that counts: all of it, or its network. A client behind NAT64 counts by its IPv4
+// address.
+func (a *Addresses) Value(addr netip.Addr) string { return normal.OfAddress(addr, a.v4, a.v6) }
 
 func (a *Addresses) trusts(addr netip.Addr) bool {
 	for _, p := range a.trusted {
@@ -175,25 +169,10 @@ func (a *Addresses) trusts(addr netip.Addr) bool {
 	return false
 }
 
-// address parses an address with or without a port, in the forms that proxies write.
+// address parses the address of a peer, with or without a port.
 func address(text string) (netip.Addr, bool) {
-	addr, err := netip.ParseAddr(text)
-	if err != nil {
-		if bare, ok := strings.CutPrefix(text, "["); ok && strings.HasSuffix(bare, "]") {
-			addr, err = netip.ParseAddr(strings.TrimSuffix(bare, "]"))
-			if err != nil || !addr.Is6() {
-				return netip.Addr{}, false
-			}
-		} else {
-			with, err := netip.ParseAddrPort(text)
-			if err != nil {
-				return netip.Addr{}, false
-			}
-			addr = with.Addr()
-		}
-	}
-	addr = addr.WithZone("").Unmap()
-	return addr, !addr.IsUnspecified()
+	addr, ok := normal.ParseAddress(text)
+	return addr, ok && !addr.IsUnspecified()
 }
 
 // isSocket reports whether peer is the other end of a Unix socket, which usually has no name.

@@ -54,6 +54,8 @@ var ErrConfig = errors.New("invalid rate limit configuration")
 // Gate decides about calls. It is safe for concurrent use.
 type Gate[T any] struct {
 	cfg Config[T]
+	// sources has the keys with a normal form, for each descriptor.
+	sources [][]rules.Source
 	// undecided says that calls are answered without a decision at present.
 	undecided atomic.Bool
 }
@@ -103,7 +105,19 @@ func New[T any](cfg Config[T]) (*Gate[T], error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Gate[T]{cfg: cfg}, nil
+	return &Gate[T]{cfg: cfg, sources: sourcesOf(cfg.Descriptors)}, nil
+}
+
+func sourcesOf[T any](descriptors [][]Key[T]) [][]rules.Source {
+	all := make([][]rules.Source, len(descriptors))
+	for i, keys := range descriptors {
+		for _, k := range keys {
+			if k.Form != 0 {
+				all[i] = append(all[i], rules.Source{Key: k.Name, Form: k.Form})
+			}
+		}
+	}
+	return all
 }
 
 // ErrUndecided means that nothing was decided, and that OnFailure is Deny.
@@ -151,7 +165,7 @@ func (g *Gate[T]) request(call T) (enforce.Request, error) {
 		hits = &n
 	}
 next:
-	for _, keys := range g.cfg.Descriptors {
+	for d, keys := range g.cfg.Descriptors {
 		entries := make([]rules.Entry, 0, len(keys))
 		for i := range keys {
 			k := &keys[i]
@@ -166,7 +180,7 @@ next:
 			}
 			entries = append(entries, rules.Entry{Key: k.Name, Value: strings.ToValidUTF8(value, "\uFFFD")}) // as gateways are counted
 		}
-		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries, Hits: hits})
+		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries, Hits: hits, Sources: g.sources[d]})
 	}
 	return req, nil
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // Missing says what to do with a call that has no value for a key. There is no default, because a
@@ -31,6 +33,9 @@ type Key[T any] struct {
 	// Value reads the entry's value. If it returns an error, the call is refused, whatever Missing
 	// says. The client sees the error, so it must not contain a secret.
 	Value func(call T) (string, error)
+	// Form is the normal form of what Value returns, zero for none. With one, a rule also matches if it spells the value
+	// otherwise.
+	Form normal.Form
 }
 
 // ErrMany: a value that must be unique is there several times.

@@ -30,6 +30,8 @@ type Request struct {
 // Descriptor is one list of entries to be counted.
 type Descriptor struct {
 	Entries []rules.Entry
+	// Sources names the entries whose values have a normal form. They also match a rule that spells them otherwise.
+	Sources []rules.Source
 	// Hits is the descriptor's own cost, nil for the request's. Zero only looks.
 	Hits *uint64
 	// Refund says that the cost is given back. It is always admitted. But if another descriptor of

@@ -57,6 +57,7 @@ type plan struct {
 // planned is one descriptor of the request.
 type planned struct {
 	rule     *rules.Rule
+	entries  []rules.Entry // as the rule spells them
 	count    int // index in counts, -1 when nothing is counted
 	replaced bool
 	// limit is the request's override, nil for none, and key is its key.
@@ -120,10 +121,12 @@ func (e *Enforcer) plan(s *snapshot, now time.Duration, req *Request, plannedAt 
 	replaces := false
 	for i := range req.Descriptors {
 		d := planned{count: -1}
-		entries := req.Descriptors[i].Entries
+		entries, sources := req.Descriptors[i].Entries, req.Descriptors[i].Sources
 		if req.AnyOrder {
-			s.Set.Arrange(req.Domain, entries)
+			s.Set.ArrangeFrom(req.Domain, entries, sources)
 		}
+		entries = s.Set.Resolve(req.Domain, entries, sources)
+		d.entries = entries
 		if o := req.Descriptors[i].Override; o != (rules.Override{}) {
 			d.rule, d.limit, d.key = s.Set.Overridden(req.Domain, entries, o)
 		}
@@ -145,7 +148,7 @@ func (e *Enforcer) plan(s *snapshot, now time.Duration, req *Request, plannedAt 
 		case d.rule.Unlimited:
 			p.unlimitedQuota = p.unlimitedQuota || (d.rule.QuotaMode || e.cfg.QuotaMode) && !d.rule.Shadow
 		case len(d.rule.Limits) > 0:
-			d.count = p.add(req.Domain, req.Descriptors[i].Entries, d.rule, cost(req, i))
+			d.count = p.add(req.Domain, d.entries, d.rule, cost(req, i))
 		}
 	}
 	if req.LooksFirst {

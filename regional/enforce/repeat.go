@@ -39,6 +39,7 @@ type repeat struct {
 	until    time.Duration
 	domain   string
 	entries  []rules.Entry
+	sources  []rules.Source
 	rule     *rules.Rule
 	item     item // as planned
 	place    demand.Place
@@ -92,7 +93,7 @@ func (rs *repeats) keep(t *task) {
 	r := &repeat{
 		snapshot: t.s, until: t.now + repeatLife,
 		rule: p.counts[0].rule, item: item{limit: it.limit, ask: it.ask, copied: it.copied},
-		domain: strings.Clone(t.req.Domain), entries: slices.Clone(d.Entries),
+		domain: strings.Clone(t.req.Domain), entries: slices.Clone(d.Entries), sources: slices.Clone(d.Sources),
 	}
 	for i := range r.entries {
 		e := &r.entries[i]
@@ -109,7 +110,8 @@ func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
 		return nil
 	}
 	r := slot.Load()
-	if r == nil || r.snapshot != s || now >= r.until || r.domain != req.Domain || !slices.Equal(r.entries, req.Descriptors[0].Entries) {
+	if r == nil || r.snapshot != s || now >= r.until || r.domain != req.Domain ||
+		!slices.Equal(r.entries, req.Descriptors[0].Entries) || !slices.Equal(r.sources, req.Descriptors[0].Sources) {
 		return nil
 	}
 	return r

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
 
@@ -47,7 +48,7 @@ func Bearer(name string, missing caller.Missing) Key {
 // client of a Unix socket without an address. If a trusted proxy sends an invalid address, the call
 // is refused.
 func ClientIP(name string, from *caller.Addresses, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(c Call) (string, error) {
+	return Key{Name: name, Missing: missing, Form: normal.Address, Value: func(c Call) (string, error) {
 		at := ""
 		if p, ok := peer.FromContext(c.Context); ok && p.Addr != nil {
 			at = p.Addr.String()

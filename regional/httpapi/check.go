@@ -4,14 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/internal/waiting"
@@ -176,6 +177,7 @@ func parse(path, raw string, from *sources) (query, error) {
 	}
 	var (
 		plain   []rules.Entry
+		sourced = from.take()
 		hits    *uint64
 		limit   rules.Override
 		domains int
@@ -187,7 +189,7 @@ func parse(path, raw string, from *sources) (query, error) {
 			q.Domain = p.Value
 			domains++
 		case "hits":
-			n, err := strconv.ParseUint(p.Value, 10, 64)
+			n, err := typed.Number(p.Value, math.MaxUint64)
 			if err != nil || hits != nil {
 				return q, fmt.Errorf("%w: hits=%q: give one whole number from 0 to 2^64-1", ErrBadRequest, p.Value)
 			}
@@ -202,7 +204,7 @@ func parse(path, raw string, from *sources) (query, error) {
 			}
 			limit, q.priced = o, true
 		case "wait":
-			d, err := time.ParseDuration(p.Value)
+			d, err := typed.Duration(p.Value)
 			if err != nil || d <= 0 || d > maxWait || q.wait != 0 {
 				return q, fmt.Errorf("%w: wait=%q: give one duration of at most %v, like 2s", ErrBadRequest, p.Value, maxWait)
 			}
@@ -221,14 +223,14 @@ func parse(path, raw string, from *sources) (query, error) {
 				return q, fmt.Errorf("%w: descriptor is empty, give descriptor=KEY%%3DVALUE", ErrBadRequest)
 			}
 			entries += len(inner)
-			q.Descriptors = append(q.Descriptors, enforce.Descriptor{Entries: inner})
+			q.Descriptors = append(q.Descriptors, enforce.Descriptor{Entries: inner, Sources: from.take()})
 		default:
 			plain = append(plain, p)
 			entries++
 		}
 	}
 	if len(plain) > 0 {
-		q.Descriptors = append([]enforce.Descriptor{{Entries: plain}}, q.Descriptors...)
+		q.Descriptors = append([]enforce.Descriptor{{Entries: plain, Sources: sourced}}, q.Descriptors...)
 	}
 	for i := range q.Descriptors {
 		q.Descriptors[i].Hits, q.Descriptors[i].Override = hits, limit
@@ -258,7 +260,7 @@ func parsePairs(raw string, from *sources) ([]rules.Entry, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: query name %q: %w", ErrBadRequest, k, err)
 		}
-		value, err := from.value(v)
+		value, err := from.value(key, v)
 		if err != nil {
 			return nil, fmt.Errorf("%w: value of %q: %w", ErrBadRequest, key, err)
 		}

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"path"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
 
@@ -17,6 +18,7 @@ import (
 //	header:NAME         a header field. All requests without it count together
 //	client:ip           the client's address, from X-Forwarded-For
 //	request:method      X-Forwarded-Method
+//	request:bearer      the bearer token in Authorization. All requests without one count together
 //	request:host        X-Forwarded-Host, in lower case and without a port
 //	request:path        the path in X-Forwarded-Uri, cleaned
 //
@@ -25,42 +27,61 @@ import (
 type sources struct {
 	header  http.Header
 	clients *caller.Addresses
+	used    []rules.Source // since the last take
 }
 
-// value returns the value for raw, the text in the query. Nil sources only unescape it.
-func (s *sources) value(raw string) (string, error) {
-	if s != nil {
-		if name, ok := strings.CutPrefix(raw, "header:"); ok {
-			switch {
-			case name == "":
-				return "", errors.New("header: needs the name of a header field, like header:X-User")
-			case http.CanonicalHeaderKey(name) == "Host":
-				return "", errors.New("header:Host is the name of this agent; take request:host")
-			}
-			return s.one(name)
+// value returns the value of a key for raw, the text in the query. Nil sources only unescape it.
+func (s *sources) value(key, raw string) (string, error) {
+	if s == nil {
+		return url.QueryUnescape(raw)
+	}
+	if name, ok := strings.CutPrefix(raw, "header:"); ok {
+		switch {
+		case name == "":
+			return "", errors.New("header: needs the name of a header field, like header:X-User")
+		case http.CanonicalHeaderKey(name) == "Host":
+			return "", errors.New("header:Host is the name of this agent; take request:host")
 		}
-		switch raw {
-		case "client:ip":
-			return s.client()
-		case "request:method":
-			return s.forwarded("X-Forwarded-Method")
-		case "request:host":
-			host, err := s.forwarded("X-Forwarded-Host")
-			return strings.TrimSuffix(strings.ToLower((&url.URL{Host: host}).Hostname()), "."), err
-		case "request:path":
-			uri, err := s.forwarded("X-Forwarded-Uri")
-			if err != nil {
-				return "", err
-			}
-			uri, _, _ = strings.Cut(uri, "#") // some clients send a fragment, and applications ignore it
-			u, err := url.ParseRequestURI(uri)
-			if err != nil {
-				return "", fmt.Errorf("X-Forwarded-Uri: %w", err)
-			}
-			return path.Clean("/" + u.Path), nil
-		}
+		return s.one(name)
+	}
+	switch raw {
+	case "client:ip":
+		s.used = append(s.used, rules.Source{Key: key, Form: normal.Address})
+		return s.client()
+	case "request:method":
+		return s.forwarded("X-Forwarded-Method")
+	case "request:bearer":
+		authorization, err := s.one("Authorization")
+		return caller.BearerToken(authorization), err
+	case "request:host":
+		s.used = append(s.used, rules.Source{Key: key, Form: normal.Host})
+		host, err := s.forwarded("X-Forwarded-Host")
+		return normal.Host.Of(host, 0), err
+	case "request:path":
+		s.used = append(s.used, rules.Source{Key: key, Form: normal.Path})
+		return s.path()
 	}
 	return url.QueryUnescape(raw)
+}
+
+// take returns the keys that have got a value in a normal form since the last take.
+func (s *sources) take() (used []rules.Source) {
+	if s != nil {
+		used, s.used = s.used, nil
+	}
+	return used
+}
+
+func (s *sources) path() (string, error) {
+	uri, err := s.forwarded("X-Forwarded-Uri")
+	if err != nil {
+		return "", err
+	}
+	path, err := normal.OfTarget(uri)
+	if err != nil {
+		return "", fmt.Errorf("X-Forwarded-Uri: %w", err)
+	}
+	return path, nil
 }
 
 // client returns the address of the client. The caller is a gateway, so its own address does not

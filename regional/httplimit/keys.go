@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path"
 
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
 
@@ -38,7 +38,7 @@ func Bearer(name string, missing caller.Missing) Key {
 // client of a Unix socket without an address. If a trusted proxy sends an invalid address, the
 // request is refused.
 func ClientIP(name string, from *caller.Addresses, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(r *http.Request) (string, error) {
+	return Key{Name: name, Missing: missing, Form: normal.Address, Value: func(r *http.Request) (string, error) {
 		addr, err := from.Client(r.RemoteAddr, r.Header.Values(from.Header()))
 		switch {
 		case errors.Is(err, caller.ErrNoAddress):
@@ -58,8 +58,15 @@ func Method(name string) Key {
 // Path is the cleaned path of the request's URL: /a//b and /a/./b are /a/b. If paths contain
 // identifiers, use Pattern to count them together.
 func Path(name string) Key {
-	return Key{Name: name, Missing: caller.Share, Value: func(r *http.Request) (string, error) {
-		return path.Clean("/" + r.URL.Path), nil
+	return Key{Name: name, Missing: caller.Share, Form: normal.Path, Value: func(r *http.Request) (string, error) {
+		return normal.OfPath(r.URL.Path), nil
+	}}
+}
+
+// Host is the host of the request in lower case and without a port, as request:host of /v1/check.
+func Host(name string) Key {
+	return Key{Name: name, Missing: caller.Share, Form: normal.Host, Value: func(r *http.Request) (string, error) {
+		return normal.Host.Of(r.Host, 0), nil
 	}}
 }
 
