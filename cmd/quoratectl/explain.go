@@ -128,6 +128,7 @@ func (t *tool) explainCommand() *cobra.Command {
 					return err
 				}
 				blocks = append(blocks, denying...)
+				printNotes(c, a.GetNotes())
 				found := len(a.GetLimits()) > 0
 				if found && !slices.EqualFunc(q.GetEntries(), a.GetKeys(), func(e *quoratev1.Entry, key string) bool { return e.GetKey() == key }) {
 					fmt.Fprintf(c.ErrOrStderr(), "the rule takes the keys in the order %s; Envoy must send them in this order\n", strings.Join(a.GetKeys(), ", "))
@@ -189,7 +190,7 @@ func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, 
 		}
 		if trace || !result.Matched {
 			for _, line := range result.Considered {
-				fmt.Fprintln(w, "  "+line)
+				fmt.Fprintln(w, "  "+output.Line(line))
 			}
 		}
 		for i, e := range result.Limits {

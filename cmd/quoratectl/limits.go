@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -148,7 +148,7 @@ func (t *tool) limitsSet() *cobra.Command {
 	}
 	k.add(c)
 	c.Flags().Var(&lasts, "for", "how long, like 90m, 24h or 3d")
-	c.Flags().Var(&moment{lasts: &lasts}, "until", "until when, like 2027-01-01 or 2027-01-01T18:00, in the time zone of this machine")
+	c.Flags().Var(&moment{lasts: &lasts}, "until", "until when, like 2027-01-01T18:00:00Z; 2027-01-01 and 2027-01-01T18:00 are in the time zone of this machine")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
 }
@@ -164,20 +164,9 @@ func (*lasting) Type() string { return "duration" }
 
 // Set implements pflag.Value.
 func (l *lasting) Set(text string) error {
-	days, rest, ok := strings.Cut(text, "d")
-	if !ok {
-		days, rest = "0", text
-	}
-	n, err := strconv.ParseUint(days, 10, 16)
-	var d time.Duration
-	if rest != "" && err == nil {
-		d, err = time.ParseDuration(rest)
-	}
-	if err != nil {
-		return errors.New("want a time like 90m, 24h or 3d")
-	}
-	*l = lasting(time.Duration(n)*24*time.Hour + d)
-	return nil
+	d, err := typed.Duration(text)
+	*l = lasting(d)
+	return err
 }
 
 // moment is a flag for the end of a time. It sets how long that is from now.
@@ -199,16 +188,12 @@ func (*moment) Type() string { return "date" }
 
 // Set implements pflag.Value.
 func (m *moment) Set(text string) (err error) {
-	for _, layout := range []string{time.DateOnly, "2006-01-02T15:04"} {
-		if m.at, err = time.ParseInLocation(layout, text, time.Local); err == nil {
-			break
-		}
+	if m.at, err = typed.Time(text, time.Local); err != nil {
+		return err
 	}
+	m.at = m.at.Local()
 	left := time.Until(m.at)
-	switch {
-	case err != nil:
-		return errors.New("want a date like 2027-01-01 or 2027-01-01T18:00")
-	case left <= 0:
+	if left <= 0 {
 		return fmt.Errorf("%s is over", m)
 	}
 	*m.lasts = lasting(left)
@@ -273,12 +258,20 @@ func (o outstanding) where() string {
 	return "in force in all regions"
 }
 
+// printNotes says which keys the typed values have named.
+func printNotes(c *cobra.Command, notes []string) {
+	for _, note := range notes {
+		fmt.Fprintln(c.ErrOrStderr(), "note: "+output.Line(note))
+	}
+}
+
 // changeLimit changes the limit of a key and prints the result.
 func changeLimit[Q any](t *tool, c *cobra.Command, call adminCall[Q, *quoratev1.LimitChange], q Q) error {
 	a, err := ask(c.Context(), t, changes, call, q)
 	if err != nil {
 		return err
 	}
+	printNotes(c, a.GetNotes())
 	result := struct {
 		Limit         temporaryLimit `json:"limit"`
 		Removed       bool           `json:"removed"`
@@ -294,7 +287,7 @@ func changeLimit[Q any](t *tool, c *cobra.Command, call adminCall[Q, *quoratev1.
 		if l.RuleLimit != "" {
 			what += " (the rule allows " + l.RuleLimit + ")"
 		}
-		_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", l.Domain, l.Descriptor, what, result.Outstanding.where())
+		_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what, result.Outstanding.where())
 		if err == nil && l.MoreFrom != nil && !result.Removed {
 			_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` gives them now.\n", *l.MoreFrom)
 		}

@@ -45,7 +45,7 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		if key := quota.Key(req.GetKey()); key != "" {
 			x.addKey(v, key)
 		} else {
-			x.addRequest(v, req.GetDomain(), entries, o)
+			x.addReadings(v, req.GetDomain(), entries, o)
 		}
 	})
 	if err != nil || len(x.rates)+len(x.budgets) == 0 {
@@ -96,12 +96,25 @@ func (x explanation) addKey(v View, k quota.Key) {
 	}
 }
 
+// addReadings adds the limits of all that a typed descriptor can mean.
+func (x explanation) addReadings(v View, domain string, typed []rules.Entry, o rules.Override) {
+	set := v.Ledger.Current().Rules()
+	readings := set.Readings(domain, typed)
+	x.resp.Notes = readingNotes(set, domain, typed, readings)
+	if len(readings) == 1 && sameEntries(typed, readings[0]) {
+		readings[0] = typed // the trace says if Envoy must send them in another order
+	}
+	for _, entries := range slices.Backward(readings) {
+		x.addRequest(v, domain, entries, o)
+	}
+}
+
 // addRequest adds the limits of a descriptor, and how they were found.
 func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o rules.Override) {
 	set, resp := v.Ledger.Current().Rules(), x.resp
 	counted := func(l *rules.Limit) bool { return v.Ledger.Books() != nil && l.IsBudget() }
 	rule, trace := set.ExplainAnyOrder(domain, entries)
-	resp.Considered = trace
+	resp.Considered, resp.Keys = append(resp.Considered, trace...), nil
 	for _, e := range entries {
 		resp.Keys = append(resp.Keys, e.Key)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -22,30 +23,43 @@ var errNoKeyLimit = errors.New("this key has no temporary limit and was not rese
 
 // SetLimit implements quoratev1.AdminServer.
 func (a adminService) SetLimit(ctx context.Context, req *quoratev1.SetLimitRequest) (*quoratev1.LimitChange, error) {
+	return a.eachReading(ctx, req.GetKey(), func(key *quoratev1.KeyName) (*quoratev1.LimitChange, error) { return a.setLimit(ctx, key, req) })
+}
+
+func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req *quoratev1.SetLimitRequest) (*quoratev1.LimitChange, error) {
 	lasts := time.Duration(req.GetForS()) * time.Second
 	what := fmt.Sprintf("temporary limit %s for %v", req.GetLimit(), lasts)
-	return a.changeLimits(ctx, req.GetKey(), what, req.GetReason(), counted(req.GetKey(), func(k foundKey) (op ledger.SetLimits, err error) {
+	return a.changeLimits(ctx, key, what, req.GetReason(), counted(key, func(k foundKey) (op ledger.SetLimits, err error) {
 		if lasts <= 0 || req.GetForS() > int64(maxLimitTime/time.Second) {
 			return op, fmt.Errorf("%w: a temporary limit lasts from 1 second to %d days", ledger.ErrInvalid, maxLimitTime/24/time.Hour)
 		}
-		i, err := k.limitWith(req.GetKey().GetLimitName(), req.GetLimit())
+		i, err := k.limitWith(key.GetLimitName(), req.GetLimit())
 		if err != nil {
 			return op, err
 		}
-		n, err := k.rule.Limits[i].ParseRequests(req.GetLimit())
+		own := quota.KeyLimit{Key: k.rule.SingleKey(k.domain, k.entries, i), Per: k.rule.Limits[i].Rate.Per}
+		_, ofRule, err := k.config.Rules().Replaced(own) // k.rule may have an earlier temporary limit
+		if err != nil {
+			ofRule = &k.rule.Limits[i] // the ledger refuses the edit, and says why
+		}
+		n, err := ofRule.ParseRequests(req.GetLimit())
 		if err != nil {
 			return op, err
 		}
-		op.Set = []ledger.KeyLimit{{
-			KeyLimit: quota.KeyLimit{Key: k.rule.SingleKey(k.domain, k.entries, i), Requests: int64(n), Per: k.rule.Limits[i].Rate.Per},
-			Until:    int64(UnixTime()/quota.Second) + req.GetForS(),
-		}}
+		own.Requests = int64(n)
+		op.Set = []ledger.KeyLimit{{KeyLimit: own, Until: int64(UnixTime()/quota.Second) + req.GetForS()}}
 		return op, nil
 	}))
 }
 
 // ResetLimit implements quoratev1.AdminServer. Without the name of a limit it resets all limits of the rule.
-func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (resp *quoratev1.LimitChange, err error) {
+func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (*quoratev1.LimitChange, error) {
+	return a.eachReading(ctx, req.GetKey(), func(key *quoratev1.KeyName) (*quoratev1.LimitChange, error) {
+		return a.resetLimit(ctx, &quoratev1.ResetLimitRequest{Key: key, Reason: req.GetReason()})
+	})
+}
+
+func (a adminService) resetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (resp *quoratev1.LimitChange, err error) {
 	var budgets budgetReset
 	if err := a.read(ctx, func(v View) { budgets = findBudgetReset(v.Ledger, req.GetKey()) }); err != nil {
 		return nil, err
@@ -85,6 +99,12 @@ func (a adminService) resetRates(ctx context.Context, req *quoratev1.ResetLimitR
 // RemoveLimit implements quoratev1.AdminServer. It removes a reset only if there is no other limit. It also removes
 // limits that have no effect with the rules of today.
 func (a adminService) RemoveLimit(ctx context.Context, req *quoratev1.RemoveLimitRequest) (*quoratev1.LimitChange, error) {
+	return a.eachReading(ctx, req.GetKey(), func(key *quoratev1.KeyName) (*quoratev1.LimitChange, error) {
+		return a.removeLimit(ctx, &quoratev1.RemoveLimitRequest{Key: key, Reason: req.GetReason()})
+	})
+}
+
+func (a adminService) removeLimit(ctx context.Context, req *quoratev1.RemoveLimitRequest) (*quoratev1.LimitChange, error) {
 	return a.changeLimits(ctx, req.GetKey(), "end the temporary limit", req.GetReason(), func(c ledger.Config) (shown string, op ledger.SetLimits, err error) {
 		var limits, resets []ledger.KeyLimit
 		counted := "" // the rules of today may not count the key
@@ -129,8 +149,9 @@ func entriesOf(key *quoratev1.KeyName) (all []rules.Entry) {
 	return all
 }
 
+// findKey returns the first reading of a key: see rules.Set.Readings.
 func findKey(c ledger.Config, key *quoratev1.KeyName) (foundKey, error) {
-	k := foundKey{config: c, domain: key.GetDomain(), entries: entriesOf(key)}
+	k := foundKey{config: c, domain: key.GetDomain(), entries: c.Rules().Readings(key.GetDomain(), entriesOf(key))[0]}
 	var trace []string
 	if k.rule, trace = c.Rules().ExplainAnyOrder(k.domain, k.entries); k.rule == nil {
 		return k, fmt.Errorf("%w: no rule counts it: %s", rules.ErrKeyLimit, trace[len(trace)-1])
@@ -170,6 +191,9 @@ func (k foundKey) named(name string) (first, last int, err error) {
 
 // limitWith is limit for a new number of requests, like 200/minute. Without a name it finds the only limit by the minute.
 func (k foundKey) limitWith(name, requests string) (int, error) {
+	if _, _, err := typed.Rate(requests); err != nil {
+		return 0, fmt.Errorf("%w: %w", rules.ErrKeyLimit, err)
+	}
 	var fit []int
 	for i, l := range k.rule.Limits {
 		if _, err := l.ParseRequests(requests); err == nil {

@@ -907,6 +907,8 @@ type LimitChange struct {
 	ConfigVersion uint64                 `protobuf:"varint,1,opt,name=config_version,json=configVersion,proto3" json:"config_version,omitempty"`
 	Limit         *TemporaryLimit        `protobuf:"bytes,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	Outstanding   *Outstanding           `protobuf:"bytes,3,opt,name=outstanding,proto3" json:"outstanding,omitempty"`
+	// notes say for people which keys the request has named, if its values have another normal form.
+	Notes         []string `protobuf:"bytes,4,rep,name=notes,proto3" json:"notes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -958,6 +960,13 @@ func (x *LimitChange) GetLimit() *TemporaryLimit {
 func (x *LimitChange) GetOutstanding() *Outstanding {
 	if x != nil {
 		return x.Outstanding
+	}
+	return nil
+}
+
+func (x *LimitChange) GetNotes() []string {
+	if x != nil {
+		return x.Notes
 	}
 	return nil
 }
@@ -2824,7 +2833,9 @@ type ExplainResponse struct {
 	RulesVersion uint64   `protobuf:"varint,3,opt,name=rules_version,json=rulesVersion,proto3" json:"rules_version,omitempty"`
 	// keys has the keys of the request in the order of the rule. Envoy must send them in
 	// this order. For /v1/check, agents sort them.
-	Keys          []string `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty"`
+	Keys []string `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty"`
+	// notes say for people which keys the request has named, if its values have another normal form.
+	Notes         []string `protobuf:"bytes,5,rep,name=notes,proto3" json:"notes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2883,6 +2894,13 @@ func (x *ExplainResponse) GetRulesVersion() uint64 {
 func (x *ExplainResponse) GetKeys() []string {
 	if x != nil {
 		return x.Keys
+	}
+	return nil
+}
+
+func (x *ExplainResponse) GetNotes() []string {
+	if x != nil {
+		return x.Notes
 	}
 	return nil
 }
@@ -4228,11 +4246,12 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\"S\n" +
 	"\x12RemoveLimitRequest\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.quorate.v1.KeyNameR\x03key\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xa1\x01\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xb7\x01\n" +
 	"\vLimitChange\x12%\n" +
 	"\x0econfig_version\x18\x01 \x01(\x04R\rconfigVersion\x120\n" +
 	"\x05limit\x18\x02 \x01(\v2\x1a.quorate.v1.TemporaryLimitR\x05limit\x129\n" +
-	"\voutstanding\x18\x03 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\"\xfb\x02\n" +
+	"\voutstanding\x18\x03 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x14\n" +
+	"\x05notes\x18\x04 \x03(\tR\x05notes\"\xfb\x02\n" +
 	"\x0eTemporaryLimit\x121\n" +
 	"\tkey_limit\x18\x01 \x01(\v2\x14.quorate.v1.KeyLimitR\bkeyLimit\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -4403,14 +4422,15 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"AwayRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x19\n" +
 	"\bsince_us\x18\x02 \x01(\x03R\asinceUs\x12\x1b\n" +
-	"\tor_longer\x18\x03 \x01(\bR\borLonger\"\x9e\x01\n" +
+	"\tor_longer\x18\x03 \x01(\bR\borLonger\"\xb4\x01\n" +
 	"\x0fExplainResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.ExplainedLimitR\x06limits\x12\x1e\n" +
 	"\n" +
 	"considered\x18\x02 \x03(\tR\n" +
 	"considered\x12#\n" +
 	"\rrules_version\x18\x03 \x01(\x04R\frulesVersion\x12\x12\n" +
-	"\x04keys\x18\x04 \x03(\tR\x04keys\"\x13\n" +
+	"\x04keys\x18\x04 \x03(\tR\x04keys\x12\x14\n" +
+	"\x05notes\x18\x05 \x03(\tR\x05notes\"\x13\n" +
 	"\x11NodeStatusRequest\"$\n" +
 	"\x0eAddNodeRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\"+\n" +
