@@ -15,8 +15,10 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/traffic"
+	"github.com/quorate/quorate/sim/traffic/accesslog"
 )
 
 // trafficOptions are the flags of `traffic`.
@@ -25,6 +27,9 @@ type trafficOptions struct {
 	dialect   rules.Dialect
 	domain    string
 	fields    []string
+	asWritten bool
+	ipv6Bits  int
+	dates     string
 	maxDenied percentage
 	chart     string
 	format    output.Format
@@ -69,12 +74,16 @@ that are twice as high, and with regions that limit by themselves.
 REGION is where the gateway stood, and LOG is its file, a pattern in quotes, or - for
 standard input. The files of a region can be parts of one log, or logs of several
 gateways, in any order. They can be compressed with gzip or zstd. These formats are
-recognized: the combined format of nginx and Apache; JSON of Envoy, Caddy and others;
-the text of Envoy and Istio; and CSV whose first line names the fields.
+recognized: the text of nginx, Apache, Traefik, Envoy, Istio, HAProxy, AWS load balancers
+and CloudFront; JSON of Envoy, Caddy, Traefik, Cloudflare, CloudFront and others; and CSV
+with a line that names the fields. A prefix of a container or of syslog does not matter.
+The report says which format and which fields it has taken.
 
 The keys remote_address, path, method, host and user are found in each format, and other
 keys in a field or header with the same name. --map names another field, or a constant
 for all requests in double quotes. --map time=FIELD names the field with the time.
+Paths, hosts and addresses count in the normal form that the sources of /v1/check give
+them. If Envoy asks the agents, add --as-written.
 
 Ctrl-C ends it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
@@ -89,6 +98,9 @@ would be denied than --max-denied allows.`,
 	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
 	f.StringArrayVar(&o.fields, "map", nil, "take a key of a descriptor from a field of the log, as `KEY=FIELD`; may be repeated")
+	f.BoolVar(&o.asWritten, "as-written", false, "count paths, hosts and addresses as the log has them, as the agents do for Envoy")
+	f.IntVar(&o.ipv6Bits, "ipv6-prefix-length", normal.IPv6Bits, "how many `BITS` of an IPv6 address count, as in the agents")
+	f.StringVar(&o.dates, "date-order", "", "how to read a date like 3/4/2026: dmy or mdy")
 	f.Var(&o.maxDenied, "max-denied", "exit with code 1 if a larger share would be denied, for example 0.5%")
 	f.StringVar(&o.chart, "chart", "", "also draw the result into `FILE`, as HTML")
 	output.AddFlag(c, f, &o.format)
@@ -98,6 +110,10 @@ would be denied than --max-denied allows.`,
 func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	if len(o.rules) == 0 {
 		return cli.Fail(cli.Usage, errors.New("no rules"), "Name them with --rules FILE or --rules DIR.")
+	}
+	dates := accesslog.DateOrder(strings.ToLower(o.dates))
+	if dates != "" && dates != accesslog.DayFirst && dates != accesslog.MonthFirst {
+		return cli.Usagef("--date-order %q: write dmy if the day is first, or mdy if the month is", o.dates)
 	}
 	sources, err := rulefiles.Read(o.rules...)
 	if err != nil {
@@ -112,6 +128,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	p := progress{out: c.ErrOrStderr(), terminal: logging.Terminal(c.ErrOrStderr()), began: began}
 	r, err := traffic.Play(c.Context(), traffic.Options{
 		Rules: sources, Dialect: o.dialect, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
+		AsWritten: o.asWritten, IPv6Bits: o.ipv6Bits, DateOrder: dates,
 		Progress: func(at traffic.Progress) {
 			if at.Requests == 0 {
 				began = time.Now() // the estimate is for the second reading, which takes most of the time

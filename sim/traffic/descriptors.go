@@ -16,18 +16,22 @@ import (
 type shape struct {
 	keys     []string
 	fields   []int // the number of the field of each key
-	requests int   // that got this descriptor
+	sources  []rules.Source
+	requests int // that got this descriptor
 }
 
 func (s *shape) String() string { return strings.Join(s.keys, ", ") }
 
 // shapes makes descriptors for the rules of a domain.
 type shapes struct {
+	set    *rules.Set
 	domain string
 	time   string // the field with the time, if it was mapped
-	all    []*shape
-	fields []accesslog.Field
-	most   int // entries of one request
+	// ipv6Bits is how many bits of an IPv6 address count, and 0 if all values count as they are written.
+	ipv6Bits int
+	all      []*shape
+	fields   []accesslog.Field
+	most     int // entries of one request
 }
 
 // ErrDomain means that it is not clear which domain the requests have.
@@ -46,7 +50,7 @@ func newShapes(set *rules.Set, domain string, mapped []string) (*shapes, error) 
 	} else if !set.HasDomain(domain) {
 		return nil, fmt.Errorf("%w: the rules have %s", ErrDomain, strings.Join(names, ", "))
 	}
-	s := &shapes{domain: domain}
+	s := &shapes{set: set, domain: domain}
 	var keys []string
 	values := map[string][]string{}
 	for _, r := range set.Rules() {
@@ -96,10 +100,25 @@ func newShapes(set *rules.Set, domain string, mapped []string) (*shapes, error) 
 	return s, nil
 }
 
+// fromSources makes paths, hosts and addresses count in their normal form.
+func (s *shapes) fromSources(ipv6Bits int) {
+	s.ipv6Bits = ipv6Bits
+	for _, one := range s.all {
+		for _, i := range one.fields {
+			if f := s.fields[i]; f.Form != 0 {
+				one.sources = append(one.sources, rules.Source{Key: f.Key, Form: f.Form})
+			}
+		}
+	}
+}
+
 // request returns what a gateway would ask for a line of the log. It has no descriptors if no rule
 // can count the line.
 func (s *shapes) request(r accesslog.Request) enforce.Request {
 	req := enforce.Request{Domain: s.domain}
+	for i := 0; i < len(s.fields) && s.ipv6Bits > 0; i++ {
+		r.Values[i] = s.fields[i].Form.Of(r.Values[i], s.ipv6Bits)
+	}
 	entries := make([]rules.Entry, 0, s.most)
 	for _, one := range s.all {
 		if slices.ContainsFunc(one.fields, func(f int) bool { return r.Values[f] == "" }) {
@@ -110,7 +129,8 @@ func (s *shapes) request(r accesslog.Request) enforce.Request {
 		for i, f := range one.fields {
 			entries = append(entries, rules.Entry{Key: one.keys[i], Value: r.Values[f]})
 		}
-		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries[from:len(entries):len(entries)]})
+		resolved := s.set.Resolve(s.domain, entries[from:len(entries):len(entries)], one.sources)
+		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: resolved})
 	}
 	return req
 }

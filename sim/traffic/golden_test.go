@@ -44,7 +44,7 @@ func golden(t *testing.T, file string, have []byte) {
 
 // The logs have the same requests in the formats that gateways write when nobody has configured them.
 func TestReportOfEachFormat(t *testing.T) {
-	counts := regexp.MustCompile(`(?s)LIMITS.*?\n\n(Warnings|Assumed)`)
+	counts := regexp.MustCompile(`(?s)LIMITS.*?\n\n(Warnings|Read)`)
 	same := ""
 	for _, log := range []string{"nginx.log", "envoy.json", "envoy.log", "istio.log", "caddy.json", "gateway.csv"} {
 		t.Run(log, func(t *testing.T) {

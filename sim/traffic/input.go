@@ -80,6 +80,7 @@ type source struct {
 type merged struct {
 	stdin   io.Reader
 	time    string // the field with the time, or empty
+	dates   accesslog.DateOrder
 	fields  []accesslog.Field
 	waiting []*source // sorted by their first request
 	open    []*source
@@ -89,11 +90,11 @@ type merged struct {
 }
 
 // merge finds the first request of each log.
-func merge(inputs []Input, stdin io.Reader, time string, fields []accesslog.Field) (*merged, error) {
-	m := &merged{stdin: stdin, time: time, fields: fields}
-	regions := regionsOf(inputs)
+func merge(o *Options, shapes *shapes) (*merged, error) {
+	m := &merged{stdin: o.Stdin, time: shapes.time, dates: o.DateOrder, fields: shapes.fields}
+	regions := regionsOf(o.Inputs)
 	sized := true
-	for _, in := range inputs {
+	for _, in := range o.Inputs {
 		s := &source{Input: in, region: slices.Index(regions, in.Region)}
 		info, err := os.Stat(in.File)
 		regular := in.File != "-" && err == nil && info.Mode().IsRegular()
@@ -135,6 +136,7 @@ func (m *merged) start(s *source) (err error) {
 		s.close()
 		return err
 	}
+	s.log.DateOrder = m.dates
 	return m.advance(s)
 }
 
@@ -217,12 +219,15 @@ func (m *merged) Next() (r accesslog.Request, region int, err error) {
 	return r, s.region, nil
 }
 
+// opened returns the sources whose logs were opened.
+func (m *merged) opened() []*source {
+	return slices.DeleteFunc(slices.Concat(m.ended, m.open), func(s *source) bool { return s.log == nil })
+}
+
 // logs returns all logs that were opened.
 func (m *merged) logs() (all []*accesslog.Log) {
-	for _, s := range slices.Concat(m.ended, m.open) {
-		if s.log != nil {
-			all = append(all, s.log)
-		}
+	for _, s := range m.opened() {
+		all = append(all, s.log)
 	}
 	return all
 }

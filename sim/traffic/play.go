@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,11 +12,13 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/fault"
 	"github.com/quorate/quorate/sim/netsim"
 	"github.com/quorate/quorate/sim/replog"
+	"github.com/quorate/quorate/sim/traffic/accesslog"
 )
 
 // Options say what to play.
@@ -31,10 +34,28 @@ type Options struct {
 	// Map says KEY=FIELD for some keys of descriptors, see accesslog.FieldFor. The key `time` is the
 	// time of the request.
 	Map []string
+	// AsWritten counts paths, hosts and addresses as the log has them, as for Envoy. Otherwise they get their normal form,
+	// as from the sources of /v1/check, with IPv6Bits of an IPv6 address. The default is 64.
+	AsWritten bool
+	IPv6Bits  int
+	// DateOrder is for dates like 3/4/2026.
+	DateOrder accesslog.DateOrder
 	// Progress is called from time to time. It may be nil.
 	Progress func(Progress)
 
 	all bool // play also the requests that cannot be denied
+}
+
+// shapes returns the descriptors to be made.
+func (o *Options) shapes(set *rules.Set) (*shapes, error) {
+	if o.IPv6Bits < 0 || o.IPv6Bits > 128 {
+		return nil, fmt.Errorf("an IPv6 prefix has 1 to 128 bits, not %d", o.IPv6Bits)
+	}
+	s, err := newShapes(set, o.Domain, o.Map)
+	if err == nil && !o.AsWritten {
+		s.fromSources(cmp.Or(o.IPv6Bits, normal.IPv6Bits))
+	}
+	return s, err
 }
 
 func (o *Options) progress(p Progress) {
@@ -83,21 +104,21 @@ func Play(ctx context.Context, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	shapes, err := newShapes(set, o.Domain, o.Map)
+	shapes, err := o.shapes(set)
 	if err != nil {
 		return nil, err
 	}
-	logs, err := merge(o.Inputs, o.Stdin, shapes.time, shapes.fields)
+	logs, err := merge(&o, shapes)
 	if err != nil {
 		return nil, err
 	}
 	t := &totals{rules: set.Rules(), regions: regionsOf(o.Inputs), shapes: shapes, logs: logs}
 	if logs.first() == 0 {
-		return nil, fmt.Errorf("%w: the logs have no requests", ErrInput)
+		return nil, t.noRequests()
 	}
 	if logs.size > 0 && !o.all {
 		t.sieve = newSieve(set, t.regions)
-		again, err := newShapes(set, o.Domain, o.Map)
+		again, err := o.shapes(set)
 		if err == nil {
 			err = t.sieve.sift(ctx, &o, again)
 		}
@@ -186,6 +207,14 @@ func (t *totals) read(ctx context.Context, o *Options) error {
 	t.partial = true
 	flush()
 	return nil
+}
+
+// noRequests says why the logs have no requests.
+func (t *totals) noRequests() error {
+	if len(t.fields()) == 0 {
+		return fmt.Errorf("%w: the logs have no requests", ErrInput)
+	}
+	return fmt.Errorf("%w; and no line has a status or a method", t.counted())
 }
 
 // tooMany is the HTTP status of a denied request.

@@ -45,6 +45,8 @@ type Report struct {
 	// Warnings are what may be wrong with the result, and Assumed is what the logs do not say.
 	Warnings []string `json:"warnings"`
 	Assumed  []string `json:"assumed"`
+	// Read says which format the logs have, and which of their fields were taken.
+	Read []string `json:"read"`
 
 	quiet int // requests that were not played
 }
@@ -93,7 +95,7 @@ func (t *totals) report() *Report {
 		Denied: written.count.denied, DeniedShare: share(written.count.denied, t.requests),
 		DeniedKeys: len(written.hits.keys) + written.hits.dropped, Rules: []Rule{}, Keys: []Key{},
 		BinSeconds: int(widths[written.series.width] / quota.Second),
-		Warnings:   t.warnings(), Assumed: t.assumed(),
+		Warnings:   t.warnings(), Assumed: t.assumed(), Read: t.logs.described(),
 	}
 	for _, v := range t.variants {
 		r.Compared = append(r.Compared, Way{v.name, v.count.denied, share(v.count.denied, t.requests)})
@@ -180,6 +182,11 @@ func (t *totals) warnings() []string {
 	for _, l := range t.logs.logs() {
 		sum.Lines, sum.Unreadable, sum.Late = sum.Lines+l.Lines, sum.Unreadable+l.Unreadable, sum.Late+l.Late
 		sum.Problems = append(sum.Problems, l.Problems...)
+		for _, doubt := range l.Doubts() {
+			if !slices.Contains(all, doubt) {
+				all = append(all, doubt)
+			}
+		}
 	}
 	if sum.Unreadable > 0 {
 		warn("%s of %s lines cannot be read. The first ones: %s.", number(sum.Unreadable), number(sum.Lines), strings.Join(sum.Problems[:min(len(sum.Problems), 3)], "; "))
@@ -210,6 +217,13 @@ func (t *totals) assumed() []string {
 		"Each request costs 1, and clients do not react to a denial.",
 		"Requests come in the order of the times in the logs, and the clocks of all gateways agree.",
 		"Each region has one agent. A message to the coordinators takes 75 ms, and nothing fails.",
+	}
+	switch {
+	case !slices.ContainsFunc(t.shapes.fields, func(f accesslog.Field) bool { return f.Form != 0 }):
+	case t.shapes.ipv6Bits == 0:
+		all = append(all, "Paths, hosts and addresses count as they are written, as for Envoy.")
+	default:
+		all = append(all, fmt.Sprintf("Paths, hosts and addresses count as from the sources of /v1/check, IPv6 by its /%d. For Envoy, add --as-written.", t.shapes.ipv6Bits))
 	}
 	if t.quiet > 0 {
 		all = append(all, fmt.Sprintf("%s of the requests were counted and not played. Their keys use so little that each region admits them by itself.", percent(share(t.quiet, t.requests))))
@@ -314,7 +328,7 @@ func (r *Report) Write(w io.Writer) error {
 	for _, part := range []struct {
 		title string
 		lines []string
-	}{{"Warnings:", r.Warnings}, {"Assumed:", r.Assumed}} {
+	}{{"Warnings:", r.Warnings}, {"Read:", r.Read}, {"Assumed:", r.Assumed}} {
 		if len(part.lines) > 0 {
 			fmt.Fprintf(t, "\n%s\n", part.title)
 		}

@@ -123,7 +123,7 @@ func (s *sieve) bit(key uint64) (word *uint64, bit uint64) {
 
 // sift shows the sieve all requests of the logs.
 func (s *sieve) sift(ctx context.Context, o *Options, shapes *shapes) error {
-	logs, err := merge(o.Inputs, nil, shapes.time, shapes.fields)
+	logs, err := merge(o, shapes)
 	if err != nil {
 		return err
 	}

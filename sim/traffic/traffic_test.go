@@ -80,7 +80,7 @@ func TestLogsAreMerged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := merge(inputs, strings.NewReader(lines("piped", 1, 202)), "", []accesslog.Field{field})
+	m, err := merge(&Options{Inputs: inputs, Stdin: strings.NewReader(lines("piped", 1, 202))}, &shapes{fields: []accesslog.Field{field}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,18 +3,9 @@ package accesslog
 import (
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 )
-
-// format finds the fields of a line.
-type format interface {
-	String() string
-	// read puts the values of the wanted fields into values, by their number. What the line does not
-	// have stays as it is.
-	read(line string, values []string) error
-	// names returns the fields of the lines so far that are not empty, as the log calls them.
-	names() []string
-}
 
 // wanted has the number of each field that somebody needs, by its plain name.
 type wanted map[string]int
@@ -27,149 +18,128 @@ func (w wanted) add(names ...string) {
 	}
 }
 
-// formatOf returns the format of a log from one of its first lines, nil if it has none. header says
-// that the line only names the fields. A line of names must have one of times.
-func formatOf(line string, w wanted, times []string) (f format, header bool) {
-	switch {
-	case line == "":
-		return nil, false
-	case line[0] == '{':
-		return newObjects(w), false
-	case line[0] == '[':
-		columns, err := split(nil, line, ' ')
-		switch {
-		case err != nil || len(columns) < 3:
-			return nil, false
-		case len(columns) > len(envoyColumns):
-			return newColumns("the text format of Istio", istioColumns, ' ', w), false
-		}
-		return newColumns("the text format of Envoy", envoyColumns, ' ', w), false
-	case strings.Contains(line, `] "`):
-		return newColumns("the combined format of nginx", combinedColumns, ' ', w), false
-	}
-	for _, comma := range []byte{',', ';', '\t'} {
-		names, err := split(nil, line, comma)
-		if err != nil || len(names) < 2 {
-			continue
-		}
-		if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(times, plain(name)) }) {
-			return newColumns("CSV", names, comma, w), true
-		}
-	}
-	return nil, false
+// maxNames is how many names of fields are remembered.
+const maxNames = 1000
+
+// record has the wanted fields of the present line.
+type record struct {
+	wanted wanted
+	values []string       // by number
+	slots  map[string]int // the number of each of names, -1 if it is not wanted
+	names  []string       // of the fields that had a value so far, as the log calls them
 }
 
-// The columns of text formats.
-var (
-	// combinedColumns also fits the common format, which ends earlier, and the format `main` of
-	// nginx, which has one more.
-	combinedColumns = strings.Fields("remote_addr ident remote_user time_local request status body_bytes_sent http_referer http_user_agent http_x_forwarded_for")
-	envoyColumns    = strings.Fields("start_time request response_code response_flags bytes_received bytes_sent duration x-envoy-upstream-service-time " +
-		"x-forwarded-for user-agent x-request-id authority upstream_host")
-	istioColumns = strings.Fields("start_time request response_code response_flags response_code_details connection_termination_details " +
-		"upstream_transport_failure_reason bytes_received bytes_sent duration x-envoy-upstream-service-time x-forwarded-for user-agent x-request-id authority " +
-		"upstream_host upstream_cluster upstream_local_address downstream_local_address downstream_remote_address requested_server_name route_name")
+// set notes a field, unless it is empty.
+func (r *record) set(name, value string) {
+	if value == "" || value == "-" {
+		return
+	}
+	if slot := r.slot(name); slot >= 0 {
+		r.values[slot] = value
+	}
+}
+
+func (r *record) slot(name string) int {
+	slot, ok := r.slots[name]
+	if ok {
+		return slot
+	}
+	if slot, ok = r.wanted[plain(name)]; !ok {
+		slot = -1
+	}
+	if len(r.names) < maxNames && len(name) <= maxValue {
+		name = strings.Clone(name)
+		r.slots[name], r.names = slot, append(r.names, name)
+	}
+	return slot
+}
+
+// setAll notes words under their names, as far as there are both. It returns the other words.
+func (r *record) setAll(names []string, words []word) []word {
+	n := min(len(names), len(words))
+	for i, w := range words[:n] {
+		r.set(names[i], w.text)
+	}
+	return words[n:]
+}
+
+// setUnknown notes words that the format has no name for by their place in the line: column_14.
+func (r *record) setUnknown(words []word) {
+	for _, w := range words {
+		r.set("column_"+strconv.Itoa(w.column), w.text)
+	}
+}
+
+func (r *record) value(name string) string { return r.values[r.wanted[name]] }
+
+// first returns the first of some wanted fields that has a value.
+func (r *record) first(names []string) (name, value string) {
+	for _, name := range names {
+		if v := r.value(name); v != "" {
+			return name, v
+		}
+	}
+	return "", ""
+}
+
+// spelled returns the plain name of a field as the log writes it.
+func (r *record) spelled(name string) string {
+	if i := slices.IndexFunc(r.names, func(n string) bool { return plain(n) == name }); i >= 0 {
+		return r.names[i]
+	}
+	return name
+}
+
+// The formats whose lines can be recognized one by one.
+const (
+	formatJSON     = "JSON"
+	formatCombined = "the combined format of nginx"
+	formatEnvoy    = "the text format of Envoy"
+	formatIstio    = "the text format of Istio"
+	formatHAProxy  = "the HTTP format of HAProxy"
+	formatAWS      = "the format of AWS load balancers"
 )
 
-// columns is a format whose fields are known by their place in the line.
-type columns struct {
-	name  string
-	comma byte
-	known []string
-	slots []int  // by column, the number of the wanted field or -1
-	seen  []bool // by column, whether it had a value
-	buf   []string
-}
+var (
+	errNoFormat = errors.New("it has no known format: JSON, the text of nginx, Apache, Envoy, HAProxy, AWS load balancers or CloudFront, or CSV with a line of names that has a time")
+	errArray    = errors.New("it is JSON, but not one object a line; convert an array with jq -c '.[]', and other JSON with jq -c .")
+)
 
-func newColumns(name string, known []string, comma byte, w wanted) *columns {
-	c := &columns{name: name, known: known, comma: comma, seen: make([]bool, len(known))}
-	for _, name := range known {
-		slot, ok := w[plain(name)]
-		if !ok {
-			slot = -1
-		}
-		c.slots = append(c.slots, slot)
+// readLine reads a line that needs no header, and returns its format. Each format is found by a part that only it
+// has. So a prefix of syslog, kubectl or docker compose does not matter, and a further column shifts nothing.
+func (l *Log) readLine(line string) (format string, err error) {
+	from, to := bracketedTime(line)
+	object := strings.Index(line, `{"`)
+	switch bare := strings.TrimSpace(line); {
+	case bare == "{" || bare == "[" || strings.HasPrefix(bare, "[{"):
+		return "", errArray
+	case strings.HasPrefix(bare, "{"):
+		return formatJSON, l.objects.read(bare)
+	case object >= 0 && (from < 0 || object < from) && strings.HasSuffix(bare, "}"):
+		return formatJSON, l.objects.read(line[object:])
+	case from >= 0:
+		return l.text.readAroundTime(line[:from], line[from+1:to], line[to+1:])
 	}
-	return c
+	return l.text.readAWS(line)
 }
 
-func (c *columns) String() string { return c.name }
-
-func (c *columns) names() (all []string) {
-	for i, name := range c.known {
-		if c.seen[i] {
-			all = append(all, name)
+// bracketedTime returns where the brackets around the time of a text format are, or -1.
+func bracketedTime(line string) (from, to int) {
+	const longest = 40
+	for from = 0; ; from++ {
+		i := strings.IndexByte(line[from:], '[')
+		if i < 0 {
+			return -1, -1
 		}
-	}
-	return all
-}
-
-func (c *columns) read(line string, values []string) (err error) {
-	c.buf, err = split(c.buf[:0], line, c.comma)
-	for i, value := range c.buf[:min(len(c.buf), len(c.known))] {
-		if value == "" || value == "-" {
-			continue
+		from += i
+		n := strings.IndexByte(line[from:min(len(line), from+longest)], ']')
+		if n > 0 && isTime(line[from+1:from+n]) && strings.HasPrefix(line[from+n:], "] ") {
+			return from, from + n
 		}
-		c.seen[i] = true
-		if slot := c.slots[i]; slot >= 0 {
-			values[slot] = value
-		}
-	}
-	return err
-}
-
-var errUnfinished = errors.New("it ends in the middle of a field")
-
-// split appends the fields of a line to dst. A field can stand in quotes. If the fields are separated
-// by spaces, it can also stand in brackets, and `\` protects a quote; else two quotes stand for one.
-func split(dst []string, line string, comma byte) ([]string, error) {
-	for {
-		var field string
-		var end int
-		switch {
-		case len(line) > 0 && line[0] == '"':
-			end = quoted(line, comma)
-			if end < 0 {
-				return dst, errUnfinished
-			}
-			field, line = line[1:end], line[end+1:]
-			if comma != ' ' && strings.Contains(field, `""`) {
-				field = strings.ReplaceAll(field, `""`, `"`)
-			}
-			end = strings.IndexByte(line, comma)
-		case len(line) > 0 && line[0] == '[' && comma == ' ':
-			if end = strings.IndexByte(line, ']'); end < 0 {
-				return dst, errUnfinished
-			}
-			field, line = line[1:end], line[end+1:]
-			end = strings.IndexByte(line, comma)
-		default:
-			if end = strings.IndexByte(line, comma); end < 0 {
-				field = line
-			} else {
-				field = line[:end]
-			}
-		}
-		dst = append(dst, field)
-		if end < 0 {
-			return dst, nil
-		}
-		line = line[end+1:]
 	}
 }
 
-// quoted returns where the quotes end with which the line begins, -1 if they do not.
-func quoted(line string, comma byte) int {
-	for i := 1; i < len(line); i++ {
-		switch {
-		case line[i] == '\\' && comma == ' ':
-			i++
-		case line[i] != '"':
-		case comma != ' ' && i+1 < len(line) && line[i+1] == '"':
-			i++
-		default:
-			return i
-		}
-	}
-	return -1
+// isTime reports whether a text has the shape of 04/Mar/2026:10:00:01 or of 2026-03-04T10:00:01.
+func isTime(text string) bool {
+	return len(text) >= 19 && (text[2] == '/' && text[6] == '/' && text[11] == ':' || text[4] == '-' && text[7] == '-' && text[13] == ':')
 }

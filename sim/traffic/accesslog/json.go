@@ -2,7 +2,6 @@ package accesslog
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -10,20 +9,18 @@ import (
 
 // objects is a format with one JSON object a line.
 type objects struct {
-	wanted wanted
-	inner  map[string]bool // plain names of the objects that have wanted fields
-	path   []byte          // of the present field, with plain names
-	known  []string        // the fields of the first lines
-	lines  int
-	values []string // of the present line
+	*record
+	inner map[string]bool // plain names of the objects that have wanted fields
+	path  []byte          // of the present field, with plain names
+	lines int
 }
 
 // describedLines is how many lines of a JSON log are searched for names of fields.
-const describedLines = 20
+const describedLines = 100
 
-func newObjects(w wanted) *objects {
-	o := &objects{wanted: w, inner: map[string]bool{}}
-	for name := range w {
+func newObjects(r *record) *objects {
+	o := &objects{record: r, inner: map[string]bool{}}
+	for name := range r.wanted {
 		for i := range len(name) {
 			if name[i] == '.' {
 				o.inner[name[:i]] = true
@@ -33,13 +30,9 @@ func newObjects(w wanted) *objects {
 	return o
 }
 
-func (o *objects) String() string { return "JSON" }
-
-func (o *objects) names() []string { return o.known }
-
 var errNotJSON = errors.New("it is not valid JSON")
 
-func (o *objects) read(line string, values []string) error {
+func (o *objects) read(line string) error {
 	if !gjson.Valid(line) {
 		return errNotJSON
 	}
@@ -47,7 +40,6 @@ func (o *objects) read(line string, values []string) error {
 	if o.lines++; o.lines <= describedLines {
 		o.describe("", all)
 	}
-	o.values = values
 	o.walk(all, 0)
 	return nil
 }
@@ -91,8 +83,8 @@ func (o *objects) describe(before string, object gjson.Result) {
 		switch {
 		case value.IsObject() && strings.Count(name, ".") < 3:
 			o.describe(name+".", value)
-		case scalar(value) != "" && !slices.Contains(o.known, name):
-			o.known = append(o.known, name)
+		case scalar(value) != "":
+			o.slot(name)
 		}
 		return true
 	})

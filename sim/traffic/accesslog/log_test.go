@@ -118,7 +118,8 @@ func TestTimes(t *testing.T) {
 		{"1765792800500000000", at + quota.Second/2, false},
 	} {
 		var c clock
-		have, whole, err := c.read(tt.text)
+		have, grain, err := c.read(tt.text)
+		whole := grain == quota.Second
 		if have != tt.want || whole != tt.whole || err != nil {
 			t.Errorf("%s: have %d, %v, %v, want %d, %v", tt.text, have, whole, err, tt.want, tt.whole)
 		}
@@ -168,7 +169,7 @@ func TestUnreadableLines(t *testing.T) {
 		{"another message of the server", `{"ts":1765792800,"msg":"started"}` + "\n" + `{"ts":1765792800,"method":"GET"}`, 1, 0, 1, ""},
 		{"empty lines", "\n\n" + good + "\r\n", 1, 0, 0, ""},
 		{"no log", "hello\nworld\n", 0, 2, 0, "cannot be read as an access log: 2 of the first 2 lines"},
-		{"a very long line", good + good + strings.Repeat("x", 3*maxLine) + "\n" + good, 3, 1, 0, "line 3: it has no time"},
+		{"a very long line", good + good + strings.Repeat("x", 3*maxLine) + "\n" + good, 3, 1, 0, "line 3: it is longer than 1 MiB"},
 		{"no line", "", 0, 0, 0, ""},
 	} {
 		l, all, err := readAll(t, tt.text)
@@ -212,7 +213,7 @@ func TestRequestsAreSorted(t *testing.T) {
 			last = r.At
 		}
 		for _, step := range rapid.SliceOf(rapid.IntRange(-40, 20)).Draw(t, "steps") {
-			r := Request{At: max(1, newest+quota.Micros(step)*quota.Second), whole: rapid.Bool().Draw(t, "whole")}
+			r := Request{At: max(1, newest+quota.Micros(step)*quota.Second), grain: quota.Micros(rapid.IntRange(0, 1).Draw(t, "grain")) * quota.Second}
 			if step < -30 {
 				late++
 			}

@@ -1,7 +1,7 @@
 package accesslog
 
 import (
-	"slices"
+	"container/heap"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -9,63 +9,88 @@ import (
 // Patience is how far a line may be behind the newest one, and still be sorted to its place.
 const Patience = 30 * quota.Second
 
-// maxHeld is how many requests are held to be sorted. If there are more, Patience is shorter.
-const maxHeld = 500_000
+// So many requests are held to be sorted. If there are more than maxHeld, Patience is shorter. A log that turns out to
+// be further out of order, like an export with the newest line first, gets all of maxHeld.
+const minHeld, maxHeld = 2_000, 500_000
 
 // order sorts requests that come nearly in the order of their times. Requests for which the log gives
-// only the second are spread evenly over this second, in the order of their lines.
+// only the second or the minute are spread evenly over it, in the order of their lines.
 type order struct {
-	held   []Request // sorted by time
-	newest quota.Micros
-	last   quota.Micros // of what next has returned
-	late   int          // how many requests came after that
-	spread int          // how many of the first held requests have got their final time
+	held     earliest
+	spread   []Request // the next ones, with their final time
+	added    int
+	newest   quota.Micros
+	last     quota.Micros // of what next has returned
+	late     int          // how many requests came after that
+	shuffled bool         // a line was more than Patience behind
 }
 
 // ready reports whether no earlier request can come, or only a late one.
 func (o *order) ready() bool {
-	return len(o.held) > 0 && (o.spread > 0 || o.newest-o.held[0].At >= Patience || len(o.held) >= maxHeld)
+	n := len(o.held)
+	return len(o.spread) > 0 || n >= maxHeld || n >= minHeld && !o.shuffled && o.newest-o.held[0].At >= Patience+o.held[0].grain
 }
 
-func (o *order) empty() bool { return len(o.held) == 0 }
+func (o *order) empty() bool { return len(o.held)+len(o.spread) == 0 }
 
 func (o *order) add(r Request) {
+	o.shuffled = o.shuffled || o.newest-r.At > Patience+r.grain
 	o.newest = max(o.newest, r.At)
 	if r.At < o.last {
 		o.late++
 	}
-	i := len(o.held)
-	if i > 0 && o.held[i-1].At > r.At {
-		i, _ = slices.BinarySearchFunc(o.held[o.spread:], r.At+1, func(h Request, at quota.Micros) int { return int(h.At - at) })
-		i += o.spread
-	}
-	o.held = slices.Insert(o.held, i, r)
+	o.added++
+	o.held = append(o.held, numbered{r, o.added})
+	heap.Fix(&o.held, len(o.held)-1)
 }
 
 // next removes the earliest request. A late one gets the time of the one before it.
 func (o *order) next() Request {
-	if o.spread == 0 {
-		o.spreadSecond()
+	if len(o.spread) == 0 {
+		o.spreadGrain()
 	}
-	r := o.held[0]
-	o.held = o.held[1:]
-	o.spread--
+	r := o.spread[0]
+	o.spread = o.spread[1:]
 	r.At = max(r.At, o.last)
 	o.last = r.At
 	return r
 }
 
-// spreadSecond gives the earliest request its final time, and all others of the same whole second.
-func (o *order) spreadSecond() {
-	from := o.held[0].At
-	n := 1
-	if o.held[0].whole {
-		for n < len(o.held) && o.held[n].whole && o.held[n].At == from {
-			n++
-		}
+// spreadGrain gives the earliest request its final time, and all others of the same whole second or minute.
+func (o *order) spreadGrain() {
+	first := o.held.take()
+	o.spread = append(o.spread, first)
+	for first.grain > 0 && len(o.held) > 0 && o.held[0].grain == first.grain && o.held[0].At == first.At {
+		o.spread = append(o.spread, o.held.take())
 	}
-	for i := range o.held[:n] {
-		o.held[i].At += quota.Micros(i) * quota.Second / quota.Micros(n)
+	for i := range o.spread {
+		o.spread[i].At += quota.Micros(i) * first.grain / quota.Micros(len(o.spread))
 	}
-	o.spread = n
+}
+
+type numbered struct {
+	Request
+	number int
+}
+
+// earliest is a heap by time, and then by the order of the lines.
+type earliest []numbered
+
+func (h earliest) Len() int      { return len(h) }
+func (h earliest) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h earliest) Less(i, j int) bool {
+	return h[i].At < h[j].At || h[i].At == h[j].At && h[i].number < h[j].number
+}
+func (h *earliest) Push(r any) { *h = append(*h, r.(numbered)) }
+
+// Pop drops the last element. It does not return it, which would allocate.
+func (h *earliest) Pop() any {
+	*h = (*h)[:len(*h)-1]
+	return nil
+}
+
+func (h *earliest) take() Request {
+	r := (*h)[0].Request
+	heap.Pop(h)
+	return r
 }
