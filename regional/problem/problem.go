@@ -83,6 +83,8 @@ func detail(reason enforce.Reason, retry int64) string {
 		return "the requests before this one take longer to leave than it can wait" + after
 	case enforce.BurstExceeded:
 		return "the request costs more than the limit ever holds; it is never served"
+	case enforce.Blocked:
+		return "the caller is blocked"
 	case enforce.ZeroLimit:
 		return "the limit is zero; it is never served"
 	}
