@@ -39,6 +39,7 @@ type Agent struct {
 	unmatched    unmatchedLog
 	denials      *denialLog // nil when denials are not logged
 	metrics      *metrics
+	tracer       *tracer // nil without traces
 	registry     *registry
 	embedded     *embedded.Server // nil with a Redis outside
 	store        Store
@@ -78,7 +79,7 @@ func New(cfg Config) (*Agent, error) {
 	cfg = cfg.withDefaults()
 	a := &Agent{
 		cfg: cfg, log: cfg.Logger, registry: &registry{Registerer: cfg.Registerer}, start: time.Now(), draining: make(chan struct{}), stopped: make(chan struct{}),
-		unmatched: unmatchedLog{log: cfg.Logger}, denials: newDenialLog(cfg.Logger, cfg.DenialLog),
+		unmatched: unmatchedLog{log: cfg.Logger}, denials: newDenialLog(cfg.Logger, cfg.DenialLog), tracer: newTracer(cfg),
 	}
 	if err := a.assemble(); err != nil {
 		return nil, errors.Join(err, a.release())
@@ -143,7 +144,9 @@ func wall() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
 type leases struct{ a *Agent }
 
 func (l leases) Await(ctx context.Context, keys []quota.Key, limit time.Duration) (waited time.Duration, applied bool) {
-	return l.a.uplink.Await(callerOf(ctx), keys, limit)
+	waited, applied = l.a.uplink.Await(callerOf(ctx), keys, limit)
+	l.a.tracer.waited(ctx, waited)
+	return waited, applied
 }
 
 func (a *Agent) openStore() (err error) {
@@ -192,7 +195,7 @@ func (a *Agent) frontEnds() error {
 		return err
 	}
 	a.rls = envoyrls.New(envoyrls.Config{
-		Decide: a.decideFor, Headers: a.cfg.Headers, Metadata: a.cfg.Metadata, Reflection: a.cfg.Reflection, TLS: a.cfg.ServerTLS,
+		Decide: a.tracer.grpc(a.decideFor), Headers: a.cfg.Headers, Metadata: a.cfg.Metadata, Reflection: a.cfg.Reflection, TLS: a.cfg.ServerTLS,
 	})
 	a.http = httpapi.NewServer(a.prove(httpapi.Handler(httpapi.Config{
 		Decide: func(ctx context.Context, r enforce.Request) (d enforce.Decision, err error) {
@@ -205,7 +208,7 @@ func (a *Agent) frontEnds() error {
 		},
 		Clients: clients, JSON: a.json, NotReady: a.NotReady, Stopping: a.stopping, Headers: headers.Style{Epoch: a.cfg.Headers.Epoch}.OrFull(),
 	})), a.log)
-	a.http.TLSConfig = a.cfg.HTTPTLS
+	a.http.Handler, a.http.TLSConfig = a.tracer.http(a.http.Handler), a.cfg.HTTPTLS
 	a.admin = httpapi.NewServer(adminport.Guard(httpapi.Admin(httpapi.AdminConfig{
 		Metrics: a.metricsHandler(), NotReady: a.NotReady, Rules: a.rulesText, Explain: a.explain,
 	}), a.cfg.AdminHosts, a.cfg.AdminAddr), a.log)

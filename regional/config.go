@@ -122,6 +122,8 @@ type Config struct {
 	// Registerer registers the agent's metrics. If it is also a prometheus.Gatherer, /metrics serves
 	// it. One registry holds one agent at a time. Nil means a new registry.
 	Registerer prometheus.Registerer
+	// Tracing is nil for no traces.
+	Tracing *Tracing
 	// Version is reported in quorate_build_info.
 	Version string
 }

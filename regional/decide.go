@@ -22,6 +22,9 @@ func (a *Agent) decideInto(ctx context.Context, req enforce.Request, d *enforce.
 		took = time.Since(a.start) - began
 	}
 	a.metrics.decided(&req, d, err, took)
+	if a.tracer != nil && err == nil {
+		a.tracer.decided(ctx, &req, d)
+	}
 	for i := range d.Statuses {
 		if r := d.Statuses[i].Reason; r != enforce.WithinLease && r != enforce.StandingShare {
 			a.notice(&req, d, i)
