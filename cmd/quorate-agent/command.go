@@ -91,6 +91,7 @@ func command() *cobra.Command {
 			"Variables of envoyproxy/ratelimit work: REDIS_URL, GRPC_PORT, GRPC_SERVER_USE_TLS,\n"+
 			"SHADOW_MODE and so on. Where there is no such setting, there is a warning, or the agent\n"+
 			"does not start.\n\n"+
+			"It sends OpenTelemetry traces if OTEL_EXPORTER_OTLP_ENDPOINT or TRACING_ENABLED is set.\n\n"+
 			"It starts without Redis and without a coordinator. It is ready (/readyz) when it\n"+
 			"has got rules from one of them.\n\n"+
 			"After SIGTERM or Ctrl-C, /readyz fails and the agent keeps serving for --drain-delay.\n"+
@@ -134,6 +135,7 @@ func serve(ctx context.Context, o options, warnings []string, stderr io.Writer) 
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(files, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	cfg.Logger, cfg.Registerer, cfg.Version = log, registry, version.String()
+	defer startTracing(ctx, &cfg)()
 	regional.TuneProcess()
 	a, err := regional.New(cfg)
 	if errors.Is(err, regional.ErrConfig) {

@@ -21,7 +21,6 @@ var without = []struct {
 	{"metrics are for Prometheus, at the path /metrics of admin_addr", []string{
 		"PROMETHEUS_ADDR", "PROMETHEUS_PATH", "PROMETHEUS_MAPPER_YAML", "USE_STATSD", "USE_DOG_STATSD", "STATSD_HOST", "EXTRA_TAGS", "DISABLE_STATS",
 	}},
-	{"there is no tracing", []string{"TRACING_ENABLED"}},
 	{"clients reconnect every 10 minutes", []string{"GRPC_MAX_CONNECTION_AGE", "GRPC_MAX_CONNECTION_AGE_GRACE"}},
 }
 

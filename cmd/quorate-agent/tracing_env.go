@@ -1,0 +1,120 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// tracingEnv is what the environment says about traces, apart from what the OpenTelemetry SDK reads itself: the receiver's address,
+// header fields and certificates, the sampler, the resource, and the size of batches.
+//
+// A value that makes no sense is a warning, as OpenTelemetry asks. Traces are no reason to leave a region without its limits.
+type tracingEnv struct {
+	on       bool
+	overGRPC bool
+	// sampled is the part of the requests without a caller's span that get one. It is nil if the SDK chooses the sampler.
+	sampled *float64
+	// propagators are tracecontext, b3 or both.
+	propagators []string
+	// service has attributes of the resource, from the variables of envoyproxy/ratelimit.
+	service  map[string]string
+	warnings []string
+}
+
+func (t *tracingEnv) warn(name, format string, args ...any) {
+	t.warnings = append(t.warnings, "environment variable "+name+": "+fmt.Sprintf(format, args...))
+}
+
+// readTracingEnv reads the standard variables and those of envoyproxy/ratelimit. The standard ones have precedence, except
+// that either kind can turn traces off.
+func readTracingEnv(env func(string) string) (t tracingEnv) {
+	if t.on = t.wanted(env); !t.on {
+		return t
+	}
+	name, protocol := firstSet(env, "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL", "TRACING_EXPORTER_PROTOCOL")
+	switch strings.ToLower(protocol) {
+	case "grpc":
+		t.overGRPC = true
+	case "", "http", "http/protobuf":
+	default:
+		t.warn(name, "%q is neither grpc nor http/protobuf; traces are sent as http/protobuf", protocol)
+	}
+	if name, endpoint := endpointIn(env); endpoint != "" {
+		if u, err := url.Parse(endpoint); err != nil || u.Scheme != "unix" && u.Host == "" {
+			t.warn(name, "want a URL, like http://collector:4318; there are no traces")
+			t.on = false
+		}
+	}
+	if text := env("TRACING_SAMPLING_RATE"); text != "" {
+		switch rate, err := strconv.ParseFloat(text, 64); {
+		case env("OTEL_TRACES_SAMPLER") != "":
+			t.warn("TRACING_SAMPLING_RATE", "it is not used, because OTEL_TRACES_SAMPLER is set")
+		case err == nil && rate >= 0 && rate <= 1:
+			t.sampled = &rate
+		default:
+			t.warn("TRACING_SAMPLING_RATE", "want a number from 0 to 1, have %q; all requests are sampled", text)
+		}
+	}
+	t.readPropagators(cmp.Or(env("OTEL_PROPAGATORS"), "b3,tracecontext"))
+	t.service = map[string]string{
+		"service.name": cmp.Or(env("TRACING_SERVICE_NAME"), "quorate-agent"), "service.namespace": env("TRACING_SERVICE_NAMESPACE"),
+		"service.instance.id": env("TRACING_SERVICE_INSTANCE_ID"),
+	}
+	return t
+}
+
+// wanted reports whether some variable asks for traces, and none forbids them.
+func (t *tracingEnv) wanted(env func(string) string) bool {
+	enabled, err := strconv.ParseBool(env("TRACING_ENABLED"))
+	if err != nil && env("TRACING_ENABLED") != "" {
+		t.warn("TRACING_ENABLED", "want true or false, have %q; it is not used", env("TRACING_ENABLED"))
+	}
+	exporters := words(env("OTEL_TRACES_EXPORTER"))
+	switch _, endpoint := endpointIn(env); {
+	case err == nil && !enabled, strings.EqualFold(env("OTEL_SDK_DISABLED"), "true"), slices.Contains(exporters, "none"):
+		return false
+	case len(exporters) == 0:
+		return enabled || endpoint != ""
+	}
+	if slices.ContainsFunc(exporters, func(e string) bool { return e != "otlp" }) {
+		t.warn("OTEL_TRACES_EXPORTER", "only otlp is supported, have %q; a collector can pass traces on", env("OTEL_TRACES_EXPORTER"))
+	}
+	return slices.Contains(exporters, "otlp")
+}
+
+func (t *tracingEnv) readPropagators(text string) {
+	for _, name := range words(text) {
+		switch name {
+		case "tracecontext":
+			t.propagators = append(t.propagators, name)
+		case "b3", "b3multi": // they differ only in what they write
+			t.propagators = append(t.propagators, "b3")
+		case "baggage", "none": // baggage may have values of customers, and the agent calls nobody
+		default:
+			t.warn("OTEL_PROPAGATORS", "%q is none of tracecontext, b3, b3multi; it is not used", name)
+		}
+	}
+}
+
+func endpointIn(env func(string) string) (name, value string) {
+	return firstSet(env, "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT")
+}
+
+// firstSet returns the first of some variables that has a value.
+func firstSet(env func(string) string, names ...string) (name, value string) {
+	for _, name := range names {
+		if value := strings.TrimSpace(env(name)); value != "" {
+			return name, value
+		}
+	}
+	return "", ""
+}
+
+// words splits a list like "a, B".
+func words(list string) []string {
+	return strings.Fields(strings.ReplaceAll(strings.ToLower(list), ",", " "))
+}
