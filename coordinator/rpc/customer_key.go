@@ -46,8 +46,8 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 	if len(typed) == 0 || len(typed) > rules.MaxDepth {
 		return foundCustomer{}, wrongf("a customer has 1 to %d keys, like customer=ann, and this one has %d", rules.MaxDepth, len(typed))
 	}
-	set.Arrange(domain, typed)
-	k := foundKey{config: c, domain: domain, entries: typed, rule: set.Match(domain, typed)}
+	readings := set.Readings(domain, typed)
+	k := foundKey{config: c, domain: domain, entries: readings[0], rule: set.Match(domain, readings[0])}
 	if slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
 		k, _ = findEntries(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
 	}
@@ -63,6 +63,10 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 	if found.terms == nil {
 		_, found.terms = set.BudgetOf(b.key)
 	}
+	if len(readings) > 1 {
+		found.warnings = append(found.warnings, fmt.Sprintf("this is the customer as Envoy sends them; from a source like client:ip or request:path they are %s, which has a record of its own",
+			shownEntries(set, domain, readings[1])))
+	}
 	if strings.Contains(string(b.key), "*") && b.rule != nil && b.rule.ShareThreshold {
 		found.warnings = append(found.warnings, fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.rule.ID))
 	}
@@ -71,11 +75,7 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 
 // findEntries is findKey for entries that are no message.
 func findEntries(c ledger.Config, domain string, entries []rules.Entry) (foundKey, error) {
-	name := &quoratev1.KeyName{Domain: domain}
-	for _, e := range entries {
-		name.Entries = append(name.Entries, &quoratev1.Entry{Key: e.Key, Value: e.Value})
-	}
-	return findKey(c, name)
+	return findKey(c, keyName(&quoratev1.KeyName{Domain: domain}, entries))
 }
 
 func knowsDomain(set *rules.Set, domain string) error {

@@ -74,6 +74,10 @@ func (s *Server) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Lis
 func (s *Server) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) error {
 	k, unmatched := findEntries(c, q.domain, q.entries)
 	all := k.budgets()
+	for _, entries := range c.Rules().Readings(q.domain, q.entries)[1:] {
+		other, _ := findEntries(c, q.domain, entries) // a second reading has a rule
+		all = appendBudgets(all, other.budgets()...)
+	}
 	fresh, err := s.freshen(ctx, linesOf(all))
 	if err != nil {
 		return err
