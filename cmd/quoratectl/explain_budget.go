@@ -10,8 +10,20 @@ import (
 // drawBudget is draw for a budget. head has the line of the rule.
 func (e explained) drawBudget(w io.Writer, head [][]string) error {
 	b := e.Budget
-	head = append(head, []string{"key", b.Key}, []string{"limit", fmt.Sprintf("%s per %s%s", b.Limit, b.Period, e.algorithm())},
-		[]string{"period", b.span()}, []string{"used", b.Used.String()}, []string{"left", fmt.Sprintf("%s of %s", b.Left, b.Limit)})
+	limit, span, left := fmt.Sprintf("%s per %s%s", b.Limit, b.Period, e.algorithm()), b.span(), fmt.Sprintf("%s of %s", b.Left, b.Limit)
+	if b.OwnLimit {
+		limit += ", by the customer's record"
+	}
+	if b.Anchor != "" {
+		span += ", by the anchor " + b.Anchor
+	}
+	if b.Balance != 0 || b.Period == prepaid {
+		left = b.left()
+	}
+	if b.Period == prepaid {
+		limit = "none: the customer spends their balance"
+	}
+	head = append(head, []string{"key", b.Key}, []string{"limit", limit}, []string{"period", span}, []string{"used", b.used()}, []string{"left", left})
 	head = append(head, e.temporaryLines()...)
 	for _, a := range e.Away {
 		head = append(head, []string{"away", a.String()})

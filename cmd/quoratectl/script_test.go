@@ -82,7 +82,10 @@ func TestScripts(t *testing.T) {
 // TestEveryCommandPrintsJSONAndYAML walks the tree, so that a new command
 // cannot forget it.
 func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
-	certs := t.TempDir()
+	certs, rows := t.TempDir(), filepath.Join(t.TempDir(), "customers.csv")
+	if err := os.WriteFile(rows, []byte("user,limit\nann,5\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	args := map[string][]string{
 		"rules apply": {"-f", "-"}, "rules diff": {"-f", "-"}, "rules validate": {"-f", "-"},
 		"rules show": {"3"}, "rules rollback": {"3"},
@@ -90,6 +93,8 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"usage":      {"--domain", "api", "user=ann"},
 		"limits set": {"--domain", "api", "user=bob", "5/minute", "--for", "1h"}, "limits reset": {"--domain", "api", "user=bob"}, "limits rm": {"--domain", "api", "user=eve"},
 		"block": {"--domain", "api", "user=eve"}, "unblock": {"--domain", "api", "user=eve"},
+		"customers set": {"--domain", "api", "user=ann", "--limit", "5"}, "customers get": {"--domain", "api", "user=ann"}, "customers ls": {"--domain", "api"},
+		"customers rm": {"--domain", "api", "user=ann"}, "customers top-up": {"--domain", "api", "user=ann", "5", "--id", "1"}, "customers import": {"--domain", "api", rows},
 		"cluster upgrade": {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"}, "cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
 		"certs init": {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
 	}

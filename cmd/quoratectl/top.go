@@ -85,6 +85,9 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 		if m := k.GetMultiplier(); m > 1 {
 			limit = fmt.Sprintf("%d per %d %ss", k.GetRequestsPerUnit(), m, k.GetUnit())
 		}
+		if k.GetBudget().GetPrepaid() {
+			limit = prepaid
+		}
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
 			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), toBudget(k.GetBudget()),

@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/deployments/quoratetest"
@@ -34,15 +32,17 @@ descriptors:
   descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, counter: plan, cold_start_wait: 5s}}}]
 `
 
-// shop is a real cluster with budgetRules.
+// shop is a real cluster with rules for the domain shop.
 type shop struct {
 	*quoratetest.Cluster
 	t *testing.T
 }
 
-func startShop(t *testing.T) shop {
+func startShop(t *testing.T) shop { return startShopWith(t, budgetRules) }
+
+func startShopWith(t *testing.T, rules string) shop {
 	t.Helper()
-	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: budgetRules})
+	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func (s shop) check(region, query string, want int) float64 {
 // run returns the exit code of quoratectl, and what it prints.
 func (s shop) run(args ...string) (code int, stdout, stderr string) {
 	var out, problems bytes.Buffer
-	code = cli.Run(s.t.Context(), newRoot(), append(args, "--endpoints", s.CoordinatorAddr, "--timeout", "30s"), &out, &problems)
+	code = cli.Run(s.t.Context(), newRoot(), append([]string{"--endpoints", s.CoordinatorAddr, "--timeout", "30s"}, args...), &out, &problems)
 	return code, out.String(), problems.String()
 }
 
@@ -265,20 +265,5 @@ func TestAnEditCountsBudgetsInUse(t *testing.T) {
 	var have keysEffect
 	if s.read(&have, "rules", "apply", "--dry-run", file); have.LostKeys != 1 || have.ChangedKeys != 2 {
 		t.Errorf("have %+v, want 1 lost and 2 changed", have)
-	}
-}
-
-func TestYAMLInPartsIsOneDocument(t *testing.T) {
-	var r usageReport
-	for i := range 2*yamlPart + 1 {
-		r.Budgets = append(r.Budgets, budgetUse{Descriptor: strconv.Itoa(i)})
-	}
-	var out bytes.Buffer
-	if err := r.writeYAMLInParts(&out); err != nil {
-		t.Fatal(err)
-	}
-	var have struct{ Budgets []struct{ Descriptor string } }
-	if err := yaml.Unmarshal(out.Bytes(), &have); err != nil || len(have.Budgets) != len(r.Budgets) || have.Budgets[2*yamlPart].Descriptor != strconv.Itoa(2*yamlPart) {
-		t.Errorf("have %d budgets, want %d; %v", len(have.Budgets), len(r.Budgets), err)
 	}
 }

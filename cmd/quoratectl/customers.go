@@ -1,0 +1,247 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func (t *tool) customersCommand() *cobra.Command {
+	c := cli.Group("customers", "Give customers their own limit, their own month and a balance",
+		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp())
+	c.Long = "Keeps a record for each customer of a budget (a limit by the day or longer), apart from the rules: an own limit,\n" +
+		"the day on which their periods begin, and a balance. See docs/selling.md."
+	return c
+}
+
+// askCustomers is ask for a method of the service Customers.
+func askCustomers[Q, A any](ctx context.Context, t *tool, e effect, call func(quoratev1.CustomersClient, context.Context, Q, ...grpc.CallOption) (A, error), q Q) (A, error) {
+	a, err := askService(ctx, t, e, quoratev1.NewCustomersClient, call, q)
+	if errors.Is(err, errUnknownRequest) {
+		return a, cli.Fail(cli.No, errors.New("the leader is of a release without records of customers"), upgradeHint)
+	}
+	return a, usageFailure(err)
+}
+
+// customerFlags name a customer, and say why and on which condition their record changes.
+type customerFlags struct {
+	domain, budget, reason string
+	version                uint64
+	keys                   map[string]string
+}
+
+func (f *customerFlags) add(c *cobra.Command, e effect) {
+	c.Flags().StringVar(&f.domain, "domain", "", "domain of the budget")
+	c.Flags().StringVar(&f.budget, "budget", "", "name of the limit or the counter, if the customer has several budgets")
+	if e == changes {
+		c.Flags().StringVar(&f.reason, "reason", "", "why, for customers get and the log of the coordinators")
+		c.Flags().Uint64Var(&f.version, "if-version", 0, "change nothing unless the record has this version; 0 means that there is none")
+	}
+}
+
+func (f *customerFlags) ifVersion(c *cobra.Command) *uint64 {
+	if !c.Flags().Changed("if-version") {
+		return nil
+	}
+	return &f.version
+}
+
+// read loads the settings, and takes the customer's keys from the arguments.
+func (f *customerFlags) read(t *tool, c *cobra.Command, args []string) error {
+	if err := t.load(); err != nil {
+		return err
+	}
+	if f.domain == "" || len(args) == 0 {
+		return cli.Fail(cli.Usage, errors.New("want --domain and at least one key=value"), "See "+c.CommandPath()+" --help.")
+	}
+	entries, err := toEntries(args)
+	f.keys = map[string]string{}
+	times := map[string]int{}
+	for _, e := range entries {
+		key := e.GetKey()
+		if times[key]++; times[key] > 1 {
+			key += "#" + strconv.Itoa(times[key])
+		}
+		f.keys[key] = e.GetValue()
+	}
+	return err
+}
+
+// byRule is the word for a limit or an anchor that the rule decides.
+const byRule = "rule"
+
+// setLimit and setAnchor give a row the value of a cell.
+func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
+	if row.ClearLimit = c.Is(byRule); row.GetClearLimit() {
+		return nil
+	}
+	n, err := c.Number(math.MaxUint32)
+	if err != nil && c.Is("unlimited", "none", "default", "inf", "-1") {
+		return fmt.Errorf("%s is no number; write `%s` for the rule's limit, or up to %d", c, byRule, uint32(math.MaxUint32))
+	}
+	row.Limit = new(uint32(n))
+	return err
+}
+
+func setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) (err error) {
+	if row.Anchor = new(""); !c.Is(byRule) {
+		*row.Anchor, err = c.Date()
+	}
+	return err
+}
+
+func (t *tool) customersSet() *cobra.Command {
+	var f customerFlags
+	c := &cobra.Command{
+		Use: "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE]", Short: "Give a customer their own limit, or their own month",
+		Long: "Makes or changes a customer's record. What you leave out stays, and so does what was used. Connected regions\n" +
+			"follow within two seconds. The limit is for the period of the rule. The anchor is a day on which one of the\n" +
+			"customer's periods begins: with 31 January the next ones begin on 28 February and 31 March.",
+		Example: "  quoratectl customers set --domain shop customer=ann --limit 20000 --anchor 2026-01-17\n" +
+			"  quoratectl customers set --domain shop customer=ann --limit rule --if-version 3",
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := f.read(t, c, args); err != nil {
+				return err
+			}
+			if !c.Flags().Changed("limit") && !c.Flags().Changed("anchor") {
+				return cli.Fail(cli.Usage, errors.New("want --limit, --anchor or both"), "See "+c.CommandPath()+" --help.")
+			}
+			row := &quoratev1.CustomerRow{}
+			for _, name := range []string{limitColumn, anchorColumn} {
+				if flag := c.Flag(name); flag.Changed {
+					if err := setTerm(row, name, sheet.Typed(flag.Value.String())); err != nil {
+						return cli.Usagef("--%s: %w", name, err)
+					}
+				}
+			}
+			a, err := askCustomers(c.Context(), t, changes, quoratev1.CustomersClient.SetCustomer, &quoratev1.SetCustomerRequest{
+				Domain: f.domain, Keys: f.keys, Budget: f.budget, Limit: row.Limit, ClearLimit: row.GetClearLimit(), Anchor: row.Anchor,
+				IfVersion: f.ifVersion(c), Reason: f.reason,
+			})
+			if err != nil {
+				return err
+			}
+			return t.printChange(c, a, "the record is set", "the record had this already")
+		},
+	}
+	f.add(c, changes)
+	c.Flags().String(limitColumn, "", "the customer's requests in a period, or \"rule\" for those of the rule")
+	c.Flags().String(anchorColumn, "", "a date like 2026-01-17 on which a period begins, or \"rule\" for the rule's periods")
+	return c
+}
+
+// negative finds an amount below 0 in the error of a flag.
+var negative = regexp.MustCompile(`unknown shorthand flag: '\d'`)
+
+func (t *tool) customersTopUp() *cobra.Command {
+	var f customerFlags
+	var id string
+	c := &cobra.Command{
+		Use: "top-up --domain DOMAIN key=value... REQUESTS --id ID", Short: "Add to a customer's balance, once for each id",
+		Long: "Adds requests to a customer's balance. The plan's amount is used first, and the balance carries over.\n" +
+			"A top-up counts once, however often it is sent: a record remembers its last 1,000 ids.\n" +
+			"An amount below 0 takes back what is left; write it last, after --.",
+		Example: "  quoratectl customers top-up --domain shop customer=ann 5000 --id order-17\n" +
+			"  quoratectl customers top-up --domain shop customer=ann --id refund-17 -- -5000",
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) < 2 || id == "" || strings.Contains(args[len(args)-1], "=") {
+				return cli.Fail(cli.Usage, errors.New("want key=value, then a number of requests, and --id with a name for this top-up, like the number of the order"),
+					"See "+c.CommandPath()+" --help.")
+			}
+			if err := f.read(t, c, args[:len(args)-1]); err != nil {
+				return err
+			}
+			text, back := strings.CutPrefix(args[len(args)-1], "-")
+			n, err := sheet.Typed(text).Number(math.MaxUint32)
+			if err != nil {
+				return cli.Usagef("the amount: %w", err)
+			}
+			q := &quoratev1.TopUpCustomerRequest{Domain: f.domain, Keys: f.keys, Budget: f.budget, Amount: int64(n), Id: id, IfVersion: f.ifVersion(c), Reason: f.reason}
+			if back {
+				q.Amount = -q.GetAmount()
+			}
+			a, err := askCustomers(c.Context(), t, reads, quoratev1.CustomersClient.TopUpCustomer, q) // it may be sent again, as a read may
+			if err != nil {
+				return err
+			}
+			return t.printChange(c, a, "the top-up "+id+" is counted", "the top-up "+id+" was counted already")
+		},
+	}
+	f.add(c, changes)
+	c.Flags().StringVar(&id, "id", "", "name of this top-up, like the number of the order")
+	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		if negative.MatchString(err.Error()) {
+			return cli.Usagef("write an amount below 0 last, after --, like: --id refund-17 -- -5000")
+		}
+		return c.Root().FlagErrorFunc()(c, err)
+	})
+	return c
+}
+
+func (t *tool) customersRm() *cobra.Command {
+	var f customerFlags
+	q := &quoratev1.RemoveCustomerRequest{}
+	c := &cobra.Command{
+		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule counts again",
+		Long: "Removes a customer's record, with its balance and the ids of its top-ups. Use and closed periods stay.\n" +
+			"The customer then has what the rule allows; quoratectl block denies their requests.",
+		Example: "  quoratectl customers rm --domain shop customer=ann",
+		RunE: func(c *cobra.Command, args []string) error {
+			if q.GetId() != "" && len(args) == 0 && f.domain != "" {
+				if err := t.load(); err != nil {
+					return err
+				}
+			} else if err := f.read(t, c, args); err != nil {
+				return err
+			}
+			q.Domain, q.Keys, q.Budget, q.IfVersion, q.Reason = f.domain, f.keys, f.budget, f.ifVersion(c), f.reason
+			a, err := askCustomers(c.Context(), t, changes, quoratev1.CustomersClient.RemoveCustomer, q)
+			if err != nil {
+				return err
+			}
+			return t.printChange(c, a, "the record is removed", "the customer has no record")
+		},
+	}
+	f.add(c, changes)
+	c.Flags().BoolVar(&q.Force, "force", false, "remove the record even if it has a balance")
+	c.Flags().StringVar(&q.Id, "account", "", "in place of the keys, the account of a record that no rule counts any more, as customers ls shows it")
+	return c
+}
+
+// customerChange is the answer to a change of a record. Scripts depend on the JSON names.
+type customerChange struct {
+	// Changed is false if there was nothing to do.
+	Changed  bool     `json:"changed"`
+	Customer customer `json:"customer"`
+	Warnings []string `json:"warnings"`
+}
+
+func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, changed, unchanged string) error {
+	result := customerChange{a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings())}
+	for _, text := range result.Warnings {
+		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
+	}
+	return t.print(c, result, func(w io.Writer) error {
+		if !result.Changed {
+			changed = unchanged
+		}
+		if a.GetCustomer() != nil {
+			changed = result.Customer.name() + ": " + changed + "; " + result.Customer.summary()
+		}
+		fmt.Fprintln(w, output.Line(changed))
+		return nil
+	})
+}

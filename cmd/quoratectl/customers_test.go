@@ -1,0 +1,232 @@
+package main
+
+import (
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+)
+
+const planRules = `
+domain: shop
+descriptors:
+- {key: customer, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, time_zone: Asia/Tokyo, notify_at: [80%], cold_start_wait: 5s}}}
+- {key: token, hash_value: true, rate_limit: {unit: year, requests_per_unit: 500, quota: {algorithm: fixed_window}}}
+- {key: wallet, rate_limit: {quota: {prepaid: true, cold_start_wait: 5s}}}
+- {key: ip, rate_limit: {unit: minute, requests_per_unit: 5}}
+- {key: host, rate_limit: {unit: year, requests_per_unit: 5}}
+- key: team
+  rate_limits:
+  - {name: burst, unit: second, requests_per_unit: 5}
+  - {name: daily, unit: day, requests_per_unit: 50}
+  - {name: yearly, unit: year, requests_per_unit: 500}
+- key: plan
+  value: free
+  descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, counter: plan}}}]
+`
+
+// expect runs a command for the domain, which must have an exit code and print a text.
+func (s shop) expect(code int, line, want string, more ...string) {
+	s.t.Helper()
+	words := strings.Fields(line)
+	if have, out, problems := s.run(slices.Concat(words, more, []string{"--domain", "shop"})...); have != code || !strings.Contains(out+problems, want) {
+		s.t.Errorf("%s: have the exit code %d and\n%s%s\nwant %d and %q", line, have, out, problems, code, want)
+	}
+}
+
+func (s shop) file(text string) string {
+	s.t.Helper()
+	path := filepath.Join(s.t.TempDir(), "rows")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	return path
+}
+
+// admits waits until a region admits a request. Denied ones cost nothing.
+func (s shop) admits(region, query string) {
+	s.t.Helper()
+	s.eventually(query, "200 OK", func() string {
+		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
+		if err != nil {
+			return err.Error()
+		}
+		defer resp.Body.Close()
+		return resp.Status
+	})
+}
+
+func TestACustomerFromSignupToRemoval(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, planRules)
+	s.expect(cli.OK, "customers set customer=ann --limit 2,000 --anchor 2024-02-28T20:00:00Z --if-version 0 --reason signup", "2000 per year, anchor 2024-02-29, version 1")
+	s.expect(cli.OK, "customers set customer=ann --limit 2000", "had this already")
+	s.expect(cli.Conflict, "customers set customer=ann --limit 5 --if-version 0", "it is 1, not 0")
+	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 is counted")
+	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was counted already; 2000 per year, anchor 2024-02-29, balance 500, version 2")
+	s.expect(cli.Usage, "customers top-up customer=ann 50 --id order-1", "the id belongs to another top-up, of 500")
+	s.admits("us", "customer=ann&hits=2100")
+
+	var ann struct {
+		Limit, Used, Balance, Left float64
+		Period                     struct{ Start string }
+		Regions, Edits             []struct{ Reason string }
+	}
+	s.read(&ann, "customers", "get", "--domain", "shop", "customer=ann")
+	if ann.Limit != 2000 || ann.Used != 2000 || ann.Balance != 400 || ann.Left != 400 || !strings.Contains(ann.Period.Start, "-02-2") ||
+		len(ann.Regions) != 2 || len(ann.Edits) != 2 || ann.Edits[0].Reason != "signup" {
+		t.Errorf("have %+v", ann)
+	}
+	s.expect(cli.OK, "usage customer=ann", "2000 (own)  2000 + 100 from the balance  400 (balance 400)")
+	s.expect(cli.OK, "explain customer=ann", "2000 per year, fixed_window, by the customer's record")
+	s.eventually("top", "[{2000 per year}]", func() string {
+		var top struct{ Keys []struct{ Limit string } }
+		s.read(&top, "top", "--find", "ann")
+		return fmt.Sprint(top.Keys)
+	})
+	s.expect(cli.OK, "limits set customer=ann 9000/year --for 1h", "")
+	s.expect(cli.OK, "customers set customer=ann --limit 3000", "has a temporary limit")
+	s.expect(cli.OK, "limits set customer=ann 0/year --for 1h", "0 per year until")
+	s.expect(cli.OK, "customers get customer=ann", "allows 0, which no record raises")
+	s.expect(cli.OK, "limits rm customer=ann", "")
+
+	s.expect(cli.No, "customers rm customer=ann", "has a balance of 400")
+	s.expect(cli.OK, "customers set customer=ann --limit rule --anchor rule", "1000 per year, by the rule, balance 400")
+	s.expect(cli.OK, "customers rm customer=ann --force", "the record is removed")
+	s.expect(cli.OK, "customers rm customer=ann", "has no record")
+	s.expect(cli.OK, "usage --period all -o csv", ",false,1000,2100,")
+
+	var events struct {
+		Events []struct{ ID, Type string }
+		Cursor string `json:"next_cursor"`
+	}
+	if s.read(&events, "events"); len(events.Events) == 0 || events.Events[0].Type != "threshold.reached" {
+		t.Fatalf("have %+v", events)
+	}
+	s.expect(cli.OK, "events --after "+events.Cursor, "no events")
+	s.expect(cli.Usage, "events --after 17", "is no cursor")
+	s.admits("eu", "customer=bob&hits=800")
+	if have := s.firstEvent("--after", events.Cursor); have != "customer=bob at 80" {
+		t.Errorf("--follow: have %s", have)
+	}
+}
+
+// firstEvent follows the events until there is one.
+func (s shop) firstEvent(args ...string) string {
+	ctx, stop := context.WithCancel(s.t.Context())
+	r, w := io.Pipe()
+	code := make(chan int)
+	go func() {
+		defer w.Close()
+		code <- cli.Run(ctx, newRoot(), append(args, "events", "--follow", "-o", "json", "--endpoints", s.CoordinatorAddr), w, io.Discard)
+	}()
+	var e struct {
+		Keys      map[string]string
+		Threshold int
+	}
+	err := json.NewDecoder(r).Decode(&e)
+	if stop(); err != nil || <-code != cli.OK {
+		return fmt.Sprint("a failure: ", err)
+	}
+	return fmt.Sprint(keysText(e.Keys), " at ", e.Threshold)
+}
+
+func TestWhatARecordCanBeFor(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, planRules)
+	for line, want := range map[string]string{
+		"set ip=1 --limit 5":                                            "the rule shop/ip has only rates",
+		"set custmer=x --limit 5":                                       "did you mean `customer`",
+		"set team=a --limit 5":                                          "several budgets; name one as `budget` (--budget): daily, yearly",
+		"set team=a --limit 5 --budget burst":                           `no budget "burst", only: daily, yearly`,
+		"set team=a --budget yearly --anchor 2026-01-17":                "algorithm: fixed_window",
+		"set wallet=w --limit 5":                                        "top up its balance instead",
+		"set customer=a --anchor 1969-12-01":                            "from 1970",
+		"top-up wallet=w 0 --id a":                                      "the amount is 0",
+		"top-up wallet=w 1 --id " + strings.Repeat("x", 129):            "1 to 128 bytes",
+		"set customer=a --limit 1 --reason " + strings.Repeat("é", 201): "201 characters",
+	} {
+		s.expect(cli.Usage, "customers "+line, want)
+	}
+	s.expect(cli.OK, "customers ls", "no customer of this domain has a record")
+
+	s.expect(cli.OK, "customers set team=a --budget daily --limit 7", "team=a (daily): the record is set; 7 per day")
+	s.expect(cli.OK, "customers set user=zoe --limit 300", "version 1")
+	s.expect(cli.OK, "customers set user=zoe plan=free --limit 400", "user=zoe (plan): the record is set; 400 per year, version 2")
+	s.expect(cli.OK, "usage plan=free user=zoe", "400 (own)")
+	s.expect(cli.OK, "customers set host=Shop.Example --limit 9", "they are host=shop.example, which has a record of its own")
+	s.expect(cli.OK, "customers top-up wallet=w 100 --id a", "prepaid, balance 100")
+	s.admits("us", "wallet=w&hits=30")
+	if code, out, problems := s.run("customers", "top-up", "--domain", "shop", "wallet=w", "--id", "b", "--", "-100"); code != cli.No {
+		t.Errorf("taking back more than is left: have the exit code %d\n%s%s", code, out, problems)
+	}
+	s.expect(cli.OK, "explain wallet=w", "the customer spends their balance")
+
+	if err := s.SetRules(t.Context(), strings.Replace(planRules, "name: daily", "name: day", 1)); err != nil {
+		t.Fatal(err)
+	}
+	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept for a rule that comes back (account shop|team=a#daily)")
+	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record is removed")
+}
+
+func TestAnImportChangesAllOrNothing(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, planRules)
+	var rows strings.Builder
+	rows.WriteString("\ufeffAnchor;Region;CUSTOMER;limit\r\n")
+	for i := range chunkRows + 1 {
+		fmt.Fprintf(&rows, "17.01.2026;north;c%d;%d\r\n", i, i)
+	}
+	good := s.file(rows.String())
+	bad := s.file(rows.String() + "03/04/2026;;x;1\r\n;;c0;1\r\n;;1.2E+11;1\r\n1950-01-01;;y;\r\n")
+	_, _, problems := s.run("customers", "import", "--domain", "shop", bad)
+	for _, want := range []string{"4 wrong rows", ":2003: Anchor: `03/04/2026` can be", ":2004: line 2 has the same customer", ":2005: CUSTOMER: `1.2E+11`", ":2006: the anchor", "ignored: Region"} {
+		if !strings.Contains(problems, want) {
+			t.Errorf("want %q in\n%s", want, problems)
+		}
+	}
+	s.expect(cli.OK, "customers import --dry-run", "2001 new, 0 changed, 0 as before; a dry run", good)
+	s.expect(cli.OK, "customers ls", "no customer")
+	s.expect(cli.OK, "customers set customer=c7 --limit 1", "version 1")
+	s.expect(cli.OK, "customers import", "2001 customers: 2000 new, 1 changed, 0 as before", good)
+	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2001 as before", good)
+	s.expect(cli.OK, "customers get customer=c2000", "2000 per year")
+}
+
+func TestExportsAreTextAndComeBack(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, planRules)
+	names := []string{"=1+1", "+49 30", "-x", "@sum", "\ttab", "'=quoted", "'plain", "a,\"b\"\nc", "ann "}
+	for i, name := range names {
+		s.expect(cli.OK, fmt.Sprint("customers set --limit ", 10+i), "version 1", "customer="+name)
+	}
+	s.expect(cli.OK, "customers set token=secret --limit 9", "version 1")
+	s.admits("us", "hits=3&customer="+url.QueryEscape(names[0]))
+	for _, command := range [][]string{{"usage"}, {"customers", "ls"}} {
+		_, out, _ := s.run(append(command, "--domain", "shop", "-o", "csv")...)
+		rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
+		if err != nil || len(rows) != len(names)+2 || !slices.Equal(rows[0][:6], []string{"customer", "token", "wallet", "host", "team", "user"}) || strings.Contains(out, "secret") {
+			t.Fatalf("%s: %v\n%s", command, err, out)
+		}
+		for _, cell := range slices.Concat(rows...) {
+			if strings.IndexAny(cell, "=+-@\t") == 0 {
+				t.Errorf("%s: a spreadsheet takes %q for a formula", command, cell)
+			}
+		}
+		s.expect(cli.OK, "customers import", "0 new, 0 changed, 10 as before", s.file(out))
+	}
+	s.expect(cli.OK, "usage -o csv", ",false,10,3,0,")
+	s.expect(cli.OK, "usage --period previous", "warning: no customer has a period")
+	s.expect(cli.Usage, "usage --period 1999-01", "the period is not kept any more")
+	s.expect(cli.Usage, "usage --period last", "none of current, previous, all")
+}

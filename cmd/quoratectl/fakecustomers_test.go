@@ -1,0 +1,50 @@
+package main
+
+import (
+	"context"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// fakeCustomers has what a real cluster does not show at will: little room, a failure halfway, and events that are gone.
+type fakeCustomers struct {
+	quoratev1.UnimplementedCustomersServer
+}
+
+func (fakeCustomers) SetCustomer(context.Context, *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {
+	return &quoratev1.CustomerChange{}, nil
+}
+
+func (fakeCustomers) GetCustomer(context.Context, *quoratev1.GetCustomerRequest) (*quoratev1.GetCustomerResponse, error) {
+	return &quoratev1.GetCustomerResponse{}, nil
+}
+
+func (fakeCustomers) ListCustomers(context.Context, *quoratev1.ListCustomersRequest) (*quoratev1.ListCustomersResponse, error) {
+	return &quoratev1.ListCustomersResponse{}, nil
+}
+
+func (fakeCustomers) RemoveCustomer(context.Context, *quoratev1.RemoveCustomerRequest) (*quoratev1.CustomerChange, error) {
+	return &quoratev1.CustomerChange{}, nil
+}
+
+func (fakeCustomers) TopUpCustomer(context.Context, *quoratev1.TopUpCustomerRequest) (*quoratev1.CustomerChange, error) {
+	return &quoratev1.CustomerChange{}, nil
+}
+
+// ImportCustomers has room for two records, and fails to apply those of the domain broken.
+func (fakeCustomers) ImportCustomers(_ context.Context, q *quoratev1.ImportCustomersRequest) (*quoratev1.ImportCustomersResponse, error) {
+	if q.GetDomain() == "broken" && !q.GetDryRun() {
+		return nil, status.Error(codes.Internal, "the disk is full")
+	}
+	return &quoratev1.ImportCustomersResponse{KeyNames: []string{"user"}, Room: 2, Created: uint32(len(q.GetRows()))}, nil
+}
+
+func (fakeCustomers) ListEvents(_ context.Context, q *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
+	if q.GetAfter() == "evt_7" {
+		return &quoratev1.ListEventsResponse{NextCursor: "evt_8", Events: []*quoratev1.CustomerEvent{{Id: "evt_8", Type: "period.ended"}}}, nil
+	}
+	return &quoratev1.ListEventsResponse{NextCursor: "evt_7", Missed: true, More: true}, nil
+}

@@ -1,0 +1,198 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// currentPeriod is the default of --period.
+const currentPeriod = "current"
+
+func (t *tool) usageCommand() *cobra.Command {
+	q := &quoratev1.ListUsageRequest{}
+	c := &cobra.Command{
+		Use: "usage --domain DOMAIN [key=value...]", Short: "Show what customers have used of their budgets, or export it for invoices",
+		Long: "Shows what one customer has used of each budget (a limit by the day or longer), or lists all customers of a domain\n" +
+			"that have a record or have used something. The regions are asked first, so the numbers include all requests until\n" +
+			"now. A region that is away is named: what it has spent meanwhile counts when it is back.\n" +
+			"The order of the keys has no meaning. For a counter, the keys without a fixed value are enough; then the limit\n" +
+			"is that of the customer's last request.\n" +
+			"Budgets in fixed windows keep their last 3 closed periods. A date means the period that contains it, and a month\n" +
+			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
+			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.",
+		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api --period previous -o csv > invoices.csv",
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if err := t.load(); err != nil {
+				return err
+			}
+			if q.GetDomain() == "" {
+				return cli.Fail(cli.Usage, errors.New("usage needs a domain"), "For example: quoratectl usage --domain api user=alice")
+			}
+			if q.Entries, err = toEntries(args); err != nil {
+				return err
+			}
+			return t.listUsage(c, q)
+		},
+	}
+	c.Flags().StringVar(&q.Domain, "domain", "", "domain of the budgets")
+	c.Flags().StringVar(&q.Period, "period", currentPeriod, "current, previous, all, a date like 2026-01-17, or a month like 2026-01")
+	t.allowCSV(c)
+	return c
+}
+
+// usageEnd follows the budgets in the answer of `usage`.
+type usageEnd struct {
+	// Warnings say why rows may be missing, or be charged in another period.
+	Warnings []string `json:"warnings"`
+}
+
+func (e *usageEnd) warn(w io.Writer, text string) {
+	if !slices.Contains(e.Warnings, text) {
+		e.Warnings = append(e.Warnings, text)
+		fmt.Fprintln(w, "warning:", output.Line(text))
+	}
+}
+
+// listUsage prints all pages.
+func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error {
+	next := func() (*quoratev1.ListUsageResponse, error) {
+		a, err := askService(c.Context(), t, reads, quoratev1.NewAccountsClient, quoratev1.AccountsClient.ListUsage, q)
+		if err == nil && a.GetPeriod() == "" && (q.GetPeriod() != currentPeriod || t.format == csvFormat) {
+			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without closed periods and exports"), upgradeHint)
+		}
+		q.Page = a.GetNextPage()
+		return a, usageFailure(err)
+	}
+	a, err := next()
+	if err != nil {
+		return err
+	}
+	report := usageReport{Domain: q.GetDomain(), AsOf: toSecond(a.GetAsOfUs()), Away: toAway(a.GetAway()), Budgets: []budgetUse{}}
+	for _, away := range report.Away {
+		fmt.Fprintln(c.ErrOrStderr(), away)
+	}
+	period := cmp.Or(a.GetPeriod(), currentPeriod)
+	list, end := t.usageListing(c.OutOrStdout(), report, period, a.GetKeyNames()), usageEnd{[]string{}}
+	if len(q.GetEntries()) == 0 { // the budgets of one customer stay in the order of the rule
+		list.order = func(a, b budgetUse) int {
+			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
+		}
+	}
+	for {
+		if err := addUsage(c.ErrOrStderr(), list, &end, a); err != nil {
+			return err
+		}
+		if len(q.GetPage()) == 0 {
+			break
+		}
+		if a, err = next(); err != nil {
+			return err
+		}
+	}
+	if list.len() == 0 && period != currentPeriod {
+		end.warn(c.ErrOrStderr(), fmt.Sprintf("no customer has a period for --period %s; periods are kept once they have ended in a cluster of version 4", period))
+	}
+	if err := list.end(end); err != nil || t.format != output.Table {
+		return err
+	}
+	asOf := "as of " + report.AsOf.Format(time.RFC3339)
+	if list.len() == 0 && period == currentPeriod {
+		asOf = "nobody has used a budget of this domain, " + asOf
+	}
+	fmt.Fprintln(c.OutOrStdout(), asOf)
+	return nil
+}
+
+func addUsage(stderr io.Writer, list *listing[budgetUse], end *usageEnd, a *quoratev1.ListUsageResponse) error {
+	for _, text := range a.GetWarnings() {
+		end.warn(stderr, text)
+	}
+	for _, m := range a.GetBudgets() {
+		for _, region := range m.GetAwayAtEnd() {
+			end.warn(stderr, region+" was away when periods ended: some of its use in them is charged in the next ones; see away_at_end")
+		}
+		if err := list.add(toBudgetUse(m)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// usageColumns follow the keys in the CSV.
+var usageColumns = []string{"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start", "away_at_end", "account"}
+
+func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys []string) *listing[budgetUse] {
+	list := &listing[budgetUse]{w: w, format: t.format, head: head}
+	switch {
+	case t.format == csvFormat:
+		list.header, list.cells = csvHeader(keys, usageColumns), func(u budgetUse) []string {
+			return append(keyCells(keys, u.Keys), sheet.Text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
+				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
+				sheet.Text(strings.Join(u.AwayAtStart, " ")), sheet.Text(strings.Join(u.AwayAtEnd, " ")), sheet.Text(u.Key))
+		}
+	case period == currentPeriod:
+		list.header, list.cells = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}, func(u budgetUse) []string {
+			return []string{u.Descriptor, u.name(), u.limit(), u.used(), u.left(), u.span()}
+		}
+	default:
+		list.header, list.cells = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}, func(u budgetUse) []string {
+			return []string{u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.span(), strings.Join(u.AwayAtEnd, ", ")}
+		}
+	}
+	return list
+}
+
+// csvHeader returns a column for each key, and then the others. A key that could be taken for one of these, or for one that an import
+// reads, gets a prefix.
+func csvHeader(keys, others []string) (header []string) {
+	for _, key := range keys {
+		if name := plainName(key); slices.Contains(others, name) || slices.Contains(termColumns, name) {
+			key = sheet.KeyPrefix + key
+		}
+		header = append(header, sheet.Text(key))
+	}
+	return append(header, others...)
+}
+
+func keyCells(names []string, keys map[string]string) []string {
+	cells := make([]string, len(names), len(names)+len(usageColumns))
+	for i, name := range names {
+		cells[i] = sheet.Text(keys[name])
+	}
+	return cells
+}
+
+// timeText returns a time, "" for nil.
+func timeText(t *time.Time) string {
+	if t == nil {
+		return ""
+	}
+	return t.Format(time.RFC3339)
+}
+
+const upgradeHint = "Upgrade the coordinators and the agents, and then run quoratectl cluster upgrade."
+
+// usageFailure adds what to do to an error of the server.
+func usageFailure(err error) error {
+	var missing notFound
+	switch {
+	case errors.Is(err, errUnknownRequest):
+		return cli.Fail(cli.No, errors.New("the leader is of a release that does not count use"), upgradeHint+" Until then quoratectl explain shows what is left.")
+	case errors.As(err, &missing):
+		return cli.Fail(cli.Usage, missing, "quoratectl explain shows which rule matches a key, and what is left of a rate. quoratectl rules get shows the rules.")
+	}
+	return err
+}
