@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -173,9 +174,20 @@ func some(names []string) string {
 	return list
 }
 
+// patientWith returns t with the timeout once more for each half MiB of an edit, which the leader has to parse and compare.
+func (t *tool) patientWith(e ruleEdit) *tool {
+	size := 0
+	for _, src := range e.sources {
+		size += len(src.Text)
+	}
+	patient := *t
+	patient.Timeout *= time.Duration(1 + size/(512<<10))
+	return &patient
+}
+
 // preview lets the cluster check an edit. Nothing changes.
 func (t *tool) preview(ctx context.Context, e ruleEdit) (*quoratev1.ApplyRulesResponse, error) {
-	return ask(ctx, t, reads, quoratev1.AdminClient.PreviewRules,
+	return ask(ctx, t.patientWith(e), reads, quoratev1.AdminClient.PreviewRules,
 		&quoratev1.PreviewRulesRequest{Sources: quoratev1.FromSources(e.sources)})
 }
 

@@ -128,7 +128,7 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 			return cli.Fail(cli.Conflict, fmt.Errorf("the rules are at version %d, not %d", e.version, o.version), conflictHint)
 		}
 		if a, err = t.confirm(c, o, e); err == nil && !o.dryRun {
-			a, err = ask(c.Context(), t, changes, quoratev1.AdminClient.ApplyRules,
+			a, err = ask(c.Context(), t.patientWith(e), changes, quoratev1.AdminClient.ApplyRules,
 				&quoratev1.ApplyRulesRequest{Sources: quoratev1.FromSources(e.sources), IfVersion: &e.version, Message: o.message})
 		}
 		if cli.CodeOf(err) != cli.Conflict {

@@ -66,8 +66,9 @@ func isPublic(name string) bool {
 		return false
 	}
 	top := name[dot+1:]
-	_, registered := publicsuffix.PublicSuffix(top)
-	return registered || len(top) <= 2 || strings.HasPrefix(top, "xn--") || slices.Contains([]string{"example", "test", "invalid"}, top)
+	_, registered := publicsuffix.PublicSuffix("name." + top)
+	_, belowCo := publicsuffix.PublicSuffix("name.co." + top) // some countries give out names only further down
+	return registered || belowCo || top == "" || slices.Contains([]string{"example", "test", "invalid"}, top)
 }
 
 // onLoopback reports whether a request has arrived at a loopback address, or at one that is not known.

@@ -38,7 +38,8 @@ var bounds = [measures]struct {
 	most    int
 	refusal string
 }{
-	separators:      {strictyaml.MaxSeparators, "with this file the rules have more than 500,000 list items and keys, counted by their commas, colons, dashes and brackets. " + fewerRules},
+	separators: {strictyaml.MaxSeparators, "with this file the rules have more than 500,000 list items and keys, counted by their commas, colons, dashes and brackets; " +
+		"that is room for the 20,000 limits that rules can have. " + fewerRules},
 	expandedBytes:   {32 << 20, "with this document the rules are larger than 32 MiB when their aliases are written out. Use fewer aliases, or shorten what they stand for"},
 	descriptorCount: {50_000, "the rules have more than 50,000 domains and descriptors from here on. " + fewerRules},
 	limitCount:      {20_000, "the rules have more than 20,000 limits from here on. " + fewerRules},
