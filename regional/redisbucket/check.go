@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -38,7 +39,7 @@ func Check(ctx context.Context, cfg Config) (about string, err error) {
 		return "", cmp.Or(s.Problem(), err)
 	}
 	about = s.describe(ctx)
-	if err := errors.Join(s.tryRate(ctx, st), s.tryBudget(ctx), s.checkOwner(ctx, prefix), s.removeTrial(context.WithoutCancel(ctx))); err != nil {
+	if err := errors.Join(s.tryRate(ctx, st), s.tryBudget(ctx), s.trySpread(ctx), s.checkOwner(ctx, prefix), s.removeTrial(context.WithoutCancel(ctx))); err != nil {
 		return "", cmp.Or(s.Problem(), err)
 	}
 	return about, nil
@@ -60,11 +61,30 @@ func (s *Store) tryRate(ctx context.Context, st bucket.State) error {
 			return unusable("a bucket with one token does not admit exactly one request")
 		}
 	}
-	if _, ok, err := s.Read(ctx, trialKey); err != nil || ok {
-		return err
-	}
-	return unusable("it spreads the keys of one script over several servers: add ?sharded=true to the URL")
+	return nil
 }
+
+// trySpread finds a proxy that shards without saying so: it runs a script where the first key is, and looks for the others elsewhere.
+func (s *Store) trySpread(ctx context.Context) error {
+	keys := []string{s.head(0) + "state"}
+	for i := range 20 {
+		keys = append(keys, s.head(0)+"spread:"+strconv.Itoa(i))
+	}
+	const write = "for i = 2, #KEYS do redis.call('SET', KEYS[i], '1', 'PX', 60000) end return 1"
+	err := s.commands().Eval(ctx, write, keys).Err()
+	for _, key := range keys[1:] {
+		if err == nil {
+			err = s.commands().Get(ctx, key).Err()
+		}
+	}
+	if errors.Is(err, redis.Nil) {
+		err = unusable("it spreads the keys of one script over several servers: add ?sharded=true to the URL")
+	}
+	return errors.Join(err, s.commands().Eval(ctx, removeKeys, keys, 2).Err())
+}
+
+// removeKeys removes the KEYS from number ARGV[1] on. It is a script so that it runs where the state is.
+const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i], '0') end return 1"
 
 // tryBudget charges a late cost, and finds it in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
@@ -104,18 +124,22 @@ func (s *Store) checkOwner(ctx context.Context, prefix string) error {
 
 // removeTrial removes the keys that Check has written.
 func (s *Store) removeTrial(ctx context.Context) error {
-	keys := []string{s.recordKey(trialKey)}
-	for _, name := range s.budgets.line(budget.ShardOf(trialKey)).own {
-		keys = append(keys, name.(string))
+	parts := make([][]string, 1)
+	if s.cluster != nil {
+		parts = make([][]string, partitions)
 	}
-	for p := range partitions {
-		if p == 0 || s.cluster != nil {
-			keys = append(keys, s.head(p)+"state", s.markKey(p))
-		}
+	for p := range parts {
+		parts[p] = []string{s.head(p) + "state", s.witnessKey(p)}
+	}
+	shard := budget.ShardOf(trialKey)
+	counted := &parts[shard%len(parts)]
+	*counted = append(*counted, s.recordKey(trialKey))
+	for _, name := range s.budgets.line(shard).own {
+		*counted = append(*counted, name.(string))
 	}
 	if _, err := s.commands().Pipelined(ctx, func(p redis.Pipeliner) error {
-		for _, k := range keys {
-			p.PExpire(ctx, k, 0)
+		for _, keys := range parts {
+			p.Eval(ctx, removeKeys, keys, 1)
 		}
 		return nil
 	}); err != nil {

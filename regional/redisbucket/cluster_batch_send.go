@@ -36,7 +36,7 @@ func (c *clustered) flush(f *flusher, p int, groups []*group, refunds []refund) 
 		if err := c.send(ctx, c.client, c.s.scripts.refund, back); err != nil {
 			return err
 		}
-		return c.send(ctx, c.client, c.s.scripts.take, f.cmds, p)
+		return c.sendTakes(ctx, p, f.cmds)
 	})
 	for _, cmd := range back {
 		if err := cmd.Err(); err != nil {

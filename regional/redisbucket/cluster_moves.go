@@ -1,8 +1,11 @@
 package redisbucket
 
 import (
+	"context"
 	"strings"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 )
 
 // A partition comes to another node in two ways. A replica takes over, and may lack the last writes. Or its slot moves from one
@@ -39,4 +42,38 @@ func (now primaries) sources(before primaries, to server) string {
 		}
 	}
 	return list
+}
+
+// sendTakes sends the takes of partition p. Those that find it on a node where it has not arrived yet have done nothing. They are sent
+// again after a check, so that a move denies nobody.
+func (c *clustered) sendTakes(ctx context.Context, p int, cmds []redis.Cmder) error {
+	err := c.send(ctx, c.client, c.s.scripts.take, cmds, p)
+	if !notArrived(err) || c.checkAfter(ctx, time.Now()) != nil {
+		return err
+	}
+	for i, cmd := range cmds {
+		if notArrived(cmd.Err()) {
+			cmds[i] = newInts(ctx, cmd.Args())
+			err = c.send(ctx, c.client, c.s.scripts.take, cmds[i:i+1], p)
+		}
+	}
+	return err
+}
+
+func notArrived(err error) bool { return says(err, "ELSEWHERE the partition has not arrived") }
+
+// checkAfter makes sure that a check has begun after a moment. So partitions that have moved together share one.
+func (c *clustered) checkAfter(ctx context.Context, moment time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, c.s.cfg.Patience)
+	defer cancel()
+	select {
+	case c.reading <- struct{}{}:
+		defer func() { <-c.reading }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if c.primaries.at.After(moment) {
+		return nil
+	}
+	return c.check(ctx)
 }

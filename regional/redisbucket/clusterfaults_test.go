@@ -176,6 +176,11 @@ func testMovedPartition(t *testing.T, c *redistest.Cluster) {
 	if v := take(t, s, of(st, ask(moved, 1, full(per(0, day, 10))))).Verdicts[0]; v.Level != quota.Whole(8) {
 		t.Errorf("have %+v, want 8 tokens", v)
 	}
+	// The first to find it is a request.
+	st, moved, _ = movedPartition(t, c, s, func(*redistest.Server) {})
+	if v := take(t, s, of(st, ask(moved, 1, full(per(0, day, 10))))).Verdicts[0]; v.Level != quota.Whole(6) {
+		t.Errorf("have %+v, want 6 tokens", v)
+	}
 }
 
 // The node had another life when the partition was last used, so the partition may have lost data before it moved.

@@ -265,6 +265,15 @@ func TestWhatAServerLacksIsSaidAtOnce(t *testing.T) {
 	}
 }
 
+func TestCheckFindsAProxyThatShardsSilently(t *testing.T) {
+	cfg := Config{URL: hostedtest.Service{Spreads: true}.Run(t, shared.Addr()), Prefix: newPrefix(), Timeout: patient}
+	if _, err := Check(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "?sharded=true") {
+		t.Errorf("have %v", err)
+	}
+	cfg.URL += "?sharded=true"
+	succeed(t, second(Check(t.Context(), cfg)))
+}
+
 func TestAServerThatFillsUpIsCalledFull(t *testing.T) {
 	var log journal
 	r := redistest.Run(t)

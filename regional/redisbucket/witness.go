@@ -32,16 +32,16 @@ const (
 type witness struct {
 	needed atomic.Bool // some server has hidden who it is
 	id     string
-	marks  [partitions]mark
+	marks  [partitions]witnessMark
 }
 
-type mark struct {
+type witnessMark struct {
 	mu       sync.Mutex
 	seen     int64 // the latest that the server has acknowledged
 	answered time.Time
 }
 
-func (m *mark) get() int64 {
+func (m *witnessMark) get() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if time.Since(m.answered) > markLife/2 {
@@ -50,7 +50,7 @@ func (m *mark) get() int64 {
 	return m.seen
 }
 
-func (m *mark) raise(to int64) {
+func (m *witnessMark) raise(to int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.seen, m.answered = max(m.seen, to), time.Now()
@@ -64,11 +64,11 @@ func (s *Store) needWitness(hidden string) {
 	}
 }
 
-func (s *Store) markKey(p int) string { return s.head(p) + "seen:" + s.witness.id }
+func (s *Store) witnessKey(p int) string { return s.head(p) + "seen:" + s.witness.id }
 
 // witnessWords returns a call of witness.lua for partition p, which is 0 outside a cluster.
 func (s *Store) witnessWords(p int) []any {
-	return evalsha(s.scripts.witness, []string{s.head(p) + "state", s.markKey(p)},
+	return evalsha(s.scripts.witness, []string{s.head(p) + "state", s.witnessKey(p)},
 		[]any{s.witness.marks[p].get(), rand.Text(), s.wakeAfter(), s.cfg.Region, markLife.Milliseconds()})
 }
 

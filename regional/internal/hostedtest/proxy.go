@@ -22,6 +22,8 @@ type Service struct {
 	Refuses []string
 	// Shards refuses scripts whose keys have different hash tags. A tag reaches from the first { to the last }.
 	Shards bool
+	// Spreads looks for the key of a GET on an empty shard, unless it has a hash tag. It refuses nothing.
+	Spreads bool
 }
 
 // Run starts a proxy on the loopback that ends with the test, and returns its URL.
@@ -82,6 +84,8 @@ func (s Service) answer(server *upstream, command string, words []string) (strin
 		return "-ERR unknown command '" + name + "'\r\n", nil
 	case s.Shards && strings.HasPrefix(name, "eval") && crossesSlots(words):
 		return "-CROSSSLOT Keys in request don't hash to the same slot\r\n", nil
+	case s.Spreads && name == "get" && tag(words[1]) == words[1]:
+		return "$-1\r\n", nil
 	}
 	reply, texts, err := server.do(command)
 	if name != "info" || len(texts) != 1 {

@@ -3,7 +3,6 @@
 -- adds that incarnation as the last argument; it is removed for the operation.
 do
   local here = redis.call('HMGET', KEYS[1], 'node', 'of')
-  if here[1] ~= node() or here[2] ~= table.remove(ARGV) then
-    return redis.error_reply('ELSEWHERE the region has moved on from this partition')
-  end
+  if here[1] ~= node() then return redis.error_reply('ELSEWHERE the partition has not arrived') end -- see cluster_moves.go
+  if here[2] ~= table.remove(ARGV) then return redis.error_reply('ELSEWHERE the region has moved on from this partition') end
 end
