@@ -82,7 +82,7 @@ const (
 	Blocked Reason = "blocked"
 	// Replaced: another rule of the request replaces this one.
 	Replaced Reason = "replaced"
-	// NotAsked: the request was denied before this bucket was asked.
+	// NotAsked: the request was denied before this bucket was asked, or before its tokens were fetched from elsewhere.
 	NotAsked Reason = "not_asked"
 )
 

@@ -19,6 +19,7 @@ func (e *Enforcer) answer(s *snapshot, p *plan, req *Request, into *Decision) {
 	for i := range p.items {
 		e.elsewhere.set(p.now, &p.items[i])
 	}
+	p.excuse()
 	n := len(p.descriptors)
 	d := Decision{
 		Over: p.over(), Degraded: p.degraded, Waited: p.waited, Prefetched: p.prefetched && !p.late,
@@ -106,6 +107,9 @@ func (p *plan) binding(c *count) Status {
 			return Status{Reason: NotAsked}
 		}
 		s := it.status()
+		if it.excused() {
+			s.Reason, s.Source = NotAsked, ""
+		}
 		if from == nil || s.Over && (!bind.Over || s.Retry > bind.Retry) || !s.Over && !bind.Over && it.isReachedBefore(from) {
 			bind, from = s, it
 		}
