@@ -22,9 +22,9 @@ func (l *Ledger) upgrade(op Upgrade) error {
 	if l.cluster == "" || op.Version > quota.NewestVersion {
 		return ErrInvalid
 	}
-	if was := l.Version(); l.raise(op.Version) {
-		if was < quota.BudgetVersion && op.Version >= quota.BudgetVersion {
-			l.reconfigure(l.next(func(*Config) {})) // regions learn of budgets with a configuration
+	if l.raise(op.Version) {
+		if op.Version >= quota.BudgetVersion {
+			l.reconfigure(l.next(func(*Config) {})) // regions learn of budgets and of later versions with a configuration
 		}
 		l.record(Edit{Origin: op.Origin})
 	}

@@ -58,7 +58,11 @@ func configOf(l *ledger.Ledger, version uint64) *quota.Config {
 	if c == nil {
 		return nil
 	}
-	return &quota.Config{Version: c.Version, Sources: c.Sources, Shares: c.Shares, Limits: c.KeyLimits(), Budgets: l.Books() != nil}
+	out := &quota.Config{Version: c.Version, Sources: c.Sources, Shares: c.Shares, Limits: c.KeyLimits(), Budgets: l.Books() != nil}
+	if v := l.Version(); v >= quota.CustomerVersion {
+		out.Cluster = v
+	}
+	return out
 }
 
 // confirmConfig appends that the region has adopted a configuration that was offered to it. If not all agents

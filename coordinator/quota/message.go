@@ -226,6 +226,8 @@ type Config struct {
 	Limits  []KeyLimit // sorted by key
 	// Budgets says that the coordinators count limits of a day or more: see BudgetVersion.
 	Budgets bool
+	// Cluster is the version of the cluster from CustomerVersion on, and zero before.
+	Cluster ClusterVersion
 }
 
 // Source is one rule document.

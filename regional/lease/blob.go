@@ -20,6 +20,8 @@ type blob struct {
 	Shares  []blobShare  `json:"shares"`
 	Limits  []blobLimit  `json:"limits,omitempty"`
 	Budgets bool         `json:"budgets,omitempty"`
+	// Cluster is that of quota.Config.
+	Cluster quota.ClusterVersion `json:"cluster_version,omitempty"`
 	// After is the version that was adopted before this one, as the adopting agent saw it; 0 for
 	// none.
 	After uint64 `json:"after"`
@@ -54,7 +56,7 @@ func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
 	if _, err := parse(c.Sources); err != nil {
 		return nil, fmt.Errorf("encode configuration %d: %w: %w", c.Version, ErrConfig, err)
 	}
-	b := blob{Format: blobFormat, Version: c.Version, Sources: []blobSource{}, Shares: []blobShare{}, Budgets: c.Budgets}
+	b := blob{Format: blobFormat, Version: c.Version, Sources: []blobSource{}, Shares: []blobShare{}, Budgets: c.Budgets, Cluster: c.Cluster}
 	for _, s := range c.Sources {
 		b.Sources = append(b.Sources, blobSource(s))
 	}
@@ -101,7 +103,7 @@ func decode(text []byte) (blob, error) {
 }
 
 func (b blob) config() quota.Config {
-	c := quota.Config{Version: b.Version, Budgets: b.Budgets}
+	c := quota.Config{Version: b.Version, Budgets: b.Budgets, Cluster: b.Cluster}
 	for _, s := range b.Sources {
 		c.Sources = append(c.Sources, quota.Source(s))
 	}

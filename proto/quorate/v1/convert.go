@@ -359,7 +359,7 @@ func ToCapacity(m *Capacity) (c quota.Capacity, err error) {
 
 // FromConfig encodes c.
 func FromConfig(c quota.Config) *Config {
-	m := &Config{Version: c.Version, Sources: FromSources(c.Sources), Budgets: c.Budgets}
+	m := &Config{Version: c.Version, Sources: FromSources(c.Sources), Budgets: c.Budgets, ClusterVersion: uint32(c.Cluster)}
 	for _, s := range c.Shares {
 		m.Shares = append(m.Shares, &Share{Region: s.Region, Weight: s.Weight})
 	}
@@ -375,7 +375,7 @@ func ToConfig(m *Config) (c quota.Config, err error) {
 	if c.Version, err = exact("config.version", m.GetVersion()); err != nil {
 		return quota.Config{}, err
 	}
-	c.Sources, c.Budgets = ToSources(m.GetSources()), m.GetBudgets()
+	c.Sources, c.Budgets, c.Cluster = ToSources(m.GetSources()), m.GetBudgets(), quota.ClusterVersion(m.GetClusterVersion())
 	for i, s := range m.GetShares() {
 		if s.GetRegion() == "" || i > 0 && s.GetRegion() <= c.Shares[i-1].Region {
 			return quota.Config{}, malformed("config.shares", "region %q is empty, repeated or out of order", s.GetRegion())

@@ -1295,9 +1295,11 @@ type Config struct {
 	Shares  []*Share               `protobuf:"bytes,3,rep,name=shares,proto3" json:"shares,omitempty"`
 	Limits  []*KeyLimit            `protobuf:"bytes,4,rep,name=limits,proto3" json:"limits,omitempty"`
 	// budgets says that the coordinators count limits of a day or more, through the service Budget.
-	Budgets       bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Budgets bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
+	// cluster_version is set from version 4 on.
+	ClusterVersion uint32 `protobuf:"varint,6,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Config) Reset() {
@@ -1363,6 +1365,13 @@ func (x *Config) GetBudgets() bool {
 		return x.Budgets
 	}
 	return false
+}
+
+func (x *Config) GetClusterVersion() uint32 {
+	if x != nil {
+		return x.ClusterVersion
+	}
+	return 0
 }
 
 // KeyLimit is what a single key has instead of what its rule says: another number of requests, or a new name.
@@ -1755,13 +1764,14 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
 	"\x05Share\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
-	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xc3\x01\n" +
+	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xec\x01\n" +
 	"\x06Config\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12,\n" +
 	"\asources\x18\x02 \x03(\v2\x12.quorate.v1.SourceR\asources\x12)\n" +
 	"\x06shares\x18\x03 \x03(\v2\x11.quorate.v1.ShareR\x06shares\x12,\n" +
 	"\x06limits\x18\x04 \x03(\v2\x14.quorate.v1.KeyLimitR\x06limits\x12\x18\n" +
-	"\abudgets\x18\x05 \x01(\bR\abudgets\"r\n" +
+	"\abudgets\x18\x05 \x01(\bR\abudgets\x12'\n" +
+	"\x0fcluster_version\x18\x06 \x01(\rR\x0eclusterVersion\"r\n" +
 	"\bKeyLimit\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1a\n" +
 	"\brequests\x18\x02 \x01(\x03R\brequests\x12\x15\n" +
