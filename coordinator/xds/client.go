@@ -91,7 +91,7 @@ func (c *client) stream(ctx context.Context, conn *grpc.ClientConn) error {
 			return err
 		}
 		ask = &discoveryv3.DiscoveryRequest{TypeUrl: typeURL, ResponseNonce: resp.GetNonce()}
-		if set, err := read(resp.GetResources()); err == nil {
+		if set, err := read(resp.GetResources(), c.policy); err == nil {
 			accepted, refused = resp.GetVersionInfo(), ""
 			c.set(func(s *state) { *s = state{set: set} })
 		} else {

@@ -41,9 +41,9 @@ func (d descriptor) String() string {
 }
 
 // convert returns the descriptors of a message.
-func convert(messages []*configv3.RateLimitDescriptor) (all []descriptor) {
+func convert(messages []*configv3.RateLimitDescriptor, p policy) (all []descriptor) {
 	for _, m := range messages {
-		d := descriptor{Key: m.GetKey(), Value: m.GetValue(), Descriptors: convert(m.GetDescriptors()), Other: map[string]any{}}
+		d := descriptor{Key: m.GetKey(), Value: m.GetValue(), Descriptors: convert(m.GetDescriptors(), p), Other: map[string]any{}}
 		for key, on := range map[string]bool{"shadow_mode": m.GetShadowMode(), "quota_mode": m.GetQuotaMode(), "detailed_metric": m.GetDetailedMetric()} {
 			if on {
 				d.Other[key] = true
@@ -53,17 +53,20 @@ func convert(messages []*configv3.RateLimitDescriptor) (all []descriptor) {
 			d.Other["metadata"] = meta.AsMap()
 		}
 		if m.GetRateLimit() != nil {
-			d.Other["rate_limit"] = convertLimit(m.GetRateLimit())
+			d.Other["rate_limit"] = convertLimit(m.GetRateLimit(), p)
 		}
 		all = append(all, d)
 	}
 	return all
 }
 
-func convertLimit(m *configv3.RateLimitPolicy) map[string]any {
+func convertLimit(m *configv3.RateLimitPolicy, p policy) map[string]any {
 	limit := map[string]any{"unlimited": true}
 	if !m.GetUnlimited() {
 		limit = map[string]any{"unit": strings.ToLower(m.GetUnit().String()), "requests_per_unit": m.GetRequestsPerUnit()}
+		if keys := p.of(m.GetUnit()); len(keys) > 0 {
+			limit["quota"] = keys
+		}
 	}
 	if m.GetName() != "" {
 		limit["name"] = m.GetName()
@@ -79,7 +82,7 @@ func convertLimit(m *configv3.RateLimitPolicy) map[string]any {
 }
 
 // read returns the documents of a response. Its error names every mistake, the resource and the descriptor.
-func read(resources []*anypb.Any) ([]document, error) {
+func read(resources []*anypb.Any, with policy) ([]document, error) {
 	set := []document{} // not nil: a server may have no rules
 	var sources []quota.Source
 	for _, r := range resources {
@@ -87,7 +90,7 @@ func read(resources []*anypb.Any) ([]document, error) {
 		if err := r.UnmarshalTo(&m); err != nil {
 			return nil, fmt.Errorf("a resource is no RateLimitConfig: %w", err)
 		}
-		doc := document{Domain: m.GetDomain(), Descriptors: convert(m.GetDescriptors())}
+		doc := document{Domain: m.GetDomain(), Descriptors: convert(m.GetDescriptors(), with)}
 		set = append(set, doc)
 		text, err := yaml.Marshal(doc)
 		if err != nil {

@@ -24,9 +24,12 @@ type Server struct {
 	Name string
 	// TLS makes the configuration of the next connection. It is nil without TLS.
 	TLS func() *tls.Config
+
+	policy policy
 }
 
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
+// The parameters algorithm, on_disconnect and on_store_failure are those of `quota`, for all limits of the server.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; write xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -52,12 +55,17 @@ func ParseServer(text string) (Server, error) {
 			s.Node = values[0]
 		case key == "server_name":
 			s.Name = values[0]
+		case s.policy.field(key) != nil:
+			*s.policy.field(key) = values[0]
 		default:
-			return bad("has the unknown parameter " + key + " (there are certs, server_name and node)")
+			return bad("has the unknown parameter " + key + " (there are certs, server_name, node, algorithm, on_disconnect and on_store_failure)")
 		}
 	}
 	if s.Name != "" && s.Certs == "" {
 		return bad("has a server_name, which only TLS checks")
+	}
+	if err := s.policy.check(); err != nil {
+		return Server{}, fmt.Errorf("%q: %w", text, err)
 	}
 	return s, nil
 }

@@ -191,6 +191,7 @@ func TestParseServer(t *testing.T) {
 		{"xds://eg:18001", "eg:18001 envoy-ratelimit ", ""},
 		{"xds://eg:18001?certs=/certs&node=n", "eg:18001 n /certs", ""},
 		{"xds://eg:18001?server_name=x", "", "which only TLS checks"},
+		{"xds://eg:18001?on_disconnect=maybe", "", "`on_disconnect` must be one of"},
 		{"xds://eg", "", "has no host and port"},
 		{"xds://eg:18001/x", "", "has more than a host and a port"},
 		{"xds://eg:18001?cert=/x", "", "has the unknown parameter cert"},

@@ -32,11 +32,11 @@ func TestSettingsReplaceWhatTheChartsSet(t *testing.T) {
 
 // manyServers has Envoy Gateway here and in another Kubernetes cluster, and a server without TLS.
 const manyServers = "regions.us=1,envoyGateway=true,xds[0].address=eg.ap.example:18001,xds[0].serverName=envoy-gateway,xds[0].certificates=eg-ap," +
-	"xds[1].address=models:18002,xds[1].node=quota/a"
+	"xds[1].address=models:18002,xds[1].node=quota/a,xds[1].quota.algorithm=fixed_window"
 
 func TestEachXDSServerHasItsCertificates(t *testing.T) {
 	p := render(t, "quorate", "coordinator", manyServers)
-	const want = "xds://envoy-gateway:18001?certs=/certs,xds://eg.ap.example:18001?certs=/xds/0&server_name=envoy-gateway,xds://models:18002?node=quota%2Fa"
+	const want = "xds://envoy-gateway:18001?certs=/certs,xds://eg.ap.example:18001?certs=/xds/0&server_name=envoy-gateway,xds://models:18002?node=quota%2Fa&algorithm=fixed_window"
 	if have := variables(t, p)["QUORATE_RULES"]; have != want {
 		t.Errorf("have %s\nwant %s", have, want)
 	}

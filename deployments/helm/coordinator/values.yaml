@@ -19,6 +19,7 @@ xds: []
 #    certificates: envoy-rate-limit-eu             # a secret with tls.crt, tls.key and ca.crt: a copy of envoy-rate-limit from there
 #  - address: ai-gateway-controller.envoy-ai-gateway-system:18002
 #    node: envoy-ai-gateway-ratelimit
+#    quota: {on_store_failure: allow}              # for all its limits; also algorithm and on_disconnect
 
 # The secret with the certificates. Without it (""), everybody who reaches a coordinator can change all limits.
 certificates: quorate-certificates

@@ -21,6 +21,7 @@
   {{- if .certificates }}{{ $query = append $query (printf "certs=/xds/%d" $i) }}{{ end }}
   {{- with .serverName }}{{ $query = append $query (printf "server_name=%s" (urlquery .)) }}{{ end }}
   {{- with .node }}{{ $query = append $query (printf "node=%s" (urlquery .)) }}{{ end }}
+  {{- range $key, $value := .quota }}{{ $query = append $query (printf "%s=%s" $key (urlquery $value)) }}{{ end }}
   {{- $servers = append $servers (printf "xds://%s?%s" .address (join "&" $query) | trimSuffix "?") }}
 {{- end }}
 apiVersion: apps/v1

@@ -1,0 +1,54 @@
+package xds
+
+import (
+	"errors"
+	"fmt"
+
+	configv3 "github.com/envoyproxy/go-control-plane/ratelimit/config/ratelimit/v3"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// policy has the keys of `quota` that a server's URL sets for all of its limits, because xDS has no fields for them.
+type policy struct{ algorithm, onDisconnect, onStoreFailure string }
+
+// field returns where a parameter of the URL is kept, nil if it is none of a policy.
+func (p *policy) field(key string) *string {
+	return map[string]*string{"algorithm": &p.algorithm, "on_disconnect": &p.onDisconnect, "on_store_failure": &p.onStoreFailure}[key]
+}
+
+// of returns the `quota` of a limit with a unit. Limits by the second are too short for fixed windows, and stay token buckets.
+func (p policy) of(unit configv3.RateLimitUnit) map[string]string {
+	keys := map[string]string{}
+	for key, value := range map[string]string{"algorithm": p.algorithm, "on_disconnect": p.onDisconnect, "on_store_failure": p.onStoreFailure} {
+		if value != "" {
+			keys[key] = value
+		}
+	}
+	switch {
+	case p.algorithm != rules.FixedWindow.String():
+	case unit == configv3.RateLimitUnit_SECOND:
+		delete(keys, "algorithm")
+	default:
+		keys["align"] = "epoch" // as in envoyproxy/ratelimit
+	}
+	return keys
+}
+
+// check returns why a limit of some unit cannot have the policy, so that no rules are refused for it later.
+func (p policy) check() error {
+	for unit := configv3.RateLimitUnit_SECOND; unit <= configv3.RateLimitUnit_YEAR; unit++ {
+		limit := convertLimit(&configv3.RateLimitPolicy{Unit: unit, RequestsPerUnit: 100}, p)
+		text, err := yaml.Marshal(document{Domain: "any", Descriptors: []descriptor{{Key: "any", Other: map[string]any{"rate_limit": limit}}}})
+		if err != nil {
+			return fmt.Errorf("write a sample: %w", err)
+		}
+		var problems rules.Problems
+		if _, err := rules.Parse([]quota.Source{{Name: "any", Text: string(text)}}); errors.As(err, &problems) {
+			return errors.New(problems[0].Message)
+		}
+	}
+	return nil
+}
