@@ -38,9 +38,10 @@ type budgets struct {
 }
 
 // IsBudget reports whether the coordinators count the limit, in a cluster that has budgets. Limits that delay requests, or that
-// keep their last lease, stay on leases.
+// keep their last lease, stay on leases. So do overrides for several units: nobody could list their keys and calendars.
 func (l *Limit) IsBudget() bool {
-	return l.Rate.Per >= quota.MicrosOf(day) && !l.Shape && l.OnDisconnect != OnDisconnectHold
+	return l.Rate.Per >= quota.MicrosOf(day) && !l.Shape && l.OnDisconnect != OnDisconnectHold &&
+		(!l.Override || Override{per: l.Rate.Per}.unit() != UnitUnknown)
 }
 
 // Class names the default allowance of a budget. It is empty for nil.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/typed"
@@ -18,7 +19,7 @@ import (
 // all others.
 type Override struct {
 	requests uint32       // in per; 0 denies everything
-	per      quota.Micros // the length of a unit
+	per      quota.Micros // the length of one or several units
 }
 
 // ErrOverride means that the limit of a request is not valid.
@@ -33,8 +34,8 @@ func NewOverride(requests uint32, unit Unit) (Override, error) {
 	return Override{requests, per}, nil
 }
 
-// ParseOverride reads an override as people write it, "10/minute" or "10/m": requests from 0 to
-// 4294967295, and a period that is a unit of the document. The error is ErrOverride.
+// ParseOverride reads an override as people write it, "10/minute", "10/m" or "50/5m": requests from 0 to
+// 4294967295, and a period of whole seconds up to MaxPeriod. The error is ErrOverride.
 func ParseOverride(text string) (Override, error) {
 	n, period, err := typed.Rate(text)
 	if err != nil {
@@ -45,10 +46,11 @@ func ParseOverride(text string) (Override, error) {
 		}
 		return Override{}, fmt.Errorf("%w: %w%s", ErrOverride, err, hint)
 	}
-	if unitOf(period) == UnitUnknown {
-		return Override{}, fmt.Errorf("%w: the period of %s is not one unit: give one of %s", ErrOverride, quoted(text), strings.Join(unitsByLength, ", "))
+	o := Override{n, quota.MicrosOf(period)}
+	if unit, _ := o.units(); unit == UnitUnknown || period%time.Second != 0 {
+		return Override{}, fmt.Errorf("%w: the period of %s is not a whole number of seconds, up to 10 years", ErrOverride, quoted(text))
 	}
-	return NewOverride(n, unitOf(period))
+	return o, nil
 }
 
 // IsZero reports whether there is no override.
@@ -59,7 +61,11 @@ func (o Override) String() string {
 	if o.IsZero() {
 		return ""
 	}
-	return strconv.FormatUint(uint64(o.requests), 10) + "/" + o.unit().String()
+	unit, multiplier := o.units()
+	if multiplier > 1 {
+		return fmt.Sprintf("%d/%d %ss", o.requests, multiplier, unit)
+	}
+	return strconv.FormatUint(uint64(o.requests), 10) + "/" + unit.String()
 }
 
 // unit returns the unit with the length o.per, or UnitUnknown.
@@ -84,8 +90,8 @@ func appendOverride(dst []byte, o Override) []byte {
 	return strconv.AppendUint(append(dst, '+'), uint64(o.requests), 10)
 }
 
-// parseOverride decodes what appendOverride writes. It accepts no other spelling, and only the
-// lengths of units.
+// parseOverride decodes what appendOverride writes. It accepts no other spelling, and no period
+// beyond MaxPeriod.
 func parseOverride(text string) (o Override, ok bool) {
 	name, rest, _ := strings.Cut(text, "+")
 	length, requests, ok := strings.Cut(rest, "+")
@@ -95,7 +101,7 @@ func parseOverride(text string) (o Override, ok bool) {
 		return Override{}, false
 	}
 	o = Override{uint32(n), quota.Micros(seconds) * quota.Second}
-	if o.unit() == UnitUnknown || string(appendOverride(nil, o)) != text {
+	if unit, _ := o.units(); unit == UnitUnknown || string(appendOverride(nil, o)) != text {
 		return Override{}, false
 	}
 	return o, true
@@ -209,7 +215,8 @@ func (r *Rule) override(o Override) *Limit {
 			l.Algorithm, l.Shape = LeakyBucket, first.Shape
 		}
 	}
-	l.RequestsPerUnit, l.Unit, l.Multiplier = o.requests, o.unit(), 1
+	l.RequestsPerUnit = o.requests
+	l.Unit, l.Multiplier = o.units()
 	l.Burst = quota.Whole(uint64(o.requests))
 	l.Rate = quota.Rate{Tokens: l.Burst, Per: o.per}
 	l.MaxDebt = min(l.MaxDebt, mostDebt(l.Rate))

@@ -41,7 +41,7 @@ func TestOverrideTexts(t *testing.T) {
 		"1/month":           {1, 30 * 86400 * quota.Second},
 		"1/week":            {1, 7 * 86400 * quota.Second},
 		"4294967296/second": {}, "-1/second": {}, "+1/second": {}, "1.5/second": {}, "1e3/second": {},
-		"1/unknown": {}, "1/5minutes": {}, "1/ms": {}, "1/": {}, "/second": {}, "1": {}, "": {}, "1/second/2": {},
+		"1/unknown": {}, "1/1500ms": {}, "1/ms": {}, "1/": {}, "/second": {}, "1": {}, "": {}, "1/second/2": {},
 	} {
 		have, err := ParseOverride(text)
 		if have != want || errors.Is(err, ErrOverride) != want.IsZero() {
@@ -76,7 +76,7 @@ func TestOtherSpellingsOfOverridesAreRefused(t *testing.T) {
 		"d|k=v##override+60+-1":                  "less than nothing",
 		"d|k=v##override+-60+1":                  "a length below zero",
 		"d|k=v##override+0+1":                    "a length of zero",
-		"d|k=v##override+61+1":                   "61 s are no unit",
+		"d|k=v##override+315360001+1":                   "more than 10 years",
 		"d|k=v##override+60+4294967296":          "more requests than a limit can have",
 		"d|k=v##override+99999999999999999999+1": "a length that overflows",
 		"d|k=v##override+60+10+1":                "more than that",

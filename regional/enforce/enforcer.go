@@ -360,7 +360,7 @@ func (e *Enforcer) rules(req *Request) (*snapshot, error) {
 	default:
 		for i := range req.Descriptors {
 			if d := &req.Descriptors[i]; !d.Override.IsZero() {
-				if err := rules.CheckEntries(d.Entries); err != nil {
+				if err := errors.Join(rules.CheckEntries(d.Entries), d.Override.Check(s.Cluster)); err != nil {
 					return nil, err
 				}
 			}

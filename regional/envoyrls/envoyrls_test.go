@@ -66,7 +66,7 @@ func limit(n uint32, per time.Duration) *rules.Limit {
 		Limit: quota.Limit{Capacity: quota.Capacity{
 			Rate: quota.Rate{Tokens: quota.Whole(uint64(n)), Per: quota.MicrosOf(per)}, Burst: quota.Whole(uint64(n)),
 		}},
-		RequestsPerUnit: n,
+		RequestsPerUnit: n, Unit: rules.UnitMinute, Multiplier: uint32(per / time.Minute),
 	}
 }
 
@@ -121,8 +121,9 @@ func TestStatusesKeepOrderAndLength(t *testing.T) {
 	if free := m.Statuses[2]; free.LimitRemaining != math.MaxUint32 || free.CurrentLimit != nil {
 		t.Errorf("unlimited status: have %v", free)
 	}
-	if over := m.Statuses[3]; over.Code != rls.RateLimitResponse_OVER_LIMIT || over.CurrentLimit.GetUnit() != rls.RateLimitResponse_RateLimit_UNKNOWN {
-		t.Errorf("five minutes are no unit of Envoy's: have %v", over)
+	if over := m.Statuses[3]; over.Code != rls.RateLimitResponse_OVER_LIMIT || over.CurrentLimit.GetUnit() != rls.RateLimitResponse_RateLimit_MINUTE ||
+		over.CurrentLimit.GetUnitMultiplier().GetValue() != 5 {
+		t.Errorf("five minutes: have %v", over)
 	}
 	var hs []string
 	for _, h := range m.ResponseHeadersToAdd {
@@ -261,13 +262,13 @@ func TestOverridesThatAreNone(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]error{
-		`{"requestsPerUnit":7}`:                                    rules.ErrOverride,
-		`{"requestsPerUnit":7,"unit":"UNKNOWN"}`:                   rules.ErrOverride,
-		`{"requestsPerUnit":7,"unit":300}`:                         rules.ErrOverride,
-		`{"requestsPerUnit":7,"unit":"MINUTE","unitMultiplier":5}`: rules.ErrOverride,
-		`{"requestsPerUnit":7,"unit":"FORTNIGHT"}`:                 ErrBadMessage,
-		`{"requestsPerUnit":4294967296,"unit":"SECOND"}`:           ErrBadMessage,
-		`{"requestsPerUnit":-1,"unit":"SECOND"}`:                   ErrBadMessage,
+		`{"requestsPerUnit":7}`:                                   rules.ErrOverride,
+		`{"requestsPerUnit":7,"unit":"UNKNOWN"}`:                  rules.ErrOverride,
+		`{"requestsPerUnit":7,"unit":300}`:                        rules.ErrOverride,
+		`{"requestsPerUnit":7,"unit":"YEAR","unitMultiplier":11}`: rules.ErrOverride,
+		`{"requestsPerUnit":7,"unit":"FORTNIGHT"}`:                ErrBadMessage,
+		`{"requestsPerUnit":4294967296,"unit":"SECOND"}`:          ErrBadMessage,
+		`{"requestsPerUnit":-1,"unit":"SECOND"}`:                  ErrBadMessage,
 	} {
 		_, _, err := s.JSON(t.Context(), []byte(`{"domain":"api","descriptors":[{"entries":[{"key":"user","value":"1"}],"limit":`+text+`}]}`))
 		if !errors.Is(err, want) {

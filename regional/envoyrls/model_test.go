@@ -9,6 +9,7 @@ import (
 	common "github.com/envoyproxy/go-control-plane/envoy/extensions/common/ratelimit/v3"
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
@@ -49,10 +50,11 @@ func toOverride(l *common.RateLimitDescriptor_RateLimitOverride) (rules.Override
 	if n := l.GetUnit(); n > 0 && n <= math.MaxUint8 {
 		unit = rules.Unit(n)
 	}
-	if n := l.GetUnitMultiplier().GetValue(); n > 1 {
-		return rules.Override{}, fmt.Errorf("%w: unit_multiplier %d: a request's limit is for one unit; leave it out", rules.ErrOverride, n)
+	one, err := rules.NewOverride(l.GetRequestsPerUnit(), unit)
+	if err != nil {
+		return one, err
 	}
-	return rules.NewOverride(l.GetRequestsPerUnit(), unit)
+	return one.Times(l.GetUnitMultiplier().GetValue())
 }
 
 // fromDecision is what write has to make of a decision.
@@ -87,10 +89,14 @@ func fromStatus(s *enforce.Status) *rls.RateLimitResponse_DescriptorStatus {
 			out.LimitRemaining = s.Remaining
 		}
 		out.DurationUntilReset = &durationpb.Duration{Seconds: headers.Seconds(s.Reset)}
+		unit, multiplier := periodOf(s.Limit)
 		out.CurrentLimit = &rls.RateLimitResponse_RateLimit{
 			Name:            s.Limit.Name,
 			RequestsPerUnit: s.Limit.RequestsPerUnit,
-			Unit:            unitOf(s.Limit.Rate.Per.Duration()),
+			Unit:            unit,
+		}
+		if multiplier > 1 {
+			out.CurrentLimit.UnitMultiplier = wrapperspb.UInt32(multiplier)
 		}
 		if s.Limit.Name == "" && s.Rule != nil {
 			out.CurrentLimit.Name = s.Rule.Name

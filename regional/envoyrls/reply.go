@@ -8,6 +8,7 @@ import (
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
 )
@@ -54,8 +55,14 @@ func writeStatus(m []byte, s *enforce.Status) []byte {
 		}
 		m, at := begin(m, statusCurrentLimit)
 		m = appendNumber(m, limitRequestsPerUnit, uint64(s.Limit.RequestsPerUnit))
-		m = appendNumber(m, limitUnit, uint64(unitOf(s.Limit.Rate.Per.Duration())))
-		m = end(appendText(m, limitName, name), at)
+		unit, multiplier := periodOf(s.Limit)
+		m = appendText(appendNumber(m, limitUnit, uint64(unit)), limitName, name)
+		if multiplier > 1 {
+			inner := 0
+			m, inner = begin(m, limitUnitMultiplier)
+			m = end(appendNumber(m, wrapperValue, uint64(multiplier)), inner)
+		}
+		m = end(m, at)
 		if !s.Over {
 			// A denial says 0, as in envoyproxy/ratelimit: Envoy's header fields are about the limit with the
 			// least remaining.
@@ -75,8 +82,16 @@ func codeOf(over bool) uint64 {
 	return uint64(rls.RateLimitResponse_OK)
 }
 
-// unitOf returns a period as Envoy's unit. For other periods, like five minutes, it returns UNKNOWN.
-// Envoy then leaves out the window. Any other unit would state another limit.
+// periodOf returns the period of a limit as Envoy's unit, whose numbers are those of rules.Unit, and a multiplier. A period
+// that is one unit has none, because older Envoys do not read it.
+func periodOf(l *rules.Limit) (unit rls.RateLimitResponse_RateLimit_Unit, multiplier uint32) {
+	if unit = unitOf(l.Rate.Per.Duration()); unit != rls.RateLimitResponse_RateLimit_UNKNOWN {
+		return unit, 1
+	}
+	return rls.RateLimitResponse_RateLimit_Unit(l.Unit), l.Multiplier
+}
+
+// unitOf returns a period as Envoy's unit, UNKNOWN if it is not one.
 func unitOf(period time.Duration) rls.RateLimitResponse_RateLimit_Unit {
 	const day = 24 * time.Hour
 	switch period {

@@ -37,6 +37,7 @@ func TestEveryReplyIsTheMessage(t *testing.T) {
 		l.Rate.Per = quota.MicrosOf(rapid.SampledFrom([]time.Duration{
 			time.Second, time.Minute, time.Hour, 24 * time.Hour, 7 * 24 * time.Hour, 30 * 24 * time.Hour, 365 * 24 * time.Hour, 5 * time.Minute,
 		}).Draw(t, "unit"))
+		l.Multiplier = rapid.Uint32().Draw(t, "multiplier")
 		l.Name = text.Draw(t, "limit")
 		return l
 	})

@@ -136,10 +136,11 @@ func (o *override) limit() (rules.Override, error) {
 	if o.unit > 0 && o.unit <= math.MaxUint8 {
 		unit = rules.Unit(o.unit)
 	}
-	if n := uint32(o.units); n > 1 {
-		return rules.Override{}, fmt.Errorf("%w: unit_multiplier %d: a request's limit is for one unit; leave it out", rules.ErrOverride, n)
+	one, err := rules.NewOverride(o.requests, unit)
+	if err != nil {
+		return one, err
 	}
-	return rules.NewOverride(o.requests, unit)
+	return one.Times(uint32(o.units))
 }
 
 // readWrapper reads a google.protobuf.UInt64Value or UInt32Value, which look the same on the wire.

@@ -48,6 +48,7 @@ const (
 	limitRequestsPerUnit = 1<<3 | varint
 	limitUnit            = 2<<3 | varint
 	limitName            = 3<<3 | delimited
+	limitUnitMultiplier  = 4<<3 | delimited
 
 	headerKey   = 1<<3 | delimited
 	headerValue = 2<<3 | delimited
