@@ -6,6 +6,7 @@
 //	POST /v1/check    the same as JSON, if there is no query; it can return a reservation
 //	POST /v1/settle   ?domain=api&user=42&estimate=10&actual=7; 200 says what was charged or given back;
 //	                  403 for clients that have not proven who they are. With a reservation or an Idempotency-Key it counts once
+//	GET  /openapi.json all routes and fields
 //	GET  /healthz     the process is alive
 //	GET  /readyz      the agent can decide; the body says what is missing
 //	GET  /healthcheck 200 until a shutdown begins, for the probes of envoyproxy/ratelimit

@@ -61,6 +61,7 @@ func Handler(cfg Config) http.Handler {
 	mux.HandleFunc("POST /json", inTime(cfg.json))
 	mux.HandleFunc("/v1/check", inTime(cfg.check))
 	mux.HandleFunc("POST /v1/settle", inTime(cfg.settle))
+	mux.HandleFunc("GET /openapi.json", describe)
 	mux.HandleFunc("/healthz", alive)
 	mux.HandleFunc("/healthcheck", func(w http.ResponseWriter, r *http.Request) {
 		if cfg.Stopping() {

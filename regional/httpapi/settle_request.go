@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/http"
@@ -41,7 +42,7 @@ func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
 		err = fmt.Errorf("%w: a body must be of type %s or %s, not %q", ErrBadRequest, jsonType, formType, r.Header.Get("Content-Type"))
 	}
 	keys := r.Header.Values(idempotencyKey)
-	if err != nil || s.id != "" || len(keys) == 0 {
+	if err != nil || len(keys) == 0 {
 		return s, err
 	}
 	key := keys[0]
@@ -51,7 +52,7 @@ func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
 	if len(keys) > 1 || key == "" || len(key) > maxKeyBytes {
 		return s, fmt.Errorf("%w: %s: give one, of 1 to %d bytes", ErrBadRequest, idempotencyKey, maxKeyBytes)
 	}
-	s.id = fmt.Sprintf("key %q %q", s.Domain, key)
+	s.id = cmp.Or(s.id, fmt.Sprintf("key %q %q", s.Domain, key)) // a reservation comes first
 	return s, nil
 }
 

@@ -1,0 +1,418 @@
+# The agent serves this as JSON at /openapi.json. openapi_test.go compares it with the code, and `make test-openapi` with a running agent.
+openapi: 3.1.0
+info:
+  title: quorate agent
+  version: "1"
+  description: >-
+    The HTTP port of an agent. Later releases add fields, reasons and routes, and remove none, so ignore what you do not know.
+    URL and header fields together can have 64 KiB; beyond that the answer is 431.
+security: [{}, {clientToken: []}]
+
+paths:
+  /v1/check:
+    post:
+      operationId: check
+      summary: May this request pass?
+      description: >-
+        Charges all descriptors or none. A check that is sent twice counts twice. The body is read only if the URL has no query, because
+        gateways may forward the body of their client; with a query this is the same as GET.
+      parameters:
+        - $ref: "#/components/parameters/Timeout"
+        - $ref: "#/components/parameters/Explain"
+      requestBody:
+        required: true
+        description: At most 65536 bytes. No name may appear twice in an object.
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Check"}
+            examples:
+              plain: {value: {domain: shop, descriptors: [{api_key: k1}]}}
+              reserve: {value: {domain: shop, descriptors: [{team: a}, {api_key: k1}], hits: 500, reserve: true}}
+      responses:
+        "200":
+          description: Admitted, and charged.
+          headers: &admitted
+            X-RateLimit-Limit: {$ref: "#/components/headers/Limit"}
+            X-RateLimit-Remaining: {$ref: "#/components/headers/Remaining"}
+            X-RateLimit-Reset: {$ref: "#/components/headers/Reset"}
+            RateLimit: {$ref: "#/components/headers/RateLimit"}
+            RateLimit-Policy: {$ref: "#/components/headers/Policy"}
+            X-RateLimit-Reason: {$ref: "#/components/headers/Reason"}
+            X-RateLimit-Delay-Ms: {$ref: "#/components/headers/Delay"}
+            X-RateLimit-Explain: {$ref: "#/components/headers/Explain"}
+            X-RateLimit-Warning: {$ref: "#/components/headers/Warning"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Allowed"}
+          links:
+            settle:
+              operationId: settle
+              requestBody: {reservation: "$response.body#/reservation", actual: 0}
+              description: Gives a reservation back.
+        "429": {$ref: "#/components/responses/Denied"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Failed"}
+    get:
+      operationId: checkQuery
+      summary: May this request pass? For gateways
+      description: >-
+        Any method works. A value is literal, or one of the sources header:NAME, client:ip, request:method, request:host, request:path and
+        request:bearer. With its colon escaped, as most libraries write it, a source is literal text. Programs should use POST.
+      parameters:
+        - {name: domain, in: query, required: true, schema: {$ref: "#/components/schemas/Domain"}, example: shop}
+        - name: entries
+          in: query
+          description: Each other parameter is an entry of one descriptor. There must be an entry or a descriptor.
+          style: form
+          explode: true
+          schema: {$ref: "#/components/schemas/Descriptor"}
+          example: {api_key: k1}
+        - name: descriptor
+          in: query
+          description: A further descriptor, as a query that is encoded once more. In it, the names of these parameters are ordinary keys.
+          schema: {type: array, items: {type: string, minLength: 1}}
+        - {name: hits, in: query, schema: {$ref: "#/components/schemas/Hits"}}
+        - {name: override, in: query, schema: {$ref: "#/components/schemas/Override"}}
+        - {name: wait, in: query, description: "As wait_ms, but with a unit.", schema: {type: string, examples: [2s]}}
+        - {name: body, in: query, description: Answer a 200 with a body., schema: {type: string, enum: ["true"]}}
+        - $ref: "#/components/parameters/Timeout"
+        - $ref: "#/components/parameters/Explain"
+      responses:
+        "200":
+          description: Admitted, and charged. Only with body=true it has a body, which is Allowed.
+          headers: *admitted
+        "429": {$ref: "#/components/responses/Denied"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Failed"}
+
+  /v1/settle:
+    post:
+      operationId: settle
+      summary: Correct an estimate
+      description: >-
+        Charges or gives back the difference to the actual cost. With a reservation or an Idempotency-Key it counts once at all agents of
+        the region, for 24 hours and as long as it is among the region's latest 300,000. In place of JSON, the query or a form can have
+        reservation and actual, or the parameters of GET /v1/check with estimate and actual for hits, wait and body.
+      security: [{clientToken: []}, {clientCertificate: []}]
+      parameters:
+        - name: Idempotency-Key
+          in: header
+          description: Names a settlement within its domain. A reservation has a name of its own, which comes first.
+          schema: {type: string, minLength: 1, maxLength: 255}
+        - $ref: "#/components/parameters/Timeout"
+        - $ref: "#/components/parameters/Explain"
+      requestBody:
+        required: true
+        description: At most 65536 bytes.
+        content:
+          application/json:
+            schema:
+              oneOf: [{$ref: "#/components/schemas/SettleReservation"}, {$ref: "#/components/schemas/SettleEstimate"}]
+            example: {domain: shop, descriptors: [{team: a}], estimate: 500, actual: 742}
+      responses:
+        "200":
+          description: Settled, now or before.
+          headers: *admitted
+          content: &settled
+            application/json:
+              schema: {$ref: "#/components/schemas/Settled"}
+        "202":
+          description: Deferred. Redis is away; the agent settles it if Redis is back within 10 minutes and before the agent stops.
+          content: *settled
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "422":
+          description: The reservation or key was settled with other numbers or values, or the reservation is of another region.
+          content: &error
+            application/problem+json:
+              schema: {$ref: "#/components/schemas/Error"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Failed"}
+
+  /json:
+    post:
+      operationId: shouldRateLimit
+      summary: Envoy's rate limit service as JSON
+      description: For clients of envoyproxy/ratelimit. The messages are those of envoy.service.ratelimit.v3, in the JSON mapping of protobuf.
+      parameters:
+        - $ref: "#/components/parameters/Timeout"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, description: A RateLimitRequest.}
+            example: {domain: shop, descriptors: [{entries: [{key: api_key, value: k1}]}]}
+      responses:
+        "200":
+          description: Admitted.
+          content: &envoy
+            application/json:
+              schema: {$ref: "#/components/schemas/RateLimitResponse"}
+        "429": {description: Denied., content: *envoy}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {description: The body has more than 1 MiB., content: *error}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Failed"}
+
+  /healthz:
+    get:
+      operationId: alive
+      summary: Does the process live?
+      responses:
+        "200": &ok
+          description: It does.
+          content: &text
+            text/plain: {schema: {type: string}}
+  /readyz:
+    get:
+      operationId: ready
+      summary: Can the agent decide?
+      responses:
+        "200": {description: It can., content: *text}
+        "503": {description: Not yet or no longer. The body says what is missing., content: *text}
+  /healthcheck:
+    get:
+      operationId: healthcheck
+      summary: Does the agent go on? For the probes of envoyproxy/ratelimit
+      responses:
+        "200": *ok
+        "500": {description: A shutdown has begun., content: *text}
+  /openapi.json:
+    get:
+      operationId: openapi
+      summary: This document
+      responses:
+        "200":
+          description: OpenAPI 3.1.
+          content:
+            application/json: {schema: {type: object}}
+
+components:
+  securitySchemes:
+    clientToken: {type: http, scheme: bearer, description: The agent's client_token.}
+    clientCertificate: {type: mutualTLS, description: "A certificate that the port verifies; of the cluster's own, only an operator's."}
+
+  parameters:
+    Timeout:
+      name: X-Envoy-Expected-Rq-Timeout-Ms
+      in: header
+      description: The milliseconds that the caller waits, so that the agent answers in time. Other text is ignored.
+      schema: {type: string, examples: ["250"]}
+    Explain:
+      name: X-RateLimit-Explain
+      in: header
+      description: Any value but 0 and false asks for the same field in the answer.
+      schema: {type: string}
+
+  headers:
+    Limit: {description: requests_per_unit of the limit that binds., schema: &count {type: integer, minimum: 0}}
+    Remaining: {description: What is left of it in all regions. Absent if this region cannot know., schema: *count}
+    Reset: {description: "The seconds until more is left, or a Unix time if the agent is set up so.", schema: *count}
+    RateLimit: {description: "What is left of every limit, as in the IETF's draft.", schema: &string {type: string}}
+    Policy: {description: "Every limit, as in the IETF's draft.", schema: *string}
+    RetryAfter: {description: The seconds until the request may pass., required: true, schema: {type: integer, minimum: 1}}
+    XRetryAfter: {description: As Retry-After., schema: *count}
+    Rule: {description: The rule that denies., schema: *string}
+    Reason: {description: "Why it denies. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
+    Delay: {description: As delay_ms., schema: *count}
+    Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
+    Warning: {description: "What looks like a mistake in the query: escaped_source, and the key.", schema: *string}
+
+  responses:
+    Denied:
+      description: Denied.
+      headers:
+        Retry-After: {$ref: "#/components/headers/RetryAfter"}
+        X-RateLimit-Retry-After: {$ref: "#/components/headers/XRetryAfter"}
+        X-RateLimit-Limit: {$ref: "#/components/headers/Limit"}
+        X-RateLimit-Remaining: {$ref: "#/components/headers/Remaining"}
+        X-RateLimit-Reset: {$ref: "#/components/headers/Reset"}
+        RateLimit: {$ref: "#/components/headers/RateLimit"}
+        RateLimit-Policy: {$ref: "#/components/headers/Policy"}
+        X-RateLimit-Rule: {$ref: "#/components/headers/Rule"}
+        X-RateLimit-Reason: {$ref: "#/components/headers/Reason"}
+        X-RateLimit-Explain: {$ref: "#/components/headers/Explain"}
+        X-RateLimit-Warning: {$ref: "#/components/headers/Warning"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/Denial"}
+    BadRequest: {description: The request has a mistake. Nothing was charged., content: *error}
+    Forbidden: {description: Only clients with the token or a certificate can settle and give back., content: *error}
+    Unavailable: {description: "The agent has no rules yet, or no room to defer a settlement. Nothing was charged.", content: *error}
+    Failed: {description: "504 if the caller's time has run out, 500 for a fault of the agent.", content: *error}
+
+  schemas:
+    Domain: {type: string, minLength: 1, description: The domain of the rules.}
+    Descriptor:
+      type: object
+      description: Keys and values, in any order.
+      minProperties: 1
+      maxProperties: 64
+      propertyNames: {minLength: 1}
+      additionalProperties: {type: string}
+    Descriptors:
+      type: array
+      description: What is counted. All together can have 64 entries. A value is always only a value.
+      minItems: 1
+      maxItems: 64
+      items: {$ref: "#/components/schemas/Descriptor"}
+    Hits:
+      type: integer
+      minimum: 0
+      maximum: &most 18446744073709551615
+      default: 1
+      description: The cost for each descriptor. 0 only probes. It needs the client token, or trust_query.
+    Override:
+      type: string
+      description: The request's own limit for each descriptor, in place of those of the rules. It needs the client token, or trust_query.
+      pattern: ^(0|[1-9][0-9]{0,8})/(second|minute|hour|day|week|month|year)$
+      examples: [10/minute]
+
+    Check:
+      type: object
+      required: [domain, descriptors]
+      additionalProperties: false
+      properties:
+        domain: {$ref: "#/components/schemas/Domain"}
+        descriptors: {$ref: "#/components/schemas/Descriptors"}
+        hits: {$ref: "#/components/schemas/Hits"}
+        override: {$ref: "#/components/schemas/Override"}
+        wait_ms:
+          type: integer
+          minimum: 0
+          maximum: 30000
+          description: >-
+            How long the agent may hold the request until it can pass. It denies at once if the limit cannot serve the request in that
+            time, or if 4096 requests wait already.
+        reserve: {type: boolean, description: Return a reservation.}
+    SettleReservation:
+      type: object
+      required: [reservation, actual]
+      additionalProperties: false
+      properties:
+        reservation: {$ref: "#/components/schemas/Reservation"}
+        actual: &actual {type: integer, minimum: 0, maximum: *most, description: The real cost. 0 gives everything back.}
+    SettleEstimate:
+      type: object
+      required: [domain, descriptors, estimate, actual]
+      additionalProperties: false
+      properties:
+        domain: {$ref: "#/components/schemas/Domain"}
+        descriptors: {$ref: "#/components/schemas/Descriptors"}
+        override: {$ref: "#/components/schemas/Override"}
+        estimate: {type: integer, minimum: 0, maximum: *most, description: The hits of the check.}
+        actual: *actual
+    Reservation:
+      type: string
+      minLength: 1
+      maxLength: 32768
+      description: >-
+        The id of a reservation, for any agent of the same region. It does not expire, and knows which descriptors were charged.
+        It contains the values of the request and is not signed: do not log it, and never take one from a customer.
+
+    Allowed:
+      type: object
+      required: [allowed, reason]
+      properties:
+        allowed: {type: boolean, const: true, description: Always true.}
+        rule: &rule {type: string, description: The rule that binds.}
+        reason: {$ref: "#/components/schemas/Reason"}
+        remaining: &remaining {type: integer, minimum: 0, description: What is left of its limit in all regions. Absent if this region cannot know.}
+        delay_ms: {type: integer, minimum: 1, description: "How long the caller must hold the work back, for a shaped limit."}
+        reservation: {$ref: "#/components/schemas/Reservation"}
+    Settled:
+      type: object
+      required: [charged, refunded, uncharged, outcome]
+      properties:
+        outcome:
+          type: string
+          enum: [settled, repeated, deferred]
+          description: Only settled has changed anything now. Otherwise the numbers are 0, and the other fields are absent.
+        charged: {type: integer, minimum: 0, description: The hits that were charged beyond the estimate.}
+        refunded: {type: integer, minimum: 0, description: The hits that were given back of it.}
+        uncharged: {type: integer, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
+        rule: *rule
+        reason: {$ref: "#/components/schemas/Reason"}
+        remaining: *remaining
+    Denial:
+      type: object
+      description: RFC 9457.
+      required: [type, title, status, retry_after_s]
+      properties:
+        type:
+          type: string
+          description: The second if a failure causes the denial.
+          enum:
+            - https://iana.org/assignments/http-problem-types#quota-exceeded
+            - https://iana.org/assignments/http-problem-types#temporary-reduced-capacity
+        title: {type: string, description: A summary.}
+        status: {type: integer, const: 429, description: Always 429.}
+        detail: {type: string, description: The reason as a sentence.}
+        violated-policies: {type: array, items: {type: string}, description: "The limits that deny, named as in RateLimit-Policy."}
+        rule: {type: string, description: The rule with the longest wait.}
+        reason: {$ref: "#/components/schemas/Reason"}
+        source:
+          type: string
+          enum: [lease, standing_share, held_lease, fallback, policy, none]
+          description: Whose tokens fell short.
+        scope:
+          type: string
+          enum: [world, region, limit]
+          description: Who has none left. limit means that the limit itself is too small.
+        retry_after_s: {type: integer, minimum: 1, description: As Retry-After.}
+        never: {type: boolean, description: True if waiting cannot help.}
+    Error:
+      type: object
+      description: RFC 9457.
+      required: [title, status, detail]
+      properties:
+        title: {type: string, description: The name of the status.}
+        status: {type: integer, minimum: 400, maximum: 599, description: The status.}
+        detail: {type: string, description: "What is wrong, and what to do."}
+    Reason:
+      type: string
+      description: Why the answer is what it is. The reference in the manual explains each.
+      enum:
+        - within_lease
+        - standing_share
+        - cold_start
+        - lease_empty
+        - global_exhausted
+        - coordinator_unreachable
+        - unknown_region
+        - store_degraded
+        - burst_exceeded
+        - delay_too_long
+        - shadow
+        - no_rule
+        - unlimited
+        - zero_limit
+        - blocked
+        - replaced
+        - not_asked
+    RateLimitResponse:
+      type: object
+      required: [overallCode, statuses]
+      properties:
+        overallCode: &code {type: string, enum: [OK, OVER_LIMIT], description: OVER_LIMIT denies.}
+        statuses:
+          type: array
+          description: One for each descriptor.
+          items:
+            type: object
+            properties:
+              code: *code
+              currentLimit:
+                type: object
+                description: The limit that binds.
+                properties: {name: *string, requestsPerUnit: *count, unit: *string}
+              limitRemaining: {type: integer, minimum: 1, description: What is left of it. Absent for 0.}
+              durationUntilReset: {type: string, description: "When to come back, like 3s."}
+        responseHeadersToAdd:
+          type: array
+          description: "The header fields for the client, if the agent is set up to send them."
+          items: {type: object, properties: {key: *string, value: *string}}
+        dynamicMetadata: {type: object, description: "The deciding rules, if the agent is set up to send them."}
