@@ -77,6 +77,7 @@ type object struct {
 func readObject(body []byte, known []string) *object {
 	o := &object{}
 	var raw json.RawMessage
+	body = bytes.TrimPrefix(body, []byte("\uFEFF")) // Windows saves files with a byte order mark
 	if err := json.Unmarshal(body, &raw); err != nil {
 		o.fail("the body is not JSON: %w", err)
 		return o

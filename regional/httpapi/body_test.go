@@ -79,6 +79,7 @@ func TestABodyAsksWhatAQueryAsks(t *testing.T) {
 		`{"domain":"d","descriptors":[{"a":"1"}],"wait_ms":1500}`:                   "domain=d&a=1&wait=1.5s",
 		`{"domain":"d","descriptors":[{"a":"header:X-Team"}],"wait_ms":0}`:          "domain=d&a=header%3AX-Team",
 		"{\"domain\":\"d\",\"descriptors\":[{\"a\":\"\xff\"}]}":                     "domain=d&a=%FF",
+		"\uFEFF{\"domain\":\"d\",\r\n\"descriptors\":[{\"a\":\"1\"}]}\r\n":          "domain=d&a=1",
 	} {
 		have, want := newRecorder(), newRecorder()
 		w, asked := post(have, "/v1/check", body, "X-Team", "blue"), post(want, "/v1/check?body=true&"+query, "")
