@@ -35,4 +35,4 @@ func unwrap(line string) unwrapped {
 }
 
 // message finds what servers say about themselves between the requests.
-var message = regexp.MustCompile(`\[(\w+:)?(?i:debug|info|notice|warn|warning|error|crit|alert)\]|\blevel=|\b(DBG|INF|WRN|ERR|DEBUG|INFO|WARN|ERROR|info|warn)\b|docker-entrypoint|\.sh: |haproxy\[\d+\]: `)
+var message = regexp.MustCompile(`\[(\w+:)?(?i:debug|info|notice|warn|warning|error|crit|alert)\]|\blevel=|(\b|\dm)(DBG|INF|WRN|ERR|DEBUG|INFO|WARN|ERROR)\b|\t(info|warn|error)\t|docker-entrypoint|\.sh: |haproxy\[\d+\]: `)

@@ -45,6 +45,7 @@ func TestFormats(t *testing.T) {
 		{"a virtual host first", "www.books.test " + combined, host, "with a virtual host first"},
 		{"a name with a space", strings.Replace(combined, "- -", "- Ann Lee", 1), want, "remote_address from remote_addr"},
 		{"Traefik's text", combined + ` 17 "web@docker" "http://10.1.0.3:80" 6ms`, want, "[] []"},
+		{"its banner", "\x1b[32mINF\x1b[0m up\nHelp us\nto improve\n" + combined, want, "[] [test.log, line 2: it has no known format"},
 		{"ingress-nginx", combined + ` 40 0.006 [shop-80] [] 10.1.0.3:80 90 0.006 200 r9`, want, "[] []"},
 		{"behind a balancer", combined + ` "198.51.100.1"`, want, "add --map remote_address=http_x_forwarded_for"},
 		{"Kubernetes", "2027-05-19T08:15:31.1Z stderr F starting\n2027-05-19T08:15:31.1Z stdout P " + combined[:30] + "\n2027-05-19T08:15:31.1Z stdout F " + combined[30:], want, "[] []"},
@@ -54,6 +55,7 @@ func TestFormats(t *testing.T) {
 		{"syslog", "May 19 08:15:31 gw.internal nginx: " + combined, want, "nginx;"},
 		{"a prefix before JSON", "web-1  | " + object, want, "JSON; time from ts, remote_address from ip, path from path"},
 		{"Envoy with a last column more", envoy + envoyEnd + ` "pool"`, host, "Envoy; time from start_time, remote_address from x-forwarded-for"},
+		{"Envoy's start", "[2027-05-19 08:00:00.000][1][info][main] plugins: a, time, b\nlisted, date\n" + envoy + envoyEnd, host, "[] []"},
 		{"Envoy with many more", envoy + envoyEnd + ` a b c d e f g h i j`, host, "Envoy;"},
 		{"Envoy with a number more", envoy + "12 " + envoyEnd, host, "Envoy;"},
 		{"Envoy with its own columns", envoy + `"www.books.test" "192.0.2.44"`, "2027-05-19 08:15:30  /books", "with other columns"},
@@ -135,5 +137,14 @@ func TestALongLogWithTheNewestLineFirstIsSorted(t *testing.T) {
 	}
 	if l, all, err := readAll(t, string(text)); err != nil || l.Late > 0 || len(all) != 2*minHeld || all[0].At == all[1].At {
 		t.Errorf("have %d requests, %d late ones, %v", len(all), l.Late, err)
+	}
+}
+
+func BenchmarkCombined(b *testing.B) {
+	text := strings.Repeat(`192.0.2.44 - - [19/May/2027:10:15:30 +0200] "GET /books?p=2 HTTP/2.0" 200 90 "-" "Mozilla/5.0 (X11; Linux x86_64)"`+"\n", 10_000)
+	for b.Loop() {
+		if _, all, err := readAll(b, text, fieldsFor(b, "remote_address", "path")...); err != nil || len(all) != 10_000 {
+			b.Fatal(len(all), err)
+		}
 	}
 }

@@ -30,6 +30,7 @@ type Log struct {
 	name   string
 	lines  *lines
 	ended  bool
+	banner int // how many lines before the first request have no format, like those of a server that starts
 	fields []Field
 	times  []string // names of the field with the time, the best first
 
@@ -113,9 +114,10 @@ func (l *Log) Next() (Request, error) {
 		}
 	}
 	switch {
-	case l.ended && l.Unreadable > l.taken.requests:
+	case l.ended && l.mostlyUnreadable():
 		return Request{}, l.unreadable()
 	case l.order.empty():
+		l.lines, l.texts, l.order = nil, nil, order{} // the report keeps all logs, and there can be thousands
 		return Request{}, io.EOF
 	}
 	return l.order.next(), nil
@@ -157,14 +159,20 @@ func (l *Log) request(line unwrapped) error {
 	case errors.Is(err, errOrder):
 		return fmt.Errorf("%s %w: line %d: %w", l.name, ErrUnreadable, l.lines.number, err)
 	}
-	l.Unreadable++
+	if l.Unreadable++; l.taken.requests == 0 && errors.Is(err, errNoFormat) {
+		l.banner++
+	}
 	if len(l.Problems) < maxProblems {
 		l.Problems = append(l.Problems, fmt.Sprintf("%s, line %d: %v", l.name, l.lines.number, err))
 	}
-	if l.Lines-l.Other >= judgeFrom && l.Unreadable > l.taken.requests {
+	if l.Lines-l.Other >= judgeFrom && l.mostlyUnreadable() {
 		return l.unreadable()
 	}
 	return nil
+}
+
+func (l *Log) mostlyUnreadable() bool {
+	return l.Unreadable-l.banner > l.taken.requests || l.Unreadable > 0 && l.taken.requests == 0
 }
 
 func (l *Log) unreadable() error {

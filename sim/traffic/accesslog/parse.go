@@ -57,19 +57,19 @@ func (l *Log) parse(line unwrapped) (Request, error) {
 	return Request{}, err
 }
 
-// read fills the record. Until a row has proved a header, it may have been a line of prose.
+// read fills the record. Until a row has proved a header, that may have been a line of prose.
 func (l *Log) read(line string) (format string, err error) {
 	if l.table == nil {
 		return l.readLine(line)
 	}
-	if l.taken.requests == 0 && l.table.comma == ' ' {
+	err = l.table.read(line, l.record)
+	if _, at := l.timeOf(); l.taken.requests == 0 && (err != nil || !strings.ContainsAny(at, "0123456789")) {
 		if format, err := l.readLine(line); err == nil {
 			l.table = nil
 			return format, nil
 		}
-		clear(l.record.values)
 	}
-	return l.table.format, l.table.read(line, l.record)
+	return l.table.format, err
 }
 
 // header reports whether a line begins a table. What is above the first one is a title.
@@ -79,7 +79,7 @@ func (l *Log) header(line string) bool {
 		return false
 	}
 	if l.table = t; l.taken.requests == 0 {
-		l.Other, l.Unreadable, l.Problems = l.Other+l.Unreadable, 0, nil
+		l.Other, l.Unreadable, l.banner, l.Problems = l.Other+l.Unreadable, 0, 0, nil
 	}
 	return true
 }

@@ -37,7 +37,7 @@ func tableOf(line string, times []string) *table {
 	for _, comma := range []byte{',', ';', '\t', '|', ' '} {
 		names, err := splitCells(nil, line, comma)
 		hasTime := slices.ContainsFunc(names, func(name string) bool { return slices.Contains(times, plain(name)) })
-		if err != nil || len(names) < 2 || !hasTime || comma == ' ' && (best != nil || !areNames(names) || message.MatchString(line)) {
+		if err != nil || len(names) < 2 || !hasTime || comma == ' ' && (best != nil || !areNames(names)) || message.MatchString(line) {
 			continue
 		}
 		if best == nil || len(names) > len(best.names) {
