@@ -15,8 +15,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// maxLimitTime is the longest time of a temporary limit. A rule is for what lasts longer.
-const maxLimitTime = 366 * 24 * time.Hour
+// maxLimitTime is the longest time of a temporary limit: ten years, for contracts of several.
+const maxLimitTime = 3660 * 24 * time.Hour
 
 // errNoKeyLimit means that a key has no temporary limit.
 var errNoKeyLimit = errors.New("this key has no temporary limit and was not reset")

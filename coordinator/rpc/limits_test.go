@@ -140,7 +140,7 @@ func TestLimitsThatCannotBeSet(t *testing.T) {
 		{shopKey("d", "plan=paid", "user=bob"), "200/minute", 60, "has a single limit, which has no name"},
 		{shopKey("", "plan=paid", "user=bob"), "200/hour", 60, "no limit that can be changed to `200/hour`: the rule allows 100 per minute, so give a whole number and the same period, like 200/minute"},
 		{shopKey("", "token=x"), "200/minute", 60, "like 200/5minutes"},
-		{shopKey("", "plan=paid", "user=bob"), "200/minute", 0, "a temporary limit lasts from 1 second to 366 days"},
+		{shopKey("", "plan=paid", "user=bob"), "200/minute", 0, "a temporary limit lasts from 1 second to 3660 days"},
 	} {
 		_, err := c.SetLimit(t.Context(), &quoratev1.SetLimitRequest{Key: tt.key, Limit: tt.limit, ForS: tt.forS})
 		if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), tt.want) {

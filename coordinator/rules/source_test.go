@@ -12,11 +12,11 @@ import (
 
 // limited returns a document whose descriptors all have a limit.
 func limited(descriptors ...string) []quota.Source {
-	text := "domain: d\ndescriptors:\n"
+	text := []byte("domain: d\ndescriptors:\n")
 	for i, d := range descriptors {
-		text += fmt.Sprintf("- {%s, rate_limit: {unit: minute, requests_per_unit: %d}}\n", d, i+1)
+		text = fmt.Appendf(text, "- {%s, rate_limit: {unit: minute, requests_per_unit: %d}}\n", d, i+1)
 	}
-	return []quota.Source{{Name: "d.yaml", Text: text}}
+	return []quota.Source{{Name: "d.yaml", Text: string(text)}}
 }
 
 func spelledRules(t testing.TB) *Set {
