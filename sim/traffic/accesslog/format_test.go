@@ -56,6 +56,7 @@ func TestFormats(t *testing.T) {
 		{"a prefix before JSON", "web-1  | " + object, want, "JSON; time from ts, remote_address from ip, path from path"},
 		{"Envoy with a last column more", envoy + envoyEnd + ` "pool"`, host, "Envoy; time from start_time, remote_address from x-forwarded-for"},
 		{"Envoy's start", "[2027-05-19 08:00:00.000][1][info][main] plugins: a, time, b\nlisted, date\n" + envoy + envoyEnd, host, "[] []"},
+		{"Envoy with quotes of a client", envoy + strings.Replace(envoyEnd, "Wget", `a "b" c"d`, 1), host, "Envoy;"},
 		{"Envoy with many more", envoy + envoyEnd + ` a b c d e f g h i j`, host, "Envoy;"},
 		{"Envoy with a number more", envoy + "12 " + envoyEnd, host, "Envoy;"},
 		{"Envoy with its own columns", envoy + `"www.books.test" "192.0.2.44"`, "2027-05-19 08:15:30  /books", "with other columns"},

@@ -55,16 +55,32 @@ func closing(line string) int {
 	case '{':
 		return strings.IndexByte(line, '}')
 	case '"':
-		for i := 1; i < len(line); i++ {
-			if line[i] == '"' {
-				return i
-			}
-			if line[i] == '\\' {
-				i++
-			}
-		}
+		return closingInText(line)
 	}
 	return -1
+}
+
+// closingInText is closing for a quote. Envoy does not escape those of a client, so a quote closes only before a space,
+// and only if it does not close one that began a word inside.
+func closingInText(line string) int {
+	first, inner := -1, false
+	for i := 1; i < len(line); i++ {
+		if line[i] == '\\' {
+			i++
+			continue
+		}
+		if line[i] != '"' {
+			continue
+		}
+		if first < 0 {
+			first = i
+		}
+		if last := i+1 == len(line) || line[i+1] == ' ' || line[i+1] == '\t'; last && !inner {
+			return i
+		}
+		inner = !inner && line[i-1] == ' '
+	}
+	return first
 }
 
 func isQuoted(w word) bool { return w.quoted }
