@@ -318,7 +318,7 @@ func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryL
 		m.NoEffect = strings.TrimPrefix(err.Error(), rules.ErrKeyLimit.Error()+": ")
 		return m
 	}
-	m.RuleLimit = replaced.String()
+	m.RuleLimit, m.NoEffect = replaced.String(), beatenByRecord(led, l, replaced)
 	if l.Reset == 0 {
 		own := *replaced
 		own.RequestsPerUnit = uint32(l.Requests)
