@@ -115,10 +115,11 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	if dates != "" && dates != accesslog.DayFirst && dates != accesslog.MonthFirst {
 		return cli.Usagef("--date-order %q: write dmy if the day is first, or mdy if the month is", o.dates)
 	}
-	sources, err := rulefiles.Read(o.rules...)
+	found, err := rulefiles.Reader{}.Read(o.rules...)
 	if err != nil {
 		return cli.Fail(cli.Usage, err, "")
 	}
+	output.Warnings(c.ErrOrStderr(), found.Skipped)
 	inputs, err := traffic.Inputs(args)
 	if err != nil {
 		return cli.Fail(cli.Usage, err, "Name the logs by region, for example eu=eu.log.gz us=us.log.gz.")
@@ -127,7 +128,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	began := time.Now()
 	p := progress{out: c.ErrOrStderr(), terminal: logging.Terminal(c.ErrOrStderr()), began: began}
 	r, err := traffic.Play(c.Context(), traffic.Options{
-		Rules: sources, Dialect: o.dialect, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
+		Rules: found.Sources, Dialect: o.dialect, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
 		AsWritten: o.asWritten, IPv6Bits: o.ipv6Bits, DateOrder: dates,
 		Progress: func(at traffic.Progress) {
 			if at.Requests == 0 {

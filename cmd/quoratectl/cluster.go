@@ -116,7 +116,7 @@ func (t *tool) clusterStatus() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().DurationVar(&timeout, "wait", 0, "ask again until the cluster is healthy, for at most this time")
+	c.Flags().Var((*lasting)(&timeout), "wait", "ask again until the cluster is healthy, for at most this time")
 	return c
 }
 

@@ -58,7 +58,7 @@ type plan struct {
 type planned struct {
 	rule     *rules.Rule
 	entries  []rules.Entry // as the rule spells them
-	count    int // index in counts, -1 when nothing is counted
+	count    int           // index in counts, -1 when nothing is counted
 	replaced bool
 	// limit is the request's override, nil for none, and key is its key.
 	limit *rules.Limit
