@@ -31,7 +31,7 @@ func TestRequestsWaitForTheFirstRulesInTheirDialect(t *testing.T) {
 	const rules = "domain: shop\ndescriptors:\n  - {key: user, rate_limit: {unit: hour, requests_per_unit: 10, quota: {standing_share: 1}}}\n"
 	dir, port := t.TempDir(), twoFreePorts(t)
 	check := "http://127.0.0.1:" + port + "/v1/check?domain=shop&user=kim"
-	write(t, dir, "shop.yaml", strings.Replace(rules, "hour", "hours", 1))
+	write(t, dir, "shop.yaml", strings.Replace(rules, "hour", "huor", 1))
 	p := start(t, dir, "--regions", "us", "--port", port, "--console-port", "0", "--dialect", "envoyproxy", "shop.yaml")
 	p.says(t, "Until then requests get the status 503")
 	if have := status(t, check); have != http.StatusServiceUnavailable {

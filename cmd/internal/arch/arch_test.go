@@ -232,7 +232,7 @@ func TestImportsPointDown(t *testing.T) {
 				bad = in(to, []string{"regional", "sim", "cmd", "deployments"}) != ""
 			case "regional":
 				bad = in(to, []string{"sim", "cmd", "deployments"}) != "" ||
-					within(to, "coordinator") && in(to, []string{"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity"}) == ""
+					within(to, "coordinator") && in(to, []string{"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity", "coordinator/adminport"}) == ""
 			case "proto":
 				bad = in(to, []string{"proto", "coordinator/quota"}) == ""
 			case "sim":
