@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -48,14 +47,14 @@ type blocksRequest interface {
 func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRequest) (*quoratev1.BlocksChange, error) {
 	verb := "block"
 	if req.GetUntil() != nil {
-		verb += " until " + req.GetUntil().AsTime().Format(time.RFC3339)
+		verb += " until " + wallText(req.GetUntil())
 	}
 	return s.change(ctx, verb, req, func(e *blocksEdit, all [][]rules.Entry) error {
 		if until := req.GetUntil(); until != nil {
-			if !until.IsValid() || until.AsTime().UnixMicro() <= int64(e.op.Now) {
+			e.op.Until = until.GetSeconds() + int64(min(until.GetNanos(), 1)) // rounded up
+			if !until.IsValid() || e.op.Until <= int64(e.op.Now/quota.Second) {
 				return fmt.Errorf("%w: the end is not after the leader's time, %s; give a later one, or none", rules.ErrBlock, WallClock())
 			}
-			e.op.Until = until.AsTime().Add(time.Second - 1).Unix()
 		}
 		for i, entries := range all {
 			keys, err := e.set.BlockKeys(req.GetDomain(), entries)

@@ -3,11 +3,9 @@ package rpc
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"strings"
-	"time"
-
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -28,14 +26,7 @@ func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocks
 		return nil, s.toStatus(err)
 	}
 	now := UnixTime()
-	wanted := wantedBlocks(req, blocks, now)
-	var all []ledger.Block
-	for b := range blocks.At(now) {
-		if string(b.Key) > req.GetPage() && wanted(b.Key) {
-			all = append(all, b)
-		}
-	}
-	slices.SortFunc(all, func(a, b ledger.Block) int { return cmp.Compare(a.Key, b.Key) })
+	all := firstBlocks(blocks.At(now), quota.Key(req.GetPage()), wantedBlocks(req, blocks, now))
 	resp := &quoratev1.ListBlocksResponse{}
 	if len(all) > pageBlocks {
 		all, resp.NextPage = all[:pageBlocks], string(all[pageBlocks-1].Key)
@@ -44,6 +35,26 @@ func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocks
 		resp.Blocks = append(resp.Blocks, fromBlock(b))
 	}
 	return resp, nil
+}
+
+// firstBlocks returns the wanted blocks after a key, sorted: a page and one more, if there are so many. It does not sort the others.
+func firstBlocks(blocks iter.Seq[ledger.Block], after quota.Key, wanted func(quota.Key) bool) (first []ledger.Block) {
+	var beyond quota.Key // no block from this key on is among them; empty until that is known
+	cut := func() {
+		slices.SortFunc(first, func(a, b ledger.Block) int { return cmp.Compare(a.Key, b.Key) })
+		if len(first) > pageBlocks+1 {
+			first, beyond = first[:pageBlocks+1], first[pageBlocks+1].Key
+		}
+	}
+	for b := range blocks {
+		if b.Key > after && (beyond == "" || b.Key < beyond) && wanted(b.Key) {
+			if first = append(first, b); len(first) == 2*pageBlocks {
+				cut()
+			}
+		}
+	}
+	cut()
+	return first
 }
 
 // wantedBlocks returns a test for the keys that a request asks for.
@@ -76,11 +87,6 @@ func fromBlock(b ledger.Block) *quoratev1.Block {
 	for _, e := range entries {
 		m.Entries = append(m.Entries, &quoratev1.Entry{Key: strings.ToValidUTF8(e.Key, "�"), Value: strings.ToValidUTF8(e.Value, "�")})
 	}
-	if b.Until != 0 {
-		m.Until = timestamppb.New(time.Unix(b.Until, 0))
-	}
-	if at, err := time.Parse(time.RFC3339, b.Origin.Time); err == nil {
-		m.Time = timestamppb.New(at)
-	}
+	m.Until, m.Time = timestamp(quota.Micros(b.Until)*quota.Second), wallTime(b.Origin.Time)
 	return m
 }

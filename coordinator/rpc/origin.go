@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -22,11 +23,22 @@ const (
 )
 
 // WallClock returns the time for people, as text. The coordinator reads the wall clock only in this file, and
-// only the end of temporary limits depends on it.
+// only the end of temporary limits and blocks depends on it.
 func WallClock() string { return time.Now().UTC().Format(time.RFC3339) }
 
 // UnixTime returns the time by the wall clock.
 func UnixTime() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
+
+// wallText returns a time as WallClock does, and wallTime reads such a text. It returns nil for any other.
+func wallText(at *timestamppb.Timestamp) string { return at.AsTime().Format(time.RFC3339) }
+
+func wallTime(text string) *timestamppb.Timestamp {
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return nil
+	}
+	return timestamppb.New(at)
+}
 
 // origin says who makes an edit now, and why.
 func (s *Server) origin(ctx context.Context, change, message string) (ledger.Origin, error) {

@@ -131,19 +131,20 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
-	known := map[string]bool{}
-	var names []string
-	s.domains[domain].walk(func(n *node) {
-		if n.key != "" && !known[n.key] {
-			known[n.key], names = true, append(names, n.key)
+	root, all, known := s.domains[domain], slices.Concat(blocks...), map[string]bool{}
+	for _, e := range all {
+		if known[e.Key] = known[e.Key] || root.hasKey(e.Key); !known[e.Key] {
+			doubts = append(doubts, fmt.Sprintf("no rule of the domain has the key %s, so requests may not have it either%s", quoted(e.Key), didYouMean(e.Key, root.keys())))
+			break
 		}
-	})
-	all := slices.Concat(blocks...)
-	if i := slices.IndexFunc(all, func(e Entry) bool { return !known[e.Key] }); i >= 0 {
-		doubts = append(doubts, fmt.Sprintf("no rule of the domain has the key %s, so requests may not have it either%s", quoted(all[i].Key), didYouMean(all[i].Key, names)))
 	}
 	if slices.ContainsFunc(all, func(e Entry) bool { return strings.Contains(e.Value, "*") && DigestIn(e.Value) == "" }) {
 		doubts = append(doubts, "a `*` in a block is no pattern, and matches only itself. To deny a pattern, use a rule with a limit of 0")
 	}
 	return doubts
+}
+
+// hasKey reports whether some descriptor below n has a key.
+func (n *node) hasKey(key string) bool {
+	return len(n.byKey[key]) > 0 || slices.ContainsFunc(n.children, func(c *node) bool { return c.hasKey(key) })
 }
