@@ -153,9 +153,9 @@ func (t *tool) printBlocksChange(c *cobra.Command, f *blockFlags, a *quoratev1.B
 
 // text says what a command has done, block or unblock.
 func (r blocksChange) text(command string) string {
-	who := fmt.Sprintf("%d keys", r.Changed+r.Unchanged)
-	if len(r.Descriptors) == 1 {
-		who = r.Descriptors[0]
+	who := strings.Join(r.Descriptors[:min(1, len(r.Descriptors))], "")
+	if more := r.Changed + r.Unchanged - 1; more > 0 { // the first key shows whether a file was read as it was meant
+		who += fmt.Sprintf(" and %d more", more)
 	}
 	who = r.Domain + ", " + who + ": "
 	what, others := command+"ed", "blocked already"

@@ -53,6 +53,9 @@ func readBlockFile(name string, stdin io.Reader, key string) ([]*quoratev1.Block
 
 func parseBlockLines(text, key string) (keys []*quoratev1.BlockKey, err error) {
 	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n") {
+		if key != "" {
+			line = strings.TrimRight(line, ",; \t") // empty columns
+		}
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}

@@ -10,6 +10,7 @@ func TestFilesOfBlocks(t *testing.T) {
 		{"pairs", "", "# fraud\n\nuser=a\n  team=red, user=b \n", "user=a; team=red user=b"},
 		{"a column from a spreadsheet", "user", "\uFEFFUser\r\nann lee\r\n\"Lee, \"\"Bo\"\"\"\r\n", `user=ann lee; user=Lee, "Bo"`},
 		{"from PowerShell", "ip", "\xff\xfe:\x00:\x001\x00\r\x00\n\x00", "ip=::1"},
+		{"empty columns", "user", "a;;\n;;\n\"b,\",\n", "user=a; user=b,"},
 		{"old line ends", "user", "a\rb", "user=a; user=b"},
 		{"padding is a part of a value", "token", "YWI=\n", "token=YWI="},
 		{"values without a key", "", "user=a\n192.0.2.1\n", "line 2: want key=value"},

@@ -148,7 +148,7 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	}
 	const last = "2001:db8:270f::/64"
 	stored := func() bool { n, _ := redis.Do("HLEN", "quorate:blocks"); return strings.TrimPrefix(n, ":") == "65" }
-	s.says("block --domain shop --key ip --for 3d -f "+file, 0, "10000 keys: blocked until")
+	s.says("block --domain shop --key ip --for 3d -f "+file, 0, "ip=2001:db8::1 and 9999 more: blocked until")
 	s.await("the blocks", func() bool { return s.blocked(connected, "ip", last) })
 	if have := strings.Count(s.says("blocks", 0, "KEY"), "2001:db8:"); have != 10_000 {
 		t.Errorf("the list has %d blocks", have)
@@ -184,7 +184,7 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	s.await("a block through an empty Redis", func() bool {
 		return s.blocked(cutOff, "user", "late") && s.blocked(s.Region("eu").Agent, "user", "late")
 	})
-	s.says("unblock --domain shop --key ip -f "+file, 0, "10000 keys: unblocked")
+	s.says("unblock --domain shop --key ip -f "+file, 0, "ip=2001:db8::1 and 9999 more: unblocked")
 	s.await("their end", func() bool { return !s.blocked(cutOff, "ip", last) })
 	s.await("a change that all regions confirm", func() bool {
 		return strings.Contains(s.says("block --domain shop user=late", 0, "blocked"), "in force in all regions")
