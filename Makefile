@@ -30,6 +30,8 @@ CADDY_VERSION   := 2.11.7
 TRAEFIK_VERSION := 3.7.15
 GATEWAYS        := .cache/gateways-$(ENVOY_VERSION)-$(CADDY_VERSION)-$(TRAEFIK_VERSION)
 LITELLM         := .cache/litellm-1.108.22
+SCHEMATHESIS    := .cache/schemathesis-4.32.5
+CLIENT_TOOLS    := .cache/clients
 CHART_TOOLS     := .cache/charts
 
 VERSION := $(shell git describe --tags --always --abbrev=12 --dirty 2>/dev/null)
@@ -41,7 +43,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/
 RACE := $(if $(shell command -v $(firstword $(shell $(GO) env CC)) 2>/dev/null),-race)
 
 # Each tag hides tests that need more than Go and Redis, and that have a target of their own.
-TAGS := budgets,compat,console,gateways,install,promtool,upgrade
+TAGS := budgets,clients,compat,console,gateways,install,promtool,upgrade
 
 .DEFAULT_GOAL := help
 .PHONY: help build test long race lint check proto demo live soak bench bench-agent bench-coordinator fuzz mutants sweep isolation test-gateways test-litellm test-console picture redis chromium clean
@@ -255,6 +257,32 @@ test-litellm: $(LITELLM)/installed ## drive LiteLLM's proxy with the hook of dep
 $(LITELLM)/installed:
 	rm -rf $(LITELLM)
 	$(call venv,$(LITELLM),'litellm[proxy]==$(LITELLM:.cache/litellm-%=%)')
+	@touch $@
+
+.PHONY: test-openapi test-clients
+test-openapi: $(SCHEMATHESIS)/installed ## let schemathesis compare a running agent with its /openapi.json (installs it)
+	PATH=$(CURDIR)/$(SCHEMATHESIS)/bin:$$PATH $(GO) test -tags gateways -run '^TestOpenAPI' -count=1 -timeout 5m ./deployments
+
+$(SCHEMATHESIS)/installed:
+	rm -rf $(SCHEMATHESIS)
+	$(call venv,$(SCHEMATHESIS),'schemathesis==$(SCHEMATHESIS:.cache/schemathesis-%=%)')
+	@touch $@
+
+test-clients: redis ## lint, build and install the three clients, and test them against real agents (needs Python 3.10 and Node 20)
+	@$(MAKE) --no-print-directory -j 2 $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed
+	CLIENT_TOOLS=$(CURDIR)/$(CLIENT_TOOLS) $(GO) test -tags clients -count=1 -timeout 9m ./deployments/clients
+
+# The tests install into empty projects from these wheels, and from this cache of npm.
+$(CLIENT_TOOLS)/python/installed: deployments/clients/python/requirements-dev.txt
+	rm -rf $(@D)
+	$(call venv,$(@D),--no-compile -r $<)
+	$(@D)/bin/pip download -q --disable-pip-version-check -d $(@D)/wheels -c $< fastapi httpx uvicorn
+	@touch $@
+
+$(CLIENT_TOOLS)/node/installed: deployments/clients/node/package.json
+	@command -v npm >/dev/null || { echo "npm is missing: install Node 20 or later"; exit 1; }
+	rm -rf $(@D) && mkdir -p $(@D) && cp $< $(@D)
+	cd $(@D) && npm install --cache npm --ignore-scripts --no-package-lock --no-audit --no-fund
 	@touch $@
 
 # venv makes a folder with a package of PyPI.

@@ -47,7 +47,7 @@ var (
 	// ErrNeedsUpgrade: the cluster version does not allow this yet.
 	ErrNeedsUpgrade = errors.New("the cluster needs an upgrade first")
 	// ErrKeyLimits: too many keys would have limits of their own.
-	ErrKeyLimits = errors.New("there are too many limits for single keys")
+	ErrKeyLimits = errors.New("there are too many limits for single keys: at most 1,000, resets included. Remove some with `quoratectl limits rm` (or from the backup), or give these keys a rule")
 	// ErrAway: a region that is away keeps what others need for an edit.
 	ErrAway = errors.New("a region is away")
 	// ErrCircle: no region could adopt an edit before another one.

@@ -39,7 +39,7 @@ var versionChanges = [...][]string{
 		"A limit that a request brings may have a `unit_multiplier`.",
 		"Customers of a budget may have a limit, an anchor and a balance of their own. Closed periods and events are kept.",
 		"Customers can be blocked, with `quoratectl block`.",
-		"Rules may use `starts`, `prepaid`, `notify_at` and address ranges.",
+		"Rules may use `starts`, `prepaid`, `notify_at`, `range`, `merge`, and units spelt like `minutes` or `1d`.",
 	},
 }
 

@@ -100,14 +100,15 @@ func (b *builder) listedLimits(rule *Rule, f field) {
 
 // replace collects what the limits of a rule replace. It reports limits of the rule itself.
 func (r *Rule) replace(limits []parsedLimit) {
+	seen := map[string]bool{}
 	for _, l := range limits {
 		for _, f := range l.replaces {
 			name := f.Value.Value
 			if slices.ContainsFunc(limits, func(o parsedLimit) bool { return o.limit.Name == name }) {
 				f.Problem("`replaces` names %s, which is this rule itself; name the rule to be replaced", quoted(name))
 			}
-			if !slices.Contains(r.Replaces, name) {
-				r.Replaces = append(r.Replaces, name)
+			if !seen[name] {
+				seen[name], r.Replaces = true, append(r.Replaces, name)
 			}
 		}
 	}

@@ -78,7 +78,11 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 				Capacity: quota.Capacity{Rate: quota.Rate{Per: 90 * 86400 * quota.Second}, Burst: quota.Whole(1000000)}, Standing: DefaultWindowStanding,
 			},
 			RequestsPerUnit: 1000000, Unit: UnitMonth, Multiplier: 3, Counter: "quarter", ColdStartWait: DefaultColdStartWait,
-			Algorithm: FixedWindow, TimeZone: "Europe/Berlin",
+			Algorithm: FixedWindow, TimeZone: "Europe/Berlin", phase: phase{month: 1, second: 6 * 3600}, notifyAt: []uint32{80, 100},
+		}}},
+		{ID: "shop/wallet", Domain: "shop", Limits: []Limit{{
+			Limit: quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: 365 * 86400 * quota.Second}}, Standing: DefaultStanding},
+			Unit:  UnitYear, Multiplier: 1, ColdStartWait: DefaultColdStartWait, prepaid: true,
 		}}},
 		{ID: "shop/login", Domain: "shop", Limits: []Limit{{
 			Limit: quota.Limit{

@@ -2,11 +2,13 @@ package scenario
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim"
 )
 
@@ -27,9 +29,17 @@ const settle = 5 * quota.Second
 
 // Load reads a scenario file.
 func Load(file string) (Scenario, error) {
-	text, err := os.ReadFile(file)
+	f, err := os.Open(file)
 	if err != nil {
 		return Scenario{}, fmt.Errorf("read scenario: %w", err)
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, rules.MaxBytes+1))
+	switch {
+	case err != nil:
+		return Scenario{}, fmt.Errorf("read scenario: %w", err)
+	case len(text) > rules.MaxBytes:
+		return Scenario{}, fmt.Errorf("read scenario: %s has more than %d MiB; check that it is the right file", file, rules.MaxBytes>>20)
 	}
 	return Parse(file, string(text))
 }

@@ -14,8 +14,12 @@ import (
 // difference of two times that were taken with time.Now is monotonic.
 var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"}
 
-// forPeople are the files that write times for people, or read when a temporary limit ends.
-var forPeople = []string{"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go", "coordinator/console/changes.go", "coordinator/console/why.go"}
+// forPeople are the files that write times for people and their programs, or read when a temporary limit or a block ends.
+var forPeople = []string{
+	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
+	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go", "coordinator/rpc/customer_message.go", "coordinator/rpc/usage_periods.go",
+	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
+}
 
 func wallClocks(t *testing.T, file string, src any) (found []string) {
 	t.Helper()

@@ -48,7 +48,7 @@ var adapters = []string{
 
 // generated lists the packages that may import the types generated from proto/.
 var generated = []string{
-	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "regional/uplink", "cmd/quoratectl", "sim",
+	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "coordinator/internal/webapi", "regional/uplink", "cmd/quoratectl", "sim",
 }
 
 // unlinked lists the packages that a binary must not contain.
