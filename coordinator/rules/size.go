@@ -10,7 +10,7 @@ import (
 )
 
 // measure is something that costs time or memory, summed over all documents. Every set is measured while it is read.
-// New input is refused as soon as it has more than the bound, and more than the rules in force. Stored rules are never refused.
+// New input is refused as soon as it has more than allowedAfter says. Stored rules are never refused.
 type measure int
 
 const (
@@ -51,14 +51,19 @@ var bounds = [measures]struct {
 // size has every measure of a set.
 type size [measures]int
 
-// allowedAfter returns the size that an edit of these rules can have. inForce may be nil.
+// allowedAfter returns the size that an edit of these rules can have. inForce may be nil. Stored rules that are past a
+// bound can grow by a tenth of it, so that they do not stand in the way of ordinary edits.
 func allowedAfter(inForce *Set) *size {
 	var allowed size
 	if inForce != nil {
 		allowed = inForce.size
 	}
 	for m, b := range bounds {
-		allowed[m] = max(allowed[m], b.most)
+		if allowed[m] > b.most {
+			allowed[m] += b.most / 10
+		} else {
+			allowed[m] = b.most
+		}
 	}
 	return &allowed
 }

@@ -91,17 +91,17 @@ func TestANameCanHaveExactlyItsBound(t *testing.T) {
 	}
 }
 
-func TestStoredRulesBeyondABoundOpenAndCanBeEditedButNotGrow(t *testing.T) {
+func TestStoredRulesBeyondABoundOpenAndTakeOrdinaryEdits(t *testing.T) {
 	text := "domain: d\ndescriptors:\n- key: k\n  value: " + strings.Repeat("v", 4000) + "\n  descriptors:\n" + numbered(5000, "  - key: k%d")
 	stored, err := Accepted(oneFile(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := (Input{InForce: stored}).Parse(oneFile(text + "    rate_limit: " + oneAnHour)); err != nil {
-		t.Errorf("a descriptor gets a limit: %v", err)
+	if _, _, err := (Input{InForce: stored}).Parse(oneFile(text + "  - key: more\n---\ndomain: other")); err != nil {
+		t.Errorf("a descriptor and a domain are added: %v", err)
 	}
-	if _, _, err := (Input{InForce: stored}).Parse(oneFile(text + "  - key: more")); err == nil {
-		t.Error("a descriptor is added: have no error")
+	if _, _, err := (Input{InForce: stored}).Parse(oneFile(text + numbered(1000, "  - key: more%d"))); err == nil {
+		t.Error("they grow by a quarter of the bound: have no error")
 	}
 }
 
