@@ -31,6 +31,7 @@ TRAEFIK_VERSION := 3.7.15
 GATEWAYS        := .cache/gateways-$(ENVOY_VERSION)-$(CADDY_VERSION)-$(TRAEFIK_VERSION)
 LITELLM         := .cache/litellm-1.108.22
 SCHEMATHESIS    := .cache/schemathesis-4.32.5
+VALKEY          := .cache/valkey-9.1.0
 CLIENT_TOOLS    := .cache/clients
 CHART_TOOLS     := .cache/charts
 
@@ -171,6 +172,21 @@ test-upgrade: history redis ## build the last release, and upgrade a cluster of 
 
 test-budgets: redis ## check on real processes that monthly budgets are exact after fail-overs, edits and a restore (minutes)
 	$(GO) test -tags budgets -count=1 -timeout 30m ./deployments/budgets
+
+# What depends on the server: scripts, rights, identity, clusters and sentinels.
+ON_VALKEY := Hosted|Anonymous|TestCluster$$|WhatAServerLacks|FillsUp|Option|SentinelsReplaceThePrimary|MinimalRights|LostContinuity|ADurableServer|EqualReference|FrozenSamples
+
+.PHONY: test-valkey
+test-valkey: $(VALKEY)/installed ## run the store's tests on Valkey (installs it into .cache/ with micromamba)
+	PATH=$(CURDIR)/$(VALKEY)/bin:$$PATH $(GO) test -short -count=1 -run '$(ON_VALKEY)' ./regional/redisbucket -rapid.checks 25
+
+# The package has Valkey also under the name redis-server, which the tests look for.
+$(VALKEY)/installed:
+	@command -v micromamba >/dev/null || { echo "Valkey comes from conda-forge, which needs micromamba, for example: brew install micromamba"; exit 1; }
+	rm -rf $(VALKEY)
+	micromamba create -y -q -p $(CURDIR)/$(VALKEY) -c conda-forge valkey-server=$(VALKEY:.cache/valkey-%=%)
+	$(VALKEY)/bin/redis-server --version | grep Valkey
+	@touch $@
 
 # A tool is compiled once, into a file that has its version in the name.
 $(APIDIFF):       package := golang.org/x/exp/cmd/apidiff

@@ -116,7 +116,7 @@ func TestValuesOfChangedRulesAreForgotten(t *testing.T) {
 		m.adopted(&lease.Adoption{Set: before})
 		r := before.Rules()[1]
 		label := m.values.of(r, []rules.Entry{{Key: "path", Value: "1"}})
-		m.decisions.WithLabelValues(r.ID, label, "ok", "within_lease").Inc()
+		m.decision(r.ID, label, "ok", "within_lease").Inc()
 
 		m.adopted(&lease.Adoption{Set: parsed(t, c.doc)})
 		want := []string(nil)

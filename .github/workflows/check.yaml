@@ -12,4 +12,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0}   # the checks compare with the last release, and build it
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/setup-node@v5   # for the Node client
+        with: {node-version: 20}
+      - uses: mamba-org/setup-micromamba@v2   # for Valkey
       - run: .ci/run

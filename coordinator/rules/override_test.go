@@ -76,7 +76,7 @@ func TestOtherSpellingsOfOverridesAreRefused(t *testing.T) {
 		"d|k=v##override+60+-1":                  "less than nothing",
 		"d|k=v##override+-60+1":                  "a length below zero",
 		"d|k=v##override+0+1":                    "a length of zero",
-		"d|k=v##override+315360001+1":                   "more than 10 years",
+		"d|k=v##override+315360001+1":            "more than 10 years",
 		"d|k=v##override+60+4294967296":          "more requests than a limit can have",
 		"d|k=v##override+99999999999999999999+1": "a length that overflows",
 		"d|k=v##override+60+10+1":                "more than that",
