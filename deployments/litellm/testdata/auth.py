@@ -3,6 +3,6 @@
 from litellm.proxy._types import UserAPIKeyAuth
 
 
-async def authenticate(request, api_key):
+async def authenticate(request: object, api_key: str) -> UserAPIKeyAuth:
     organisation, team, user = api_key.split("/")
     return UserAPIKeyAuth(api_key=api_key, org_id=organisation, team_id=team, user_id=user)

@@ -1,0 +1,44 @@
+//go:build clients
+
+package clients
+
+import (
+	"strings"
+	"testing"
+)
+
+// Each rule has a key of its own. Only paced and shaped get anything back during the tests.
+const testRules = `domain: tests
+descriptors:
+  - {key: few, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - {key: paced, rate_limit: {unit: second, requests_per_unit: 1, quota: {standing_share: 1}}}
+  - {key: shaped, rate_limit: {unit: second, requests_per_unit: 10, quota: {algorithm: leaky_bucket, shape: true, burst: 100, standing_share: 1}}}
+`
+
+// TestClients has all tests, because they share the installations and the regions.
+func TestClients(t *testing.T) {
+	projects := installAll(t)
+	us, eu := startRegions(t, testRules, rulesOfTheManual(t))
+	nobody := "http://" + address(t)
+	programs := map[string]string{}
+	for language, p := range projects {
+		programs[language] = p.start(t, "program", "AGENT="+us, "NOBODY="+nobody, "TOKEN="+token)
+	}
+	each := func(kind string, test func(t *testing.T, url string), routes ...string) {
+		for _, route := range routes {
+			language, path, _ := strings.Cut(route, "/")
+			t.Run(kind+"/"+route, func(t *testing.T) {
+				t.Parallel()
+				test(t, programs[language]+"/"+path)
+			})
+		}
+	}
+	each("calls", func(t *testing.T, url string) { testCalls(t, caller{url, us, nobody}) },
+		"python/sync", "python/async", "node/call", "go/call")
+	each("middleware", testMiddleware, "python/asgi", "python/fastapi", "node/express", "node/hono", "node/fetch", "go/http")
+	t.Run("manual", func(t *testing.T) {
+		t.Parallel()
+		testServicesOfTheManual(t, projects["python"], projects["node"], us, eu)
+	})
+}

@@ -1,0 +1,175 @@
+//go:build clients
+
+package clients
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// project is a folder outside the checkout, in which one client is installed.
+type project struct {
+	dir   string
+	serve func(program, port string) []string // the command that runs a program of the folder
+}
+
+// start runs a program and returns its URL, where it soon listens.
+func (p project) start(t *testing.T, program string, variables ...string) string {
+	t.Helper()
+	addr := address(t)
+	_, port, err := net.SplitHostPort(addr)
+	must(t, err)
+	launch(t, p.dir, append(variables, "PORT="+port), p.serve(program, port)...)
+	eventually(t, func() error {
+		conn, err := net.Dial("tcp", addr)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
+	return "http://" + addr
+}
+
+// tool returns a path in the folder of linters, compilers and downloaded packages.
+func tool(t *testing.T, path string) string {
+	t.Helper()
+	dir := os.Getenv("CLIENT_TOOLS")
+	if dir == "" {
+		t.Fatal("run this by `make test-clients`, which installs the tools")
+	}
+	return filepath.Join(dir, path)
+}
+
+// installAll installs the clients side by side, and returns their projects by language. All other tests need it,
+// so a -run that names one of them must also match "install".
+func installAll(t *testing.T) map[string]*project {
+	t.Helper()
+	projects := map[string]*project{}
+	installers := map[string]func(*testing.T, string) project{"python": installPython, "node": installNode, "go": installGo}
+	var all sync.WaitGroup
+	for language, install := range installers {
+		p, dir := new(project), t.TempDir()
+		projects[language] = p
+		all.Go(func() { t.Run("install/"+language, func(t *testing.T) { *p = install(t, dir) }) })
+	}
+	if all.Wait(); t.Failed() {
+		t.FailNow()
+	}
+	return projects
+}
+
+// installPython checks all Python of the clients and of the LiteLLM hook, and installs the wheel.
+func installPython(t *testing.T, dir string) project {
+	t.Helper()
+	run(t, ".", tool(t, "python/bin/ruff"), "check", "--no-cache", "--config", "python/pyproject.toml", "python", "testdata", "../litellm")
+	run(t, ".", tool(t, "python/bin/ruff"), "format", "--no-cache", "--config", "python/pyproject.toml", "--diff", "python", "testdata", "../litellm")
+	mypy := []string{tool(t, "python/bin/python"), "-m", "mypy", "--strict", "--cache-dir", tool(t, "python/mypy")}
+	run(t, "python", append(mypy, "quorate")...)
+	run(t, "../litellm", append(mypy, "--ignore-missing-imports", "--allow-subclassing-any", "quorate.py")...) // LiteLLM is not installed here
+
+	pip := []string{tool(t, "python/bin/python"), "-m", "pip", "--disable-pip-version-check", "--no-cache-dir"}
+	run(t, ".", append(pip, "wheel", "--no-deps", "--no-build-isolation", "--wheel-dir", filepath.Join(dir, "built"), "./python")...)
+	run(t, dir, tool(t, "python/bin/python"), "-m", "venv", "--without-pip", "venv")
+	run(t, dir, append(pip, "--python", "venv/bin/python", "install", "--no-compile", "--no-index",
+		"--find-links", "built", "--find-links", tool(t, "python/wheels"), "quorate-client", "fastapi", "uvicorn")...)
+	write(t, dir, "program.py", read(t, "testdata/program.py"))
+	run(t, dir, append(mypy, "--python-executable", "venv/bin/python", "program.py")...) // the wheel brings its types
+	return project{dir, func(program, port string) []string {
+		return []string{"venv/bin/python", "-m", "uvicorn", "--no-access-log", "--timeout-keep-alive", "600", "--port", port, program + ":app"}
+	}}
+}
+
+// installNode checks and packs a copy of the folder, and installs the archive.
+func installNode(t *testing.T, dir string) project {
+	t.Helper()
+	source := t.TempDir()
+	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "eslint.config.js", source)
+	must(t, os.Symlink(tool(t, "node/node_modules"), filepath.Join(source, "node_modules")))
+	run(t, source, "npm", "run", "lint")
+	run(t, source, "npm", "pack", "--pack-destination", dir)
+
+	var manifest struct {
+		Version                       string
+		Dependencies, DevDependencies map[string]string
+	}
+	must(t, json.Unmarshal([]byte(read(t, "node/package.json")), &manifest))
+	if len(manifest.Dependencies) > 0 {
+		t.Errorf("the Node client depends on %v", manifest.Dependencies)
+	}
+	install := []string{"npm", "install", "--offline", "--cache", tool(t, "node/npm"), "--no-audit", "./quorate-client-" + manifest.Version + ".tgz"}
+	for _, name := range []string{"express", "hono", "@types/express", "@types/node"} {
+		install = append(install, name+"@"+manifest.DevDependencies[name])
+	}
+	write(t, dir, "package.json", `{"type": "module"}`)
+	run(t, dir, install...)
+	write(t, dir, "program.ts", read(t, "testdata/program.ts"))
+	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node", "program.ts")
+	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
+}
+
+// installGo gets the client as a module, from a folder that is laid out like a proxy. It builds the
+// program of the tests, and the hello server of the manual.
+func installGo(t *testing.T, dir string) project {
+	t.Helper()
+	const module, version = "github.com/quorate/quorate", "v0.1.0"
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	files, err := filepath.Glob("../../regional/client/*.go")
+	must(t, err)
+	for _, file := range append(files, "../../go.mod") {
+		f, err := w.Create(module + "@" + version + strings.TrimPrefix(file, "../.."))
+		must(t, err)
+		_, err = f.Write([]byte(read(t, file)))
+		must(t, err)
+	}
+	must(t, w.Close())
+	proxy := t.TempDir()
+	for extension, text := range map[string]string{".zip": archive.String(), ".mod": read(t, "../../go.mod"), ".info": `{"Version": "` + version + `"}`} {
+		write(t, proxy, module+"/@v/"+version+extension, text)
+	}
+	// `go get` reads the go.mod of the modules that ours requires. It must not keep this version in the real cache.
+	settings, err := exec.Command("go", "env", "GOMODCACHE", "GOPROXY", "GOROOT").Output()
+	must(t, err)
+	here := strings.Split(string(settings), "\n")
+	goTool := []string{
+		"env", "GOPROXY=file://" + proxy + ",file://" + here[0] + "/cache/download," + here[1], "GOSUMDB=off",
+		"GOMODCACHE=" + t.TempDir(), "GOFLAGS=-modcacherw -trimpath", here[2] + "/bin/go",
+	}
+	write(t, dir, "program/main.go", read(t, "testdata/program.go"))
+	write(t, dir, "hello/main.go", strings.Replace(helloServer, "MANUAL", manual(t, "go"), 1))
+	run(t, dir, append(goTool, "mod", "init", "example.com/service")...)
+	run(t, dir, append(goTool, "get", module+"/regional/client@"+version)...)
+	run(t, dir, append(goTool, "build", "-o", "bin/", "./...")...)
+
+	hello, err := os.Stat(filepath.Join(dir, "bin/hello"))
+	must(t, err)
+	if t.Logf("the hello server has %d bytes", hello.Size()); hello.Size() >= 10_000_000 {
+		t.Error("want less than 10 MB")
+	}
+	return project{dir, func(program, _ string) []string { return []string{"bin/" + program} }}
+}
+
+const helloServer = `package main
+
+import (
+	"fmt"
+	"log"
+	"net/http"
+
+	"github.com/quorate/quorate/regional/client"
+)
+
+func main() {
+	var handler http.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "hello") })
+	MANUAL
+	log.Fatal(http.ListenAndServe("127.0.0.1:3000", handler))
+}
+`

@@ -1,0 +1,132 @@
+import * as wire from "./wire.js";
+import { InvalidError, type Decision, type Descriptors, type Reply, type Settlement } from "./wire.js";
+
+const MAX_HOLD_MS = 30_000; // the longest that an agent holds one request
+const MAX_TIMER_MS = 2 ** 31 - 1 - MAX_HOLD_MS; // a longer timer fires at once
+const SETTLE_PAUSES_MS = [0, 100, 500]; // before each try
+
+export interface Config {
+  /** The HTTP address of the region's agent, like http://127.0.0.1:8080. */
+  url: string;
+  /** The domain of the rules. */
+  domain: string;
+  /** What happens to a request if no agent answers. There is no default. */
+  onFailure: "allow" | "deny";
+  /** The agent's client_token. settle needs it, and so do hits and override. */
+  token?: string;
+  /** Bounds each exchange with the agent, not counting what wait() waits. Default 1000. */
+  timeoutMs?: number;
+  /** For certificates or tracing. */
+  fetch?: (url: string, init: RequestInit) => Promise<Response>;
+  /** Gets a line when the agent stops answering or answers again, and for each lost settlement. Default console.warn. */
+  log?: (line: string) => void;
+}
+
+export interface Options {
+  /** The cost, by default 1. A cost of 0 only asks whether something is left. */
+  hits?: number;
+  /** A limit in place of the rules', like "10/minute". */
+  override?: string;
+}
+
+export class Client {
+  readonly #config: Required<Config>;
+  #away = false;
+
+  /** Checks the settings, and does not connect. */
+  constructor(config: Config) {
+    const { url, domain, onFailure, timeoutMs = 1000, fetch = (...call) => globalThis.fetch(...call) } = config;
+    const token = (config.token ?? "").trim(); // it often comes from a file
+    const problems = Object.entries({
+      "url must be like http://127.0.0.1:8080": /^https?:\/\/[^/]/.test(url) && URL.canParse(url),
+      "domain is empty": domain,
+      'onFailure must be "allow" or "deny"': ["allow", "deny"].includes(onFailure),
+      "timeoutMs must be a positive number": Number.isFinite(timeoutMs) && timeoutMs > 0 && timeoutMs <= MAX_TIMER_MS,
+      "token must be printable ASCII": /^[ -~]*$/.test(token),
+    }).flatMap(([problem, kept]) => (kept ? [] : [problem]));
+    if (problems.length > 0) throw new InvalidError(`quorate: ${problems.join("; ")}`);
+    const log = config.log ?? console.warn;
+    this.#config = { url: url.replace(/\/+$/, ""), domain, onFailure, token, timeoutMs, fetch, log };
+  }
+
+  /** Decides a request now. It is sent once, because a second try could count twice. */
+  async check(descriptors: Descriptors, { hits, override }: Options = {}): Promise<Decision> {
+    return this.#decide(wire.question(this.#config.domain, descriptors, hits, override));
+  }
+
+  /** Resolves when the request may go, or denies it as soon as that would take longer than mostMs. */
+  async wait(descriptors: Descriptors, mostMs: number, { hits, override }: Options = {}): Promise<Decision> {
+    if (!(mostMs >= 0)) throw new InvalidError(`quorate: mostMs must be a number from 0, not ${mostMs}`);
+    const question = wire.question(this.#config.domain, descriptors, hits, override);
+    const deadline = performance.now() + mostMs;
+    for (;;) {
+      const d = await this.#decide(question, Math.floor(Math.min(Math.max(deadline - performance.now(), 0), MAX_HOLD_MS)));
+      if (!d.allowed && (d.never || d.failure || performance.now() + d.retryAfterMs > deadline)) return d;
+      await sleep(d.delayMs || d.retryAfterMs);
+      if (d.allowed) return d;
+    }
+  }
+
+  /** Checks an estimated cost, which settle() corrects later. */
+  async reserve(descriptors: Descriptors, estimate: number, { override }: Omit<Options, "hits"> = {}): Promise<Decision> {
+    const question = wire.question(this.#config.domain, descriptors, wire.amount("estimate", estimate), override);
+    return this.#decide({ ...question, reserve: true });
+  }
+
+  /** Replaces the estimate by the actual cost, in up to three tries. Calls within 10 minutes count once. */
+  async settle(reservation: string | undefined, actual: number): Promise<Settlement> {
+    const nothing = { charged: 0, refunded: 0, uncharged: 0 };
+    if (!reservation) return { outcome: "skipped", ...nothing };
+    let failure = "";
+    for (const pause of SETTLE_PAUSES_MS) {
+      await sleep(pause);
+      const reply = await this.#post("/v1/settle", { reservation, actual: wire.amount("actual", actual) }, 0);
+      if (typeof reply !== "string") return wire.settlement(reply);
+      failure = reply;
+    }
+    this.#config.log(`quorate: a reservation is not settled: ${failure}`);
+    return { outcome: "no_agent", ...nothing, failure };
+  }
+
+  async #decide(question: object, holdMs = 0): Promise<Decision> {
+    const reply = await this.#post("/v1/check", { ...question, wait_ms: holdMs || undefined }, holdMs);
+    return typeof reply === "string" ? wire.undecided(this.#config.onFailure === "allow", reply) : wire.decision(reply);
+  }
+
+  /** Returns the answer, or why there is none. It logs the beginning and the end of an outage. */
+  async #post(path: string, question: object, holdMs: number): Promise<Reply | string> {
+    const body = JSON.stringify(question);
+    const reply = await this.#exchange(path, body, Math.ceil(this.#config.timeoutMs + holdMs)).catch(explain);
+    const away = typeof reply === "string";
+    if (away !== this.#away) this.#config.log(away ? `quorate: no agent answers: ${reply}` : "quorate: the agent answers again");
+    this.#away = away;
+    return reply;
+  }
+
+  async #exchange(path: string, body: string, timeoutMs: number): Promise<Reply | string> {
+    const { url, token, fetch } = this.#config;
+    const response = await fetch(url + path, {
+      method: "POST",
+      headers: {
+        "content-type": "application/json",
+        "x-envoy-expected-rq-timeout-ms": String(timeoutMs),
+        ...(token && { authorization: `Bearer ${token}` }),
+      },
+      body,
+      redirect: "manual",
+      signal: AbortSignal.timeout(timeoutMs),
+    });
+    const { status, headers } = response;
+    const text = await response.text();
+    return status < 500 ? { status, headers, text } : `status ${status}: ${text.trim().slice(0, 200)}`;
+  }
+}
+
+/** fetch says only "fetch failed", and has the reason in its cause. */
+function explain(error: unknown): string {
+  return String(error instanceof Error && error.cause instanceof Error ? error.cause : error);
+}
+
+async function sleep(ms: number): Promise<void> {
+  if (ms > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(ms, MAX_TIMER_MS)));
+}

@@ -1,0 +1,137 @@
+// What is sent to an agent, and what its answers mean.
+
+type Descriptor = Readonly<Record<string, string | number | null | undefined>>;
+
+/**
+ * The keys of one rule with their values, or a list of those: all are charged, or none.
+ * A value is never interpreted, so it can be a customer's text. null and undefined are refused.
+ */
+export type Descriptors = Descriptor | Descriptor[];
+
+/** A setting or a call is wrong, so that trying again does not help. */
+export class InvalidError extends Error {
+  override name = "InvalidError";
+}
+
+/** The body of a response that refuses a customer (RFC 9457). */
+export interface Problem {
+  title: string;
+  status: number;
+  detail?: string;
+}
+
+export interface Decision {
+  allowed: boolean;
+  /** The agent's, like "no_rule" if nothing matched, or "no_agent". */
+  reason: string;
+  rule?: string;
+  remaining?: number;
+  /** How long a shaped limit wants admitted work held back. wait() and middleware do that. */
+  delayMs: number;
+  /** When a denied request may pass, unless it never can. */
+  retryAfterMs: number;
+  never: boolean;
+  /** The rate limit fields for the response to the customer, with names in lower case. */
+  headers: Record<string, string>;
+  /** The body for that response; only denials have one. */
+  problem?: Problem;
+  /** What settle() takes. It contains the request's values: keep it from logs and customers. */
+  reservation?: string;
+  /** Why no agent answered, if onFailure has decided. */
+  failure?: string;
+}
+
+/** What settle() has changed, in hits. */
+export interface Settlement {
+  /** The agent settles a "deferred" one when its Redis is back. A "skipped" one had no reservation. */
+  outcome: "settled" | "repeated" | "deferred" | "skipped" | "no_agent";
+  charged: number;
+  refunded: number;
+  /** What did not fit into the rule's max_debt. */
+  uncharged: number;
+  failure?: string;
+}
+
+/** An answer with a status below 500. */
+export interface Reply {
+  status: number;
+  headers: Headers;
+  text: string;
+}
+
+type Body = Partial<Problem & Settlement & Decision & { delay_ms: number; retry_after_s: number }>;
+
+export function listed(descriptors: Descriptors): Descriptor[] {
+  return Array.isArray(descriptors) ? descriptors : [descriptors];
+}
+
+export function question(domain: string, descriptors: Descriptors, hits = 1, override?: string): object {
+  return {
+    domain,
+    descriptors: listed(descriptors).map((each) => Object.fromEntries(Object.entries(each).map(entry))),
+    hits: hits === 1 ? undefined : amount("hits", hits), // the field needs the token
+    override,
+  };
+}
+
+function entry([key, value]: [string, unknown]): [string, string] {
+  if (typeof value !== "string" && !Number.isSafeInteger(value)) {
+    throw new InvalidError(`quorate: the value of ${key} must be a string or a whole number, not ${typeof value}`);
+  }
+  return [key, String(value)];
+}
+
+/** JSON would drop undefined, and turn NaN into null. */
+export function amount(name: string, value: number): number {
+  if (!Number.isSafeInteger(value) || value < 0) {
+    throw new InvalidError(`quorate: ${name} must be a whole number from 0, not ${value}`);
+  }
+  return value;
+}
+
+export function decision(reply: Reply): Decision {
+  const body = fields(reply);
+  const allowed = reply.status === 200 && body.allowed === true;
+  if (!allowed && !(reply.status === 429 && body.retry_after_s)) throw invalid(reply);
+  const headers: Record<string, string> = {};
+  reply.headers.forEach((value, name) => {
+    if (name === "retry-after" || (name.includes("ratelimit") && name !== "x-ratelimit-delay-ms")) headers[name] = value;
+  });
+  return {
+    allowed,
+    reason: body.reason ?? "",
+    rule: body.rule,
+    remaining: body.remaining,
+    delayMs: body.delay_ms ?? 0,
+    retryAfterMs: (body.retry_after_s ?? 0) * 1000,
+    never: body.never ?? false,
+    headers,
+    problem: allowed ? undefined : (body as Problem),
+    reservation: body.reservation,
+  };
+}
+
+export function undecided(allowed: boolean, failure: string): Decision {
+  const open = { allowed, reason: "no_agent", delayMs: 0, retryAfterMs: 0, never: false, headers: {}, failure };
+  const problem = { title: "Service Unavailable", status: 503, detail: "the rate limit cannot be checked now" };
+  return allowed ? open : { ...open, retryAfterMs: 1000, headers: { "retry-after": "1" }, problem };
+}
+
+export function settlement(reply: Reply): Settlement {
+  const { outcome, charged = 0, refunded = 0, uncharged = 0 } = fields(reply);
+  if (reply.status >= 300 || !outcome) throw invalid(reply);
+  return { outcome, charged, refunded, uncharged };
+}
+
+function fields(reply: Reply): Body {
+  try {
+    return (JSON.parse(reply.text) as Body | null) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+function invalid(reply: Reply): InvalidError {
+  const detail = fields(reply).detail ?? "this is no answer of an agent; check the URL";
+  return new InvalidError(`quorate: status ${reply.status}: ${detail}`);
+}
