@@ -1,85 +1,286 @@
-"""Budgets for language models, over all regions: a hook for the LiteLLM proxy (docs/gateways.md#litellm)."""
+"""Budgets for language models, over all regions: a hook for the LiteLLM proxy (docs/gateways.md#litellm).
+
+A call reserves an estimate, and costs in the end the tokens that LiteLLM books for it.
+This is one file, because LiteLLM loads it by its path.
+"""
 
 import asyncio
+import contextlib
+import hashlib
+import json
 import os
+import re
+import uuid
+from collections.abc import AsyncIterator, Mapping
 from contextvars import ContextVar
-from urllib.parse import urlencode
+from dataclasses import dataclass
+from typing import Any
 
 import httpx
 import litellm
-from fastapi import HTTPException
 from litellm._logging import verbose_proxy_logger as log
 from litellm.integrations.custom_logger import CustomLogger
+from litellm.proxy._types import ProxyException, UserAPIKeyAuth
 
 DOMAIN = "budgets"  # its rules are in ../rules/organisation.yaml
 ANSWER = 1000  # tokens to reserve for an answer if the request has no max_tokens
+ATTACHMENT = 250  # tokens to reserve for an image, a sound or a file
+HOLD = 600  # seconds after which an estimate is given back if LiteLLM has booked nothing
+GRACE = 2  # seconds that LiteLLM gets for booking a stream that has ended
+JOBS = 100_000  # how many finished batches and background responses are remembered as paid
 
-# What the request of this context has reserved. LiteLLM keeps the context until the request is logged.
-reservation = ContextVar("quorate_reservation", default=None)
+# These kinds of calls reserve their prompt, and an answer unless they are embeddings.
+ESTIMATED = re.compile(r"a?((text_)?completion|(compact_)?responses|embeddings?|anthropic_messages|generate_content.*)")
+# These ask no model, and pass whatever is left. All other kinds pass while something is left.
+FREE = re.compile(r"list|retrieve|get_|delete|cancel|status|file|video_content")
+
+PROMPT = ("messages", "system", "input", "instructions", "prompt", "suffix", "contents", "systemInstruction")
+SCHEMAS = ("tools", "functions", "response_format", "text")
+ATTACHED = ("image_url", "input_audio", "file_data", "inlineData", "inline_data", "encrypted_content", "signature")
+
+Fields = Mapping[str, Any]
+Who = list[dict[str, str]]
+
+
+def descriptors(organisation: str | None, team: str | None, user: str | None) -> Who:
+    levels = {"organisation": organisation, "team": team, "user": user}
+    return [{level: str(name)} for level, name in levels.items() if name]
+
+
+def prompt_tokens(request: Fields) -> int:
+    """Counts what the model reads, in the request formats of OpenAI, Anthropic and Gemini."""
+    texts = [json.dumps(request[name], default=str, ensure_ascii=False) for name in SCHEMAS if request.get(name)]
+    tokens = 0
+    parts = [request.get(name) for name in PROMPT]
+    while parts:
+        part = parts.pop()
+        if isinstance(part, str):
+            texts.append(part)
+        elif isinstance(part, list):
+            parts.extend(part)
+        elif isinstance(part, dict) and part.get("type") == "base64":
+            tokens += ATTACHMENT
+        elif isinstance(part, dict):
+            parts.extend(value for name, value in part.items() if name not in ATTACHED)
+            tokens += ATTACHMENT * sum(1 for name in ATTACHED if part.get(name))
+        elif part is not None:  # a prompt can be a list of token numbers
+            tokens += 1
+    return tokens + int(litellm.token_counter(text="\n".join(texts)))
+
+
+def answer_tokens(request: Fields) -> int:
+    """Returns the most that the model may write."""
+    gemini = request.get("generationConfig") or request.get("config")
+    fields = {**gemini, **request} if isinstance(gemini, dict) else request
+    each = number(fields, "max_completion_tokens", "max_tokens", "max_output_tokens", "maxOutputTokens") or ANSWER
+    prompt = request.get("prompt")
+    prompts = sum(isinstance(p, str | list) for p in prompt) if isinstance(prompt, list) else 1
+    return each * (number(fields, "best_of", "n", "candidateCount") or 1) * max(prompts, 1)
+
+
+def number(request: Fields, *names: str) -> int:
+    """Returns the first positive number among the fields, or 0. Judging a bad one is up to the model."""
+    for name in names:
+        with contextlib.suppress(KeyError, TypeError, ValueError, OverflowError):
+            if (value := int(float(request[name]))) > 0:
+                return value
+    return 0
+
+
+def failure_tokens(request: Fields) -> int:
+    """Returns what LiteLLM books for a failed call: a broken stream, or a prompt whose answer came too late."""
+    usage = request.get("combined_usage_object")
+    # LiteLLM also notes the prompt of a call that the provider refused, with no price and no answer.
+    billed = [usage] if usage and (request.get("response_cost") or usage.completion_tokens) else []
+    billed += [attempt.usage for attempt in request.get("billed_failed_attempts") or ()]
+    return sum(usage.total_tokens or 0 for usage in billed)
+
+
+def job_of(event: Fields, response: object) -> str | None:
+    """Names the batch or background response that an event is about. LiteLLM wraps one id in several ways."""
+    response = getattr(response, "response", response)  # the last event of a stream
+    name = event["id"]
+    if event["call_type"] == "aretrieve_batch":
+        from litellm.proxy.openai_files_endpoints.common_utils import get_original_file_id
+
+        name = get_original_file_id(name)
+    elif (response.get("background") if isinstance(response, dict) else getattr(response, "background", None)) is True:
+        from litellm.proxy.hooks.responses_id_security import decrypted_response_id
+        from litellm.responses.utils import ResponsesAPIRequestUtils
+
+        name = ResponsesAPIRequestUtils.decode_responses_api_response_id(decrypted_response_id(name))["response_id"]
+    else:
+        return None
+    return hashlib.sha256(name.encode()).hexdigest()
+
+
+class Refusal(ProxyException):
+    """LiteLLM keeps the header fields of a ProxyException. Some of its routes read only status_code."""
+
+    def __init__(self, status: int, kind: str, message: str, headers: dict[str, str] | None = None) -> None:
+        super().__init__(message, kind, None, status, headers)
+        self.status_code = status
+
+
+@dataclass
+class Call:
+    who: Who
+    prompt: int = 0
+    reservation: str | None = None  # the agent's id of the estimate, until that is settled
+    expiry: asyncio.TimerHandle | None = None
+    events: int | None = None  # of its stream, once that is open
+    guessed: int = 0  # what was charged in place of a booking; the first booking replaces it
+    booked: bool = False
+
+
+# The calls of this context by their ids. LiteLLM keeps the context until the request is logged.
+calls: ContextVar[Mapping[str | None, Call]] = ContextVar("quorate_calls")
 
 
 class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot switch it off (no-log)
-    def __init__(self):
+    def __init__(self) -> None:
         super().__init__()
-        token = {"Authorization": "Bearer " + os.environ["QUORATE_CLIENT_TOKEN"]}
-        # By default, only 100 calls can ask at a time, and others would pass when they have waited too long.
-        limits = httpx.Limits(max_connections=None, max_keepalive_connections=100)
-        self.agent = httpx.AsyncClient(base_url=os.environ["QUORATE_URL"], headers=token, timeout=httpx.Timeout(5, connect=2), limits=limits)
+        self.agent = httpx.AsyncClient(
+            base_url=os.environ["QUORATE_URL"],
+            headers={"Authorization": "Bearer " + os.environ["QUORATE_CLIENT_TOKEN"]},
+            timeout=httpx.Timeout(5, connect=2),
+            # By default, only 100 calls can ask at a time, and others would pass when they have waited too long.
+            limits=httpx.Limits(max_connections=None, max_keepalive_connections=100),
+        )
+        self.running: dict[str, Call] = {}  # background responses that hold their estimates
+        self.paid: dict[str, None] = {}  # jobs, the oldest first
+        self.tasks: set[asyncio.Task[None]] = set()
 
-    async def ask(self, method, path, who, **costs):
+    async def ask(self, path: str, body: Fields, headers: dict[str, str] | None = None) -> httpx.Response | None:
         """Returns the agent's answer, or None if no agent answers."""
-        query = [("domain", DOMAIN), *(("descriptor", urlencode([pair])) for pair in who), *costs.items()]
         try:
-            answer = await self.agent.request(method, path, params=query)
+            answer = await self.agent.post(path, json=body, headers=headers)
         except httpx.TransportError as error:
-            log.warning("quorate: no answer, so the call is not limited: %r", error)
+            log.warning("quorate: no answer to %s: %r", path, error)
             return None
         if answer.is_error and answer.status_code != 429:
             log.error("quorate: %s", answer.text)
-        return answer
+        return None if answer.is_server_error else answer
 
-    async def async_pre_call_hook(self, user_api_key_dict, cache, data, call_type):
-        key = user_api_key_dict
-        levels = {"organisation": key.org_id, "team": key.team_id, "user": key.user_id}
-        who = [(level, name) for level, name in levels.items() if name]
-        if not who:
+    async def settle(self, call: Call, actual: int, key: str | None = None) -> bool:
+        """Replaces what the call was charged so far. It counts once, however often it is sent."""
+        reservation, estimate = call.reservation, call.guessed
+        call.reservation, call.guessed = None, 0 if call.booked else actual
+        body: Fields
+        if reservation:
+            body = {"reservation": reservation, "actual": actual}
+        elif call.who and actual != estimate:
+            body = {"domain": DOMAIN, "descriptors": call.who, "estimate": estimate, "actual": actual}
+        else:
+            return True
+        headers = {"Idempotency-Key": key or uuid.uuid4().hex}
+        for pause in (0, 0.2, 2):
+            await asyncio.sleep(pause)
+            if await self.ask("/v1/settle", body, headers) is not None:
+                return True
+        log.error("quorate: a call of %d tokens is not settled", actual)
+        return False
+
+    async def book(self, call: Call, tokens: int, key: str | None = None) -> bool:
+        call.booked = True
+        if call.expiry:
+            call.expiry.cancel()
+        return await self.settle(call, tokens, key)
+
+    def guess_after(self, seconds: float, call: Call) -> None:
+        """Unless LiteLLM books the call by then, it costs nothing; a stream costs its prompt and a token an event."""
+
+        async def guess() -> None:
+            if not call.booked:
+                await self.settle(call, 0 if call.events is None else call.prompt + call.events)
+
+        def start() -> None:
+            task = asyncio.create_task(guess())
+            self.tasks.add(task)
+            task.add_done_callback(self.tasks.discard)
+
+        if call.expiry:
+            call.expiry.cancel()
+        call.expiry = asyncio.get_running_loop().call_later(seconds, start)
+
+    async def book_job(self, job: str, call: Call, tokens: int) -> None:
+        """Charges a job once. LiteLLM books it when it sees the result: in any proxy, and maybe at each read."""
+        if not tokens and call.reservation and call.events is None:  # it has only been accepted
+            self.running[job] = call
+            asyncio.get_running_loop().call_later(HOLD, self.running.pop, job, None)
             return
-        answer = data.get("max_completion_tokens") or data.get("max_tokens") or data.get("max_output_tokens") or ANSWER
-        estimate = answer + await asyncio.to_thread(
-            litellm.token_counter, messages=data.get("messages") or [], use_default_image_token_count=True, default_token_count=0
-        )
-        reply = await self.ask("GET", "/v1/check", who, hits=estimate)
-        if reply is None or reply.status_code == 503:
+        await self.book(call, 0)
+        if not tokens:
             return
-        if reply.status_code == 429:
-            raise HTTPException(429, reply.json()["detail"], {"Retry-After": reply.headers["Retry-After"]})
-        if reply.is_error:
-            raise HTTPException(500, "quorate: " + reply.text)
-        reservation.set({"call": data.get("litellm_call_id"), "who": who, "estimate": estimate})
+        if holder := self.running.pop(job, None):
+            await self.book(holder, 0)
+        if job not in self.paid and await self.book(call, tokens, key="litellm-" + job):
+            self.paid[job] = None
+            if len(self.paid) > JOBS:
+                del self.paid[next(iter(self.paid))]
 
-    async def settle(self, call, actual):
-        """Corrects the estimate, once. Calls inside of a call, like those of guardrails, have other ids."""
-        r = reservation.get()
-        if r and r["call"] == call and r["who"]:
-            who, r["who"] = r["who"], None
-            await self.ask("POST", "/v1/settle", who, estimate=r["estimate"], actual=actual)
+    async def async_pre_call_hook(
+        self, user_api_key_dict: UserAPIKeyAuth, cache: object, data: Fields, call_type: str
+    ) -> None:
+        call = Call(descriptors(user_api_key_dict.org_id, user_api_key_dict.team_id, user_api_key_dict.user_id))
+        if not call.who or FREE.search(call_type):
+            return
+        call_id, estimate = data.get("litellm_call_id"), 0
+        if call_id and ESTIMATED.fullmatch(call_type):
+            call.prompt = await asyncio.to_thread(prompt_tokens, data)
+            estimate = min(call.prompt + (0 if "embedding" in call_type else answer_tokens(data)), 2**53)
+        question = {"domain": DOMAIN, "descriptors": call.who, "hits": estimate, "reserve": estimate > 0}
+        reply = await self.ask("/v1/check", question)
+        if reply is not None:
+            if reply.status_code == 429:
+                denial = reply.json()
+                raise Refusal(429, "rate_limit_error", denial["detail"], {"Retry-After": str(denial["retry_after_s"])})
+            if reply.is_error:
+                raise Refusal(500, "internal_server_error", "quorate: " + reply.text)
+            call.reservation = reply.json().get("reservation")
+        if call.reservation:
+            self.guess_after(HOLD, call)
+        calls.set({**calls.get({}), call_id: call})
 
-    async def async_log_success_event(self, kwargs, response_obj, start_time, end_time):
-        # Also at the end of a stream, and when the client has left in the middle of one.
-        await self.settle(kwargs.get("litellm_call_id"), kwargs["standard_logging_object"]["total_tokens"])
+    async def async_log_success_event(
+        self, kwargs: Fields, response_obj: object, start_time: object, end_time: object
+    ) -> None:
+        event = kwargs.get("standard_logging_object")
+        if not event:
+            return
+        # What has reserved nothing, like a job or the call of a guardrail, is paid by the key that LiteLLM names.
+        key = event["metadata"]
+        who = descriptors(*(key.get(f"user_api_key_{level}_id") for level in ("org", "team", "user")))
+        call = calls.get({}).get(kwargs.get("litellm_call_id")) or Call(who)
+        if event.get("cache_hit"):
+            await self.book(call, 0)
+        elif job := job_of(event, response_obj):
+            await self.book_job(job, call, event["total_tokens"] or 0)
+        else:
+            await self.book(call, event["total_tokens"] or 0)
 
-    async def async_post_call_failure_hook(self, request_data, original_exception, user_api_key_dict, traceback_str=None):
-        await self.settle(request_data.get("litellm_call_id"), 0)
+    async def async_post_call_failure_hook(
+        self,
+        request_data: Fields,
+        original_exception: Exception,
+        user_api_key_dict: UserAPIKeyAuth,
+        traceback_str: str | None = None,
+    ) -> None:
+        call, tokens = calls.get({}).get(request_data.get("litellm_call_id")), failure_tokens(request_data)
+        if call and (tokens or not call.events):
+            await self.book(call, tokens)
 
-    async def async_post_call_streaming_iterator_hook(self, user_api_key_dict, response, request_data):
-        began = False
+    async def async_post_call_streaming_iterator_hook(
+        self, user_api_key_dict: UserAPIKeyAuth, response: AsyncIterator[object], request_data: Fields
+    ) -> AsyncIterator[object]:
+        call = calls.get({}).get(request_data.get("litellm_call_id")) or Call([])
+        call.events = 0
         try:
             async for chunk in response:
-                began = True
+                call.events += 1
                 yield chunk
-        finally:
-            if not began:  # the client has left before the answer
-                await self.settle(request_data.get("litellm_call_id"), 0)
+        finally:  # LiteLLM books only some of the streams that break, or that the client leaves
+            self.guess_after(GRACE, call)
 
 
 hook = _PROXY_Quorate()
