@@ -44,14 +44,14 @@ func importRows(b *testing.B, address string, n, limit int) {
 
 func BenchmarkImportOf100000(b *testing.B) {
 	address := startForBenchmark(b)
-	for limit := 1; b.Loop(); limit++ {
+	for limit := 20_000; b.Loop(); limit++ {
 		importRows(b, address, 100_000, limit)
 	}
 }
 
 func BenchmarkExportOf1000000(b *testing.B) {
 	address := startForBenchmark(b)
-	importRows(b, address, 1_000_000, 1)
+	importRows(b, address, 1_000_000, 20_000)
 	for _, format := range []string{"csv", "json"} {
 		b.Run(format, func(b *testing.B) {
 			for b.Loop() {

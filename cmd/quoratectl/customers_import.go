@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// chunkRows and chunkBytes bound what an import sends at once. The leader decides nothing else while it applies a chunk.
+	// chunkRows and chunkBytes bound what an import sends at once. The leader holds its lock while it applies a chunk.
 	chunkRows, chunkBytes = 2000, 256 << 10
 	// namedLines is how many wrong rows an import names, and how many warnings.
 	namedLines = 100

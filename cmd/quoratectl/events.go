@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -154,8 +155,8 @@ func (t *tool) printEvent(w io.Writer, e event) error {
 		return printLine(w, e)
 	}
 	return output.Write(w, t.format, []event{e}, func(w io.Writer) error {
-		cells := e.cells()
-		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(cells[:5], "  "), e.Charged, e.Limit, e.Balance)))
+		what := e.cells()[:slices.Index(eventHeader, "CHARGED")]
+		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(what, "  "), e.Charged, e.Limit, e.Balance)))
 		return err
 	})
 }

@@ -141,17 +141,17 @@ func (s customersService) findToRemove(req *quoratev1.RemoveCustomerRequest) (fo
 		return s.find(req.GetDomain(), req)
 	}
 	key := quota.Key(req.GetId())
-	if id, err := rules.DecodeBudgetKey(key); err != nil || id.Domain != req.GetDomain() || len(req.GetKeys()) > 0 {
+	if id, err := rules.DecodeBudgetKey(key); err != nil || id.Domain != req.GetDomain() || len(key) > maxRowBytes || len(req.GetKeys()) > 0 {
 		return foundCustomer{}, wrongf("give either keys, or the id of a customer of this domain as the list shows it")
 	}
 	_, err := s.config()
 	return foundCustomer{namedBudget: namedBudget{key: key, single: key}}, err
 }
 
-// refuse logs a change that is wrong, and returns its status.
-func (s customersService) refuse(ctx context.Context, domain, what string, err error) error {
+// refuse logs a change that is wrong, and returns its status. where is a domain or a key.
+func (s customersService) refuse(ctx context.Context, where, what string, err error) error {
 	err = s.confirm(ctx, err)
-	s.logChange(ctx, oneLine(fmt.Sprintf("%.100s: %s", domain, what)), "", err)
+	s.logChange(ctx, oneLine(fmt.Sprintf("%.100s: %s", where, what)), "", err)
 	return err
 }
 

@@ -92,13 +92,11 @@ func (s *Server) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQu
 			}
 		}
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case len(counted) == 0:
+	}
+	if len(counted) == 0 {
 		return noBudget(k, unmatched)
-	case len(resp.GetBudgets()) > 0 && chosen.kind == periodOfDate && len(counted) == 1:
-		return nil // an anchor can reach further back than the rule
 	}
 	return chosen.check(counted)
 }

@@ -17,6 +17,9 @@ import (
 // errNotKept means that no budget of a domain keeps the periods that a request asks for.
 var errNotKept = errors.New("the period is not kept any more")
 
+// maxWarnings bounds those of a page: a domain can have thousands of budgets.
+const maxWarnings = 20
+
 // periodKind says how a request chooses periods.
 type periodKind uint8
 
@@ -81,12 +84,13 @@ func zoneOf(l *rules.Limit) (*time.Location, error) {
 }
 
 func (p *periods) warn(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(p.warnings, text) && len(p.warnings) < namedRows {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(p.warnings, text) && len(p.warnings) < maxWarnings {
 		p.warnings = append(p.warnings, text)
 	}
 }
 
-// test returns whether a date or a month chooses a window of a limit. If two periods have a part of a date, it means the later one.
+// test returns whether a date or a month chooses a window of a limit, and the first moment that it asks about. If two periods have a
+// part of a date, it means the later one.
 func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quota.Micros) {
 	zone, err := zoneOf(l)
 	if err != nil {
