@@ -94,7 +94,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 		s.read(&top, "top", "--find", "ann")
 		return fmt.Sprint(top.Keys)
 	})
-	s.expect(cli.OK, "limits set customer=ann 9000/year --for 1h", "")
+	s.expect(cli.OK, "limits set customer=ann 9000/year --for 1h", "no effect: the customer's record has the limit 2000")
 	s.expect(cli.OK, "customers set customer=ann --limit 3000", "has a temporary limit")
 	s.expect(cli.OK, "limits set customer=ann 0/year --for 1h", "0 per year until")
 	s.expect(cli.OK, "customers get customer=ann", "allows 0, which no record raises")
