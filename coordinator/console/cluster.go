@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
@@ -19,7 +21,7 @@ import (
 const (
 	// answerWithin bounds one question to one coordinator.
 	answerWithin = 1500 * time.Millisecond
-	// explainWithin does so for Explain, which waits 1.5 s for a region that is away.
+	// explainWithin does so for Explain and GetCustomer, which wait 1.5 s for a region that is away.
 	explainWithin = 3 * time.Second
 	// maxConns bounds the open connections. After a move there can be old addresses among them.
 	maxConns = 16
@@ -27,6 +29,9 @@ const (
 
 // errNoLeader means that no coordinator leads, or that none can be reached.
 var errNoLeader = errors.New("no coordinator leads")
+
+// errTooOld means that a coordinator lacks the service.
+var errTooOld = errors.New("this coordinator's release is too old for the question")
 
 // Cluster asks the coordinators of a cluster. It keeps its connections, because the page asks every second.
 type Cluster struct {
@@ -56,12 +61,12 @@ func (c *Cluster) Close() {
 	}
 }
 
-// client returns the Admin service at an address.
-func (c *Cluster) client(address string) (quoratev1.AdminClient, error) {
+// conn returns the connection to an address.
+func (c *Cluster) conn(address string) (*grpc.ClientConn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if conn := c.conns[address]; conn != nil {
-		return quoratev1.NewAdminClient(conn), nil
+		return conn, nil
 	}
 	if len(c.conns) >= maxConns {
 		return nil, fmt.Errorf("%s: too many addresses", address)
@@ -75,16 +80,29 @@ func (c *Cluster) client(address string) (quoratev1.AdminClient, error) {
 		return nil, fmt.Errorf("%s: not an address: %w", address, err)
 	}
 	c.conns[address] = conn
-	return quoratev1.NewAdminClient(conn), nil
+	return conn, nil
 }
 
-// ask asks the leader. It begins where the last answer came from, and a follower says where the leader is.
+// refusal is an answer of the leader that no other coordinator would improve: the question is wrong, or needs an upgrade.
+type refusal struct{ why string }
+
+func (r refusal) Error() string { return r.why }
+
+// ask asks the leader's Admin service.
 func ask[Q, A any](ctx context.Context, c *Cluster, call func(quoratev1.AdminClient, context.Context, Q, ...grpc.CallOption) (A, error), q Q) (A, error) {
+	return askService(ctx, c, quoratev1.NewAdminClient, call, q)
+}
+
+// askService asks the leader. It begins where the last answer came from, and a follower says where the leader is.
+func askService[S, Q, A any](
+	ctx context.Context, c *Cluster, service func(grpc.ClientConnInterface) S, call func(S, context.Context, Q, ...grpc.CallOption) (A, error), q Q,
+) (A, error) {
 	c.mu.Lock()
 	targets := append([]string{c.leader}, c.endpoints...)
 	c.mu.Unlock()
 	within := answerWithin
-	if _, slow := any(q).(*quoratev1.ExplainRequest); slow {
+	switch any(q).(type) {
+	case *quoratev1.ExplainRequest, *quoratev1.GetCustomerRequest, *quoratev1.ListCustomersRequest:
 		within = explainWithin
 	}
 	var none A
@@ -97,13 +115,13 @@ func ask[Q, A any](ctx context.Context, c *Cluster, call func(quoratev1.AdminCli
 			continue
 		}
 		tried[target] = true
-		client, err := c.client(target)
+		conn, err := c.conn(target)
 		if err != nil {
 			failure = err
 			continue
 		}
 		attempt, done := context.WithTimeout(ctx, within)
-		answer, err := call(client, attempt, q)
+		answer, err := call(service(conn), attempt, q)
 		done()
 		if err == nil {
 			c.mu.Lock()
@@ -115,7 +133,14 @@ func ask[Q, A any](ctx context.Context, c *Cluster, call func(quoratev1.AdminCli
 			targets = append([]string{leader}, targets...)
 			continue
 		}
-		failure = fmt.Errorf("%s: %s", target, status.Convert(err).Message())
+		says := status.Convert(err)
+		if slices.Contains([]codes.Code{codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition}, says.Code()) {
+			return none, refusal{says.Message()}
+		}
+		failure = fmt.Errorf("%s: %s", target, says.Message())
+		if says.Code() == codes.Unimplemented {
+			failure = fmt.Errorf("%s: %w", target, errTooOld)
+		}
 		if ctx.Err() != nil {
 			break
 		}
@@ -128,14 +153,14 @@ func (c *Cluster) statuses(ctx context.Context) []*quoratev1.NodeStatusResponse 
 	all := make([]*quoratev1.NodeStatusResponse, len(c.endpoints))
 	var asking sync.WaitGroup
 	for i, address := range c.endpoints {
-		client, err := c.client(address)
+		conn, err := c.conn(address)
 		if err != nil {
 			continue
 		}
 		asking.Go(func() {
 			ctx, done := context.WithTimeout(ctx, answerWithin/2)
 			defer done()
-			all[i], _ = client.NodeStatus(ctx, &quoratev1.NodeStatusRequest{}) // nil says enough
+			all[i], _ = quoratev1.NewAdminClient(conn).NodeStatus(ctx, &quoratev1.NodeStatusRequest{}) // nil says enough
 		})
 	}
 	asking.Wait()

@@ -1,9 +1,9 @@
-// Package console serves one web page for people: how the limits are divided among the regions, what is
-// admitted and denied, and why.
+// Package console serves web pages for people: how the limits are divided among the regions, what is
+// admitted and denied, and why; and for each customer of a budget, what they have and have used.
 //
-//	browser ── every second ──► Server ──► Cluster ── gRPC ──► the leader's Admin service
+//	browser ── every second ──► Server ──► Cluster ── gRPC ──► the leader
 //
-// The page is a client of the Admin service, like quoratectl. So every process that reaches a coordinator can
+// The page is a client of the leader's services, like quoratectl. So every process that reaches a coordinator can
 // serve it: each coordinator, `quoratectl console` with the certificate of its user, quorate-dev and the demo.
 // It only reads. Just the last two have buttons, see Faults.
 //

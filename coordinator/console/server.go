@@ -55,6 +55,9 @@ func New(cfg Config) *Server {
 	s.mux.HandleFunc("GET /console/state", s.state)
 	s.mux.HandleFunc("GET /console/why", s.why)
 	s.mux.HandleFunc("GET /console/changes", s.changes)
+	s.mux.HandleFunc("GET /console/customer", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, page, "customer.html") })
+	s.mux.HandleFunc("GET /console/account", s.account)
+	s.mux.HandleFunc("GET /console/accounts", s.accounts)
 	if cfg.Faults != nil {
 		s.mux.Handle("POST /console/cut", s.button(func(r *http.Request) error {
 			return cfg.Faults.Cut(r.FormValue("region"), r.FormValue("off") == "true")

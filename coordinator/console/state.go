@@ -47,6 +47,9 @@ type key struct {
 	Shadow bool    `json:"shadow,omitempty"`
 	// Algorithm is that of the limit, for example token_bucket.
 	Algorithm string `json:"algorithm"`
+	// Customer is the query of the customer's page, and Terms their limit and balance in words. Only budgets have them.
+	Customer string `json:"customer,omitempty"`
+	Terms    string `json:"terms,omitempty"`
 }
 
 // limit is the key that the chart shows.
@@ -60,8 +63,10 @@ type limit struct {
 
 // budget is what is booked of a limit that the coordinators count, in whole tokens.
 type budget struct {
-	Used float64 `json:"used"`
-	Left float64 `json:"left"`
+	Used    float64 `json:"used"`
+	Left    float64 `json:"left"`
+	Says    string  `json:"says"` // what is used and left, without a full stop
+	Prepaid bool    `json:"prepaid"`
 }
 
 type region struct {
@@ -119,7 +124,7 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 		k := c.GetKey()
 		out.Limit = &limit{key: keyFrom(k), Seconds: seconds(k), Rate: c.GetRatePerS(), Burst: c.GetBurst()}
 		if b := k.GetBudget(); b != nil {
-			out.Limit.Budget = &budget{spent(b), left(b)}
+			out.Limit.Budget = &budget{spent(b), left(b), sayUse(b, ""), b.GetPrepaid()}
 		}
 	}
 	for _, one := range a.GetRegions() {
@@ -180,7 +185,15 @@ func keyFrom(k *quoratev1.KeyActivity) key {
 	if m := k.GetMultiplier(); m > 1 {
 		out.Every = fmt.Sprintf("%d %ss", m, k.GetUnit())
 	}
+	out.takeTerms(k.GetDomain(), k.GetBudget())
 	return out
+}
+
+// takeTerms takes the limit and the balance of a budget, which may be the customer's own. b is nil for a rate.
+func (k *key) takeTerms(domain string, b *quoratev1.BudgetUsage) {
+	if b != nil {
+		k.Customer, k.Terms = customerOf(domain, b).query(), sayTerms(b)
+	}
 }
 
 // unitSeconds are the seconds of a unit; months and years vary, and nothing depends on them.

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -25,6 +24,8 @@ type reason struct {
 	Chart string `json:"chart,omitempty"`
 	// Row has the figures of Says. The list shows it in place of its own, which are of another moment.
 	Row *key `json:"row,omitempty"`
+	// Customer is the query of the customer's page, if the key is that of a budget.
+	Customer string `json:"customer,omitempty"`
 }
 
 type detail struct {
@@ -74,6 +75,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	}
 	out := explain(l, a, time.Now().Unix())
 	out.Text = cmp.Or(out.Text, r.FormValue("find")) // without a limit there is no key
+	out.Says = s.withBlocks(r.Context(), l, out.Says)
 	answer(w, out)
 }
 
@@ -91,23 +93,15 @@ func (s *Server) activity(r *http.Request, key []byte) (*quoratev1.ActivityRespo
 	return ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
 }
 
-// explainTyped explains a text like "api_key=acme, path=/" in the first domain that has a limit for it.
+// explainTyped explains a text like "api_key=acme, path=/" in the domain before it, or in the first one that has a limit for it.
 func (s *Server) explainTyped(r *http.Request, text string) (*quoratev1.ExplainResponse, error) {
-	var entries []*quoratev1.Entry
-	for part := range strings.SplitSeq(text, ",") {
-		key, value, _ := strings.Cut(strings.TrimSpace(part), "=")
-		entries = append(entries, &quoratev1.Entry{Key: key, Value: value})
-	}
-	documents, err := ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{})
+	set, err := s.rules(r.Context())
 	if err != nil {
 		return nil, err
 	}
-	set, err := rules.Accepted(quoratev1.ToSources(documents.GetSources()))
-	if err != nil {
-		return nil, fmt.Errorf("read the rules: %w", err)
-	}
+	domains, entries := readTyped(text, set.Domains())
 	last := &quoratev1.ExplainResponse{}
-	for _, domain := range set.Domains() {
+	for _, domain := range domains {
 		last, err = ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.Explain, &quoratev1.ExplainRequest{Domain: domain, Entries: entries})
 		if err != nil || len(last.GetLimits()) > 0 {
 			break
@@ -133,11 +127,12 @@ func denials(l *quoratev1.ExplainedLimit) (sum float64) {
 // explain words the answer of Explain, with the figures that the chart has. now is a Unix time.
 func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int64) reason {
 	k := a.GetChart().GetKey()
-	out := reason{Text: l.GetAccount().GetDescriptor_(), Details: details(l)}
+	out := reason{Text: l.GetAccount().GetDescriptor_(), Details: details(l), Customer: customerOf(l.GetAccount().GetDomain(), l.GetBudget()).query()}
 	if k != nil {
 		out.Text = k.GetDescriptor_()
 		row := keyFrom(k)
-		if b := l.GetBudget(); b != nil {
+		row.takeTerms(k.GetDomain(), l.GetBudget())
+		if b := l.GetBudget(); b != nil && !b.GetPrepaid() {
 			row.Used = usedOf(b)
 		}
 		out.Chart, out.Row = row.ID, &row
@@ -359,7 +354,7 @@ func amount(k *quoratev1.KeyActivity) string {
 // number returns a whole number with commas.
 func number(x float64) string {
 	text := strconv.FormatInt(int64(math.Round(x)), 10)
-	for i := len(text) - 3; i > 0; i -= 3 {
+	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
 		text = text[:i] + "," + text[i:]
 	}
 	return text

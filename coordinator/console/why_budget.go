@@ -13,11 +13,16 @@ import (
 // count the key's requests.
 func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	b := l.GetBudget()
-	used := fmt.Sprintf("%s of %s are used (%s), and %s are left", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), percent(usedOf(b)), number(left(b)))
-	if end := b.GetWindowEndUs(); end > 0 {
+	used := sayUse(b, " ("+percent(usedOf(b))+")")
+	if end := b.GetWindowEndUs(); end > 0 && balance(b) > 0 {
+		used += ". The period ends " + clock(end/int64(quota.Second))
+	} else if end > 0 {
 		used += " until " + clock(end/int64(quota.Second))
 	}
 	says := append(verdictOnBudget(l, c), used+".")
+	if b.GetOwnLimit() {
+		says = append(says, "The limit is the customer's own.")
+	}
 	var parts []string
 	for _, d := range l.GetDemand() {
 		parts = append(parts, d.GetRegion()+" "+number(math.Floor(tokens(d.GetAllowanceMicrotokens()))))
@@ -34,12 +39,54 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	return says
 }
 
+// sayUse says what is used and left of a budget, without a full stop. part follows what is used.
+func sayUse(b *quoratev1.BudgetUsage, part string) string {
+	if b.GetPrepaid() {
+		return "The balance is " + number(balance(b))
+	}
+	used := fmt.Sprintf("%s of %s are used%s", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), part)
+	if balance(b) > 0 && left(b) > 0 {
+		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, number(left(b)), number(balance(b)))
+	}
+	return used + ", and " + number(left(b)) + " are left"
+}
+
+// sayTerms says what a customer has: "own 20,000 a month + 5,000 balance".
+func sayTerms(b *quoratev1.BudgetUsage) string {
+	if b.GetPrepaid() {
+		return "prepaid, " + number(balance(b)) + " balance"
+	}
+	says := every(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
+	if b.GetOwnLimit() {
+		says = "own " + says
+	}
+	if balance(b) > 0 {
+		says += " + " + number(balance(b)) + " balance"
+	}
+	return says
+}
+
+// every words a limit by its period, which is like "month" or "2 weeks".
+func every(amount float64, period string) string {
+	switch {
+	case strings.Contains(period, " "):
+		return number(amount) + " in " + period
+	case period == "hour":
+		return number(amount) + " an hour"
+	}
+	return number(amount) + " a " + period
+}
+
+func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetBalanceMicrotokens())) }
+
 // verdictOnBudget says whether a budget denies, and why.
 func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	switch b := l.GetBudget(); {
 	case c.GetKey().GetShadow():
 		return []string{"No: this rule only counts (shadow_mode)."}
-	case b.GetLimitMicrotokens() == 0:
+	case b.GetPrepaid() && left(b) == 0:
+		return []string{"Yes: it is prepaid, and nothing is left of the balance."}
+	case b.GetLimitMicrotokens() == 0 && left(b) == 0:
 		return []string{"Yes: the limit is 0."}
 	case b.GetLeftMicrotokens() == 0:
 		return []string{"Yes: its whole limit is used."}

@@ -29,6 +29,19 @@ export function fill(element, items, key, create, update = () => {}) {
   children.forEach((child, i) => { if (child !== element.children[i]) element.insertBefore(child, element.children[i] ?? null) })
 }
 
+// get asks the server of the page, which also serves this file.
+export async function get(path, query = {}) {
+  const answer = await fetch(new URL(path + '?' + new URLSearchParams(query), import.meta.url), { signal: AbortSignal.timeout(8000) })
+  if (!answer.ok) throw new Error(await answer.text())
+  return answer.json()
+}
+
+// linkTo lets a link lead to a customer's page, and hides it without one.
+export function linkTo(link, query) {
+  link.hidden = !query
+  if (query) link.href = new URL('customer?' + query, import.meta.url)
+}
+
 const format = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 const fine = new Intl.NumberFormat('en', { maximumSignificantDigits: 2 })
 export const number = n => format.format(n)

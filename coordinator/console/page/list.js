@@ -1,4 +1,4 @@
-import { $, every, fill, html, list, number, say } from './dom.js'
+import { $, every, fill, html, linkTo, list, number, say } from './dom.js'
 import { absent } from './words.js'
 
 // The rows change every five seconds at most. Under the pointer or the focus, each key keeps its place.
@@ -41,15 +41,18 @@ export function drawList(state, now) {
   const rows = order.map(old => [explained, ...state.keys].find(k => k?.id === old.id) ?? old)
   chosen ??= (rows.find(k => k.denied) ?? rows[0])?.id ?? null
   fill($('keys'), rows, k => 'key ' + k.id, k => {
-    const row = html('tr', {}, html('td', {}, html('button', { title: k.text }, k.text)), html('td', { class: 'soft' }),
+    const open = html('a', { class: 'link', 'aria-label': `Open the page of ${k.text}` }, 'Open')
+    linkTo(open, k.customer)
+    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', { title: k.text }, k.text), open)), html('td', { class: 'soft' }),
       html('td', {}, html('i', { class: 'used' }), html('span')), html('td', { class: 'n' }, html('span')))
     row.onclick = () => choose(k.id)
     return row
   }, (row, k) => {
     const [text, limit, used, denied] = row.cells
     row.classList.toggle('on', k.id === chosen)
-    text.firstChild.setAttribute('aria-pressed', k.id === chosen)
-    say(limit, `${k.rule}: ${every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
+    text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
+    say(limit, `${k.rule}: ${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
+    limit.classList.toggle('terms', !!k.terms)
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
     say(used.lastChild, Math.round(k.used * 100) + ' %')
     say(denied.firstChild, number(k.denied))

@@ -1,4 +1,4 @@
-import { $, every, fill, html, list, number, say } from './dom.js'
+import { $, every, fill, get, html, linkTo, list, number, say } from './dom.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
 import { agreeWith, chosen, drawList, onChoice, question, typed } from './list.js'
@@ -9,12 +9,6 @@ let state = null          // the last answer of a leader
 let shown = ''            // the key of the chart, '' for the busiest one
 let heard = performance.now() // when a leader answered last
 let charted = 0           // when an answer had a limit to show
-
-async function get(path, query = {}) {
-  const answer = await fetch('console/' + path + '?' + new URLSearchParams(query), { signal: AbortSignal.timeout(6000) })
-  if (!answer.ok) throw new Error(await answer.text())
-  return answer.json()
-}
 
 let timer
 async function poll() {
@@ -45,7 +39,7 @@ function show(news, now) {
   $('back').hidden = !shown
   if (!limit) return empty()
   say($('name'), limit.rule === limit.text ? limit.text : `${limit.rule} · ${limit.text}`)
-  say($('title'), `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.seconds > 60 || !limit.rate) return slow(limit, state.regions.filter(absent).map(r => r.name))
   document.body.dataset.state = 'live'
@@ -115,8 +109,8 @@ function slow(limit, away) {
 
 // budget shows a limit that the coordinators count.
 function budget(limit, regions) {
-  const { used, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
-  blank('slow', `${Math.round(limit.used * 100)} % is used`, `${number(used)} of ${number(limit.burst)} are used, and ${number(left)} are left, for all regions together.`, '', limit.used)
+  const { says, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
+  blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says}, for all regions together.`, '', limit.used)
   say($('happens'), (left ? `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.` : 'Nothing is left, so every region denies.')
     + (away.length ? ` What is spent in ${list(away)} is counted later.` : ''))
 }
@@ -153,6 +147,7 @@ async function why(aloud, query = { key: chosen ?? '' }) {
   say($('why-for'), reason.text)
   fill($('why'), reason.says.map((text, i) => ({ text, i })), s => s.i, () => html('p'), (p, s) => say(p, s.text))
   fill($('facts'), (reason.details ?? []).flatMap((d, i) => [['dt', d.name, i], ['dd', d.value, i]]), d => d[0] + d[2], d => html(d[0]), (e, d) => say(e, d[1]))
+  linkTo($('customer'), reason.customer)
   $('details').hidden = !reason.details?.length
   $('show').hidden = !reason.chart || reason.chart === state?.limit?.id
   $('show').onclick = () => { $('show').hidden = true; shown = reason.chart; poll(); scrollTo({ top: 0, behavior: 'smooth' }) }

@@ -1,0 +1,56 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// blocks words the blocks that deny every request with these entries.
+func (s *Server) blocks(ctx context.Context, domain string, entries []*quoratev1.Entry) ([]change, error) {
+	list := func(entries ...*quoratev1.Entry) (*quoratev1.ListBlocksResponse, error) {
+		return askService(ctx, s.cfg.Cluster, quoratev1.NewBlocksClient, quoratev1.BlocksClient.ListBlocks,
+			&quoratev1.ListBlocksRequest{Domain: domain, Entries: entries})
+	}
+	found, err := list(entries...)
+	all := []change{}
+	for _, e := range entries { // the leader compares a digest only with blocks that have just the entries of the question
+		if err == nil && len(found.GetBlocks()) == 0 && len(entries) > 1 && rules.DigestIn(e.GetValue()) != "" {
+			found, err = list(e)
+		}
+	}
+	for _, b := range found.GetBlocks() {
+		until := ", with no end set"
+		if b.GetUntil() != nil {
+			until = " until " + moment(b.GetUntil())
+		}
+		all = append(all, change{[]string{b.GetDescriptor_() + " is blocked" + until}, sayWho(b.GetWho(), b.GetProven()), moment(b.GetTime()), b.GetReason()})
+	}
+	return all, err
+}
+
+// withBlocks corrects the answer to "is this denied?" for a key that is blocked, because a block comes before every limit.
+func (s *Server) withBlocks(ctx context.Context, l *quoratev1.ExplainedLimit, says []string) []string {
+	entries := customer{keys: l.GetBudget().GetKeys()}.entries()
+	if id, err := rules.DecodeKey(quota.Key(l.GetAccount().GetKey())); err == nil && l.GetBudget() == nil {
+		for _, p := range id.Parts {
+			_, value, _ := strings.Cut(rules.Part{Value: p.Value, Digest: p.Digest}.String(), "=")
+			entries = append(entries, &quoratev1.Entry{Key: p.Key, Value: value})
+		}
+	}
+	if len(entries) == 0 {
+		return says
+	}
+	blocks, err := s.blocks(ctx, l.GetAccount().GetDomain(), entries)
+	switch {
+	case len(blocks) > 0:
+		return []string{"Yes: " + blocks[0].What[0] + ".", "A block denies every request, whatever is left of a limit."}
+	case err != nil && !errors.Is(err, errTooOld):
+		return append(says, "It is not known whether it is blocked.")
+	}
+	return says
+}

@@ -1,0 +1,188 @@
+//go:build console
+
+package console_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+
+	"github.com/quorate/quorate/coordinator/console"
+	"github.com/quorate/quorate/coordinator/console/browsertest"
+	"github.com/quorate/quorate/deployments/quoratetest"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// plans has a day that begins at the time in its gap.
+const plans = `
+domain: shop
+descriptors:
+- {key: customer, rate_limit: {unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, cold_start_wait: 5s, starts: %q}}}
+- {key: wallet, rate_limit: {quota: {prepaid: true}}}
+`
+
+// shop is a real cluster, and its console in a browser.
+type shop struct {
+	*browsertest.View
+	t       *testing.T
+	cluster *quoratetest.Cluster
+	conn    *grpc.ClientConn
+	server  *httptest.Server
+}
+
+func must[A any](a A, err error) A {
+	if err != nil {
+		panic(err)
+	}
+	return a
+}
+
+// says waits until an element has all these texts.
+func (s shop) says(id string, texts ...string) {
+	s.t.Helper()
+	for _, text := range texts {
+		s.Await(id+" says "+text, `document.getElementById('`+id+`')?.innerText.replace(/\s+/g, ' ').includes(`+strconv.Quote(text)+`)`)
+	}
+}
+
+// spend repeats a request until it is admitted: a region takes a moment to follow a record.
+func (s shop) spend(region, query string) {
+	s.t.Helper()
+	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		resp := must(http.Get(s.cluster.Region(region).URL + "/v1/check?domain=shop&" + query))
+		if resp.Body.Close(); resp.StatusCode == http.StatusOK {
+			return
+		} else if time.Now().After(end) {
+			s.t.Fatalf("%s: have %s", query, resp.Status)
+		}
+	}
+}
+
+func (s shop) pictures(name string) {
+	s.t.Helper()
+	schemes := []string{"light"}
+	if os.Getenv("PICTURES") != "" {
+		schemes = append(schemes, "dark")
+	}
+	for _, scheme := range schemes {
+		s.Show(390, 1500, scheme)
+		s.Await("nothing is wider than the screen", `document.documentElement.scrollWidth <= 390`)
+		s.Picture(name + "-phone-" + scheme)
+		s.Show(1440, 1000, scheme)
+		s.Picture(name + "-desk-" + scheme)
+	}
+}
+
+// follow does what leads to a customer's page, and waits for that page.
+func (s shop) follow(action chromedp.Action[chromedp.Void]) {
+	s.t.Helper()
+	s.Do(action, chromedp.WaitVisible("#figures b"))
+}
+
+var ann = map[string]string{"customer": "ann"}
+
+func (s shop) asBilling() context.Context {
+	return metadata.AppendToOutgoingContext(s.t.Context(), quoratev1.UserHeader, "billing")
+}
+
+// openShop starts a cluster in which ann has spent more than their limit on a day that ends after some time. If a busy machine
+// has missed that day, it begins again with more time.
+func openShop(t *testing.T, day time.Duration) shop {
+	ends := time.Now().Add(day).UTC()
+	s := shop{t: t, cluster: must(quoratetest.Start(t.Context(), quoratetest.Config{Rules: fmt.Sprintf(plans, ends.Format(time.TimeOnly))}))}
+	t.Cleanup(func() { s.cluster.Close() })
+	s.conn = must(grpc.NewClient(s.cluster.CoordinatorAddr, grpc.WithTransportCredentials(insecure.NewCredentials())))
+	t.Cleanup(func() { s.conn.Close() })
+	ctx, customers := s.asBilling(), quoratev1.NewCustomersClient(s.conn)
+	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{Domain: "shop", Keys: ann, Limit: new(uint32(4000)), Reason: "signed up"}))
+	must(customers.TopUpCustomer(ctx, &quoratev1.TopUpCustomerRequest{Domain: "shop", Keys: ann, Amount: 2500, Id: "order-17"}))
+	s.spend("us", "customer=ann&hits=4500")
+	booked := must(customers.GetCustomer(ctx, &quoratev1.GetCustomerRequest{Domain: "shop", Keys: ann})).GetCustomer().GetPeriod()
+	if booked.GetCharged() == 0 || booked.GetEnd().AsTime().After(ends) {
+		return openShop(t, 2*day)
+	}
+	return s
+}
+
+func TestCustomerInARealCluster(t *testing.T) {
+	s := openShop(t, 4*time.Second)
+	cluster := console.NewCluster(nil, s.cluster.CoordinatorAddr)
+	defer cluster.Close()
+	s.server = httptest.NewServer(console.New(console.Config{Cluster: cluster}))
+	defer s.server.Close()
+	ctx, customers := s.asBilling(), quoratev1.NewCustomersClient(s.conn)
+	s.View = browsertest.Open(t, browsertest.Start(t), s.server.URL+"/console/customer?domain=shop&key.customer=ann")
+	s.says("periods", "closed Charged 4,500 From balance 500 Limit 4,000")
+	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{Domain: "shop", Keys: ann, Limit: new(uint32(20_000)), Reason: "upgraded"}))
+	s.spend("eu", "customer=ann&hits=7400")
+	s.says("figures", "Used 7,400 of 20,000 (37 %)", "Balance 2,000", "Left 14,600")
+	s.says("edits", "Changed the limit from 4,000 to 20,000", "Topped up 2,500 (order-17)", "By billing (name not verified).")
+	s.says("standing", "Not blocked")
+	s.pictures("customer")
+
+	s.reachFromTheList()
+	s.searchAndMarkup()
+
+	must(quoratev1.NewBlocksClient(s.conn).AddBlocks(ctx, &quoratev1.AddBlocksRequest{
+		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: []*quoratev1.Entry{{Key: "customer", Value: "ann"}}}}, Reason: "unpaid",
+	}))
+	s.Do(chromedp.Navigate(s.server.URL+"/"), chromedp.SendKeys("#find", "shop customer=ann"+kb.Enter))
+	s.says("why", "Yes: customer=ann is blocked, with no end set.")
+	s.cluster.Region("eu").Cut(true)
+	s.follow(chromedp.Click("#customer"))
+	s.says("blocks", "customer=ann is blocked", "unpaid")
+	s.says("regions", "eu away since")
+	s.says("doubts", "eu is away")
+	s.pictures("customer-blocked")
+	if all := s.Complaints(); len(all) > 0 {
+		t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
+	}
+	s.server.Close()
+	s.says("problem", "Below is what was known")
+	s.says("figures", "Used 7,400")
+}
+
+func (s shop) reachFromTheList() {
+	s.Do(chromedp.Navigate(s.server.URL + "/"))
+	s.says("keys", "own 20,000 a day + 2,000 balance")
+	s.says("why", "7,400 of 20,000 are used (37 %), and 14,600 are left with the balance of 2,000")
+	s.pictures("customer-in-list")
+	s.follow(chromedp.Click("#keys a"))
+	s.says("title", "customer=ann")
+}
+
+func (s shop) searchAndMarkup() {
+	const evil = `<img src=x onerror=hacked=1>"'&amp;#?+%`
+	must(quoratev1.NewCustomersClient(s.conn).TopUpCustomer(s.t.Context(), &quoratev1.TopUpCustomerRequest{
+		Domain: "shop", Keys: map[string]string{"wallet": evil}, Amount: 300, Id: evil, Reason: evil,
+	}))
+	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
+	s.says("accounts", "own 20,000 a day", "prepaid, 300 balance")
+	s.Picture("customers")
+	s.follow(chromedp.Click(`#accounts a[href*="wallet"]`))
+	s.says("title", "wallet="+evil)
+	s.says("edits", "Topped up 300 ("+evil+")")
+	s.says("periods-say", "No period is known.")
+	s.Picture("customer-prepaid")
+	if s.Is(`window.hacked || document.querySelector('main img')`) {
+		s.t.Error("a value has become a part of the page")
+	}
+	s.Do(chromedp.SendKeys("#find", "client=bob"+kb.Enter))
+	s.says("problem", "No budget")
+	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
+	s.follow(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter))
+	s.says("says", "1,000 a day, as the rules say.")
+	s.says("edits-say", "This customer has no record")
+}

@@ -1,0 +1,130 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func TestTheAddressOfACustomerNamesThem(t *testing.T) {
+	want := customer{"my shop", "per month", map[string]string{"domain": "a&b=c#d", "budget": "+%", "tag": "x", "tag#2": "=9f", "empty": ""}}
+	query, err := url.ParseQuery(want.query())
+	if have := customerIn(query); err != nil || !reflect.DeepEqual(have, want) {
+		t.Errorf("have %#v, %v", have, err)
+	}
+	if have := want.String(); have != "budget=+%, domain=a&b=c#d, empty=, tag=x, tag==9f" {
+		t.Errorf("have %s", have)
+	}
+	if have := (customer{keys: map[string]string{"user": "ann\u202e\n"}}).String(); have != `user=ann\u202e\n` {
+		t.Errorf("characters that do not print: have %q", have)
+	}
+	if have := customerOf("shop", &quoratev1.BudgetUsage{Keys: want.keys, Override: true}).query(); have != "" {
+		t.Errorf("a limit that requests bring has the page %s", have)
+	}
+}
+
+func TestASearchCanBeginWithADomain(t *testing.T) {
+	for text, want := range map[string]string{
+		"user=ann":                 "[api shop] user=ann;",
+		" shop user=ann, plan=pro": "[shop] user=ann;plan=pro;",
+		"api, user = ann lee":      "[api] user=ann lee;",
+		"shop":                     "[api shop] shop=;",
+		"shop=a b=c":               "[api shop] shop=a b=c;",
+	} {
+		domains, entries := readTyped(text, []string{"api", "shop"})
+		have := fmt.Sprint(domains, " ")
+		for _, e := range entries {
+			have += e.GetKey() + "=" + e.GetValue() + ";"
+		}
+		if have != want {
+			t.Errorf("%q: have %q, want %q", text, have, want)
+		}
+	}
+}
+
+func TestListAndPanelShowTheRecord(t *testing.T) {
+	for _, tt := range []struct {
+		b           *quoratev1.BudgetUsage
+		terms, says string
+	}{
+		{
+			&quoratev1.BudgetUsage{Period: "2 weeks", OwnLimit: true, LimitMicrotokens: 500e6, UsedMicrotokens: 500e6, BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
+			"own 500 in 2 weeks + 80 balance", "No. 500 of 500 are used (100 %), and 80 are left with the balance of 80. The limit is the customer's own.",
+		},
+		{
+			&quoratev1.BudgetUsage{Period: "month", BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
+			"0 a month + 80 balance", "No. 0 of 0 are used (0 %), and 80 are left with the balance of 80.",
+		},
+		{&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: 1200e6, LeftMicrotokens: 1200e6}, "prepaid, 1,200 balance", "No. The balance is 1,200."},
+		{
+			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: -300e6},
+			"prepaid, -300 balance", "Yes: it is prepaid, and nothing is left of the balance. The balance is -300.",
+		},
+	} {
+		have := explain(&quoratev1.ExplainedLimit{Budget: tt.b}, &quoratev1.ActivityResponse{Chart: &quoratev1.Chart{Key: &quoratev1.KeyActivity{}}}, 0)
+		if says := strings.Join(have.Says, " "); have.Row.Terms != tt.terms || says != tt.says {
+			t.Errorf("have %q and %q\nwant %q and %q", have.Row.Terms, says, tt.terms, tt.says)
+		}
+	}
+}
+
+func TestEditsSayWhatHasChanged(t *testing.T) {
+	kept := []*quoratev1.CustomerEdit{
+		{OwnLimit: new(uint32(0)), Anchor: "2026-01-31", Who: "billing/stripe"},
+		{OwnLimit: new(uint32(9000)), Anchor: "2026-01-31", Who: "eve (not proven)"},
+		{OwnLimit: new(uint32(9000)), Anchor: "2026-01-31", TopUpId: "refund-2", TopUp: -400, Who: "unknown (not proven)"},
+		{},
+	}
+	words := func() (lines []string) {
+		all, _ := edits(kept)
+		for _, c := range all {
+			lines = append(lines, strings.Join(c.What, "; ")+". "+c.Who)
+		}
+		return lines
+	}
+	want := []string{
+		"Removed the own limit of 9,000; Removed the anchor. ",
+		"Took back 400 of the balance (refund-2). ",
+		"Changed the limit from 0 to 9,000. By eve (name not verified).",
+		"Set an own limit of 0; Set the anchor to 31 Jan 2026. By stripe (billing).",
+	}
+	if have := words(); !reflect.DeepEqual(have, want) {
+		t.Errorf("have %q", have)
+	}
+	for len(kept) < keptEdits {
+		kept = append(kept, &quoratev1.CustomerEdit{TopUpId: "a", TopUp: 1})
+	}
+	if have := words()[keptEdits-1]; have != "Changed the record. By stripe (billing)." {
+		t.Errorf("the oldest of ten, before which nothing is known: have %q", have)
+	}
+}
+
+func TestAPeriodNamesTheRegionsThatWereAway(t *testing.T) {
+	day := func(month time.Month, date int) *timestamppb.Timestamp {
+		return timestamppb.New(time.Date(2026, month, date, 0, 0, 0, 0, time.UTC))
+	}
+	have := sayPeriod(&quoratev1.CustomerPeriod{Start: day(1, 31), End: day(2, 28), Limit: 1000, Charged: 1250, FromBalance: 250, AwayAtEnd: []string{"eu"}})
+	want := period{
+		When: "31 Jan – 28 Feb 2026", Limit: "1,000", Charged: "1,250", FromBalance: "250", Used: 1,
+		Note: "Away when it ended: eu. Some use from there is charged in a later period.",
+	}
+	if have != want {
+		t.Errorf("have %+v", have)
+	}
+}
+
+func TestACustomerOfAnOldClusterIsNotKnown(t *testing.T) {
+	var have trouble
+	body := call(t, startStory(t, 4), Config{}, "GET", "/console/account?domain=shop&key.customer=ann").Body.Bytes()
+	if err := json.Unmarshal(body, &have); err != nil || have.Refused || !strings.HasSuffix(have.Problem, errTooOld.Error()) {
+		t.Errorf("have %s, %v", body, err)
+	}
+}

@@ -1,0 +1,244 @@
+package console
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// keptEdits is how many changes a record remembers.
+const keptEdits = 10
+
+// account is a customer's page in words. Only the page reads it, so the names may change.
+type account struct {
+	Text  string `json:"text"`
+	Where string `json:"where"`
+	Says  string `json:"says"`
+	// Used is the part of the limit that is used, null without a limit.
+	Used    *float64 `json:"used"`
+	Spent   bool     `json:"spent"` // nothing is left
+	Figures []figure `json:"figures"`
+	// Doubts say what the figures lack, and what has no effect.
+	Doubts  []string `json:"doubts"`
+	AsOf    string   `json:"as_of"`
+	Regions []share  `json:"regions"`
+	// Periods has the present one first. PeriodsSay and EditsSay go below their lists.
+	Periods    []period `json:"periods"`
+	PeriodsSay string   `json:"periods_say"`
+	Edits      []change `json:"edits"`
+	EditsSay   string   `json:"edits_say"`
+	// Blocks is empty if the customer is not blocked, or if BlocksProblem says why that is not known.
+	Blocks        []change `json:"blocks"`
+	BlocksProblem string   `json:"blocks_problem,omitempty"`
+}
+
+type figure struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	Note  string `json:"note"`
+}
+
+// share is what a region may spend without asking.
+type share struct {
+	Name string `json:"name"`
+	May  string `json:"may"`
+	Away string `json:"away,omitempty"` // since when
+}
+
+type period struct {
+	When        string  `json:"when"`
+	Open        bool    `json:"open"`
+	Limit       string  `json:"limit"`
+	Charged     string  `json:"charged"`
+	FromBalance string  `json:"from_balance"`
+	Used        float64 `json:"used"`
+	Note        string  `json:"note"`
+}
+
+func where(c customer) string {
+	if c.budget == "" {
+		return c.domain
+	}
+	return c.domain + " · " + c.budget
+}
+
+func sayAccount(has *quoratev1.GetCustomerResponse) account {
+	c := has.GetCustomer()
+	b := usageOf(c)
+	who := customerOf(c.GetDomain(), b)
+	out := account{
+		Text: who.String(), Where: where(who), Says: sayPlan(c), Spent: left(b) == 0, Figures: figures(c),
+		AsOf: has.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
+	}
+	if c.GetLimit() > 0 {
+		out.Used = new(round(usedOf(b)))
+	}
+	if why := c.GetNoEffect(); why != "" {
+		out.Doubts = append(out.Doubts, "Not all of the record counts: "+why+".")
+	}
+	for _, r := range has.GetRegions() {
+		one := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
+		if r.GetAwaySince() != nil {
+			one.Away = moment(r.GetAwaySince())
+			out.Doubts = append(out.Doubts, one.Name+" is away. What it spends meanwhile is not in these figures, and is counted when it is back.")
+		}
+		out.Regions = append(out.Regions, one)
+	}
+	out.Periods, out.PeriodsSay = periods(has)
+	out.Edits, out.EditsSay = edits(has.GetEdits())
+	return out
+}
+
+// sayPlan says what the customer has, and where that comes from.
+func sayPlan(c *quoratev1.Customer) string {
+	b := usageOf(c)
+	says := every(c.GetLimit(), c.GetPer()) + ", as the rules say."
+	switch {
+	case c.GetPer() == "":
+		return "No rule counts this customer."
+	case b.GetPrepaid():
+		return "Prepaid: requests are paid from the balance, which never renews by itself."
+	case b.GetOwnLimit():
+		says = every(c.GetLimit(), c.GetPer()) + ", the customer's own limit."
+	}
+	if c.GetAnchor() != "" && c.GetNoEffect() == "" {
+		says += " Periods are counted from " + sayAnchor(c.GetAnchor()) + "."
+	}
+	return says
+}
+
+func figures(c *quoratev1.Customer) []figure {
+	b := usageOf(c)
+	has := figure{"Balance", number(balance(b)), "pays beyond the limit, and carries over"}
+	rest := figure{"Left", number(left(b)), "in all regions together"}
+	switch {
+	case balance(b) < 0:
+		has.Note = "overdrawn by costs that came late"
+	case b.GetPrepaid():
+		has.Note = "what top-ups have left"
+	case balance(b) > 0 && left(b) > 0:
+		rest.Note = "of limit and balance together"
+	}
+	if b.GetPrepaid() {
+		return []figure{has}
+	}
+	all := []figure{{"Used", number(spent(b)), "of " + number(c.GetLimit())}, has, rest}
+	if c.GetLimit() > 0 {
+		all[0].Note += " (" + percent(usedOf(b)) + ")"
+	}
+	if end := c.GetPeriod().GetEnd(); end != nil {
+		all = append(all, figure{"Renews", end.AsTime().Format("2 Jan"), end.AsTime().Format("2006, at 15:04 UTC")})
+	}
+	return all
+}
+
+// periods returns the present period and the closed ones, the newest first.
+func periods(has *quoratev1.GetCustomerResponse) (all []period, says string) {
+	all = []period{}
+	now := has.GetCustomer().GetPeriod()
+	if now != nil {
+		all = append(all, sayPeriod(now))
+		all[0].Open = true
+	}
+	for _, p := range slices.Backward(has.GetClosedPeriods()) {
+		all = append(all, sayPeriod(p))
+	}
+	switch {
+	case len(all) == 0:
+		return all, "No period is known. Only limits in fixed windows have periods, and only once a region has connected."
+	case len(has.GetClosedPeriods()) == 0:
+		return all, "No earlier period is known. Times are in UTC."
+	}
+	return all, "Up to three closed periods are kept, and one without use may be missing. Times are in UTC."
+}
+
+func sayPeriod(p *quoratev1.CustomerPeriod) period {
+	start, end, layout := p.GetStart().AsTime(), p.GetEnd().AsTime(), "2 Jan"
+	const day = 24 * time.Hour
+	at := ""
+	if !start.Truncate(day).Equal(start) || !end.Truncate(day).Equal(end) {
+		at = " 15:04"
+	}
+	var notes []string
+	if away := p.GetAwayAtStart(); len(away) > 0 {
+		notes = append(notes, "Away when it began: "+strings.Join(away, ", ")+". It can have some earlier use from there.")
+	}
+	if away := p.GetAwayAtEnd(); len(away) > 0 {
+		notes = append(notes, "Away when it ended: "+strings.Join(away, ", ")+". Some use from there is charged in a later period.")
+	}
+	if end.Sub(start) > 300*day {
+		layout += " 2006"
+	}
+	return period{
+		When: start.Format(layout+at) + " – " + end.Format("2 Jan 2006"+at), Note: strings.Join(notes, " "),
+		Limit: number(p.GetLimit()), Charged: number(math.Ceil(p.GetCharged())), FromBalance: number(math.Ceil(p.GetFromBalance())),
+		Used: round((p.GetCharged() - p.GetFromBalance()) / max(p.GetLimit(), 1)),
+	}
+}
+
+// edits words the changes of a record, the newest first.
+func edits(kept []*quoratev1.CustomerEdit) (all []change, says string) {
+	all = []change{}
+	before := &quoratev1.CustomerEdit{}
+	for i, e := range kept {
+		what := sayTermsChange(before, e)
+		if i == 0 && len(kept) >= keptEdits { // nobody knows what was before
+			what = []string{"Changed the record"}
+		}
+		switch {
+		case e.GetTopUp() > 0:
+			what = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
+		case e.GetTopUpId() != "":
+			what = []string{"Took back " + number(math.Abs(e.GetTopUp())) + " of the balance (" + e.GetTopUpId() + ")"}
+		case len(what) == 0 && i == 0:
+			what = []string{"Made the record"}
+		case len(what) == 0:
+			what = []string{"Saved the record as it was"}
+		}
+		who, said := strings.CutSuffix(e.GetWho(), " (not proven)")
+		all, before = append(all, change{what, sayWho(who, !said), moment(e.GetTime()), e.GetReason()}), e
+	}
+	slices.Reverse(all)
+	switch {
+	case len(all) == 0:
+		says = "This customer has no record, so the rules alone count."
+	case len(all) >= keptEdits:
+		says = "A record keeps its last ten changes."
+	}
+	return all, says
+}
+
+func sayTermsChange(before, e *quoratev1.CustomerEdit) (lines []string) {
+	was, is := number(float64(before.GetOwnLimit())), number(float64(e.GetOwnLimit()))
+	switch {
+	case before.OwnLimit == nil && e.OwnLimit != nil:
+		lines = append(lines, "Set an own limit of "+is)
+	case before.OwnLimit != nil && e.OwnLimit == nil:
+		lines = append(lines, "Removed the own limit of "+was)
+	case was != is:
+		lines = append(lines, "Changed the limit from "+was+" to "+is)
+	}
+	switch {
+	case before.GetAnchor() == e.GetAnchor():
+	case e.GetAnchor() == "":
+		lines = append(lines, "Removed the anchor")
+	default:
+		lines = append(lines, "Set the anchor to "+sayAnchor(e.GetAnchor()))
+	}
+	return lines
+}
+
+func sayAnchor(date string) string {
+	if t, err := time.Parse(time.DateOnly, date); err == nil {
+		return t.Format("2 Jan 2006")
+	}
+	return date
+}
+
+// moment is clock with the year: a record lasts longer than one.
+func moment(t *timestamppb.Timestamp) string { return t.AsTime().Format("2 Jan 2006, 15:04 UTC") }

@@ -1,0 +1,121 @@
+import { $, fill, get, html, linkTo, say } from './dom.js'
+import { time } from './words.js'
+
+// The address names a customer, or at most a domain. Hidden values are in it only as digests, so a search stays out of it.
+const address = new URLSearchParams(location.search)
+const keys = [...address].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
+
+const ask = (path, query) => get(path, query).catch(e => ({ problem: e.message }))
+const sentence = text => text[0].toUpperCase() + text.slice(1).trim().replace(/\.?$/, '.')
+const unknown = news => news.refused ? sentence(news.problem) : `Nothing is known at the moment. The last question failed: ${news.problem}`
+
+function warn(text) {
+  $('waiting').hidden = true
+  $('problem').hidden = !text
+  say($('problem'), text)
+}
+
+// lines shows a list. Only items that have changed are made anew, so that text can be selected.
+const lines = (id, items, create) => fill($(id), items.map((item, i) => ({ item, key: i + JSON.stringify(item) })), x => x.key, x => create(x.item))
+
+function bar(part, kind = '') {
+  const element = html('i', { class: 'used ' + kind })
+  element.style.setProperty('--used', part * 100 + '%')
+  return element
+}
+
+const labelled = (name, value) => html('div', { class: 'n' }, html('small', {}, name), ' ', value)
+const change = c => html('li', {}, html('div', {}, ...c.what.map(line => html('div', {}, line))),
+  ...(c.message ? [html('q', {}, c.message)] : []), html('p', {}, `${c.when}. ${c.who}`))
+
+function standing(a) {
+  if (a.blocks.length) return ['Blocked', true]
+  if (a.spent) return ['Nothing left', true]
+  return a.blocks_problem ? ['Perhaps blocked', true] : ['Not blocked', false]
+}
+
+function draw(a) {
+  document.title = `${a.text} · quorate`
+  say($('where'), a.where)
+  say($('title'), a.text)
+  say($('says'), a.says)
+  const [word, bad] = standing(a)
+  say($('standing'), word)
+  $('standing').classList.toggle('warn', bad)
+  $('blocked').hidden = !a.blocks.length
+  lines('blocks', a.blocks, change)
+  lines('figures', a.figures, f => html('div', {}, html('dt', {}, f.name), html('dd', {}, html('b', {}, f.value), ' ', html('small', {}, f.note))))
+  $('amount').hidden = a.used === null
+  $('amount').style.setProperty('--used', a.used * 100 + '%')
+  lines('doubts', [...a.doubts, ...a.blocks_problem ? [`It is not known whether the customer is blocked: ${a.blocks_problem}`] : []],
+    text => html('li', { class: 'alert' }, text))
+  say($('as-of'), `Counted until ${a.as_of}.`)
+  lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, p.open ? 'now' : 'closed'), bar(p.used)),
+    labelled('Charged', p.charged), labelled('From balance', p.from_balance), labelled('Limit', p.limit), ...(p.note ? [html('p', {}, p.note)] : [])))
+  say($('periods-say'), a.periods_say)
+  lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
+    html('span', {}, r.away ? `away since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? `at most ${r.may}` : r.may)))
+  say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block comes first: a region that knows of it spends nothing.'
+    : 'A region spends this without asking. One that is connected asks for more, as long as something is left.')
+  lines('edits', a.edits, change)
+  say($('edits-say'), a.edits_say)
+  $('account').hidden = false
+}
+
+let timer, heard = null, following = keys.length > 0
+async function follow() {
+  clearTimeout(timer)
+  if (!following) return
+  const news = await ask('account', address)
+  if (!following) return
+  document.body.classList.toggle('lost', !!news.problem)
+  if (!news.problem) {
+    heard = performance.now()
+    warn('')
+    draw(news)
+  } else if (heard !== null) {
+    warn(`Below is what was known ${time((performance.now() - heard) / 1000)} ago. The last question failed: ${news.problem}`)
+  } else if (news.refused && !address.has('budget')) {
+    return search(keys.join(', '), address.get('domain') ?? '', news)        // the address may lack the domain or the budget
+  } else {
+    warn(unknown(news))
+  }
+  clearTimeout(timer)
+  if (!document.hidden) timer = setTimeout(follow, 2000)
+}
+document.onvisibilitychange = () => { if (!document.hidden) follow() }
+
+// search lists the budgets of a customer, and opens the only one. Without a text it lists records.
+// refusal is why the address has led to no customer.
+let searches = 0
+async function search(find, domain, refusal) {
+  const turn = ++searches, news = await ask('accounts', { find, domain }), accounts = news.accounts ?? []
+  if (turn !== searches) return
+  const only = find && accounts.length === 1 && !(refusal && domain)
+  if (only) return location[refusal ? 'replace' : 'assign']('customer?' + accounts[0].customer)
+  following = false
+  offer(news.domains ?? [], news.domain || domain)
+  warn(news.problem ? unknown(news) : refusal && accounts.length < 2 ? unknown(refusal) : '')
+  $('account').hidden = true
+  $('found').hidden = !!news.problem
+  lines('accounts', accounts, a => {
+    const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms), labelled('Left', a.left))
+    linkTo(link, a.customer)
+    return html('li', {}, link)
+  })
+  say($('found-says'), news.says ?? '')
+}
+
+// offer lets people choose among several domains.
+function offer(domains, chosen) {
+  $('domain').hidden = domains.length < 2
+  lines('domain', ['', ...domains], d => html('option', { value: d }, d || 'Any domain'))
+  $('domain').value = domains.includes(chosen) ? chosen : ''
+}
+
+const searchTyped = () => search($('find').value.trim(), $('domain').value)
+$('search').onsubmit = e => { e.preventDefault(); searchTyped() }
+$('domain').onchange = searchTyped
+
+if (following) follow()
+else search('', address.get('domain') ?? '')
