@@ -17,6 +17,7 @@ func Run(ctx context.Context, o Options) (Summary, error) {
 		return Summary{}, err
 	}
 	fmt.Fprintln(o.Out, "starting 3 coordinators and 3 regions …")
+	o.dayEnds = time.Now().Add(firstDay)
 	world, err := live.Start(ctx, o.world())
 	if err != nil {
 		return Summary{}, err
@@ -29,6 +30,9 @@ func Run(ctx context.Context, o Options) (Summary, error) {
 }
 
 func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
+	if err := enrol(ctx, world); err != nil {
+		return Summary{}, err
+	}
 	track := world.Track(public, o.limit())
 	watch := world.Watch(track)
 	defer watch.Stop()

@@ -31,6 +31,8 @@ type Options struct {
 	View bool
 	// Input is the terminal's input, for keys in the view.
 	Input io.Reader
+
+	dayEnds time.Time // see firstDay
 }
 
 // ErrOptions means that a demo cannot run with these options.

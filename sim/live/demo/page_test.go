@@ -10,12 +10,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/quorate/quorate/coordinator/console/browsertest"
 )
 
 func TestPage(t *testing.T) {
-	v := open(t)
+	v := open(t, 200)
 	v.Await("every region admits requests", `document.querySelectorAll('#parts .says').length === 3 && !/uses 0/.test(document.getElementById('parts').textContent)`)
+	v.Await("the list has a customer with a balance", `/own 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
+	v.Picture("demo")
+	v.Do(chromedp.Click(`nav a:not([aria-current])`), chromedp.WaitVisible("#accounts a"))
+	v.Await("all records are listed", `document.querySelectorAll('#accounts a').length === 4`)
+	v.Picture("demo-customers")
+	v.Do(chromedp.Click(`#accounts a[href$="tailspin"]`), chromedp.WaitVisible("#blocks li"))
+	v.Await("one customer is blocked", `document.getElementById('blocks').textContent.includes('card was declined')`)
+	v.Picture("demo-blocked")
 }
 
 // The picture of the README goes to $PICTURE. It shows a leader that was stopped, and a region that is cut off.
@@ -24,7 +34,7 @@ func TestPicture(t *testing.T) {
 	if file == "" {
 		t.Skip("`make picture` takes it")
 	}
-	v := open(t)
+	v := open(t, 1000)
 	v.Show(1280, 590, "light")
 	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Connect Frankfurt"]')`)
 	time.Sleep(story + 15*time.Second) // one story later, the chart is full
@@ -32,13 +42,13 @@ func TestPicture(t *testing.T) {
 }
 
 // open runs the demo, with real coordinators and agents, and opens its page.
-func open(t *testing.T) *browsertest.View {
+func open(t *testing.T, rate uint32) *browsertest.View {
 	browser := browsertest.Start(t)
 	ctx, end := context.WithCancel(t.Context())
 	says, out := io.Pipe()
 	ended := make(chan error, 1)
 	go func() {
-		_, err := Run(ctx, Options{Rate: 1000, Burst: 1000, Seed: 1, Console: "127.0.0.1:0", Out: out})
+		_, err := Run(ctx, Options{Rate: rate, Burst: rate, Seed: 1, Console: "127.0.0.1:0", Out: out})
 		out.Close()
 		ended <- err
 	}()

@@ -36,7 +36,9 @@ descriptors:
     rate_limit: {name: Exports, unit: day, requests_per_unit: 200}
   - key: customer
     rate_limit: {name: Monthly plan, unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window}}
-`, domain, o.Rate, o.Burst, budget)
+  - key: project
+    rate_limit: {name: Daily plan, unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, starts: %q}}
+`, domain, o.Rate, o.Burst, budget, o.dayEnds.UTC().Format(time.TimeOnly))
 }
 
 // public is what the audited limit counts.
@@ -52,6 +54,8 @@ var others = []struct {
 	{tokyo, "api_key", "lumen", 7}, {virginia, "api_key", "globex", 2},
 	{tokyo, "address", "203.0.113.7", 0.6}, {frankfurt, "address", "198.51.100.24", 0.02},
 	{virginia, "email", "mira@example.com", 0.05}, {frankfurt, "team", "search", 1}, {virginia, "team", "support", 0.2},
+	{virginia, "customer", "contoso", 4}, {frankfurt, "customer", "contoso", 2}, {virginia, "customer", "fabrikam", 3},
+	{tokyo, "customer", "tailspin", 0.2}, {frankfurt, "project", "atlas", 1}, {virginia, "project", "atlas", 2},
 }
 
 // The seconds of the story between which the crowd is in Tokyo.
