@@ -153,7 +153,7 @@ func (s *Server) listRecords(ctx context.Context, out *found) error {
 	case len(out.Accounts) == 0:
 		out.Says = "No customer has a record in " + out.Domain + ". The search also finds those who have only the rule's limit."
 	default:
-		out.Says = "All customers with a record in " + out.Domain + ". The search also finds those who have only the rule's limit."
+		out.Says = "All customers with a record in " + out.Domain + ". The search also finds those who have only the rule's limit. Blocks are on a customer's page."
 	}
 	return nil
 }

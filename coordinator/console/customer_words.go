@@ -171,7 +171,7 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	if away := p.GetAwayAtEnd(); len(away) > 0 {
 		notes = append(notes, "Away when it ended: "+strings.Join(away, ", ")+". Some use from there is charged in a later period.")
 	}
-	if end.Sub(start) > 300*day {
+	if end.Year() != start.Year() {
 		layout += " 2006"
 	}
 	return period{
