@@ -10,23 +10,36 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 )
 
+const apiPort = "quorate-coordinator api_addr"
+
+var apiRoute = regexp.MustCompile(`(?:get|post): (/[^\s,}]+)`)
+
 // findRoutes starts the servers and asks each HTTP port for every path in their code. It returns
 // lines like "quorate-agent http_addr POST /json".
 func findRoutes(t *testing.T, released names) names {
-	paths := literals(t, `^(?:[A-Z]+ )?(/[a-z0-9_/]*)(?:\{\$\})?$`, "cmd", "coordinator", "regional")
+	paths := literals(t, `^(?:[A-Z]+ )?(/[a-z0-9_/.]*)(?:\{\$\})?$`, "cmd", "coordinator", "regional")
+	// The generated code of the HTTP API has its paths only in pieces.
+	for _, m := range apiRoute.FindAllSubmatch(must(os.ReadFile(root+"/proto/http.yaml"))(t), -1) {
+		paths.add(string(m[1]))
+	}
 	for line := range released {
 		paths.add(line[strings.Index(line, "/"):])
 	}
 	found := names{}
 	for port, address := range startServers(t) {
+		has := serves
+		if port == apiPort {
+			has = apiServes
+		}
 		for path := range paths {
 			for _, method := range []string{http.MethodGet, http.MethodPost} {
-				if serves(t, method, "http://"+address+path) {
+				if has(t, method, "http://"+address+path) {
 					found.add(port, method, path)
 				}
 			}
@@ -44,6 +57,15 @@ func serves(t *testing.T, method, url string) bool {
 	return resp.StatusCode != http.StatusNotFound && resp.StatusCode != http.StatusMethodNotAllowed
 }
 
+// apiServes reads the answer, because a route of the HTTP API also says 404 of a customer that it does not know.
+func apiServes(t *testing.T, method, url string) bool {
+	request := must(http.NewRequest(method, url, nil))(t)
+	request.Header.Set("Content-Type", "application/json") // without it, a POST is refused whatever its path
+	resp := must((&http.Client{Timeout: time.Minute}).Do(request))(t)
+	defer resp.Body.Close()
+	return !bytes.Contains(must(io.ReadAll(resp.Body))(t), []byte("/openapi.json has the routes"))
+}
+
 // startServers returns the address of each HTTP port, by its binary and its setting.
 func startServers(t *testing.T) map[string]string {
 	dir := t.TempDir()
@@ -51,15 +73,17 @@ func startServers(t *testing.T) map[string]string {
 	if err := os.WriteFile(document, []byte("{domain: d, descriptors: [{key: k, rate_limit: {unit: second, requests_per_unit: 9}}]}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	raft, grpc, node := freeAddress(t), freeAddress(t), freeAddress(t)
-	start(t, node, fmt.Sprintf("quorate-coordinator --node n1 --data-dir %s/n1 --initial-cluster n1=%s --raft-addr %[2]s --grpc-addr %s --admin-addr %s",
-		dir, raft, grpc, node))
+	raft, grpc, node, api := freeAddress(t), freeAddress(t), freeAddress(t), freeAddress(t)
+	// The API listens after the admin port.
+	start(t, api, fmt.Sprintf("quorate-coordinator --node n1 --data-dir %s/n1 --initial-cluster n1=%s --raft-addr %[2]s --grpc-addr %s --admin-addr %s --api-addr %s",
+		dir, raft, grpc, node, api))
 	web, admin := freeAddress(t), freeAddress(t)
 	start(t, admin, fmt.Sprintf("quorate-agent --region eu --coordinators %s --redis embedded --grpc-addr= --http-addr %s --admin-addr %s", grpc, web, admin))
 	console := freeAddress(t)
 	start(t, console, fmt.Sprintf("quorate-dev --port 0 --coordinator-port 0 --console-port %s %s", strings.TrimPrefix(console, "127.0.0.1:"), document))
 	return map[string]string{
 		"quorate-coordinator admin_addr": node, "quorate-agent http_addr": web, "quorate-agent admin_addr": admin, "quorate-dev console-port": console,
+		apiPort: api,
 	}
 }
 
