@@ -32,6 +32,13 @@ requests of each region. With the argument swarm, it plays a random scenario wit
 load and faults of the seed, and prints it first. The same scenario, seed and commit
 always give the same run.
 
+In the drawing, time runs to the right:
+  # :     admitted requests; : fills only part of the row
+  . ^     denied requests; more than the drawing has room for
+  - =     the limit, or the region's lease; = where requests were admitted
+  1 2 *   each region's lease; * where several are equal
+  A B     the listed events
+
 Exit code 1 means that a promise was broken.`,
 		Example: `  quorate-sim run sim/testdata/cut-off.yaml
   quorate-sim run sim/testdata/flash.yaml --seed 7 -o json | jq .utilization

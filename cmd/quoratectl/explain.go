@@ -91,7 +91,7 @@ func (t *tool) explainCommand() *cobra.Command {
 			"and left, and each region's allowance: what it may spend without asking the coordinators.\n" +
 			"If the request has several descriptors, give each further one with --descriptor.\n" +
 			"The order of the keys has no meaning here and in /v1/check, but it has in Envoy's descriptors.\n" +
-			"Exit code 1 means that no rule matches one of the descriptors.",
+			"Exit code 1 means that no rule matches one of the descriptors.\n\n" + explainFields,
 		Example: "  quoratectl explain --domain api user=alice path=/login\n" +
 			"  quoratectl explain --domain budgets organisation=acme --descriptor team=search --descriptor user=alice",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -295,3 +295,14 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		"REGION", "LEASE", "STANDING SHARE", "IN FLIGHT", "LEVEL", "WANTS/S", "ADMITS/S", "DENIES/S", "REPORTED", "DENIES BECAUSE",
 	}, rows)
 }
+
+const explainFields = `Fields:
+  left                    the remainder over all regions; for a rate, unknown while one is away
+  pool                    the part that no region holds, and its tokens (level)
+  LEASE, STANDING SHARE   the region's part: the lease, unless that is "-". "none": it has lent out everything
+  IN FLIGHT               a lease change on its way
+  LEVEL                   the region's tokens; as of its last report if it does not answer
+  WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
+  DENIES/S                otherwise denied tokens can show as admitted
+  REPORTED                the age of these figures
+  DENIES BECAUSE          the reason (docs/reference.md#reasons)`

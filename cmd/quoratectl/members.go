@@ -82,6 +82,7 @@ func (t *tool) clusterStepDown() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
 		Use: "step-down", Short: "Let another coordinator lead", Args: cobra.NoArgs,
+		Long: "Lets another coordinator lead: a voter that answers. If none takes over, the command fails and the leader stays.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return t.changeMembers(c, wait, func(ctx context.Context) (string, error) {
 				old, err := t.leader(ctx)

@@ -32,7 +32,9 @@ func (t *tool) usageCommand() *cobra.Command {
 			"is that of the customer's last request.\n" +
 			"Budgets in fixed windows keep their last 3 closed periods. A date means the period that contains it, and a month\n" +
 			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
-			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.",
+			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.\n" +
+			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start, period_end and more.\n" +
+			"In CSV, a value that a spreadsheet would take for a formula gets a leading ', which customers import removes.",
 		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api --period previous -o csv > invoices.csv",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if err := t.load(); err != nil {
