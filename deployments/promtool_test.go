@@ -43,6 +43,11 @@ quorate_worst_headroom_tokens{instance="c1"}                   0x480
 quorate_accounts_used_ratio{instance="c1"}                     0.3x480
 quorate_budget_accounts_forgotten_total{instance="c1"}         9x480
 quorate_budget_crowded_total{instance="us-1"}                  9x480
+quorate_webhook_events_total{instance="c1",outcome="dropped"}  9x480
+quorate_webhook_events_total{instance="c1",outcome="failed"}   0+1x480
+quorate_settlements_once_total{instance="us-1",outcome="dropped"}  9x480
+quorate_settlements_once_total{instance="us-1",outcome="deferred"} 0+1x480
+quorate_store_unreadable_records_total{instance="us-1"}        9x480
 quorate_data_dir_free_bytes{instance="c1"}                     5000000000x480
 quorate_clock_timestamp_seconds{instance="us-1"}               2+15x480
 `
@@ -80,6 +85,9 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateTooManyKeys", `quorate_accounts_used_ratio{instance="c1"}`, "0.95x480"},
 		{"QuorateBudgetAccountsForgotten", `quorate_budget_accounts_forgotten_total{instance="c1"}`, "0x300 2048x179"},
 		{"QuorateBudgetsCrowded", `quorate_budget_crowded_total{instance="us-1"}`, "0+1x480"},
+		{"QuorateEventsDropped", `quorate_webhook_events_total{instance="c1",outcome="dropped"}`, "0x300 1x179"},
+		{"QuorateSettlementsDropped", `quorate_settlements_once_total{instance="us-1",outcome="dropped"}`, "0x300 1x179"},
+		{"QuorateUnreadableRecords", `quorate_store_unreadable_records_total{instance="us-1"}`, "0x300 1x179"},
 		{"QuorateDiskNearlyFull", `quorate_data_dir_free_bytes{instance="c1"}`, "900000000x480"},
 		{"QuorateClockWrong", `quorate_clock_timestamp_seconds{instance="us-1"}`, "-60+15x480"},
 		{"QuorateProcessDown", `up{job="quorate-agent",instance="us-1"}`, "0x480"},

@@ -115,6 +115,24 @@ groups:
         annotations:
           summary: "The region of agent {{ $labels.instance }} has too many keys whose use of a budget is not booked yet. New users are denied."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetscrowded
+      - alert: QuorateEventsDropped
+        expr: sum(increase(quorate_webhook_events_total{outcome="dropped"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The webhook has not taken {{ $value | humanize }} events, and they are not sent again. Your billing system has missed thresholds or ends of periods."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateeventsdropped
+      - alert: QuorateSettlementsDropped
+        expr: increase(quorate_settlements_once_total{outcome="dropped"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was away for too long. These users have paid their estimates, not their real costs."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratesettlementsdropped
+      - alert: QuorateUnreadableRecords
+        expr: increase(quorate_store_unreadable_records_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Agent {{ $labels.instance }} cannot read a record in its Redis. Users of that key can be denied too early in this region."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateunreadablerecords
       - alert: QuorateDiskNearlyFull
         expr: quorate_data_dir_free_bytes < 1e9
         for: 5m
