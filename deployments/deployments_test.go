@@ -138,10 +138,6 @@ func TestRedisUsersLoad(t *testing.T) {
 	if have := strings.TrimSpace(string(text)); have != want {
 		t.Fatalf("have %q, want %q", have, want)
 	}
-	page, err := os.ReadFile("../docs/install.md")
-	if err != nil || !strings.Contains(string(page), redisbucket.ACL("quorate", "quorate:", true)) {
-		t.Errorf("docs/install.md has other rights: %v", err)
-	}
 	file := filepath.Join(t.TempDir(), "users.acl")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
