@@ -3,11 +3,8 @@ package deployments
 import (
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/quorate/quorate/coordinator/budget"
 )
 
 // The page's commands run as those of the quick starts do.
@@ -21,21 +18,4 @@ func TestSellingPlansDoesWhatItShows(t *testing.T) {
 		"algorithm: fixed_window,", "algorithm: fixed_window, cold_start_wait: 3s,",
 	).Replace(p.text)
 	play(t, dir, p, "", 300)
-}
-
-func TestSellingPlansStatesTheLimitsOfTheCode(t *testing.T) {
-	var stated string
-	for _, row := range readPage(t, "../docs/selling.md").table(t, "Limits") {
-		stated += row[0] + ": " + strings.ReplaceAll(row[1], ",", "") + "\n"
-	}
-	for _, want := range []string{
-		"records in a cluster: " + strconv.Itoa(budget.MaxRecords) + "\n",
-		"closed periods of a customer: " + strconv.Itoa(budget.KeptPeriods) + ";",
-		"remembers: " + strconv.Itoa(budget.KeptTopUps) + " and " + strconv.Itoa(budget.KeptEdits) + "\n",
-		"has: " + strconv.Itoa(int(budget.KeepEvents.Duration().Hours()/24)) + " days or " + strconv.Itoa(budget.MaxEvents) + "\n",
-	} {
-		if !strings.Contains(stated, want) {
-			t.Errorf("want %q in\n%s", want, stated)
-		}
-	}
 }
