@@ -11,13 +11,13 @@ import (
 )
 
 // blocks words the blocks that deny every request with these entries.
-func (s *Server) blocks(ctx context.Context, domain string, entries []*quoratev1.Entry) ([]change, error) {
+func (s *Server) blocks(ctx context.Context, domain string, entries []*quoratev1.Entry) ([]edit, error) {
 	list := func(entries ...*quoratev1.Entry) (*quoratev1.ListBlocksResponse, error) {
 		return askService(ctx, s.cfg.Cluster, quoratev1.NewBlocksClient, quoratev1.BlocksClient.ListBlocks,
 			&quoratev1.ListBlocksRequest{Domain: domain, Entries: entries})
 	}
 	found, err := list(entries...)
-	all := []change{}
+	all := []edit{}
 	for _, e := range entries { // the leader compares a digest only with blocks that have just the entries of the question
 		if err == nil && len(found.GetBlocks()) == 0 && len(entries) > 1 && rules.DigestIn(e.GetValue()) != "" {
 			found, err = list(e)
@@ -28,7 +28,7 @@ func (s *Server) blocks(ctx context.Context, domain string, entries []*quoratev1
 		if b.GetUntil() != nil {
 			until = " until " + moment(b.GetUntil())
 		}
-		all = append(all, change{[]string{b.GetDescriptor_() + " is blocked" + until}, sayWho(b.GetWho(), b.GetProven()), moment(b.GetTime()), b.GetReason()})
+		all = append(all, edit{[]string{b.GetDescriptor_() + " is blocked" + until}, sayWho(b.GetWho(), b.GetProven()), moment(b.GetTime()), b.GetReason()})
 	}
 	return all, err
 }
@@ -48,7 +48,7 @@ func (s *Server) withBlocks(ctx context.Context, l *quoratev1.ExplainedLimit, sa
 	blocks, err := s.blocks(ctx, l.GetAccount().GetDomain(), entries)
 	switch {
 	case len(blocks) > 0:
-		return []string{"Yes: " + blocks[0].What[0] + ".", "A block denies every request, whatever is left of a limit."}
+		return []string{"Yes: " + blocks[0].Lines[0] + ".", "A block denies every request, whatever is left of a limit."}
 	case err != nil && !errors.Is(err, errTooOld):
 		return append(says, "It is not known whether it is blocked.")
 	}

@@ -11,10 +11,14 @@ import (
 
 // change is one edit of the rules or regions, or a temporary limit.
 type change struct {
-	What    []string `json:"what"` // lines
-	Who     string   `json:"who"`  // a sentence, empty if it is not known
-	When    string   `json:"when"`
-	Message string   `json:"message,omitempty"`
+	What    string `json:"what"`
+	Who     string `json:"who"`
+	Proven  bool   `json:"proven"` // by a certificate
+	When    string `json:"when"`
+	Message string `json:"message,omitempty"`
+	// Lines and By say What and Who for people. By is empty if that is not known.
+	Lines []string `json:"lines"`
+	By    string   `json:"by"`
 }
 
 // maxChanges is how many edits the page shows.
@@ -43,11 +47,19 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 	}{[]change{}, []string{}}
 	for _, e := range edits.GetEdits() {
 		if e.GetChange() != "" { // quorate-dev does not say what it has changed
-			out.Changes = append(out.Changes, change{sayEdit(e.GetChange()), sayWho(e.GetWho(), e.GetProven()), e.GetTime(), e.GetMessage()})
+			out.Changes = append(out.Changes, change{
+				e.GetChange(), e.GetWho(), e.GetProven(), e.GetTime(), e.GetMessage(), sayEdit(e.GetChange()), sayWho(e.GetWho(), e.GetProven()),
+			})
 		}
 	}
 	for _, l := range limits.GetLimits() {
-		out.Changes = append(out.Changes, change{[]string{sayLimit(l)}, sayWho(l.GetWho(), l.GetProven()), l.GetTime(), l.GetReason()})
+		what := "what was spent is forgiven"
+		if l.GetUntilS() > 0 {
+			what = l.GetLimit() + " until " + clock(l.GetUntilS())
+		}
+		out.Changes = append(out.Changes, change{
+			l.GetDescriptor_() + ": " + what, l.GetWho(), l.GetProven(), l.GetTime(), l.GetReason(), []string{sayLimit(l)}, sayWho(l.GetWho(), l.GetProven()),
+		})
 	}
 	slices.SortStableFunc(out.Changes, func(a, b change) int { return cmp.Compare(b.When, a.When) })
 	out.Changes = out.Changes[:min(len(out.Changes), maxChanges)]

@@ -86,7 +86,7 @@ func TestEditsSayWhatHasChanged(t *testing.T) {
 	words := func() (lines []string) {
 		all, _ := edits(kept)
 		for _, c := range all {
-			lines = append(lines, strings.Join(c.What, "; ")+". "+c.Who)
+			lines = append(lines, strings.Join(c.Lines, "; ")+". "+c.By)
 		}
 		return lines
 	}

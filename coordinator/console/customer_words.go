@@ -30,11 +30,19 @@ type account struct {
 	// Periods has the present one first. PeriodsSay and EditsSay go below their lists.
 	Periods    []period `json:"periods"`
 	PeriodsSay string   `json:"periods_say"`
-	Edits      []change `json:"edits"`
+	Edits      []edit   `json:"edits"`
 	EditsSay   string   `json:"edits_say"`
 	// Blocks is empty if the customer is not blocked, or if BlocksProblem says why that is not known.
-	Blocks        []change `json:"blocks"`
-	BlocksProblem string   `json:"blocks_problem,omitempty"`
+	Blocks        []edit `json:"blocks"`
+	BlocksProblem string `json:"blocks_problem,omitempty"`
+}
+
+// edit is a change of a record, or the making of a block.
+type edit struct {
+	Lines   []string `json:"lines"`
+	By      string   `json:"by"` // a sentence, empty if it is not known
+	When    string   `json:"when"`
+	Message string   `json:"message,omitempty"`
 }
 
 type figure struct {
@@ -182,8 +190,8 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 }
 
 // edits words the changes of a record, the newest first.
-func edits(kept []*quoratev1.CustomerEdit) (all []change, says string) {
-	all = []change{}
+func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
+	all = []edit{}
 	before := &quoratev1.CustomerEdit{}
 	for i, e := range kept {
 		what := sayTermsChange(before, e)
@@ -201,7 +209,7 @@ func edits(kept []*quoratev1.CustomerEdit) (all []change, says string) {
 			what = []string{"Saved the record as it was"}
 		}
 		who, said := strings.CutSuffix(e.GetWho(), " (not proven)")
-		all, before = append(all, change{what, sayWho(who, !said), moment(e.GetTime()), e.GetReason()}), e
+		all, before = append(all, edit{what, sayWho(who, !said), moment(e.GetTime()), e.GetReason()}), e
 	}
 	slices.Reverse(all)
 	switch {

@@ -25,8 +25,8 @@ function bar(part, kind = '') {
 }
 
 const labelled = (name, value) => html('div', { class: 'n' }, html('small', {}, name), ' ', value)
-const change = c => html('li', {}, html('div', {}, ...c.what.map(line => html('div', {}, line))),
-  ...(c.message ? [html('q', {}, c.message)] : []), html('p', {}, `${c.when}. ${c.who}`))
+const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))),
+  ...(c.message ? [html('q', {}, c.message)] : []), html('p', {}, `${c.when}. ${c.by}`))
 
 function standing(a) {
   if (a.blocks.length) return ['Blocked', true]

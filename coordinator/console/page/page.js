@@ -165,11 +165,11 @@ async function changes() {
     const at = new Date(text), today = at.toDateString() === new Date().toDateString()
     return isNaN(at) ? text : at.toLocaleString('en-GB', today ? { hour: '2-digit', minute: '2-digit' } : { day: 'numeric', month: 'short' })
   }
-  const create = c => html('li', {}, html('div', {}, ...c.what.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
+  const create = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
     ...(c.message ? [html('q', {}, c.message)] : []), html('p'))
   fill($('changes'), news.changes.map((c, i) => ({ ...c, i })), c => c.when + c.what + c.message, create, (li, c) => {
     const force = c.i ? '' : news.missing.length ? `Not yet in force in ${list(news.missing)}.` : 'In force everywhere.'
-    say(li.lastChild, [c.who, force].filter(Boolean).join(' '))
+    say(li.lastChild, [c.by, force].filter(Boolean).join(' '))
   })
   if (!news.changes.length) say($('changes'), 'None yet.')
 }
