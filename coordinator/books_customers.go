@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -16,19 +17,19 @@ func (b books) Amend(ctx context.Context, m *budget.Amendment) error {
 	if err != nil {
 		return err
 	}
-	var post budget.Posting
+	var entry *amendments
+	var i int
 	t.with(func(now quota.Micros, l *ledger.Ledger) {
 		if err = l.Allows(quota.CustomerVersion); err == nil {
-			post = t.books.planner.Amend(now, rpc.UnixTime(), l.Books(), m)
+			entry, i = t.gather(ctx, t.books.planner.Amend(now, rpc.UnixTime(), l.Books(), m))
 		}
 	})
 	if err != nil {
 		return err
 	}
-	done := make(chan error, 1)
-	go func() { done <- t.amend(context.WithoutCancel(ctx), post) }() // the regions must be told, also if the caller leaves
 	select {
-	case err = <-done:
+	case <-entry.done:
+		err = entry.errs[i]
 	case <-ctx.Done():
 		err = fmt.Errorf("%w: %w", rpc.ErrUnknown, ctx.Err())
 	}
@@ -38,13 +39,52 @@ func (b books) Amend(ctx context.Context, m *budget.Amendment) error {
 	return err
 }
 
-func (t *term) amend(ctx context.Context, post budget.Posting) error {
-	err := t.post(ctx, post)
-	if err == nil {
-		t.withBooks(func(now quota.Micros, b *budget.Books) {
-			t.books.planner.Amended(now, b, post.Amendment)
-			t.books.announce()
-		})
+// amendments are changes of records that share an entry of the log. Each is applied or refused by itself.
+type amendments struct {
+	posts []budget.Posting
+	errs  []error // for each of posts, once done is closed
+	done  chan struct{}
+}
+
+// gather adds an amendment to an entry, and returns its place there. Single changes that come at the same time share one, because
+// most of their cost is that of the entry. The caller holds the term's lock.
+func (t *term) gather(ctx context.Context, post budget.Posting) (entry *amendments, i int) {
+	single := len(post.Amendment.Changes) == 1
+	if entry = t.books.gathering; entry == nil || !single || len(entry.posts) == keysPerPost {
+		if entry = (&amendments{done: make(chan struct{})}); single {
+			t.books.gathering = entry
+		}
+		go t.amend(context.WithoutCancel(ctx), entry) // the regions must be told, also if the caller leaves
 	}
-	return err
+	entry.posts = append(entry.posts, post)
+	return entry, len(entry.posts) - 1
+}
+
+// amend waits for more changes, commits them, and tells the regions. It ends with the commit.
+func (t *term) amend(ctx context.Context, entry *amendments) {
+	defer close(entry.done)
+	pause(ctx, batchDelay)
+	var ops []ledger.Op
+	t.with(func(quota.Micros, *ledger.Ledger) {
+		if t.books.gathering == entry {
+			t.books.gathering = nil
+		}
+		for _, post := range entry.posts {
+			ops = append(ops, ledger.Post{Posting: post})
+		}
+	})
+	res, err := t.commit(ctx, ops)
+	if err != nil {
+		entry.errs = slices.Repeat([]error{err}, len(ops))
+		return
+	}
+	entry.errs = res.Errs
+	t.withBooks(func(now quota.Micros, b *budget.Books) {
+		for i, post := range entry.posts {
+			if entry.errs[i] == nil {
+				t.books.planner.Amended(now, b, post.Amendment)
+			}
+		}
+		t.books.announce()
+	})
 }

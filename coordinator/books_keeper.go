@@ -11,12 +11,14 @@ import (
 	"github.com/quorate/quorate/coordinator/rpc"
 )
 
-// bookkeeper is what a term has for budgets. The term's lock guards planner and changed.
+// bookkeeper is what a term has for budgets. The term's lock guards planner, changed and gathering.
 type bookkeeper struct {
 	planner *budget.Planner
 	changed chan struct{} // closed and replaced when the planner may have another answer for those who wait
 	sweep   chan struct{} // holds a token when an entry may have left shards to sweep
 	ended   chan struct{} // closed when the term has ended
+	// gathering is the entry that single changes of records can still join, nil for none.
+	gathering *amendments
 }
 
 func newBookkeeper() bookkeeper {

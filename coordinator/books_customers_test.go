@@ -1,0 +1,58 @@
+package coordinator
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rpc"
+)
+
+func TestSingleChangesShareAnEntryAndHaveTheirOwnOutcomes(t *testing.T) {
+	t.Parallel()
+	term, err := budgetCluster(t, 1).leader().node.servedTerm()
+	if err != nil {
+		t.Fatal(err)
+	}
+	create := func(n int) budget.Change {
+		return budget.Change{Key: quota.Key(fmt.Sprint("api|user=", n)), Version: new(uint64)}
+	}
+	type place struct {
+		entry *amendments
+		i     int
+	}
+	var places []place
+	term.with(func(now quota.Micros, l *ledger.Ledger) { // no entry can close meanwhile
+		add := func(changes ...budget.Change) {
+			entry, i := term.gather(t.Context(), term.books.planner.Amend(now, rpc.UnixTime(), l.Books(), &budget.Amendment{Changes: changes}))
+			places = append(places, place{entry, i})
+		}
+		add(create(0))
+		add(create(-1), create(-2))
+		for n := range keysPerPost {
+			add(create(n))
+		}
+	})
+	sizes := map[int]int{}
+	for n, p := range places {
+		<-p.entry.done
+		var want error
+		if sizes[len(p.entry.posts)]++; n == 2 { // the record is made by the first change
+			want = budget.ErrRecordVersion
+		}
+		if have := p.entry.errs[p.i]; !errors.Is(have, want) {
+			t.Errorf("change %d: have %v, want %v", n, have, want)
+		}
+	}
+	if sizes[keysPerPost] != keysPerPost || sizes[1] != 2 {
+		t.Errorf("have so many changes in entries of each size: %v; want a full one, the import, and the rest", sizes)
+	}
+	term.withBooks(func(_ quota.Micros, b *budget.Books) {
+		if b.Records() != keysPerPost+2 {
+			t.Errorf("have %d records", b.Records())
+		}
+	})
+}
