@@ -84,8 +84,10 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 			spent[k] = Entry{}
 		}
 	}
+	parties := make([]party, 0, usualRegions)
 	for k, e := range spent {
-		if wish := p.wish(now, b, r, k, e); wish != r.pages[bk.Shard].exceptions.get(string(k), present) {
+		o := p.foresee(now, b, k, b.peek(k), e, parties)
+		if wish := p.wish(now, b, r, k, &o); wish != r.pages[bk.Shard].exceptions.get(string(k), present) {
 			bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, Allowance{string(k), wish})
 		}
 	}
@@ -190,20 +192,39 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 	return all
 }
 
-// wish returns the exception that a region should have for a key after an entry of it is booked, or None.
-func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Entry) quota.Tokens {
-	a, page := b.peek(k), &r.pages[ShardOf(k)]
+// outlook is a key as it will be after an entry of it is booked. It is the same for all regions.
+type outlook struct {
+	account    account // with the limit that the entry has chosen
+	entry      Entry
+	used, left quota.Tokens
+	parties    []party // none if no rule counts the key
+}
+
+// usualRegions is how many parties need no memory from the heap.
+const usualRegions = 8
+
+// foresee returns the outlook of an account. It appends the parties to an empty list.
+func (p *Planner) foresee(now quota.Micros, b *Books, k quota.Key, a account, e Entry, parties []party) outlook {
 	if a.limit == nil {
-		return wishUncounted(b, page, k)
+		return outlook{}
 	}
 	used := b.used(&a)
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen
 	}
 	used, left := a.after(used, e.Net)
+	return outlook{a, e, used, left, p.divide(now, b, k, &a, left, parties)}
+}
+
+// wish returns the exception that a region should have for a key, or None.
+func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, o *outlook) quota.Tokens {
+	a, e, used, left, page := &o.account, o.entry, o.used, o.left, &r.pages[ShardOf(k)]
+	if a.limit == nil {
+		return wishUncounted(b, page, k)
+	}
 	var me party
 	floor, free := left, left // what the others leave if they have what is due to them, and if they keep what they have
-	for _, pt := range p.divide(now, b, k, &a, left, make([]party, 0, 8)) {
+	for _, pt := range o.parties {
 		switch {
 		case pt.region == r:
 			me = pt
@@ -217,7 +238,7 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, e Ent
 	switch busy := max(ahead(max(e.Net, me.claim.total)), me.claim.ahead); {
 	case p.closing(b, r):
 		wish, me = 0, party{}
-	case used+a.of().Paid == 0 && busy <= 0 && len(p.claims[k]) == 0 && e.Chosen == 0 && !b.keepsShare(k, &a) && (b.now-a.at >= idleAfter || a.chosen == 0 && a.of().Record != nil):
+	case used+a.of().Paid == 0 && busy <= 0 && len(p.claims[k]) == 0 && e.Chosen == 0 && !b.keepsShare(k, a) && (b.now-a.at >= idleAfter || a.chosen == 0 && a.of().Record != nil):
 		return None
 	case busy > 2*max(me.has, me.due) || me.claim.region != "":
 		wish = max(wish, min(busy, max(whole(free/2), e.Net, me.claim.total)))
@@ -275,12 +296,13 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 		r := b.region(c.region)
 		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < max(c.least, c.ahead)
 	})
+	o := p.foresee(now, b, k, *a, Entry{}, make([]party, 0, usualRegions))
 	for _, r := range b.regions {
 		pr, page := p.peer(r), &r.pages[shard]
 		if pr.silent(now) {
 			continue
 		}
-		has, then := page.exceptions.get(string(k), present), b.grant(r, k, a, p.wish(now, b, r, k, Entry{}))
+		has, then := page.exceptions.get(string(k), present), b.grant(r, k, a, p.wish(now, b, r, k, &o))
 		if then != has {
 			pr.lines[shard].named.add(k)
 		}
