@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 )
 
 // agent is the HTTP port of an agent.
@@ -18,8 +19,8 @@ type answer struct {
 	Reason   string `json:"reason"`
 	Refunded int    `json:"refunded"`
 
-	admitted  bool
-	remaining int // X-RateLimit-Remaining, -1 without it
+	admitted                bool
+	limit, remaining, reset int // the header fields X-RateLimit-*, -1 without them
 }
 
 var client = &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 32}}
@@ -40,12 +41,16 @@ func (a *agent) call(method, path string) (answer, error) {
 	if err != nil {
 		return answer{}, fmt.Errorf("%s: %w", a.name, err)
 	}
-	ans := answer{admitted: resp.StatusCode == http.StatusOK, remaining: -1}
+	field := func(name string) int {
+		first, _, _ := strings.Cut(resp.Header.Get("X-RateLimit-"+name), ",")
+		if n, err := strconv.Atoi(first); err == nil {
+			return n
+		}
+		return -1
+	}
+	ans := answer{admitted: resp.StatusCode == http.StatusOK, limit: field("Limit"), remaining: field("Remaining"), reset: field("Reset")}
 	if !ans.admitted && resp.StatusCode != http.StatusTooManyRequests {
 		return answer{}, fmt.Errorf("%s answers %s with %s: %s", a.name, path, resp.Status, body)
-	}
-	if n, err := strconv.Atoi(resp.Header.Get("X-RateLimit-Remaining")); err == nil {
-		ans.remaining = n
 	}
 	if json.Valid(body) {
 		err = json.Unmarshal(body, &ans)

@@ -25,6 +25,7 @@ type cluster struct {
 	dir          string // has the binaries, the logs and the coordinators' data
 	endpoints    string
 	coordinators []*process
+	apis         []string // the addresses of the coordinators' HTTP API
 	agents       []*agent // that get requests
 
 	eu *redistest.Server
@@ -33,6 +34,14 @@ type cluster struct {
 }
 
 func startCluster(t *testing.T) *cluster {
+	t.Helper()
+	c := startCoordinators(t, func(int) []string { return nil })
+	c.startRegions(t, c.endpoints)
+	return c
+}
+
+// startCoordinators starts a cluster without agents. more returns further flags of each node.
+func startCoordinators(t *testing.T, more func(node int) []string) *cluster {
 	t.Helper()
 	c := &cluster{dir: t.TempDir()}
 	build := exec.Command("go", "build", "-buildvcs=false", "-o", c.dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent", "./cmd/quoratectl")
@@ -48,24 +57,32 @@ func startCluster(t *testing.T) *cluster {
 	c.endpoints = strings.Join(endpoints, ",")
 	for i, member := range members {
 		name, raft, _ := strings.Cut(member, "=")
-		c.coordinators = append(c.coordinators, c.launch(t, "quorate-coordinator", name,
+		c.apis = append(c.apis, address(t))
+		c.coordinators = append(c.coordinators, c.launch(t, "quorate-coordinator", name, append([]string{
 			"--node", name, "--data-dir", filepath.Join(c.dir, "data", name), "--initial-cluster", strings.Join(members, ","),
-			"--regions", "ap=1,eu=1,us=1", "--raft-addr", raft, "--grpc-addr", endpoints[i], "--admin-addr", address(t), "--raft-stall", "1m"))
+			"--regions", "ap=1,eu=1,us=1", "--raft-addr", raft, "--grpc-addr", endpoints[i], "--admin-addr", address(t), "--raft-stall", "1m",
+			"--api-addr", c.apis[i],
+		}, more(i)...)...))
 	}
-	c.eu, c.us, c.ap = redistest.Run(t), redistest.RunSentinels(t, 1, 3), redistest.RunCluster(t, 2, false)
-	c.startAgent(t, "eu-1", c.eu.URL())
-	c.startAgent(t, "us-1", c.us.URL())
-	c.startAgent(t, "ap-1", c.ap.URL())
-	c.startAgent(t, "eu-2", c.eu.URL())
 	return c
 }
 
+// startRegions starts the stores and the agents. That of ap has its own addresses of the coordinators.
+func (c *cluster) startRegions(t *testing.T, fromAP string) {
+	t.Helper()
+	c.eu, c.us, c.ap = redistest.Run(t), redistest.RunSentinels(t, 1, 3), redistest.RunCluster(t, 2, false)
+	c.startAgent(t, "eu-1", c.eu.URL(), c.endpoints)
+	c.startAgent(t, "us-1", c.us.URL(), c.endpoints)
+	c.startAgent(t, "ap-1", c.ap.URL(), fromAP)
+	c.startAgent(t, "eu-2", c.eu.URL(), c.endpoints)
+}
+
 // startAgent starts an agent, whose name begins with its region. It gets requests until the test ends.
-func (c *cluster) startAgent(t *testing.T, name, redis string) {
+func (c *cluster) startAgent(t *testing.T, name, redis, coordinators string) {
 	t.Helper()
 	region, _, _ := strings.Cut(name, "-")
 	a := &agent{name: name, addr: address(t)}
-	c.launch(t, "quorate-agent", name, "--region", region, "--agent", name, "--coordinators", c.endpoints, "--redis", redis,
+	c.launch(t, "quorate-agent", name, "--region", region, "--agent", name, "--coordinators", coordinators, "--redis", redis,
 		"--http-addr", a.addr, "--grpc-addr", "", "--admin-addr", "", "--client-token-file", filepath.Join(c.dir, "token"), "--redis-timeout", "10s")
 	c.agents = append(c.agents, a)
 	t.Cleanup(func() { c.leave(name) })
@@ -107,13 +124,35 @@ func (c *cluster) read(into any, args ...string) error {
 	return json.Unmarshal(stdout, into)
 }
 
+// leader returns the index of the coordinator that leads.
+func (c *cluster) leader(t *testing.T) (i int) {
+	t.Helper()
+	must(t, retry(func() error {
+		var status struct {
+			Leader string `json:"leader"`
+		}
+		if err := c.read(&status, "cluster", "status"); err != nil {
+			return err
+		}
+		_, err := fmt.Sscanf(status.Leader, "n%d", &i)
+		return err
+	}))
+	return i - 1
+}
+
 // apply applies a rule document, and waits until it is in force.
 func (c *cluster) apply(t *testing.T, document string) {
+	t.Helper()
+	c.submit(t, document)
+	c.awaitRules(t)
+}
+
+// submit is apply without waiting for the regions.
+func (c *cluster) submit(t *testing.T, document string) {
 	t.Helper()
 	path := filepath.Join(c.dir, "rules.yaml")
 	must(t, os.WriteFile(path, []byte(document), 0o600))
 	c.do(t, "rules", "apply", "--yes", path)
-	c.awaitRules(t)
 }
 
 // awaitRules waits until all regions have the latest rules, and all agents are ready.
@@ -135,7 +174,7 @@ func (c *cluster) awaitRules(t *testing.T) {
 func (c *cluster) addRegion(t *testing.T, name string) {
 	t.Helper()
 	c.do(t, "regions", "add", name)
-	c.startAgent(t, name+"-1", redistest.Run(t).URL())
+	c.startAgent(t, name+"-1", redistest.Run(t).URL(), c.endpoints)
 	c.awaitRules(t)
 }
 

@@ -57,6 +57,13 @@ func (p *process) stop(t *testing.T) {
 	must(t, p.cmd.Wait())
 }
 
+// kill ends the process like a crash.
+func (p *process) kill(t *testing.T) {
+	t.Helper()
+	must(t, p.cmd.Process.Kill())
+	_ = p.cmd.Wait() // it reports the signal
+}
+
 // output runs a command to its end. The error has all that it has printed.
 func output(cmd *exec.Cmd) (stdout, stderr []byte, err error) {
 	var problems bytes.Buffer
