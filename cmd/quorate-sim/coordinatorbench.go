@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/sim/coordinatorbench"
 	"github.com/quorate/quorate/sim/report"
 )
@@ -31,6 +32,10 @@ and the memory of an account.
 For budgets, it opens accounts and keeps some of them active, also during a snapshot and
 after the leader is killed. It prints the memory of an account, the CPU time of the leader,
 the bytes of the log, the longest pauses, and the sessions that ended.
+
+With --only customers, it imports a record for each account, changes records, ends all their
+periods at once and exports them, while the regions go on booking. It prints how long that
+takes, the memory of a record, and the same figures as for budgets.
 
 On a busy machine, use only CPU time, bytes and ratios.`,
 		Example: "  quorate-sim bench-coordinator\n  quorate-sim bench-coordinator --keys 300000 --time 1m -o json\n  quorate-sim bench-coordinator --only budgets",
@@ -54,10 +59,10 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 		},
 	}
 	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "how many keys of a rate are busy")
-	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account")
+	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account, or a record")
 	c.Flags().IntVar(&budgets.Active, "active", 20_000, "how many keys of a budget spend something each second")
 	c.Flags().BoolVar(&budgets.Snapshot, "snapshot", true, "measure a snapshot of the budgets, for which each node writes 256 MiB of log")
-	c.Flags().StringVar(&only, "only", "", "measure only this `KIND` of limit: rates or budgets")
+	c.Flags().StringVar(&only, "only", "", "measure only this `KIND` of limit: rates, budgets, or customers, which are measured only in this way")
 	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second, "how long a steady phase takes, and each phase of rates at most")
 	output.AddFlag(c, c.Flags(), &format)
 	return c
@@ -68,15 +73,22 @@ func chooseLimits(cfg *coordinatorbench.Config, only string, budgets coordinator
 	switch only {
 	case "rates":
 		return nil
-	case "budgets":
+	case "budgets", "customers":
 		cfg.Keys = 0
 	case "":
 	default:
-		return fmt.Errorf("--only %s: give rates or budgets", only)
+		return fmt.Errorf("--only %s: give rates, budgets or customers", only)
 	}
 	if budgets.Active < 3 || budgets.Accounts < budgets.Active {
 		return fmt.Errorf("--accounts %d --active %d: give at least 3 active keys, and at least as many accounts", budgets.Accounts, budgets.Active)
 	}
-	cfg.Budgets = &budgets
+	if only != "customers" {
+		cfg.Budgets = &budgets
+		return nil
+	}
+	if budgets.Accounts > budget.MaxRecords {
+		return fmt.Errorf("--accounts %d: a cluster has at most %d records", budgets.Accounts, budget.MaxRecords)
+	}
+	cfg.Customers = &coordinatorbench.CustomerConfig{Records: budgets.Accounts, Active: budgets.Active}
 	return nil
 }

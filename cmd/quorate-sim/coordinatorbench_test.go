@@ -52,10 +52,32 @@ func TestBenchCoordinatorOnBudgets(t *testing.T) {
 	}
 }
 
+func TestBenchCoordinatorOnCustomers(t *testing.T) {
+	code, stdout, stderr := run(t.Context(), "bench-coordinator", "--only", "customers", "--accounts", "3001", "--active", "300", "--time", "1s", "-o", "json")
+	if code != cli.OK {
+		t.Fatalf("have code %d, stderr %q", code, stderr)
+	}
+	var have coordinatorbench.Report
+	if err := json.Unmarshal([]byte(stdout), &have); err != nil {
+		t.Fatalf("%v in %s", err, stdout)
+	}
+	c := have.Customers
+	if have.Budgets != nil || c == nil || c.Records != 3001 || c.Imported != 300 || c.Refusal != "" || len(c.Phases) < 7 {
+		t.Fatalf("have %s", stdout)
+	}
+	if min(c.ImportSeconds, c.Changes, c.ReachMedian, c.ExportSeconds) <= 0 || c.ReachLongest < c.ReachMedian {
+		t.Errorf("have %s", stdout)
+	}
+	var table strings.Builder
+	if err := have.WriteTable(&table); err != nil || !strings.Contains(table.String(), "3001 records") || !strings.Contains(table.String(), "all periods end") {
+		t.Errorf("have %v in table %s", err, table.String())
+	}
+}
+
 func TestBenchCoordinatorBadUsage(t *testing.T) {
-	for _, args := range []string{"--keys 2", "--only leases", "--accounts 10", "--active 2"} {
+	for _, args := range []string{"--keys 2", "--only leases", "--accounts 10", "--active 2", "--accounts 2000000 --only customers"} {
 		code, stdout, stderr := run(t.Context(), strings.Fields("bench-coordinator "+args)...)
-		if code != cli.Usage || !strings.Contains(stderr, args) || stdout != "" {
+		if code != cli.Usage || !strings.Contains(stderr, strings.TrimSuffix(args, " --only customers")) || stdout != "" {
 			t.Errorf("%s: have code %d, stdout %q, stderr %q", args, code, stdout, stderr)
 		}
 	}

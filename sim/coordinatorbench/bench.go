@@ -22,6 +22,8 @@ type Config struct {
 	Keys int
 	// Budgets, if set, are measured after the rates, in a cluster of their own.
 	Budgets *BudgetConfig
+	// Customers, if set, are measured last, in a cluster of their own.
+	Customers *CustomerConfig
 	// Time is how long a phase without changes takes, and how long the other phases of rates may take at most.
 	Time time.Duration
 	// Progress, if set, is called when something begins.
@@ -52,7 +54,8 @@ type Result struct {
 	LeaderBytes   float64 `json:"leader_bytes_per_account"`
 	FollowerBytes float64 `json:"follower_bytes_per_account"`
 
-	Budgets *BudgetResult `json:"budgets,omitempty"`
+	Budgets   *BudgetResult   `json:"budgets,omitempty"`
+	Customers *CustomerResult `json:"customers,omitempty"`
 }
 
 // names are the regions.
@@ -73,6 +76,9 @@ func Run(ctx context.Context, cfg Config) (result Result, err error) {
 	}
 	if cfg.Budgets != nil && err == nil {
 		result.Budgets, err = runBudgets(ctx, cfg)
+	}
+	if cfg.Customers != nil && err == nil {
+		result.Customers, err = runCustomers(ctx, cfg)
 	}
 	return result, err
 }
@@ -280,11 +286,7 @@ type heaps struct{ leader, follower float64 }
 
 func (b *bench) heaps(ctx context.Context) (h heaps, err error) {
 	for _, c := range b.world.Coordinators() {
-		text, err := b.get(ctx, c, "/debug/pprof/heap?gc=1&debug=1")
-		if err != nil {
-			return h, err
-		}
-		size, err := number(text, `# HeapAlloc = (\d+)`)
+		size, err := b.heap(ctx, c)
 		if err != nil {
 			return h, err
 		}
@@ -295,6 +297,14 @@ func (b *bench) heaps(ctx context.Context) (h heaps, err error) {
 		}
 	}
 	return h, nil
+}
+
+func (b *bench) heap(ctx context.Context, c *live.Coordinator) (float64, error) {
+	text, err := b.get(ctx, c, "/debug/pprof/heap?gc=1&debug=1")
+	if err != nil {
+		return 0, err
+	}
+	return number(text, `# HeapAlloc = (\d+)`)
 }
 
 // get reads a page of a node's admin port.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -46,8 +47,10 @@ func newCustomers() (customers, error) {
 	return customers{set.Budgets()[0].Rule}, nil
 }
 
+func customerName(n int) string { return fmt.Sprintf("%0*d", valueBytes, n) }
+
 func (c customers) key(n int) []byte {
-	return c.rule.AppendBudgetKey(nil, "bench", []rules.Entry{{Key: "user", Value: fmt.Sprintf("%0*d", valueBytes, n)}}, 0)
+	return c.rule.AppendBudgetKey(nil, "bench", []rules.Entry{{Key: "user", Value: customerName(n)}}, 0)
 }
 
 // spender is a region that spends budgets. Its agent and its store are played here.
@@ -63,6 +66,8 @@ type spender struct {
 
 	booked, hints, exceptions, lostSessions atomic.Int64
 	bookings                                pauses
+	// awaited is the change of a record that the region looks for in its hints, nil for none.
+	awaited atomic.Pointer[awaitedChange]
 
 	due  atomic.Uint64 // the lines that the leader waits for
 	wake chan struct{} // holds a token when due has changed
@@ -243,6 +248,9 @@ func (s *spender) apply(a *quoratev1.LineAnswer) {
 	}
 	s.exceptions.Add(int64(len(l.exceptions) - had))
 	s.hints.Add(int64(len(a.GetHints())))
+	if c := s.awaited.Load(); c != nil && slices.ContainsFunc(a.GetHints(), c.isIn) && s.awaited.CompareAndSwap(c, nil) {
+		c.arrived <- time.Now()
+	}
 }
 
 // sleep waits for a time, or until it is woken or ctx ends.

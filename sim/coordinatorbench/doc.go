@@ -13,5 +13,8 @@
 // token in one region, which opens an account. Then customers spend further tokens in turn, while all nodes
 // take a snapshot, and while the leader is killed.
 //
+// For customers, the regions book in the same way all the time. A billing system imports records, changes
+// them, lets all their periods end at once, and exports these.
+//
 // On a shared machine only CPU time, bytes and ratios are meaningful.
 package coordinatorbench
