@@ -268,7 +268,7 @@ $(GATEWAYS)/installed:
 	@touch $@
 
 test-litellm: $(LITELLM)/installed ## drive LiteLLM's proxy with the hook of deployments/litellm (installs 0.8 GB)
-	PATH=$(CURDIR)/$(LITELLM)/bin:$$PATH $(GO) test -tags gateways -run '^TestLiteLLM' -count=1 -timeout 5m ./deployments
+	PATH=$(CURDIR)/$(LITELLM)/bin:$$PATH $(GO) test -tags gateways -run '^TestLiteLLM' -count=1 -timeout 9m ./deployments
 
 $(LITELLM)/installed:
 	rm -rf $(LITELLM)

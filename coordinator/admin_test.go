@@ -309,7 +309,7 @@ func TestOverridesAreExplained(t *testing.T) {
 		}
 	}
 	_, err := client.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: []*quoratev1.Entry{{Key: "user", Value: "ada"}}, Override: "7/fortnight"})
-	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "give one of second, minute") {
+	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "write second, minute") {
 		t.Errorf("have %v", err)
 	}
 }

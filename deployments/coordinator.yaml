@@ -50,6 +50,11 @@ tls_cert: /etc/quorate/coordinator-n1.crt
 tls_key: /etc/quorate/coordinator-n1.key
 tls_ca: /etc/quorate/ca.crt
 
+# For billing systems, see docs/selling.md: the HTTP API, and where the events of customers go.
+# api_addr: ":7690"
+# webhook_url: https://billing.example.com/quorate
+# webhook_secret_file: /etc/quorate/webhook.secret
+
 # A cluster within one region finds a dead leader in about this time. Nodes in
 # several regions want 5s.
 raft_heartbeat: 2s

@@ -62,8 +62,14 @@ func TestMostCustomersNeedNoException(t *testing.T) {
 	if w.skip(31 * day); w.books.Len() != 1000 {
 		t.Errorf("have %d accounts, want 1000", w.books.Len())
 	}
+	for range KeptPeriods {
+		if w.pass(2 * quota.Second); w.books.Len() != 1000 {
+			t.Errorf("only %d accounts keep their closed period", w.books.Len())
+		}
+		w.skip(31 * day)
+	}
 	if w.pass(2 * quota.Second); w.books.Len() != 0 {
-		t.Errorf("%d accounts outlive their window", w.books.Len())
+		t.Errorf("%d accounts outlive their closed periods", w.books.Len())
 	}
 }
 
