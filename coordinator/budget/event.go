@@ -3,6 +3,7 @@ package budget
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -69,7 +70,11 @@ func (b *Books) note(e Event) { b.noted = append(b.noted, e) }
 // publish ends an operation. Its events were found in the order of maps, so it sorts them.
 func (b *Books) publish() {
 	q := &b.queue
-	slices.SortStableFunc(b.noted, func(x, y Event) int { return cmp.Compare(x.Key, y.Key) })
+	for i := range b.noted { // the ids keep the order of a key's events: a stable sort is too slow for the end of all periods
+		b.noted[i].ID = uint64(i)
+	}
+	slices.SortFunc(b.noted, func(x, y Event) int { return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID)) })
+	q.Events = slices.Grow(q.Events, len(b.noted))
 	for _, e := range b.noted {
 		e.ID = max(q.Last()+1, uint64(b.now))
 		q.Events, b.sum = append(q.Events, e), b.sum+e.digest()
