@@ -15,6 +15,9 @@ import (
 	"github.com/quorate/quorate/sim/report"
 )
 
+// activeCustomers is the default of --active for customers. A key with an own limit costs the leader more: it has an exception in each region.
+const activeCustomers = 2000
+
 func coordinatorBenchCommand() *cobra.Command {
 	var cfg coordinatorbench.Config
 	var budgets coordinatorbench.BudgetConfig
@@ -45,6 +48,9 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 				return cli.Fail(cli.Usage, fmt.Errorf("--keys %d --time %s: give 3 to %d keys, and at least 1s", cfg.Keys, cfg.Time, coordinatorbench.MaxKeys),
 					"See quorate-sim bench-coordinator --help.")
 			}
+			if only == "customers" && !c.Flags().Changed("active") {
+				budgets.Active = min(activeCustomers, budgets.Accounts)
+			}
 			if err := chooseLimits(&cfg, only, budgets); err != nil {
 				return cli.Fail(cli.Usage, err, "See quorate-sim bench-coordinator --help.")
 			}
@@ -60,7 +66,7 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 	}
 	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "how many keys of a rate are busy")
 	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account, or a record")
-	c.Flags().IntVar(&budgets.Active, "active", 20_000, "how many keys of a budget spend something each second")
+	c.Flags().IntVar(&budgets.Active, "active", 20_000, fmt.Sprintf("how many keys of a budget spend something each second; with --only customers %d unless it is set", activeCustomers))
 	c.Flags().BoolVar(&budgets.Snapshot, "snapshot", true, "measure a snapshot of the budgets, for which each node writes 256 MiB of log")
 	c.Flags().StringVar(&only, "only", "", "measure only this `KIND` of limit: rates, budgets, or customers, which are measured only in this way")
 	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second, "how long a steady phase takes, and each phase of rates at most")

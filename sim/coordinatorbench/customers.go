@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -63,7 +64,7 @@ descriptors:
 	// callers is how many single changes are under way at a time.
 	callers = 64
 	// editPerRecord is more than an edit of the rule takes for each record.
-	editPerRecord = 10 * time.Microsecond
+	editPerRecord = 15 * time.Microsecond
 )
 
 // customerBench is a running benchmark of customers.
@@ -238,7 +239,7 @@ func (b *customerBench) moveEnd(ctx context.Context) error {
 	_, err := b.during(ctx, "the rule is edited", func(ctx context.Context) error {
 		for lead := 3*time.Second + time.Duration(b.Records)*editPerRecord; ; lead *= 2 {
 			b.end = time.Now().In(b.end.Location()).Add(lead).Truncate(time.Second)
-			if err := b.world.ApplyRules(ctx, b.document()); err != nil {
+			if err := b.applyRule(ctx); err != nil {
 				return err
 			}
 			answer, err := b.billing.get(ctx, 0)
@@ -252,6 +253,18 @@ func (b *customerBench) moveEnd(ctx context.Context) error {
 		}
 	})
 	return err
+}
+
+// applyRule is World.ApplyRules without its time-out: the leader looks at each account before it takes an edit.
+func (b *customerBench) applyRule(ctx context.Context) error {
+	req := &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "rules.yaml", Text: b.document()}}}
+	answer, err := ask(ctx, b.billing, func(_ quoratev1.CustomersClient, ctx context.Context, req *quoratev1.ApplyRulesRequest, _ ...grpc.CallOption) (*quoratev1.ApplyRulesResponse, error) {
+		return b.billing.leader.Load().Admin().ApplyRules(ctx, req)
+	}, req)
+	if err != nil {
+		return fmt.Errorf("edit the rule: %w", err)
+	}
+	return b.world.AwaitAdopted(ctx, answer.GetConfigVersion())
 }
 
 func (b *customerBench) endPeriods(ctx context.Context) (err error) {
