@@ -240,7 +240,7 @@ func TestProblems(t *testing.T) {
 		{"limit and keys", base + "keys: [{descriptor: {k: v}}]\n", "`keys` belong to `rules`"},
 		{"rules without keys", without("limit") + document, "`rules` need `keys`"},
 		{"a key that no rule limits", without("limit") + document + "keys: [{descriptor: {x: y}}]\n", "no rule limits x=y of the domain d"},
-		{"an override that is none", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/fortnight}]\n", "`5/fortnight` has the unit `fortnight`: give one of second, minute"},
+		{"an override that is none", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/fortnight}]\n", "`fortnight` is no unit"},
 		{"an override of nothing", without("limit") + document + "keys: [{descriptor: {k: v}, override: }]\n", "`keys[0].override` must be text"},
 		{"an override that does not count", without("limit") + "rules: |\n  domain: d\n  allow_override: false\n  descriptors: []\nkeys: [{descriptor: {k: v}, override: 5/hour}]\n", "say `allow_override: true` in the rules"},
 		{"an edit that takes an override away", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/hour}]\nedits:\n  - |\n    domain: d\n    allow_override: false\n    descriptors: [{key: k, rate_limit: {unit: second, requests_per_unit: 5}}]\n", "an edit can lower the limit"},
