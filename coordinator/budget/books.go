@@ -180,12 +180,17 @@ func (b *Books) followRegions() {
 
 // recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard (R8).
 func (b *Books) recount(k quota.Key, a *account) {
-	b.change(k, a, func() {
-		if b.count(a, b.limitFor(k, a)); a.limit != nil && b.hasCustomers() {
-			b.closePeriod(k, a, rules.Window{})
-		}
-	})
-	if a.limit != nil && b.room(nil, k, a) < 0 {
+	was, l := a.limit, b.limitFor(k, a)
+	if was != nil && l != nil && was.RenewsLike(l) { // as after most edits, which must be quick for millions of accounts
+		a.limit = l
+	} else {
+		b.change(k, a, func() {
+			if b.count(a, l); l != nil && b.hasCustomers() {
+				b.closePeriod(k, a, rules.Window{})
+			}
+		})
+	}
+	if l != nil && (l.Class() != was.Class() || l.Burst < was.Burst) && b.room(nil, k, a) < 0 {
 		for _, r := range b.regions {
 			r.pages[ShardOf(k)].stale = true
 		}
