@@ -183,7 +183,7 @@ func (c *company) audit() {
 	for _, name := range customers {
 		k := c.ask(0, user(name)).Key
 		u := c.books.Usage(k)
-		sums[k], c.charged[k] = c.invoiced[k].Charged+u.Period().Charged, c.charged[k]
+		sums[k] = c.invoiced[k].Charged + u.Period().Charged
 		if have := u.Customer.Balance + u.Customer.Paid + c.invoiced[k].Paid; have != c.toppedUp[k] || have > tokens(210) {
 			c.t.Fatalf("%s: the balance and what it has paid are %v, the top-ups %v", k, have, c.toppedUp[k])
 		}

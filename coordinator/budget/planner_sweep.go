@@ -133,6 +133,12 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	for _, line := range lines {
 		line.since, line.urgent = never, line.urgent || edited && len(line.named)+len(line.news) > 0
 	}
+	s.shed(b, shard, idle, counts)
+	p.reviewDefaults(now, b, shard)
+}
+
+// shed has the next Tick close the idle accounts of a shard, and forget some of each class that has too many.
+func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]int) {
 	slices.Sort(idle)
 	s.close = append(s.close, idle[:min(len(idle), max(0, maxClose-len(s.close)))]...)
 	for _, class := range slices.Sorted(maps.Keys(counts)) {
@@ -140,7 +146,6 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 			s.forget = append(s.forget, smallest(b, shard, class, min(counts[class]-keep, maxClose))...)
 		}
 	}
-	p.reviewDefaults(now, b, shard)
 }
 
 // smallest returns the n accounts of a class that have used least, also in closed periods, and among equal ones the newest: a flood is

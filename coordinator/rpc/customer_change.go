@@ -43,7 +43,7 @@ func (t customerTerms) change(found foundCustomer) (budget.Change, error) {
 	case t.limit != nil:
 		c.Limit = new(quota.Whole(uint64(*t.limit)))
 	case t.clearLimit:
-		c.Limit = new(quota.Tokens(budget.None))
+		c.Limit = new(budget.None)
 	}
 	if t.anchor == nil {
 		return c, nil

@@ -50,9 +50,9 @@ type recorder struct {
 
 func newRecorder() *recorder {
 	r := &recorder{trusted: true}
-	decide := func(_ context.Context, req enforce.Request) (enforce.Decision, error) {
+	decide := func(ctx context.Context, req enforce.Request) (enforce.Decision, error) {
 		r.last = req
-		return admitted, nil
+		return admitted, ctx.Err()
 	}
 	r.Handler = Handler(Config{
 		Decide: decide, Region: "north", TrustQuery: func(*http.Request) bool { return r.trusted },

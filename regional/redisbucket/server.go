@@ -24,7 +24,7 @@ type server struct {
 type keeping = int
 
 const (
-	mayHaveLost keeping = iota
+	_ keeping = iota // it may have lost data
 	// neverReplica: it was no replica since it has this replication id. Redis also takes a new one when the first replica of a
 	// primary comes, or the last one has been away for long. Then no data is lost, and there is no second id. After a fail-over,
 	// that is the id of the other server.

@@ -64,10 +64,10 @@ func (c Cell) dayAndMonth(first, mark, second, year string) (string, error) {
 	switch {
 	case mark == "." || otherErr != nil || dayFirst == monthFirst:
 		return dayFirst, err
-	case err != nil:
-		return monthFirst, nil
+	case err == nil:
+		return "", fmt.Errorf("%s can be %s or %s; write the column in that form", c, monthFirst, dayFirst)
 	}
-	return "", fmt.Errorf("%s can be %s or %s; write the column in that form", c, monthFirst, dayFirst)
+	return monthFirst, otherErr
 }
 
 func (c Cell) date(year, month, day string) (string, error) {
