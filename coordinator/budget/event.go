@@ -67,7 +67,7 @@ func (b *Books) Queue() Queue {
 // note adds an event when the operation ends.
 func (b *Books) note(e Event) { b.noted = append(b.noted, e) }
 
-// publish ends an operation. Its events were found in the order of maps, so it sorts them.
+// publish adds the events that are noted, at the latest when the operation ends. They were found in the order of maps, so it sorts them.
 func (b *Books) publish() {
 	q := &b.queue
 	for i := range b.noted { // the ids keep the order of a key's events: a stable sort is too slow for the end of all periods

@@ -76,6 +76,7 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 				b.change(k, a, func() { b.closePeriod(k, a, w) })
 			}
 		}
+		b.publish() // a shard's events are sorted while they are in the processor's cache
 	}
 }
 
