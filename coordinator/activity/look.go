@@ -58,8 +58,8 @@ type Key struct {
 	Used float64
 	// AskedPerS are the tokens a second that requests ask for. Denied were denied in the last minute.
 	AskedPerS, Denied float64
-	// Budget is what is booked of a budget. It is zero for a rate.
-	Budget budget.Usage
+	// Budget is what is booked of a budget. It is nil for a rate.
+	Budget *budget.Usage
 }
 
 // Chart is one key with the history of each region.
@@ -217,7 +217,10 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 }
 
 func (e *entry) view(now quota.Micros) Key {
-	k := Key{Key: e.key, Rule: e.rule, Limit: e.limit, Used: e.scores[Used], Budget: e.budget}
+	k := Key{Key: e.key, Rule: e.rule, Limit: e.limit, Used: e.scores[Used]}
+	if e.budget.Counted != nil {
+		k.Budget = new(e.budget)
+	}
 	k.Domain, k.Descriptor = describe(e.key)
 	_, k.Denied = e.sum(60, secondOf(now))
 	admitted, denied := e.sum(5, secondOf(now-settled)-1)

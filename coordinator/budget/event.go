@@ -73,7 +73,9 @@ func (b *Books) publish() {
 	for i := range b.noted { // the ids keep the order of a key's events: a stable sort is too slow for the end of all periods
 		b.noted[i].ID = uint64(i)
 	}
-	slices.SortFunc(b.noted, func(x, y Event) int { return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID)) })
+	slices.SortFunc(b.noted, func(x, y Event) int {
+		return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID))
+	})
 	q.Events = slices.Grow(q.Events, len(b.noted))
 	for _, e := range b.noted {
 		e.ID = max(q.Last()+1, uint64(b.now))

@@ -74,14 +74,14 @@ func keyActivityOf(k activity.Key) *quoratev1.KeyActivity {
 		RequestsPerUnit: k.Limit.RequestsPerUnit, Unit: k.Limit.Unit.String(), Multiplier: k.Limit.Multiplier,
 		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, Shadow: k.Rule.Shadow, Algorithm: k.Limit.Algorithm.String(),
 	}
-	if k.Budget.Counted == nil {
+	if k.Budget == nil {
 		return m
 	}
 	rule := k.Rule
 	if counter := k.Limit.Counter; counter != "" { // the key does not say which of its rules the customer has
 		rule, m.Rule, m.Name = nil, k.Limit.Class(), "counter "+escaped(counter)
 	}
-	m.Budget = budgetUsage(rule, k.Budget)
+	m.Budget = budgetUsage(rule, *k.Budget)
 	return m
 }
 

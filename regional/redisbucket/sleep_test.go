@@ -14,7 +14,7 @@ import (
 // smaller than its share: sessions end in all ways, the share sleeps and wakes.
 func TestSleepEqualsReference(t *testing.T) {
 	slept, woke := 0, 0
-	histories(t, func(w *twins) {
+	history := func(w *twins) {
 		w.length = 1
 		w.tick(10 * quota.Second) // a clock that goes back to before the incarnation ends it
 		st := full(per(30, quota.Second, 30))
@@ -53,7 +53,10 @@ func TestSleepEqualsReference(t *testing.T) {
 			}
 			w.compare()
 		}
-	})
+	}
+	for i := 0; i < 5 && (slept == 0 || woke == 0); i++ { // both are rare, so one set of histories can lack them
+		histories(t, history)
+	}
 	if slept == 0 || woke == 0 {
 		t.Errorf("%d takes were from a share that slept, and %d from one that had woken", slept, woke)
 	}
