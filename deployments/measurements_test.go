@@ -101,6 +101,30 @@ func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
 		grouped(f.columns("", "keys become busy")[changes]), grouped(f.columns("", "requests move to another region")[changes]))
 }
 
+func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "bench-budgets.txt")
+	const perCPU, cores, booking, renewal, ended = 1, 3, 5, 6, 7
+	p.says(t, "With %s accounts, one takes %s at a follower", grouped(f.one(`^(\d+) accounts`)), f.one(`takes (\d+ bytes at the leader and \d+) at a follower`))
+	p.says(t, "takes %s cores of the leader", f.columns("", "keys are active")[cores])
+	if f.columns("", "all nodes take a snapshot")[ended] != "0" || f.columns("", "the leader is killed")[ended] != "0" {
+		t.Errorf("%s says that no session ends, but %s has one", p.path, f.path)
+	}
+	ratio := func(workload string) float64 {
+		return f.number(f.columns(workload, "quorate, exact")[perCPU]) / f.number(f.columns(workload, "quorate, budget")[perCPU])
+	}
+	p.says(t, "%.1f times the CPU of one on a rate with `exact` on a hot key, and %.1f times", ratio("hot key, 50 callers"), ratio("10k keys, 50 callers"))
+
+	f = results(t, "bench-customers.txt")
+	p.says(t, "| %s bytes; %s with a closed period", f.one(`one takes (\d+) bytes`), f.one(`its event (\d+)`))
+	p.says(t, "import of %s | %s s |", grouped(f.one(`import of (\d+)`)), f.one(`import of \d+ takes (\S+) s`))
+	p.says(t, "| %s a second |", grouped(f.one(`(\d+) single changes a second`)))
+	p.says(t, "| %s s at most |", f.one(`(\S+) s at most`))
+	p.says(t, "export of all | %s s", f.one(`export of all takes (\S+) s`))
+	p.says(t, "at once | bookings pause for %s s", f.columns("", "all periods end")[booking])
+	edit := f.columns("", "the rule is edited")
+	p.says(t, "pause for %s s, and sessions' renewals for %s s", edit[booking], edit[renewal])
+}
+
 func TestComparisonIsTheRecordedOne(t *testing.T) {
 	p, front, f := readPage(t, measurements), readPage(t, frontPage), results(t, "bench.txt")
 	const ours, static, gossip, oursOver, staticOver, gossipOver, used = 0, 1, 3, 4, 5, 7, 8
