@@ -86,6 +86,10 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 		return w.truth.Apply(index, b)
 	}
 	check, before, regions := w.budgets.check, w.lastBatches(b), slices.Clone(w.truth.Regions())
+	away := map[string]bool{}
+	for _, r := range regions {
+		away[r.Name] = r.Session == nil || r.Session.Silent
+	}
 	res := w.truth.Apply(index, b)
 	after := w.lastBatches(b)
 	w.checkTime()
@@ -109,7 +113,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	check.Edited(w.truth.Current().Rules())
 	for _, r := range regions {
 		if w.truth.Region(r.Name) == nil {
-			w.budgets.explorer.forgotten(r.Name)
+			w.budgets.explorer.forgotten(r.Name, away[r.Name])
 		}
 	}
 	return res

@@ -101,6 +101,7 @@ func (p linesPort) Apply(_ context.Context, answers []budget.Answer) error {
 }
 
 func (p linesPort) Add(_ context.Context, b budget.Batch) (bool, error) {
+	p.a.region.lines.seen.Adding(p.a.name, &b)
 	if err := p.reach(); err != nil {
 		return false, err
 	}

@@ -74,12 +74,16 @@ func (x *explorer) applied(op ledger.Op) {
 	}
 }
 
-// forgotten says that the books have dropped the lines of a region. Without force, it must have nothing left to book.
-func (x *explorer) forgotten(name string) {
+// forgotten says that the books have dropped the lines of a region. Without force, it must have nothing left to book, except for the
+// late costs and refunds of a region that is away: they need no allowance, so nobody can know of them.
+func (x *explorer) forgotten(name string, away bool) {
 	w := x.w
 	w.count(either(x.removed[name], "regions removed by force", "regions drained and removed"))
 	w.note("log: %s is forgotten", name)
 	seen := w.region(name).lines.seen
+	if away {
+		seen.ExcuseLate()
+	}
 	if n := seen.Unbooked(); n > 0 && !x.removed[name] {
 		w.violate("Booked", "%s is removed without force, and %d of its charges are not booked", name, n)
 	}

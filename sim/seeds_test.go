@@ -40,6 +40,8 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		47166:  "a repeated request: the region stored the first answer, and the leader counted from the second",
 		58462:  "a region that had used its part of an old sliding window, an account opened meanwhile, and the old limit again",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
+		5014:   "charges from an outage, whose first call never reached the store: the check put later ones into their batch",
+		6874:   "refunds in a drained region that was away when it was removed",
 	} {
 		r, err := Run(stormy(seed), seed)
 		if err != nil {

@@ -44,6 +44,7 @@ type charge struct {
 	step               int
 	booked             int  // the step, 0 while it is not
 	excused            bool // a fault may lose it
+	late               bool // it needed no allowance
 	moment
 }
 

@@ -53,7 +53,7 @@ func (s *Store) charge(a *budget.Ask, v *budget.Verdict) *charge {
 		return nil
 	}
 	h.advance(s.c.now)
-	ch := &charge{key: a.Key, region: s.region, net: net, step: s.c.next()}
+	ch := &charge{key: a.Key, region: s.region, net: net, step: s.c.next(), late: a.Need == 0}
 	ch.clock, ch.span, ch.refill = max(s.c.now, s.c.wall()-Slack), h.span, h.refill
 	ch.from, h.charges = h.windowAt(ch.clock), append(h.charges, ch)
 	return ch
@@ -139,6 +139,13 @@ func (s *Store) Applied(answers []budget.Answer) {
 	}
 }
 
+// Adding tells that an agent calls Add. The batch has what it has counted until now, also if the call never arrives.
+func (s *Store) Adding(agent string, b *budget.Batch) {
+	if s != nil {
+		s.memory(agent)[b.Shard].seal(b.ID)
+	}
+}
+
 // Added tells a call of Add at a time of the store, and its result. If its answer is lost, the agent calls again. twice reports that
 // the store had forgotten the first call by then, so that the charges count again.
 func (s *Store) Added(now quota.Micros, agent string, b *budget.Batch, added bool) (twice bool) {
@@ -146,7 +153,6 @@ func (s *Store) Added(now quota.Micros, agent string, b *budget.Batch, added boo
 		return false
 	}
 	own, l := &s.memory(agent)[b.Shard], &s.lines[b.Shard]
-	own.seal(b.ID)
 	if at, again := l.added[b.ID]; !added || again && now-at < addedFor {
 		return false
 	}
@@ -222,6 +228,13 @@ func (s *Store) Unbooked() (n int) {
 		}
 	}
 	return n
+}
+
+// ExcuseLate says that the late costs and refunds in the store and its agents may be lost.
+func (s *Store) ExcuseLate() {
+	for ch := range s.waiting() {
+		ch.excused = ch.excused || ch.late
+	}
 }
 
 // waiting returns the charges that are not booked, and still may be.
