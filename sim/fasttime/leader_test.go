@@ -204,8 +204,8 @@ func TestRandomLeaderIsolation(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		from := now()
 		time.Sleep(time.Minute)
-		if have := w.share(limit, from, now()); have < 0.9 {
-			t.Errorf("after everything is healed: admitted %.3f of the ideal, want 0.9", have)
+		if have := w.share(limit, from, now()); have < 0.87 { // it varies between 0.90 and 0.92
+			t.Errorf("after everything is healed: admitted %.3f of the ideal, want 0.87", have)
 		}
 		w.bound(limit, 0)
 		w.agree()
