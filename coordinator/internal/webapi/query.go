@@ -1,22 +1,34 @@
 package webapi
 
 import (
-	"fmt"
 	"net/url"
 	"strings"
 
-	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
-	"github.com/grpc-ecosystem/grpc-gateway/v2/utilities"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// strictQuery refuses unknown parameters. The library ignores them, so a misspelt period would export the present one.
-type strictQuery struct{}
+// queries has the requests of the routes of proto/http.yaml that take a query.
+var queries = map[string]proto.Message{
+	"/v1/customers":     (*quoratev1.ListCustomersRequest)(nil),
+	"/v1/customers/get": (*quoratev1.GetCustomerRequest)(nil),
+	"/v1/usage":         (*quoratev1.ExportUsageRequest)(nil),
+	"/v1/events":        (*quoratev1.ListEventsRequest)(nil),
+	"/v1/blocks":        (*quoratev1.ListBlocksRequest)(nil),
+}
 
-// Parse implements runtime.QueryParameterParser.
-func (strictQuery) Parse(msg proto.Message, values url.Values, filter *utilities.DoubleArray) error {
-	fields := msg.ProtoReflect().Descriptor().Fields()
-	for name := range values {
+// checkQuery refuses unknown parameters. The library ignores them, so a misspelt period would export the present one. It can be given
+// another parser only for the whole process.
+func checkQuery(u *url.URL) error {
+	request, ok := queries[u.Path]
+	if !ok {
+		return nil
+	}
+	fields := request.ProtoReflect().Descriptor().Fields()
+	for name := range u.Query() {
 		field, _, _ := strings.Cut(name, "[")
 		if fields.ByTextName(field) != nil || fields.ByJSONName(field) != nil {
 			continue
@@ -27,7 +39,7 @@ func (strictQuery) Parse(msg proto.Message, values url.Values, filter *utilities
 				known[i] += "[NAME]"
 			}
 		}
-		return fmt.Errorf("unknown parameter %.100q; known here: %s", name, strings.Join(known, ", "))
+		return status.Errorf(codes.InvalidArgument, "unknown parameter %.100q; known here: %s", name, strings.Join(known, ", "))
 	}
-	return new(runtime.DefaultQueryParser).Parse(msg, values, filter)
+	return nil
 }

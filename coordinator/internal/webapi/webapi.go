@@ -61,7 +61,6 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 			id, _ := identity.Peer(*r.TLS, trustDomain) // ServeHTTP has checked it
 			return metadata.Pairs(ForHeader, id.Path())
 		}),
-		runtime.SetQueryParameterParser(strictQuery{}),
 		runtime.WithRoutingErrorHandler(noRoute),
 		runtime.WithDisablePathLengthFallback(),
 	)}
@@ -100,6 +99,7 @@ func (h *handler) admit(r *http.Request) error {
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
 	case r.Method != http.MethodPost:
+		return checkQuery(r.URL)
 	case kind != "application/json":
 		return withStatus(http.StatusUnsupportedMediaType, "send a JSON body, with the header field `Content-Type: application/json`")
 	case r.URL.RawQuery != "":
