@@ -64,7 +64,6 @@ func TestSleepEqualsReference(t *testing.T) {
 
 // TestReleasedWindowsEqualReference is the same for a fixed window, whose region gets back what it has spent.
 func TestReleasedWindowsEqualReference(t *testing.T) {
-	above := 0
 	histories(t, func(w *twins) {
 		w.length = 1
 		share := quota.Capacity{Burst: 5 * quota.Token}
@@ -83,6 +82,9 @@ func TestReleasedWindowsEqualReference(t *testing.T) {
 		take(20 * quota.Token)
 		w.applied(w.inc, bucket.ApplyAsk{Assignment: release, Standing: begun})
 		take(-15 * quota.Token)
+		if _, v := w.ref.Take(w.now, []bucket.Ask{{Key: monthly, Standing: begun}}); v[0].Holding != bucket.OnStanding || v[0].Level <= share.Burst {
+			w.t.Fatalf("the region has not more than its share: %+v", v[0])
+		}
 		for epoch := range quota.Epoch(rapid.IntRange(1, 30).Draw(w.t, "steps")) {
 			w.tick(quota.Second)
 			now, share := w.ref.State(w.now), quota.Whole(rapid.Uint64Range(4, 6).Draw(w.t, "share"))
@@ -98,9 +100,6 @@ func TestReleasedWindowsEqualReference(t *testing.T) {
 				want.Admitted, want.Verdicts = w.ref.Take(w.now, []bucket.Ask{a})
 				have, err := w.real.Take(w.ctx, of(now, a))
 				w.same("take", want, have, nil, err)
-				if v := want.Verdicts[0]; a.Cost >= 0 && v.Holding == bucket.OnStanding && v.Level > share {
-					above++
-				}
 			case 3, 4:
 				a := quota.Assignment{Key: monthly, Session: now.Session, Epoch: epoch + 3, Lease: quota.Capacity{Burst: 30 * quota.Token}, Credit: 25 * quota.Token}
 				if a.Release = rapid.Bool().Draw(w.t, "release"); a.Release {
@@ -117,7 +116,4 @@ func TestReleasedWindowsEqualReference(t *testing.T) {
 			w.compare()
 		}
 	})
-	if above == 0 {
-		t.Error("no region had more than its share")
-	}
 }
