@@ -15,6 +15,10 @@ LIVE_FLAGS ?=
 # Flags of `quorate-sim bench-agent` and `bench-coordinator`, for example BENCH_FLAGS="--workload 'hot key' --rounds 5".
 BENCH_FLAGS ?=
 
+# Property tests draw the same cases in every run. With 0, as in `make long` and `make race`, they draw new ones.
+export RAPID_SEED ?= 1
+long race: RAPID_SEED := 0
+
 # What `make release` builds for: containers and Debian packages of this machine. A published release has more.
 PLATFORMS  ?= linux/$(shell $(GO) env GOARCH)
 
