@@ -256,6 +256,10 @@ sweep: ## run SEEDS=20000 random worlds in the simulator (long); the result in b
 	@$(BUILD) ./cmd/quorate-sim
 	./bin/quorate-sim sweep --seeds $(SEEDS) --json bin/sweep.json
 
+.PHONY: digests
+digests: ## check that 2,000 random worlds decide as recorded (minutes); DIGEST_FLAGS=-record after a change of behaviour
+	$(GO) test -count=1 -timeout 60m -run '^TestDigests$$' ./sim -digests 2000 $(DIGEST_FLAGS)
+
 isolation: ## isolate leaders of real Raft for HOURS=10 of virtual time and two minutes over TCP (long)
 	FASTTIME_FOR=$(HOURS)h FASTTIME_TCP=2m $(GO) test -count=1 -v -timeout 60m -run 'RandomLeaderIsolation' ./sim/fasttime
 

@@ -128,6 +128,12 @@ func (a *agent) watch(life int) {
 // decide makes one decision and passes it to done: at once, or when the request has waited for the
 // first lease of its key. ok is false if there is no decision.
 func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok bool)) {
+	if witness, tell := a.region.w.witness, done; witness != nil {
+		done = func(d enforce.Decision, ok bool) {
+			witness.decided(&d, ok)
+			tell(d, ok)
+		}
+	}
 	now := a.mono.Read(a.region.w.loop.Now()).Duration()
 	d, wait, err := a.enforcer.Begin(context.Background(), now, req)
 	a.reportSoon()

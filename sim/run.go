@@ -113,12 +113,16 @@ func Trace(p Plan, seed uint64, trace func(at quota.Micros, line string)) (Repor
 		return Report{}, err
 	}
 	w.trace = trace
+	return w.run(), nil
+}
+
+func (w *World) run() Report {
 	w.loop.Run(w.plan.Duration)
-	if p.Explore {
+	if w.plan.Explore {
 		w.budgets.explorer.checkExact()
 	}
 	w.finishBudgets()
-	return w.report(), nil
+	return w.report()
 }
 
 func (w *World) report() Report {

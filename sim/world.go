@@ -52,6 +52,13 @@ type World struct {
 	refusals          map[refusal]string // the name of each count
 	debts             map[quota.Key]*key // the keys that may be in debt
 	trace             func(at quota.Micros, line string)
+	witness           witness // may be nil
+}
+
+// witness is told of every decision and of every entry of the log. It changes nothing.
+type witness interface {
+	decided(d *enforce.Decision, ok bool)
+	applied()
 }
 
 // key is one audited identity.
@@ -300,6 +307,9 @@ func (w *World) committed(index uint64, b ledger.Batch) {
 		}
 	}
 	w.audit.entry(b, w.apply(index, b))
+	if w.witness != nil {
+		w.witness.applied()
+	}
 }
 
 // happen makes an event of the plan happen.
