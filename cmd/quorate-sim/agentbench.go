@@ -20,7 +20,9 @@ import (
 // agentBenchOptions are the flags of `bench-agent`.
 type agentBenchOptions struct {
 	workloads   []string
+	systems     []string
 	concurrency []int
+	fullLoad    bool
 	rounds      int
 	time        time.Duration
 	peer        string
@@ -33,33 +35,47 @@ func agentBenchCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bench-agent",
 		Short: "Measure what a decision of an agent costs on this machine",
-		Long: `bench-agent sends requests over gRPC to a real agent with a real redis-server, with and
-without prefetched tokens, and with budgets that a real coordinator books. For comparison
-it also measures an RLS handler that decides nothing, an agent that makes one script call
-for each request, and with --peer another RLS server. It prints decisions per second,
-decisions per second of CPU time (server and Redis), latencies, and the work of Redis. All
-values are medians over the rounds. A round takes 2 to 3 minutes.
+		Long: `bench-agent sends requests over gRPC and HTTP to a real agent with a real redis-server or
+Redis Cluster, with and without prefetched tokens, and with budgets that a real coordinator
+books. For comparison it also measures an RLS handler that decides nothing, an agent that
+makes one script call for each request, and with --peer another RLS server. It prints
+decisions per second, decisions per second of CPU time (server and Redis), latencies at
+full load, at half and at a tenth of it, and the work of Redis. All values are medians over
+the rounds. A round takes about 2 minutes.
+
+Without --workload, only "hot key" and "10k keys" are measured in full. The others get the
+median of --concurrency and fewer systems, and some only full load.
+
+The command of --peer gets its Redis in $REDIS (host:port, with commas for a cluster), single
+or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and that of /json in $HTTP_PORT.
+It is left out of the workloads that it does not serve.
 
 On a busy machine, use only the ratios.`,
 		Example: `  quorate-sim bench-agent
-  quorate-sim bench-agent --workload 'hot key' --concurrency 50 --rounds 5 -o json`,
+  quorate-sim bench-agent --workload 'hot key' --concurrency 50 --rounds 5 -o json
+  quorate-sim bench-agent --workload '10k keys' --concurrency 200 --system quorate --full-load-only --cpuprofile cpu.pprof`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return runAgentBench(c, o) },
 	}
 	f := c.Flags()
 	f.StringArrayVar(&o.workloads, "workload", nil, "only the workload of this `NAME`; may be repeated")
+	f.StringArrayVar(&o.systems, "system", nil, "only the system of this `NAME`, and nothing in process; may be repeated")
+	f.BoolVar(&o.fullLoad, "full-load-only", false, "do not measure at half and at a tenth of the best rate")
 	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "how many callers ask at the same time")
 	f.IntVar(&o.rounds, "rounds", 3, "how often everything is measured")
 	f.DurationVar(&o.time, "time", time.Second, "how long one measurement takes")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server of this shell `COMMAND`; it gets its Redis in $REDIS and the port to open in $PORT")
-	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof")
+	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; with --system, of the agent that is last in the table")
 	output.AddFlag(c, f, &o.format)
 	// It fails only if the flag has a completion already.
 	_ = c.RegisterFlagCompletionFunc("workload", func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		return agentWorkloadNames(), cobra.ShellCompDirectiveNoFileComp
 	})
+	_ = c.RegisterFlagCompletionFunc("system", cobra.FixedCompletions(agentSystemNames(), cobra.ShellCompDirectiveNoFileComp))
 	return c
 }
+
+func agentSystemNames() []string { return append(slices.Clone(agentbench.Systems), agentbench.Peer) }
 
 func agentWorkloadNames() (names []string) {
 	for _, w := range agentbench.Workloads() {
@@ -68,17 +84,23 @@ func agentWorkloadNames() (names []string) {
 	return names
 }
 
-func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
+func (o agentBenchOptions) validate() error {
 	usage := func(format string, args ...any) error {
 		return cli.Fail(cli.Usage, fmt.Errorf(format, args...), "See quorate-sim bench-agent --help.")
 	}
-	known := agentWorkloadNames()
-	for _, name := range o.workloads {
-		if !slices.Contains(known, name) {
-			return cli.Fail(cli.Usage, fmt.Errorf("there is no workload %q", name), "There are: "+strings.Join(known, "; ")+".")
+	for _, choice := range []struct {
+		what         string
+		given, known []string
+	}{{"workload", o.workloads, agentWorkloadNames()}, {"system", o.systems, agentSystemNames()}} {
+		for _, name := range choice.given {
+			if !slices.Contains(choice.known, name) {
+				return cli.Fail(cli.Usage, fmt.Errorf("there is no %s %q", choice.what, name), "There are: "+strings.Join(choice.known, "; ")+".")
+			}
 		}
 	}
 	switch {
+	case o.peer == "" && slices.Contains(o.systems, agentbench.Peer):
+		return usage("--system %s: give its command with --peer", agentbench.Peer)
 	case o.rounds < 1:
 		return usage("--rounds %d: at least one is needed", o.rounds)
 	case o.time < 10*time.Millisecond:
@@ -86,11 +108,22 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	case len(o.concurrency) == 0 || slices.Min(o.concurrency) < 1:
 		return usage("--concurrency: give one or more numbers above 0")
 	}
-	cfg := agentbench.Config{Concurrency: o.concurrency, Rounds: o.rounds, Time: o.time, Workloads: agentbench.Workloads(), Profile: o.profile, Peer: o.peer}
+	return nil
+}
+
+func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	cfg := agentbench.Config{
+		Workloads: agentbench.Workloads(), Systems: o.systems, Concurrency: o.concurrency, FullLoadOnly: o.fullLoad, Abridged: len(o.workloads) == 0,
+		Rounds: o.rounds, Time: o.time, Profile: o.profile, Peer: o.peer,
+	}
 	if len(o.workloads) > 0 {
 		cfg.Workloads = slices.DeleteFunc(cfg.Workloads, func(w agentbench.Workload) bool { return !slices.Contains(o.workloads, w.Name) })
 	}
 	stderr := c.ErrOrStderr()
+	cfg.PeerLeftOut = func(workload, why string) { fmt.Fprintf(stderr, "The peer is left out of %q: %s.\n", workload, why) }
 	if logging.Terminal(stderr) {
 		cfg.Progress = func(done, all int, what string) { fmt.Fprintf(stderr, "\r\x1b[K%d/%d %s", done, all, what) }
 		defer fmt.Fprint(stderr, "\r\x1b[K")
@@ -103,9 +136,11 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	if err != nil {
 		return cli.Fail(cli.Unavailable, errors.Join(errors.New("nothing was measured"), err), "")
 	}
-	inProcess, err := agentbench.InProcess(o.rounds, o.time/5)
-	if err != nil {
-		return err
+	var inProcess []agentbench.Process
+	if len(o.systems) == 0 {
+		if inProcess, err = agentbench.InProcess(o.rounds, o.time/5); err != nil {
+			return err
+		}
 	}
 	all := agentbench.Report{
 		Origin: report.Here(version.String(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,

@@ -24,12 +24,15 @@ func TestBenchAgent(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &have); err != nil {
 		t.Fatalf("%v in %s", err, stdout)
 	}
-	if len(have.Results) != 2*len(agentbench.Systems) || len(have.InProcess) != 5 {
+	if len(have.Results) != 3*len(agentbench.Systems) || len(have.InProcess) != 5 {
 		t.Fatalf("have %+v", have)
 	}
 	for i, r := range have.Results {
 		if want := agentbench.Systems[i%len(agentbench.Systems)]; r.System != want || r.PerSecond <= 0 || r.P99MS < r.P50MS || r.P50MS <= 0 {
 			t.Errorf("result %d: want figures of %q, have %+v", i, want, r)
+		}
+		if want := []float64{0, 0.5, 0.1}[i/len(agentbench.Systems)]; r.Pace != want || r.HalfLoad != (want == 0.5) || r.ServerUS <= 0 {
+			t.Errorf("result %d: want the pace %v and CPU time, have %+v", i, want, r)
 		}
 		switch {
 		case r.System == agentbench.Empty && r.Calls != 0,
@@ -48,6 +51,18 @@ func TestBenchAgent(t *testing.T) {
 	}
 }
 
+func TestBenchAgentOneRowByHTTP(t *testing.T) {
+	code, stdout, stderr := run(t.Context(), "bench-agent", "--rounds", "1", "--time", "30ms", "--concurrency", "5",
+		"--workload", "10k keys by HTTP", "--system", agentbench.Exact, "--full-load-only", "-o", "json")
+	var have agentbench.Report
+	if err := json.Unmarshal([]byte(stdout), &have); code != cli.OK || err != nil {
+		t.Fatalf("have code %d, stderr %q, %v", code, stderr, err)
+	}
+	if len(have.Results) != 1 || have.Results[0].System != agentbench.Exact || have.Results[0].Calls <= 0 || len(have.InProcess) != 0 {
+		t.Errorf("want one row with script calls, have %+v", have)
+	}
+}
+
 func TestBenchAgentBadUsage(t *testing.T) {
 	for _, tt := range []struct {
 		reason string
@@ -55,6 +70,8 @@ func TestBenchAgentBadUsage(t *testing.T) {
 		want   string
 	}{
 		{"an unknown workload", []string{"--workload", "cold key"}, "hot key; 10k keys"},
+		{"an unknown system", []string{"--system", "other"}, "quorate; peer"},
+		{"a peer without a command", []string{"--system", "peer"}, "--peer"},
 		{"no round", []string{"--rounds", "0"}, "--rounds 0"},
 		{"nobody asks", []string{"--concurrency", "0"}, "--concurrency"},
 		{"no time", []string{"--time", "1us"}, "--time 1µs"},

@@ -5,14 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
-
-	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/live"
+	"github.com/quorate/quorate/sim/agentbench/internal/load"
 )
 
 // Config says what to measure.
@@ -21,13 +16,23 @@ type Config struct {
 	Concurrency []int
 	Rounds      int
 	Time        time.Duration // for one measurement
+	// Systems, if set, are the only ones that are measured: some of Systems, and Peer.
+	Systems []string
+	// FullLoadOnly leaves out the measurements at half and at a tenth of the best rate.
+	FullLoadOnly bool
+	// Abridged measures only the hot key and the 10k keys in full. Other workloads get the median of
+	// Concurrency and fewer systems, and some only full load.
+	Abridged bool
 	// Peer, if set, is the shell command of another RLS server that is measured, too: see
 	// startPeer. It must know the domain and the descriptors of Rules.
 	Peer string
-	// Profile, if set, is the file for a CPU profile of the agent.
+	// Profile, if set, is the file for a CPU profile of the agent that is last in the first
+	// workload's rows: Quorate, unless Systems leaves it out.
 	Profile string
 	// Progress, if set, is called before each measurement.
 	Progress func(done, all int, what string)
+	// PeerLeftOut, if set, is called for each workload that the peer does not serve.
+	PeerLeftOut func(workload, why string)
 }
 
 // Result is one system under one workload.
@@ -35,8 +40,10 @@ type Result struct {
 	Workload    string `json:"workload"`
 	Concurrency int    `json:"concurrency"`
 	System      string `json:"system"`
-	// HalfLoad is true if requests came at half the rate that the system had reached before.
-	// Otherwise each caller sends the next request when it has its answer.
+	// Pace is the fraction of the system's own best rate at which requests came, in an open loop. With
+	// 0, each caller sends the next request when it has its answer.
+	Pace float64 `json:"pace,omitempty"`
+	// HalfLoad is true if Pace is one half.
 	HalfLoad bool `json:"half_load"`
 
 	PerSecond float64 `json:"decisions_per_s"`
@@ -48,214 +55,141 @@ type Result struct {
 	// commands, including those in scripts.
 	Calls    float64 `json:"redis_calls"`
 	Commands float64 `json:"redis_commands"`
-	// RoundTripP99MS is the duration of a PING during the measurement, at half load only.
+	// RoundTripP99MS is the duration of a PING during the measurement, with a Pace only.
 	RoundTripP99MS float64 `json:"redis_round_trip_p99_ms,omitempty"`
+	// ToPeer is PerCPUSecond divided by that of the peer, 0 without one. It is the median of the
+	// rounds' ratios, because the two measurements of a round see much the same machine.
+	ToPeer float64 `json:"per_cpu_to_peer,omitempty"`
 }
 
 // PerCPUSecond returns how many decisions a second of CPU time is enough for, of server and Redis
 // together.
 func (r Result) PerCPUSecond() float64 { return 1e6 / (r.ServerUS + r.RedisUS) }
 
-// system is a running system.
-type system struct {
-	name   string
-	server *process
-	redis  *redistest.Server // nil for none
-	world  *live.World       // its coordinator, nil for none
-	load   *load
-}
-
 // Run measures everything and returns the medians.
 func Run(ctx context.Context, cfg Config) (results []Result, err error) {
-	systems, err := startAll(ctx, cfg)
-	defer func() {
-		for _, s := range systems {
-			err = errors.Join(err, s.stop())
-		}
-	}()
-	if err != nil {
+	var plan []rows
+	for _, w := range cfg.Workloads {
+		plan = append(plan, cfg.rows(w))
+	}
+	b := bench{cfg: cfg}
+	if b.systems, err = systemsOf(plan, cfg.Profile); err != nil {
 		return nil, err
 	}
-	type point struct {
-		workload, concurrency int
-		system                string
-		half                  bool
+	defer func() { err = errors.Join(err, b.systems.stop()) }()
+	if err := b.systems.start(ctx, cfg.Peer); err != nil {
+		return nil, err
 	}
-	var order []point
-	runs := make(map[point][]Result)
-	done, all := 0, cfg.Rounds*len(cfg.Workloads)*len(systems)*(len(cfg.Concurrency)+1)
-	note := func(p point, r Result) {
-		if len(runs[p]) == 0 {
-			order = append(order, p)
-		}
-		runs[p] = append(runs[p], r)
-		done++
+	for i := range plan {
+		b.leaveOutPeer(&plan[i])
+		b.all += cfg.Rounds * plan[i].count()
 	}
-	for range cfg.Rounds {
-		for wi, w := range cfg.Workloads {
-			requests := w.requests()
-			peak := make(map[string]float64)
-			for _, c := range cfg.Concurrency {
-				for _, s := range systems {
-					cfg.progress(done, all, fmt.Sprintf("%s, %d callers, %s", w.Name, c, s.name))
-					r, err := s.measure(ctx, w, requests, c, 0, cfg.Time)
-					if err != nil {
-						return nil, fmt.Errorf("measure %s with %s: %w", s.name, w.Name, err)
-					}
-					peak[s.name] = max(peak[s.name], r.PerSecond)
-					note(point{wi, c, s.name, false}, r)
-				}
+	rounds := make([][]Result, cfg.Rounds) // all have the same rows
+	for i := range rounds {
+		for _, r := range plan {
+			measured, err := b.round(ctx, r)
+			if err != nil {
+				return nil, err
 			}
-			for _, s := range systems {
-				cfg.progress(done, all, fmt.Sprintf("%s, half load, %s", w.Name, s.name))
-				c := slices.Max(cfg.Concurrency)
-				r, err := s.measure(ctx, w, requests, c, peak[s.name]/2, cfg.Time)
-				if err != nil {
-					return nil, fmt.Errorf("measure %s with %s: %w", s.name, w.Name, err)
-				}
-				note(point{wi, c, s.name, true}, r)
-			}
+			rounds[i] = append(rounds[i], measured...)
 		}
 	}
-	for _, p := range order {
-		results = append(results, median(runs[p]))
-	}
-	return results, checkBooked(ctx, systems)
+	return medians(rounds), checkBooked(ctx, b.systems)
 }
 
-func (cfg Config) progress(done, all int, what string) {
-	if cfg.Progress != nil {
-		cfg.Progress(done, all, what)
+// bench is a run.
+type bench struct {
+	cfg       Config
+	systems   systems
+	done, all int // measurements
+}
+
+// leaveOutPeer takes the peer out of rows that it does not serve.
+func (b *bench) leaveOutPeer(r *rows) {
+	i := slices.Index(r.systems, Peer)
+	if i < 0 {
+		return
+	}
+	peer := b.systems.find(Peer, r.layout)
+	if peer.clients[r.route] != nil {
+		return
+	}
+	r.systems = slices.Delete(r.systems, i, i+1)
+	why := "it does not open $HTTP_PORT"
+	if peer.server == nil {
+		why = "it does not start with REDIS_TYPE=cluster"
+	}
+	if b.cfg.PeerLeftOut != nil {
+		b.cfg.PeerLeftOut(r.Name, why)
 	}
 }
 
-func startAll(ctx context.Context, cfg Config) (systems []*system, err error) {
-	names := Systems
-	if cfg.Peer != "" {
-		names = append(slices.Clone(names), Peer)
+// round measures each of the rows once.
+func (b *bench) round(ctx context.Context, r rows) (results []Result, err error) {
+	best := make(map[string]float64)
+	for _, callers := range r.callers {
+		block, err := b.block(ctx, r, callers, 0, nil)
+		if err != nil {
+			return nil, err
+		}
+		for _, x := range block {
+			best[x.System] = max(best[x.System], x.PerSecond)
+		}
+		results = append(results, block...)
 	}
-	for _, name := range names {
-		s := &system{name: name}
-		systems = append(systems, s)
-		if err := s.start(ctx, cfg); err != nil {
-			return systems, err
+	for _, pace := range r.paces {
+		block, err := b.block(ctx, r, slices.Max(r.callers), pace, best)
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, block...)
+	}
+	return results, nil
+}
+
+// block measures the systems one after the other under one load, and compares them with the peer.
+// With a pace, each gets that fraction of its best rate.
+func (b *bench) block(ctx context.Context, r rows, callers int, pace float64, best map[string]float64) (block []Result, err error) {
+	// All systems get the same draws, and no other block does: a repetition would find rare keys in the caches.
+	plan := load.Plan{Callers: callers, Time: b.cfg.Time, Draw: r.draw, Seed: uint64(b.done)}
+	for _, name := range r.systems {
+		if b.cfg.Progress != nil {
+			b.cfg.Progress(b.done, b.all, title(Result{Workload: r.Name, Concurrency: callers, Pace: pace})+", "+name)
+		}
+		plan.Rate = pace * best[name]
+		x, err := b.systems.find(name, r.layout).measure(ctx, r.Workload, plan)
+		if err != nil {
+			return nil, fmt.Errorf("measure %s with %s: %w", name, r.Name, err)
+		}
+		x.Pace, x.HalfLoad = pace, pace == half
+		block = append(block, x)
+		b.done++
+	}
+	compareWithPeer(block)
+	return block, nil
+}
+
+func compareWithPeer(block []Result) {
+	if peer := slices.IndexFunc(block, func(x Result) bool { return x.System == Peer }); peer >= 0 {
+		for i := range block {
+			block[i].ToPeer = block[i].PerCPUSecond() / block[peer].PerCPUSecond()
 		}
 	}
-	return systems, nil
 }
 
-// start starts the parts of a system. After an error, stop ends those that run.
-func (s *system) start(ctx context.Context, cfg Config) (err error) {
-	url := ""
-	if s.name != Empty {
-		if s.redis, err = redistest.Start(redistest.Options{}); err != nil {
-			return err
+// medians returns the median of each row over the rounds.
+func medians(rounds [][]Result) (results []Result) {
+	if len(rounds) == 0 {
+		return nil
+	}
+	for row := range rounds[0] {
+		var runs []Result
+		for _, round := range rounds {
+			runs = append(runs, round[row])
 		}
-		url = s.redis.URL()
+		results = append(results, median(runs))
 	}
-	switch s.name {
-	case Peer:
-		s.server, err = startPeer(cfg.Peer, s.redis.Addr())
-	case Quorate:
-		s.server, err = start(s.name, url, "", cfg.Profile)
-	case onBudgets:
-		if s.world, err = startCoordinator(ctx); err == nil {
-			s.server, err = start(s.name, url, s.world.Coordinator(0).GRPCAddr(), "")
-		}
-	default:
-		s.server, err = start(s.name, url, "", "")
-	}
-	if err == nil {
-		s.load, err = dial(s.server.addr)
-	}
-	return err
-}
-
-func (s *system) stop() (err error) {
-	if s.load != nil {
-		err = s.load.close()
-	}
-	if s.server != nil {
-		err = errors.Join(err, s.server.stop())
-	}
-	if s.redis != nil {
-		err = errors.Join(err, s.redis.Stop())
-	}
-	if s.world != nil {
-		err = errors.Join(err, s.world.Close())
-	}
-	return err
-}
-
-// usage is what a system has used so far.
-type usage struct {
-	server, redis   time.Duration
-	calls, commands int
-}
-
-func (s *system) usage() (u usage, err error) {
-	if u.server, err = CPUTime(s.server.cmd.Process.Pid); err != nil || s.redis == nil {
-		return u, err
-	}
-	if u.redis, err = CPUTime(s.redis.PID()); err != nil {
-		return u, err
-	}
-	info, err := s.redis.Do("INFO", "commandstats")
-	if err != nil {
-		return u, err
-	}
-	for line := range strings.Lines(info) {
-		rest, ok := strings.CutPrefix(line, "cmdstat_")
-		name, rest, found := strings.Cut(rest, ":calls=")
-		count, _, _ := strings.Cut(rest, ",")
-		n, err := strconv.Atoi(count)
-		if !ok || !found || err != nil || name == "ping" || name == "info" {
-			continue
-		}
-		u.commands += n
-		if name == "evalsha" {
-			u.calls += n
-		}
-	}
-	return u, nil
-}
-
-// measure puts load on the system for d, after a short warm-up.
-func (s *system) measure(ctx context.Context, w Workload, requests []*rls.RateLimitRequest, callers int, rate float64, d time.Duration) (Result, error) {
-	if _, err := s.load.run(ctx, requests, callers, rate, d/5); err != nil {
-		return Result{}, err
-	}
-	before, err := s.usage()
-	if err != nil {
-		return Result{}, err
-	}
-	var pings pinger
-	if rate > 0 && s.redis != nil {
-		pings.start(s.redis.Addr())
-	}
-	began := time.Now()
-	got, err := s.load.run(ctx, requests, callers, rate, d)
-	took := time.Since(began)
-	trip, pingErr := pings.stop()
-	if err := errors.Join(err, pingErr); err != nil {
-		return Result{}, err
-	}
-	after, err := s.usage()
-	if err != nil {
-		return Result{}, err
-	}
-	n := float64(len(got.took))
-	if denied := float64(got.denied) / n; s.name != Empty && (w.Denied && denied < 0.99 || !w.Denied && denied > 0) {
-		return Result{}, fmt.Errorf("%.1f %% of the requests were denied, so the figures would mean something else", 100*denied)
-	}
-	us := func(t time.Duration) float64 { return t.Seconds() * 1e6 / n }
-	ms := func(t time.Duration) float64 { return t.Seconds() * 1e3 }
-	return Result{
-		Workload: w.Name, Concurrency: callers, System: s.name, HalfLoad: rate > 0,
-		PerSecond: n / took.Seconds(), ServerUS: us(after.server - before.server), RedisUS: us(after.redis - before.redis),
-		P50MS: ms(got.at(0.5)), P99MS: ms(got.at(0.99)), RoundTripP99MS: ms(trip),
-		Calls: float64(after.calls-before.calls) / n, Commands: float64(after.commands-before.commands) / n,
-	}, nil
+	return results
 }
 
 // median returns the median of every figure.
@@ -267,7 +201,7 @@ func median(runs []Result) Result {
 			v = append(v, *f(&runs[i]))
 		}
 		slices.Sort(v)
-		*f(&r) = v[len(v)/2]
+		*f(&r) = (v[(len(v)-1)/2] + v[len(v)/2]) / 2
 	}
 	of(func(r *Result) *float64 { return &r.PerSecond })
 	of(func(r *Result) *float64 { return &r.ServerUS })
@@ -277,5 +211,6 @@ func median(runs []Result) Result {
 	of(func(r *Result) *float64 { return &r.Calls })
 	of(func(r *Result) *float64 { return &r.Commands })
 	of(func(r *Result) *float64 { return &r.RoundTripP99MS })
+	of(func(r *Result) *float64 { return &r.ToPeer })
 	return r
 }

@@ -2,13 +2,16 @@
 // that decides nothing (the cost of gRPC alone), an agent that makes one script call for each
 // request, and an agent without prefetched tokens. Another RLS server can be measured, too.
 //
-//	load (this process) ──gRPC over loopback──► server (a process) ──► redis-server (a process)
+//	load (this process) ──gRPC or HTTP over loopback──► server (a process) ──► redis-server (one process, or three)
 //
 // The limits are rates. One more agent gets the same requests on budgets. It has a real coordinator, so
 // its figures include the rounds and hints of its one region.
 //
 // Server and Redis are processes of their own, so that the kernel measures each of them: their CPU
-// time is read from /proc before and after each measurement. Each round measures all systems in
+// time is read before and after each measurement. Each round measures all systems in
 // turn, and the figures are medians over the rounds. On a shared machine only their ratios are
 // meaningful.
+//
+// A run fails unless every figure is of the decisions that its workload names: an error, an answer
+// without a limit, an unexpected denial or a decision by a fallback ends it.
 package agentbench

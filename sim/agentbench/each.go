@@ -44,10 +44,14 @@ if ok == 1 then
 end
 return {1, now, ok, unpack(levels)}`)
 
-func newEach(store *redisbucket.Store, url string) (*each, error) {
+func newEach(url string) (*each, error) {
 	opt, err := redis.ParseURL(url)
 	if err != nil {
 		return nil, fmt.Errorf("read redis URL: %w", err)
+	}
+	store, err := openStore(url)
+	if err != nil {
+		return nil, err
 	}
 	opt.Protocol, opt.DisableIdentity = 2, true
 	return &each{Store: store, client: redis.NewClient(opt), script: eachScript}, nil

@@ -7,23 +7,44 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// startPeer runs the shell command of another RLS server. The command gets the address of its Redis
-// (host:port) in $REDIS. Within ten seconds it must open the gRPC port $PORT.
-func startPeer(command, redis string) (*process, error) {
-	port, err := redistest.HoldPort()
+var errPeerSilent = errors.New("start peer: nothing listens")
+
+// startPeer runs the shell command of another RLS server, with these variables:
+//
+//	REDIS       host:port of its Redis, or those of all primaries with commas between them
+//	REDIS_TYPE  single or cluster
+//	PORT        the gRPC port, which it must open within ten seconds
+//	HTTP_PORT   the port of POST /json, which it may open within a second after that
+func startPeer(command string, redis nodes) (*process, error) {
+	grpcPort, err := redistest.HoldPort()
 	if err != nil {
 		return nil, fmt.Errorf("start peer: %w", err)
 	}
-	defer port.Release()
+	defer grpcPort.Release()
+	httpPort, err := redistest.HoldPort()
+	if err != nil {
+		return nil, fmt.Errorf("start peer: %w", err)
+	}
+	defer httpPort.Release()
+	var addrs []string
+	for _, s := range redis {
+		addrs = append(addrs, s.Addr())
+	}
+	kind := "single"
+	if len(redis) > 1 {
+		kind = "cluster"
+	}
 	// With exec the server replaces the shell, so that its CPU time can be read.
 	cmd := exec.Command("sh", "-c", "exec "+command)
-	cmd.Env = append(os.Environ(), "REDIS="+redis, "PORT="+strconv.Itoa(port.Number))
+	cmd.Env = append(os.Environ(), "REDIS="+strings.Join(addrs, ","), "REDIS_TYPE="+kind,
+		"PORT="+strconv.Itoa(grpcPort.Number), "HTTP_PORT="+strconv.Itoa(httpPort.Number))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -32,13 +53,25 @@ func startPeer(command, redis string) (*process, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start peer: %w", err)
 	}
-	p := &process{cmd: cmd, stdin: stdin, addr: port.Addr()}
-	for range 200 {
-		c, err := net.DialTimeout("tcp", p.addr, time.Second)
-		if err == nil {
-			return p, c.Close()
-		}
-		time.Sleep(50 * time.Millisecond)
+	p := &process{cmd: cmd, stdin: stdin, ports: ports{grpc: grpcPort.Addr()}}
+	if !opens(p.grpc, 10*time.Second) {
+		return nil, errors.Join(fmt.Errorf("%w at %s: does %q open $PORT?", errPeerSilent, p.grpc, command), p.stop())
 	}
-	return nil, errors.Join(fmt.Errorf("start peer: nothing listens at %s: does %q open $PORT?", p.addr, command), p.stop())
+	if opens(httpPort.Addr(), time.Second) {
+		p.http = httpPort.Addr()
+	}
+	return p, nil
+}
+
+// opens reports whether something listens at addr within patience.
+func opens(addr string, patience time.Duration) bool {
+	const pause = 50 * time.Millisecond
+	for range patience / pause {
+		if c, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
+			_ = c.Close()
+			return true
+		}
+		time.Sleep(pause)
+	}
+	return false
 }

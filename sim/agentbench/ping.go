@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/quorate/quorate/sim/agentbench/internal/load"
 )
 
 // pinger measures the round trip from this process to a Redis, up to a thousand times a second.
@@ -49,5 +51,5 @@ func (p *pinger) stop() (time.Duration, error) {
 	if len(p.took) == 0 {
 		return 0, p.err
 	}
-	return answers{took: slices.Sorted(slices.Values(p.took))}.at(0.99), p.err
+	return load.Latencies(slices.Sorted(slices.Values(p.took))).At(0.99), p.err
 }

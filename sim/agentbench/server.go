@@ -1,17 +1,14 @@
 package agentbench
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
-	"os/exec"
 	"runtime/pprof"
-	"strings"
-	"syscall"
 	"time"
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
@@ -48,12 +45,19 @@ const (
 	profileVariable = "QUORATE_BENCH_PROFILE"
 )
 
+// role is what a server is told in these variables.
+type role struct{ system, redis, coordinator, profile string }
+
+func (r role) environment() []string {
+	return []string{roleVariable + "=" + r.system, redisVariable + "=" + r.redis, leaderVariable + "=" + r.coordinator, profileVariable + "=" + r.profile}
+}
+
 // Main runs a server and does not return if a benchmark has started this process as one. Otherwise
 // it does nothing.
 func Main() {
 	live.Main() // for the coordinator
-	role := os.Getenv(roleVariable)
-	if role == "" {
+	r := role{system: os.Getenv(roleVariable), redis: os.Getenv(redisVariable), coordinator: os.Getenv(leaderVariable), profile: os.Getenv(profileVariable)}
+	if r.system == "" {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -63,11 +67,11 @@ func Main() {
 	}()
 	stop := func() error { return nil }
 	err := error(nil)
-	if file := os.Getenv(profileVariable); file != "" {
-		stop, err = profile(file)
+	if r.profile != "" {
+		stop, err = profile(r.profile)
 	}
 	if err == nil {
-		err = errors.Join(serve(ctx, role, os.Getenv(redisVariable), os.Getenv(leaderVariable), os.Stdout), stop())
+		err = errors.Join(serve(ctx, r, os.Stdout), stop())
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench server:", err)
@@ -88,27 +92,39 @@ func profile(file string) (stop func() error, err error) {
 	return func() error { pprof.StopCPUProfile(); return f.Close() }, nil
 }
 
-// serve runs a system until ctx ends. It prints its address when it is ready.
-func serve(ctx context.Context, system, redis, coordinator string, out io.Writer) error {
-	if system == Empty {
+// redisTimeout replaces an agent's 25 ms. With the load on the same cores, those would pass now and
+// then, and the fallback would be measured.
+const redisTimeout = 5 * time.Second
+
+// agentConfig returns the configuration that quorate-agent has by default, but for redisTimeout and the log.
+func agentConfig(r role) regional.Config {
+	cfg := regional.Config{
+		Region: "here", Agent: "bench", Coordinators: []string{r.coordinator}, Redis: r.redis, RedisTimeout: redisTimeout,
+		GRPCAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", AdminAddr: "127.0.0.1:0", Reflection: true,
+		Exact: r.system == Each || r.system == Exact,
+	}
+	if r.coordinator == "" { // not used: the rules are in Redis
+		cfg.Coordinators = []string{"127.0.0.1:1"}
+		cfg.DialCoordinator = func(context.Context, string) (net.Conn, error) { return nil, errors.New("there is no coordinator") }
+	}
+	return cfg
+}
+
+// serve runs a system until ctx ends. It prints its addresses when it is ready.
+func serve(ctx context.Context, r role, out io.Writer) (err error) {
+	if r.system == Empty {
 		return serveEmpty(ctx, out)
 	}
-	store, err := redisbucket.New(redisbucket.Config{URL: redis, Budget: time.Second})
-	if err != nil {
-		return err
+	if r.coordinator == "" {
+		if err := adopt(ctx, r.redis); err != nil {
+			return err
+		}
 	}
-	cfg := regional.Config{
-		Region: "here", Agent: "bench", Coordinators: []string{"127.0.0.1:1"}, // not used: the rules are in Redis
-		Store: store, GRPCAddr: "127.0.0.1:0", Exact: system == Each || system == Exact,
-	}
-	if coordinator != "" {
-		cfg.Coordinators = []string{coordinator}
-	} else if err := adopt(ctx, store); err != nil {
-		return errors.Join(err, store.Close())
-	}
-	if system == Each {
-		if cfg.Store, err = newEach(store, redis); err != nil {
-			return errors.Join(err, store.Close())
+	cfg := agentConfig(r)
+	if r.system == Each {
+		cfg.Redis = ""
+		if cfg.Store, err = newEach(r.redis); err != nil {
+			return err
 		}
 	}
 	regional.TuneProcess()
@@ -125,13 +141,23 @@ func serve(ctx context.Context, system, redis, coordinator string, out io.Writer
 		default:
 		}
 	}
-	addr, _, _ := a.Addrs()
-	fmt.Fprintln(out, addr)
+	var p ports
+	p.grpc, p.http, p.admin = a.Addrs()
+	p.announce(out)
 	return <-done
 }
 
-// adopt makes Rules the region's configuration.
-func adopt(ctx context.Context, store *redisbucket.Store) error {
+func openStore(url string) (*redisbucket.Store, error) {
+	return redisbucket.New(redisbucket.Config{URL: url, Region: "here", Budget: redisTimeout})
+}
+
+// adopt makes Rules the configuration of the region whose Redis is at url.
+func adopt(ctx context.Context, url string) (err error) {
+	store, err := openStore(url)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
 	st, err := store.State(ctx)
 	if err != nil {
 		return err
@@ -164,71 +190,22 @@ func (empty) ShouldRateLimit(context.Context, *rls.RateLimitRequest) (*rls.RateL
 	return &rls.RateLimitResponse{OverallCode: rls.RateLimitResponse_OK}, nil
 }
 
+func (empty) ServeHTTP(http.ResponseWriter, *http.Request) {}
+
 func serveEmpty(ctx context.Context, out io.Writer) error {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return fmt.Errorf("open port: %w", err)
 	}
+	web, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return errors.Join(fmt.Errorf("open port: %w", err), l.Close())
+	}
+	defer func() { _ = web.Close() }()
+	go func() { _ = http.Serve(web, empty{}) }() // until web is closed
 	s := grpc.NewServer()
 	rls.RegisterRateLimitServiceServer(s, empty{})
 	context.AfterFunc(ctx, s.Stop)
-	fmt.Fprintln(out, l.Addr())
+	ports{grpc: l.Addr().String(), http: web.Addr().String()}.announce(out)
 	return s.Serve(l)
-}
-
-// process is a system in a process of its own.
-type process struct {
-	cmd   *exec.Cmd
-	stdin io.Closer
-	addr  string
-	ends  bool // the process ends when stdin is closed
-}
-
-// start runs this program again as a server of system. If profile is not "", the server writes a
-// CPU profile to this file.
-func start(system, redis, coordinator, profile string) (*process, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return nil, fmt.Errorf("find this program: %w", err)
-	}
-	cmd := exec.Command(self)
-	cmd.Env = append(os.Environ(), roleVariable+"="+system, redisVariable+"="+redis, leaderVariable+"="+coordinator, profileVariable+"="+profile)
-	cmd.Stderr = os.Stderr
-	// It has a process group of its own: an interrupt goes only to this process, which then stops
-	// the server.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	stdin, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, fmt.Errorf("start %s: %w", system, err)
-	}
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, fmt.Errorf("start %s: %w", system, err)
-	}
-	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start %s: %w", system, err)
-	}
-	p := &process{cmd: cmd, stdin: stdin, ends: true}
-	line, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("start %s: it ended before it was ready: %w", system, err), p.stop())
-	}
-	p.addr = strings.TrimSpace(line)
-	return p, nil
-}
-
-// stop ends the process.
-func (p *process) stop() error {
-	_ = p.stdin.Close()
-	if !p.ends {
-		_ = p.cmd.Process.Signal(syscall.SIGTERM)
-		_ = p.cmd.Wait() // a peer may end with any exit code
-		return nil
-	}
-	force := time.AfterFunc(10*time.Second, func() { _ = p.cmd.Process.Kill() })
-	defer force.Stop()
-	if err := p.cmd.Wait(); err != nil {
-		return fmt.Errorf("stop a server: %w", err)
-	}
-	return nil
 }
