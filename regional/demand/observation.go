@@ -1,7 +1,6 @@
 package demand
 
 import (
-	"container/list"
 	"sync/atomic"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -31,4 +30,4 @@ type Observation struct {
 
 // Place is where a tracker keeps a key. The first observation with a zero Place sets it. A Place
 // belongs to one key and one tracker, and is safe for concurrent use.
-type Place struct{ at atomic.Pointer[list.Element] }
+type Place struct{ at atomic.Pointer[entry] }

@@ -2,7 +2,6 @@ package demand
 
 import (
 	"cmp"
-	"container/list"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,8 +14,8 @@ type shard struct {
 	mu          sync.Mutex
 	max         int
 	now         quota.Micros // of the last Collect: observations have no clock
-	keys        map[quota.Key]*list.Element
-	recent      list.List     // of *entry, the most recently observed first
+	keys        map[quota.Key]*entry
+	recent      recency
 	dirty       []*entry      // entries with something to report; dropped ones stay until compacted
 	lastReports []quota.Usage // last reports of forgotten keys, at most max
 	changed     *atomic.Int64
@@ -24,39 +23,39 @@ type shard struct {
 
 // entry is one key.
 type entry struct {
-	shard     *shard
-	usage     quota.Usage
-	since     quota.Micros // start of the window of usage
-	touched   quota.Micros
-	levelAt   quota.Micros // when the store made the newest decision that was observed
-	refusedIn quota.Epoch  // the lease under which a request last found too few tokens
-	dirty     bool
-	dropped   bool // forgotten; it may still be in the dirty list
-	reported  bool // it was reported, so a last empty report is due
-	low       bool // below half the burst, until it is back at three quarters
-	denying   bool // denied in this window or in the previous one
-	denied    bool // denied in this window
+	shard        *shard
+	newer, older *entry // its neighbours in shard.recent
+	usage        quota.Usage
+	since        quota.Micros // start of the window of usage
+	touched      quota.Micros
+	levelAt      quota.Micros // when the store made the newest decision that was observed
+	refusedIn    quota.Epoch  // the lease under which a request last found too few tokens
+	dirty        bool
+	dropped      bool // forgotten; it may still be in the dirty list
+	reported     bool // it was reported, so a last empty report is due
+	low          bool // below half the burst, until it is back at three quarters
+	denying      bool // denied in this window or in the previous one
+	denied       bool // denied in this window
 }
 
-// find returns the element of k. It makes room for a new one if needed.
-func (s *shard) find(k quota.Key) *list.Element {
-	if el, ok := s.keys[k]; ok {
-		return el
+// find returns the entry of k. It makes room for a new one if needed.
+func (s *shard) find(k quota.Key) *entry {
+	if e, ok := s.keys[k]; ok {
+		return e
 	}
 	if len(s.keys) >= s.max {
 		s.evict()
 	}
 	e := &entry{shard: s, since: s.now}
 	e.usage.Key = k
-	el := s.recent.PushFront(e)
-	s.keys[k] = el
-	return el
+	s.recent.add(e)
+	s.keys[k] = e
+	return e
 }
 
 // touch returns an entry that is about to change, as the most recent one, with something to report.
-func (s *shard) touch(el *list.Element) *entry {
-	s.recent.MoveToFront(el)
-	e := el.Value.(*entry)
+func (s *shard) touch(e *entry) *entry {
+	s.recent.renew(e)
 	e.touched = s.now
 	if !e.dirty {
 		e.dirty = true
@@ -68,7 +67,8 @@ func (s *shard) touch(el *list.Element) *entry {
 
 // evict forgets the key that was idle for longest. If there is room, it keeps a last report of it.
 func (s *shard) evict() {
-	e := s.forget(s.recent.Back())
+	e := s.recent.oldest
+	s.forget(e)
 	keep := (e.dirty || e.reported) && len(s.lastReports) < s.max
 	if keep {
 		u := e.usage
@@ -84,12 +84,10 @@ func (s *shard) evict() {
 	}
 }
 
-func (s *shard) forget(el *list.Element) *entry {
-	e := el.Value.(*entry)
-	s.recent.Remove(el)
+func (s *shard) forget(e *entry) {
+	s.recent.remove(e)
 	delete(s.keys, e.usage.Key)
 	e.dropped = true
-	return e
 }
 
 // collect appends the reports of the shard to out, up to limit in all.
@@ -121,15 +119,14 @@ func (s *shard) collect(out []quota.Usage, now, idle quota.Micros, room *quota.R
 	}
 	s.dirty = slices.Delete(s.dirty, 0, taken)
 
-	for s.recent.Len() > 0 {
-		e := s.recent.Back().Value.(*entry)
+	for e := s.recent.oldest; e != nil; e = s.recent.oldest {
 		if e.dirty || s.now-e.touched < idle || e.reported && !room.Take(e.usage.Key) {
 			break
 		}
 		if e.reported {
 			out = append(out, e.report(s.now))
 		}
-		s.forget(s.recent.Back())
+		s.forget(e)
 	}
 	return out
 }

@@ -1,7 +1,6 @@
 package demand
 
 import (
-	"container/list"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -48,7 +47,7 @@ func New(cfg Config) *Tracker {
 	for i := range t.shards {
 		t.shards[i] = shard{
 			max:     max(1, cfg.MaxKeys/shardCount),
-			keys:    make(map[quota.Key]*list.Element),
+			keys:    make(map[quota.Key]*entry),
 			changed: &t.changed,
 		}
 	}
@@ -75,16 +74,14 @@ func (t *Tracker) Observe(o Observation) (urgent bool) {
 	return s.touch(at).observe(&o)
 }
 
-// observeAt adds an observation to the entry of an element. ok is false if the shard has forgotten
-// it.
-func observeAt(at *list.Element, o *Observation) (urgent, ok bool) {
-	e := at.Value.(*entry)
+// observeAt adds an observation to an entry. ok is false if the shard has forgotten it.
+func observeAt(e *entry, o *Observation) (urgent, ok bool) {
 	e.shard.mu.Lock()
 	defer e.shard.mu.Unlock()
 	if e.dropped {
 		return false, false
 	}
-	return e.shard.touch(at).observe(o), true
+	return e.shard.touch(e).observe(o), true
 }
 
 // Changed returns the number of keys that have something to report.
@@ -108,9 +105,9 @@ func (t *Tracker) Return(usage []quota.Usage) {
 	for _, u := range usage {
 		s := t.shard(u.Key)
 		s.mu.Lock()
-		el := s.find(u.Key)
-		el.Value.(*entry).restore(u, s.now)
-		s.touch(el)
+		e := s.find(u.Key)
+		e.restore(u, s.now)
+		s.touch(e)
 		s.mu.Unlock()
 	}
 }
