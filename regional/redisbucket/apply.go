@@ -55,8 +55,17 @@ func (s *Store) Apply(ctx context.Context, incarnation string, asks []bucket.App
 	return s.applications(asks, cmds, down)
 }
 
-// overUnreadable is the code of apply.lua for an assignment that has replaced an unreadable record.
-const overUnreadable = 2
+// The codes of apply.lua.
+const (
+	applyOtherIncarnation = iota
+	applyDone
+	applyOverUnreadable // done, in the place of an unreadable record
+	applySettling
+	applyOtherSession
+	applyDeadlinePassed
+	applyOlderEpoch
+	applyOtherConfig
+)
 
 // applications reads the replies to asks; down is the error if all calls failed.
 func (s *Store) applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down error) ([]quota.Applied, error) {
@@ -74,10 +83,10 @@ func (s *Store) applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down er
 			}
 		case len(reply) == 0:
 			// Never sent.
-		case reply[0] != 1 && reply[0] != overUnreadable:
+		case reply[0] != applyDone && reply[0] != applyOverUnreadable:
 			problems = append(problems, fmt.Errorf("apply assignment %d of %q: %w", a.Epoch, a.Key, refusal(reply[0])))
 		default:
-			if reply[0] == overUnreadable {
+			if reply[0] == applyOverUnreadable {
 				s.noteUnreadable(a.Key)
 			}
 			answer := quota.Applied{Key: a.Key, Session: a.Session, Epoch: a.Epoch}
@@ -94,17 +103,17 @@ func (s *Store) applications(asks []bucket.ApplyAsk, cmds []redis.Cmder, down er
 
 func refusal(code int64) error {
 	switch code {
-	case 0:
+	case applyOtherIncarnation:
 		return fmt.Errorf("%w: %w", enforce.ErrStale, bucket.ErrIncarnation)
-	case -1:
+	case applyOtherSession:
 		return bucket.ErrOldSession
-	case -2:
+	case applyDeadlinePassed:
 		return bucket.ErrExpired
-	case -3:
+	case applyOlderEpoch:
 		return bucket.ErrStaleEpoch
-	case -4:
+	case applySettling:
 		return bucket.ErrSettling
-	case -5:
+	case applyOtherConfig:
 		return bucket.ErrOldConfig
 	}
 	return fmt.Errorf("unknown answer %d: %w", code, enforce.ErrStoreDown)
@@ -126,4 +135,12 @@ func applyArgs(incarnation string, ask *bucket.ApplyAsk) []any {
 		int64(a.Lease.Rate.Tokens), int64(a.Lease.Rate.Per), int64(a.Lease.Burst), int64(a.Credit), flag(a.Release),
 		st.Config, string(a.Key),
 	}, bucket.ModeStanding, st)
+}
+
+// flag encodes a bool for the scripts.
+func flag(yes bool) int64 {
+	if yes {
+		return 1
+	}
+	return 0
 }

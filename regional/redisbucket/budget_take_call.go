@@ -160,14 +160,25 @@ func (c *budgetCall) compose(b *budgetStore) []any {
 	return w
 }
 
-// A verdict in the reply has verdictLength numbers. The first has flags.
-const verdictLength = 8
-
+// The places of a verdict in the reply, and its length.
 const (
-	flagFits = 1 << iota
-	flagCrowded
-	flagEntryLost
-	flagLineLost
+	verdictFits = iota
+	verdictCrowded
+	verdictLost
+	verdictAllowance
+	verdictRoom
+	verdictUsed
+	verdictUncharged
+	verdictAge
+	verdictLasts
+	verdictNext
+	verdictLength
+)
+
+// What the script could not read, at verdictLost.
+const (
+	entryLost = 1 + iota
+	lineLost
 )
 
 // customerLength is how many numbers the end of a reply has for each budget with a customer's terms.
@@ -218,16 +229,17 @@ func (c *budgetCall) answer(b *budgetStore, reply []int64) {
 }
 
 func (b *budgetStore) readVerdict(key quota.Key, words []int64) budget.Verdict {
-	switch flags := words[0]; {
-	case flags&flagLineLost != 0:
+	switch words[verdictLost] {
+	case lineLost:
 		b.noteLostLine(budget.ShardOf(key))
-	case flags&flagEntryLost != 0:
+	case entryLost:
 		b.noteLostEntry(key, budget.ShardOf(key))
 	}
 	return budget.Verdict{
-		Fits: words[0]&flagFits != 0, Crowded: words[0]&flagCrowded != 0,
-		Allowance: quota.Tokens(words[1]), Room: quota.Tokens(words[2]), Used: quota.Tokens(words[3]), Uncharged: quota.Tokens(words[4]),
-		Age: quota.Micros(words[5]), Lasts: quota.Micros(words[6]), Next: quota.Micros(words[7]),
+		Fits: words[verdictFits] == 1, Crowded: words[verdictCrowded] == 1,
+		Allowance: quota.Tokens(words[verdictAllowance]), Room: quota.Tokens(words[verdictRoom]),
+		Used: quota.Tokens(words[verdictUsed]), Uncharged: quota.Tokens(words[verdictUncharged]),
+		Age: quota.Micros(words[verdictAge]), Lasts: quota.Micros(words[verdictLasts]), Next: quota.Micros(words[verdictNext]),
 	}
 }
 

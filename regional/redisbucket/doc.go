@@ -3,9 +3,9 @@
 // docs/design.md.
 //
 // A decision costs at most one script call, in a cluster one for each partition that its keys are
-// in. Decisions that arrive while the server works on others share the next call (see lane). Each
-// script is one file in scripts/. The scripts compute the same as package bucket, to the
-// micro-token; a test compares the two on random histories.
+// in. Decisions that arrive while the server works on others share the next call (see lane). A
+// script is a row of files in scripts/, which scripts.go lists; begin with take.lua. The scripts compute
+// the same as package bucket, to the micro-token; a test compares the two on random histories.
 //
 //	<prefix>state           hash: layout, incarnation, session, deadline, versions
 //	<prefix>config          the adopted configuration, as its adopter encoded it
@@ -16,7 +16,7 @@
 //	                        (released is 2 while the lease of a sliding window is leaving)
 //	                        |life=milliseconds that it lives after the session of its lease
 //	                        |spent=tokens, of a fixed window
-//	                        |log=..., of a sliding window: see window.lua
+//	                        |log=..., of a sliding window: see sliding_window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
 //	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go

@@ -162,9 +162,13 @@ func withTestClock(source string) string {
 	for _, r := range [][2]string{
 		{"redis.call('TIME')", "redis.call('HMGET', 'test:clock', 's', 'us')"},
 		{"call('PEXPIRE', key, fields.life, 'NX')", "call('HSETNX', 'test:ttl', key, fields.life)"},
-		{"call('SET', key, text, ...)", `call('SET', key, text)
-			local option, ttl = ...
-			if option == 'PX' then call('HSET', 'test:ttl', key, ttl) elseif option ~= 'KEEPTTL' then call('HDEL', 'test:ttl', key) end`},
+		{"call('SET', key, ", "setRecord(key, "},
+		{"local call = redis.call\n", `local call = redis.call
+			local function setRecord(key, text, option, ttl)
+				call('SET', key, text)
+				if option == 'PX' then call('HSET', 'test:ttl', key, ttl) elseif option ~= 'KEEPTTL' then call('HDEL', 'test:ttl', key) end
+			end
+		`},
 	} {
 		source = strings.ReplaceAll(source, r[0], r[1])
 	}

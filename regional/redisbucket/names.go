@@ -38,6 +38,14 @@ func (n keyName) of(k quota.Key) string {
 	return n.head + string(k) + n.tail
 }
 
+// append appends what of returns.
+func (n keyName) append(name []byte, k quota.Key) []byte {
+	if n.escaped {
+		k = quota.Key(escapeBraces.Replace(string(k)))
+	}
+	return append(append(append(name, n.head...), k...), n.tail...)
+}
+
 // key is the reverse of of, for a name that of has made.
 func (n keyName) key(name string) quota.Key {
 	text := strings.TrimSuffix(strings.TrimPrefix(name, n.head), n.tail)

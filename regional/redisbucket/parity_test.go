@@ -21,7 +21,7 @@ import (
 func TestRefillEqualsQuotaRefill(t *testing.T) {
 	ctx := context.Background()
 	s := openAt(t, shared.URL(), nil)
-	body := assemble(stripShebang, "bucket").source + `
+	body := assemble(stripShebang, "refill").source + `
 local out = {}
 for i = 1, #ARGV, 5 do
   local level, unspent = refill(tonumber(ARGV[i]), tonumber(ARGV[i+1]), tonumber(ARGV[i+2]), tonumber(ARGV[i+3]), tonumber(ARGV[i+4]))
@@ -226,7 +226,7 @@ func (w *twins) takeTogether() {
 	var sets []set
 	var groups []*group
 	for range rapid.IntRange(1, 4).Draw(w.t, "sets") {
-		x := set{group: &group{incarnation: st.Incarnation, config: st.Config, busy: true}}
+		x := set{group: &group{incarnation: st.Incarnation, config: st.Config}}
 		if x.stale = rapid.IntRange(0, 9).Draw(w.t, "stale") == 0; x.stale {
 			x.group.config++
 		}
@@ -250,6 +250,7 @@ func (w *twins) takeTogether() {
 				waiter.asks = slices.Clone(asks)
 				for i := range asks {
 					waiter.asks[i].Prefetch = w.ahead(asks[i].Key, asks[i].Standing)
+					x.group.busy = x.group.busy || waiter.asks[i].Prefetch > 0
 				}
 				x.group.waiters = append(x.group.waiters, waiter)
 			}

@@ -20,18 +20,14 @@ func (g *group) prefetches() {
 
 // prefetched reads what the group has prefetched. The first request that wants some of a bucket gets
 // all of it.
-func (g *group) prefetched(reply []int64) (rest []int64, ok bool) {
-	if len(reply) < 2*len(g.prefetch) {
-		return nil, false
-	}
+func (g *group) prefetched(r *takeReply) {
 	for i, want := range g.prefetch {
-		got := bucket.Prefetched{Tokens: quota.Tokens(reply[0]), Span: quota.Micros(reply[1])}
-		reply = reply[2:]
+		got := bucket.Prefetched{Tokens: r.tokens(), Span: r.micros()}
 		if got == (bucket.Prefetched{}) {
 			continue
 		}
-		if got.Tokens <= 0 || got.Tokens > want || got.Span <= 0 || got.Span > bucket.PrefetchSpan {
-			return nil, false
+		if r.expect(got.Tokens > 0 && got.Tokens <= want && got.Span > 0 && got.Span <= bucket.PrefetchSpan); r.misfit {
+			return
 		}
 		w := g.waiters[slices.IndexFunc(g.waiters, func(w *waiter) bool { return w.asks[i].Prefetch > 0 })]
 		if w.prefetched == nil {
@@ -39,5 +35,4 @@ func (g *group) prefetched(reply []int64) (rest []int64, ok bool) {
 		}
 		w.prefetched[i] = got
 	}
-	return reply, true
 }

@@ -84,15 +84,17 @@ func FuzzReplies(f *testing.F) {
 		}
 		return b
 	}
-	f.Add(reply(1, 100, 2, 5, 0, 1, 1, 3, 50_000))                      // a draw
-	f.Add(reply(1, 100, 10, 5, 0, 3, 1, 1, 0, 0))                       // beside prefetched tokens
-	f.Add(reply(1, 100, 9, 5, 0, 3, 10, 1000, 20, 7, 1, 1, 3, 100_000)) // on a lease
-	f.Add(reply(1, 100, 2, 5, 0, 1, 1, 9, 50_000))                      // more than was asked for
-	f.Add(reply(1, 100, 2, 5, 0, 1, 1, 3, 100_001))                     // for too long
-	f.Add(reply(1, 100, 10, 5, 0, 0, 1, 1, 0, 0))                       // nothing prefetched
-	f.Add(reply(1, 100, 18, 5, 0, 2, 6, 1, 0, 0))                       // a share that sleeps
-	f.Add(reply(1, 100, 26, 5, 0, 3, 2))                                // cut in the middle of one
-	f.Add(reply(1, 100, 2, 5, 0, 1, 1, 3))                              // too short
+	f.Add(reply(1, 100, formOnShare, 5, 0, 1, 1, 3, 50_000))                      // a draw
+	f.Add(reply(1, 100, formGeneral, 5, 0, 10, 1000, 20, 0, 2, 1, 3, 1, 1, 0, 0)) // beside prefetched tokens
+	f.Add(reply(1, 100, formOnLease, 5, 0, 10, 1000, 20, 7, 1, 1, 3, 100_000))    // on a lease
+	f.Add(reply(1, 100, formOnShare, 5, 0, 1, 1, 9, 50_000))                      // more than was asked for
+	f.Add(reply(1, 100, formOnShare, 5, 0, 1, 1, 3, 100_001))                     // for too long
+	f.Add(reply(1, 100, formOnShare, 5, 0, 1, 1, 0, 0))                           // nothing prefetched
+	f.Add(reply(1, 100, formGeneral, 5, 0, 2, 1000, 6, 0, 2, 1, 0, 1, 1, 0, 0))   // a share that sleeps
+	f.Add(reply(1, 100, formGeneral, 5, 0, 2))                                    // cut in the middle of one
+	f.Add(reply(1, 100, 9, 5, 0, 1, 1, 0, 0))                                     // an unknown form
+	f.Add(reply(1, 100, formOnShare, 5, 0, 1, 1, 3))                              // too short
+	store := openAt(f, shared.URL(), nil)                                         // counts unreadable records
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var numbers []int64
 		for ; len(b) >= 8; b = b[8:] {
@@ -106,7 +108,7 @@ func FuzzReplies(f *testing.F) {
 			g.waiters = append(g.waiters, w)
 		}
 		g.prefetches()
-		ok := (&call{groups: []*group{g}}).answer(numbers)
+		ok := (&call{groups: []*group{g}, buckets: 1, store: store}).answer(numbers)
 		for i, w := range g.waiters {
 			select {
 			case <-w.done:

@@ -34,8 +34,8 @@ func TestRefundsKeepTheBound(t *testing.T) {
 	st := state(t, s)
 	s.scripts.take = assemble(func(source string) string {
 		return strings.Replace(withTestClock(source), "local apart = false", "local apart = true", 1)
-	}, "region", "record", "bucket", "window", "take")
-	give := assemble(withTestClock, "region", "record", "bucket", "window", "refund")
+	}, takeParts)
+	give := assemble(withTestClock, "region", "refill", bucketParts, "refund")
 	refunds, lost := 0, quota.Tokens(0)
 	rapid.Check(t, func(t *rapid.T) {
 		const burst = 10

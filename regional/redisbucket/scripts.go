@@ -24,6 +24,13 @@ type scripts struct {
 	all                         []*script
 }
 
+const (
+	// bucketParts are the files that open and save buckets. They need region.lua and refill.lua.
+	bucketParts = "share record bucket token_bucket fixed_window sliding_window algorithms"
+	// takeParts has the short path ahead of all that only the general one needs.
+	takeParts = "region refill take " + bucketParts + " cost prefetch take_general"
+)
+
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
 // shebang, and tests insert their own clock. In a cluster a script works on one partition.
 func build(inCluster bool, edit func(source string) string) (sc scripts) {
@@ -36,9 +43,9 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		sc.all = append(sc.all, s)
 		return s
 	}
-	sc.take = one(node, here, "region", "record", "bucket", "window", "take")
-	sc.charge = one(node, here, "region", "record", "bucket", "window", "charge")
-	sc.apply = one(node, here, "region", "record", "bucket", "window", "apply")
+	sc.take = one(node, here, takeParts)
+	sc.charge = one(node, here, "region", "refill", bucketParts, "charge")
+	sc.apply = one(node, here, "region", "refill", bucketParts, "apply")
 	sc.tidy = one("layout", node, here, "record", "tidy")
 	sc.incarnate = one("layout", node, "begin", arrive, "incarnate")
 	sc.witness = one("layout", node, "begin", "witness")
@@ -55,18 +62,20 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
 	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
 	sc.budgetMark = one("layout", "budget_mark")
-	sc.budgetMove = one(node, here, "region", "record", "bucket", "window", "budget_line", "budget_late", "budget_move")
+	sc.budgetMove = one(node, here, "region", "refill", bucketParts, "budget_line", "budget_late", "budget_move")
 	if inCluster {
 		sc.part = one("layout", node, "part")
 		sc.seal = one("layout", node, "seal")
 		sc.version = one("layout", node, here, "version")
-		sc.refund = one(node, here, "region", "record", "bucket", "window", "refund")
+		sc.refund = one(node, here, "region", "refill", bucketParts, "refund")
 	}
 	return sc
 }
 
-// assemble makes a script of prelude.lua and other files. The last one names the script.
+// assemble makes a script of prelude.lua and other files. A part names any number of them, between
+// spaces. The last file names the script.
 func assemble(edit func(source string) string, parts ...string) *script {
+	parts = strings.Fields("prelude " + strings.Join(parts, " "))
 	s := &script{name: parts[len(parts)-1]}
 	// With a shebang, a server that is out of memory refuses a script before it runs, not in the
 	// middle. Without flags it also says that the script declares all its keys. It needs Redis 7.
@@ -74,14 +83,12 @@ func assemble(edit func(source string) string, parts ...string) *script {
 	if s.name == "config" || s.name == "trial" {
 		s.source = "#!lua flags=no-writes\n"
 	}
-	for _, part := range append([]string{"prelude"}, parts...) {
-		if part != "" {
-			text, err := files.ReadFile("scripts/" + part + ".lua")
-			if err != nil {
-				panic(err) // the name is misspelt
-			}
-			s.source += string(text) + "\n"
+	for _, part := range parts {
+		text, err := files.ReadFile("scripts/" + part + ".lua")
+		if err != nil {
+			panic(err) // the name is misspelt
 		}
+		s.source += string(text) + "\n"
 	}
 	s.source = edit(s.source)
 	sum := sha1.Sum([]byte(s.source)) //nolint:gosec // see the import

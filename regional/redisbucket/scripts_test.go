@@ -11,34 +11,40 @@ import (
 
 // The scripts name their arguments, and Go sends them in the same order.
 func TestScriptsNameTheirArgumentsInOrder(t *testing.T) {
-	share := bucket.Standing{
+	st := bucket.Standing{
 		Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 2, Per: 3}, Burst: 4}, Base: 5, Since: 6, From: 7, Lasts: 9, Sliding: true, Config: 10,
 		Earlier: quota.Rate{Tokens: 17, Per: 18}, Start: 19,
 	}
 	lease := quota.Assignment{
 		Key: "k", Session: 11, Epoch: 12, Lease: quota.Capacity{Rate: quota.Rate{Tokens: 13, Per: 14}, Burst: 15}, Credit: 16, Release: true,
 	}
-	params := bucketParams{mode: 1, standing: share, debt: 8}
-	var words []any
-	for _, w := range params.words(0) {
-		words = append(words, w)
+	words := func(sh share) (list []any) {
+		for w := range strings.FieldsSeq(string(sh.append(nil, 0))) {
+			list = append(list, w)
+		}
+		return list
 	}
+	all := words(share{standing: st, mode: bucket.ModeHold, debt: 8, settle: true})
 	for _, tt := range []struct {
-		file string
-		have []any
-		want string
+		file, ends string // what follows the names
+		have       []any
+		want       string
 	}{
-		{"region", words, "mode 1, rate 2, per 3, burst 4, base 5, since 6, from 7, debt 8, lasts 9, sliding 1, earlier 17, eper 18, start 19"},
 		{
-			"apply", applyArgs("inc", &bucket.ApplyAsk{Assignment: lease, Standing: share}),
-			"_ inc, sender 11, epoch 12, rate 13, per 14, burst 15, credit 16, release 1, version 10, name k",
+			"share", " =\n    match(text", all,
+			"algorithm sliding, costs settle, debt 8, mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7, start 19, earlierRate 17, earlierPer 18, lasts 9",
+		},
+		{"take", " = match(text, '^bucket admit 0 ", all[3:], "mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7"},
+		{
+			"apply", " = unpack(ARGV", applyArgs("inc", &bucket.ApplyAsk{Assignment: lease, Standing: st}),
+			"_ inc, sender 11, epoch 12, rate 13, per 14, burst 15, credit 16, release 1, version 10, name k, share sliding admit 0 standing 2 3 4 5 6 7 19 17 18 9",
 		},
 	} {
 		text, err := files.ReadFile("scripts/" + tt.file + ".lua")
 		if err != nil {
 			t.Fatal(err)
 		}
-		before, _, _ := strings.Cut(string(text), " = unpack(ARGV")
+		before, _, _ := strings.Cut(string(text), tt.ends)
 		names := strings.Split(before[strings.LastIndex(before, "local ")+len("local "):], ", ")
 		for i, name := range names {
 			names[i] = fmt.Sprint(name, " ", tt.have[i])

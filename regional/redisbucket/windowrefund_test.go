@@ -29,7 +29,7 @@ func TestRefundsOfPlacesKeepTheLimit(t *testing.T) {
 	}
 	tick(t)
 	st := state(t, s)
-	give := assemble(withTestClock, "region", "record", "bucket", "window", "refund")
+	give := assemble(withTestClock, "region", "refill", bucketParts, "refund")
 	given := 0
 	rapid.Check(t, func(t *rapid.T) {
 		key := quota.Key(newPrefix())

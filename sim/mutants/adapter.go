@@ -47,9 +47,13 @@ var adapterMutants = []Mutant{
 		Name:   "record-of-a-lease-expires",
 		Breaks: "A decision gives the record of a lease a lifetime in Redis. When the record is gone, a sleeping share counts as awake.",
 		Edits: []Edit{{
-			File: "regional/redisbucket/scripts/bucket.lua",
-			Old:  "fields, 'KEEPTTL')",
-			New:  "fields, 'PX', ttl)",
+			File: "regional/redisbucket/scripts/token_bucket.lua",
+			Old:  "b.fields, 'KEEPTTL')",
+			New:  "b.fields, 'PX', b.fields.life)",
+		}, {
+			File: "regional/redisbucket/scripts/take.lua",
+			Old:  "ask.prefetched, 'KEEPTTL')",
+			New:  "ask.prefetched, 'PX', lifetime(needed + LEASE_LIFE))",
 		}},
 		Test: Test{"regional/redisbucket", "TestRecordsGetALifetimeAfterTheirSession"},
 	},

@@ -1,6 +1,5 @@
 -- A line of budgets, for the scripts that follow. budget.Lines is the reference, and doc.go has the
 -- layout. A line is four keys in a row in KEYS: its head, two hashes of entries, and its exceptions.
-local min, max, match = math.min, math.max, string.match
 local ENTRY = INTEGER .. ' ' .. INTEGER .. ' %s ' .. INTEGER -- net load chosen at
 local CHUNK = 2000 -- so many values are unpacked at once; Lua refuses 8000
 

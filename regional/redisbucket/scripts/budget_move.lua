@@ -4,21 +4,21 @@
 -- Reply: {code}; 1 nothing is left to move, 2 moved, 3 the line cannot take it yet, 0 other incarnation.
 local NOTHING_LEFT, MOVED, LATER = 1, 2, 3
 local MAX_OPEN = 16384 -- as in package budget
-local record, s = KEYS[7], share(5)
+local key, share = KEYS[7], readShare(ARGV[5])
 
 -- Without the mark another agent has finished, and the record is of a later assignment.
-local readable, _, incarnation, fields = read(record)
-if not readable or not redis.pcall('GET', KEYS[6]) then return { NOTHING_LEFT } end
+local record = read(key)
+if not record or not redis.pcall('GET', KEYS[6]) then return { NOTHING_LEFT } end
 
 local used = 0
-if s.lasts > 0 then
-  used = (fields.spent or 0) + 0 -- also in an earlier incarnation
-elseif incarnation == inc and s.sliding then
-  s.since = 0 -- slots that others may have used are not this region's to report
-  used = frame(record, s).sum
-elseif incarnation == inc then
-  local level, _, _, _, _, _, burst = look(record, s)
-  used = burst - level
+if share.algorithm == 'fixed' then
+  used = (record.fields.spent or 0) + 0 -- also in an earlier incarnation
+elseif record.incarnation == inc and share.algorithm == 'sliding' then
+  share.since = 0 -- slots that others may have used are not this region's to report
+  used = open(key, share).log.sum
+elseif record.incarnation == inc then
+  local b = open(key, share)
+  used = b.capacity.burst - b.level
 end
 
 if used ~= 0 then
@@ -28,6 +28,6 @@ if used ~= 0 then
   late(line, ARGV[3], add(used, 0), ARGV[4], now)
   writeOpen(line)
 end
-delete(record)
+delete(key)
 call('ZREM', KEYS[8], ARGV[2])
 return { MOVED }

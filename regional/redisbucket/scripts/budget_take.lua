@@ -8,23 +8,28 @@
 --     terms. A run of 0 requests is judged and not charged. In a run of several, each ask has
 --     0 <= cost <= need, need > 0 and a budget of its own.
 -- Reply: for each run how many of its requests are admitted, always the first ones, and for each ask
---   the verdict of the first request: flags, allowance, room, used, uncharged, age, lasts, next. Then
---   for each budget whose hint has a customer's terms: its number, own, limit, burst, balance, anchor.
-local FITS, CROWDED, ENTRY_LOST, LINE_LOST = 1, 2, 4, 8
+--   the verdict of the first request. Then for each budget whose hint has a customer's terms: its
+--   number, own, limit, burst, balance, anchor.
+
+-- The places in a verdict, and its length. FITS and CROWDED hold 1 or 0.
+local FITS, CROWDED, LOST, ALLOWANCE, ROOM, USED, UNCHARGED, AGE, LASTS, NEXT = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10
+local VERDICT = 10
+local NOTHING_LOST, ENTRY_LOST, LINE_LOST = 0, 1, 2 -- what could not be read
 local MAX_OPEN, MAX_OPEN_KNOWN = 16384, 65536 -- as in package budget
 local now, defaults = clock(), ARGV[1] + 0
 local budgets, customers = {}, false
 
--- The terms at the end of a hint, as the reply has them; nothing if they cannot be read.
+-- The terms at the end of a hint; nothing if they cannot be read.
 local function readCustomer(text)
   local own, limit, burst, balance, anchor = match(text, '^ ([01]) (%d+) (%d+) (%d+) (%d+)$')
-  if own then return { own + 0, min(limit + 0, MAX), min(burst + 0, MAX), min(balance + 0, MAX), min(anchor + 0, MAX) } end
+  return own and {
+    own = own == '1', limit = min(limit + 0, MAX), burst = min(burst + 0, MAX), balance = min(balance + 0, MAX), anchor = min(anchor + 0, MAX),
+  }
 end
 
 -- By how much a customer's terms raise a limit: Terms.Total, less the limit.
 local function raise(customer, limit)
-  local own, _, burst, balance = unpack(customer)
-  return add(own == 1 and burst or limit, balance) - limit
+  return add(customer.own and customer.burst or limit, customer.balance) - limit
 end
 
 -- Adds to a budget what its hint says now. One that cannot be read counts as missing.
@@ -52,22 +57,24 @@ end
 -- Reads the line at KEYS[k], and its budgets with the keys ARGV[from..to], which follow budgets[before].
 local function read(k, from, to, before)
   local head = call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', unpack(ARGV, 2, 1 + defaults))
-  for i = 5, 4 + defaults do head[i] = amount(head[i]) end
-  local openKey, sealedKey = turned(k, head[1])
+  local turn, batch, era, exceptions = unpack(head, 1, 4)
+  local allowances = {} -- by the number of the default
+  for i = 1, defaults do allowances[i] = amount(head[4 + i]) end
+  local openKey, sealedKey = turned(k, turn)
   local open = call('HMGET', openKey, '#count', '#places', unpack(ARGV, from, to))
-  local sealed = head[2] and head[2] ~= '0' and call('HMGET', sealedKey, unpack(ARGV, from, to))
-  local line = { open = openKey, head = head, count = amount(open[1]), places = amount(open[2]), changed = {} }
+  local sealed = batch and batch ~= '0' and call('HMGET', sealedKey, unpack(ARGV, from, to))
+  local line = { open = openKey, allowances = allowances, count = amount(open[1]), places = amount(open[2]), changed = {} }
   for i = 1, to - from + 1 do
     local key = ARGV[from + i - 1]
     local net, load, at = readEntry(open[2 + i])
     local budget = { line = line, key = key, net = net, load = load, at = at, booked = 0, age = 0, lasts = 0, next = 0 }
     if open[2 + i] and not at then budget.lost = true end
     if sealed and sealed[i] then net, budget.sealedLoad, budget.sealedAt = readEntry(sealed[i]) end
-    if head[4] and head[4] ~= '0' then
+    if exceptions and exceptions ~= '0' then
       local score = call('ZADD', KEYS[k + 3], 'XX', 'INCR', '0', key) -- ZSCORE, without the right to it
       if score then budget.exception, budget.known = amount(score), true end
     end
-    readHint(budget, KEYS[k + 3 + i], head[3] or '0')
+    readHint(budget, KEYS[k + 3 + i], era or '0')
     budgets[before + i] = budget
   end
   return line
@@ -76,7 +83,7 @@ end
 local a, allTerms, lines = 2 + defaults, {}, {}
 for i = 1, ARGV[a] + 0 do
   local default, cost, need, most, chosen, expires, limit = unpack(ARGV, a + 1, a + 7)
-  allTerms[i] = { default = 4 + default, cost = cost + 0, need = need + 0, most = most + 0, chosen = chosen, expires = expires + 0, limit = limit }
+  allTerms[i] = { default = default + 0, cost = cost + 0, need = need + 0, most = most + 0, chosen = chosen, expires = expires + 0, limit = limit }
   a = a + 7
 end
 local k = 2
@@ -87,22 +94,22 @@ for i = 1, ARGV[a - 1] + 0 do
   k, a = k + 4 + n, a + 1 + n
 end
 
-local reply = { 0, 0, 0, 0, 0, 0, 0, 0, 0 }
-local ROOM, USED, UNCHARGED, VERDICT = 3, 4, 5, 8 -- places in a verdict, and its length
+local reply = { 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0 } -- room for one run of one ask
 
 -- Writes the verdict before the charge after reply[v]. It returns how many such asks fit, at most n.
 local function judge(budget, terms, v, n)
   local line, cost, need = budget.line, terms.cost, terms.need
-  local allowance = budget.exception or line.head[terms.default]
+  local allowance = budget.exception or line.allowances[terms.default]
   local load = loadAt(budget.load, budget.at, now, terms.expires)
   if budget.sealedLoad then load = add(load, loadAt(budget.sealedLoad, budget.sealedAt, now, terms.expires)) end
   local room = allowance - load
   local crowded = cost ~= 0 and not budget.at and line.places >= (budget.known and MAX_OPEN_KNOWN or MAX_OPEN)
   local fits = need == 0 or not crowded and add(budget.earlier, need) <= room
   budget.earlier = add(budget.earlier, max(0, cost))
-  reply[v + 1] = (fits and FITS or 0) + (crowded and CROWDED or 0) + (budget.lost and ENTRY_LOST or 0) + (line.lost and LINE_LOST or 0)
-  reply[v + 2], reply[v + ROOM], reply[v + USED], reply[v + UNCHARGED] = allowance, room, add(load, budget.booked), 0
-  reply[v + 6], reply[v + 7], reply[v + 8] = budget.age, budget.lasts, budget.next
+  reply[v + FITS], reply[v + CROWDED] = fits and 1 or 0, crowded and 1 or 0
+  reply[v + LOST] = line.lost and LINE_LOST or budget.lost and ENTRY_LOST or NOTHING_LOST
+  reply[v + ALLOWANCE], reply[v + ROOM], reply[v + USED], reply[v + UNCHARGED] = allowance, room, add(load, budget.booked), 0
+  reply[v + AGE], reply[v + LASTS], reply[v + NEXT] = budget.age, budget.lasts, budget.next
   if not fits then return 0 end
   if n > 1 and cost > 0 then return min(n, floor((room - need) / cost) + 1) end
   return n
@@ -111,7 +118,7 @@ end
 -- Charges an ask n times, and brings the verdict after reply[v] up to date with the first of them.
 local function admit(budget, terms, v, n)
   local cost = terms.cost
-  if reply[v + 1] % ENTRY_LOST >= CROWDED then
+  if reply[v + CROWDED] == 1 then
     cost = 0
   elseif terms.need == 0 then
     local most = budget.customer and add(terms.most, raise(budget.customer, terms.limit + 0)) or terms.most
@@ -142,9 +149,10 @@ while a <= words do
   a, r = a + 2 + 2 * asks, r + 1 + asks * VERDICT
 end
 for number = 1, customers and #budgets or 0 do
-  if budgets[number].customer then
-    reply[r] = number
-    for i, word in ipairs(budgets[number].customer) do reply[r + i] = word end
+  local customer = budgets[number].customer
+  if customer then
+    reply[r], reply[r + 1], reply[r + 2] = number, customer.own and 1 or 0, customer.limit
+    reply[r + 3], reply[r + 4], reply[r + 5] = customer.burst, customer.balance, customer.anchor
     r = r + 6
   end
 end

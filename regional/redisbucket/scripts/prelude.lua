@@ -1,6 +1,7 @@
 -- Shared head of every script. All amounts are whole micro-tokens and
 -- microseconds below 2^53, so doubles hold them exactly.
-local floor, format = math.floor, string.format
+local floor, ceil, min, max = math.floor, math.ceil, math.min, math.max
+local format, match, gmatch = string.format, string.match, string.gmatch
 local call = redis.call
 local MAX = 9007199254740991
 local apart = false -- whether the keys of a request may be on different servers: see node.lua

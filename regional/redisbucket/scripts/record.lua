@@ -2,7 +2,8 @@
 --
 --   level at incarnation|name=value|name=value...
 --
--- Most records have no named fields. doc.go lists them. No value contains a |.
+-- Most records have no named fields. doc.go lists them. No value contains a |. The short path in
+-- take.lua reads and writes the commonest records itself.
 
 -- The value of each known field, and the position after it. A later release may add fields of other
 -- names without a new layout.
@@ -12,8 +13,8 @@ local FORMS = {
   life = WHOLE, spent = WHOLE, refunded = WHOLE, given = WHOLE,
 }
 
--- read returns the level, time, incarnation and named fields of a record, all as text. It returns
--- nothing if there is no record, and false if the key holds anything else: see unreadable.go.
+-- read returns a record: level, at, incarnation, and fields, which has the text of each named field.
+-- It returns nothing if there is none, and nil and true if the key holds anything else: see unreadable.go.
 local function read(key)
   local text = redis.pcall('GET', key)
   if not text then return end
@@ -22,23 +23,38 @@ local function read(key)
     -- Before layout 1 a record was a hash. One of another incarnation than the caller's is void.
     local of = redis.pcall('HGET', key, 'inc')
     if type(of) == 'string' and of ~= ARGV[1] then return end
-    return false
+    return nil, true
   end
-  local level, at, incarnation, from = string.match(text, '^(%-?%d+) (%-?%d+) ([^| ]+)()')
-  if not level or #level > 17 or #at > 16 then return false end -- more digits than MAX has
+  local level, at, incarnation, from = match(text, '^(%-?%d+) (%-?%d+) ([^| ]+)()')
+  if not level or #level > 17 or #at > 16 then return nil, true end -- more digits than MAX has
   local fields = {}
   while from <= #text do
-    local name, first = string.match(text, '^|(%a+)=()', from)
-    if not name then return false end
-    fields[name], from = string.match(text, FORMS[name] or '^([^|]*)()', first)
-    if not from then return false end
+    local name, first = match(text, '^|(%a+)=()', from)
+    if not name then return nil, true end
+    fields[name], from = match(text, FORMS[name] or '^([^|]*)()', first)
+    if not from then return nil, true end
   end
-  return level, at, incarnation, fields
+  return { level = level + 0, at = at + 0, incarnation = incarnation, fields = fields }
 end
 
--- write replaces a record. The last arguments are the options of SET that say how long it lives.
-local function write(key, level, at, incarnation, fields, ...)
-  local text = int(level) .. ' ' .. int(at) .. ' ' .. incarnation
-  for name, value in pairs(fields) do text = text .. '|' .. name .. '=' .. value end
+-- The states of a lease. Only that of a sliding window can be leaving: see bucket.Record.
+local HELD, RELEASED, LEAVING = '0', '1', '2'
+
+-- readLease reads the field lease. session stays a text, like that of the region.
+local function readLease(text)
+  local session, epoch, rate, per, burst, surrendered, state = match(text, '^(%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d)$')
+  return { session = session, epoch = epoch + 0, rate = rate + 0, per = per + 0, burst = burst + 0, surrendered = surrendered + 0, state = state }
+end
+
+-- write replaces a record, of which head is the part before the fields. The last arguments are the
+-- options of SET that say how long it lives. Fields may have any order, but the short path looks for
+-- lease and life first.
+local function write(key, head, fields, ...)
+  local text = head
+  if fields.lease then text = text .. '|lease=' .. fields.lease end
+  if fields.life then text = text .. '|life=' .. fields.life end
+  for name, value in pairs(fields) do
+    if name ~= 'lease' and name ~= 'life' then text = text .. '|' .. name .. '=' .. value end
+  end
   call('SET', key, text, ...)
 end

@@ -8,58 +8,59 @@
 -- (take.lua), nothing is given back: the room may be full already.
 -- KEYS: state, bucket...
 -- ARGV: incarnation, config version, then per bucket: tokens, the epoch of the lease, 0 for none, when
---   it was charged, its level before, standing share.
+--   it was charged, its level before, share.
 -- Reply: {number of buckets that took tokens back}.
 if config ~= ARGV[2] then return { 0 } end
 
 -- vacate frees slots of a sliding window that were used at a given time, if they are still in use.
 -- It reports whether it did.
-local function vacate(f, at, cost)
-  if f.newest == at then
-    giveback(f, math.min(cost, f.cost))
+local function vacate(log, at, cost)
+  if log.newest == at then
+    giveback(log, min(cost, log.cost))
     return true
   end
-  local before, had, after = string.match(';' .. f.others, '^(.*;)' .. int(at) .. ' (%d+);(.*)$')
+  local before, had, after = match(';' .. log.others, '^(.*;)' .. int(at) .. ' (%d+);(.*)$')
   if not before then return false end
-  local left = math.max(0, had - cost)
-  f.sum = f.sum - had + left
-  f.others = string.sub(before, 2) .. (left > 0 and int(at) .. ' ' .. int(left) .. ';' or '') .. after
+  local left = max(0, had - cost)
+  log.sum = log.sum - had + left
+  log.others = string.sub(before, 2) .. (left > 0 and int(at) .. ' ' .. int(left) .. ';' or '') .. after
   return true
+end
+
+-- restore gives a charge back to a token bucket or a fixed window. It reports whether it gave anything.
+local function restore(b, charge)
+  local capacity, fields = b.capacity, b.fields
+  -- If the clock is behind the time of the charge, it is not known what was gained since.
+  if epochInForce(b) ~= charge.epoch or now < charge.at then return false end
+  if fields.given and fields.given + 0 >= charge.at then return false end
+  local gained = 0
+  if capacity.rate > 0 and capacity.per > 0 then
+    gained = widediv(capacity.rate, now - charge.at, capacity.per) + 1 -- the fraction it had
+  end
+  if not fields.refunded or fields.refunded + 0 < charge.at then
+    gained = max(0, gained - max(0, capacity.burst - charge.before))
+  end
+  local tokens = b.spent and min(charge.tokens, b.spent) or min(charge.tokens - gained, capacity.burst - b.level)
+  if tokens <= 0 then return false end
+  setLevel(b, b.level + tokens)
+  if b.level >= capacity.burst then b.unspent = 0 end
+  fields.refunded = int(now)
+  return true
+end
+
+local function undo(b, charge)
+  if not b.log then return restore(b, charge) end
+  return vacate(b.log, charge.at, charge.tokens) or vacate(b.log, ends(b, charge.at), charge.tokens)
 end
 
 local n = 0
 for i = 2, #KEYS do
-  local key, a = KEYS[i], 3 + (i - 2) * 17
-  local tokens, leased, charged, before = unpack(ARGV, a, a + 3)
-  local s = share(a + 4)
-  tokens, charged = tokens + 0, charged + 0
-  if s.sliding then
-    local f = frame(key, s)
-    if f.found and (vacate(f, charged, tokens) or vacate(f, ends(f, charged), tokens)) then
-      n = n + 1
-      keep(f)
-    end
-  else
-    local level, unspent, at, _, rate, per, burst, epoch, found, fields, last, asleep, _, spent = look(key, s)
-    -- If the clock is behind the time of the charge, it is not known what was gained since.
-    if found and epoch == leased + 0 and now >= charged then
-      local gained = 0
-      if rate > 0 and per > 0 then gained = widediv(rate, now - charged, per) + 1 end -- the fraction it had
-      local other = fields.refunded
-      if not other or other + 0 < charged then
-        gained = math.max(0, gained - math.max(0, burst - before))
-      end
-      tokens = s.lasts > 0 and math.min(tokens, spent) or math.min(tokens - gained, burst - level)
-      if fields.given and fields.given + 0 >= charged then tokens = 0 end
-      if tokens > 0 then
-        n = n + 1
-        level = level + tokens
-        if level >= burst then unspent = 0 end
-        fields.refunded = int(now)
-        local ttl, kept = lifetime(s, level, rate, per, burst, last, asleep)
-        store(key, level, at - unspent, fields, ttl, kept, s.lasts > 0 and spent - tokens)
-      end
-    end
+  local a = 3 + (i - 2) * 5
+  local tokens, epoch, at, before, share = unpack(ARGV, a, a + 4)
+  local b = open(KEYS[i], readShare(share))
+  if b.found and undo(b, { tokens = tokens + 0, epoch = epoch + 0, at = at + 0, before = before + 0 }) then
+    n = n + 1
+    save(b)
   end
 end
 return { n }

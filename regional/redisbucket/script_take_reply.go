@@ -1,0 +1,125 @@
+package redisbucket
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// takeReply is what is left to read of a reply of take.lua.
+type takeReply struct {
+	numbers []int64
+	misfit  bool // it was too short, or had something that the script never says
+}
+
+// next reads one number, 0 if there is none.
+func (r *takeReply) next() int64 {
+	if len(r.numbers) == 0 {
+		r.misfit = true
+		return 0
+	}
+	n := r.numbers[0]
+	r.numbers = r.numbers[1:]
+	return n
+}
+
+func (r *takeReply) tokens() quota.Tokens { return quota.Tokens(r.next()) }
+func (r *takeReply) micros() quota.Micros { return quota.Micros(r.next()) }
+
+func (r *takeReply) capacity() quota.Capacity {
+	return quota.Capacity{Rate: quota.Rate{Tokens: r.tokens(), Per: r.micros()}, Burst: r.tokens()}
+}
+
+// expect marks the reply as a misfit unless ok.
+func (r *takeReply) expect(ok bool) { r.misfit = r.misfit || !ok }
+
+// The forms of a balance. The short path of take.lua gives the first two.
+const (
+	formOnShare = 1 + iota
+	formOnLease
+	formGeneral
+)
+
+// unreadable is the holding of a bucket whose record cannot be read. It does not leave this package.
+const unreadable bucket.Holding = 32
+
+// balance reads one bucket. The short forms do not tell Missing: only a request that gives back depends on it.
+func (r *takeReply) balance(st *bucket.Standing) bucket.Balance {
+	form := r.next()
+	b := bucket.Balance{Level: r.tokens(), Unspent: r.micros()}
+	switch form {
+	case formOnShare:
+		b.Holding, b.Capacity = bucket.OnStanding, st.Capacity
+	case formOnLease:
+		b.Holding, b.Capacity, b.Epoch = bucket.OnLease, r.capacity(), quota.Epoch(r.next())
+	case formGeneral:
+		b.Capacity, b.Epoch = r.capacity(), quota.Epoch(r.next())
+		b.Holding, b.Missing = bucket.Holding(r.next()), r.next() == 0
+		switch {
+		case st.Sliding:
+			b.Reset, b.Fresh = r.micros(), r.micros()
+			r.expect(b.Fresh > 0)
+		case st.Lasts > 0:
+			b.Spent = r.tokens()
+		default:
+			b.Held = r.tokens()
+		}
+	default:
+		r.misfit = true
+	}
+	return b
+}
+
+// answer reads the reply of the script and answers all waiters. If the reply does not fit, it
+// answers nobody and returns false.
+func (c *call) answer(numbers []int64) bool {
+	r := takeReply{numbers: numbers}
+	r.expect(r.next() == 1)
+	now := r.micros()
+	balances := make([]bucket.Balance, c.buckets) // the waiters keep them
+	for _, g := range c.groups {
+		c.answerSet(&r, g, now, balances[:len(g.asks)])
+		balances = balances[len(g.asks):]
+	}
+	if r.misfit || len(r.numbers) > 0 {
+		return false
+	}
+	c.notify()
+	return true
+}
+
+// answerSet reads the buckets of a group into left, and gives each of its waiters an answer.
+func (c *call) answerSet(r *takeReply, g *group, now quota.Micros, left []bucket.Balance) {
+	for i := range left {
+		if left[i] = r.balance(&g.asks[i].Standing); left[i].Holding == unreadable {
+			left[i].Holding = bucket.OnNothing
+			c.store.noteUnreadable(g.asks[i].Key)
+		}
+	}
+	for from, to := 0, 0; from < len(g.waiters) && !r.misfit; from = to {
+		to = g.run(from)
+		admitted := int(r.next())
+		for i := range left {
+			if g.asks[i].Standing.Sliding {
+				left[i].Wait = r.micros()
+			}
+		}
+		for i, w := range g.waiters[from:to] {
+			w.answer = answer{now: now, start: left, place: i, n: admitted}
+		}
+		if to < len(g.waiters) {
+			left = charged(left, g.waiters[from].asks, admitted)
+		}
+	}
+	g.prefetched(r)
+}
+
+// charged returns the buckets after n requests with the costs of asks.
+func charged(buckets []bucket.Balance, asks []bucket.Ask, n int) []bucket.Balance {
+	r := bucket.Run{Count: n, Costs: make([]quota.Tokens, len(asks))}
+	for i := range asks {
+		r.Costs[i] = asks[i].Cost
+	}
+	after := append([]bucket.Balance(nil), buckets...)
+	r.Charge(asks, after, n)
+	return after
+}

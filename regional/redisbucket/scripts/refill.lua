@@ -1,0 +1,71 @@
+-- The arithmetic of a token bucket. A capacity is any table with rate, per and burst, like
+-- quota.Capacity: a standing share is one, and so is a lease.
+
+-- floor(a*b/c) and the remainder, for a*b beyond 2^53, 0 <= a, b < 2^53 and
+-- 0 < c <= 2^49, like quota's mulDiv: (MAX, 0) when the quotient exceeds MAX.
+--
+-- Dekker: a*b = p + e and q*c = s + f exactly, each half computed from halves of
+-- 26 bits (Veltkamp's split). The quotient of the rounded product is off by a few
+-- units at most; the exact remainder corrects it, and c <= 2^49 keeps a dozen
+-- remainders below 2^53.
+local function widediv(a, b, c)
+  local p = a * b
+  if p / c >= MAX + 9 then return MAX, 0 end
+  local q = floor(p / c)
+  if q > MAX then q = MAX end
+  local t = 134217729 * a
+  local ah = t - (t - a)
+  local al = a - ah
+  t = 134217729 * b
+  local bh = t - (t - b)
+  local bl = b - bh
+  local e = ((ah * bh - p) + ah * bl + al * bh) + al * bl
+  local s = q * c
+  t = 134217729 * q
+  local qh = t - (t - q)
+  local ql = q - qh
+  t = 134217729 * c
+  local ch = t - (t - c)
+  local cl = c - ch
+  local f = ((qh * ch - s) + qh * cl + ql * ch) + ql * cl
+  local r = (p - s) + (e - f)
+  while r < 0 do q, r = q - 1, r + c end
+  while r >= c do
+    if q >= MAX then return MAX, 0 end
+    q, r = q + 1, r - c
+  end
+  return q, r
+end
+
+-- The level after elapsed, and the part of elapsed that has not become tokens yet.
+local function refill(level, elapsed, rate, per, burst)
+  if level >= burst then return burst, 0 end
+  if elapsed <= 0 or rate <= 0 or per <= 0 then return level, 0 end
+  local p, gained, rest = rate * elapsed
+  if p <= MAX then
+    gained = floor(p / per)
+    rest = p - gained * per
+  else
+    gained, rest = widediv(rate, elapsed, per)
+  end
+  if gained >= burst - level then return burst, 0 end
+  return level + gained, floor(rest / rate)
+end
+
+local LONGEST = 630720000000000 -- 20 years: no record lives longer
+local LEASE_LIFE = 3600000000 -- how much longer a record lives if it has a lease
+
+-- Microseconds until a bucket is full, LONGEST if it never is.
+local function tofull(level, capacity)
+  local rate, per, burst = capacity.rate, capacity.per, capacity.burst
+  if level >= burst then return 0 end
+  if rate <= 0 or per <= 0 then return LONGEST end
+  return (burst - level) * per / rate
+end
+
+-- The lifetime of a record that is needed for some microseconds, as milliseconds in a text. A second
+-- is added for prefetched tokens.
+local function lifetime(needed)
+  local us = needed + 1000000
+  return format(INTEGER, ceil((us < LONGEST and us or LONGEST) / 1000))
+end

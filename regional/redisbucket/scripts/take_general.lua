@@ -1,0 +1,88 @@
+-- The general path of take.lua, which describes the call: TakeRuns of package bucket.
+
+local shares, sets = {}, {} -- by number, and by text
+
+local function numbers(text)
+  local list = {}
+  for number in gmatch(text, '%S+') do list[#list + 1] = number + 0 end
+  return list
+end
+
+-- A set has shares, runs, and perhaps prefetch. shares, prefetch and the costs of a run have one
+-- entry for each bucket.
+local function readSet(text)
+  local prefetch = match(text, '; prefetch (.+)')
+  local set = { shares = {}, runs = {}, prefetch = prefetch and numbers(prefetch) }
+  for number in gmatch(match(text, '^on ([^;]+)'), '%d+') do
+    shares[number] = shares[number] or readShare(ARGV[3 + number])
+    set.shares[#set.shares + 1] = shares[number]
+  end
+  for requests, costs in gmatch(text, '; (%d+) cost ([^;]+)') do
+    set.runs[#set.runs + 1] = { requests = requests + 0, costs = numbers(costs) }
+  end
+  return set
+end
+
+local function say(number)
+  replied = replied + 1
+  reply[replied] = number
+end
+
+-- Adds a balance to the reply: the fields of bucket.Balance that its algorithm has.
+local function describe(b)
+  local r, capacity = replied, b.capacity
+  reply[r + 1], reply[r + 2], reply[r + 3] = GENERAL, b.level, b.unspent
+  reply[r + 4], reply[r + 5], reply[r + 6], reply[r + 7] = capacity.rate, capacity.per, capacity.burst, epochInForce(b)
+  reply[r + 8], reply[r + 9] = b.holding, b.found and 1 or 0
+  replied = r + 9
+  if b.log then
+    say(over(b))
+    say(fresh(b))
+  else
+    say(b.spent or held(b, b.at))
+  end
+end
+
+-- Serves a run, and returns how many of its requests are admitted.
+local function serveRun(buckets, run)
+  local admitted = run.requests
+  for i = 1, #buckets do admitted = admits(buckets[i], run.costs[i], admitted) end
+  say(admitted)
+  for i = 1, #buckets do
+    local b, cost = buckets[i], run.costs[i]
+    if admitted > 0 then charge(b, cost, admitted) end
+    if b.log then
+      if admitted > 0 then followLevel(b) end
+      local waits = admitted < run.requests and cost > 0 and cost > b.level and cost <= b.capacity.burst
+      say(waits and awaits(b, cost - b.level) or 0)
+    end
+  end
+  return admitted
+end
+
+local function serve(set)
+  local buckets, admitted = {}, 0
+  for i = 1, #set.shares do
+    buckets[i] = open(KEYS[lastKey + i], set.shares[i])
+    describe(buckets[i])
+  end
+  for i = 1, #set.runs do admitted = admitted + serveRun(buckets, set.runs[i]) end
+  for i = 1, set.prefetch and #buckets or 0 do
+    local tokens, span = prefetch(buckets[i], admitted > 0 and set.prefetch[i] or 0)
+    say(tokens)
+    say(span)
+  end
+  -- All results of this set are computed. From here on, only the server can fail.
+  for i = 1, #buckets do
+    if buckets[i].changed then save(buckets[i]) end
+  end
+  lastKey = lastKey + #buckets
+end
+
+repeat
+  local text = ARGV[nextSet]
+  sets[text] = sets[text] or readSet(text)
+  serve(sets[text])
+  nextSet = nextSet + 1
+until serveWhileUsual()
+return reply

@@ -1,0 +1,61 @@
+package redisbucket
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// share holds what a script needs to know of a bucket, except its key. All buckets of a rule have
+// the same, so a call of take.lua sends it once.
+type share struct {
+	standing bucket.Standing
+	mode     bucket.Mode
+	debt     quota.Tokens
+	settle   bool
+}
+
+// append appends the share in the order in which share.lua names its words. later is added to times.
+func (sh *share) append(w word, later quota.Micros) word {
+	st := &sh.standing
+	switch {
+	case st.Sliding:
+		w = append(w, "sliding"...)
+	case st.Lasts > 0:
+		w = append(w, "fixed"...)
+	default:
+		w = append(w, "bucket"...)
+	}
+	if sh.settle {
+		w = append(w, " settle"...)
+	} else {
+		w = append(w, " admit"...)
+	}
+	w = append(append(w.number(int64(sh.debt)), ' '), modeWord(sh.mode)...)
+	for _, n := range [...]int64{
+		int64(st.Rate.Tokens), int64(st.Rate.Per), int64(st.Burst), int64(st.Base),
+		int64(st.Since + later), int64(st.Began() + later), int64(st.Start + later),
+		int64(st.Earlier.Tokens), int64(st.Earlier.Per), int64(st.Lasts),
+	} {
+		w = w.number(n)
+	}
+	return w
+}
+
+func modeWord(mode bucket.Mode) string {
+	switch mode {
+	case bucket.ModeHold:
+		return "hold"
+	case bucket.ModeDeny:
+		return "deny"
+	case bucket.ModeAllow:
+		return "allow"
+	case bucket.ModeStanding:
+	}
+	return "standing"
+}
+
+// appendShare appends a standing share to the arguments of a script other than take.
+func appendShare(argv []any, mode bucket.Mode, st bucket.Standing) []any {
+	sh := share{standing: st, mode: mode}
+	return append(argv, string(sh.append(nil, 0)))
+}
