@@ -13,39 +13,42 @@ import (
 // by it. If a region does not adopt one soon, the next one does not wait for it: perhaps it is the
 // edit that takes the first one back.
 
+// rollout is how far one region is in these steps.
+type rollout struct {
+	offering           bool         // Offer is open
+	noRoom             bool         // the last one was refused, because a pool has no room for a new share
+	offeredAt, offerAt quota.Micros // when the last offer was made, and when the next one may be
+	pushed             uint64       // the newest configuration that was pushed
+	adopting           bool         // Adopted is open
+	// allConnectedAt is when all agents should have connected to a new leader. Before, an unknown
+	// one may decide by an older configuration.
+	allConnectedAt quota.Micros
+}
+
 // offerConfig appends the offer of the newest configuration if it is due, else it returns when it
 // is.
 func (r *region) offerConfig(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, lr *ledger.Region) ([]ledger.Op, quota.Micros) {
-	v, at := l.Current().Version, r.offerAt
+	v, at := l.Current().Version, r.rollout.offerAt
 	if lr.Offered != lr.Confirmed {
-		at = max(at, r.offeredAt+supersedeAge)
+		at = max(at, r.rollout.offeredAt+supersedeAge)
 	}
 	switch {
-	case lr.Offered >= v || r.offering || !r.reachable(now):
+	case lr.Offered >= v || r.rollout.offering || !r.reachable(now):
 		return ops, never
 	case now < at:
 		return ops, at
 	}
-	r.offering = true
+	r.rollout.offering = true
 	return append(ops, ledger.Offer{Region: r.name, Version: v}), never
-}
-
-// RolledOut reports whether all regions that answer have adopted the newest configuration. It does not know yet which ones
-// answer while agents look for a new leader.
-func (t *Term) RolledOut(now quota.Micros, l *ledger.Ledger) bool {
-	return !slices.ContainsFunc(l.Regions(), func(lr *ledger.Region) bool {
-		r := t.regions[lr.Name]
-		return r != nil && (r.reachable(now) || lr.Session != nil && now < r.allConnectedAt) && lr.Confirmed < l.Current().Version
-	})
 }
 
 // pushConfig appends the configuration that the region may adopt, once for each agent. Otherwise
 // idle agents would get it only with their next renewal.
-func (t *Term) pushConfig(all []Push, l *ledger.Ledger, lr *ledger.Region, r *region) []Push {
-	if lr.Offered == lr.Confirmed || r.pushed >= lr.Offered {
+func (r *region) pushConfig(all []Push, l *ledger.Ledger, lr *ledger.Region) []Push {
+	if lr.Offered == lr.Confirmed || r.rollout.pushed >= lr.Offered {
 		return all
 	}
-	r.pushed = lr.Offered
+	r.rollout.pushed = lr.Offered
 	for _, a := range r.agents {
 		all = append(all, Push{r.name, a.name, quota.SyncResponse{Cluster: l.Cluster(), Config: configOf(l, lr.Offered)}})
 	}
@@ -70,12 +73,12 @@ func configOf(l *ledger.Ledger, version uint64) *quota.Config {
 func (r *region) confirmConfig(ops []ledger.Op, now quota.Micros, lr *ledger.Region) ([]ledger.Op, quota.Micros) {
 	v := r.adopted()
 	switch {
-	case r.adopting || !slices.Contains(lr.Offers(), v):
+	case r.rollout.adopting || !slices.Contains(lr.Offers(), v):
 		return ops, never
-	case now < r.allConnectedAt:
-		return ops, r.allConnectedAt
+	case now < r.rollout.allConnectedAt:
+		return ops, r.rollout.allConnectedAt
 	}
-	r.adopting = true
+	r.rollout.adopting = true
 	return append(ops, ledger.Adopted{Region: r.name, Version: v}), never
 }
 

@@ -6,12 +6,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-func limitPer(n uint64, per quota.Micros) scale {
+func limitPer(n uint64, per quota.Micros) strategy {
 	l := quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(n), Per: per}, Burst: quota.Whole(n)}}
-	return scaleOf(l)
+	return strategyOf(shop, l)
+}
+
+// leasing returns a region with a lease of so much burst.
+func leasing(r *region, d *demand, burst quota.Tokens) *allocation {
+	return &allocation{region: r, demand: d, position: position{held: true, holding: ledger.Holding{Leased: true, Lease: quota.Capacity{Burst: burst}}}}
 }
 
 // A steady rate is read exactly from the first report on, whatever the windows,
@@ -106,7 +112,7 @@ func TestRetryStormIsCapped(t *testing.T) {
 	for i := range 200 {
 		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Denied: 1000 * quota.Token, Largest: quota.Token}, "a", 0, s)
 	}
-	if have := d.rate(d.reportedAt, &region{}, s); have > 2.2 {
+	if have := d.rate(d.reportedAt, &region{}, s.scale); have > 2.2 {
 		t.Errorf("10,000 denials a second count as %.1f, want at most twice the limit of 1", have)
 	}
 }
@@ -154,7 +160,7 @@ func TestWish(t *testing.T) {
 				Largest: quota.Tokens(tt.largest) * quota.Token, Level: quota.Tokens(tt.level) * quota.Token, Burst: quota.Tokens(tt.burst) * quota.Token,
 			}, "a", 0, s)
 		}
-		w := d.wish(d.reportedAt, &region{}, quota.Capacity{Burst: quota.Tokens(tt.burst) * quota.Token}, true, s)
+		w := rateWish(d.reportedAt, leasing(&region{}, &d, quota.Tokens(tt.burst)*quota.Token), s.scale)
 		if have := float64(w.part[rate]) / float64(quota.Token); have < tt.rate[0]-0.01 || have > tt.rate[1]+0.01 || w.part[burst] < tt.least || w.part[burst] > tt.top {
 			t.Errorf("%s: have %.1f a second and a burst of %d, want %v and %d to %d", tt.reason, have, w.part[burst], tt.rate, tt.least, tt.top)
 		}
@@ -169,25 +175,25 @@ func TestWishIsCalmerFarAway(t *testing.T) {
 	for i := range 600 {
 		d.observe(quota.Micros(i+1)*100_000, quota.Usage{Window: 100 * time.Millisecond, Admitted: 5 * quota.Token, Largest: quota.Token, Burst: 28 * quota.Token}, "a", 0, s)
 	}
-	lease := quota.Capacity{Burst: 28 * quota.Token}
-	near, far := d.wish(d.reportedAt, &region{}, lease, true, s), d.wish(d.reportedAt, &region{lag: quota.Second / 5}, lease, true, s)
+	near := rateWish(d.reportedAt, leasing(&region{}, &d, 28*quota.Token), s.scale)
+	far := rateWish(d.reportedAt, leasing(&region{lag: quota.Second / 5}, &d, 28*quota.Token), s.scale)
 	if far.part[rate] >= near.part[rate] || far.part[burst] <= near.part[burst] {
 		t.Errorf("near %v, far %v", near.part, far.part)
 	}
 }
 
 func TestRateZeroDoesNotDivide(t *testing.T) {
-	s := scaleOf(quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: 7 * quota.Token}})
+	s := strategyOf(shop, quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: 7 * quota.Token}})
 	var d demand
 	d.observe(1, quota.Usage{Admitted: quota.Token, Largest: quota.Token}, "a", 0, s)
-	if have := d.wish(2, &region{}, quota.Capacity{}, false, s).part; have != (part{0, 7}) {
+	if have := tokenWish(2, &allocation{region: &region{}, demand: &d}, 1, s.scale).part; have != (part{0, 7}) {
 		t.Errorf("have %v, want all of it", have)
 	}
 }
 
 // An agent that crashes never says that its waiting requests have ended.
 func TestRequestsDoNotWaitForEver(t *testing.T) {
-	d, s := &demand{}, scaleOf(quota.Limit{Capacity: of(10, 10)})
+	d, s := &demand{}, strategyOf(shop, quota.Limit{Capacity: of(10, 10)})
 	report := func(at quota.Micros, undecided quota.Tokens) int64 {
 		d.observe(at, quota.Usage{Window: time.Second, Admitted: undecided, Undecided: undecided}, "a", 0, s)
 		return d.waits(at)

@@ -1,246 +1,190 @@
 package planner
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/fairshare"
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// divide sets what every region should have. First each region gets a fair part of what it needs.
-// The surplus is then divided in proportion to demand, except for a reserve for newcomers. Regions
-// that are not reachable keep what they have.
-func (t *division) divide() {
-	left := t.total()
-	for _, s := range t.allocations {
-		if !s.reachable {
-			s.fair = s.awakeShare().max(partOf(s.reserved()))
-			s.goal = s.fair
-			left = left.sub(s.fair)
-		}
-	}
-	var winner *allocation
-	if t.scale.dividesTokens {
-		t.setBursts(left[burst])
-	} else {
-		t.setFair(burst, left[burst], nil)
-		if winner = t.burstTurn(); winner != nil {
-			t.setFair(burst, left[burst], winner)
-		}
-	}
-	t.setFair(rate, left[rate], winner)
+// Rate and burst are divided by water-filling. First each region gets a fair part of what it needs. The surplus is then
+// divided in proportion to demand, except for a reserve for newcomers. That is a region's goal, towards which it grows
+// as the pool gets capacity.
 
-	t.lacksRate = slices.ContainsFunc(t.allocations, (*allocation).lacksRate)
-	for dim, total := range left {
-		t.addSurplus(dim, total-t.newcomerReserve(dim))
+// claimant is an allocation, or a strategy's own state of a region, which embeds one.
+type claimant interface{ common() *allocation }
+
+// claimantPtr is a claimant that points to an M.
+type claimantPtr[M any] interface {
+	*M
+	claimant
+}
+
+func (a *allocation) common() *allocation { return a }
+
+// collect makes a claimant of each element, and returns all of them and those in reach. Neither slice may be changed.
+func collect[E, M any, P claimantPtr[M]](from []E, of func(E) M) (all, inReach []P) {
+	values, all := make([]M, len(from)), make([]P, len(from))
+	for i, e := range from {
+		values[i], all[i] = of(e), &values[i]
+	}
+	if away := func(m P) bool { return !m.common().reachable }; slices.ContainsFunc(all, away) {
+		return all, slices.DeleteFunc(slices.Clone(all), away)
+	}
+	return all, all
+}
+
+// split divides a total among regions by their claims, and yields what each one gets. It takes all claims first.
+func split[M claimant](among []M, total int64, claim func(M) fairshare.Claim) iter.Seq2[M, int64] {
+	return func(yield func(M, int64) bool) {
+		claims := make([]fairshare.Claim, 0, 8)
+		for _, m := range among {
+			c := claim(m)
+			c.Rank = m.common().rank
+			claims = append(claims, c)
+		}
+		for i, n := range fairshare.Divide(make([]int64, 0, 8), total, claims) {
+			if !yield(among[i], n) {
+				return
+			}
+		}
 	}
 }
 
+// leftInReach lets regions that are not reachable keep what they have, and returns the rest of the limit.
+func (div *division) leftInReach() part {
+	left := div.total()
+	for _, a := range div.allocations {
+		if !a.reachable {
+			a.fair = a.awakeShare().max(partOf(a.reserved()))
+			a.goal, left = a.fair, left.sub(a.fair)
+		}
+	}
+	return left
+}
+
+// divideRate sets the fair parts and the goals of the rate. The fair bursts must be set.
+func (div *division) divideRate(total int64, winner *allocation) {
+	div.setFair(rate, total, winner)
+	div.lacksRate = slices.ContainsFunc(div.inReach, (*allocation).lacksRate)
+	div.addSurplus(rate, total)
+}
+
 // lacksRate reports whether the region's fair part is more than 1 % below the rate that it needs.
-func (s *allocation) lacksRate() bool {
-	return s.reachable && s.active && s.part[rate]-s.fair[rate] > s.part[rate]/100
+func (a *allocation) lacksRate() bool {
+	return a.active() && a.part[rate]-a.fair[rate] > a.part[rate]/100
 }
 
 // burstTurn returns the region whose turn it is to have a burst for its largest request, nil if
 // all regions can have one. A bucket that is smaller than a request never admits it, so fair parts
 // that are all too small would help nobody. Regions with more demand have more turns.
-func (t *division) burstTurn() *allocation {
+func (div *division) burstTurn() *allocation {
 	total, tight := uint64(0), false
-	for _, s := range t.allocations {
-		if s.reachable && s.active && s.largestCost > 0 {
-			total += uint64(max(s.part[rate], 1))
-			tight = tight || s.largestCost > s.fair[burst]
-		}
+	for _, a := range div.inReach {
+		total += a.turns()
+		tight = tight || a.turns() > 0 && a.largestCost > a.fair[burst]
 	}
 	if !tight {
 		return nil
 	}
-	turn := t.turn % total
-	for _, s := range t.allocations {
-		if s.reachable && s.active && s.largestCost > 0 {
-			part := uint64(max(s.part[rate], 1))
-			if turn < part {
-				return s
-			}
-			turn -= part
+	turn := div.turn % total
+	for _, a := range div.inReach {
+		if turn < a.turns() {
+			return a
 		}
+		turn -= a.turns()
 	}
 	return nil
 }
 
-// turnLength returns how long a turn lasts: long enough to fill a bucket, and so long that the
-// changes between turns cost little.
-func turnLength(s scale) quota.Micros {
-	return quota.Micros(min(max(2*s.fillTime, 4), 60) * float64(quota.Second))
+// turns returns the weight of the region in burstTurn.
+func (a *allocation) turns() uint64 {
+	if !a.active() || a.largestCost <= 0 {
+		return 0
+	}
+	return uint64(max(a.part[rate], 1))
 }
 
 // setFair sets the fair parts in one dimension. The winner of a turn comes first.
-func (t *division) setFair(dim int, total int64, winner *allocation) {
-	for i, n := range t.split(t.reachable(), total, func(s *allocation) fairshare.Claim {
-		c := fairshare.Claim{Weight: s.weight, Floor: s.floor()[dim]}
-		// Without a burst for its requests, a region cannot use any rate.
-		waits := winner != nil && s != winner && s.largestCost > s.fair[burst]
-		switch {
-		case dim == rate && (s.fair[burst] <= 0 || waits):
-		case s.active:
-			c.Want = s.part[dim]
-		case s.usedLately: // its share is enough
-			c.Want = min(s.part[dim], partOf(s.reserved())[dim])
-		case t.limit.Window > 0: // its slots in use cannot be recalled
-			c.Want = s.inUse
-		}
-		if s == winner && dim == burst {
-			c.Floor = max(c.Floor, min(s.largestCost, total-t.floors(dim, s)))
+func (div *division) setFair(dim int, total int64, winner *allocation) {
+	aboveFloors := total
+	for _, a := range div.inReach {
+		aboveFloors -= a.floor()[dim]
+	}
+	for a, n := range split(div.inReach, total, func(a *allocation) fairshare.Claim {
+		c := a.claim(a.floor()[dim], a.fairWant(dim, winner))
+		if a == winner && dim == burst {
+			c.Floor = max(c.Floor, min(a.largestCost, c.Floor+aboveFloors))
 		}
 		return c
 	}) {
-		s := t.reachable()[i]
-		s.fair[dim], s.goal[dim] = n, n
+		a.fair[dim], a.goal[dim] = n, n
 	}
 }
 
-// floors returns the sum of what all reachable regions but one must keep.
-func (t *division) floors(dim int, but *allocation) (sum int64) {
-	for _, s := range t.reachable() {
-		if s != but {
-			sum += s.floor()[dim]
-		}
+// fairWant returns how much the region claims in setFair.
+func (a *allocation) fairWant(dim int, winner *allocation) int64 {
+	waits := winner != nil && a != winner && a.largestCost > a.fair[burst]
+	switch {
+	case dim == rate && (a.fair[burst] <= 0 || waits):
+		return 0 // without a burst for its requests, a region cannot use any rate
+	case a.use == active:
+		return a.part[dim]
+	case a.use == modest:
+		return min(a.part[dim], partOf(a.reserved())[dim])
 	}
-	return sum
+	return part{burst: a.inUse}[dim]
 }
 
 // addSurplus raises the goals in one dimension. While some regions lack rate, only these get more.
 // Their buckets are empty, so a larger burst there holds back no tokens.
-func (t *division) addSurplus(dim int, total int64) {
-	for i, n := range t.split(t.reachable(), total, func(s *allocation) fairshare.Claim {
-		c := fairshare.Claim{Floor: s.goal[dim], Want: s.goal[dim]}
-		if s.active && s.fair[burst] > 0 && (!t.lacksRate || s.lacksRate()) && (dim == rate || !t.scale.dividesTokens) {
-			c.Want, c.Weight = max(c.Want, t.total()[dim]), max(s.part[rate], 1)
-			if s.weight == 0 { // it is drained, so the others have the surplus
+func (div *division) addSurplus(dim int, total int64) {
+	for a, n := range split(div.inReach, total-div.newcomerReserve(dim), func(a *allocation) fairshare.Claim {
+		c := fairshare.Claim{Floor: a.goal[dim], Want: a.goal[dim]}
+		if a.active() && a.fair[burst] > 0 && (!div.lacksRate || a.lacksRate()) {
+			c.Want, c.Weight = max(c.Want, div.total()[dim]), max(a.part[rate], 1)
+			if a.weight == 0 { // it is drained, so the others have the surplus
 				c.Weight = 1
 			}
 		}
 		return c
 	}) {
-		t.reachable()[i].goal[dim] = n
+		a.goal[dim] = n
 	}
 }
 
-// split divides a total among regions by their claims. The result is valid until the next split.
-func (t *division) split(among []*allocation, total int64, claim func(*allocation) fairshare.Claim) []int64 {
-	claims := make([]fairshare.Claim, 0, 8)
-	for _, s := range among {
-		c := claim(s)
-		c.Rank = s.rank
-		claims = append(claims, c)
+// setGrowth divides what is free in one dimension, in four steps. First it makes room for standing
+// shares that have to grow, because their regions adopt no configuration before. Then it gives the
+// burst with which tokens of the pool travel. Then it raises regions to their fair parts, and then
+// towards their goals. Only the last step leaves the reserve for newcomers in the pool.
+func (div *division) setGrowth(dim int, free int64) {
+	for _, a := range div.allocations {
+		a.growth[dim] = 0
 	}
-	t.parts = fairshare.Divide(t.parts[:0], total, claims)
-	return t.parts
-}
-
-// shortage says, for rate and burst, whether regions lack more than the pool has and will soon get
-// back.
-type shortage struct {
-	some [2]bool // anything: recall if it is worth an assignment
-	much [2]bool // clearly: recall half a dead band or more
-	must [2]bool // recall any excess, however small
-}
-
-// smallLackAge is how long a region that runs out of tokens has to wait for a change of its lease if
-// it lacks only half a dead band.
-const smallLackAge = 10 * quota.Second
-
-func (s shortage) any() bool { return s.some[rate] || s.some[burst] }
-
-func (t *division) shortage() (short shortage) {
-	pool := t.pool
-	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -pool.Rate.Tokens}, Burst: -pool.Burst})
-	for dim, coming := range t.spare() {
-		lack := max(debt[dim], 0)
-		much, starved := lack, int64(0)
-		for _, s := range t.allocations {
-			owns, reserved := s.awakeShare()[dim], partOf(s.reserved())[dim]
-			if need := max(s.fair[dim], owns) - reserved; need > 0 {
-				lack += need
-				band := t.deadBand(dim, s.fair[dim])
-				short := s.low && (need >= tenth(s.fair[dim]) || s.unchangedFor >= smallLackAge && need >= max(1, band/2))
-				if short || need >= 2*band || owns > reserved {
-					much += need
-				}
-				if dim == rate && short && s.reachable && !s.inFlight() {
-					starved = max(starved, need)
-				}
+	give := func(free int64, claim func(a *allocation) (want part, weight int64)) {
+		for a, n := range split(div.allocations, free, func(a *allocation) fairshare.Claim {
+			if a.reachable && a.inFlight() {
+				return fairshare.Claim{}
 			}
-			if s.reachable && s.inFlight() {
-				coming += reserved - partOf(s.arriving())[dim]
-			}
-		}
-		short.some[dim], short.much[dim] = lack > coming, much > coming
-		if starved > 0 {
-			// If all others have a little too much, no single excess may be worth a recall. A small
-			// region would then never get what it lacks.
-			worth, little := t.recallable(dim)
-			short.must[dim] = much-coming > worth && little >= starved/2
+			want, weight := claim(a)
+			return fairshare.Claim{Weight: weight, Floor: a.growth[dim], Want: want[dim] - partOf(a.reserved())[dim]}
+		}) {
+			a.growth[dim] = n
 		}
 	}
-	short.some[burst] = short.some[burst] || t.lacksTokens
-	short.must[burst] = short.must[burst] || t.lacksTokens
-	for dim, must := range t.overcommitted() {
-		short.must[dim] = short.must[dim] || must
-		short.some[dim] = short.some[dim] || must
+	give(free, func(a *allocation) (part, int64) { return a.awakeShare(), a.weight })
+	if dim == burst {
+		give(free, func(a *allocation) (part, int64) { return part{burst: a.burstForCredit()}, a.weight })
 	}
-	return short
-}
-
-// recallable returns what regions have above their goals: worth is what shrink recalls in a clear
-// shortage, and little is the sum of excesses that are too small for that.
-func (t *division) recallable(dim int) (worth, little int64) {
-	for _, s := range t.allocations {
-		if !s.assignable() || !s.canGive() {
-			continue
+	give(free, func(a *allocation) (part, int64) { return a.fair, a.weight })
+	give(free-div.newcomerReserve(dim), func(a *allocation) (part, int64) {
+		if !a.assignable() || !a.active() {
+			return part{}, 0
 		}
-		cur := s.cur()[dim]
-		switch excess := cur - s.goal[dim]; {
-		case excess >= max(1, t.deadBand(dim, cur)/2):
-			worth += excess
-		case excess > 0:
-			little += excess
-		}
-	}
-	return worth, little
+		return a.goal, a.part[rate]
+	})
 }
-
-// overcommitted reports whether regions have more than the limit, or leave no room for the standing
-// shares of the newest configuration. Assignments in flight count as confirmed. Then any excess is
-// recalled, however small: a lowered limit is not in force before, and no region can adopt the
-// configuration. A region that is not reachable needs no room yet, because it cannot adopt anything.
-func (t *division) overcommitted() [2]bool {
-	left := t.limit.Capacity
-	for _, s := range t.allocations {
-		held := s.reserved()
-		if s.reachable {
-			if s.inFlight() {
-				held = s.arriving()
-			}
-			if !s.held || !s.canSleep {
-				held = held.Max(s.nextShare)
-			}
-		}
-		left = left.Sub(held)
-	}
-	return [2]bool{rate: left.Rate.Tokens < 0, burst: left.Burst < 0}
-}
-
-// deadBand returns the smallest change of n that is worth an assignment, a tenth of n and at least 0.5 % of the limit. Less is
-// enough if a region runs out of tokens.
-func (t *division) deadBand(dim int, n int64) int64 {
-	return max(tenth(n), t.total()[dim]/200)
-}
-
-// tenth returns a tenth of n, at least 1. For a region that runs low, a change of a tenth is always worth an assignment:
-// what is nothing of the limit can be all that the region needs.
-func tenth(n int64) int64 { return max(1, 2*(n/20)) }
 
 // newcomerReserve returns the 2 % of a limit that stay in the pool for newcomers while no region
 // needs them.
-func (t *division) newcomerReserve(dim int) int64 { return t.total()[dim] / 50 }
+func (div *division) newcomerReserve(dim int) int64 { return div.total()[dim] / 50 }

@@ -19,14 +19,15 @@ func TestLargeRequestsTakeTurns(t *testing.T) {
 	limit := quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 100 * quota.Token, Per: quota.Second}, Burst: 100 * quota.Token}}
 	wants := []float64{80, 15, 5}
 	divided := func(turn uint64, largestCost int64) *division {
-		div := &division{limit: limit, scale: scaleOf(limit), turn: turn, pool: limit.Capacity}
+		div := &division{limit: limit, strategy: byRate(limit), turn: turn, pool: limit.Capacity}
 		for i, w := range wants {
 			div.allocations = append(div.allocations, &allocation{
-				region: string(rune('a' + i)), weight: 1, reachable: true, active: true,
+				region: &region{name: string(rune('a' + i))}, weight: 1, reachable: true, use: active,
 				wish: wish{part: part{int64(w * float64(quota.Token)), largestCost}, largestCost: largestCost},
 			})
 		}
-		div.divide()
+		div.inReach = div.allocations
+		(&ratePlan{division: div}).divide()
 		return div
 	}
 	won := make([]int, len(wants))
@@ -38,7 +39,7 @@ func TestLargeRequestsTakeTurns(t *testing.T) {
 				winners++
 				won[i]++
 				if s.goal[rate] < s.part[rate] {
-					t.Fatalf("%s has the burst and a rate of %v, less than it wants", s.region, quota.Tokens(s.goal[rate]))
+					t.Fatalf("%s has the burst and a rate of %v, less than it wants", s.region.name, quota.Tokens(s.goal[rate]))
 				}
 			}
 		}
@@ -103,19 +104,23 @@ func dividing(t *testing.T, first, limit quota.Capacity, standing float64, regio
 		must(ledger.Assign{Region: m.region, Session: session, Key: key, Lease: m.lease}, ledger.Confirm{Region: m.region, Session: session, Key: key, Epoch: 1})
 	}
 	setRules("third", limit)
-	div := NewTerm(2, d.l, quota.DefaultTiming()).division(storeAwayAge, d.l, &entry{key: key})
+	div := newDivision(storeAwayAge, d.l, NewTerm(2, d.l, quota.DefaultTiming()).regions, &entry{key: key})
+	div.inReach = div.allocations
 	for _, s := range div.allocations {
-		if s.reachable, s.active = true, s.leased(); s.active {
-			s.wish = wish{part: part{2 * s.cur()[rate], 2 * s.cur()[burst]}, low: true}
+		if s.reachable = true; s.leased() {
+			s.use, s.wish = active, wish{part: part{2 * s.cur()[rate], 2 * s.cur()[burst]}, low: true}
+			s.demand = &demand{reportedAt: div.now} // its bucket is empty
 		}
 	}
 	return div
 }
 
 // replan plans a key some times, and confirms each assignment.
-func (t *division) replan(times int) {
+func replan(t *division, times int) {
 	for range times {
-		t.decide(nil, 0, &entry{})
+		p := &ratePlan{division: t}
+		p.divide()
+		leaseChanges{t, p}.plan(t.shortage())
 		for _, s := range t.allocations {
 			if s.inFlight() {
 				t.confirm(s, quota.Applied{})
@@ -138,7 +143,7 @@ func TestRoomIsMadeThoughNobodyHasMuchTooMuch(t *testing.T) {
 		if div.overcommitted() == [2]bool{} {
 			t.Fatalf("%s: there is room already", reason)
 		}
-		div.replan(5)
+		replan(div, 5)
 		if div.overcommitted() != [2]bool{} {
 			t.Errorf("%s: the pool is still %v", reason, div.pool)
 		}
@@ -149,7 +154,7 @@ func TestRoomIsMadeThoughNobodyHasMuchTooMuch(t *testing.T) {
 func TestBusyRegionsDoNotTakeTheRoomOfOneThatJoins(t *testing.T) {
 	div := dividing(t, of(200, 200), of(200, 200), 0.24, member{region: "ap", weight: 3}, member{"sa", 1, of(100, 100)}, member{"us", 3, of(82, 82)})
 	joins := div.allocations[0]
-	div.divide()
+	(&ratePlan{division: div}).divide()
 	free := div.spare()
 	for dim := range free {
 		div.setGrowth(dim, free[dim])
@@ -164,7 +169,7 @@ func TestBusyRegionsDoNotTakeTheRoomOfOneThatJoins(t *testing.T) {
 func TestASmallRegionIsNotShortOfWhatOthersHaveALittleTooMuch(t *testing.T) {
 	div := dividing(t, of(60, 60), of(60, 60), 0.14,
 		member{"ap", 1, of(4.988484, 7)}, member{"eu", 2, of(15.717576, 15)}, member{"sa", 3, of(23.576364, 23)}, member{"us", 2, of(15.717576, 15)})
-	div.replan(3)
+	replan(div, 3)
 	if have := div.allocations[0].holding.Lease.Rate.PerSecond(); have < 7.4 {
 		t.Errorf("ap has %.2f a second, and 7.5 is its part", have)
 	}

@@ -87,57 +87,62 @@ func TestWhatASeatHas(t *testing.T) {
 	lease := func(n quota.Tokens) quota.Capacity { return quota.Capacity{Burst: n * tok} }
 	for _, tt := range []struct {
 		reason        string
-		region        allocation
+		region        position
 		d             *demand
 		with, without int64
 	}{
-		{"nobody has reported its share", allocation{share: lease(10)}, nil, 10, 10},
-		{"it has spent of its share", allocation{share: lease(10)}, &demand{reportedAt: 1, level: 4 * tok, burst: 10 * tok}, 4, 4},
-		{"a debt is nothing", allocation{share: lease(10)}, &demand{reportedAt: 1, level: -4 * tok, burst: 10 * tok}, 0, 0},
-		{"its lease is full for all that is known", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, nil, 30, 30},
-		{"it reported before the lease", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, &demand{reportedAt: 1, level: 4 * tok, burst: 10 * tok, epoch: 6, credited: 20 * tok}, 24, 24},
-		{"it has given back since what it had no room for", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(48), Epoch: 8}}, &demand{reportedAt: 1, level: 4 * tok, burst: 10 * tok, epoch: 6, credited: 3 * tok, exact: true}, 3, 3},
-		{"and since", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, &demand{reportedAt: 1, level: 9 * tok, burst: 30 * tok, epoch: 7}, 9, 9},
-		{"more is on its way", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(50), Credit: 20 * tok}}}, &demand{reportedAt: 1, level: 9 * tok, burst: 30 * tok, epoch: 7}, 29, 9},
-		{"and has arrived", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(50), Credit: 20 * tok}}}, &demand{reportedAt: 1, level: 28 * tok, burst: 50 * tok, epoch: 8}, 28, 28},
-		{"it gives back all but five", allocation{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(5)}}}, &demand{reportedAt: 1, level: 9 * tok, burst: 30 * tok, epoch: 7}, 5, 9},
-		{"or all but its share", allocation{share: lease(3), held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(3), Release: true}}}, &demand{reportedAt: 1, level: 9 * tok, burst: 30 * tok, epoch: 7}, 3, 9},
+		{"nobody has reported its share", position{share: lease(10)}, nil, 10, 10},
+		{"it has spent of its share", position{share: lease(10)}, &demand{reportedAt: 1, bucket: levelGuess{level: 4 * tok, burst: 10 * tok}}, 4, 4},
+		{"a debt is nothing", position{share: lease(10)}, &demand{reportedAt: 1, bucket: levelGuess{level: -4 * tok, burst: 10 * tok}}, 0, 0},
+		{"its lease is full for all that is known", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, nil, 30, 30},
+		{"it reported before the lease", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, &demand{reportedAt: 1, bucket: levelGuess{level: 4 * tok, burst: 10 * tok, epoch: 6, credited: 20 * tok}}, 24, 24},
+		{"it has given back since what it had no room for", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(48), Epoch: 8}}, &demand{reportedAt: 1, bucket: levelGuess{level: 4 * tok, burst: 10 * tok, epoch: 6, credited: 3 * tok, exact: true}}, 3, 3},
+		{"and since", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 7}}, &demand{reportedAt: 1, bucket: levelGuess{level: 9 * tok, burst: 30 * tok, epoch: 7}}, 9, 9},
+		{"more is on its way", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(50), Credit: 20 * tok}}}, &demand{reportedAt: 1, bucket: levelGuess{level: 9 * tok, burst: 30 * tok, epoch: 7}}, 29, 9},
+		{"and has arrived", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(50), Credit: 20 * tok}}}, &demand{reportedAt: 1, bucket: levelGuess{level: 28 * tok, burst: 50 * tok, epoch: 8}}, 28, 28},
+		{"it gives back all but five", position{held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(5)}}}, &demand{reportedAt: 1, bucket: levelGuess{level: 9 * tok, burst: 30 * tok, epoch: 7}}, 5, 9},
+		{"or all but its share", position{share: lease(3), held: true, holding: ledger.Holding{Leased: true, Lease: lease(30), Epoch: 8, Flight: &ledger.Flight{Lease: lease(3), Release: true}}}, &demand{reportedAt: 1, bucket: levelGuess{level: 9 * tok, burst: 30 * tok, epoch: 7}}, 3, 9},
 	} {
-		if tt.region.countTokens(2, tt.d); tt.region.has != tt.with || tt.region.reported != tt.without {
-			t.Errorf("%s: have %d, and %d without what is in flight; want %d and %d", tt.reason, tt.region.has, tt.region.reported, tt.with, tt.without)
+		if have := countTokens(2, &tt.region, tt.d, refillByLease); have.has != tt.with || have.reported != tt.without {
+			t.Errorf("%s: have %d, and %d without what is in flight; want %d and %d", tt.reason, have.has, have.reported, tt.with, tt.without)
 		}
 	}
 }
 
 // A part of what is left stays in the pool as long as a region may come that has nothing.
 func TestWhatRegionsAreDue(t *testing.T) {
-	asks := func(n, has int64) *allocation {
-		return &allocation{reachable: true, active: true, stock: stock{want: n, has: has}}
+	holds := func(has int64, a *allocation) *stock {
+		return &stock{allocation: a, tokenCount: tokenCount{has: has, reported: has}}
 	}
-	idle := func(has int64) *allocation { return &allocation{reachable: true, stock: stock{has: has}} }
-	away := &allocation{stock: stock{has: 500}}
+	asks := func(n, has int64) *stock {
+		s := holds(has, &allocation{reachable: true, use: active})
+		s.want = n
+		return s
+	}
+	idle := func(has int64) *stock { return holds(has, &allocation{reachable: true}) }
+	away := holds(500, &allocation{})
 	for _, tt := range []struct {
 		reason string
 		pool   int64
-		shares []*allocation
+		shares []*stock
 		want   []int64
 	}{
-		{"one asks for more than there is: half", 1000, []*allocation{asks(5000, 0), idle(0), idle(0)}, []int64{500, 0, 0}},
-		{"two do: a third each", 900, []*allocation{asks(5000, 0), asks(5000, 0), idle(0)}, []int64{300, 300, 0}},
-		{"all do: nobody can come", 900, []*allocation{asks(5000, 0), asks(5000, 0), asks(5000, 0)}, []int64{300, 300, 300}},
-		{"one asks for little", 900, []*allocation{asks(5000, 0), asks(100, 0)}, []int64{800, 100}},
-		{"a few tokens are not kept for anybody", 5, []*allocation{asks(48, 0), idle(0)}, []int64{5, 0}},
-		{"what an idle region has is divided as well", 400, []*allocation{asks(5000, 0), idle(600)}, []int64{500, 0}},
-		{"what a region out of reach has is not", 400, []*allocation{asks(5000, 0), away}, []int64{400, 0}},
+		{"one asks for more than there is: half", 1000, []*stock{asks(5000, 0), idle(0), idle(0)}, []int64{500, 0, 0}},
+		{"two do: a third each", 900, []*stock{asks(5000, 0), asks(5000, 0), idle(0)}, []int64{300, 300, 0}},
+		{"all do: nobody can come", 900, []*stock{asks(5000, 0), asks(5000, 0), asks(5000, 0)}, []int64{300, 300, 300}},
+		{"one asks for little", 900, []*stock{asks(5000, 0), asks(100, 0)}, []int64{800, 100}},
+		{"a few tokens are not kept for anybody", 5, []*stock{asks(48, 0), idle(0)}, []int64{5, 0}},
+		{"what an idle region has is divided as well", 400, []*stock{asks(5000, 0), idle(600)}, []int64{500, 0}},
+		{"what a region out of reach has is not", 400, []*stock{asks(5000, 0), away}, []int64{400, 0}},
 	} {
-		div := division{level: quota.Whole(uint64(tt.pool)), allocations: tt.shares}
-		for i := range div.allocations {
-			div.allocations[i].weight, div.allocations[i].rank = 1, uint64(i)
-			div.allocations[i].reported = div.allocations[i].has
+		div := stocks{division: &division{level: quota.Whole(uint64(tt.pool))}}
+		div.all, div.near = collect(tt.shares, func(s *stock) stock { return *s })
+		for i, s := range div.all {
+			s.weight, s.rank = 1, uint64(i)
 		}
 		div.setTargets(div.tokensLeft(), nil)
 		for i, want := range tt.want {
-			if have := div.allocations[i].target; have != want {
+			if have := div.all[i].target; have != want {
 				t.Errorf("%s: region %d is due %d, want %d", tt.reason, i, have, want)
 			}
 		}

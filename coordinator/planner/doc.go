@@ -14,16 +14,26 @@
 //	or may have, a mark that the region is silent. So when the ledger ends a session,
 //	its region has stopped using it.
 //
-// The plan for one key is made in steps, each in its own file:
+// term.go has the round, sync.go the messages of agents, and send_assignments.go those to them.
 //
-//	arrival_rate, demand   estimate the rate and the burst that each region needs
-//	allocation             collect what each region has: share, lease, assignment on its way
-//	divide                 compute what each region should have, by water-filling
-//	lease_changes          propose the changes that are worth it now
+// # The plan for one key
 //
-// A limit by the minute, the hour or the day holds far more tokens than it refills within seconds.
-// For such a limit the tokens that are left are divided, too (divide_tokens.go). A fixed window has
-// only tokens to divide (fixedwindow.go), and a sliding window has slots (sliding.go).
+// Reports add up to a region's demand: how fast requests arrive (arrival_rate.go), and how many tokens its bucket
+// has (level_guess.go). When a key is due (schedule.go, plan.go), it gets a division, with an allocation for each
+// region. strategyOf chooses the strategy that decides on it, and no other code asks what kind of limit it is:
+//
+//	strategy_rate             a token bucket that fills within seconds: rate and burst
+//	strategy_tokens           a token bucket that fills slowly: also the tokens that are left
+//	strategy_fixed_window     only the tokens that are left
+//	strategy_sliding_window   slots
+//
+// Each one confirms what regions have answered, sets their wishes, divides, and changes the leases, with these parts:
+//
+//	wish            the rate and the burst that a region needs
+//	divide          what each region should have, by water-filling
+//	divide_tokens   the same for the tokens that are left
+//	shortage        how urgently regions need what others have
+//	lease_changes   which changes of a token bucket's leases are worth it now
 //
 // # Sleeping shares
 //

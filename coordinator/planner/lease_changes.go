@@ -1,79 +1,31 @@
 package planner
 
-import (
-	"slices"
+import "github.com/quorate/quorate/coordinator/quota"
 
-	"github.com/quorate/quorate/coordinator/fairshare"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
-)
-
-// decide appends the lease changes that are worth proposing now, at most one for each region
-// and none while another is in flight. It also returns what regions lack.
-func (t *division) decide(ops []ledger.Op, now quota.Micros, e *entry) ([]ledger.Op, shortage) {
-	if t.limit.Window > 0 {
-		return t.decideSliding(ops, e)
-	}
-	if t.orphaned {
-		return t.releaseAll(ops), shortage{}
-	}
-	if recalled := t.recallRoom(ops); len(recalled) > len(ops) {
-		return recalled, shortage{}
-	}
-	if t.fixedWindow {
-		return t.decideFixedWindow(ops, now, e)
-	}
-	credit := !e.noCredit
-	if credit {
-		if ops, done := t.evenOut(ops); done {
-			return ops, shortage{}
-		}
-	}
-	t.divide()
-	short := t.shortage()
-	ops = t.shrink(ops, short, credit)
-	ops = t.grow(ops, credit)
-	return t.repair(ops), short
+// leaseChanges moves the leases of a token bucket towards their goals, where that is worth an assignment.
+type leaseChanges struct {
+	*division
+	policy bucketPolicy
 }
 
-// recallRoom recalls the empty part of the regions' buckets after a limit was raised. The pool has the tokens for it, and
-// no room: see ledger.Overflow. This comes first, because a region that has all of the burst expects no more tokens.
-// A limit whose tokens are not divided fills within seconds anyway.
-func (t *division) recallRoom(ops []ledger.Op) []ledger.Op {
-	overflow := t.account.Overflow()
-	if overflow < quota.Token || !t.scale.dividesTokens || !t.busy() {
-		return ops
-	}
-	var all quota.Tokens
-	for _, s := range t.reachable() {
-		all += s.reserved().Burst
-	}
-	for _, s := range t.reachable() {
-		if !s.assignable() || !s.canGive() || all == 0 {
-			continue
-		}
-		if s.mustStayAwake { // only for a moment
-			t.deferred = true
-			continue
-		}
-		// A region that has not reported the key counts as full, but it has its part of the empty room, too.
-		to := s.cur()
-		to[burst] = max(s.floor()[burst], min(s.has, to[burst]-ceilTokens(overflow.Part(s.reserved().Burst, all))))
-		if to[burst] < s.cur()[burst] {
-			ops = append(ops, t.assign(s, to, false))
-		}
-	}
-	return ops
+// bucketPolicy is what the two strategies for token buckets decide differently about a change.
+type bucketPolicy interface {
+	// rateTooSoon reports whether a change of the region's rate has to wait. If so, it defers the plan.
+	rateTooSoon(*allocation) bool
+	// mostCredit returns how many tokens a growth of the region's burst may bring.
+	mostCredit(a *allocation, growth quota.Tokens) quota.Tokens
+	// hoards reports whether the region's burst is cut to its goal for the tokens in it, even if no region lacks burst.
+	hoards(*allocation) bool
+	// idleBurst returns how much of its burst a recall leaves to a region that is not active.
+	idleBurst() int64
 }
 
-// releaseAll ends all leases. If this wakes a share, it waits until there is room for the share.
-func (t *division) releaseAll(ops []ledger.Op) []ledger.Op {
-	for _, s := range t.allocations {
-		if s.assignable() && s.held && t.fits(s.share, s) {
-			ops = append(ops, t.release(s, t.level))
-		}
-	}
-	return ops
+// plan plans the changes, and reports whether regions lack anything.
+func (c leaseChanges) plan(short shortage) bool {
+	c.shrink(short)
+	c.grow()
+	c.repair()
+	return short != shortage{}
 }
 
 // shrink recalls what other regions need, and leases that are not used. If no region lacks
@@ -81,135 +33,106 @@ func (t *division) releaseAll(ops []ledger.Op) []ledger.Op {
 //
 // A standing share that its region does not use is recalled like a lease: it sleeps until no
 // region needs more than its share of the key.
-func (t *division) shrink(ops []ledger.Op, short shortage, credit bool) []ledger.Op {
-	waits := slices.ContainsFunc(t.allocations, func(s *allocation) bool { return s.waiting > 0 })
-	low := slices.ContainsFunc(t.allocations, func(s *allocation) bool { return s.reachable && s.active && s.low })
-	for _, s := range t.allocations {
-		if !s.assignable() || !s.canGive() {
+func (c leaseChanges) shrink(short shortage) {
+	for _, a := range c.allocations {
+		if !a.canGive() {
 			continue
 		}
-		cur, wanted := s.cur(), false
-		to := cur
-		for dim := range cur {
-			excess, band := cur[dim]-s.goal[dim], t.deadBand(dim, cur[dim])
-			if excess <= 0 || !short.some[dim] {
-				continue
-			}
-			to[dim] = s.goal[dim]
-			wanted = wanted || short.must[dim] || (excess >= band || short.much[dim] && excess >= max(1, band/2)) && !t.tooSoon(s, dim)
-		}
-		// A large burst does no harm while the bucket is empty. But tokens that the region does not
-		// need can help others: regions that lack rate, and, if this one is idle, any region that
-		// runs out of tokens.
-		if more := s.level - s.goal[burst]; (t.lacksRate || low && !s.usedLately && s.idleFor >= unreportedAge) && !t.scale.dividesTokens && more >= t.deadBand(burst, cur[burst]) {
-			to[burst], wanted = s.goal[burst], true
-		}
-		if !s.active {
-			to = to.min(partOf(s.share).max(s.goal))
-			to[rate] = min(to[rate], s.goal[rate])
-			// Leave 1 % of the limit's burst, so that the next requests are admitted at once. This
-			// costs no rate. But if tokens are divided or requests wait, these may be the last ones.
-			if !t.scale.dividesTokens && !waits {
-				to[burst] = max(to[burst], min(cur[burst], t.total()[burst]/100))
-			}
-		}
-		if s.mustStayAwake {
-			to = to.max(partOf(s.share.Min(s.lease())))
-		}
-		wanted = wanted && to != cur
-		switch {
-		case !wanted && !s.active && s.leased():
-			rest := cur.min(partOf(s.share))
-			if (s.lease().Covers(s.share) || !t.busy()) && t.fits(s.share, s) {
-				ops = append(ops, t.release(s, t.level))
-			} else if rest != cur {
-				ops = append(ops, t.assign(s, rest, credit))
-			}
-		case wanted && !s.active:
-			ops = append(ops, t.assign(s, to, credit))
-		case wanted:
-			// The region gets no other assignment until it has confirmed this one. So if only one of
-			// rate and burst shrinks, let the other one grow now.
-			for dim, free := range t.spare() {
-				if to[dim] == cur[dim] {
-					to[dim] += max(0, min(free, s.goal[dim]-cur[dim]))
-				}
-			}
-			ops = append(ops, t.assign(s, to, credit))
+		to, worth := c.excessCut(a, short)
+		switch to = c.keeps(a, to); {
+		case worth && to != a.cur():
+			c.assign(a, c.growUncut(a, to), c.policy.mostCredit)
+		case !a.active() && a.leased():
+			c.retire(a)
 		}
 	}
-	return ops
+}
+
+// excessCut returns the region's lease without the excess that others need, and whether that is worth an assignment.
+func (c leaseChanges) excessCut(a *allocation, short shortage) (to part, worth bool) {
+	to = a.cur()
+	for dim, cur := range a.cur() {
+		excess, band := cur-a.goal[dim], c.deadBand(dim, cur)
+		if excess <= 0 || short[dim] == recallNothing {
+			continue
+		}
+		if short[dim] >= recallHalfBand {
+			band /= 2
+		}
+		to[dim] = a.goal[dim]
+		worth = worth || short[dim] == recallAll || excess >= band && !c.tooSoon(a, dim)
+	}
+	if c.policy.hoards(a) {
+		to[burst], worth = a.goal[burst], true
+	}
+	return to, worth
+}
+
+// keeps returns what a region keeps if its lease is cut. One that is not active gives up more, and none a share that must stay awake.
+func (c leaseChanges) keeps(a *allocation, to part) part {
+	if !a.active() {
+		to = to.min(part{a.goal[rate], max(a.goal[burst], partOf(a.share)[burst])})
+		to[burst] = max(to[burst], min(a.cur()[burst], c.policy.idleBurst()))
+	}
+	if a.mustStayAwake() {
+		to = to.max(partOf(a.share.Min(a.lease())))
+	}
+	return to
+}
+
+// growUncut lets an active region's rate grow if only its burst is cut, and the other way round. It gets no other
+// assignment until it has confirmed this one.
+func (c leaseChanges) growUncut(a *allocation, to part) part {
+	for dim, cur := range a.cur() {
+		if a.active() && to[dim] == cur {
+			to[dim] += max(0, min(c.spare()[dim], a.goal[dim]-cur))
+		}
+	}
+	return to
+}
+
+// retire ends the lease of a region that is not active. If its share has to sleep on, it only loses what it has beyond the share.
+func (c leaseChanges) retire(a *allocation) {
+	if (a.lease().Covers(a.share) || !c.busy()) && c.canWake(a) {
+		c.release(a, c.level)
+	} else if rest := a.cur().min(partOf(a.share)); rest != a.cur() {
+		c.assign(a, rest, c.policy.mostCredit)
+	}
 }
 
 // grow assigns what the pool has now. What depends on a recall is planned again when the recall
 // is confirmed.
-func (t *division) grow(ops []ledger.Op, credit bool) []ledger.Op {
-	spare := t.spare()
+func (c leaseChanges) grow() {
+	spare := c.spare()
 	if spare == (part{}) {
-		return ops
+		return
 	}
-	for dim := range spare {
-		t.setGrowth(dim, spare[dim])
+	for dim, free := range spare {
+		c.setGrowth(dim, free)
 	}
-	for _, s := range t.allocations {
-		if !s.assignable() || !s.active && !s.leased() {
+	for _, a := range c.allocations {
+		if !a.assignable() || !a.active() && !a.leased() {
 			continue
 		}
-		cur, to := s.cur(), partOf(s.reserved())
-		enough := false
-		for dim := range to {
-			to[dim] += s.growth[dim]
-			more, band := to[dim]-cur[dim], t.deadBand(dim, cur[dim])
-			// Tokens from the pool need burst to travel with, however little it is.
-			enough = enough || dim == burst && more > 0 && s.fromPool > 0 || (more >= band || s.low && more >= min(max(1, band/10), tenth(cur[dim]))) && !t.tooSoon(s, dim)
-		}
-		if enough {
-			ops = append(ops, t.assign(s, to.max(cur), credit))
+		to := partOf(a.reserved())
+		to[rate], to[burst] = to[rate]+a.growth[rate], to[burst]+a.growth[burst]
+		// Tokens from the pool need burst to travel with, however little it is.
+		if c.worthGrowth(a, rate, to) || c.worthGrowth(a, burst, to) || a.fromPool > 0 && to[burst] > a.cur()[burst] {
+			c.assign(a, to.max(a.cur()), c.policy.mostCredit)
 		}
 	}
-	return ops
 }
 
-// setGrowth divides what is free in one dimension, in four steps. First it makes room for standing
-// shares that have to grow, because their regions adopt no configuration before. Then it gives the
-// burst with which tokens of the pool travel. Then it raises regions to their fair parts, and then
-// towards their goals. Only the last step leaves the reserve for newcomers in the pool.
-func (t *division) setGrowth(dim int, free int64) {
-	for _, s := range t.allocations {
-		s.growth[dim] = 0
+// worthGrowth reports whether the growth of one dimension is worth an assignment now.
+func (c leaseChanges) worthGrowth(a *allocation, dim int, to part) bool {
+	cur := a.cur()[dim]
+	band := c.deadBand(dim, cur)
+	if a.low {
+		band = min(max(1, band/10), tenth(cur))
 	}
-	give := func(free int64, claim func(s *allocation) (want part, weight int64)) {
-		for i, n := range t.split(t.allocations, free, func(s *allocation) fairshare.Claim {
-			if s.reachable && s.inFlight() {
-				return fairshare.Claim{}
-			}
-			want, weight := claim(s)
-			return fairshare.Claim{Weight: weight, Floor: s.growth[dim], Want: want[dim] - partOf(s.reserved())[dim]}
-		}) {
-			t.allocations[i].growth[dim] = n
-		}
-	}
-	give(free, func(s *allocation) (part, int64) { return s.awakeShare(), s.weight })
-	if dim == burst {
-		give(free, func(s *allocation) (part, int64) {
-			return part{burst: ceilTokens(s.reserved().Burst) + s.fromPool}, s.weight
-		})
-	}
-	give(free, func(s *allocation) (part, int64) { return s.fair, s.weight })
-	give(free-t.newcomerReserve(dim), func(s *allocation) (part, int64) {
-		if !s.assignable() || !s.active {
-			return part{}, 0
-		}
-		return s.goal, s.part[rate]
-	})
+	return to[dim]-cur >= band && !c.tooSoon(a, dim)
 }
 
-// repair assigns the same lease again to regions that have lost it.
-func (t *division) repair(ops []ledger.Op) []ledger.Op {
-	for _, s := range t.allocations {
-		if s.assignable() && s.leased() && s.lostLease {
-			ops = append(ops, t.assign(s, s.cur(), false))
-		}
-	}
-	return ops
+func (c leaseChanges) tooSoon(a *allocation, dim int) bool {
+	return dim == rate && c.policy.rateTooSoon(a)
 }

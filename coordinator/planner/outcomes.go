@@ -7,65 +7,57 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Done takes the outcome of the operations of Next or Receive: one error for each, nil if it was
-// applied. If errs itself is nil, the outcome is unknown. Then the next round reads the ledger, and
-// proposes again what is missing.
-func (t *Term) Done(now quota.Micros, l *ledger.Ledger, ops []ledger.Op, errs []error) {
-	for i, op := range ops {
-		var err error
-		if errs != nil {
-			err = errs[i]
-		}
-		t.closeOp(now, op, err, errs == nil)
-	}
-	t.observe(now, l)
-	for _, op := range ops {
-		t.syncEntry(now, l, op)
-	}
-}
-
-// closeOp takes the outcome of one operation.
-func (t *Term) closeOp(now quota.Micros, op ledger.Op, err error, unknown bool) {
+// closeOp takes the outcome of an operation on a region's session or configuration.
+func (all regions) closeOp(now quota.Micros, op ledger.Op, err error, unknown bool) {
 	switch op := op.(type) {
 	case ledger.EndSession:
-		if r := t.regions[op.Region]; r != nil {
+		if r := all[op.Region]; r != nil {
 			r.endPending = false
 		}
 	case ledger.MarkSilent:
 		// An operation that clears the mark does not close one that sets it.
-		if r := t.regions[op.Region]; r != nil && op.Silent {
-			r.marking, r.markUnknown = false, unknown
+		if r := all[op.Region]; r != nil && op.Silent {
+			r.mark = markKnown
+			if unknown {
+				r.mark = markUnknown
+			}
 		}
 	case ledger.Adopted:
-		if r := t.regions[op.Region]; r != nil {
-			r.adopting = false
+		if r := all[op.Region]; r != nil {
+			r.rollout.adopting = false
 		}
-		for _, r := range t.regions {
-			r.offerAt = now // there may be room now
+		for _, r := range all {
+			r.rollout.offerAt = now // there may be room now
 		}
 	case ledger.Offer:
-		if r := t.regions[op.Region]; r != nil {
-			r.offering, r.noRoom = false, errors.Is(err, ledger.ErrNoRoom)
+		if r := all[op.Region]; r != nil {
+			r.rollout.offering, r.rollout.noRoom = false, errors.Is(err, ledger.ErrNoRoom)
 			if err != nil || unknown {
-				r.offerAt = now + offerAge
+				r.rollout.offerAt = now + offerAge
 			} else {
-				r.offeredAt = now
+				r.rollout.offeredAt = now
 			}
 		}
+	}
+}
+
+// closeOp takes the outcome of an operation on a key.
+func (b *schedule) closeOp(now quota.Micros, regions regions, op ledger.Op, err error, unknown bool) {
+	switch op := op.(type) {
 	case ledger.Confirm:
-		if e := t.schedule.entries[op.Key]; e != nil && err == nil && !unknown {
+		if e := b.entries[op.Key]; e != nil && err == nil && !unknown {
 			if d := e.demand(op.Region); d != nil {
-				d.confirmedAt = now
+				d.bucket.confirmedAt = now
 			}
-			if r := t.regions[op.Region]; r != nil {
+			if r := regions[op.Region]; r != nil {
 				r.measureLag(now, op.Key)
 			}
 		}
 	case ledger.Assign:
-		if e := t.schedule.entries[op.Key]; e != nil && unknown {
+		if e := b.entries[op.Key]; e != nil && unknown {
 			e.unsureUntil = now + unsureFor
 		}
-		if e := t.schedule.entries[op.Key]; e != nil && err != nil {
+		if e := b.entries[op.Key]; e != nil && err != nil {
 			// The pool of a new account may not be full. Its level is known when the account exists.
 			e.noCredit = errors.Is(err, ledger.ErrCredit)
 			e.due = now + retryAge
@@ -74,7 +66,7 @@ func (t *Term) closeOp(now quota.Micros, op ledger.Op, err error, unknown bool) 
 }
 
 // syncEntry updates a key's entry from the ledger after an operation, and queues it again.
-func (t *Term) syncEntry(now quota.Micros, l *ledger.Ledger, op ledger.Op) {
+func (b *schedule) syncEntry(now quota.Micros, l *ledger.Ledger, regions regions, op ledger.Op) {
 	var k quota.Key
 	switch op := op.(type) {
 	case ledger.Assign:
@@ -86,25 +78,28 @@ func (t *Term) syncEntry(now quota.Micros, l *ledger.Ledger, op ledger.Op) {
 	default:
 		return
 	}
-	e := t.schedule.entries[k]
+	e := b.entries[k]
 	if e == nil || e.index >= 0 {
 		return // an earlier operation of the round has done this
 	}
 	a := l.Account(k)
-	for name, r := range t.regions {
-		var h ledger.Holding
-		held := false
-		if a != nil {
-			h, held = a.Holding(name)
-		}
+	for name, r := range regions {
+		h, held := holdingOf(a, name)
 		r.track(k, h, held)
 	}
 	if a != nil {
 		e.noCredit = false
 	}
-	due := now
-	if e.due != never {
-		due = e.due
+	if e.due == never {
+		e.due = now
 	}
-	t.schedule.requeue(e, due)
+	b.requeue(e, e.due)
+}
+
+// holdingOf is Account.Holding for an account that may be nil.
+func holdingOf(a *ledger.Account, region string) (h ledger.Holding, held bool) {
+	if a == nil {
+		return h, false
+	}
+	return a.Holding(region)
 }

@@ -298,10 +298,18 @@ func TestExplain(t *testing.T) {
 
 // What a round costs for each key that three regions fight over.
 func BenchmarkPlan(b *testing.B) {
-	d := newDesk(new(testing.T), thousand, "ap", "eu", "us")
+	sliding := []quota.Source{{Name: "shop.yaml", Text: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}}]"}}
+	b.Run("rate", func(b *testing.B) { benchmarkPlan(b, thousand, "") })
+	b.Run("tokens", func(b *testing.B) { benchmarkPlan(b, document(1000, "day", 1000, "0.1"), "") })
+	b.Run("fixed_window", func(b *testing.B) { benchmarkPlan(b, inWindows(1000, "day", "0.1"), "##0+86400") })
+	b.Run("sliding_window", func(b *testing.B) { benchmarkPlan(b, sliding, "##log+1") })
+}
+
+func benchmarkPlan(b *testing.B, rules []quota.Source, span string) {
+	d := newDesk(new(testing.T), rules, "ap", "eu", "us")
 	usage := make([]quota.Usage, 1000)
 	for i := range usage {
-		usage[i] = greedy(quota.Key(fmt.Sprintf("shop|user=%d", i)))
+		usage[i] = greedy(quota.Key(fmt.Sprintf("shop|user=%d%s", i, span)))
 	}
 	for range 4 {
 		for _, r := range []string{"ap", "eu", "us"} {
@@ -320,7 +328,7 @@ func BenchmarkPlan(b *testing.B) {
 		if e == nil {
 			b.Fatal("nothing is due")
 		}
-		if ops := d.term.plan(nil, d.at(), d.l, e); len(ops) > 0 {
+		if ops := d.term.schedule.plan(nil, d.at(), d.l, d.term.regions, e); len(ops) > 0 {
 			d.term.Done(d.at(), d.l, ops, nil)
 		}
 	}

@@ -8,6 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
+// regions has all registered regions by name.
+type regions map[string]*region
+
 // region is what the leader knows about one region.
 type region struct {
 	name          string
@@ -23,28 +26,17 @@ type region struct {
 	awayConfig      uint64       // the configuration by which it decided then
 	sessionOpenedAt quota.Micros // when the session began, if that was in this term
 	// An operation is open from its proposal until Done has its outcome. A session is not renewed
-	// while MarkSilent is open (marking), while the log may have a mark (markUnknown), and after
-	// its end was proposed (ending).
-	marking, markUnknown bool
-	ending               quota.SessionID
-	endPending           bool // EndSession is open
+	// while the log may get or have a mark, and after its end was proposed (ending).
+	mark       mark
+	ending     quota.SessionID
+	endPending bool // EndSession is open
 
-	adopting bool   // Adopted is open
-	pushed   uint64 // the newest configuration that was pushed
-	offering bool   // Offer is open
-	noRoom   bool   // the last one was refused, because a pool has no room for a new share
-	offerAt  quota.Micros
-	// offeredAt is when the last offer was made.
-	offeredAt quota.Micros
-	// allConnectedAt is when all agents should have connected to a new leader. Before, an unknown
-	// one may decide by an older configuration.
-	allConnectedAt quota.Micros
+	rollout rollout
 
 	flights      map[quota.Key]*flight
 	unsent       []quota.Key
 	lag          quota.Micros // average time from sending an assignment to its confirmation
-	waiting      bool         // an assignment was sent after the last message
-	waitingSince quota.Micros // when the first such assignment was sent
+	waitingSince quota.Micros // when the first assignment after the last message was sent, never if none was
 }
 
 // agent is one connected agent.
@@ -83,13 +75,24 @@ func (r *region) startSession(s *ledger.Session, until quota.Micros) {
 	if s != nil {
 		r.session = s.ID
 	}
-	r.marking, r.markUnknown, r.endPending = false, false, false
-	r.waiting, r.unsent = false, nil
-	r.answerStored = 0
+	r.mark, r.endPending, r.answerStored = markKnown, false, 0
+	r.waitingSince, r.unsent = never, nil
 	for i := range r.agents {
 		r.agents[i].config, r.agents[i].answer = 0, 0
 	}
 	r.flights = map[quota.Key]*flight{}
+}
+
+// dueOps appends the operations that are due for one region's session and configuration, and
+// returns when the next ones are.
+func (r *region) dueOps(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, lr *ledger.Region, timing quota.Timing) ([]ledger.Op, quota.Micros) {
+	ops, confirm := r.confirmConfig(ops, now, lr)
+	if lr.Session == nil {
+		return ops, confirm
+	}
+	ops, silent := r.endSilent(ops, now, lr.Session, timing)
+	ops, offer := r.offerConfig(ops, now, l, lr)
+	return ops, min(confirm, silent, offer)
 }
 
 // heardAgent notes a sync of an agent: which configuration it decides by, and the receipt of the last
@@ -106,13 +109,12 @@ func (r *region) heardAgent(now quota.Micros, name string, config, stored uint64
 	}
 }
 
-// renewed notes the answer that renews the session.
-func (r *region) renewed(now quota.Micros, name string, receipt uint64) {
-	for i := range r.agents {
-		if a := &r.agents[i]; a.name == name {
-			a.answer, a.answeredAt = receipt, now
-		}
+// agent returns a connected agent, nil if there is none of this name.
+func (r *region) agent(name string) *agent {
+	if i := slices.IndexFunc(r.agents, func(a agent) bool { return a.name == name }); i >= 0 {
+		return &r.agents[i]
 	}
+	return nil
 }
 
 // removeAgent forgets an agent. Assignments that were sent to it must be sent to another one.
@@ -160,13 +162,13 @@ func (r *region) staysAwake(now quota.Micros) bool {
 
 // reachable reports whether the region would probably confirm an assignment.
 func (r *region) reachable(now quota.Micros) bool {
-	stuck := r.waiting && now-r.waitingSince > routeAge
+	stuck := now-r.waitingSince > routeAge
 	return r.session != 0 && r.ending != r.session && len(r.agents) > 0 && !stuck
 }
 
 // renewable reports whether the answer to a sync may renew the session.
 func (r *region) renewable(s *ledger.Session) bool {
-	return s.ID == r.session && r.ending != s.ID && !s.Silent && !r.marking && !r.markUnknown
+	return s.ID == r.session && r.ending != s.ID && !s.Silent && r.mark == markKnown
 }
 
 // measureLag notes how long an assignment took to be confirmed. It counts from the first sending:

@@ -9,27 +9,29 @@ import (
 // then it is full. If the new one were not full, the key would get tokens for nothing. So a reset ends only when
 // the new name was not used for as long as a bucket needs to fill up.
 
+// resets has when keys that have a new name since a reset were last used.
+type resets map[quota.Key]quota.Micros
+
 // reportsLate is how long after a request its region may still report it.
 const reportsLate = 30 * quota.Second
 
-// noteReset notes that a key was used. Only Unused adds keys, because agents can invent them.
-func (t *Term) noteReset(now quota.Micros, u quota.Usage) {
-	if _, known := t.resetsUsed[u.Key]; known && u.Admitted+u.Denied > 0 {
-		t.resetsUsed[u.Key] = now
+// note notes that a key was used. Only unused adds keys, because agents can invent them.
+func (r resets) note(now quota.Micros, u quota.Usage) {
+	if _, known := r[u.Key]; known && u.Admitted+u.Denied > 0 {
+		r[u.Key] = now
 	}
 }
 
-// Unused reports whether a key with a new name can lose it: its bucket is full. A new leader waits for the whole
-// time again. For fixed windows nothing has to be asked: their names end with them.
-func (t *Term) Unused(now quota.Micros, l *ledger.Ledger, k quota.Key) bool {
+// unused is Term.Unused.
+func (r resets) unused(now quota.Micros, l *ledger.Ledger, k quota.Key) bool {
 	_, limit := l.Current().Rules().LimitOf(k)
 	if limit == nil {
-		delete(t.resetsUsed, k)
+		delete(r, k)
 		return true // nobody uses it
 	}
-	used, known := t.resetsUsed[k]
+	used, known := r[k]
 	if !known || l.Account(k) != nil {
-		t.resetsUsed[k] = now
+		r[k] = now
 		return false
 	}
 	fill, _ := limit.TimeTo(0, limit.Burst)

@@ -67,6 +67,14 @@ func (b *schedule) add(k quota.Key, now, due quota.Micros) *entry {
 	return e
 }
 
+// demand returns the demand of a region for a key, nil if it has reported none.
+func (b *schedule) demand(k quota.Key, region string) *demand {
+	if e := b.entries[k]; e != nil {
+		return e.demand(region)
+	}
+	return nil
+}
+
 func (b *schedule) drop(e *entry) {
 	delete(b.entries, e.key)
 	if e.index >= 0 {

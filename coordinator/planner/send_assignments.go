@@ -27,7 +27,7 @@ func (t *Term) Push(now quota.Micros, l *ledger.Ledger) []Push {
 		if r == nil || len(r.agents) == 0 {
 			continue
 		}
-		all = t.pushConfig(all, l, lr, r)
+		all = r.pushConfig(all, l, lr)
 		slices.Sort(r.unsent)
 		first := len(all)
 		for _, a := range r.agents {
@@ -45,21 +45,21 @@ func (t *Term) Push(now quota.Micros, l *ledger.Ledger) []Push {
 				continue
 			}
 			f.send(now, r.receiver(now, t.reporter(k, r.name)))
-			r.noteReported(f.agent, k) // with another lease, other tokens are elsewhere
+			r.agent(f.agent).noteReported(k) // with another lease, other tokens are elsewhere
 			i := slices.IndexFunc(all[first:], func(p Push) bool { return p.Agent == f.agent })
 			if i < 0 {
 				i = len(all) - first
 				all = append(all, Push{r.name, f.agent, quota.SyncResponse{Cluster: l.Cluster()}})
 			}
 			all[first+i].Assignments = append(all[first+i].Assignments, a)
-			if !r.waiting {
-				r.waiting, r.waitingSince = true, now
+			if r.waitingSince == never {
+				r.waitingSince = now
 			}
 		}
 		r.unsent = nil
 		for i := range all[first:] {
 			p := &all[first+i]
-			p.Elsewhere = t.elsewhere(now, l, r, p.Agent)
+			p.Elsewhere = t.schedule.elsewhere(now, l, t.regions, r, p.Agent)
 		}
 	}
 	return all
@@ -92,11 +92,7 @@ func (t *Term) assignmentsFor(now quota.Micros, l *ledger.Ledger, r *region, age
 
 // assignment returns an assignment in flight. ok is false if the ledger does not have it any more.
 func assignment(l *ledger.Ledger, r *region, k quota.Key, f *flight) (a quota.Assignment, ok bool) {
-	acct := l.Account(k)
-	if acct == nil {
-		return a, false
-	}
-	h, held := acct.Holding(r.name)
+	h, held := holdingOf(l.Account(k), r.name)
 	if !held || h.Flight == nil || h.Epoch != f.epoch {
 		return a, false
 	}
@@ -107,10 +103,8 @@ func assignment(l *ledger.Ledger, r *region, k quota.Key, f *flight) (a quota.As
 
 // reporter returns the agent of a region that last reported a key, "" if unknown.
 func (t *Term) reporter(k quota.Key, region string) string {
-	if e := t.schedule.entries[k]; e != nil {
-		if d := e.demand(region); d != nil {
-			return d.agent
-		}
+	if d := t.schedule.demand(k, region); d != nil {
+		return d.agent
 	}
 	return ""
 }

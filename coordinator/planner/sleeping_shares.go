@@ -21,38 +21,39 @@ import (
 // stored the answer, which is later. The next request of the region says which answer it has
 // stored.
 
+// sleepClock follows how long the shares of all regions sleep, and keeps the ledger's time within that.
+type sleepClock struct {
+	timing      quota.Timing
+	regions     regions
+	asleepUntil quota.Micros // see trust; it never falls
+	// readAt is when the clock was last read, and stood how long it has stood still in total.
+	readAt, stood quota.Micros
+}
+
+// read is Term.Clock.
+func (c *sleepClock) read(now quota.Micros, l *ledger.Ledger) quota.Micros {
+	c.stood += max(0, now-max(c.readAt, c.trust(now, l)))
+	c.readAt = max(c.readAt, now)
+	return c.readAt - c.stood
+}
+
 // trust returns until when, on the leader's clock, all sleeping shares sleep for certain. This time
 // does not advance while it is unknown for some region. It does not advance either while an account
 // is overdrawn, because then another region may still use a share that has woken.
-func (t *Term) trust(now quota.Micros, l *ledger.Ledger) quota.Micros {
+func (c *sleepClock) trust(now quota.Micros, l *ledger.Ledger) quota.Micros {
 	if l.Overdrawn() > 0 {
-		return t.asleepUntil
+		return c.asleepUntil
 	}
 	stored := now
 	for _, lr := range l.Regions() {
 		if lr.Session != nil {
-			stored = min(stored, t.regions[lr.Name].answerStored)
+			stored = min(stored, c.regions[lr.Name].answerStored)
 		}
 	}
 	if stored > 0 {
-		t.asleepUntil = max(t.asleepUntil, stored+quota.MicrosOf(t.timing.Sure(t.timing.WakeAfter)))
+		c.asleepUntil = max(c.asleepUntil, stored+quota.MicrosOf(c.timing.Sure(c.timing.WakeAfter)))
 	}
-	return t.asleepUntil
-}
-
-// Clock returns the time for a log entry, by which the ledger refills its pools. It stands still
-// while a share may have woken that the ledger counts as asleep. Otherwise the rate of this share
-// would count twice, in the region and in the pool.
-func (t *Term) Clock(now quota.Micros, l *ledger.Ledger) quota.Micros {
-	t.stood += max(0, now-max(t.clockReadAt, t.trust(now, l)))
-	t.clockReadAt = max(t.clockReadAt, now)
-	return t.clockReadAt - t.stood
-}
-
-// Batch returns the log entry that proposes ops now.
-func (t *Term) Batch(now quota.Micros, l *ledger.Ledger, ops []ledger.Op) ledger.Batch {
-	at := t.Clock(now, l)
-	return ledger.Batch{Term: t.number, At: at, Stood: t.stood, Ops: ops}
+	return c.asleepUntil
 }
 
 // ignoresRecall reports whether the region has not answered the recall of an overdrawn account for

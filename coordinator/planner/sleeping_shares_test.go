@@ -143,7 +143,7 @@ func TestPoolsStandStillWhileNobodyIsTrusted(t *testing.T) {
 		d.sync("eu")
 	}
 	took("and of both", 2*time.Second, 2*time.Second)
-	for d.term.trust(d.at(), d.l) > d.at() {
+	for d.term.sleep.trust(d.at(), d.l) > d.at() {
 		d.now += quota.Second
 	}
 	d.commit()

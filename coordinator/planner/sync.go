@@ -67,7 +67,7 @@ func (t *Term) takeReport(now quota.Micros, l *ledger.Ledger, r *region, req quo
 	if now-r.heard > renewalAge(t.timing) {
 		r.reconnectedAt = now
 	}
-	r.heard, r.waiting = now, false
+	r.heard, r.waitingSince = now, never
 	if s := l.Region(req.Region).Session; s != nil && s.Incarnation == req.Incarnation.ID {
 		for _, a := range req.Applied {
 			if e := t.schedule.entries[a.Key]; e != nil && a.Session == s.ID {
@@ -88,7 +88,7 @@ func (t *Term) takeReport(now quota.Micros, l *ledger.Ledger, r *region, req quo
 func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region, r *region, req quota.SyncRequest) []ledger.Op {
 	s, id := lr.Session, req.Incarnation.ID
 	// Without trust, the region could not use the leases of a new session.
-	opens := !req.Leaving && l.Overdrawn() == 0 && t.trust(now, l) > now
+	opens := !req.Leaving && l.Overdrawn() == 0 && t.sleep.trust(now, l) > now
 	open := ledger.OpenSession{Region: r.name, Incarnation: id}
 	switch {
 	case s == nil && opens:
@@ -103,7 +103,7 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 			return []ledger.Op{end}
 		}
 		return []ledger.Op{end, open}
-	case (s.Silent || r.marking) && !req.Leaving:
+	case (s.Silent || r.mark == markOpen) && !req.Leaving:
 		return []ledger.Op{ledger.MarkSilent{Region: r.name, Session: s.ID}}
 	}
 	return nil
@@ -112,7 +112,7 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 // addUsage adds the usage of one key. A new key gets an entry only if a region needs more than its
 // standing share, and can get more.
 func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent string, u quota.Usage) {
-	t.noteReset(now, u)
+	t.resetsUsed.note(now, u)
 	e := t.schedule.entries[u.Key]
 	if e == nil && !mayNeedMore(u) {
 		return
@@ -125,18 +125,15 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 		e = t.schedule.add(u.Key, now, now)
 	}
 	e.reportedAt = now
-	r.noteReported(agent, u.Key)
-	d := e.ensureDemand(r.name)
-	var h ledger.Holding
-	if a := l.Account(u.Key); a != nil {
-		h, _ = a.Holding(r.name)
-	}
-	d.observe(now, u, agent, h.Epoch, scaleOf(limit))
+	r.agent(agent).noteReported(u.Key)
+	d, by := e.ensureDemand(r.name), strategyOf(u.Key, limit)
+	h, _ := holdingOf(l.Account(u.Key), r.name)
+	d.observe(now, u, agent, h.Epoch, by)
 	if r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt {
-		d.doubtful = true // the failure that ended the last session has held the report back
+		d.bucket.doubt() // the failure that ended the last session has held the report back
 	}
 	switch {
-	case mayNeedMore(u) || leaseLost(limit, h, d):
+	case mayNeedMore(u) || h.Leased && by.lostLease(d, h):
 		t.schedule.reported(e, now)
 	case e.short:
 		t.schedule.planBy(e, now+retryAge)
@@ -146,14 +143,6 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 // mayNeedMore reports whether a region may need more than it has.
 func mayNeedMore(u quota.Usage) bool {
 	return u.Denied > 0 || u.Refused > 0 || (u.Admitted > 0 || u.Largest > 0) && (u.Level < u.Burst/2 || u.Largest > u.Burst)
-}
-
-// leaseLost reports whether the region's store has lost the lease of a key.
-func leaseLost(limit quota.Limit, h ledger.Holding, d *demand) bool {
-	if limit.Window > 0 {
-		return h.Leased && d.lostSlots(h.Epoch)
-	}
-	return h.Leased && d.lostLease(h.Epoch, h.Lease)
 }
 
 // wrongCluster reports whether the agent belongs to another cluster.
@@ -227,9 +216,11 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 	}
 	r.until = max(r.until, checked+lifetime(t.timing))
 	t.receipt++
-	r.renewed(now, req.Agent, t.receipt)
+	if a := r.agent(req.Agent); a != nil {
+		a.answer, a.answeredAt = t.receipt, now
+	}
 	resp.Session, resp.TTL, resp.Receipt = s.ID, t.timing.TTL, t.receipt
-	resp.Trust = max(0, t.trust(now, l)-checked).Duration()
+	resp.Trust = max(0, t.sleep.trust(now, l)-checked).Duration()
 	// Before the first offer, a change of the rules can still void lr.First.
 	resp.First = lr.First == req.Incarnation.ID && lr.Offered > 0
 	resp.Agents = max(1, len(r.agents))
@@ -237,6 +228,6 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		resp.Config = configOf(l, lr.Offered)
 	}
 	resp.Assignments = t.assignmentsFor(now, l, r, req.Agent)
-	resp.Elsewhere = t.elsewhere(now, l, r, req.Agent)
+	resp.Elsewhere = t.schedule.elsewhere(now, l, t.regions, r, req.Agent)
 	return resp
 }

@@ -1,7 +1,8 @@
 package planner
 
 import (
-	"strconv"
+	"maps"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/fairshare"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -10,19 +11,16 @@ import (
 
 // Term is the state of the planner for one term. It is not safe for concurrent use.
 type Term struct {
-	timing      quota.Timing
-	number      uint64
-	regions     map[string]*region
-	schedule    schedule
-	ticked      quota.Micros // when the last entry was proposed
-	version     uint64       // of the newest configuration
-	versions    uint64       // a sum that changes when a region's configuration does
-	asleepUntil quota.Micros // see trust
-	receipt     uint64       // of the last answer; its high bits are the term, so leaders of other terms use other ones
-	// resetsUsed is when keys that have a new name since a reset were last used.
-	resetsUsed map[quota.Key]quota.Micros
-	// clockReadAt is when Clock was last called, and stood how long it has stood still in total.
-	clockReadAt, stood quota.Micros
+	timing     quota.Timing
+	number     uint64
+	regions    regions
+	schedule   schedule
+	sleep      sleepClock
+	resetsUsed resets
+	ticked     quota.Micros // when the last entry was proposed
+	version    uint64       // of the newest configuration
+	versions   uint64       // a sum that changes when a region's configuration does
+	receipt    uint64       // of the last answer; its high bits are the term, so leaders of other terms use other ones
 }
 
 // NewTerm starts a term with Raft's number, at the time 0. The ledger must have all entries of older terms. Every
@@ -31,9 +29,10 @@ type Term struct {
 func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 	const now = quota.Micros(0) // so a report at a later time is a real one: see demand.unknown
 	t := &Term{
-		timing: timing, number: number, receipt: number << 40, regions: map[string]*region{},
-		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: map[quota.Key]quota.Micros{},
+		timing: timing, number: number, receipt: number << 40, regions: regions{},
+		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: resets{},
 	}
+	t.sleep = sleepClock{timing: timing, regions: t.regions}
 	t.observe(now, l)
 	for _, lr := range l.Regions() {
 		if s := lr.Session; s != nil && s.Silent {
@@ -69,12 +68,16 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 		if r == nil {
 			r = &region{name: lr.Name, heard: now, storeWorkedAt: now, storeAwayAt: -storeAwayAge, sessionOpenedAt: -storeAwayAge}
 			if lr.Confirmed > 0 {
-				r.allConnectedAt = now + reconnectTime(t.timing)
+				r.rollout.allConnectedAt = now + reconnectTime(t.timing)
 			}
 			t.regions[lr.Name] = r
 			r.startSession(lr.Session, now+lifetime(t.timing))
 		} else if id != r.session {
-			t.doubtFlights(r)
+			for k := range r.flights { // it ends before the region has confirmed these, and their tokens may have arrived
+				if d := t.schedule.demand(k, r.name); d != nil {
+					d.bucket.doubt()
+				}
+			}
 			r.startSession(lr.Session, now+lifetime(t.timing))
 			r.sessionOpenedAt, r.answerStored, r.storeWorkedAt = now, now, now // no share has slept before
 			t.schedule.planAllBy(now, l)
@@ -82,11 +85,7 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 		r.expireAgents(now, lifetime(t.timing))
 	}
 	if len(t.regions) > len(l.Regions()) {
-		for name := range t.regions {
-			if l.Region(name) == nil {
-				delete(t.regions, name)
-			}
-		}
+		maps.DeleteFunc(t.regions, func(name string, _ *region) bool { return l.Region(name) == nil })
 	}
 	if l.Current().Version != t.version || versions != t.versions {
 		t.version, t.versions = l.Current().Version, versions
@@ -94,94 +93,67 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 	}
 }
 
-// doubtFlights notes that a session ends before the region has confirmed some assignments. Their tokens may have arrived.
-func (t *Term) doubtFlights(r *region) {
-	for k := range r.flights {
-		if e := t.schedule.entries[k]; e != nil {
-			if d := e.demand(r.name); d != nil {
-				d.doubtful = true
-			}
+// Next starts a round. It returns the operations to propose now, and when to call it again at the
+// latest. If propose is set, the caller proposes them even if there are none, because each log entry
+// advances the ledger's clock. No operation is proposed again before Done has reported its outcome.
+func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again quota.Micros, propose bool) {
+	t.observe(now, l)
+	ops = []ledger.Op{}
+	again = never
+	for _, lr := range l.Regions() {
+		var due quota.Micros
+		ops, due = t.regions[lr.Name].dueOps(ops, now, l, lr, t.timing)
+		again = min(again, due)
+	}
+	// Offer and Adopted change the standing shares, and EndSession wakes them. So plans made from the present
+	// state would be wrong.
+	if !slices.ContainsFunc(ops, changesShares) {
+		ops = t.schedule.planDue(ops, now, l, t.regions)
+	}
+	if len(t.schedule.queue) > 0 {
+		again = min(again, t.schedule.queue[0].due)
+	}
+	tick := t.ticked + quota.MicrosOf(t.timing.Tick)
+	if propose = len(ops) > 0 || now >= tick; propose {
+		t.ticked = now
+		tick = now + quota.MicrosOf(t.timing.Tick)
+	}
+	return ops, max(now, min(again, tick)), propose
+}
+
+func changesShares(op ledger.Op) bool {
+	switch op.(type) {
+	case ledger.Offer, ledger.Adopted, ledger.EndSession:
+		return true
+	}
+	return false
+}
+
+// Done takes the outcome of the operations of Next or Receive: one error for each, nil if it was
+// applied. If errs itself is nil, the outcome is unknown. Then the next round reads the ledger, and
+// proposes again what is missing.
+func (t *Term) Done(now quota.Micros, l *ledger.Ledger, ops []ledger.Op, errs []error) {
+	for i, op := range ops {
+		var err error
+		if errs != nil {
+			err = errs[i]
 		}
+		t.regions.closeOp(now, op, err, errs == nil)
+		t.schedule.closeOp(now, t.regions, op, err, errs == nil)
+	}
+	t.observe(now, l)
+	for _, op := range ops {
+		t.schedule.syncEntry(now, l, t.regions, op)
 	}
 }
 
-// first puts regions with a weight before those without one, which are drained: these get what the others leave,
-// because fairshare takes a weight of 0 for 1.
-const first = 10_000
+// Clock returns the time for a log entry, by which the ledger refills its pools. It stands still
+// while a share may have woken that the ledger counts as asleep. Otherwise the rate of this share
+// would count twice, in the region and in the pool.
+func (t *Term) Clock(now quota.Micros, l *ledger.Ledger) quota.Micros { return t.sleep.read(now, l) }
 
-// division returns how a key is divided among the regions, nil if there is no limit for it.
-func (t *Term) division(now quota.Micros, l *ledger.Ledger, e *entry) *division {
-	a, opened := l.Draft(e.key), l.Account(e.key) != nil
-	if a == nil {
-		return nil
-	}
-	limit, cur := a.Limit(), l.Current()
-	div := &division{account: a, pool: a.Pool(), key: e.key, limit: limit, scale: scaleOf(limit), allocations: make([]*allocation, 0, len(l.Regions()))}
-	all := make([]allocation, len(l.Regions()))
-	div.turn = fairshare.Rank(string(e.key), strconv.FormatInt(int64(now/turnLength(div.scale)), 10))
-	div.exists, div.orphaned, div.fixedWindow, div.level = opened, a.Orphaned(), a.InFixedWindow(), a.Level()
-	for i, lr := range l.Regions() {
-		r, s := t.regions[lr.Name], &all[i]
-		*s = allocation{
-			region: lr.Name, rank: fairshare.Rank(string(e.key), lr.Name),
-			session: r.session, reachable: r.reachable(now),
-			nextShare: quota.Capacity{Rate: quota.Rate{Per: limit.Rate.Per}},
-			share:     a.Share(lr.Name), canSleep: a.Sleeps(), neverRefills: a.InFixedWindow(), mustStayAwake: r.staysAwake(now),
-		}
-		if !div.orphaned {
-			s.nextShare = limit.StandingShare(lr.Name, cur.Shares)
-			s.weight, _ = limit.WeightOf(lr.Name, cur.Shares)
-			s.weight *= first
-		}
-		if lr.Session != nil {
-			s.incarnation = lr.Session.Incarnation
-			if d := e.demand(lr.Name); d != nil && d.epoch > lr.Session.Epochs {
-				d.epoch = 0 // of an earlier session: the report would seem to be newer than the next lease
-			}
-		}
-		// Leases that would delay an offer wait for it, unless it has to wait for room anyway.
-		s.adopting = limit.Window > 0 && (a.Adopting(lr) || a.NeedsOldShare(lr) && !r.noRoom)
-		s.holding, s.held = a.Holding(lr.Name)
-		s.full = l.Full(lr.Name, !opened) && !a.CountsFor(lr.Name)
-		s.mustStayAwake = s.mustStayAwake || s.full
-		r.track(e.key, s.holding, s.held)
-		div.allocations = append(div.allocations, s)
-	}
-	return div
-}
-
-// setWishes sets what each region needs.
-func (t *Term) setWishes(now quota.Micros, div *division, e *entry) {
-	if div.fixedWindow {
-		t.fixedWindowWishes(now, div, e)
-		return
-	}
-	for _, s := range div.allocations {
-		d := e.demand(s.region)
-		s.idleFor = now - e.addedAt
-		if div.scale.dividesTokens {
-			s.countTokens(now, d)
-		}
-		if d == nil {
-			s.level = s.lease().Burst.Floor() // without a report, assume a full bucket
-			if div.limit.Window > 0 {
-				div.slidingWish(now, s, nil, nil)
-			}
-			continue
-		}
-		s.unchangedFor = now - d.confirmedAt
-		s.idleFor = min(s.idleFor, now-d.lastRequest)
-		s.usedLately = now-d.lastRequest < div.scale.idleAfter
-		s.active = s.usedLately && !s.full && (s.held || d.needsMore(now, s.share.Burst))
-		s.asks, s.misses, s.denies = d.asks(now), d.misses(now), s.active && d.overload > 0.02
-		s.wish = d.wish(now, t.regions[s.region], s.lease(), s.leased(), div.scale)
-		if div.scale.dividesTokens {
-			s.expectRequests(now, d, d.rate(now, t.regions[s.region], div.scale))
-			s.misses = s.misses && s.has < max(s.largestCost, s.waiting)
-		}
-		s.lostLease = s.leased() && d.lostLease(s.holding.Epoch, s.holding.Lease)
-		if div.limit.Window > 0 {
-			div.slidingWish(now, s, d, t.regions[s.region])
-		}
-	}
+// Batch returns the log entry that proposes ops now.
+func (t *Term) Batch(now quota.Micros, l *ledger.Ledger, ops []ledger.Op) ledger.Batch {
+	at := t.Clock(now, l)
+	return ledger.Batch{Term: t.number, At: at, Stood: t.sleep.stood, Ops: ops}
 }

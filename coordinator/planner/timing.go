@@ -2,6 +2,8 @@ package planner
 
 import "github.com/quorate/quorate/coordinator/quota"
 
+const never = quota.Micros(1<<62 - 1)
+
 const (
 	// maxOps bounds the operations of one round, and maxPlans the keys that it plans.
 	maxOps, maxPlans = 4096, 16_384
@@ -25,6 +27,9 @@ const (
 	// unreportedAge is how long after the last report of a key a region has stopped using it.
 	// Regions report only keys that they use.
 	unreportedAge = quota.Second
+	// forgetAge is how long after the last report the account of a fixed window is dropped, and a region's
+	// demand for other keys forgotten.
+	forgetAge = 600 * quota.Second
 	// recallAge is how long a region may take to answer the recall of an overdrawn account.
 	recallAge = 20 * quota.Second
 	// storeAwayAge is how long shares of a region are not put to sleep after an agent did not reach

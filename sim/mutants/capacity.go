@@ -99,21 +99,21 @@ var capacityMutants = []Mutant{
 			New:  "	denied := 0.0\n",
 		}, {
 			// This also gives a throttled region more than it admits.
-			File: "coordinator/planner/demand.go",
-			Old:  "off := targetFill - min(max(tokens(d.level), 0), room)/room",
+			File: "coordinator/planner/strategy_rate.go",
+			Old:  "off := targetFill - min(max(tokens(d.bucket.level), 0), room)/room",
 			New:  "off := 0.0",
 		}},
 	}, {
 		Name:   "lowered-limits-are-not-recalled",
 		Breaks: "When a limit is lowered, regions keep leases that are larger than it.",
 		Edits: []Edit{{
-			File: "coordinator/planner/divide.go",
+			File: "coordinator/planner/shortage.go",
 			Old:  "	return [2]bool{rate: left.Rate.Tokens < 0, burst: left.Burst < 0}\n",
 			New:  "	return [2]bool{}\n",
 		}, {
-			File: "coordinator/planner/divide.go",
-			Old:  "	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -pool.Rate.Tokens}, Burst: -pool.Burst})\n",
-			New:  "	debt := partOf(pool.Sub(pool))\n",
+			File: "coordinator/planner/shortage.go",
+			Old:  "	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -div.pool.Rate.Tokens}, Burst: -div.pool.Burst})\n",
+			New:  "	debt := partOf(div.pool.Sub(div.pool))\n",
 		}},
 	}, {
 		Name:   "slow-leases-are-not-refilled",

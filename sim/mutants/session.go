@@ -32,11 +32,11 @@ var sessionMutants = []Mutant{
 		Breaks: "A silent session is renewed without a log entry. The next leader still counts it as silent.",
 		Edits: []Edit{{
 			File: "coordinator/planner/region.go",
-			Old:  "r.ending != s.ID && !s.Silent && !r.marking && !r.markUnknown",
+			Old:  "r.ending != s.ID && !s.Silent && r.mark == markKnown",
 			New:  "r.ending != s.ID",
 		}, {
 			File: "coordinator/planner/sync.go",
-			Old:  "	case (s.Silent || r.marking) && !req.Leaving:\n",
+			Old:  "	case (s.Silent || r.mark == markOpen) && !req.Leaving:\n",
 			New:  "	case false:\n",
 		}},
 	}, {

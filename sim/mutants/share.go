@@ -118,8 +118,8 @@ var shareMutants = []Mutant{
 		Breaks: "Regions that have only a little too much do not give it back for a growing share. So a region may never adopt its rules.",
 		Edits: []Edit{{
 			File: "coordinator/planner/lease_changes.go",
-			Old:  "wanted || short.must[dim] || ",
-			New:  "wanted || ",
+			Old:  "worth || short[dim] == recallAll || ",
+			New:  "worth || ",
 		}},
 		Test: Test{"coordinator/planner", "TestRoomIsMadeThoughNobodyHasMuchTooMuch"},
 	}, {
@@ -127,8 +127,8 @@ var shareMutants = []Mutant{
 		Breaks: "Of a small limit, a region keeps tokens for requests that may come, although another region has a request now.",
 		Edits: []Edit{{
 			File: "coordinator/planner/divide_tokens.go",
-			Old:  "neededNow := t.anyMisses()",
-			New:  "neededNow := false",
+			Old:  "	smallest, worth := ",
+			New:  "	neededNow = false\n	smallest, worth := ",
 		}},
 		Test: Test{"sim", "TestEachTokenOfASmallLimitAdmitsARequestAnywhere"},
 	}, {
@@ -144,7 +144,7 @@ var shareMutants = []Mutant{
 		Name:   "rate-without-room",
 		Breaks: "A region gets the rate of a limit and no room for what it brings. Its bucket is full at once, and the rest of the refill is lost.",
 		Edits: []Edit{{
-			File: "coordinator/planner/divide_tokens.go",
+			File: "coordinator/planner/strategy_tokens.go",
 			Old:  "	case turn == 2 && s.leased():",
 			New:  "	case false:",
 		}},
@@ -162,17 +162,17 @@ var shareMutants = []Mutant{
 		Name:   "credit-outlives-its-lease",
 		Breaks: "After a lease has ended, the planner counts its tokens for ever. So the region gets none from others.",
 		Edits: []Edit{{
-			File: "coordinator/planner/demand.go",
-			Old:  "u.Epoch != d.epoch || onShare",
-			New:  "u.Epoch != d.epoch",
+			File: "coordinator/planner/level_guess.go",
+			Old:  "u.Epoch != g.epoch || onShare",
+			New:  "u.Epoch != g.epoch",
 		}},
 		Test: Test{"sim", "TestEdits"},
 	}, {
 		Name:   "epoch-of-an-earlier-session",
 		Breaks: "A report from an earlier session seems newer than a lease, so the planner overlooks the tokens of that lease.",
 		Edits: []Edit{{
-			File: "coordinator/planner/term.go",
-			Old:  "d.epoch > lr.Session.Epochs",
+			File: "coordinator/planner/division.go",
+			Old:  "d.bucket.epoch > lr.Session.Epochs",
 			New:  "false",
 		}},
 		Test: Test{"coordinator/planner", "TestHowManyTokensARegionHas"},

@@ -92,7 +92,7 @@ var sleepMutants = []Mutant{
 		Test:   Test{"coordinator/planner", "TestTrustStandsStillWhileAnAccountIsOverdrawn"},
 		Edits: []Edit{{
 			File: "coordinator/planner/sleeping_shares.go",
-			Old:  "	if l.Overdrawn() > 0 {\n		return t.asleepUntil\n	}\n",
+			Old:  "	if l.Overdrawn() > 0 {\n		return c.asleepUntil\n	}\n",
 			New:  "",
 		}},
 	}, {
@@ -100,8 +100,8 @@ var sleepMutants = []Mutant{
 		Breaks: "The leader does not allow for a region with a faster clock.",
 		Edits: []Edit{{
 			File: "coordinator/planner/sleeping_shares.go",
-			Old:  "t.timing.Sure(t.timing.WakeAfter)",
-			New:  "t.timing.WakeAfter",
+			Old:  "c.timing.Sure(c.timing.WakeAfter)",
+			New:  "c.timing.WakeAfter",
 		}, {
 			File: "regional/lease/keeper.go",
 			Old:  "timing.Sure(r.Trust)",
@@ -186,9 +186,9 @@ var sleepMutants = []Mutant{
 			Old:  "held && h.Epoch > after && h.Asleep(acct.Share(lr.Name))",
 			New:  "held && h.Epoch > after && h.Leased && h.Asleep(acct.Share(lr.Name))",
 		}, {
-			File: "coordinator/planner/term.go",
-			Old:  "mustStayAwake: r.staysAwake(now),",
-			New:  "",
+			File: "coordinator/planner/division.go",
+			Old:  "case r.staysAwake(div.now):",
+			New:  "case false:",
 		}},
 		Test: Test{"coordinator/planner", "TestNoShareIsPutToSleepWhereAgentsDoNotHearOfIt"},
 	}, {

@@ -20,7 +20,7 @@ func (g guess) report(level, burst uint64, epoch quota.Epoch) {
 
 func (g guess) region() (*allocation, *demand) {
 	e := g.term.schedule.entries[shop]
-	return g.term.division(g.at(), g.l, e).allocations[0], e.demand("eu")
+	return newDivision(g.at(), g.l, g.term.regions, e).allocations[0], e.demand("eu")
 }
 
 func (g guess) must(op ledger.Op) {
@@ -34,7 +34,7 @@ func (g guess) must(op ledger.Op) {
 func (g guess) send(burst, credit uint64) *allocation {
 	s, _ := g.region()
 	lease := quota.Capacity{Rate: s.share.Rate, Burst: quota.Whole(burst)}
-	g.must(ledger.Assign{Region: "eu", Session: s.session, Key: shop, Prev: s.holding.Epoch, Lease: lease, Credit: quota.Whole(credit), Release: lease == s.share})
+	g.must(ledger.Assign{Region: "eu", Session: s.region.session, Key: shop, Prev: s.holding.Epoch, Lease: lease, Credit: quota.Whole(credit), Release: lease == s.share})
 	s, _ = g.region()
 	return s
 }
@@ -43,8 +43,8 @@ func (g guess) send(burst, credit uint64) *allocation {
 func (g guess) assign(burst, credit uint64) {
 	s := g.send(burst, credit)
 	_, d := g.region()
-	d.confirm(g.at(), s, quota.Applied{})
-	g.must(ledger.Confirm{Region: "eu", Session: s.session, Key: shop, Epoch: s.holding.Epoch})
+	d.confirm(g.at(), &s.position, quota.Applied{})
+	g.must(ledger.Confirm{Region: "eu", Session: s.region.session, Key: shop, Epoch: s.holding.Epoch})
 	delete(g.term.regions["eu"].flights, shop)
 }
 
@@ -87,8 +87,8 @@ func TestHowManyTokensARegionHas(t *testing.T) {
 			tt.then(g)
 			g.pause()
 			s, d := g.region()
-			if s.countTokens(g.at(), d); s.has != tt.want {
-				t.Errorf("have %d, want %d", s.has, tt.want)
+			if have := countTokens(g.at(), &s.position, d, refillByLease).has; have != tt.want {
+				t.Errorf("have %d, want %d", have, tt.want)
 			}
 		})
 	}

@@ -30,12 +30,12 @@ func (t *Term) Demand(now quota.Micros, l *ledger.Ledger, k quota.Key) []Demand 
 		return nil
 	}
 	var all []Demand
-	s := scaleOf(limitOf(l, k))
+	s := strategyOf(k, limitOf(l, k)).scale
 	for i := range e.demands {
 		d := &e.demands[i]
 		all = append(all, Demand{
 			Region: d.region, Agent: d.agent, PerSecond: d.rate(now, t.regions[d.region], s), Denied: d.denied.read(now),
-			Level: d.level, Epoch: d.epoch, Burst: d.burst, Largest: d.largest, Quiet: now - d.lastRequest,
+			Level: d.bucket.level, Epoch: d.bucket.epoch, Burst: d.bucket.burst, Largest: d.largest, Quiet: now - d.lastRequest,
 		})
 	}
 	slices.SortFunc(all, func(a, b Demand) int { return cmp.Compare(a.Region, b.Region) })
@@ -84,3 +84,18 @@ func (t *Term) Contacts(now quota.Micros) []Contact {
 
 // Keys returns the number of keys that the planner follows.
 func (t *Term) Keys() int { return len(t.schedule.entries) }
+
+// RolledOut reports whether all regions that answer have adopted the newest configuration. It does not know yet which ones
+// answer while agents look for a new leader.
+func (t *Term) RolledOut(now quota.Micros, l *ledger.Ledger) bool {
+	return !slices.ContainsFunc(l.Regions(), func(lr *ledger.Region) bool {
+		r := t.regions[lr.Name]
+		return r != nil && (r.reachable(now) || lr.Session != nil && now < r.rollout.allConnectedAt) && lr.Confirmed < l.Current().Version
+	})
+}
+
+// Unused reports whether a key with a new name can lose it: its bucket is full. A new leader waits for the whole
+// time again. For fixed windows nothing has to be asked: their names end with them.
+func (t *Term) Unused(now quota.Micros, l *ledger.Ledger, k quota.Key) bool {
+	return t.resetsUsed.unused(now, l, k)
+}
