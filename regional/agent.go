@@ -104,7 +104,7 @@ func (a *Agent) assemble() error {
 		Leases:     leases{a},
 		Wake:       func() { a.uplink.Urgent() },
 		Refresh:    func(ctx context.Context) error { return a.region.Refresh(ctx) },
-		Owes:       func() { a.region.refreshSoon() },
+		Owes:       func() { a.region.RefreshSoon() },
 		ShadowMode: cfg.ShadowMode, QuotaMode: cfg.QuotaMode, Copies: !cfg.Exact,
 		WakeAfter: cfg.Timing.WakeAfter, Wall: wall,
 	})
@@ -113,11 +113,7 @@ func (a *Agent) assemble() error {
 		a.metrics.envoyproxy = newEnvoyproxyMetrics(a.registry)
 	}
 	a.blocks = a.newBlocks()
-	a.region = &region{
-		name: cfg.Region, store: a.store, enforcer: a.enforcer, metrics: a.metrics, log: a.log,
-		turn: make(chan struct{}, 1), debtsDue: make(chan struct{}, 1), refreshDue: make(chan struct{}, 1), ready: make(chan struct{}),
-		start: a.start, blocks: a.blocks,
-	}
+	a.region = a.newRegion()
 	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
 	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
 	var creds credentials.TransportCredentials

@@ -54,6 +54,9 @@ func (b *blocks) sync(ctx context.Context) error {
 	return nil
 }
 
+// watchEvery is how often the blocks are compared with their copy without a reason.
+const watchEvery = time.Second
+
 // watch syncs after each change and every watchEvery, until ctx ends.
 func (b *blocks) watch(ctx context.Context) {
 	tick := time.NewTicker(watchEvery)

@@ -33,7 +33,7 @@ func (a *Agent) newBudgets() *uplink.Budgets {
 	return &uplink.Budgets{
 		Clerk: budget.NewClerk(budget.ClerkConfig{
 			Store: countedLines{store.Budgets(), crowded}, Rand: rand.Uint64, Failed: a.storeFailed,
-			Agents: func() int { return max(1, int(a.region.agents.Load())) },
+			Agents: func() int { return a.region.Agents() },
 			Wake: func() {
 				select {
 				case wake <- struct{}{}:

@@ -3,105 +3,108 @@ package regional
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/uplink"
 )
 
-// region keeps this agent's view of its region up to date: the state and the adopted configuration
-// that the store holds for all agents. The sync loop passes it what the coordinator says
-// (uplink.Region). Decisions refresh it when the store calls their view stale.
+// region runs an agentloop.Region in real time, and tells people and readiness what it finds.
 type region struct {
+	*agentloop.Region
 	name     string
 	store    Store
 	enforcer *enforce.Enforcer
-	blocks   *blocks
 	metrics  *metrics
 	log      *slog.Logger
 	start    time.Time // decisions count time from here
-	// turn holds a token while somebody reads or changes the configuration.
-	turn chan struct{}
-	// debtsDue holds a token when the store has answered and has debts to be charged.
-	debtsDue chan struct{}
-	// refreshDue holds a token when the store has a newer configuration than decisions, or has
-	// debts to be charged.
-	refreshDue chan struct{}
+	// wake holds a token when the region wants to be watched now.
+	wake chan struct{}
 	// ready is closed when there are rules for the first time.
 	ready chan struct{}
-	// known is the state that was read with the adoption in force, and record what that was read from;
-	// guarded by turn.
-	known  bucket.State
-	record bucket.Adopted
-	// encoded is the configuration that the region is to adopt, encoded for the adoption after; guarded by turn.
-	encoded struct {
-		version uint64
-		after   *lease.Adoption
-		blob    []byte
-	}
-	// failure is the last problem with the adopted configuration, so that it is logged once; guarded
-	// by turn.
+	// failure is the last problem with the adopted configuration, so that it is logged once. Only the hooks use it.
 	failure string
 
 	answered atomic.Bool           // the store has answered once
 	denies   atomic.Bool           // the rules in use do not know the region
 	foreign  atomic.Pointer[error] // why the store's data is not for this agent; nil if it is, or the store does not answer
-	agents   atomic.Int64
 }
 
-// Saw takes the state that the sync loop has read or renewed.
-func (r *region) Saw(s bucket.State, agents int) {
-	if agents > 0 {
-		r.agents.Store(int64(agents))
+// newRegion needs the store, the enforcer, the metrics and the blocks.
+func (a *Agent) newRegion() *region {
+	r := &region{
+		name: a.cfg.Region, store: a.store, enforcer: a.enforcer, metrics: a.metrics, log: a.log, start: a.start,
+		wake: make(chan struct{}, 1), ready: make(chan struct{}),
 	}
-	r.updateView(s)
-	if s.Config > r.Config() {
-		r.refreshSoon()
+	r.Region = agentloop.NewRegion(agentloop.RegionConfig{
+		Name: r.name, Store: r.store, Enforcer: r.enforcer,
+		Hooks: agentloop.RegionHooks{
+			Read: r.noteRead, Adopted: r.noteAdopted, Unusable: r.noteUnusable,
+			BeforeFirst: a.blocks.sync, // no request may be decided before the blocks are read
+			BeforeAdopt: func(ctx context.Context, from *lease.Adoption, to quota.Config) error {
+				return expectBudgets(ctx, r.store, from, to)
+			},
+		},
+		Now: func() time.Duration { return time.Since(r.start) }, Wall: wall,
+		Pause: func(ctx context.Context, d time.Duration) {
+			select {
+			case <-time.After(d):
+			case <-ctx.Done():
+			}
+		},
+		Wake: func() {
+			select {
+			case r.wake <- struct{}{}:
+			default:
+			}
+		},
+	})
+	return r
+}
+
+// watchTimeout bounds one look at the store that no request waits for.
+const watchTimeout = time.Second
+
+// watch lets the region watch its store until ctx ends.
+func (r *region) watch(ctx context.Context) {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			if r.enforcer.Owing() > 0 { // the last chance to charge the debts
+				r.RefreshSoon()
+				r.watchOnce(context.WithoutCancel(ctx))
+			}
+			return
+		case <-r.wake:
+		case <-timer.C:
+		}
+		timer.Reset(r.watchOnce(ctx))
 	}
 }
 
-// refreshSoon makes watch read the state now. It never blocks.
-func (r *region) refreshSoon() {
-	select {
-	case r.refreshDue <- struct{}{}:
-	default:
+// watchOnce does what is due, and returns when more is.
+func (r *region) watchOnce(ctx context.Context) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
+	defer cancel()
+	wait, err := r.Watch(ctx)
+	if err != nil {
+		r.log.Warn("what was admitted while the store was away is not charged yet; it is tried again", "err", err)
 	}
+	return wait
 }
 
-// Config returns the version of the configuration that decisions use, 0 without one.
-func (r *region) Config() uint64 {
-	if a := r.enforcer.Adoption(); a != nil {
-		return a.Version
-	}
-	return 0
-}
-
-// updateView passes the store's state to decisions. The store has answered, so if it has debts to be
-// charged, watch charges them at once.
-func (r *region) updateView(s bucket.State) {
-	r.enforcer.SetView(enforce.View{Region: s.Region, Now: s.Now, At: time.Since(r.start), Agents: max(1, int(r.agents.Load()))})
-	if r.enforcer.Owing() == 0 {
-		return
-	}
-	select {
-	case r.debtsDue <- struct{}{}:
-	default:
-	}
-}
-
-// Away returns what is known while the store does not answer.
-func (r *region) Away() (known quota.Asleep, config uint64, ok bool) { return r.enforcer.Away() }
-
-// Ahead takes newer rules than the region has adopted, while the store does not answer.
+// Ahead takes newer rules than the region has adopted, and logs that.
 func (r *region) Ahead(c quota.Config) error {
-	if err := r.enforcer.SetAhead(c); err != nil {
-		return fmt.Errorf("use new rules without the region's Redis: %w", err)
+	if err := r.Region.Ahead(c); err != nil {
+		return err
 	}
 	r.log.Info("new rules are used before the region's Redis has them, because it is away", "config_version", c.Version)
 	r.noteUnknown()
@@ -119,148 +122,15 @@ func (r *region) unknown() string {
 	return "the cluster does not know region " + r.name + ": add it with quoratectl regions add " + r.name
 }
 
-// Asleep takes the coordinator's answer about sleeping shares.
-func (r *region) Asleep(a quota.Asleep) { r.enforcer.SetAsleep(a) }
-
-// Elsewhere takes the tokens that keys have outside of the region.
-func (r *region) Elsewhere(all []quota.Elsewhere) { r.enforcer.SetElsewhere(time.Since(r.start), all) }
-
-// Levels returns what the region has left of some keys.
-func (r *region) Levels(ctx context.Context, keys []quota.Key) (all []quota.Level, err error) {
-	ad := r.enforcer.Adoption()
-	if ad == nil {
-		return nil, lease.ErrNotAdopted
-	}
-	s, err := r.store.State(ctx)
+// noteRead notes a reading of the region's state.
+func (r *region) noteRead(s bucket.State, err error) {
 	if err != nil {
-		return nil, err
+		r.noteForeign(err)
+		return
 	}
-	for _, k := range keys {
-		_, l := ad.Set.LimitOf(k)
-		if l == nil {
-			continue
-		}
-		look := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, wall()), Mode: enforce.ModeOf(l.OnDisconnect)}
-		res, err := r.store.Take(ctx, enforce.Take{Incarnation: ad.Incarnation, Config: ad.Version, Asks: []bucket.Ask{look}})
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, quota.Level{Key: k, Tokens: res.Verdicts[0].Level})
-	}
-	return all, nil
-}
-
-// Standing returns the standing share of a key, none before there are rules.
-func (r *region) Standing(incarnation string, k quota.Key, now quota.Micros) bucket.Standing {
-	a := r.enforcer.Adoption()
-	if a == nil {
-		return lease.Uncounted(k, 0)
-	}
-	st := a.StandingAt(k, now, wall())
-	if a.Incarnation != incarnation {
-		// The adoption knows missing buckets only of an incarnation that is over. In this one they
-		// are empty.
-		st.Base, st.Since, st.Earlier = 0, now, quota.Rate{}
-	}
-	return st
-}
-
-// Adopt makes c the configuration of the region and of this agent.
-func (r *region) Adopt(ctx context.Context, incarnation string, c quota.Config) error {
-	if err := r.lock(ctx); err != nil {
-		return err
-	}
-	defer r.unlock()
-	// The new record needs the previous adoption to say which shares grow.
-	if err := r.read(ctx); err != nil && !errors.Is(err, lease.ErrNotAdopted) && !errors.Is(err, lease.ErrConfig) {
-		return err
-	}
-	// Many rules take long to read. If there is no time left after it, the next call goes on from here. The other agents of the
-	// region have to read them, too, before the store refuses the old ones.
-	if old := r.enforcer.Adoption(); r.encoded.blob == nil || r.encoded.version != c.Version || r.encoded.after != old {
-		began := time.Now()
-		blob, err := lease.Encode(c, r.name, old)
-		if err != nil {
-			return err
-		}
-		r.encoded.version, r.encoded.after, r.encoded.blob = c.Version, old, blob
-		if took := time.Since(began); r.agents.Load() > 1 && took > time.Millisecond {
-			select {
-			case <-time.After(took):
-			case <-ctx.Done():
-			}
-		}
-	}
-	if err := expectBudgets(ctx, r.store, r.enforcer.Adoption(), c); err != nil {
-		return err
-	}
-	// If another agent has adopted a newer one, that is fine, too.
-	if err := r.store.Adopt(ctx, incarnation, c.Version, r.encoded.blob); err != nil && !errors.Is(err, bucket.ErrOldConfig) {
-		return err
-	}
-	r.encoded.blob = nil
-	return r.read(ctx)
-}
-
-// Refresh reads the region's state again, and the configuration when it changed.
-func (r *region) Refresh(ctx context.Context) error {
-	if err := r.lock(ctx); err != nil {
-		return err
-	}
-	defer r.unlock()
-	return r.read(ctx)
-}
-
-func (r *region) lock(ctx context.Context) error {
-	select {
-	case r.turn <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("wait for the region's configuration: %w", ctx.Err())
-	}
-}
-
-func (r *region) unlock() { <-r.turn }
-
-// read is Refresh for a caller that holds the turn. State and configuration are read in two steps, so
-// they are read again until they match.
-func (r *region) read(ctx context.Context) error {
-	for range 3 {
-		s, err := r.store.State(ctx)
-		if err != nil {
-			r.noteForeign(err)
-			return err
-		}
-		r.answered.Store(true)
-		r.foreign.Store(nil)
-		r.updateView(s)
-		r.metrics.region(s)
-		if r.current(s) {
-			return nil
-		}
-		if lease.HasLostRules(s, r.record.Version) {
-			// Without them, a region that is cut off would serve its part of older ones, or nothing.
-			if err := r.store.Adopt(ctx, s.Incarnation, r.record.Version, r.record.Blob); err != nil &&
-				!errors.Is(err, bucket.ErrOldConfig) && !errors.Is(err, bucket.ErrIncarnation) {
-				return err
-			}
-			continue
-		}
-		if r.enforcer.Adoption() == nil && s.Config > 0 { // no request may be decided before the blocks are read
-			if err := r.blocks.sync(ctx); err != nil {
-				return err
-			}
-		}
-		current, prev, err := r.store.Config(ctx)
-		if err != nil {
-			return err
-		}
-		if current.Version != s.Config || prev.Version != s.Prev {
-			continue
-		}
-		return r.adopt(s, current, prev)
-	}
-	return fmt.Errorf("read configuration: %w: it changes faster than it can be read", enforce.ErrStale)
+	r.answered.Store(true)
+	r.foreign.Store(nil)
+	r.metrics.region(s)
 }
 
 // noteForeign notes if err says that the store has the data of another region, or of a later release.
@@ -278,27 +148,15 @@ func (r *region) noteForeign(err error) {
 	}
 }
 
-// current reports whether the adoption in force still matches s.
-func (r *region) current(s bucket.State) bool {
-	k := r.known
-	return r.enforcer.Adoption() != nil && k.Incarnation == s.Incarnation && k.Config == s.Config && k.Prev == s.Prev &&
-		k.First == s.First && k.Owns == s.Owns && k.Since == s.Since && k.ConfigSince == s.ConfigSince && k.PrevSince == s.PrevSince
+func (r *region) noteUnusable(version uint64, err error) {
+	if err.Error() != r.failure {
+		r.failure = err.Error()
+		r.log.Error("the region's configuration cannot be used; the rules before it stay in force", "version", version, "err", err)
+	}
 }
 
-func (r *region) adopt(s bucket.State, current, prev bucket.Adopted) error {
-	a, err := lease.Adopt(r.name, s, current, prev)
-	if err != nil {
-		if !errors.Is(err, lease.ErrNotAdopted) && err.Error() != r.failure {
-			r.failure = err.Error()
-			r.log.Error("the region's configuration cannot be used; the rules before it stay in force", "version", current.Version, "err", err)
-		}
-		return err
-	}
+func (r *region) noteAdopted(old, a *lease.Adoption) {
 	r.failure = ""
-	old := r.enforcer.Adoption()
-	r.known, r.record = s, current
-	r.enforcer.Adopt(a)
-	r.updateView(s) // the new adoption needs the store's clock
 	r.metrics.adopted(a)
 	if old == nil {
 		close(r.ready)
@@ -307,70 +165,6 @@ func (r *region) adopt(s bucket.State, current, prev bucket.Adopted) error {
 		r.log.Info("rules adopted", "config_version", a.Version, "domains", len(a.Set.Domains()), "rules", len(a.Set.Rules()))
 	}
 	r.noteUnknown()
-	return nil
-}
-
-const (
-	// watchEvery is how often the state is read without a reason. If no request notices it before,
-	// the agent learns so late that the store is back or that another agent adopted a configuration.
-	watchEvery = time.Second
-	// watchSoon replaces watchEvery before there are rules, and while the store does not answer or
-	// has debts to be charged.
-	watchSoon = 200 * time.Millisecond
-	// watchTimeout bounds one reading.
-	watchTimeout = time.Second
-)
-
-// watch refreshes until ctx ends, and charges the store with what was admitted while it was away.
-func (r *region) watch(ctx context.Context) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			if r.enforcer.Owing() > 0 {
-				r.poll(context.WithoutCancel(ctx)) // the last chance to charge the debts
-			}
-			return
-		case <-r.debtsDue:
-			r.chargeDebts(ctx)
-		case <-r.refreshDue:
-			timer.Reset(0)
-		case <-timer.C:
-			wait := watchEvery
-			asked := time.Since(r.start)
-			answered := r.poll(ctx)
-			if !answered {
-				r.enforcer.Lost(asked, time.Since(r.start)-asked)
-			}
-			if !answered || r.enforcer.Adoption() == nil || r.enforcer.Owing() > 0 {
-				wait = watchSoon
-			}
-			timer.Reset(wait)
-		}
-	}
-}
-
-// poll refreshes and charges debts. It reports whether the store answered.
-func (r *region) poll(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
-	defer cancel()
-	err := r.Refresh(ctx)
-	if errors.Is(err, enforce.ErrStoreDown) || ctx.Err() != nil {
-		return false
-	}
-	r.chargeDebts(ctx)
-	return true
-}
-
-// chargeDebts charges the store, which has answered, with its debts.
-func (r *region) chargeDebts(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
-	defer cancel()
-	// In a new incarnation the debts wait until its configuration is adopted.
-	if err := r.enforcer.Settle(ctx); err != nil && !errors.Is(err, enforce.ErrStale) {
-		r.log.Warn("what was admitted while the store was away is not charged yet; it is tried again", "err", err)
-	}
 }
 
 // missing returns what this agent still needs before it can decide. said has what the coordinators have

@@ -75,11 +75,8 @@ func (m *metrics) synced(d time.Duration, err error) {
 	}
 }
 
-func (m *metrics) applied(asked, done int, err error) {
-	m.assignments.WithLabelValues("applied").Add(float64(done))
-	result := "failed"
-	if refused(err) {
-		result = "refused"
-	}
-	m.assignments.WithLabelValues(result).Add(float64(asked - done))
+func (m *metrics) applied(applied, refused, failed int) {
+	m.assignments.WithLabelValues("applied").Add(float64(applied))
+	m.assignments.WithLabelValues("refused").Add(float64(refused))
+	m.assignments.WithLabelValues("failed").Add(float64(failed))
 }

@@ -2,13 +2,10 @@ package uplink
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"net"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,58 +15,18 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/lease"
 )
 
-// Store is what the loop needs of the region's store. Every call returns by the deadline of its
-// context. The errors of package bucket mean that nothing was changed. After any other error the
-// outcome is unknown.
-type Store interface {
-	State(ctx context.Context) (bucket.State, error)
-	// Replaced returns the incarnation that this process itself saw end at its configured address
-	// before the current one began, empty if it saw none.
-	Replaced() string
-	Renew(ctx context.Context, incarnation string, session quota.SessionID, deadline, trust quota.Micros) error
-	MarkFirst(ctx context.Context, incarnation string) error
-	Drop(ctx context.Context, session quota.SessionID) error
-	// Apply applies assignments, each once, and returns an answer for each one that is applied. The
-	// error joins the reasons why others are not.
-	Apply(ctx context.Context, incarnation string, asks []bucket.ApplyAsk) ([]quota.Applied, error)
-}
+// Store is what the loop needs of the region's store.
+type Store interface{ agentloop.Store }
 
 // Region takes what the coordinator says about the region as a whole.
-type Region interface {
-	// Adopt makes c the region's configuration, in the store and for decisions.
-	// An error means that it was not adopted; the coordinator will offer it again.
-	Adopt(ctx context.Context, incarnation string, c quota.Config) error
-	// Config returns the version of the configuration that decisions use, 0 without one.
-	Config() uint64
-	// Standing returns the standing share of a key under the adopted configuration, and the level of
-	// its bucket if that has no record in this incarnation. A key that no rule counts has no share.
-	// now is a time on the store's clock that has passed in this incarnation.
-	Standing(incarnation string, k quota.Key, now quota.Micros) bucket.Standing
-	// Saw takes the region's state, as it was read or has been renewed since, and the number of its
-	// agents that are alive (0: not known).
-	Saw(s bucket.State, agents int)
-	// Away returns what is known of sleeping standing shares, and the newest known version of the
-	// configuration; ok is false while the store answers. Asleep and Ahead take what the coordinator answers.
-	// Ahead must not store the configuration: the region may not adopt it yet.
-	Away() (known quota.Asleep, config uint64, ok bool)
-	Asleep(quota.Asleep)
-	Ahead(quota.Config) error
-	// Elsewhere takes the tokens that keys have outside of the region.
-	Elsewhere([]quota.Elsewhere)
-	// Levels returns what the region has left of some keys, without those that no rule counts.
-	Levels(context.Context, []quota.Key) ([]quota.Level, error)
-}
+type Region interface{ agentloop.Local }
 
 // Demand counts what the region needs from the coordinator. It is safe for concurrent use.
-type Demand interface {
-	Changed() int
-	Collect(now quota.Micros) []quota.Usage
-	Return([]quota.Usage)
-}
+type Demand interface{ agentloop.Demand }
 
 // Activity says what this agent has decided, for people. Only the goroutine of Run calls it.
 type Activity interface {
@@ -111,33 +68,21 @@ type Config struct {
 	Registerer prometheus.Registerer
 }
 
-// Uplink is the sync loop. Its methods other than Run are safe for concurrent use.
+// Uplink runs the sync loop. Its methods other than Run are safe for concurrent use.
 type Uplink struct {
 	Waiters
 	cfg      Config
-	keeper   *lease.Keeper
 	metrics  *metrics
 	rounds   *rounds // nil without Config.Budgets
 	follower follower
-	began    time.Time
 	urgent   chan struct{} // holds one token
 	status   atomic.Pointer[Status]
 
 	// Only the goroutine of Run uses these fields.
-	link           *link
-	endpoints      endpoints
-	applied        map[quota.Key]quota.Applied
-	confirm        bool          // a sync is due, to confirm something or to ask for it again
-	hasUrgent      bool          // some key needs the coordinator now
-	newlyApplied   bool          // something was applied since the last message
-	confirmAt      quota.Micros  // when to set confirm, on the monotonic clock; 0 for never
-	reportedBeside []quota.Usage // reported beside the open sync, until that is answered
-	seen           bucket.State  // as read for the last sync
-	config         uint64        // the configuration that decisions used when last seen
-	loggedAt       time.Time     // when a problem was last logged
-	unlogged       int           // problems since then that were not logged
-	others         []string      // the texts of some of them
-	last           Status
+	loop     *agentloop.Loop
+	leader   *leader
+	problems problemLog
+	syncErr  error // of the last sync
 }
 
 // Status is what the loop knows, for people.
@@ -170,17 +115,19 @@ func New(cfg Config) *Uplink {
 	if cfg.Clocks == nil {
 		cfg.Clocks = ReadClocks
 	}
-	u := &Uplink{
-		cfg: cfg, metrics: newMetrics(cfg.Registerer), began: time.Now(),
-		keeper:    lease.New(lease.Config{Region: cfg.Region, Agent: cfg.Agent, Timing: cfg.Timing, Rand: rand.Float64}),
-		urgent:    make(chan struct{}, 1),
-		endpoints: newEndpoints(cfg.Coordinators),
-		applied:   make(map[quota.Key]quota.Applied),
-		last:      Status{Phase: lease.Connecting},
-	}
+	u := &Uplink{cfg: cfg, metrics: newMetrics(cfg.Registerer), urgent: make(chan struct{}, 1), problems: problemLog{log: cfg.Logger}}
+	u.leader = &leader{u: u, endpoints: newEndpoints(cfg.Coordinators), began: time.Now()}
 	u.rounds, u.follower.rerouted = newRounds(u), make(chan struct{}, 1)
 	u.status.Store(&Status{Phase: lease.Connecting})
-	cfg.Demand.Collect(u.readNow().Mono) // the first report is about the time from now on
+	u.loop = agentloop.New(agentloop.Config{
+		Keeper: lease.Config{Region: cfg.Region, Agent: cfg.Agent, Timing: cfg.Timing, Rand: rand.Float64},
+		Link:   u.leader, Store: cfg.Store, Local: cfg.Local, Demand: cfg.Demand, Events: u.events(),
+		Prepare: func(ctx context.Context, c *quota.Config) quota.Micros {
+			u.rounds.prepare(ctx, c)
+			return 0
+		},
+		Clocks: u.readNow, WithTimeout: context.WithTimeout, StoreTimeout: cfg.StoreTimeout,
+	})
 	return u
 }
 
@@ -195,14 +142,14 @@ func (u *Uplink) Urgent() {
 // Status returns what the loop knows now.
 func (u *Uplink) Status() Status { return *u.status.Load() }
 
-// poll is how often the loop looks for changed usage. The keeper decides when to report it.
+// poll is how often the loop looks for changed usage, and for a new configuration. It decides when to report them.
 const poll = 50 * time.Millisecond
 
 // Run syncs until ctx ends, then reports one last time that this agent leaves. It returns when all
 // its goroutines have ended. Stop counting in Demand before ctx ends, so that the last report is
 // complete.
 func (u *Uplink) Run(ctx context.Context) error {
-	defer u.disconnect()
+	defer u.leader.Close(nil)
 	var beside sync.WaitGroup
 	if u.cfg.Blocks != nil {
 		beside.Go(func() { u.followBlocks(ctx) })
@@ -211,36 +158,40 @@ func (u *Uplink) Run(ctx context.Context) error {
 		beside.Go(func() { u.rounds.run(ctx) })
 		beside.Go(func() { u.rounds.poll(ctx) })
 	}
-	timer := time.NewTimer(0)
-	defer timer.Stop()
 	for ctx.Err() == nil {
-		now := u.readNow()
-		u.follow()
-		if u.confirmAt > 0 && now.Mono >= u.confirmAt {
-			u.confirmAt, u.confirm = 0, true // the answer repeats what was not confirmed
-		}
-		wait := u.keeper.NextSync(now, lease.Pending{
-			Usage: u.cfg.Demand.Changed() > 0, Urgent: u.hasUrgent, Applied: u.confirm,
-		}).Duration()
-		if wait == 0 {
-			_ = u.sync(ctx) // the schedule and the log have its error already
-			u.observe()
-			continue
-		}
-		timer.Reset(min(wait, poll))
-		select {
-		case <-ctx.Done():
-		case <-timer.C:
-		case <-u.urgent:
-			u.hasUrgent = true
-		case <-u.linkWake():
-			u.pushed(ctx)
-		}
-		u.observe()
+		wait := u.turn(ctx)
+		u.publish()
+		u.sleep(ctx, wait)
 	}
 	beside.Wait()
 	u.leave(context.WithoutCancel(ctx))
 	return nil
+}
+
+// turn steps the loop until it rests again, so through a whole sync if one is due. It returns when the next turn is due.
+func (u *Uplink) turn(ctx context.Context) quota.Micros {
+	for {
+		wait := u.loop.Step(ctx)
+		if u.loop.Resting() {
+			return wait
+		}
+		if wait > 0 {
+			u.sleep(ctx, wait)
+		}
+	}
+}
+
+// sleep returns after wait, or when the loop may have something to do before.
+func (u *Uplink) sleep(ctx context.Context, wait quota.Micros) {
+	timer := time.NewTimer(min(wait.Duration(), poll))
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+	case <-timer.C:
+	case <-u.leader.changed():
+	case <-u.urgent:
+		u.loop.Urgent()
+	}
 }
 
 // leave sends the last report. It tries up to three times, because a redirect or a dead connection costs one attempt. The
@@ -252,127 +203,18 @@ func (u *Uplink) leave(ctx context.Context) {
 	half, cancelHalf := context.WithTimeout(ctx, u.cfg.Leave/2)
 	defer cancelHalf()
 	booked := u.rounds.leave(half)
-	u.keeper.Leave(u.readNow(), u.cfg.StoreEnds)
-	var err error
 	for range 3 {
-		if err = u.sync(ctx); err == nil || ctx.Err() != nil {
+		u.loop.Leave(u.cfg.StoreEnds)
+		if u.turn(ctx); u.syncErr == nil || ctx.Err() != nil {
 			break
 		}
 	}
 	if !booked && !u.rounds.leave(ctx) { // the report may have found the leader
 		u.cfg.Logger.Warn("left before all budgets were booked; another agent books what the region's Redis has")
 	}
-	u.observe()
-	if err != nil {
-		u.cfg.Logger.Warn("left without telling the coordinator; it notices by itself within the session's TTL", "err", err)
-	}
-}
-
-// linkWake is ready when the link has a message or has ended. Without a link it is nil, so never.
-func (u *Uplink) linkWake() <-chan struct{} {
-	if u.link == nil {
-		return nil
-	}
-	return u.link.wake
-}
-
-// pushed handles one message that arrives between two syncs: a push, or the end of the stream. More
-// messages wake the loop again, but a sync that is due goes first: a slow store must not delay the
-// renewal of the session.
-func (u *Uplink) pushed(ctx context.Context) {
-	m, lost, err := u.link.take()
-	u.confirm = u.confirm || lost
-	if err != nil {
-		u.broken(err)
-		return
-	}
-	if m == nil {
-		return
-	}
-	if err := u.answer(ctx, *m); err != nil && !errors.Is(err, lease.ErrNotAsked) {
-		u.problem(err)
-	}
-}
-
-// broken closes the link because of err.
-func (u *Uplink) broken(err error) {
-	u.disconnect()
-	if to := redirected(err); to != "" {
-		u.endpoints.leader = to
-		u.keeper.Redirected(u.readNow())
-		return
-	}
-	if strings.Contains(err.Error(), "max_age") { // coordinators end old connections
-		u.keeper.Redirected(u.readNow())
-		return
-	}
-	u.keeper.Failed(u.readNow())
-	u.problem(err)
-}
-
-func (u *Uplink) disconnect() {
-	if u.link != nil {
-		u.rounds.disconnected()
-		u.follower.route.Store(nil)
-		u.link.close()
-		u.link = nil
-	}
-}
-
-// connected returns the link, and opens one if there is none.
-func (u *Uplink) connected(ctx context.Context) (*link, error) {
-	if u.link != nil {
-		return u.link, nil
-	}
-	l, err := u.connect(ctx, u.endpoints.next())
-	if err != nil {
-		return nil, err
-	}
-	u.link = l
-	return l, nil
-}
-
-// logInterval is the least time between two log lines about problems. While the coordinator is away
-// every attempt fails, with another text for each node.
-const logInterval = 10 * time.Second
-
-// maxOthers is how many different problems the next line also has. Each coordinator may have another one.
-const maxOthers = 4
-
-func (u *Uplink) problem(err error) {
-	if errors.Is(err, context.Canceled) {
-		return
-	}
-	u.last.Problem = err.Error()
-	if time.Since(u.loggedAt) < logInterval {
-		if u.unlogged++; !slices.Contains(u.others, err.Error()) && len(u.others) < maxOthers {
-			u.others = append(u.others, err.Error())
-		}
-		return
-	}
-	u.cfg.Logger.Warn("cannot renew the session of the region", "err", err, "phase", string(u.last.Phase), "more_since_last_line", u.unlogged, "among_them", u.others)
-	u.loggedAt, u.unlogged, u.others = time.Now(), 0, nil
-}
-
-// observe publishes the phase and logs when it changes.
-func (u *Uplink) observe() {
-	now := u.last
-	now.Phase = u.keeper.Phase(u.readNow())
-	now.Coordinator = ""
-	if u.link != nil {
-		now.Coordinator = u.link.endpoint
-	}
-	if now.Phase != u.last.Phase {
-		u.cfg.Logger.Info("session "+string(now.Phase), "was", u.last.Phase, "session", uint64(now.Session),
-			"coordinator", now.Coordinator, "agents", now.Agents)
-		if now.Phase == lease.Connected {
-			u.loggedAt = time.Time{} // the next problem is news
-		}
-		u.metrics.phase(now.Phase)
-	}
-	u.last = now
-	if now != *u.status.Load() {
-		u.status.Store(&now)
+	u.publish()
+	if u.syncErr != nil {
+		u.cfg.Logger.Warn("left without telling the coordinator; it notices by itself within the session's TTL", "err", u.syncErr)
 	}
 }
 
@@ -389,4 +231,16 @@ func (u *Uplink) timed(ctx context.Context, verb string, f func(context.Context)
 		return fmt.Errorf("%s: %w", verb, err)
 	}
 	return nil
+}
+
+// pause waits for d, or until ctx ends.
+func pause(ctx context.Context, d quota.Micros) error {
+	timer := time.NewTimer(d.Duration())
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

@@ -94,6 +94,7 @@ func TestPushIsAppliedWakesWaitersAndIsConfirmedAtOnce(t *testing.T) {
 // Many new users at once, and a store that stops to answer in the middle: what it has
 // applied is confirmed, and only the rest is sent again, until all have their leases.
 func TestABreakInAWaveOfAssignmentsCostsOnlyTheRest(t *testing.T) {
+	const applyBatch = 100 // as agentloop's
 	const users, before = 5*applyBatch + 1, 2*applyBatch + applyBatch/2
 	var mu sync.Mutex
 	left := make(map[quota.Key]quota.Assignment)

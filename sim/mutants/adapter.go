@@ -38,8 +38,8 @@ var adapterMutants = []Mutant{
 		Name:   "lost-rules-stay-lost",
 		Breaks: "A Redis that restarts with older data keeps its older rules.",
 		Edits: []Edit{{
-			File: "regional/region.go",
-			Old:  "if lease.HasLostRules(s, r.record.Version) {",
+			File: "regional/agentloop/region_adopt.go",
+			Old:  "if lease.HasLostRules(s, r.rules.record.Version) {",
 			New:  "if false {",
 		}},
 		Test: Test{"regional", "TestRedisGetsBackTheRulesThatItLost"},

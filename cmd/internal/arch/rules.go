@@ -16,6 +16,7 @@ var pure = map[string][]string{
 	"coordinator/ledger":           nil,
 	"coordinator/planner":          nil,
 	"coordinator/activity":         nil,
+	"regional/agentloop":           nil,
 	"regional/bucket":              nil,
 	"regional/demand":              nil,
 	"regional/lease":               nil,

@@ -1,0 +1,153 @@
+package agentloop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+// applying is the state in which the loop stores the configuration and the assignments of one message.
+type applying struct {
+	message *Message
+	// allowed is what the keeper allows. If it has rejected the message, that is at most a configuration.
+	allowed  lease.Effects
+	rejected error
+	// open is the sync that was waiting when the message came, nil between two syncs.
+	open *exchange
+}
+
+// judge lets the keeper judge one message, and does at once what it allows for the session.
+func (l *Loop) judge(ctx context.Context, m *Message, open *exchange) state {
+	e, err := l.keeper.Response(m.At, m.SyncResponse)
+	s := &applying{message: m, allowed: e, rejected: err, open: open}
+	if e.Ahead != nil {
+		if err := l.cfg.Local.Ahead(*e.Ahead); err != nil {
+			l.problem(err)
+		}
+	}
+	l.status.note(s)
+	switch {
+	case e.Asleep != nil:
+		l.cfg.Local.Asleep(*e.Asleep)
+		return l.resume(s)
+	case e.Renew != nil:
+		if err := l.renew(ctx, e.Incarnation, *e.Renew); err != nil {
+			// Without the session no assignment can be applied.
+			l.problem(err)
+			l.outbox.due = true
+			return l.resume(s)
+		}
+	}
+	return s
+}
+
+// note keeps what a message says of the region.
+func (st *Status) note(s *applying) {
+	if st.NoRules = ""; errors.Is(s.rejected, lease.ErrNoRules) {
+		st.NoRules = s.message.Refusal.Message
+	}
+	if s.rejected != nil {
+		st.UnknownRegion = st.UnknownRegion || errors.Is(s.rejected, lease.ErrUnknownRegion)
+		return
+	}
+	st.UnknownRegion = false
+	if s.allowed.Agents > 0 {
+		st.Agents = s.allowed.Agents
+	}
+}
+
+// renew stores the session with its new deadline.
+func (l *Loop) renew(ctx context.Context, incarnation string, r lease.Renew) error {
+	if r.First && (!l.seen.First || l.seen.Incarnation != incarnation) {
+		if err := l.timed(ctx, "mark first incarnation", func(ctx context.Context) error {
+			return l.cfg.Store.MarkFirst(ctx, incarnation)
+		}); err != nil {
+			return err
+		}
+	}
+	if err := l.timed(ctx, fmt.Sprintf("renew session %d", r.Session), func(ctx context.Context) error {
+		return l.cfg.Store.Renew(ctx, incarnation, r.Session, r.Deadline, r.Trust)
+	}); err != nil {
+		return err
+	}
+	l.keeper.Stored()
+	if l.seen.Session == r.Session {
+		r.Deadline = max(r.Deadline, l.seen.Deadline)
+	} else {
+		l.outbox.beginSession(r.Session)
+	}
+	l.seen.Session, l.seen.Deadline = r.Session, r.Deadline
+	l.seen.Wake = l.seen.Now + quota.MicrosOf(l.cfg.Keeper.Timing.WakeAfter)
+	l.cfg.Local.Saw(l.seen, l.status.Agents)
+	l.cfg.Events.Renewed(r.Session)
+	return nil
+}
+
+func (s *applying) step(ctx context.Context, l *Loop) (state, quota.Micros) {
+	e := &s.allowed
+	if e.Adopt != nil {
+		if wait := l.cfg.Prepare(ctx, e.Adopt); wait > 0 {
+			return s, wait
+		}
+		l.adopt(ctx, e.Incarnation, *e.Adopt)
+	}
+	if s.rejected == nil {
+		l.applyAll(ctx, e.Incarnation, e.Apply)
+		l.cfg.Local.Elsewhere(e.Elsewhere)
+		l.look(ctx, s.message.Look)
+	}
+	return l.resume(s), 0
+}
+
+func (l *Loop) adopt(ctx context.Context, incarnation string, c quota.Config) {
+	if err := l.timed(ctx, fmt.Sprintf("adopt configuration %d", c.Version), func(ctx context.Context) error {
+		return l.cfg.Local.Adopt(ctx, incarnation, c)
+	}); err != nil {
+		l.problem(err)
+	}
+}
+
+// look tells the coordinator how much the region has left of some keys. If that fails, nobody repeats it: the
+// coordinator says that it does not know.
+func (l *Loop) look(ctx context.Context, keys []quota.Key) {
+	if len(keys) == 0 {
+		return
+	}
+	req := quota.SyncRequest{Region: l.cfg.Keeper.Region, Agent: l.cfg.Keeper.Agent}
+	err := l.timed(ctx, "look at the buckets of some keys", func(ctx context.Context) (err error) {
+		req.Levels, err = l.cfg.Local.Levels(ctx, keys)
+		return err
+	})
+	if err == nil && len(req.Levels) > 0 {
+		err = l.cfg.Link.Send(req)
+	}
+	if err != nil {
+		l.cfg.Events.LookFailed(err)
+	}
+}
+
+// resume returns the state after a message is done with. The answer to the open sync ends it.
+func (l *Loop) resume(s *applying) state {
+	x, err := s.open, s.rejected
+	if err != nil && !errors.Is(err, lease.ErrNotAsked) {
+		l.problem(err)
+	}
+	switch {
+	case x == nil:
+		return resting{}
+	case s.message.Seq != x.req.Seq:
+		if _, err := l.timeLeft(x); err != nil { // else pushes could keep it open for ever
+			return l.cutOff(x, err)
+		}
+		return asking{x}
+	case err == nil:
+		return l.delivered(x, nil)
+	case s.message.Refusal != nil:
+		return l.undelivered(x, err)
+	}
+	l.cfg.Link.Close(nil) // the answer cannot be used, so neither can this stream
+	return l.delivered(x, err)
+}

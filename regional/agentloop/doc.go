@@ -1,0 +1,28 @@
+// Package agentloop is what an agent does beside its decisions: it syncs with the coordinator, stores what the answers
+// allow, and keeps the enforcer's rules and view up to date. It is for quorate's own use. Agents drive it from goroutines
+// (packages uplink and regional), and the simulator from its event loop.
+//
+//	coordinator ◄── Link ──► Loop ── session, leases ──► store ◄── other agents
+//	                          │                            ▲
+//	                          ▼ rules, what it has read    │ rules, state, debts
+//	            enforcer ◄── Region ◄──────────────────────┘
+//
+// Nothing here waits, starts a goroutine or has a clock of its own. Loop.Step and Region.Watch do what is due through
+// their ports, and return when to call them again. They are two, so that a coordinator that does not read cannot keep
+// an agent from noticing that its store is back, or has new rules.
+//
+// A Loop is in one of five states. Package lease judges when a sync is due, and what an answer allows.
+//
+//	             ┌─► settling ─┐  ┌─► dropping ─┐
+//	resting ─────┴─────────────┴──┴─────────────┴─► asking ── the answer ──► applying ──► resting
+//	  ▲  │ due     a new store     a clock jumped    ▲  │
+//	  │  ▼ a push                                    │  ▼ a push
+//	applying                                       applying
+//
+// A sync that fails leads back to resting. While the store does not answer, a sync only asks which standing shares
+// sleep, and for newer rules.
+//
+// Invariant: the store's time is read before a request is sent, and every answer goes through the keeper. A lost
+// message or a crash of this process costs only time: assignments are repeated until they are confirmed, and usage
+// that was not delivered is reported again.
+package agentloop

@@ -1,0 +1,159 @@
+package agentloop
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+// RegionStore is what a Region needs of the region's store. Its errors are those of Store.
+type RegionStore interface {
+	State(ctx context.Context) (bucket.State, error)
+	// Config returns the adopted configuration and the previous one; Version is 0 if there is none.
+	Config(ctx context.Context) (current, prev bucket.Adopted, err error)
+	// Adopt stores a newer configuration and keeps the one before it.
+	Adopt(ctx context.Context, incarnation string, version uint64, blob []byte) error
+	Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error)
+}
+
+// RegionConfig sets up a Region. All fields are required.
+type RegionConfig struct {
+	Name     string
+	Store    RegionStore
+	Enforcer *enforce.Enforcer
+	Hooks    RegionHooks
+
+	// Now reads the monotonic clock of decisions, and Wall the one that selects fixed windows.
+	Now  func() time.Duration
+	Wall func() quota.Micros
+	// Pause returns after a time, or when the context ends.
+	Pause func(context.Context, time.Duration)
+	// Wake has Watch called soon. It must not block.
+	Wake func()
+}
+
+// RegionHooks are called while a Region reads or changes the configuration, one at a time. They must not call its
+// Refresh, Adopt or Watch. All are required.
+type RegionHooks struct {
+	// Read tells of each reading of the region's state.
+	Read func(bucket.State, error)
+	// BeforeFirst must succeed before decisions get their first rules.
+	BeforeFirst func(context.Context) error
+	// BeforeAdopt must succeed before the store gets a configuration. from is nil if decisions have none.
+	BeforeAdopt func(ctx context.Context, from *lease.Adoption, to quota.Config) error
+	// Adopted says that decisions have a new adoption. old is nil for the first one.
+	Adopted func(old, now *lease.Adoption)
+	// Unusable says why the store's configuration cannot be used, each time that it is read.
+	Unusable func(version uint64, err error)
+}
+
+// Region keeps an enforcer's view of its region up to date: the state and the adopted configuration
+// that the store holds for all agents. A Loop passes it what the coordinator says. Decisions refresh
+// it when the store calls their view stale, and Watch does so from time to time. It is safe for concurrent
+// use, but only one caller at a time may watch.
+type Region struct {
+	cfg    RegionConfig
+	agents atomic.Int64 // 0 until a coordinator has said it
+	rules  adopter
+	watch  watch
+}
+
+// NewRegion returns a region that has not read its store yet.
+func NewRegion(cfg RegionConfig) *Region {
+	return &Region{cfg: cfg, rules: adopter{turn: make(chan struct{}, 1)}}
+}
+
+// Agents returns how many agents of the region are alive: at least this one.
+func (r *Region) Agents() int { return max(1, int(r.agents.Load())) }
+
+// Saw takes the state that the sync loop has read or renewed.
+func (r *Region) Saw(s bucket.State, agents int) {
+	if agents > 0 {
+		r.agents.Store(int64(agents))
+	}
+	r.updateView(s)
+	if s.Config > r.Config() {
+		r.RefreshSoon()
+	}
+}
+
+// updateView passes the store's state to decisions. The store has answered, so if it has debts to be
+// charged, Watch charges them at once.
+func (r *Region) updateView(s bucket.State) {
+	r.cfg.Enforcer.SetView(enforce.View{Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents()})
+	if r.cfg.Enforcer.Owing() > 0 {
+		r.watch.chargeDue.Store(true)
+		r.cfg.Wake()
+	}
+}
+
+// Config returns the version of the configuration that decisions use, 0 without one.
+func (r *Region) Config() uint64 {
+	if a := r.cfg.Enforcer.Adoption(); a != nil {
+		return a.Version
+	}
+	return 0
+}
+
+// Away returns what is known while the store does not answer.
+func (r *Region) Away() (known quota.Asleep, config uint64, ok bool) { return r.cfg.Enforcer.Away() }
+
+// Ahead takes newer rules than the region has adopted, while the store does not answer.
+func (r *Region) Ahead(c quota.Config) error {
+	if err := r.cfg.Enforcer.SetAhead(c); err != nil {
+		return fmt.Errorf("use new rules without the region's Redis: %w", err)
+	}
+	return nil
+}
+
+// Asleep takes the coordinator's answer about sleeping shares.
+func (r *Region) Asleep(a quota.Asleep) { r.cfg.Enforcer.SetAsleep(a) }
+
+// Elsewhere takes the tokens that keys have outside of the region.
+func (r *Region) Elsewhere(all []quota.Elsewhere) { r.cfg.Enforcer.SetElsewhere(r.cfg.Now(), all) }
+
+// Levels returns what the region has left of some keys.
+func (r *Region) Levels(ctx context.Context, keys []quota.Key) (all []quota.Level, err error) {
+	ad := r.cfg.Enforcer.Adoption()
+	if ad == nil {
+		return nil, lease.ErrNotAdopted
+	}
+	s, err := r.cfg.Store.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range keys {
+		_, l := ad.Set.LimitOf(k)
+		if l == nil {
+			continue
+		}
+		look := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, r.cfg.Wall()), Mode: enforce.ModeOf(l.OnDisconnect)}
+		res, err := r.cfg.Store.Take(ctx, enforce.Take{Incarnation: ad.Incarnation, Config: ad.Version, Asks: []bucket.Ask{look}})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, quota.Level{Key: k, Tokens: res.Verdicts[0].Level})
+	}
+	return all, nil
+}
+
+// Standing returns the standing share of a key, none before there are rules.
+func (r *Region) Standing(incarnation string, k quota.Key, now quota.Micros) bucket.Standing {
+	a := r.cfg.Enforcer.Adoption()
+	if a == nil {
+		return lease.Uncounted(k, 0)
+	}
+	st := a.StandingAt(k, now, r.cfg.Wall())
+	if a.Incarnation != incarnation {
+		// The adoption knows missing buckets only of an incarnation that is over. In this one they
+		// are empty.
+		st.Base, st.Since, st.Earlier = 0, now, quota.Rate{}
+	}
+	return st
+}

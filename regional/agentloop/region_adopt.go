@@ -1,0 +1,163 @@
+package agentloop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+// adopter is what a Region knows of the configuration in its store.
+type adopter struct {
+	// turn holds a token while somebody reads or changes the configuration. It guards the other fields.
+	turn chan struct{}
+	// known is the state that was read with the adoption in force, and record what that was read from.
+	known  bucket.State
+	record bucket.Adopted
+	// next is the configuration that the region is to adopt, until the store has it.
+	next encoded
+}
+
+// encoded is a configuration as the store keeps it. It is valid only as the successor of one adoption.
+type encoded struct {
+	version uint64
+	after   *lease.Adoption
+	blob    []byte // nil for none
+}
+
+func (a *adopter) lock(ctx context.Context) error {
+	select {
+	case a.turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("wait for the region's configuration: %w", ctx.Err())
+	}
+}
+
+func (a *adopter) unlock() { <-a.turn }
+
+// matches reports whether s would give the same adoption as the known state.
+func (a *adopter) matches(s bucket.State) bool {
+	k := &a.known
+	return k.Incarnation == s.Incarnation && k.Config == s.Config && k.Prev == s.Prev &&
+		k.First == s.First && k.Owns == s.Owns && k.Since == s.Since && k.ConfigSince == s.ConfigSince && k.PrevSince == s.PrevSince
+}
+
+// Adopt makes c the configuration of the region and of this agent.
+func (r *Region) Adopt(ctx context.Context, incarnation string, c quota.Config) error {
+	if err := r.rules.lock(ctx); err != nil {
+		return err
+	}
+	defer r.rules.unlock()
+	// The new record needs the previous adoption to say which shares grow.
+	if err := r.read(ctx); err != nil && !errors.Is(err, lease.ErrNotAdopted) && !errors.Is(err, lease.ErrConfig) {
+		return err
+	}
+	if err := r.encode(ctx, c); err != nil {
+		return err
+	}
+	if err := r.cfg.Hooks.BeforeAdopt(ctx, r.cfg.Enforcer.Adoption(), c); err != nil {
+		return err
+	}
+	// If another agent has adopted a newer one, that is fine, too.
+	if err := r.cfg.Store.Adopt(ctx, incarnation, c.Version, r.rules.next.blob); err != nil && !errors.Is(err, bucket.ErrOldConfig) {
+		return err
+	}
+	r.rules.next = encoded{}
+	return r.read(ctx)
+}
+
+// encode makes c the next configuration. Many rules take long to read. If there is no time left after it, the next Adopt goes on
+// from here. The other agents of the region have to read them, too, before the store refuses the old ones.
+func (r *Region) encode(ctx context.Context, c quota.Config) error {
+	old := r.cfg.Enforcer.Adoption()
+	if next := r.rules.next; next.blob != nil && next.version == c.Version && next.after == old {
+		return nil
+	}
+	began := r.cfg.Now()
+	blob, err := lease.Encode(c, r.cfg.Name, old)
+	if err != nil {
+		return err
+	}
+	r.rules.next = encoded{c.Version, old, blob}
+	if took := r.cfg.Now() - began; r.Agents() > 1 && took > time.Millisecond {
+		r.cfg.Pause(ctx, took)
+	}
+	return nil
+}
+
+// Refresh reads the region's state again, and the configuration when it changed.
+func (r *Region) Refresh(ctx context.Context) error {
+	if err := r.rules.lock(ctx); err != nil {
+		return err
+	}
+	defer r.rules.unlock()
+	return r.read(ctx)
+}
+
+// read is Refresh for a caller that holds the turn. State and configuration are read in two steps, so
+// they are read again until they match.
+func (r *Region) read(ctx context.Context) error {
+	for range 3 {
+		s, err := r.cfg.Store.State(ctx)
+		if r.cfg.Hooks.Read(s, err); err != nil {
+			return err
+		}
+		r.updateView(s)
+		first := r.cfg.Enforcer.Adoption() == nil
+		if !first && r.rules.matches(s) {
+			return nil
+		}
+		if lease.HasLostRules(s, r.rules.record.Version) {
+			if err := r.giveBack(ctx, s.Incarnation); err != nil {
+				return err
+			}
+			continue
+		}
+		if first && s.Config > 0 {
+			if err := r.cfg.Hooks.BeforeFirst(ctx); err != nil {
+				return err
+			}
+		}
+		current, prev, err := r.cfg.Store.Config(ctx)
+		if err != nil {
+			return err
+		}
+		if current.Version == s.Config && prev.Version == s.Prev {
+			return r.enforce(s, current, prev)
+		}
+	}
+	return fmt.Errorf("read configuration: %w: it changes faster than it can be read", enforce.ErrStale)
+}
+
+// giveBack stores the rules in force in a store that has lost them. Without them, a region that is cut off would serve its part of
+// older ones, or nothing.
+func (r *Region) giveBack(ctx context.Context, incarnation string) error {
+	err := r.cfg.Store.Adopt(ctx, incarnation, r.rules.record.Version, r.rules.record.Blob)
+	if errors.Is(err, bucket.ErrOldConfig) || errors.Is(err, bucket.ErrIncarnation) {
+		return nil
+	}
+	return err
+}
+
+// enforce makes decisions use what was read from the store.
+func (r *Region) enforce(s bucket.State, current, prev bucket.Adopted) error {
+	a, err := lease.Adopt(r.cfg.Name, s, current, prev)
+	if err != nil {
+		if !errors.Is(err, lease.ErrNotAdopted) {
+			r.cfg.Hooks.Unusable(current.Version, err)
+		}
+		return err
+	}
+	old := r.cfg.Enforcer.Adoption()
+	r.rules.known, r.rules.record = s, current
+	r.cfg.Enforcer.Adopt(a)
+	r.updateView(s) // the new adoption needs the store's clock
+	r.cfg.Hooks.Adopted(old, a)
+	return nil
+}

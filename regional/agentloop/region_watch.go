@@ -1,0 +1,75 @@
+package agentloop
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+const (
+	// watchEvery is how often the state is read without a reason. If no request notices it before,
+	// the agent learns so late that the store is back or that another agent adopted a configuration.
+	watchEvery = time.Second
+	// watchSoon replaces watchEvery before there are rules, and while the store does not answer or
+	// has debts to be charged.
+	watchSoon = 200 * time.Millisecond
+)
+
+// watch says what the next Watch has to do. Whoever sets a flag calls Wake.
+type watch struct {
+	// refreshAt is when the state is read without a reason, on the clock of decisions. Only Watch uses it.
+	refreshAt time.Duration
+	// refreshDue says that the store has a newer configuration than decisions, or has debts to be charged.
+	refreshDue atomic.Bool
+	// chargeDue says that the store has answered and has debts to be charged.
+	chargeDue atomic.Bool
+}
+
+// RefreshSoon makes Watch read the state now. It never blocks.
+func (r *Region) RefreshSoon() {
+	r.watch.refreshDue.Store(true)
+	r.cfg.Wake()
+}
+
+// Watch refreshes if that is due, and charges the store with what was admitted while it was away. It returns when to
+// call it again, unless Wake asks for it sooner. A store that has not answered when ctx ends counts as away. An error says
+// why debts are not charged yet; they are tried again.
+func (r *Region) Watch(ctx context.Context) (wait time.Duration, err error) {
+	switch w := &r.watch; {
+	case w.refreshDue.Swap(false) || r.cfg.Now() >= w.refreshAt:
+		wait, err = r.poll(ctx)
+		w.refreshAt = r.cfg.Now() + wait
+	case w.chargeDue.Swap(false):
+		err = r.chargeDebts(ctx)
+	}
+	if r.watch.chargeDue.Load() {
+		return 0, err
+	}
+	return max(0, r.watch.refreshAt-r.cfg.Now()), err
+}
+
+// poll refreshes and charges debts, or tells decisions that the store is away. It returns when to do so again.
+func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
+	e, asked := r.cfg.Enforcer, r.cfg.Now()
+	if err := r.Refresh(ctx); errors.Is(err, enforce.ErrStoreDown) || ctx.Err() != nil {
+		e.Lost(asked, r.cfg.Now()-asked)
+		return watchSoon, nil
+	}
+	err = r.chargeDebts(ctx)
+	if e.Adoption() == nil || e.Owing() > 0 {
+		return watchSoon, err
+	}
+	return watchEvery, err
+}
+
+// chargeDebts charges the store, which has answered, with its debts.
+func (r *Region) chargeDebts(ctx context.Context) error {
+	// In a new incarnation the debts wait until its configuration is adopted.
+	if err := r.cfg.Enforcer.Settle(ctx); !errors.Is(err, enforce.ErrStale) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,106 @@
+package uplink
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
+)
+
+// leader is the loop's way to whichever coordinator leads: an agentloop.Link. It keeps one link at a time, adds to each
+// request what the loop does not know, and shares the link with the rounds and the follower.
+type leader struct {
+	u         *Uplink
+	endpoints endpoints
+	link      *link     // nil when there is none
+	began     time.Time // when the agent has started
+	// incarnation is the store that the last report spoke for, and activity what it said of decisions.
+	incarnation string
+	activity    *quota.Activity
+	// protocol is the newest cluster version that the coordinator knew when it last answered.
+	protocol quota.ClusterVersion
+}
+
+func (l *leader) Open(ctx context.Context) (err error) {
+	if l.link == nil {
+		l.link, err = l.u.connect(ctx, l.endpoints.next())
+	}
+	return err
+}
+
+// Send blocks while the other side does not read. Then only the end of the stream stops it.
+func (l *leader) Send(req quota.SyncRequest) error {
+	cfg := &l.u.cfg
+	if req.Seq != 0 && !req.StoreAway {
+		if cfg.Activity != nil {
+			req.Activity = cfg.Activity.Collect()
+		}
+		l.incarnation, l.activity = req.Incarnation.ID, req.Activity
+	}
+	req.Age = time.Since(l.began)
+	if cfg.Obstacle != nil {
+		req.Obstacle = cfg.Obstacle()
+	}
+	guard := time.AfterFunc(cfg.Timing.Answer, l.link.cancel)
+	err := l.link.send(req)
+	if !guard.Stop() && err == nil {
+		err = fmt.Errorf("send to %s: %w", l.link.endpoint, context.DeadlineExceeded)
+	}
+	return err
+}
+
+// delivered says that the coordinator has got the last report.
+func (l *leader) delivered() {
+	if l.activity != nil {
+		l.u.cfg.Activity.Delivered()
+	}
+}
+
+func (l *leader) Take() (*agentloop.Message, bool, error) {
+	if l.link == nil {
+		return nil, false, nil
+	}
+	m, lost, err := l.link.take()
+	if m == nil {
+		return nil, lost, err
+	}
+	l.protocol = m.protocol
+	l.u.rounds.answered(l.link, &m.resp, l.incarnation)
+	l.u.follower.answered(l.link, m)
+	return &agentloop.Message{SyncResponse: m.resp, At: m.at}, lost, nil
+}
+
+func (l *leader) Answered() bool { return l.link.answered() }
+
+func (l *leader) Close(why error) (moved bool) {
+	if l.link != nil {
+		l.u.rounds.disconnected()
+		l.u.follower.route.Store(nil)
+		l.link.close()
+		l.link = nil
+	}
+	if to := redirected(why); to != "" {
+		l.endpoints.leader = to
+		return true
+	}
+	return why != nil && strings.Contains(why.Error(), "max_age") // coordinators end old connections
+}
+
+// String returns the address of the link, empty without one.
+func (l *leader) String() string {
+	if l.link == nil {
+		return ""
+	}
+	return l.link.endpoint
+}
+
+// changed is ready when the link has a message or has ended. Without a link it is nil, so never.
+func (l *leader) changed() <-chan struct{} {
+	if l.link == nil {
+		return nil
+	}
+	return l.link.wake
+}
