@@ -1,10 +1,6 @@
 package enforce
 
-import (
-	"context"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "context"
 
 // Some costs are known only when the work is done, as the tokens of a language model. Gateways ask with
 // a cost of 0 before, and charge afterwards (in Envoy: hits_addend 0, and apply_on_stream_done). On the
@@ -30,75 +26,53 @@ func (r *Request) looksAt(i int) bool {
 	return !d.Refund && d.Hits != nil && *d.Hits == 0
 }
 
-// markSpent marks the counts of a request whose costs are already spent, as far as this agent knows.
-func (p *plan) markSpent(l *looks, req *Request) {
-	for i := range p.descriptors {
-		switch d := &p.descriptors[i]; {
-		case d.count < 0:
-		case req.looksAt(i):
-			l.at(d.rule).look(p.now)
-		case req.statesCost(i):
-			c := &p.counts[d.count]
-			c.spent = l.charge(d.rule, p.now) || c.spent
-		}
-	}
+// dependsOnLooks reports whether looks decide what a denial does to a count. They do not if its limits have `settle`.
+func (c *count) dependsOnLooks() bool {
+	l := c.items[0].limit
+	return len(c.items) > 1 || !l.Settle && !l.AsksFirst
 }
 
-// dependsOnLooks reports whether looks decide what a denial does to a count. They do not if its limits have `settle`.
-func (p *plan) dependsOnLooks(c *count) bool {
-	l := p.items[c.first].limit
-	return c.n > 1 || !l.Settle && !l.AsksFirst
+// usesTallies reports whether a request may call the store for tallies.
+func usesTallies(t *task) bool {
+	return t.req.LooksFirst && t.e.looks.store != nil && !t.e.outage.Down()
 }
 
 // shareLooks tells the other agents of the looks of a request, if they need them. This comes before the answer, so that
 // they know when the charge comes.
-func (e *Enforcer) shareLooks(ctx context.Context, t *task) {
-	if e.looks.store == nil || !t.req.LooksFirst || e.local.down.Load() {
+func shareLooks(ctx context.Context, t *task) {
+	if !usesTallies(t) {
 		return
 	}
-	for i := range t.p.descriptors {
-		if d := &t.p.descriptors[i]; d.count >= 0 && t.req.looksAt(i) && t.p.dependsOnLooks(&t.p.counts[d.count]) {
-			e.looks.publish(ctx, d.rule, t.now, e.agents())
+	for i := range t.plan.descriptors {
+		if d := &t.plan.descriptors[i]; d.claim >= 0 && t.req.looksAt(i) && t.counts[d.claim].dependsOnLooks() {
+			t.e.looks.publish(ctx, d.rule, t.now, t.e.agents())
 		}
 	}
 }
 
-// learnSpent marks the costs of a request that were denied, and that the looks at other agents show to be spent.
-func (e *Enforcer) learnSpent(ctx context.Context, t *task) {
-	if e.looks.store == nil || !t.req.LooksFirst || e.local.down.Load() {
+// learnSpent marks the costs of a group that were denied, and that the looks at other agents show to be spent.
+func learnSpent(ctx context.Context, t *task, g *group) {
+	if !usesTallies(t) {
 		return
 	}
-	for i := range t.p.descriptors {
-		d := &t.p.descriptors[i]
-		if d.count < 0 || d.rule.Shadow != t.shadow || !t.req.statesCost(i) {
+	for i := range t.plan.descriptors {
+		d := &t.plan.descriptors[i]
+		if d.claim < 0 || d.rule.Shadow != g.shadow || !t.req.statesCost(i) {
 			continue
 		}
-		if c := &t.p.counts[d.count]; !c.charged && !c.countsDenied(t.p.items[c.first].limit) && t.p.dependsOnLooks(c) {
-			c.spent = c.spent || e.looks.spentInRegion(ctx, d.rule, t.now)
+		if c := &t.counts[d.claim]; !c.charged && !c.isSpent() && !c.countsDenied(c.items[0].limit) && c.dependsOnLooks() {
+			c.spentInRegion = t.e.looks.spentInRegion(ctx, d.rule, t.now)
 		}
-	}
-}
-
-// owe lets a bucket owe what is already spent, and lets a look see it. A sliding window has no debts, so it charges
-// what is free.
-func (it *item) owe(spent bool) {
-	it.ask.Settle, it.ask.Debt = it.ask.Settle || spent, it.limit.SpentDebt()
-	if it.limit.Window > 0 && !spent {
-		it.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}
 }
 
 // denyOverdrawn denies what was spent beyond the rest of a bucket. It stays charged.
-func (p *plan) denyOverdrawn() {
-	for i := range p.counts {
-		c := &p.counts[i]
-		for j := c.first; c.spent && c.charged && j < c.first+c.n; j++ {
-			if it := &p.items[j]; it.ask.Settle && (it.v.Level < 0 || it.v.Uncharged > 0) {
-				c.over, it.over = true, true
-				it.v.Retry = quota.Micros(1)
-				if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
-					it.v.Retry = max(1, wait)
-				}
+func denyOverdrawn(t *task) {
+	for i := range t.items {
+		if it := &t.items[i]; it.count.isSpent() && it.count.charged && it.ask.Settle && (it.v.Level < 0 || it.v.Uncharged > 0) {
+			it.state, it.v.Retry = overdrawn, 1
+			if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
+				it.v.Retry = max(1, wait)
 			}
 		}
 	}

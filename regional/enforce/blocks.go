@@ -12,22 +12,19 @@ import (
 //
 // Only requests for new work are blocked. Settlements and refunds are about work that is done, and must be counted.
 
-// SetBlocks puts blocks in force for all decisions that start from now on. Those with an end need Config.Wall.
-func (e *Enforcer) SetBlocks(b *rules.Blocks) { e.blocks.Store(b) }
-
 // denyBlocked answers a request if one of its descriptors is blocked, and reports whether that is so.
-func (e *Enforcer) denyBlocked(s *snapshot, req *Request, into *Decision) bool {
+func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
 	blocks := e.blocks.Load()
 	if blocks == nil || req.Settle {
 		return false
 	}
-	blocked := func(d Descriptor) bool { _, is := e.blockStatus(blocks, req.Domain, &d); return is }
+	blocked := func(d Descriptor) bool { _, is := blockStatus(e, blocks, req.Domain, &d); return is }
 	if !slices.ContainsFunc(req.Descriptors, blocked) {
 		return false
 	}
 	d := Decision{Statuses: into.Statuses[:0]}
 	for i := range req.Descriptors {
-		status, is := e.blockStatus(blocks, req.Domain, &req.Descriptors[i])
+		status, is := blockStatus(e, blocks, req.Domain, &req.Descriptors[i])
 		if !is {
 			status = Status{Rule: s.Set.Match(req.Domain, req.Descriptors[i].Entries), Reason: NotAsked}
 		}
@@ -44,7 +41,7 @@ func (e *Enforcer) denyBlocked(s *snapshot, req *Request, into *Decision) bool {
 }
 
 // blockStatus returns the status of a descriptor if it is blocked. If several blocks deny it, the one that ends last counts.
-func (e *Enforcer) blockStatus(blocks *rules.Blocks, domain string, d *Descriptor) (s Status, blocked bool) {
+func blockStatus(e *Enforcer, blocks *rules.Blocks, domain string, d *Descriptor) (s Status, blocked bool) {
 	if d.Refund {
 		return s, false
 	}

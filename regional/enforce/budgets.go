@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
 // A budget is asked like a bucket whose level is the room in the region's allowance. A request asks its rates first, and its budgets only
@@ -32,24 +33,24 @@ type account struct {
 	budget.Outcome
 }
 
-// useBudget makes an item a budget with the key in p.name.
-func (p *plan) useBudget(it *item) {
-	it.ask.Key = quota.Key(p.name)
-	if it.account = p.accounts[it.ask.Key]; it.account != nil {
-		return
-	}
-	if p.accounts == nil {
-		p.accounts = map[quota.Key]*account{}
-	}
-	it.account = &account{limit: it.limit}
-	if it.limit.Chosen() {
-		it.account.chosen = it.limit.Burst
-	}
-	p.accounts[it.ask.Key] = it.account
-}
+// accounts has the budgets of a request by key. Several rules can count the same one.
+type accounts map[quota.Key]*account
 
-// isBudget reports whether the coordinators count a limit.
-func (p *plan) isBudget(l *rules.Limit) bool { return p.budgets != nil && l.IsBudget() }
+// of returns the account of a question.
+func (all *accounts) of(q *question) *account {
+	if *all == nil {
+		*all = accounts{}
+	}
+	ac := (*all)[q.ask.Key]
+	if ac == nil {
+		ac = &account{limit: q.limit}
+		if q.limit.Chosen() {
+			ac.chosen = q.limit.Burst
+		}
+		(*all)[q.ask.Key] = ac
+	}
+	return ac
+}
 
 // need returns how much room an ask needs, 0 if nothing denies it.
 func need(a *bucket.Ask) quota.Tokens {
@@ -75,7 +76,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	if policy == bucket.Allowed && b.Need <= l.Burst { // above the rule's number, only an allowance can speak for a customer
 		b.Need, b.Most = 0, quota.MaxTokens
 	}
-	b.Expires = l.LongestWindow() + l.LongestWindow()/clockError
+	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	return b
 }
 
@@ -93,41 +94,35 @@ func (ac *account) verdict(a *bucket.Ask, o budget.Outcome, policy bucket.Holdin
 	return v
 }
 
-// ask is Store.Take for asks that may have budgets.
-func (e *Enforcer) ask(ctx context.Context, s *snapshot, p *plan, t Take) (res TakeResult, err error) {
-	if len(p.accounts) == 0 {
-		return e.askRates(ctx, t)
-	}
-	rates := t
-	rates.Asks, rates.copies = nil, nil
-	var budgets []bucket.Ask
-	for i, a := range t.Asks {
-		if p.accounts[a.Key] != nil {
-			budgets = append(budgets, a)
-		} else if rates.Asks = append(rates.Asks, a); len(t.copies) > 0 {
-			rates.copies = append(rates.copies, t.copies[i])
+// sendWithBudgets is send for a step that has budgets.
+func sendWithBudgets(ctx context.Context, t *task, s *step) (res TakeResult, err error) {
+	rates, budgets := step{patient: s.patient}, step{}
+	for i, it := range s.items {
+		if it.budget {
+			budgets.add(it, &s.asks[i])
+		} else if rates.add(it, &s.asks[i]); len(s.copies) > 0 {
+			rates.copies = append(rates.copies, s.copies[i])
 		}
 	}
-	if res.Admitted = true; len(rates.Asks) > 0 {
-		rates.verdicts = make([]bucket.Verdict, len(rates.Asks))
-		if res, err = e.askRates(ctx, rates); err != nil || len(budgets) == 0 {
+	if res.Admitted = true; len(rates.asks) > 0 {
+		if res, err = sendRates(ctx, t, &rates); err != nil {
 			return res, err
 		}
 	}
-	verdicts := make([]bucket.Verdict, len(budgets))
+	verdicts := make([]bucket.Verdict, len(budgets.asks))
 	if res.Admitted || !res.Copied { // a denial from memory stays free of calls
 		charged := res.Admitted
-		res.Admitted, res.Copied = e.askBudgets(ctx, s, p, budgets, verdicts, charged) && charged, false
+		res.Admitted, res.Copied = sendBudgets(ctx, t, &budgets, verdicts, charged) && charged, false
 		if charged && !res.Admitted {
-			e.undo(ctx, rates, res.Verdicts)
+			undo(ctx, t, &rates, res.Verdicts)
 		}
 		if !res.Admitted && errors.Is(ctx.Err(), context.Canceled) {
 			return TakeResult{}, fmt.Errorf("ask for budgets: %w", ctx.Err())
 		}
 	}
-	all := make([]bucket.Verdict, len(t.Asks))
-	for i, a := range t.Asks {
-		if p.accounts[a.Key] != nil {
+	all := make([]bucket.Verdict, len(s.items))
+	for i, it := range s.items {
+		if it.budget {
 			all[i], verdicts = verdicts[0], verdicts[1:]
 		} else {
 			all[i], res.Verdicts = res.Verdicts[0], res.Verdicts[1:]
@@ -137,60 +132,49 @@ func (e *Enforcer) ask(ctx context.Context, s *snapshot, p *plan, t Take) (res T
 	return res, nil
 }
 
-func (e *Enforcer) askRates(ctx context.Context, t Take) (TakeResult, error) {
-	res, err := e.cfg.Store.Take(ctx, t)
-	if err == nil && len(res.Verdicts) != len(t.Asks) {
-		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(t.Asks))
-	}
-	return res, err
-}
-
 // undo takes back what rates have charged or given back, also in their verdicts.
-func (e *Enforcer) undo(ctx context.Context, t Take, verdicts []bucket.Verdict) {
-	var back []bucket.Ask
-	for i, a := range t.Asks {
+func undo(ctx context.Context, t *task, rates *step, verdicts []bucket.Verdict) {
+	var back step
+	for i, a := range rates.asks {
 		a.Cost, a.Settle, a.Prefetch = verdicts[i].Uncharged-a.Cost, a.Cost < 0, 0
-		if a.Cost != 0 && verdicts[i].Holding != bucket.Allowed {
-			back, verdicts[i].Level, verdicts[i].Uncharged = append(back, a), verdicts[i].Level-a.Cost, 0
+		if v := &verdicts[i]; a.Cost != 0 && v.Holding != bucket.Allowed {
+			back.add(rates.items[i], &a)
+			v.Level, v.Uncharged = v.Level-a.Cost, 0
 		}
 	}
-	if len(back) == 0 {
-		return
-	}
-	if _, err := e.cfg.Store.Take(context.WithoutCancel(ctx), Take{Incarnation: t.Incarnation, Config: t.Config, Asks: back}); err != nil {
-		e.cfg.Failed(err)
-	}
-	for i := range back {
-		e.copies.forget(back[i].Key)
+	if len(back.asks) > 0 {
+		_, err := sendRates(context.WithoutCancel(ctx), t, &back)
+		gaveBack(t, &back, err)
 	}
 }
 
-// askBudgets sets the verdicts on budgets, and reports whether all admit. Then they are charged, if charge is set.
-func (e *Enforcer) askBudgets(ctx context.Context, s *snapshot, p *plan, all []bucket.Ask, verdicts []bucket.Verdict, charge bool) bool {
-	now, connected := quota.MicrosOf(p.now), e.connected(s.now())
-	policies := make([]bucket.Holding, len(all))
-	for i := range all {
-		if !connected {
-			policies[i] = policyOf(&all[i], all[i].Mode == bucket.ModeAllow, all[i].Mode == bucket.ModeDeny)
+// sendBudgets sets the verdicts on budgets, and reports whether all admit. Then they are charged, if charge is set.
+func sendBudgets(ctx context.Context, t *task, s *step, verdicts []bucket.Verdict, charge bool) bool {
+	now, policies := quota.MicrosOf(t.now), make([]bucket.Holding, len(s.asks))
+	if !t.e.connected(t.snap.now()) {
+		for i := range s.asks {
+			a := &s.asks[i]
+			policies[i] = policyOf(a, a.Mode == bucket.ModeAllow, a.Mode == bucket.ModeDeny)
 		}
 	}
-	outcomes, ok := e.cfg.Budgets.Take(ctx, now, p.budgetAsks(all, policies, charge))
+	outcomes, ok := t.e.cfg.Budgets.Take(ctx, now, budgetAsks(s, policies, charge))
 	if !ok {
-		p.degraded, p.outOfTime = true, ctx.Err() != nil
-		for i := range all {
+		t.degraded = true
+		outOfTime := ctx.Err() != nil
+		for i, it := range s.items {
 			// A caller that has run out of time is no reason to decide without the store for others.
-			policy := p.accounts[all[i].Key].limit.OnStoreFailure
-			policies[i] = policyOf(&all[i], policy == rules.OnStoreFailureAllow && !p.outOfTime, policy == rules.OnStoreFailureDeny || p.outOfTime)
+			policy := it.account.limit.OnStoreFailure
+			policies[i] = policyOf(&s.asks[i], policy == rules.OnStoreFailureAllow && !outOfTime, policy == rules.OnStoreFailureDeny || outOfTime)
 		}
-		if outcomes = slices.Repeat([]budget.Outcome{{Verdict: budget.Verdict{Fits: true}, Alone: true}}, len(all)); !p.outOfTime {
-			outcomes = e.cfg.Budgets.Alone(now, p.budgetAsks(all, policies, charge), true)
+		if outcomes = slices.Repeat([]budget.Outcome{{Verdict: budget.Verdict{Fits: true}, Alone: true}}, len(s.asks)); !outOfTime {
+			outcomes = t.e.cfg.Budgets.Alone(now, budgetAsks(s, policies, charge), true)
 		}
 	}
-	for i := range all {
+	for i, it := range s.items {
 		if policies[i] == bucket.Denied {
 			outcomes[i].Fits, outcomes[i].Coming = false, false
 		}
-		verdicts[i] = p.accounts[all[i].Key].verdict(&all[i], outcomes[i], policies[i])
+		verdicts[i] = it.account.verdict(&s.asks[i], outcomes[i], policies[i])
 	}
 	return !slices.ContainsFunc(verdicts, func(v bucket.Verdict) bool { return !v.Admitted })
 }
@@ -207,11 +191,11 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 }
 
 // budgetAsks returns the asks for the kernel. They cost nothing unless charge is set and no policy denies.
-func (p *plan) budgetAsks(all []bucket.Ask, policies []bucket.Holding, charge bool) []budget.Ask {
-	asks := make([]budget.Ask, len(all))
+func budgetAsks(s *step, policies []bucket.Holding, charge bool) []budget.Ask {
+	asks := make([]budget.Ask, len(s.asks))
 	charge = charge && !slices.Contains(policies, bucket.Denied)
-	for i := range all {
-		if asks[i] = p.accounts[all[i].Key].ask(&all[i], policies[i]); !charge {
+	for i, it := range s.items {
+		if asks[i] = it.account.ask(&s.asks[i], policies[i]); !charge {
 			asks[i].Cost = 0
 		}
 	}
@@ -219,14 +203,14 @@ func (p *plan) budgetAsks(all []bucket.Ask, policies []bucket.Holding, charge bo
 }
 
 // alone decides a budget in a request whose rates have found the store away.
-func (l *local) alone(now quota.Micros, it *item, policy rules.OnStoreFailure, charge bool) bucket.Verdict {
-	holding := policyOf(&it.ask, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
+func (ac *account) alone(budgets Budgets, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool) bucket.Verdict {
+	holding := policyOf(a, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
-		return it.account.verdict(&it.ask, budget.Outcome{Alone: true}, holding)
+		return ac.verdict(a, budget.Outcome{Alone: true}, holding)
 	}
-	ask := it.account.ask(&it.ask, holding)
+	ask := ac.ask(a, holding)
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need, ask.Most = 0, quota.MaxTokens
 	}
-	return it.account.verdict(&it.ask, l.budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
+	return ac.verdict(a, budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
 }

@@ -1,44 +1,43 @@
 package enforce
 
 import (
-	"math"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
 )
 
-// expectAllowance is cold.noteDenial for a budget: a request waits for every round that may make room for it.
-func (it *item) expectAllowance() {
-	it.coming = it.account.Coming && (it.connected || it.account.Alone)
-	it.firstLease, it.patience = it.coming && !it.account.Alone, 0
-	if it.coming {
-		it.patience = it.limit.ColdStartWait
+// expectAllowance is prospectOf for a budget: a request waits for every round that may make room for it.
+func expectAllowance(it *item) coldstart.Prospect {
+	if ac := it.account; ac.Coming && (it.connected() || ac.Alone) {
+		return coldstart.Prospect{Coming: true, FirstLease: !ac.Alone, Patience: it.limit.ColdStartWait}
 	}
+	return coldstart.Prospect{}
 }
 
 // budgetStatus is status for a budget.
-func (it *item) budgetStatus() Status {
-	it.takeTerms()
+func budgetStatus(it *item) Status {
+	it.question = it.account.withTerms(it.question)
 	ac, left := it.account, it.leftOfLimit()
-	if s, ok := it.neverFits(); ok {
+	if s, ok := neverFits(it); ok {
 		return s
 	}
-	s := Status{Over: it.over, Limit: it.limit, Reason: it.budgetReason(), Source: sources[it.v.Holding]}
+	s := Status{Over: it.over(), Limit: it.limit, Reason: budgetReason(it), Source: sources[it.v.Holding]}
 	if ac.Alone && s.Source == FromLease {
 		s.Source = FromFallback
 	}
 	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
 	switch {
-	case it.over && s.Reason == GlobalExhausted:
-		s.Retry = it.untilLeft(need(&it.ask))
+	case it.over() && s.Reason == GlobalExhausted:
+		s.Retry = untilLeft(it, need(&it.ask))
 		s.Reset = s.Retry
-	case it.over:
+	case it.over():
 		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > ac.Allowance+it.ask.Debt
 		s.Retry, s.Reset, left = retryGuess, retryGuess, 0
 	default:
-		if s.Reset, s.Partial = it.more(left).Duration(), ac.Alone || !it.connected; s.Partial {
+		if s.Reset, s.Partial = it.more(left).Duration(), ac.Alone || !it.connected(); s.Partial {
 			left = min(left, ac.Room)
 		}
 		if it.limit.Window > 0 && ac.Used > 0 {
@@ -48,39 +47,37 @@ func (it *item) budgetStatus() Status {
 			}
 		}
 	}
-	s.Remaining = uint32(min(max(left.Floor(), 0), math.MaxUint32))
+	s.Remaining = remaining(left)
 	return s
 }
 
-// mayBeRaised reports whether a customer's record can give an item more than its rule does.
-func (it *item) mayBeRaised() bool { return it.account != nil && !it.limit.IsFinal() }
-
-// takeTerms gives a budget the limit and the window of its customer's record, for the answer. A prepaid one has its balance as the limit.
-func (it *item) takeTerms() {
-	ac, l := it.account, it.account.limit
+// withTerms returns a question with the limit and the window of the customer's record, for the answer. A prepaid budget has its balance as the limit.
+func (ac *account) withTerms(asked *question) *question {
+	q, l := *asked, ac.limit
 	if t := ac.Terms; t.Own || t.Balance > 0 && l.Prepaid() {
 		own := l.ForCustomer(t.Limit)
 		if !t.Own {
-			own.RequestsPerUnit = uint32(min(t.Balance.Floor(), math.MaxUint32))
+			own.RequestsPerUnit = remaining(t.Balance)
 		}
 		l = &own
 	}
-	if it.limit = l.AnchoredAt(ac.Terms.Anchor); it.limit != l {
-		now := it.window.End - it.left
-		it.window = it.limit.WindowAt(now)
-		it.left = it.window.End - now
+	if q.limit = l.AnchoredAt(ac.Terms.Anchor); q.limit != l {
+		now := q.window.End - q.left
+		q.window = q.limit.WindowAt(now)
+		q.left = q.window.End - now
 	}
+	return &q
 }
 
 // topUpGuess is when to ask a prepaid budget again. Nobody knows when its customer pays.
 const topUpGuess = time.Minute
 
 // neverFits returns the status of a denied cost that no time makes room for.
-func (it *item) neverFits() (s Status, ok bool) {
+func neverFits(it *item) (s Status, ok bool) {
 	switch ac := it.account; {
-	case !it.over || it.ask.Settle || ac.Coming:
+	case !it.over() || it.ask.Settle || ac.Coming:
 	case it.limit.Prepaid() && !ac.Alone && ac.left() < need(&it.ask):
-		left := uint32(min(max(ac.left().Floor(), 0), math.MaxUint32))
+		left := remaining(ac.left())
 		return Status{Over: true, Limit: it.limit, Remaining: left, Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
 	case it.limit.Prepaid():
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
@@ -91,26 +88,26 @@ func (it *item) neverFits() (s Status, ok bool) {
 	return s, false
 }
 
-func (it *item) budgetReason() Reason {
+func budgetReason(it *item) Reason {
 	switch ac := it.account; {
 	case ac.Alone:
 		return StoreDegraded
-	case it.advanced && !it.over:
+	case it.state == advanced:
 		return ColdStart
 	case it.v.Holding == bucket.Denied, it.v.Holding == bucket.Allowed:
 		return CoordinatorUnreachable
-	case !it.over:
+	case !it.over():
 		return WithinLease
 	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming:
 		return GlobalExhausted
-	case it.connected:
+	case it.connected():
 		return LeaseEmpty
 	}
 	return CoordinatorUnreachable
 }
 
 // untilLeft returns how long until so much of a budget is left. Of a sliding window it knows only when something is.
-func (it *item) untilLeft(need quota.Tokens) time.Duration {
+func untilLeft(it *item, need quota.Tokens) time.Duration {
 	switch ac := it.account; {
 	case it.limit.Algorithm == rules.FixedWindow:
 		return it.maxWait()

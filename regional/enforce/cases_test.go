@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
 )
 
 func userLimit(unit string, requests int) string {
@@ -29,7 +30,7 @@ func TestK34ARaisedLimitIsInForceAtOnce(t *testing.T) {
 	if s := dec.Statuses[0]; s.Limit.RequestsPerUnit != 20 || s.Retry != time.Second {
 		t.Errorf("have %+v, want 20 an hour, and a moment to wait: the coordinators have the new tokens", s)
 	}
-	w.now += coldFor
+	w.now += coldstart.ColdFor
 	w.connect(1)
 	if s := w.decide(1, d("user=a")).Statuses[0]; s.Retry < 2*time.Minute {
 		t.Errorf("have %+v, want the time of the refill, because no tokens have come", s)

@@ -49,97 +49,74 @@ func longestDelay(l *rules.Limit) quota.Micros {
 	return bucket.Forever
 }
 
-// delay returns the delay of a request that the item's bucket admits. charged says that the level
+// delay returns the delay of a request that the bucket admits. charged says that the level
 // is the one after the charge. There is no delay for what a policy admits, because it is in no
 // bucket, nor for what is settled, because it has already left.
-func (it *item) delay(charged bool) time.Duration {
-	if !it.limit.Shape || it.ask.Cost <= 0 || it.ask.Settle || it.v.Holding == bucket.Allowed {
+func (q *question) delay(v *bucket.Verdict, charged bool) time.Duration {
+	if !q.limit.Shape || q.ask.Cost <= 0 || q.ask.Settle || v.Holding == bucket.Allowed {
 		return 0
 	}
-	level := it.v.Level
+	level := v.Level
 	if charged {
-		level += it.ask.Cost
+		level += q.ask.Cost
 	}
-	longest := longestDelay(it.limit)
-	leak, ok := it.v.Capacity.TimeTo(level, it.v.Capacity.Burst)
+	longest := longestDelay(q.limit)
+	leak, ok := v.Capacity.TimeTo(level, v.Capacity.Burst)
 	if !ok {
 		return longest.Duration()
 	}
-	return min(longest, max(0, leak-it.v.Unspent)).Duration()
+	return min(longest, max(0, leak-v.Unspent)).Duration()
 }
 
-// delays sets the delays of an admitted request's statuses, and returns the longest.
-func (p *plan) delays(statuses []Status) (longest time.Duration) {
-	for i := range statuses {
-		d := &p.descriptors[i]
-		if d.count < 0 {
-			continue
-		}
-		c := &p.counts[d.count]
-		if c.rule.Shadow || c.over {
-			continue
-		}
-		for j := c.first; j < c.first+c.n; j++ {
-			statuses[i].Delay = max(statuses[i].Delay, p.items[j].delay(c.charged))
-		}
-		longest = max(longest, statuses[i].Delay)
+// delayOf returns the delay of an admitted request for one count.
+func delayOf(c *count) (longest time.Duration) {
+	if c.rule.Shadow || c.over() {
+		return 0
+	}
+	for i := range c.items {
+		longest = max(longest, c.items[i].delay(&c.items[i].v, c.charged))
 	}
 	return longest
 }
 
-// tooLate denies an item whose delay would be longer than most. This includes a cost for which
+// denyIfLate denies an item whose delay would be longer than most. This includes a cost for which
 // there are too few tokens: it would leave when the present bucket is full, however long it waits
 // to be admitted.
-func (it *item) tooLate(most time.Duration) bool {
-	if most <= 0 || it.v.Retry == bucket.Forever {
-		return false
+func denyIfLate(it *item, most time.Duration) {
+	if d := it.delay(&it.v, false); most > 0 && d > most && it.v.Retry != bucket.Forever {
+		it.state, it.lateBy, it.v.Admitted = tooLate, max(d-most, it.v.Retry.Duration()), false
 	}
-	d := it.delay(false)
-	if d <= most {
-		return false
-	}
-	it.lateBy = max(d-most, it.v.Retry.Duration())
-	it.v.Admitted, it.over = false, true
-	return true
 }
 
 // denyLate looks at the shaped buckets whose delays can be longer than the request's MaxDelay,
 // before anything is charged. It denies the counts that would wait too long, so that the store is
 // not asked for them.
-func (e *Enforcer) denyLate(ctx context.Context, now time.Duration, s *snapshot, p *plan) error {
-	most := quota.MicrosOf(p.maxDelay)
-	var asks []bucket.Ask
-	var counts []*count // for each ask
-	var items []*item
-	for i := range p.counts {
-		c := &p.counts[i]
-		if c.rule.Shadow || c.over || c.charged || c.cost <= 0 {
-			continue
-		}
-		for j := c.first; j < c.first+c.n; j++ {
-			if it := &p.items[j]; it.limit.Shape && longestDelay(it.limit) > most {
-				look := it.ask
-				look.Cost = 0
-				asks, counts, items = append(asks, look), append(counts, c), append(items, it)
-			}
-		}
-	}
-	if len(asks) == 0 {
+func denyLate(ctx context.Context, t *task) error {
+	most := t.req.MaxDelay
+	if most <= 0 {
 		return nil
 	}
-	p.late = true
-	res, err := e.askRates(ctx, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
+	var s step
+	for _, it := range t.enforced.items {
+		if it.limit.Shape && it.count.open() && it.count.cost > 0 && longestDelay(it.limit) > quota.MicrosOf(most) {
+			s.addLook(it)
+		}
+	}
+	if len(s.asks) == 0 {
+		return nil
+	}
+	t.pace = slow
+	res, err := sendRates(ctx, t, &s)
 	if err != nil {
 		return err
 	}
-	e.local.up()
-	s.saw(res.Now)
-	connected := e.connected(res.Now)
-	for i, it := range items {
-		it.looked(res.Verdicts[i], res.Now, connected)
-		if it.tooLate(p.maxDelay) {
-			e.cold.noteDenial(now, it, false, false)
-			counts[i].over = true
+	t.e.outage.End()
+	t.snap.saw(res.Now)
+	basis := t.e.basisAt(res.Now)
+	for i, it := range s.items {
+		it.looked(&res.Verdicts[i], res.Now, basis)
+		if denyIfLate(it, most); it.over() {
+			it.prospect = prospectOf(t, it, false, false)
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package enforce
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -10,7 +9,11 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
+
+// denialLife is how long a denial is remembered.
+const denialLife = 100 * time.Millisecond
 
 const denialRules = `
 domain: api
@@ -142,17 +145,6 @@ func TestARenewalDropsADenial(t *testing.T) {
 	w.want("connected", false, w.decide(1, d("cut=a")))
 }
 
-// An answer that was under way when an assignment was applied may be older than it.
-func TestAnAnswerFromBeforeAnAssignmentIsNotRemembered(t *testing.T) {
-	w := newWorld(t, denialRules, copying)
-	changes := w.e.copies.invalidations.Load()
-	w.e.Forget("api|user=b")
-	w.e.copies.add(deniedAt(w.now, "api|user=a"), changes)
-	if _, found := w.e.copies.find(w.now, []byte("api|user=a"), false); found.denial != nil {
-		t.Error("it is remembered")
-	}
-}
-
 func TestOneDenialFromMemoryDeniesTheRequest(t *testing.T) {
 	w := spent(t, d("user=a"), d("two=a"), d("shadow=a"))
 	dec := w.want("beside one that has enough", true, w.decide(1, d("user=b"), d("user=a")))
@@ -195,45 +187,6 @@ func TestAKeyThatMayWaitForALeaseIsNotDeniedFromMemory(t *testing.T) {
 	w.takes = 0
 	if begin(); w.takes != 0 {
 		t.Error("the denial is not remembered")
-	}
-}
-
-// deniedAt is a copy of an empty bucket that has denied one token.
-func deniedAt(at time.Duration, k quota.Key) *denial {
-	return &denial{key: k, at: at, cost: quota.Token, bucket: bucket.Balance{Holding: bucket.OnStanding, Capacity: quota.Capacity{Burst: quota.Token}}}
-}
-
-// K96: memory is bounded, and comes back although nothing new is denied.
-func TestK96DenialsAreBounded(t *testing.T) {
-	c := new(copies)
-	count := func() (n int) {
-		for i := range c.shards {
-			n += c.shards[i].denied.len()
-		}
-		return n
-	}
-	now := time.Hour
-	for i := range 200_000 {
-		c.add(deniedAt(now, quota.Key(fmt.Sprint("one-shot-", i))), 0)
-		now += time.Microsecond
-	}
-	if have := count(); have > maxDenials || have < maxDenials/2 {
-		t.Errorf("have %d, want at most %d", have, maxDenials)
-	}
-	for range 20 {
-		now += denialLife / 10
-		for i := range 10_000 {
-			if _, found := c.find(now, fmt.Append(nil, "looked-", i), false); found.denial != nil {
-				t.Fatal("a key that nobody denied is denied")
-			}
-		}
-	}
-	if have := count(); have != 0 {
-		t.Errorf("have %d left after only looking", have)
-	}
-	c.add(deniedAt(now, quota.Key(make([]byte, maxCopyKey+1))), 0)
-	if have := count(); have != 0 {
-		t.Error("a key that is too long is remembered")
 	}
 }
 
@@ -282,7 +235,7 @@ func TestMemoryDeniesOnlyWhatTheStoreDenies(t *testing.T) {
 				longest = min(longest, retryGuess) // more may come
 			}
 			// The store drops what is less than a micro-token of a share that sleeps.
-			if have := dec.Retry; have > longest+24*time.Microsecond || have < longest-denialLife/clockError-2*time.Microsecond {
+			if have := dec.Retry; have > longest+24*time.Microsecond || have < longest-denialLife/cache.ClockError-2*time.Microsecond {
 				rt.Fatalf("retry %v from memory, the store says %v", have, longest)
 			}
 		}
@@ -292,9 +245,13 @@ func TestMemoryDeniesOnlyWhatTheStoreDenies(t *testing.T) {
 // The copy of a cold key exists for a moment, until the request that made it has dropped it. Another request may find it then.
 func TestACopyKeepsNoRequestFromItsLease(t *testing.T) {
 	w := newWorld(t, denialRules, copying)
-	key, _ := w.e.copies.find(w.now, []byte("api|leased=a"), false) // the first search drops all copies
-	empty := bucket.Balance{Holding: bucket.OnNothing}
-	w.e.copies.add(&denial{key: key, at: w.now, cost: quota.Token, bucket: empty}, w.e.copies.invalidations.Load())
+	key, found := w.e.cache.Find(w.now, []byte("api|leased=a"), false)
+	q := cache.Query{At: w.now, Asks: []bucket.Ask{{Key: key, Cost: quota.Token}}, Copies: []cache.Copies{found}}
+	w.e.cache.Answer(&q, make([]bucket.Verdict, 1))
+	w.e.cache.Learn(&q, []bucket.Verdict{{Holding: bucket.OnNothing}})
+	if _, found = w.e.cache.Find(w.now, []byte(key), false); found == (cache.Copies{}) {
+		t.Fatal("there is no copy")
+	}
 	w.onAwait = func(k quota.Key) error {
 		w.grant(k, 1, 10, 10, 10*quota.Token)
 		return nil

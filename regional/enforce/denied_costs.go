@@ -2,13 +2,11 @@ package enforce
 
 import (
 	"context"
-	"iter"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
 // Some costs count although their request is denied: those above 1 of a limit with CountsDenied, and those that looks
@@ -21,124 +19,104 @@ import (
 
 // countsDenied reports whether the cost of a count is charged to one of its limits even if it is denied.
 func (c *count) countsDenied(l *rules.Limit) bool {
-	return c.spent && !l.AsksFirst || l.CountsDenied && c.cost > quota.Token
+	return c.isSpent() && !l.AsksFirst || l.CountsDenied && c.cost > quota.Token
 }
 
-// deniedCosts returns the items of the shadow rules or of the others that must still be charged.
-func (p *plan) deniedCosts(shadow bool) iter.Seq[*item] {
-	return func(yield func(*item) bool) {
-		for i := range p.counts {
-			c := &p.counts[i]
-			if c.charged || c.rule.Shadow != shadow || c.early == ZeroLimit || c.early == UnknownRegion {
-				continue
-			}
-			for j := c.first; j < c.first+c.n; j++ {
-				it := &p.items[j]
-				if c.countsDenied(it.limit) && it.wholeCost == 0 && it.ask.Cost > it.smallestCost() && !yield(it) {
-					return
-				}
-			}
+// deniedCosts returns the items of a group that must still be charged.
+func deniedCosts(g *group) (all []*item) {
+	for _, it := range g.items {
+		c := it.count
+		if !c.charged && c.early != ZeroLimit && c.early != UnknownRegion && c.countsDenied(it.limit) &&
+			it.question == it.planned && it.ask.Cost > it.smallestCost() {
+			all = append(all, it)
 		}
 	}
+	return all
 }
 
-// smallestCost returns the least that the item's bucket can be asked for. A sliding window has whole slots.
-func (it *item) smallestCost() quota.Tokens {
-	if it.limit.Window > 0 {
+// smallestCost returns the least that the bucket can be asked for. A sliding window has whole slots.
+func (q *question) smallestCost() quota.Tokens {
+	if q.limit.Window > 0 {
 		return quota.Token
 	}
 	return 1
 }
 
 // asSpent returns the item for the take that charges a denied cost.
-func (it *item) asSpent() item {
-	spent := *it
-	spent.ask.Cost -= it.smallestCost()
-	spent.owe(true)
-	return spent
+func asSpent(it *item) *item {
+	spent, q := *it, it.owing(true)
+	q.ask.Cost -= q.smallestCost()
+	spent.question = &q
+	return &spent
 }
 
 // goOnWithRest takes the answer to asSpent, and leaves the item what is not charged yet.
-func (it *item) goOnWithRest(spent *item) {
-	it.wholeCost, it.ask.Cost = it.ask.Cost, it.smallestCost()+spent.v.Uncharged
-	it.v, it.answeredAt, it.waited = bucket.Judge(&it.ask, balanceOf(&spent.v), false), spent.answeredAt, false
-	it.v.Admitted = !it.over
+func goOnWithRest(it, spent *item) {
+	rest := *it.planned
+	rest.ask.Cost = rest.smallestCost() + spent.v.Uncharged
+	it.question, it.waited = &rest, false
+	it.looked(&spent.v, spent.answeredAt, it.basis)
+	it.v.Admitted = !it.over()
 }
 
-// countDenied charges the costs that count although the last take has not charged them.
-func (e *Enforcer) countDenied(ctx context.Context, t *task) error {
-	p := t.p
-	e.learnSpent(ctx, t)
-	var items []*item
-	var asks []bucket.Ask
-	for it := range p.deniedCosts(t.shadow) {
-		items, asks = append(items, it), append(asks, it.asSpent().ask)
-	}
-	if len(asks) == 0 {
+// countDenied charges the costs of a group that count although the last take has not charged them.
+func countDenied(ctx context.Context, t *task, g *group) error {
+	learnSpent(ctx, t, g)
+	denied := deniedCosts(g)
+	if len(denied) == 0 {
 		return nil
+	}
+	var s step
+	for _, it := range denied {
+		spent := asSpent(it)
+		s.add(spent, &spent.ask)
 	}
 	// A gateway need not wait for the answer to a charge.
-	res, err := e.ask(context.WithoutCancel(ctx), t.s, p, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: asks})
+	res, err := send(context.WithoutCancel(ctx), t, &s)
 	switch {
 	case err == nil:
-	case slices.ContainsFunc(p.counts, func(c count) bool { return c.charged }):
-		e.cfg.Failed(err) // to decide again would charge these twice
+	case slices.ContainsFunc(t.counts, func(c count) bool { return c.charged }):
+		t.e.cfg.Failed(err) // to decide again would charge these twice
 		return nil
 	default:
-		p.blocked = res.Waited
+		t.blocked = res.Waited
 		return err
 	}
-	t.s.saw(res.Now)
-	p.late = true
-	for i, it := range items {
-		spent := it.asSpent()
+	t.snap.saw(res.Now)
+	t.pace = slow
+	for i, spent := range s.items {
 		spent.v, spent.answeredAt = res.Verdicts[i], res.Now
-		e.observeSpent(&spent)
-		it.goOnWithRest(&spent)
-		e.copies.drop(it.ask.Key) // it has the level before the charge
+		observeCharge(&t.e.cfg, spent, nil)
+		goOnWithRest(denied[i], spent)
+		t.e.cache.Drop(spent.ask.Key) // it has the level before the charge
 	}
 	return nil
 }
 
-// observeSpent reports a denied cost that was charged as demand.
-func (e *Enforcer) observeSpent(spent *item) {
-	o, wanted := spent.demand(true)
-	o.Waited = spent.waited
-	if wanted && e.cfg.Demand != nil && e.cfg.Demand.Observe(o) && e.cfg.Wake != nil {
-		e.cfg.Wake()
-	}
-}
-
-// countDenied is Enforcer.countDenied while the store is away.
-func (l *local) countDenied(now time.Duration, p *plan, agents int64) {
-	for it := range p.deniedCosts(false) {
-		if p.policy(it) != rules.OnStoreFailureLocal {
-			continue
+// countDeniedLocally is countDenied while the store is away.
+func countDeniedLocally(t *task) {
+	for _, it := range deniedCosts(&t.enforced) {
+		if policyFor(t, it) == rules.OnStoreFailureLocal {
+			spent := asSpent(it)
+			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { chargeLocally(t, b, spent) })
+			goOnWithRest(it, spent)
 		}
-		spent := it.asSpent()
-		l.mu.Lock()
-		l.charge(quota.MicrosOf(max(now, l.since)), &spent, agents)
-		l.mu.Unlock()
-		it.goOnWithRest(&spent)
 	}
 }
 
 // restoreCosts gives the items their whole costs again, for the answer. A client that comes back with the same cost before
-// it fits is charged again, so Retry must not end with the debt.
-func (p *plan) restoreCosts() {
-	for i := range p.counts {
-		c := &p.counts[i]
-		for j := c.first; j < c.first+c.n; j++ {
-			it := &p.items[j]
-			if it.wholeCost == 0 {
-				continue
-			}
-			uncharged := it.ask.Cost - it.smallestCost()
-			it.ask.Cost, it.wholeCost = it.wholeCost, 0
-			if !c.charged {
-				it.v = bucket.Judge(&it.ask, balanceOf(&it.v), false)
-				it.v.Uncharged, p.settles = uncharged, true
-			}
+// it fits is charged again, so Retry must not end with the debt. It reports whether a denied cost was charged.
+func restoreCosts(t *task) (settled bool) {
+	for i := range t.items {
+		it := &t.items[i]
+		if it.question == it.planned {
+			continue
+		}
+		uncharged := it.ask.Cost - it.smallestCost()
+		if it.question = it.planned; !it.count.charged {
+			it.v = rejudge(&it.ask, &it.v)
+			it.v.Uncharged, settled = uncharged, true
 		}
 	}
+	return settled
 }

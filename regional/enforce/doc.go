@@ -1,32 +1,39 @@
-// Package enforce makes one decision: it turns a request into rules, the rules
-// into buckets, asks the region's store once, and turns the answer into a
-// status per descriptor with the reason for it.
+// Package enforce makes one decision: it turns a request into rules, the rules into buckets, asks the region's store
+// for their tokens, and turns its verdicts into a status per descriptor with the reason for it.
 //
-//	request ──► rules.Match ──► counts ──► Store.Take ──► statuses
-//	                               │            │
-//	           zero, too large ◄───┘            ├─► stale: refresh, once more
-//	           (without store)                  ├─► more may come: wait for it, once more
-//	                                            └─► store away: the fallback
+// # One request
 //
-// The stories in testdata show how that goes: begin with first_lease.txt.
+// A blocked request is denied at once (blocks.go), and one that prefetched tokens have just paid for is paid again at
+// once (repeat.go). Every other one becomes a task, which the loop in decide.go takes through these stages:
 //
-// If a descriptor brings a limit of its own (an override), only that limit counts it, in a bucket
-// of its own (rules.Set.Overridden).
+//		  ┌────── the view was stale: once ─────── diagnose ──► fall back ──────────────┐
+//		  ▼                                           ▲                                 ▼
+//		match ──► ask ──────────── error ─────────────┘                  ┌─► shadow ──► answer
+//		          ▲ ├───────────── admitted ─────────────────────────────┤
+//		          │ └─ denied ──► wait ──────────────────────────────────┤
+//		          └─── Resume ────┘ └──► advance ────────────────────────┘
 //
-// Limits of a day or more are budgets, which package budget counts: see budgets.go.
+//	  - match finds the rules, and makes a plan: one question for each limit. Nothing changes a plan. What is answered
+//	    is kept apart, in the outcome.
+//	  - ask takes the tokens of all enforced rules in one step, or none. The cache may answer in the place of the store.
+//	    Usually that is the only call. There are more for quota rules that deny, for a longest delay (delay.go), for costs
+//	    that count although they are denied (denied_costs.go), and for budgets (budgets.go).
+//	  - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop.
+//	  - advance admits a request before its first lease, if its limits allow that.
+//	  - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too.
+//	  - diagnose says what follows an error of the store in ask or advance: new rules, a wait, or the fallback.
+//	  - fall back decides by each limit's on_store_failure. It may first wait a moment for the agent's own buckets.
+//	  - answer turns the outcome into statuses.
 //
-// Unless it must be exact, an agent puts copies (copies.go) in front of the store. They answer for
-// busy keys with prefetched tokens, and for keys that were denied just now. A request that
-// prefetched tokens have paid for is remembered for a second (repeat.go), so that the next one need
-// not be planned.
+// A stage is a function in the file of its name; shadow is in ask.go, and diagnose in fallback.go. The stories in
+// testdata show them at work: begin with first_lease.txt.
 //
-// The package also has the fallback: what happens to each rule while the store is away, and the
-// debt that is charged to the store when it is back.
+// What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no task: cache has
+// prefetched tokens and recent denials, coldstart the keys that are worth a wait, and outage the agent's own buckets and their debts.
 //
-// The delays of shaped limits are computed from the store's answers. delay.go says how much can
-// leave them in any time.
+// # Invariant
 //
-// Invariant: tokens from the store pay for every admitted request, in one step for all its keys, or
+// Tokens from the store pay for every admitted request, in one step for all its keys, or
 // prefetched tokens do. While the store is away, a local bucket pays. It has this agent's part of
 // the region's standing share, and owes the tokens to the store. The only exceptions are the
 // policies on_disconnect: allow, on_store_failure: allow and on_cold_start: admit. A store call

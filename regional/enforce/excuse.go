@@ -1,57 +1,42 @@
 package enforce
 
+import "slices"
+
 // excuse takes back the denials of limits that are not used up: their tokens are elsewhere, and the request has not
 // waited for them only because another limit denies it anyway. Clients then hear of that limit alone.
-func (p *plan) excuse() {
-	if !p.deniedAnyway() {
+func excuse(t *task) {
+	if !deniedAnyway(t) {
 		return
 	}
-	for i := range p.counts {
-		c := &p.counts[i]
-		if !c.over || c.rule.Shadow {
-			continue
-		}
-		c.over = p.deniesAnyway(c)
-		for j := c.first; j < c.first+c.n; j++ {
-			if it := &p.items[j]; it.onlyLacksTokens() {
-				it.over = false
-			}
+	for _, it := range t.enforced.items {
+		if onlyLacksTokens(it) {
+			it.state = excused
 		}
 	}
 }
 
 // deniedAnyway reports whether the request is denied even if all tokens come that are on their way.
-func (p *plan) deniedAnyway() bool {
-	quotas := p.quotasDeny()
-	for i := range p.counts {
-		switch c := &p.counts[i]; {
-		case c.rule.Shadow || !c.over:
+func deniedAnyway(t *task) bool {
+	quotas := t.quotasDeny()
+	for _, c := range t.enforced.counts {
+		switch {
+		case !c.over():
 		case c.quota:
-			quotas = quotas && p.deniesAnyway(c)
-		case p.deniesAnyway(c):
+			quotas = quotas && deniesAnyway(c)
+		case deniesAnyway(c):
 			return true
 		}
 	}
 	return quotas
 }
 
-// deniesAnyway is deniedAnyway for one count that is over.
-func (p *plan) deniesAnyway(c *count) bool {
-	excusable := false
-	for j := c.first; j < c.first+c.n; j++ {
-		it := &p.items[j]
-		if it.over && !it.onlyLacksTokens() {
-			return true
-		}
-		excusable = excusable || it.over
-	}
-	return c.early != "" || !excusable
+// deniesAnyway is deniedAnyway for one count.
+func deniesAnyway(c *count) bool {
+	return c.early != "" || slices.ContainsFunc(c.items, func(it item) bool { return it.over() && !onlyLacksTokens(&it) })
 }
 
-// onlyLacksTokens reports whether the item is over although the whole limit has the cost, which is on its way here.
-func (it *item) onlyLacksTokens() bool {
-	return it.over && it.coming && (it.patience > 0 || it.firstLease) && it.leftOfLimit() >= max(1, it.ask.Cost)
+// onlyLacksTokens reports whether an item is over although the whole limit has the cost, which is on its way here.
+func onlyLacksTokens(it *item) bool {
+	p := it.prospect
+	return it.over() && p.Coming && (p.Patience > 0 || p.FirstLease) && it.leftOfLimit() >= max(1, it.ask.Cost)
 }
-
-// excused reports whether excuse has taken back the item's denial.
-func (it *item) excused() bool { return it.coming && !it.over && !it.advanced }

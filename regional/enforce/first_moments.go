@@ -1,10 +1,8 @@
 package enforce
 
 import (
-	"iter"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -19,63 +17,43 @@ import (
 // firstMoments is for how long after these events requests wait.
 const firstMoments = 2 * time.Second
 
-// waitForSession returns a Wait if the store is new, and nil if the request is to be answered now.
-func (e *Enforcer) waitForSession(t *task) *Wait {
-	if t.now >= time.Duration(e.newStoreUntil.Load()) {
-		return nil
-	}
-	return e.sleep(t, min(t.patience(), lookAgain/2)) // no assignment says that the session has come
+// waitForSession suspends a request if the store is new.
+func waitForSession(t *task) bool {
+	// No assignment says that the session has come.
+	return t.now < time.Duration(t.e.newStoreUntil.Load()) && sleep(t, min(patience(t), lookAgain/2), stageAsk)
 }
 
-// waitForRefill returns a Wait if the agent's own buckets will admit the request in time.
-func (e *Enforcer) waitForRefill(t *task) *Wait {
-	since, wait := e.untilLocalTokens(t.now, t.p)
-	if !e.local.down.Load() || t.now-since >= firstMoments || wait > t.patience() {
-		return nil
+// waitForRefill suspends a request if the agent's own buckets will admit it in time.
+func waitForRefill(t *task) bool {
+	since, wait := untilLocalTokens(t)
+	if !t.e.outage.Down() || t.now-since >= firstMoments || wait > patience(t) || !sleep(t, wait, stageFallBack) {
+		return false
 	}
-	next := *t
-	next.now, next.away = max(t.now, since), true
-	return e.sleep(&next, wait)
+	t.now = max(t.now, since)
+	return true
 }
 
-// patience returns how much longer the request may wait.
-func (t *task) patience() time.Duration {
+// patience returns how much longer a request may wait for its last take.
+func patience(t *task) time.Duration {
 	most := rules.MaxColdStartWait
-	for it := range t.p.askedItems() {
+	for _, it := range t.last.items {
 		most = min(most, it.limit.ColdStartWait)
 	}
 	return most - t.waited
 }
 
-// sleep returns a Wait after which the request is decided again, whether an assignment has come or not. It returns nil if the
-// request cannot wait.
-func (e *Enforcer) sleep(t *task, d time.Duration) *Wait {
-	if !t.mayWait || e.cfg.ShadowMode || d <= 0 {
-		return nil
+// sleep suspends a request for some time, whether an assignment comes or not. It reports false if the request cannot wait.
+func sleep(t *task, d time.Duration, then stage) bool {
+	if !t.mayWait || t.e.cfg.ShadowMode || d <= 0 {
+		return false
 	}
-	var keys []quota.Key
-	for it := range t.p.askedItems() {
-		keys = append(keys, it.ask.Key)
+	w := awaited{most: d}
+	for _, it := range t.last.items {
+		w.keys = append(w.keys, it.ask.Key)
 	}
-	if len(keys) == 0 || !e.cold.enter(keys) {
-		return nil
+	if !suspend(t, w, then) {
+		return false
 	}
-	if e.cfg.Wake != nil {
-		e.cfg.Wake()
-	}
-	return &Wait{Keys: keys, Most: d, enforcer: e, turn: *t}
-}
-
-// askedItems returns the items of the last take.
-func (p *plan) askedItems() iter.Seq[*item] {
-	return func(yield func(*item) bool) {
-		for _, i := range p.asking {
-			c := &p.counts[i]
-			for j := c.first; j < c.first+c.n; j++ {
-				if !yield(&p.items[j]) {
-					return
-				}
-			}
-		}
-	}
+	t.e.cfg.Wake()
+	return true
 }

@@ -65,12 +65,6 @@ type Take struct {
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
-
-	// Only for copies: when the request came, the copies of the buckets, empty if none may answer, and
-	// memory for the verdicts of an answer from copies.
-	at       time.Duration
-	copies   []copied
-	verdicts []bucket.Verdict
 }
 
 // TakeResult is the answer to a Take.

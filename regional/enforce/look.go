@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
 // Look returns what Decide would answer now if it did not wait for a larger lease. It charges
@@ -17,92 +20,88 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 	if err != nil {
 		return Decision{}, err
 	}
-	if d := (Decision{}); e.denyBlocked(s, &req, &d) {
+	var d Decision
+	if denyBlocked(e, s, &req, &d) {
 		return d, nil
 	}
-	p := e.plan(s, now, &req, 0)
-	if err = ErrStoreDown; !e.decidesAlone(p) {
-		err = e.look(ctx, s, p)
+	t := e.newTask(now, s, &req)
+	defer t.release()
+	t.planBy(s)
+	if err = errNotAsked; !e.decidesAlone(&t.plan) {
+		err = look(ctx, t)
 	}
 	if errors.Is(err, ErrStale) && e.refresh(ctx, now, s) == nil {
-		s = e.snap.Load()
-		p = e.plan(s, now, &req, p.plannedAt)
-		err = e.look(ctx, s, p)
+		t.planBy(e.snap.Load())
+		err = look(ctx, t)
 	}
 	if err != nil {
 		if errors.Is(ctx.Err(), context.Canceled) {
-			return Decision{}, fmt.Errorf("look: %w", ctx.Err())
+			return d, fmt.Errorf("look: %w", ctx.Err())
 		}
-		if newer := e.newerRules(); newer != nil {
-			s, p = newer, e.plan(newer, now, &req, p.plannedAt)
-		}
-		p.degraded = true
-		e.local.look(now, p, int64(max(1, e.view.Load().Agents)))
+		lookLocally(t)
 	}
-	for i := range p.counts {
-		c := &p.counts[i]
-		for j := c.first; j < c.first+c.n; j++ {
-			c.over = c.over || p.items[j].over
-		}
-	}
-	var d Decision
-	e.answer(s, p, &req, &d)
+	answer(t, &d)
 	return d, nil
 }
 
 // look asks the store for every bucket of the plan at a cost of 0, and judges the real cost by the
 // levels in the answers.
-func (e *Enforcer) look(ctx context.Context, s *snapshot, p *plan) error {
-	if len(p.items) == 0 {
+func look(ctx context.Context, t *task) error {
+	if len(t.items) == 0 {
 		return nil
 	}
-	if e.local.owesAny(p) {
-		return errOwing
+	if owesAny(t) {
+		return errNotAsked
 	}
-	asks := make([]bucket.Ask, len(p.items)) // the store may keep them after an error
-	for i := range p.items {
-		asks[i] = p.items[i].ask
-		asks[i].Cost = 0
+	var s step
+	for i := range t.items {
+		it := &t.items[i]
+		if s.addLook(it); it.budget {
+			it.account.chosen = 0 // a question about another plan does not put the customer on it
+		}
 	}
-	for _, ac := range p.accounts {
-		ac.chosen = 0 // a question about another plan does not put the customer on it
-	}
-	res, err := e.ask(ctx, s, p, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks})
+	res, err := send(ctx, t, &s)
 	if err != nil {
 		return err
 	}
-	connected := e.connected(max(res.Now, s.now()))
-	for i, v := range res.Verdicts {
-		it := &p.items[i]
-		it.looked(v, res.Now, connected)
-		it.firstLease = connected && !it.leased() && !it.holdsAll()
-		it.advanced = !it.v.Admitted && it.advance() > 0
-		it.over = !it.v.Admitted && !it.advanced
+	basis := t.e.basisAt(max(res.Now, t.snap.now()))
+	for i, it := range s.items {
+		it.looked(&res.Verdicts[i], res.Now, basis)
+		it.prospect.FirstLease = it.connected() && !it.leased() && !it.holdsAll()
+		switch {
+		case it.v.Admitted:
+			it.state = fits
+		case mostAdvance(it) > 0:
+			it.state = advanced
+		default:
+			it.state = short
+		}
 	}
 	return nil
 }
 
-// looked judges the cost by the verdict on a look.
-func (it *item) looked(v bucket.Verdict, at quota.Micros, connected bool) {
-	it.asked, it.answeredAt, it.connected = true, at, connected
-	it.v = bucket.Judge(&it.ask, balanceOf(&v), false)
+// lookLocally is look by the policies of the newest rules. Shadow rules are not counted while the store is away.
+func lookLocally(t *task) {
+	if newer := t.e.newerRules(); newer != nil {
+		t.planBy(&snapshot{Adoption: newer})
+	}
+	t.degraded = true
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
+		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
+		for _, it := range t.enforced.items {
+			v := judgeLocally(t, b, it, it.limit.OnStoreFailure)
+			it.hear(&v, local)
+		}
+	})
 }
 
-// look judges all counts by their rules' policies and charges none. Shadow rules
-// are not counted while the store is away.
-func (l *local) look(now time.Duration, p *plan, agents int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for i := range p.counts {
-		c := &p.counts[i]
-		if c.rule.Shadow {
-			continue
-		}
-		for j := c.first; j < c.first+c.n; j++ {
-			it := &p.items[j]
-			it.local = true
-			it.v = l.verdict(quota.MicrosOf(now), it, agents, it.limit.OnStoreFailure)
-			it.over = !it.v.Admitted
-		}
+// LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Budgets. ok is false if the store
+// is away.
+func (e *Enforcer) LookAtBudget(ctx context.Context, now time.Duration, l *rules.Limit, k quota.Key) (v budget.Verdict, ok bool) {
+	ask := (&account{limit: l}).ask(&bucket.Ask{Key: k}, 0)
+	all, ok := e.cfg.Budgets.Take(ctx, quota.MicrosOf(now), []budget.Ask{ask})
+	if !ok {
+		return v, false
 	}
+	return all[0].Verdict, true
 }

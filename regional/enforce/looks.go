@@ -37,6 +37,8 @@ const (
 	remembered = 1000
 	// publishEvery is after how long a look is published in any case. It is also the pause after a failure.
 	publishEvery = time.Second
+	// askEvery is how long it is believed that the costs of a rule are not spent.
+	askEvery = 100 * time.Millisecond
 )
 
 // Add returns the sum of two tallies. Both numbers are halved until there are fewer than 1000 charges.
@@ -156,6 +158,6 @@ func (l *looks) exchange(ctx context.Context, r *rules.Rule, now time.Duration, 
 		k.until.Store(max(k.until.Load(), int64(now-age+TallyLife)))
 	}
 	if k.askAt = 0; !sum.spent() {
-		k.askAt = now + denialLife
+		k.askAt = now + askEvery
 	}
 }

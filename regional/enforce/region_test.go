@@ -163,8 +163,8 @@ func TestBeginAndResumeAreDecideInTwoSteps(t *testing.T) {
 		return dec, wait
 	}
 	_, wait := begin("a key without a lease", d("tiny=x"))
-	if wait == nil || w.e.cold.waiting != 1 {
-		t.Fatalf("have wait %v, %d active, want one", wait, w.e.cold.waiting)
+	if wait == nil || w.waiting() != 1 {
+		t.Fatalf("have wait %v, %d active, want one", wait, w.waiting())
 	}
 	if len(wait.Keys) != 1 || wait.Most <= 0 {
 		t.Fatalf("have to wait for %q, %v at most", wait.Keys, wait.Most)
@@ -172,8 +172,8 @@ func TestBeginAndResumeAreDecideInTwoSteps(t *testing.T) {
 	w.now += 80 * time.Millisecond
 	w.grant(wait.Keys[0], 1, 3, 5, 3*quota.Token)
 	dec, again, err := wait.Resume(t.Context(), 80*time.Millisecond, true)
-	if err != nil || again != nil || dec.Over || !dec.Waited || w.e.cold.waiting != 0 {
-		t.Errorf("with a lease: have %+v, wait %v, error %v, %d active", dec, again, err, w.e.cold.waiting)
+	if err != nil || again != nil || dec.Over || !dec.Waited || w.waiting() != 0 {
+		t.Errorf("with a lease: have %+v, wait %v, error %v, %d active", dec, again, err, w.waiting())
 	}
 	if dec, wait := begin("a key with a lease", d("tiny=x")); wait != nil || dec.Over || dec.Waited {
 		t.Errorf("a key with a lease: have %+v, wait %v", dec, wait)

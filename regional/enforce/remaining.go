@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,20 +35,19 @@ const maxElsewhere = 65_536
 // the region may have had another lease.
 const elsewhereAge = 10 * time.Second
 
-// SetElsewhere tells the enforcer how many tokens of some keys are outside of the region. now is a
-// monotonic clock.
-func (e *Enforcer) SetElsewhere(now time.Duration, all []quota.Elsewhere) {
+// learn notes what the coordinator has said.
+func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 	for _, x := range all {
-		if _, known := e.elsewhere.keys.Swap(x.Key, otherRegions{x.Tokens, now, x.NextFree}); !known && e.elsewhere.count.Add(1) > maxElsewhere {
-			e.elsewhere.keys.Clear()
-			e.elsewhere.count.Store(0)
+		if _, known := o.keys.Swap(x.Key, otherRegions{x.Tokens, now, x.NextFree}); !known && o.count.Add(1) > maxElsewhere {
+			o.keys.Clear()
+			o.count.Store(0)
 		}
 	}
 }
 
 // set sets the tokens outside of the region for an item's key.
 func (o *elsewhere) set(now time.Duration, it *item) {
-	if it.elsewhere = 0; !it.connected || it.local {
+	if it.elsewhere = 0; !it.connected() {
 		return // the region cannot get them
 	}
 	most := it.limit.Capacity
@@ -70,11 +70,14 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 
 // leftOfLimit returns what is left of the whole limit, as far as this region knows.
 func (it *item) leftOfLimit() quota.Tokens {
-	if it.account != nil {
+	if it.budget {
 		return it.account.left()
 	}
 	return min(it.v.Level+it.elsewhere, it.limit.Burst)
 }
+
+// remaining returns Status.Remaining for some tokens.
+func remaining(left quota.Tokens) uint32 { return uint32(min(max(left.Floor(), 0), math.MaxUint32)) }
 
 // isReachedBefore reports whether a client that goes on reaches this limit before the other one. If it reaches
 // both at once, the one that takes longer to refill counts.
@@ -95,5 +98,50 @@ func (it *item) hitsLeft() quota.Tokens {
 // costsMoreThan reports whether a denied request costs more than what is left, so that a smaller one may pass.
 // Otherwise other regions have the tokens, or a policy or a delay denies every cost.
 func (it *item) costsMoreThan(left quota.Tokens) bool {
-	return left < it.ask.Cost && it.lateBy == 0 && it.v.Holding != bucket.Denied
+	return left < it.ask.Cost && it.state != tooLate && it.v.Holding != bucket.Denied
 }
+
+// leased reports whether the region has a lease that is at least its standing share.
+func (it *item) leased() bool { return it.v.Holding == bucket.OnLease && !it.asleep() }
+
+// asleep reports whether the region's standing share sleeps. Then the region has less than its
+// share.
+func (it *item) asleep() bool {
+	share := it.ask.Standing.Capacity
+	return !it.ask.Standing.Sliding && !it.v.Capacity.In(share.Rate.Per).Covers(share)
+}
+
+// holdsNearlyAll reports whether the region has nearly all that it can get of the limit.
+func (it *item) holdsNearlyAll() bool {
+	l, has := it.limit, it.v.Capacity
+	return it.holdsBurst(nearly) && (l.Rate.Tokens <= 0 || float64(has.Rate.In(l.Rate.Per).Tokens) >= nearly*float64(l.Rate.Tokens))
+}
+
+// holdsAll reports whether the region can get no more of the limit, not even its last tokens. Of a fixed window it can also
+// get the standing shares that others do not use. And a share of the whole limit may have grown lately: then the coordinators have the new tokens.
+func (it *item) holdsAll() bool {
+	if !it.window.IsZero() {
+		return it.v.Capacity.Burst >= it.limit.Burst
+	}
+	return it.holdsBurst(1) && it.holdsNearlyAll() && (it.leased() || it.limit.Window > 0 || it.ask.Standing.Base >= it.ask.Standing.Burst)
+}
+
+// holdsBurst reports whether the region has at least this part of the burst that it can get. Floats
+// are exact enough to choose a reason or a guess.
+func (it *item) holdsBurst(part float64) bool {
+	return float64(it.v.Capacity.Burst) >= part*float64(it.reachableBurst())
+}
+
+// reachableBurst returns the burst that the region can get for certain. For a window, this excludes the
+// standing shares of the other regions.
+func (it *item) reachableBurst() quota.Tokens {
+	whole := it.limit.Burst
+	if it.limit.Window > 0 || !it.window.IsZero() {
+		shares := quota.Tokens(float64(whole) * float64(it.limit.Standing) / quota.PPM)
+		whole -= max(0, shares-it.ask.Standing.Burst)
+	}
+	return whole
+}
+
+// nearly is the part of the limit that counts as all of it.
+const nearly = 0.9

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
 // repeats remember requests that were paid from prefetched tokens. If the same request comes again,
@@ -17,7 +18,7 @@ import (
 //
 // Only requests with one descriptor and one limit are remembered. In an application's own process,
 // where the time counts, nearly all requests are like that. Each request has one slot, given by its
-// hash. So there are at most maxRepeats requests of up to maxCopyKey bytes: at most 4 MB with
+// hash. So there are at most maxRepeats requests of up to cache.MaxKey bytes: at most 4 MB with
 // their names, usually a hundredth of it. For each key, one request is remembered at a time,
 // because any number of values may share a key (share_threshold).
 type repeats struct {
@@ -28,8 +29,8 @@ type repeats struct {
 
 const (
 	maxRepeats = 4096
-	// repeatLife is how long a request is remembered. It is well below prefetchLife: prefetched
-	// tokens that are used without prefetches.find would be dropped after that.
+	// repeatLife is how long a request is remembered. It is well below the time after which the cache drops
+	// a key that nobody has looked for.
 	repeatLife = time.Second
 )
 
@@ -41,7 +42,7 @@ type repeat struct {
 	entries  []rules.Entry
 	sources  []rules.Source
 	rule     *rules.Rule
-	item     item // as planned
+	question question
 	place    demand.Place
 }
 
@@ -73,8 +74,8 @@ func (rs *repeats) clear() {
 
 // keep remembers a request that was paid from prefetched tokens.
 func (rs *repeats) keep(t *task) {
-	p := t.p
-	if rs == nil || len(p.items) != 1 {
+	p := &t.plan
+	if rs == nil || len(p.questions) != 1 {
 		return
 	}
 	slot := rs.slot(&t.req)
@@ -86,13 +87,13 @@ func (rs *repeats) keep(t *task) {
 	for i := range d.Entries {
 		size += len(d.Entries[i].Key) + len(d.Entries[i].Value)
 	}
-	it := &p.items[0]
-	if size > maxCopyKey || !it.copied.prefetch.shouldRemember(t.now) {
+	q := &p.questions[0]
+	if size > cache.MaxKey || !q.copies.Reserve(t.now, repeatLife) {
 		return
 	}
 	r := &repeat{
-		snapshot: t.s, until: t.now + repeatLife,
-		rule: p.counts[0].rule, item: item{limit: it.limit, ask: it.ask, copied: it.copied},
+		snapshot: t.snap, until: t.now + repeatLife,
+		rule: p.claims[0].rule, question: *q,
 		domain: strings.Clone(t.req.Domain), entries: slices.Clone(d.Entries), sources: slices.Clone(d.Sources),
 	}
 	for i := range r.entries {
@@ -105,6 +106,9 @@ func (rs *repeats) keep(t *task) {
 
 // find returns what is remembered for a request, nil for nothing.
 func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
+	if rs == nil || int64(now) >= rs.until.Load() {
+		return nil
+	}
 	slot := rs.slot(req)
 	if slot == nil {
 		return nil
@@ -119,28 +123,21 @@ func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
 
 // decideRepeat decides a request that is remembered and can be paid. Otherwise it reports false,
 // nothing is charged, and the request must be planned.
-func (e *Enforcer) decideRepeat(now time.Duration, s *snapshot, req *Request, into *Decision) bool {
+func decideRepeat(e *Enforcer, now time.Duration, s *snapshot, req *Request, into *Decision) bool {
 	r := e.repeats.find(s, now, req)
 	if r == nil {
 		return false
 	}
-	it := r.item
-	it.ask.Cost = it.limit.Cost(cost(req, 0))
-	if it.ask.Cost <= 0 || e.local.owing.Load() {
+	q := r.question
+	q.ask.Cost = q.limit.Cost(cost(req, 0))
+	if q.ask.Cost <= 0 || e.outage.Owing() {
 		return false
 	}
-	v, ok := it.copied.prefetch.trySpend(now, &it.ask)
-	if !ok {
+	it := item{question: &q, state: fits, basis: e.basisAt(s.now())}
+	if !q.copies.TrySpend(now, &q.ask, &it.v) {
 		return false
 	}
-	it.v, it.connected = v, e.connected(s.now())
-	if e.cfg.Demand != nil {
-		o, _ := it.demand(true)
-		o.Place = &r.place
-		if e.cfg.Demand.Observe(o) && e.cfg.Wake != nil {
-			e.cfg.Wake()
-		}
-	}
+	observeCharge(&e.cfg, &it, &r.place)
 	e.elsewhere.set(now, &it)
 	*into = Decision{Statuses: append(into.Statuses[:0], it.status()), Prefetched: true}
 	into.Statuses[0].Rule = r.rule

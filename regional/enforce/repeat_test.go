@@ -13,6 +13,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
 // Two agents, each with a region of its own, are asked the same; one remembers requests
@@ -179,7 +181,7 @@ descriptors:
 	if n := paid(w, "shared", func(i int) string { return fmt.Sprint("a", i) }); n != 1 {
 		t.Errorf("%d of many values of one key are remembered, want 1", n)
 	}
-	if n := paid(w, "hidden", func(int) string { return strings.Repeat("s", maxCopyKey) }); n != 0 {
+	if n := paid(w, "hidden", func(int) string { return strings.Repeat("s", cache.MaxKey) }); n != 0 {
 		t.Errorf("a hidden value of any length is remembered")
 	}
 	if n := paid(w, "hidden", func(int) string { return "short" }); n == 0 {
@@ -200,10 +202,14 @@ func TestARequestThatIsRememberedIsDeniedFromMemory(t *testing.T) {
 			cost -= cost / 4
 		}
 	}
-	_, found := w.e.copies.find(w.now, []byte(key(w, d("user=a"))), true)
-	left := found.prefetch.left
-	dec := w.decide(39, d("user=a"))
-	if left < quota.Whole(39) || !dec.Over {
-		t.Errorf("%v are prefetched and the store has less than 39: over %v", left, dec.Over)
+	if dec := w.decide(39, d("user=a")); !dec.Over {
+		t.Error("the store has less than 39, and they are admitted")
+	}
+	k := key(w, d("user=a"))
+	w.e.Forget(k)
+	q := cache.Query{At: w.now, Asks: []bucket.Ask{{Key: k, Cost: quota.Whole(39)}}}
+	_, found := w.e.cache.Find(w.now, []byte(k), true)
+	if q.Copies = append(q.Copies, found); w.e.cache.Answer(&q, make([]bucket.Verdict, 1)) != cache.Paid {
+		t.Error("less than 39 were prefetched")
 	}
 }

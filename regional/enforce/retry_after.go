@@ -25,7 +25,7 @@ func (it *item) retry(w time.Duration) time.Duration {
 	}
 	if it.spent() {
 		switch {
-		case it.lateBy > 0:
+		case it.state == tooLate:
 			return min(w, it.lateBy)
 		case it.v.Retry > 0 && it.v.Retry < bucket.Forever:
 			return min(w, it.v.Retry.Duration())
@@ -45,7 +45,7 @@ func (it *item) retry(w time.Duration) time.Duration {
 // spent reports whether the region had its part of the limit and has used it. If not, the store or
 // the coordinator is away, or more tokens may be on their way.
 func (it *item) spent() bool {
-	if it.local || it.coming {
+	if it.basis == local || it.prospect.Coming {
 		return false
 	}
 	return it.v.Holding == bucket.OnLease || it.v.Holding == bucket.OnHold || it.holdsNearlyAll()

@@ -314,9 +314,9 @@ func TestARefundWithoutTheStoreLeavesNoNegativeDebt(t *testing.T) {
 	w.now += 10 * time.Second
 	w.fail = nil
 	w.read()
-	for k, debt := range w.e.local.debts {
-		if debt.owed < 0 {
-			t.Errorf("%s owes %v", k, debt.owed)
+	for _, c := range w.e.outage.BeginCharges(w.e.Adoption(), w.time(), w.wall(), chargeBatch) {
+		if c.Tokens < 0 {
+			t.Errorf("%s owes %v", c.Key, c.Tokens)
 		}
 	}
 	if w.e.Owing() == 0 {

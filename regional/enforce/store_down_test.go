@@ -164,15 +164,15 @@ func TestFallbackSettlesABusyKey(t *testing.T) {
 	w.now += 500 * time.Millisecond
 	w.decide(1, d("user=a"))
 	w.fail = nil
-	charges := w.e.local.beginCharges(w.e.snap.Load(), 0, 10)
+	charges := w.e.outage.BeginCharges(w.e.Adoption(), w.time(), 0, 10)
 	dec := w.want("under way", true, w.decide(1, d("user=a")))
 	if dec.Retry <= 0 {
 		t.Errorf("have %+v", dec)
 	}
-	if again := w.e.local.beginCharges(w.e.snap.Load(), 0, 10); len(again) != 0 {
+	if again := w.e.outage.BeginCharges(w.e.Adoption(), w.time(), 0, 10); len(again) != 0 {
 		t.Errorf("taken twice: %+v", again)
 	}
-	w.e.local.endCharges(charges, true)
+	w.e.outage.EndCharges(charges, true)
 	if dec := w.want("settled", false, w.decide(1, d("user=a"))); dec.Degraded {
 		t.Error("still degraded")
 	}

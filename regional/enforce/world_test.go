@@ -196,7 +196,7 @@ func (w *world) Observe(o demand.Observation) bool {
 func (w *world) Await(ctx context.Context, keys []quota.Key, limit time.Duration) (waited time.Duration, applied bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.waitsWithoutStore && w.e.local.down.Load() {
+	if !w.waitsWithoutStore && w.e.outage.Down() {
 		return 0, false
 	}
 	began := w.now
@@ -209,6 +209,9 @@ func (w *world) Await(ctx context.Context, keys []quota.Key, limit time.Duration
 	}
 	return w.now - began, true
 }
+
+// waiting returns how many requests wait.
+func (w *world) waiting() int { return w.e.cfg.MaxWaiting - w.e.places.Free() }
 
 func (w *world) refresh(context.Context) error {
 	w.refreshes++

@@ -63,24 +63,24 @@ var budgetMutants = []Mutant{
 		Breaks: "R5: a region that is cut off never has its allowance of a window again.",
 		Edits: []Edit{{
 			File: "regional/enforce/budgets.go",
-			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
-			New:  "b.Expires = 0",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError",
+			New:  "b.Expires = 0 / cache.ClockError",
 		}},
 	}, {
 		Name:   "entries-of-buckets-expire",
 		Breaks: "R5: the entries of token buckets expire, too.",
 		Edits: []Edit{{
 			File: "regional/enforce/budgets.go",
-			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
-			New:  "b.Expires = max(l.Rate.Per, l.LongestWindow()) + l.Rate.Per/clockError",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError",
+			New:  "b.Expires = max(l.Rate.Per, l.LongestWindow()) + l.Rate.Per/cache.ClockError",
 		}},
 	}, {
 		Name:   "expiry-without-a-margin",
 		Breaks: "R5: entries expire after one window by the store's clock, which may be fast.",
 		Edits: []Edit{{
 			File: "regional/enforce/budgets.go",
-			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/clockError",
-			New:  "b.Expires = l.LongestWindow()",
+			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError",
+			New:  "b.Expires = l.LongestWindow() + 0/cache.ClockError",
 		}},
 	}, {
 		Name:   "repeated-batch-is-booked",
@@ -230,8 +230,8 @@ var budgetMutants = []Mutant{
 		Breaks: "A request that a budget denies does not get back what its rates have charged.",
 		Edits: []Edit{{
 			File: "regional/enforce/budgets.go",
-			Old:  "			e.undo(ctx, rates, res.Verdicts)\n",
-			New:  "			e.undo(ctx, Take{}, nil)\n",
+			Old:  "			undo(ctx, t, &rates, res.Verdicts)\n",
+			New:  "			undo(ctx, t, &step{}, nil)\n",
 		}},
 	},
 }

@@ -6,9 +6,9 @@ var debtMutants = []Mutant{
 		Name:   "refund-sent-again",
 		Breaks: "A refund without an answer is sent again, and may count twice.",
 		Edits: []Edit{{
-			File: "regional/enforce/enforcer.go",
-			Old:  "		p.late, p.prefetched = p.late ||",
-			New:  "		if err != nil && p.asks[0].Cost < 0 {\n			res, err = e.cfg.Store.Take(ctx, Take{Incarnation: t.s.Incarnation, Config: t.s.Version, Asks: p.asks})\n		}\n		p.late, p.prefetched = p.late ||",
+			File: "regional/enforce/ask.go",
+			Old:  "		res, err := send(ctx, t, &t.last)\n",
+			New:  "		res, err := send(ctx, t, &t.last)\n		if err != nil && t.last.asks[0].Cost < 0 {\n			res, err = sendRates(ctx, t, &step{asks: t.last.asks})\n		}\n",
 		}},
 	}, {
 		Name:   "refund-above-the-burst",
@@ -42,7 +42,7 @@ var debtMutants = []Mutant{
 		Name:   "advance-without-end",
 		Breaks: "With on_cold_start: admit, a region may owe any amount before its first lease.",
 		Edits: []Edit{{
-			File: "regional/enforce/coldstart_admit.go",
+			File: "regional/enforce/advance.go",
 			Old:  "max(it.limit.Burst-it.v.Capacity.Burst, it.ask.Debt)",
 			New:  "quota.MaxTokens",
 		}},
@@ -90,9 +90,9 @@ var debtMutants = []Mutant{
 		Name:   "uncharged-and-untold",
 		Breaks: "A settlement reports tokens as charged that it could not charge.",
 		Edits: []Edit{{
-			File: "regional/enforce/settle.go",
-			Old:  "		most = max(most, p.items[i].v.Uncharged)\n",
-			New:  "		most = max(most, 0*p.items[i].v.Uncharged)\n",
+			File: "regional/enforce/answer.go",
+			Old:  "		most = max(most, c.items[i].v.Uncharged)\n",
+			New:  "		most = max(most, 0*c.items[i].v.Uncharged)\n",
 		}},
 	},
 }

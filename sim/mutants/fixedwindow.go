@@ -87,9 +87,9 @@ var windowMutants = []Mutant{
 		Name:   "key-without-its-window",
 		Breaks: "All windows have the same key, which is never refilled.",
 		Edits: []Edit{{
-			File: "regional/enforce/fixedwindow.go",
-			Old:  "	it.window = it.limit.WindowAt(p.plannedAt)\n",
-			New:  "	it.window = it.limit.WindowAt(0)\n",
+			File: "regional/enforce/match.go",
+			Old:  "	q.window = l.WindowAt(m.plannedAt)\n",
+			New:  "	q.window = l.WindowAt(0)\n",
 		}},
 		Test: Test{Package: "regional/enforce", Name: "TestK16AFixedWindowDoublesAtItsEdge"},
 	},

@@ -84,17 +84,17 @@ var regionMutants = []Mutant{
 		Name:   "outage-starts-full",
 		Breaks: "When the store fails, the agent's own buckets start full, in addition to those in the store.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_down.go",
-			Old:  "share.Refill(0, now-max(quota.MicrosOf(l.since), back))",
-			New:  "share.Refill(share.Burst, now-max(quota.MicrosOf(l.since), back))",
+			File: "regional/enforce/internal/outage/buckets.go",
+			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.Since), back))",
+			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.Since), back))",
 		}},
 	}, {
 		Name:   "outage-begins-with-the-request",
 		Breaks: "The agent's own buckets refill from when the first unanswered request was sent, while the store still gave the same tokens to others.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_down.go",
-			Old:  "l.since = now + waited",
-			New:  "l.since = now",
+			File: "regional/enforce/internal/outage/outage.go",
+			Old:  "o.since = now + waited",
+			New:  "o.since = now",
 		}},
 		Test: Test{"regional/enforce", "TestBoundWhileTheStoreIsSlow"},
 	}, {

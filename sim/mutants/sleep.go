@@ -157,7 +157,7 @@ var sleepMutants = []Mutant{
 		Name:   "asleep-and-served-from-memory",
 		Breaks: "An agent without its store uses standing shares that sleep.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_down_sleeping.go",
+			File: "regional/enforce/internal/outage/sleeping.go",
 			Old:  "	if s.complete && !s.newRules && !s.keys[k] && !s.alone {\n",
 			New:  "	if s.awakeFrom >= 0 {\n",
 		}},
@@ -174,8 +174,8 @@ var sleepMutants = []Mutant{
 		Name:   "answer-of-an-earlier-outage",
 		Breaks: "An agent whose store has answered once takes the keys that have fallen asleep lately for all that sleep.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_down_sleeping.go",
-			Old:  " && e.local.asleep.asked",
+			File: "regional/enforce/internal/outage/sleeping.go",
+			Old:  " && o.asleep.asked",
 		}},
 		Test: Test{"regional/enforce", "TestAnAnswerOfAnEarlierOutageIsIgnored"},
 	}, {

@@ -1,4 +1,4 @@
-package enforce
+package cache
 
 import (
 	"sync"
@@ -29,14 +29,14 @@ type prefetch struct {
 
 	deniedUntil atomic.Int64 // until then, a copy of the bucket may deny
 
-	mu          sync.Mutex
-	left        quota.Tokens
-	until       time.Duration  // when left expires
-	bucket      bucket.Balance // from the store's last answer, less what was used since
-	fetching    bool           // a request that prefetches is on its way
-	notBefore   time.Duration  // when to prefetch again after the store gave nothing
-	repeatUntil time.Duration  // until then, a request for the key is remembered, see repeats
-	requested   requested
+	mu            sync.Mutex
+	left          quota.Tokens
+	until         time.Duration  // when left expires
+	bucket        bucket.Balance // from the store's last answer, less what was used since
+	fetching      bool           // a request that prefetches is on its way
+	notBefore     time.Duration  // when to prefetch again after the store gave nothing
+	reservedUntil time.Duration  // see Reserve
+	requested     requested
 }
 
 // requested is what requests have cost: cost in the heatSpan that began at from, and before in the
@@ -77,29 +77,31 @@ func (pf *prefetch) spend(now time.Duration, a *bucket.Ask) (v bucket.Verdict, p
 	return pf.pay(a), pf.until, 0
 }
 
-// trySpend pays for an ask and answers it, if that needs no call to the store. Otherwise it reports
-// false and changes nothing.
-func (pf *prefetch) trySpend(now time.Duration, a *bucket.Ask) (v bucket.Verdict, ok bool) {
+// TrySpend pays for an ask from copies that have paid before, and sets its verdict, if that needs no call to the store.
+// Otherwise it reports false and changes nothing.
+func (c *Copies) TrySpend(now time.Duration, a *bucket.Ask, v *bucket.Verdict) bool {
+	pf := c.prefetch
 	pf.mu.Lock()
 	defer pf.mu.Unlock()
 	before := pf.requested
 	pf.requested.add(now, a.Cost)
 	if now < time.Duration(pf.deniedUntil.Load()) || !pf.has(now, a.Cost) || pf.low(now, a.Cost) && !pf.fetching {
 		pf.requested = before
-		return v, false
-	}
-	return pf.pay(a), true
-}
-
-// shouldRemember reports whether to remember a request for the key: only one is remembered at a
-// time.
-func (pf *prefetch) shouldRemember(now time.Duration) bool {
-	pf.mu.Lock()
-	defer pf.mu.Unlock()
-	if now < pf.repeatUntil {
 		return false
 	}
-	pf.repeatUntil = now + repeatLife
+	*v = pf.pay(a)
+	return true
+}
+
+// Reserve lets one caller at a time keep copies that have paid, for TrySpend. It reports whether this is the one, from now on for life.
+func (c *Copies) Reserve(now, life time.Duration) bool {
+	pf := c.prefetch
+	pf.mu.Lock()
+	defer pf.mu.Unlock()
+	if now < pf.reservedUntil {
+		return false
+	}
+	pf.reservedUntil = now + life
 	return true
 }
 
@@ -158,32 +160,34 @@ func (pf *prefetch) fetched(at time.Duration, v *bucket.Verdict) {
 		pf.notBefore = at + heatSpan/4
 		return
 	}
-	until := at + (v.Prefetched.Span - v.Prefetched.Span/clockError - 1).Duration()
+	until := at + (v.Prefetched.Span - v.Prefetched.Span/ClockError - 1).Duration()
 	if at >= pf.until || until-pf.until > sameSpan {
 		pf.left = 0 // the old tokens have expired
 	} else {
 		until = min(until, pf.until)
 	}
 	pf.left, pf.until = pf.left+v.Prefetched.Tokens, until
-	pf.bucket = balanceOf(v)
+	pf.bucket = BalanceOf(v)
 }
 
-// pay answers a take from prefetched tokens of all its buckets. If it does not, the store must be
+// pay answers a query from prefetched tokens of all its buckets. If it does not, the store must be
 // asked. That call also prefetches for the keys that have too few tokens.
-func (t *Take) pay() (res TakeResult, paid bool) {
-	paid = true
-	for i := range t.Asks {
-		c, a := &t.copies[i], &t.Asks[i]
-		t.verdicts[i], c.paidUntil, a.Prefetch = c.prefetch.spend(t.at, a)
-		paid = paid && c.paidUntil > 0
-	}
-	if paid {
-		return TakeResult{Admitted: true, Verdicts: t.verdicts, Copied: true}, true
-	}
-	for i := range t.Asks {
-		if c := &t.copies[i]; c.paidUntil > 0 {
-			c.prefetch.giveBack(t.Asks[i].Cost, c.paidUntil)
+func (q *Query) pay(verdicts []bucket.Verdict) (paid bool) {
+	for i := range q.Asks {
+		if a := &q.Asks[i]; q.Copies[i].prefetch == nil || a.Cost <= 0 || a.Settle {
+			return false
 		}
 	}
-	return res, false
+	paid = true
+	for i := range q.Asks {
+		c, a := &q.Copies[i], &q.Asks[i]
+		verdicts[i], c.paidUntil, a.Prefetch = c.prefetch.spend(q.At, a)
+		paid = paid && c.paidUntil > 0
+	}
+	for i := 0; !paid && i < len(q.Asks); i++ {
+		if c := &q.Copies[i]; c.paidUntil > 0 {
+			c.prefetch.giveBack(q.Asks[i].Cost, c.paidUntil)
+		}
+	}
+	return paid
 }

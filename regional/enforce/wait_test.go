@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
 )
 
 func TestColdStartWaitsForTheFirstLease(t *testing.T) {
@@ -98,7 +99,7 @@ func TestColdStartWaitsOncePerKey(t *testing.T) {
 	if waits() != 1 {
 		t.Error("another key did not wait")
 	}
-	w.now += coldFor
+	w.now += coldstart.ColdFor
 	w.connect(1)
 	w.want("later again", true, w.decide(1, d("tiny=x")))
 	if waits() != 1 {
@@ -234,7 +235,7 @@ func TestAShadowRuleWaitsForItsLease(t *testing.T) {
 	if len(w.seen) != 2 || w.seen[0].Admitted || !w.seen[1].Admitted {
 		t.Errorf("the demand has heard %+v", w.seen)
 	}
-	w.now += coldFor
+	w.now += coldstart.ColdFor
 	w.connect(1)
 	dec = w.want("nor when it is over", false, w.decide(4, d("quiet=x")))
 	if s := dec.Statuses[0]; dec.Waited || !s.Shadowed {
@@ -264,8 +265,8 @@ func TestColdStartBoundsItsWaiters(t *testing.T) {
 	if depth != 2 || !inner.Over {
 		t.Errorf("have %d waiting, want 2", depth)
 	}
-	if w.e.cold.waiting != 0 {
-		t.Errorf("have %d still counted as waiting", w.e.cold.waiting)
+	if w.waiting() != 0 {
+		t.Errorf("have %d still counted as waiting", w.waiting())
 	}
 }
 
@@ -294,8 +295,8 @@ func TestABusyKeyLeavesPlacesToOthers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if len(w.e.cold.waitFor) > 0 {
-		t.Errorf("have %v still counted as waiting", w.e.cold.waitFor)
+	if w.waiting() != 0 {
+		t.Errorf("have %d still counted as waiting", w.waiting())
 	}
 }
 

@@ -1,4 +1,4 @@
-package enforce
+package cache
 
 import (
 	"time"
@@ -36,9 +36,9 @@ const (
 )
 
 // add keeps a copy of a bucket that denied. before is what c.invalidations was when the store was
-// asked. Old copies were dropped when the request looked for copies (find).
-func (c *copies) add(d *denial, before uint64) {
-	if len(d.key) > maxCopyKey {
+// asked. Old copies were dropped when the request looked for copies (Find).
+func (c *Cache) add(d *denial, before uint64) {
+	if len(d.key) > MaxKey {
 		return
 	}
 	s := &c.shards[hash(d.key)%copyShards]
@@ -55,22 +55,21 @@ func (c *copies) add(d *denial, before uint64) {
 	}
 }
 
-// deny answers a take if copies deny one of its asks. The verdicts on the others are zero.
-func (t *Take) deny() (res TakeResult, denied bool) {
-	for i := range t.Asks {
-		d := t.copies[i].denial
+// deny answers a query if copies deny one of its asks.
+func (q *Query) deny(verdicts []bucket.Verdict) (denied bool) {
+	for i := range q.Asks {
+		d := q.Copies[i].denial
 		if d == nil {
 			continue
 		}
-		if v := d.verdict(t.at, &t.Asks[i]); !v.Admitted {
+		if v := d.verdict(q.At, &q.Asks[i]); !v.Admitted {
 			if !denied {
-				clear(t.verdicts)
-				res, denied = TakeResult{Copied: true, Verdicts: t.verdicts}, true
+				clear(verdicts)
 			}
-			res.Verdicts[i] = v
+			verdicts[i], denied = v, true
 		}
 	}
-	return res, denied
+	return denied
 }
 
 // verdict denies an ask if the store would certainly deny it. If it admits the ask, the store must be
@@ -82,7 +81,7 @@ func (d *denial) verdict(now time.Duration, a *bucket.Ask) bucket.Verdict {
 	}
 	// The copy is refilled for a longer time than has passed.
 	b, elapsed := d.bucket, quota.MicrosOf(now-d.at)
-	elapsed += elapsed/clockError + 1
+	elapsed += elapsed/ClockError + 1
 	if b.Fresh > 0 {
 		// A sliding window does not refill: the denied cost waits for its slots. For a smaller
 		// cost, ask the store.

@@ -1,0 +1,93 @@
+package enforce
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// An advance is what a region admits before its first lease of a key has come.
+//
+// If a request needs more tokens of a key than the region has, it waits for the lease
+// (wait.go). The lease may come too late: it takes a round trip to the coordinator, and Envoy
+// waits 20 ms for an answer. With on_cold_start: admit, the request is admitted then, and its cost
+// is charged at once. The bucket is below zero until the lease and the refill have paid for it.
+//
+// An advance takes a bucket below zero by at most what the region lacks of the whole burst B. So a
+// region admits at most B at once, as if nobody else used the limit. It owes at most B, and n
+// regions admit at most
+//
+//	B + R*W + n*B
+//
+// in any time W. A region that owes tokens admits only further advances within the same bound. So
+// in the long run the regions admit no more than the rate R.
+//
+// The store does not know advances. The request asks again and says that its cost is already spent
+// (bucket.Ask.Settle). If other requests have used the rest of the advance in between, it is
+// denied, and gets back what it was charged.
+
+// mostAdvance returns how far below zero the bucket may get for a denied request, 0 if that is not
+// enough for its cost.
+func mostAdvance(it *item) quota.Tokens {
+	if it.limit.OnColdStart != rules.OnColdStartAdmit || !it.prospect.FirstLease || it.ask.Cost <= 0 {
+		return 0
+	}
+	most := max(it.limit.Burst-it.v.Capacity.Burst, it.ask.Debt)
+	if it.v.Level-it.ask.Cost < -most {
+		return 0
+	}
+	return most
+}
+
+// mayAdvance reports whether only keys that can give an advance deny a request.
+func mayAdvance(t *task) bool {
+	return !slices.ContainsFunc(t.enforced.items, func(it *item) bool { return it.count.early != "" || it.over() && mostAdvance(it) == 0 })
+}
+
+// advance is the stage that asks the store again for a request that advances can admit.
+func advance(ctx context.Context, t *task) stage {
+	g := &t.enforced
+	before := map[*item]*question{}
+	for _, it := range g.items {
+		if it.over() {
+			q := *it.question
+			q.ask.Settle, q.ask.Debt = true, mostAdvance(it)
+			before[it], it.question = it.question, &q
+		}
+	}
+	t.askAgain(g)
+	_, t.err = take(ctx, t, g)
+	back := refunds(g)
+	for it, q := range before {
+		if it.question = q; it.v.Uncharged > 0 {
+			it.state, it.v.Uncharged, it.prospect.Coming, it.count.charged = short, 0, true, false
+		} else if !it.over() {
+			it.state = advanced
+		}
+	}
+	if t.err != nil {
+		return stageDiagnose
+	}
+	if t.over() && len(back.asks) > 0 {
+		_, err := send(context.WithoutCancel(ctx), t, &back) // also if the caller does not wait for it
+		gaveBack(t, &back, err)
+		for _, c := range g.counts {
+			c.charged = false
+		}
+	}
+	observe(t, g, false)
+	return stageShadow
+}
+
+// refunds returns the step that gives back what a group was charged.
+func refunds(g *group) (back step) {
+	for _, it := range g.items {
+		a := it.ask
+		if a.Cost, a.Settle = it.v.Uncharged-a.Cost, false; it.count.charged && a.Cost < 0 {
+			back.add(it, &a)
+		}
+	}
+	return back
+}

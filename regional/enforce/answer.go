@@ -1,0 +1,141 @@
+package enforce
+
+import (
+	"math"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// answer is the stage that turns the outcome into the decision. It uses the memory of into.
+func answer(t *task, into *Decision) {
+	settles := restoreCosts(t) || t.plan.settles
+	if t.req.LooksFirst {
+		denyOverdrawn(t)
+	}
+	for i := range t.items {
+		t.e.elsewhere.set(t.now, &t.items[i])
+	}
+	excuse(t)
+	n := len(t.plan.descriptors)
+	d := Decision{
+		Over: t.over(), Degraded: t.degraded, Waited: t.resumed, Prefetched: t.pace == prefetched,
+		UnknownDomain: t.plan.descriptors[0].rule == nil && !t.snap.Set.HasDomain(t.req.Domain),
+		Statuses:      slices.Grow(into.Statuses[:0], n)[:n],
+	}
+	for i := range d.Statuses {
+		d.Statuses[i] = statusOf(t, &t.plan.descriptors[i], settles)
+	}
+	spare(t, d.Statuses)
+	passes := !d.Over || t.e.cfg.ShadowMode
+	for i := range d.Statuses {
+		at := t.plan.descriptors[i].claim
+		if at < 0 {
+			continue
+		}
+		s, c := &d.Statuses[i], &t.counts[at]
+		if !d.Over {
+			s.Delay = delayOf(c)
+			d.Delay = max(d.Delay, s.Delay)
+		}
+		if passes && !paid(c) {
+			s.Waived = max(0, c.cost)
+		}
+		if !passes && s.Denies() {
+			d.Retry = max(d.Retry, s.Retry)
+		}
+	}
+	if t.e.cfg.ShadowMode {
+		d.Over, d.Shadowed, d.Delay = false, d.Over, 0
+	}
+	*into = d
+}
+
+// statusOf returns the status of a descriptor. settles says that a cost of the request is already spent.
+func statusOf(t *task, d *planned, settles bool) Status {
+	switch {
+	case d.rule == nil:
+		return Status{Reason: NoRule}
+	case d.replaced:
+		return Status{Rule: d.rule, Reason: Replaced}
+	case d.claim < 0:
+		return Status{Rule: d.rule, Remaining: math.MaxUint32, Reason: Unlimited}
+	}
+	c := &t.counts[d.claim]
+	s := binding(t, c)
+	s.Rule = c.rule
+	if settles {
+		s.Uncharged = uncharged(c)
+	}
+	if c.rule.Shadow && s.Over {
+		s.Over, s.Never, s.Shadowed = false, false, true
+		s.Retry, s.Reason = 0, Shadow
+	}
+	return s
+}
+
+// binding returns the status of the limit that denies. If several do, it is the one with the
+// longest wait. If none does, it is the one that the client reaches first.
+func binding(t *task, c *count) (bind Status) {
+	if c.early != "" {
+		return early(c.early, c.earlyBy)
+	}
+	var from *item // bind is its status
+	for i := range c.items {
+		it := &c.items[i]
+		switch {
+		case it.basis != unasked:
+		case c.over() && !t.degraded:
+			continue // another limit of the count was denied from memory
+		case c.rule.Shadow && (t.degraded || t.err != nil):
+			return Status{Reason: StoreDegraded}
+		default:
+			return Status{Reason: NotAsked}
+		}
+		s := it.status()
+		if it.state == excused {
+			s.Reason, s.Source = NotAsked, ""
+		}
+		if from == nil || s.Over && (!bind.Over || s.Retry > bind.Retry) || !s.Over && !bind.Over && it.isReachedBefore(from) {
+			bind, from = s, it
+		}
+	}
+	return bind
+}
+
+// spare marks the statuses that deny nothing. Quota rules deny only together, until the first of them admits.
+func spare(t *task, all []Status) {
+	var first *Status // will admit first
+	for i := range all {
+		s := &all[i]
+		if !s.Over || !t.counts[t.plan.descriptors[i].claim].quota {
+			continue
+		}
+		s.Spared = true
+		if first == nil || first.Never && !s.Never || first.Never == s.Never && s.Retry < first.Retry {
+			first = s
+		}
+	}
+	if first != nil && t.quotasDeny() {
+		first.Spared = false
+	}
+}
+
+// paid reports whether any limit of a count was charged. A budget also counts what a policy allows.
+func paid(c *count) bool {
+	for i := 0; c.charged && i < len(c.items); i++ {
+		if it := &c.items[i]; it.budget || it.v.Holding != bucket.Allowed {
+			return true
+		}
+	}
+	return false
+}
+
+// uncharged returns how much of a cost to settle a count could not charge.
+func uncharged(c *count) (most quota.Tokens) {
+	for i := range c.items {
+		most = max(most, c.items[i].v.Uncharged)
+	}
+	return most
+}

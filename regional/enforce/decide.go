@@ -1,0 +1,173 @@
+package enforce
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// Decide answers a request. now is a monotonic clock. An error means that there is no answer: the
+// request is invalid, no rules are loaded, or the caller has cancelled ctx. If the store is away,
+// that is not an error.
+func (e *Enforcer) Decide(ctx context.Context, now time.Duration, req Request) (Decision, error) {
+	var d Decision
+	err := e.DecideInto(ctx, now, req, &d)
+	return d, err
+}
+
+// DecideInto is Decide, but it uses the memory of an earlier decision that the caller does not need
+// any more.
+func (e *Enforcer) DecideInto(ctx context.Context, now time.Duration, req Request, into *Decision) error {
+	w, err := e.begin(ctx, now, &req, into, e.cfg.Leases != nil)
+	for w != nil {
+		waited, applied := e.cfg.Leases.Await(ctx, w.Keys, w.Most)
+		*into, w, err = w.Resume(ctx, waited, applied)
+	}
+	return err
+}
+
+// Begin is Decide without the wait for a lease. If the request should wait, Begin returns a Wait,
+// and the caller waits in its own way. Begin does not need Config.Leases.
+func (e *Enforcer) Begin(ctx context.Context, now time.Duration, req Request) (Decision, *Wait, error) {
+	var d Decision
+	w, err := e.begin(ctx, now, &req, &d, true)
+	return d, w, err
+}
+
+func (e *Enforcer) begin(ctx context.Context, now time.Duration, req *Request, into *Decision, mayWait bool) (*Wait, error) {
+	s, err := e.rules(req)
+	if err != nil {
+		*into = Decision{}
+		return nil, err
+	}
+	if denyBlocked(e, s, req, into) || decideRepeat(e, now, s, req, into) {
+		return nil, nil
+	}
+	t := e.newTask(now, s, req)
+	t.mayWait = mayWait
+	return t.run(ctx, stageMatch, into)
+}
+
+// stage is what happens to a task next. The package comment draws the ways between them.
+type stage uint8
+
+const (
+	stageMatch stage = iota
+	stageAsk
+	stageWait
+	stageAdvance
+	stageShadow
+	stageDiagnose
+	stageFallBack
+	// These leave the loop.
+	stageAnswer
+	stageSuspend
+	stageCancel
+)
+
+// run takes a task from a stage to its decision, or to a Wait.
+func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, error) {
+	for {
+		switch next {
+		case stageMatch:
+			next = match(t)
+		case stageAsk:
+			next = ask(ctx, t)
+		case stageWait:
+			next = wait(ctx, t)
+		case stageAdvance:
+			next = advance(ctx, t)
+		case stageShadow:
+			next = shadow(ctx, t)
+		case stageDiagnose:
+			next = diagnose(ctx, t)
+		case stageFallBack:
+			next = fallBack(ctx, t)
+		case stageAnswer:
+			if answer(t, into); into.Prefetched {
+				t.e.repeats.keep(t)
+			}
+			t.release()
+			return nil, nil
+		case stageSuspend:
+			return t.wait, nil
+		case stageCancel:
+			*into = Decision{}
+			return nil, fmt.Errorf("decide: %w", ctx.Err())
+		}
+	}
+}
+
+// task is one request on its way to a decision. One goroutine has it at a time.
+type task struct {
+	e       *Enforcer
+	req     Request
+	snap    *snapshot // the rules of plan
+	plan    plan      // what is asked
+	outcome           // what was answered to plan
+
+	now     time.Duration // when the request came, or when its last wait ended
+	waited  time.Duration // all its waits together
+	mayWait bool
+	wait    *Wait // set for stageSuspend
+
+	err       error // why the last stage that needed the store has no answer, nil if it has one
+	refreshed bool  // its view was stale once since the last wait
+	outOfTime bool  // the caller's deadline has ended the call to the store
+
+	verdicts []bucket.Verdict // memory for an answer of the cache
+}
+
+// newTask returns a task that has only the memory of an earlier one.
+func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
+	t := e.tasks.Get().(*task)
+	t.e, t.req, t.snap, t.now = e, *req, s, now
+	return t
+}
+
+// release ends a task, and keeps its memory for another one.
+func (t *task) release() {
+	t.req, t.plan.plannedAt, t.waited, t.wait = Request{}, 0, 0, nil
+	t.err, t.refreshed, t.outOfTime = nil, false, false
+	t.e.tasks.Put(t)
+}
+
+// planBy plans the request by some rules. It forgets an earlier plan, and what was answered to it.
+func (t *task) planBy(s *snapshot) {
+	t.snap = s
+	makePlan(t.e, s, t.now, &t.req, &t.plan)
+	t.outcome.reset(&t.plan)
+}
+
+// Validate returns the error that Decide would return for req because it is invalid, or because no rules are loaded.
+func (e *Enforcer) Validate(req Request) error {
+	_, err := e.rules(&req)
+	return err
+}
+
+// rules returns the snapshot that decides the request, or an error if the request is invalid.
+func (e *Enforcer) rules(req *Request) (*snapshot, error) {
+	switch s := e.snap.Load(); {
+	case req.Domain == "":
+		return nil, ErrEmptyDomain
+	case len(req.Descriptors) == 0:
+		return nil, ErrNoDescriptors
+	case len(req.Descriptors) > MaxDescriptors:
+		return nil, fmt.Errorf("%w: it has %d", ErrTooManyDescriptors, len(req.Descriptors))
+	case s == nil:
+		return nil, ErrNoConfig
+	default:
+		for i := range req.Descriptors {
+			if d := &req.Descriptors[i]; !d.Override.IsZero() {
+				if err := errors.Join(rules.CheckEntries(d.Entries), d.Override.Check(s.Cluster)); err != nil {
+					return nil, err
+				}
+			}
+		}
+		return s, nil
+	}
+}

@@ -1,0 +1,151 @@
+package enforce
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
+)
+
+// errNotAsked sends a request to the fallback although the store may answer: see owesAny and Enforcer.decidesAlone.
+var errNotAsked = errors.New("the store was not asked")
+
+// owesAny reports whether tokens for an enforced key were admitted while the store was away, and are not charged yet.
+// Its record still shows them.
+func owesAny(t *task) bool {
+	return slices.ContainsFunc(t.enforced.items, func(it *item) bool { return t.e.outage.Owes(it.ask.Key) })
+}
+
+// diagnose is the stage after the store's error on the enforced rules. If the view was
+// stale, nothing was charged, and the request starts again. After any other error it is unknown
+// whether the last call charged anything.
+func diagnose(ctx context.Context, t *task) stage {
+	e, stale := t.e, errors.Is(t.err, ErrStale)
+	switch {
+	case stale && !t.refreshed && e.refresh(ctx, t.now, t.snap) == nil:
+		t.snap, t.refreshed = e.snap.Load(), true
+		return stageMatch
+	case errors.Is(ctx.Err(), context.Canceled):
+		return stageCancel
+	case stale && deniedWithoutStore(t) && waitForSession(t):
+		return stageSuspend
+	}
+	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded)
+	if !errors.Is(t.err, errNotAsked) {
+		e.cfg.Failed(t.err)
+		e.outage.Begin(t.now, t.blocked, e.noneAsleep(t.now))
+	}
+	return stageFallBack
+}
+
+// fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even after a
+// wait: it may have charged the request. Shadow rules are not counted.
+func fallBack(ctx context.Context, t *task) stage {
+	if ctx.Err() == nil && waitForRefill(t) {
+		return stageSuspend
+	}
+	if newer := t.e.newerRules(); newer != nil {
+		t.planBy(&snapshot{Adoption: newer})
+	}
+	t.degraded = true
+	t.askAgain(&t.enforced)
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { takeLocally(t, b) })
+	observeBlind(t)
+	countDeniedLocally(t)
+	return stageAnswer
+}
+
+// takeLocally decides the enforced rules by their policies. It charges all or none, as the store does.
+func takeLocally(t *task, b outage.Buckets) {
+	for _, it := range t.enforced.items {
+		if it.count.early == "" {
+			v := judgeLocally(t, b, it, policyFor(t, it))
+			it.hear(&v, local)
+			denyIfLate(it, t.req.MaxDelay)
+		}
+	}
+	if t.over() {
+		return
+	}
+	for _, it := range t.enforced.items {
+		if !it.count.over() {
+			it.count.charged = true
+			chargeLocally(t, b, it)
+		}
+	}
+}
+
+// policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no failure
+// that lets them pass.
+func policyFor(t *task, it *item) rules.OnStoreFailure {
+	if t.outOfTime && it.limit.OnStoreFailure == rules.OnStoreFailureAllow {
+		return rules.OnStoreFailureLocal
+	}
+	return it.limit.OnStoreFailure
+}
+
+// judgeLocally returns the answer of a policy to an item.
+func judgeLocally(t *task, b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
+	if it.budget {
+		return it.account.alone(t.e.cfg.Budgets, b.Now, &it.ask, policy, false)
+	}
+	return b.Judge(&it.ask, policy)
+}
+
+// chargeLocally charges the cost of an item, or gives it back. What it cannot is Uncharged.
+func chargeLocally(t *task, b outage.Buckets, it *item) {
+	switch a, policy := &it.ask, policyFor(t, it); {
+	case it.budget:
+		it.v = it.account.alone(t.e.cfg.Budgets, b.Now, a, policy, true)
+	case policy != rules.OnStoreFailureLocal:
+		if a.Settle && (a.Cost < 0 || policy == rules.OnStoreFailureDeny) {
+			it.v.Uncharged = max(a.Cost, -a.Cost)
+		}
+	case it.count.cost > 0:
+		it.v.Uncharged = a.Cost
+		if v, ok := b.Charge(a); ok {
+			it.v = v
+		}
+	case it.count.cost < 0:
+		it.v.Uncharged = -a.Cost
+		if !errors.Is(t.err, errNotAsked) {
+			return // the store may have done it
+		}
+		if v, ok := b.Refund(*a); ok {
+			it.v = v
+		}
+	}
+}
+
+// deniedWithoutStore reports whether the fallback would deny the last take.
+func deniedWithoutStore(t *task) bool {
+	_, wait := untilLocalTokens(t)
+	return wait > 0
+}
+
+// untilLocalTokens returns when the outage began, and how long it takes until the last take would be admitted without the store.
+func untilLocalTokens(t *task) (since, wait time.Duration) {
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
+		since = b.Since
+		for _, it := range t.last.items {
+			if it.ask.Cost <= 0 || it.ask.Settle {
+				continue
+			}
+			v := judgeLocally(t, b, it, it.limit.OnStoreFailure)
+			if v.Admitted {
+				continue
+			}
+			retry := cmp.Or(v.Retry, bucket.Forever).Duration()
+			if at, ok := b.IfAwake(&it.ask); ok && v.Holding == bucket.OnNothing { // the coordinator may soon say that the share is awake
+				retry = max(lookAgain/2, at-t.now)
+			}
+			wait = max(wait, retry)
+		}
+	})
+	return since, wait
+}

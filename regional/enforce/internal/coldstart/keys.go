@@ -1,0 +1,120 @@
+// Package coldstart says which denied requests wait for a lease, for how long, and how many of them.
+//
+// A region has a part of a key's limit. The rest is with the coordinator and in other regions. The
+// first denial brings a larger lease, one or two round trips later. Until then the key is cold:
+// requests that would be denied wait for the lease, and for the next one if it brings too few tokens.
+// No request waits longer than the limit's cold_start_wait in total.
+package coldstart
+
+import (
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const (
+	// ColdFor is the time from one wait for a key to the next, so that a key that is denied all the
+	// time delays few requests. If a key was denied for that long and has a lease, the region has
+	// its part of the limit. Then clients learn when the lease refills.
+	ColdFor = 10 * time.Second
+	// firstLeaseTakes is how long a first lease may take to come in full.
+	firstLeaseTakes = time.Second
+	// maxCold is how many cold keys are stored. For further keys no request waits.
+	maxCold = 65_536
+	// sweepEvery is how often old keys are dropped.
+	sweepEvery = time.Second
+)
+
+// Keys has the keys that were denied lately while more tokens could come. It is safe for concurrent use. The zero Keys has none.
+type Keys struct {
+	mu    sync.Mutex
+	keys  map[quota.Key]coldKey
+	swept time.Duration
+}
+
+// coldKey is a key that was denied at least once in each ColdFor.
+type coldKey struct {
+	firstDenial  time.Duration
+	waitFrom     time.Duration // the denial that started the present wait
+	withoutLease bool          // the region had no lease then
+}
+
+// Denial is a denial by a bucket that may get a larger lease.
+type Denial struct {
+	Key   quota.Key
+	Lease Lease
+	// WindowUsedUp says that all regions together have used up the key's fixed window.
+	WindowUsedUp bool
+	// Wait is the limit's cold_start_wait. Pause is the time from one wait for the key to the next.
+	Wait, Pause time.Duration
+}
+
+// Lease says what the region has of a key that denies.
+type Lease uint8
+
+const (
+	NoLease     Lease = iota // it has its standing share at most
+	SmallLease               // a larger lease is worth a wait
+	EnoughLease              // a larger lease is not worth a wait
+)
+
+// Prospect is what a denied request can expect. The zero Prospect is nothing.
+type Prospect struct {
+	Coming     bool          // more tokens may be on their way
+	FirstLease bool          // the key's first lease is on its way, or the rest of it
+	Patience   time.Duration // how long to wait for tokens
+}
+
+// Note notes a denial, and returns its prospect.
+func (k *Keys) Note(now time.Duration, d Denial) Prospect {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.sweep(now)
+	cold, known := k.keys[d.Key]
+	if !known || now-cold.waitFrom >= d.Pause {
+		if d.Lease == EnoughLease || !known && len(k.keys) >= maxCold {
+			return Prospect{}
+		}
+		if cold.waitFrom, cold.withoutLease = now, d.Lease == NoLease; !known {
+			cold.firstDenial = now
+		}
+		if k.keys == nil {
+			k.keys = make(map[quota.Key]coldKey)
+		}
+		k.keys[d.Key] = cold
+	}
+	young := now-cold.firstDenial < ColdFor
+	p := Prospect{
+		Coming:     d.Lease == NoLease || young,
+		FirstLease: d.Lease == NoLease || cold.withoutLease && now-cold.waitFrom < firstLeaseTakes,
+	}
+	// What all regions have used of a fixed window does not come back, but at first the region may not know how much it is.
+	if d.Lease != EnoughLease && (young || !d.WindowUsedUp) && now-cold.waitFrom < d.Wait {
+		p.Patience = d.Wait
+	}
+	return p
+}
+
+// sweep drops the keys that were not denied lately.
+func (k *Keys) sweep(now time.Duration) {
+	if now-k.swept < sweepEvery {
+		return
+	}
+	k.swept = now
+	for key, cold := range k.keys {
+		if now-cold.waitFrom >= 2*ColdFor {
+			delete(k.keys, key)
+		}
+	}
+}
+
+// Forget lets the next requests wait, too, because a wait was worth it: a lease has brought a token. A key that
+// is denied all the time still delays few requests.
+func (k *Keys) Forget(keys []quota.Key) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, key := range keys {
+		delete(k.keys, key)
+	}
+}

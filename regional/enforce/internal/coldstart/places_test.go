@@ -1,0 +1,24 @@
+package coldstart
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestOneKeyTakesHalfOfTheFreePlaces(t *testing.T) {
+	p, busy, other := NewPlaces(8), []quota.Key{"busy"}, []quota.Key{"other"}
+	entered := 0
+	for entered < 20 && p.Enter(busy) {
+		entered++
+	}
+	if entered != 3 || !p.Enter(other) || p.Free() != 4 {
+		t.Fatalf("have %d places for one key and %d free, want 3, one for another key, and 4", entered, p.Free())
+	}
+	for range entered {
+		p.Leave(busy)
+	}
+	if p.Leave(other); p.Free() != 8 || len(p.waitFor) > 0 {
+		t.Errorf("have %d free, and %v still counted as waiting", p.Free(), p.waitFor)
+	}
+}

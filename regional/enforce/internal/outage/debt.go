@@ -1,0 +1,123 @@
+package outage
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+// debt has what this agent has admitted for a key while the store was away.
+type debt struct {
+	since    quota.Micros // when it began
+	owed     quota.Tokens // what was admitted and is due
+	level    quota.Tokens // of the local bucket at the time at
+	at       quota.Micros
+	burst    quota.Tokens // the largest burst the local bucket had
+	log      bucket.Log   // of a sliding window, in place of level and at
+	sliding  bool
+	config   uint64 // the newer rules that counted it, 0 for those that the region has adopted
+	charging bool   // it is on its way to the store
+}
+
+// setLevel notes the local bucket after a charge or a refund.
+func (d *debt) setLevel(now quota.Micros, v *bucket.Verdict, burst quota.Tokens) {
+	d.level, d.burst = v.Level, max(d.burst, burst)
+	d.at = max(d.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
+}
+
+// due returns what the store must be charged. For a sliding window, that is the most that the agent can have admitted within one window.
+func (d *debt) due() quota.Tokens {
+	if d.sliding {
+		return min(d.owed, d.burst)
+	}
+	return d.owed
+}
+
+// tooEarly reports whether only newer rules than the region has adopted count the key. Without these rules the
+// store does not know its share, and would keep the debt for years.
+func (d *debt) tooEarly(k quota.Key, a *lease.Adoption) bool {
+	if d.config <= a.Version {
+		return false
+	}
+	_, l := a.Set.LimitOf(k)
+	return l == nil
+}
+
+// Owing reports whether any key has a debt.
+func (o *Outage) Owing() bool { return o.owing.Load() }
+
+// Owes reports whether a key has a debt.
+func (o *Outage) Owes(k quota.Key) bool {
+	if !o.owing.Load() {
+		return false
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.debts[k] != nil
+}
+
+// Debts returns the number of keys with a debt.
+func (o *Outage) Debts() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.debts)
+}
+
+// Reduce reduces the debts while the region has no session. renewed is how long ago a session was last
+// renewed, by the store's clock.
+//
+// If a record was on its standing share since the debt began, only what the local bucket lacks is due. Had
+// the rest been charged in time, it would have been refilled since, because the share refills only up to
+// its burst. (The local buckets of all agents are parts of that share, and began empty.) On a lease, the
+// record may have had room for all of the refill, so then everything is due.
+//
+// This cannot wait for BeginCharges: a store that has lost its data takes no charges before it has the rules, and
+// by then the region has a session.
+func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
+	if !o.owing.Load() {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, d := range o.debts {
+		age := quota.MicrosOf(now) - d.since
+		age -= age / 50 // two clocks
+		if !d.charging && !d.sliding && age <= renewed {
+			d.owed = min(d.owed, max(0, d.burst-d.level))
+		}
+	}
+}
+
+// BeginCharges returns the charges for up to n debts, which do not change until EndCharges. a is what the region has adopted, now is
+// the store's clock, and wall the clock of fixed windows.
+func (o *Outage) BeginCharges(a *lease.Adoption, now, wall quota.Micros, n int) []bucket.Charge {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	var charges []bucket.Charge
+	for k, d := range o.debts {
+		if len(charges) == n {
+			break
+		}
+		if !d.charging && !d.tooEarly(k, a) {
+			d.charging = true
+			charges = append(charges, bucket.Charge{Key: k, Tokens: d.due(), Standing: a.StandingAt(k, now, wall)})
+		}
+	}
+	return charges
+}
+
+// EndCharges forgets the debts if they were charged.
+func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, c := range charges {
+		o.debts[c.Key].charging = false
+		if charged {
+			// Nothing was added meanwhile: refusesDebt prevents it.
+			delete(o.debts, c.Key)
+		}
+	}
+	o.owing.Store(len(o.debts) > 0)
+}

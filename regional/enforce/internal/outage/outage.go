@@ -1,0 +1,94 @@
+// Package outage has an agent's own buckets while the region's store is away. Each key has one bucket: the
+// region's standing share divided by its live agents, empty when the outage begins.
+//
+//	store answers ──Begin──► away ──End──► back, keys without debt
+//	                          │                    as if nothing had been
+//	                          └─ Charge ─► debt ──BeginCharges, EndCharges──► charged
+//
+// A key with a debt stays here until the store is charged. Until then, its record in the store
+// shows tokens that are spent. Other keys are not stored: their buckets have exactly what was
+// refilled since the outage began.
+//
+// A bucket does not begin with a part of the level that the store reported last, because other
+// agents may have spent that since. Say agent A has seen 100 tokens. Then agent B takes 50 and sees
+// 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
+// would be denied waits longer for a slow store.
+//
+// All times are of the agent's monotonic clock, unless a comment says otherwise.
+package outage
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+// Outage is the present or the last outage, and the debts of all. It is safe for concurrent use.
+type Outage struct {
+	maxKeys int
+	owes    func()
+
+	// These are read without mu, so that a request pays no lock while the store answers.
+	down  atomic.Bool                    // there is an outage
+	owing atomic.Bool                    // there are debts
+	ahead atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
+
+	mu     sync.Mutex
+	since  time.Duration // when the outage began
+	debts  map[quota.Key]*debt
+	asleep sleepingShares
+}
+
+// New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
+// owes is called after the first debt, and when an outage ends with debts. It must not block.
+func New(maxKeys int, wake time.Duration, owes func()) *Outage {
+	return &Outage{maxKeys: maxKeys, owes: owes, debts: make(map[quota.Key]*debt), asleep: sleepingShares{wake: wake}}
+}
+
+// Down reports whether there is an outage.
+func (o *Outage) Down() bool { return o.down.Load() }
+
+// Begin says that the store did not answer a call from now on, for as long as waited. The outage
+// begins after the wait: until then, the store may have given the refill to other requests. noneAsleep says that no share slept
+// right before.
+func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
+	if o.down.Load() {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.down.Load() {
+		o.since = now + waited
+		o.asleep.fail(o.since, noneAsleep)
+		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
+		o.down.Store(true)
+	}
+}
+
+// End says that the store answered.
+func (o *Outage) End() {
+	if o.down.Load() && o.down.CompareAndSwap(true, false) && o.owing.Load() {
+		o.owes()
+	}
+}
+
+// SetAhead keeps newer rules than the region has adopted, until the outage ends. Any share may sleep by them.
+func (o *Outage) SetAhead(a *lease.Adoption) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.down.Load() {
+		o.ahead.Store(a)
+		o.asleep.newRules = true
+	}
+}
+
+// Ahead returns the rules of SetAhead, nil for none.
+func (o *Outage) Ahead() *lease.Adoption {
+	if !o.down.Load() {
+		return nil
+	}
+	return o.ahead.Load()
+}

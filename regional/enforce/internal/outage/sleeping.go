@@ -1,0 +1,126 @@
+package outage
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// sessionLife is longer than a session lives without a renewal: see quota.Timing. An election can double that.
+const sessionLife = 40 * time.Second
+
+// sleepingShares is what an agent that does not reach its store knows of sleeping standing shares.
+// Other regions may use them, so the agent must not.
+//
+// The coordinator knows which shares sleep. Until it has answered, any share may sleep. No share
+// sleeps any more when the region's session is over and the other regions have given back what they
+// used. The same is true when the region has heard nothing for Timing.WakeAfter: without its store,
+// the region stores no answers. While the coordinator says that the session is open, other agents
+// may still reach the store. If it says so for longer than a session lives by itself, they do reach it, and use all that the
+// region has. Then this agent has no part of any share.
+type sleepingShares struct {
+	wake      time.Duration
+	since     time.Duration // when the outage began
+	alone     bool          // only this agent does not reach the store
+	emptyFrom time.Duration // when that was over, and all shares began again
+	awakeFrom time.Duration // when all shares are awake, on the monotonic clock
+	known     quota.Asleep  // the coordinator's last answer
+	complete  bool          // the coordinator has named all keys
+	asked     bool          // Asleep was called in this outage
+	newRules  bool          // the rules have changed since the last answer, so any share may sleep
+	keys      map[quota.Key]bool
+	news      news
+}
+
+// news is what the last answer since the last setTime has said. An answer comes without a time, so it counts from the next one.
+type news uint8
+
+const (
+	noNews      news = iota
+	sessionOpen      // the region's session is open
+	allAwake         // it is over, and the other regions have given back what they used
+)
+
+// fail begins an outage. noneAsleep says that no share slept right before.
+func (s *sleepingShares) fail(since time.Duration, noneAsleep bool) {
+	*s = sleepingShares{wake: s.wake, since: since, awakeFrom: since + s.wake}
+	if noneAsleep {
+		s.awakeFrom = 0
+	}
+}
+
+// update stores an answer of the coordinator.
+func (s *sleepingShares) update(answer quota.Asleep) {
+	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
+		s.keys = make(map[quota.Key]bool, len(answer.Keys))
+	}
+	// Without a session the answer has all overdrawn keys, also those whose share has never slept here.
+	if answer.Session != 0 || s.newRules {
+		for _, k := range answer.Keys {
+			s.keys[k] = true
+		}
+	}
+	s.newRules = false
+	if answer.Session == 0 {
+		if s.known, s.news = answer, noNews; len(answer.Keys) == 0 {
+			s.news = allAwake
+		}
+		return
+	}
+	s.known, s.complete = quota.Asleep{Session: answer.Session, Epoch: answer.Epoch}, !answer.More
+	s.news = sessionOpen
+}
+
+// setTime tells the time. Shares that have woken begin empty: other regions had what they gained
+// before.
+func (s *sleepingShares) setTime(now time.Duration) {
+	switch s.news {
+	case noNews:
+	case allAwake:
+		if s.awakeFrom = min(s.awakeFrom, now); s.alone {
+			s.alone, s.emptyFrom = false, now
+		}
+	case sessionOpen:
+		s.awakeFrom, s.alone = now+s.wake, now-s.since > sessionLife
+	}
+	s.news = noNews
+}
+
+// awakeAt returns when a share is awake, on the monotonic clock. This may be in the past.
+func (s *sleepingShares) awakeAt(k quota.Key) time.Duration {
+	if s.complete && !s.newRules && !s.keys[k] && !s.alone {
+		return s.emptyFrom
+	}
+	return s.awakeFrom
+}
+
+// Asleep returns what is known of sleeping shares, so that the coordinator can be asked for the rest.
+func (o *Outage) Asleep() quota.Asleep {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.asleep.asked = true
+	return o.asleep.known
+}
+
+// SetAsleep takes the coordinator's answer, unless Asleep was last called in an earlier outage.
+func (o *Outage) SetAsleep(answer quota.Asleep) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.down.Load() && o.asleep.asked {
+		o.asleep.update(answer)
+	}
+}
+
+// StillDown says that the store was away until now. The coordinator's last answer counts from then.
+func (o *Outage) StillDown(now time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.asleep.setTime(now)
+}
+
+// Alone reports whether other agents of the region reach the store, and this one does not.
+func (o *Outage) Alone(now time.Duration) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.down.Load() && o.asleep.alone && now < o.asleep.awakeFrom
+}

@@ -1,0 +1,252 @@
+package enforce
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// match is the stage that plans a request: at first, and again after its view was refreshed.
+func match(t *task) stage {
+	t.planBy(t.snap)
+	switch {
+	case t.refreshed:
+		t.pace, t.resumed = slow, t.waited > 0
+	case t.e.decidesAlone(&t.plan):
+		t.err = errNotAsked
+		return stageFallBack
+	}
+	return stageAsk
+}
+
+// matcher writes a plan.
+type matcher struct {
+	*plan
+	e     *Enforcer
+	snap  *snapshot
+	req   *Request
+	now   time.Duration
+	wall  quota.Micros      // Config.Wall, 0 before it was read
+	byKey map[quota.Key]int // claim by key of its first question, nil while there are few
+}
+
+// makePlan matches a request and prepares what to ask. Of an earlier plan in p, only its memory and plannedAt stay.
+func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *Request, p *plan) {
+	clear(p.descriptors)
+	clear(p.claims)
+	clear(p.questions)
+	*p = plan{descriptors: p.descriptors[:0], claims: p.claims[:0], questions: p.questions[:0], name: p.name, plannedAt: p.plannedAt}
+	m := matcher{plan: p, e: e, snap: s, req: req, now: now}
+	m.findRules()
+	for i := range p.descriptors {
+		switch d := &p.descriptors[i]; {
+		case d.rule == nil || d.replaced:
+		case d.limit != nil:
+			d.claim = m.addOverride(d, cost(req, i))
+		case d.rule.Unlimited:
+			p.unlimitedQuota = p.unlimitedQuota || m.isQuota(d.rule) && !d.rule.Shadow
+		case len(d.rule.Limits) > 0:
+			d.claim = m.add(d, cost(req, i))
+		}
+	}
+	if req.LooksFirst {
+		m.markSpent()
+	}
+	for i := range p.claims {
+		c := &p.claims[i]
+		for j := range c.n {
+			m.prepare(c, &p.questions[c.first+j])
+		}
+	}
+}
+
+// findRules finds the rule of each descriptor.
+func (m *matcher) findRules() {
+	set, domain, replaces := m.snap.Set, m.req.Domain, false
+	for i := range m.req.Descriptors {
+		from := &m.req.Descriptors[i]
+		if m.req.AnyOrder {
+			set.ArrangeFrom(domain, from.Entries, from.Sources)
+		}
+		d := planned{claim: -1, entries: set.Resolve(domain, from.Entries, from.Sources)}
+		if from.Override != (rules.Override{}) {
+			d.rule, d.limit, d.key = set.Overridden(domain, d.entries, from.Override)
+		}
+		if d.limit == nil {
+			d.rule = set.Match(domain, d.entries)
+		}
+		m.descriptors = append(m.descriptors, d)
+		replaces = replaces || d.rule != nil && len(d.rule.Replaces) > 0
+	}
+	if replaces {
+		m.replace()
+	}
+}
+
+// replace marks the rules that another rule of the request replaces. A shadow rule replaces only shadow
+// rules: otherwise it would switch off a limit that is in force.
+func (m *matcher) replace() {
+	for i := range m.descriptors {
+		d := &m.descriptors[i]
+		d.replaced = d.rule != nil && d.rule.Name != "" && slices.ContainsFunc(m.descriptors, func(by planned) bool {
+			return by.rule != nil && (!by.rule.Shadow || d.rule.Shadow) && slices.Contains(by.rule.Replaces, d.rule.Name)
+		})
+	}
+}
+
+// cost returns the cost of descriptor i, below zero for a refund. Too many hits count as MaxTokens,
+// which is more than any limit has.
+func cost(req *Request, i int) quota.Tokens {
+	d := &req.Descriptors[i]
+	hits := uint64(max(1, req.Hits))
+	if d.Hits != nil {
+		hits = *d.Hits
+	}
+	if d.Refund {
+		return -quota.Whole(hits)
+	}
+	return quota.Whole(hits)
+}
+
+func (m *matcher) isQuota(r *rules.Rule) bool { return r.QuotaMode || m.e.cfg.QuotaMode }
+
+// isBudget reports whether the coordinators count a limit.
+func (m *matcher) isBudget(l *rules.Limit) bool {
+	return m.snap.Budgets && m.e.cfg.Budgets != nil && l.IsBudget()
+}
+
+// add adds the cost of a descriptor to the claim of its key, and returns the index of the claim.
+func (m *matcher) add(d *planned, cost quota.Tokens) (at int) {
+	for i := range d.rule.Limits {
+		l := &d.rule.Limits[i]
+		q := m.newQuestion(l)
+		if q.budget {
+			m.name = d.rule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
+		} else {
+			m.name = d.rule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
+		}
+		m.setKey(q, !l.Shape && l.Window == 0 && !l.InFixedWindows())
+		if i == 0 {
+			var merged bool
+			if at, merged = m.claim(d.rule, cost, len(d.rule.Limits)); merged {
+				break
+			}
+		}
+	}
+	return at
+}
+
+// addOverride adds the cost of a descriptor to the claim of its own limit.
+func (m *matcher) addOverride(d *planned, cost quota.Tokens) int {
+	if m.isBudget(d.limit) {
+		d.limit, d.key = d.rule.AsBudget(d.limit, d.key)
+	}
+	m.name = append(m.name[:0], d.key...)
+	m.setKey(m.newQuestion(d.limit), !d.limit.Shape)
+	at, _ := m.claim(d.rule, cost, 1)
+	return at
+}
+
+// newQuestion adds a question for a limit, in the fixed window in which the request came.
+func (m *matcher) newQuestion(l *rules.Limit) *question {
+	m.questions = append(m.questions, question{limit: l, budget: m.isBudget(l)})
+	q := &m.questions[len(m.questions)-1]
+	if l.InFixedWindows() {
+		if m.wall == 0 {
+			m.wall = m.e.cfg.Wall()
+		}
+		if m.plannedAt == 0 {
+			m.plannedAt = m.wall
+		}
+		q.window = l.WindowAt(m.plannedAt)
+		q.left = max(1, q.window.End-m.wall) // 0 would stand for the whole period
+	}
+	return q
+}
+
+// setKey gives a question the key in m.name, and the copies of its bucket.
+func (m *matcher) setKey(q *question, mayPrefetch bool) {
+	if q.budget {
+		q.ask.Key = quota.Key(m.name)
+	} else {
+		q.ask.Key, q.copies = m.e.cache.Find(m.now, m.name, mayPrefetch)
+	}
+}
+
+// claim returns the index of the claim whose first question is the one that was added last. It is a new one, with n questions. But if
+// a claim already has that key, the cost is merged into it, and the question is dropped.
+func (m *matcher) claim(rule *rules.Rule, cost quota.Tokens, n int) (at int, merged bool) {
+	first := len(m.questions) - 1
+	if at = m.same(rule, m.questions[first].ask.Key); at < 0 {
+		m.claims = append(m.claims, claim{rule: rule, quota: m.isQuota(rule), cost: cost, first: first, n: n})
+		return len(m.claims) - 1, false
+	}
+	m.questions = m.questions[:first]
+	m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
+	return at, true
+}
+
+// linear is the largest number of claims that same compares one by one. An attacker may send hundreds.
+const linear = 16
+
+// same returns the claim that has a key, -1 for none. Then that claim must be added next.
+func (m *matcher) same(rule *rules.Rule, key quota.Key) int {
+	if len(m.claims) <= linear {
+		return slices.IndexFunc(m.claims, func(c claim) bool { return c.rule == rule && m.questions[c.first].ask.Key == key })
+	}
+	if m.byKey == nil {
+		m.byKey = make(map[quota.Key]int)
+		for i := range m.claims {
+			m.byKey[m.questions[m.claims[i].first].ask.Key] = i
+		}
+	}
+	if i, ok := m.byKey[key]; ok {
+		return i
+	}
+	m.byKey[key] = len(m.claims)
+	return -1
+}
+
+// markSpent marks the claims whose costs are already spent, as far as this agent knows.
+func (m *matcher) markSpent() {
+	for i := range m.descriptors {
+		switch d := &m.descriptors[i]; {
+		case d.claim < 0:
+		case m.req.looksAt(i):
+			m.e.looks.at(d.rule).look(m.now)
+		case m.req.statesCost(i):
+			c := &m.claims[d.claim]
+			c.spent = m.e.looks.charge(d.rule, m.now) || c.spent
+		}
+	}
+}
+
+// prepare completes a question of a claim, and decides what can be decided without the store.
+func (m *matcher) prepare(c *claim, q *question) {
+	l, s := q.limit, m.snap
+	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l.OnDisconnect)
+	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0
+	if spent := m.req.Settle || c.spent && !l.AsksFirst; (l.Burst > 0 || q.mayBeRaised()) && (spent && c.cost > 0 || c.cost == 0) {
+		*q = q.owing(spent)
+	}
+	m.settles = m.settles || q.ask.Settle
+	switch {
+	case q.ask.Settle || c.cost < 0: // nothing denies it
+	case q.mayBeRaised() && !s.Unknown: // the allowance decides
+	case l.Burst <= 0:
+		c.early, c.earlyBy = ZeroLimit, l
+	case q.ask.Cost > l.Burst+l.MaxDebt && (c.early == "" || c.early == BurstExceeded && maxWait(l) > maxWait(c.earlyBy)):
+		c.early, c.earlyBy = BurstExceeded, l
+	case s.Unknown && c.early == "":
+		c.early, c.earlyBy = UnknownRegion, l
+	}
+	switch {
+	case q.budget:
+	case q.window.IsZero():
+		q.ask.Standing = s.Standing(q.ask.Key, l, s.now())
+	default:
+		q.ask.Standing = s.StandingIn(q.window, q.ask.Key, l, s.now(), m.wall)
+	}
+}

@@ -1,0 +1,188 @@
+package enforce
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/cache"
+	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
+)
+
+// outcome is what was answered to a plan so far.
+type outcome struct {
+	plan              *plan
+	counts            []count // one for each claim
+	items             []item  // one for each question
+	enforced, shadows group   // each count is in one of them
+	last              step    // the last take
+
+	pace     pace
+	blocked  time.Duration // how long the store was waited for at most, without an answer
+	degraded bool          // the fallback has answered
+	resumed  bool          // the request has waited
+}
+
+// pace says whether a request has lost time. It only rises.
+type pace uint8
+
+const (
+	fresh      pace = iota // nothing was asked, or the cache has denied
+	prefetched             // prefetched tokens have paid for something
+	slow                   // time has passed since the request came: do not pay from prefetched tokens
+)
+
+// group has the counts of the enforced rules, or of the shadow rules, in the order of the request. They are asked for together.
+type group struct {
+	shadow bool
+	counts []*count
+	items  []*item
+	again  bool // they were asked before, so only the store may answer
+}
+
+// count is what was answered to a claim.
+type count struct {
+	*claim
+	items         []item
+	charged       bool
+	spentInRegion bool // the looks at other agents show that the cost is already spent
+}
+
+// item is what was answered to a question.
+type item struct {
+	// question is the plan's, or one that follows from it: for the rest of a denied cost, for an advance, or with a customer's terms.
+	*question
+	planned *question // the plan's
+	count   *count
+	account *account // nil for a rate
+
+	state      state
+	lateBy     time.Duration      // by how much its delay is too long, if it is tooLate
+	prospect   coldstart.Prospect // zero unless it was denied since it was last pending
+	basis      basis
+	v          bucket.Verdict // the last one; zero if unasked
+	answeredAt quota.Micros   // the store's clock for v, 0 if a copy has answered
+	waited     bool           // Demand was told that the request waits for it
+
+	elsewhere      quota.Tokens  // the tokens of the key outside of this region
+	elsewhereKnown bool          // elsewhere is from the coordinator, and not assumed
+	nextFree       time.Duration // how long until a slot of its sliding window is free in any region, 0 if unknown
+}
+
+// state is the outcome of one limit.
+type state uint8
+
+const (
+	pending  state = iota // it is still to be asked, or to be asked again
+	fits                  // its bucket has the cost. Whether that was charged is a matter of the whole count
+	advanced              // it admits by an advance: see advance.go
+	excused               // it was over, but that is not held against the client: see excuse.go
+	// From here on it is over.
+	short     // its bucket lacks the cost, or a policy denies
+	tooLate   // its delay would be too long: see delay.go
+	overdrawn // its cost was already spent and is charged, but was more than the rest: see afterwards.go
+)
+
+// basis says where the verdict of an item is from.
+type basis uint8
+
+const (
+	unasked   basis = iota
+	inSession       // the store or the cache, while the region had a session
+	cutOff          // the same without a session
+	local           // the fallback
+)
+
+// reset begins the outcome of a plan. Only memory stays.
+func (o *outcome) reset(p *plan) {
+	clear(o.counts)
+	clear(o.items)
+	*o = outcome{
+		plan:     p,
+		counts:   slices.Grow(o.counts[:0], len(p.claims))[:len(p.claims)],
+		items:    slices.Grow(o.items[:0], len(p.questions))[:len(p.questions)],
+		enforced: group{counts: o.enforced.counts[:0], items: o.enforced.items[:0]},
+		shadows:  group{counts: o.shadows.counts[:0], items: o.shadows.items[:0], shadow: true},
+		last:     o.last.emptied(),
+	}
+	var budgets accounts
+	for i := range o.counts {
+		c, g := &o.counts[i], &o.enforced
+		if c.claim = &p.claims[i]; c.rule.Shadow {
+			g = &o.shadows
+		}
+		c.items, g.counts = o.items[c.first:c.first+c.n], append(g.counts, c)
+		for j := range c.items {
+			it, q := &c.items[j], &p.questions[c.first+j]
+			it.question, it.planned, it.count, g.items = q, q, c, append(g.items, it)
+			if q.budget {
+				it.account = budgets.of(q)
+			}
+		}
+	}
+}
+
+// over reports whether the request is denied, as far as is known. A normal rule that is over denies
+// it. Quota rules deny it only if all of them are over. Source: envoyproxy/ratelimit, quota_mode.
+func (o *outcome) over() bool {
+	return slices.ContainsFunc(o.enforced.counts, func(c *count) bool { return !c.quota && c.over() }) || o.quotasDeny()
+}
+
+// quotasDeny reports whether there are quota rules, and all of them are over.
+func (o *outcome) quotasDeny() (deny bool) {
+	for _, c := range o.enforced.counts {
+		if c.quota && !c.over() {
+			return false
+		}
+		deny = deny || c.quota
+	}
+	return deny && !o.plan.unlimitedQuota
+}
+
+// askAgain takes back the denials of a group, so that the store is asked for it again.
+func (o *outcome) askAgain(g *group) {
+	o.pace, g.again = slow, true
+	for _, it := range g.items {
+		it.state, it.lateBy, it.prospect = pending, 0, coldstart.Prospect{}
+	}
+}
+
+// over reports whether a limit of the count denies.
+func (c *count) over() bool {
+	for i := range c.items {
+		if c.items[i].over() {
+			return true
+		}
+	}
+	return c.early != ""
+}
+
+// open reports whether the count is neither charged nor denied.
+func (c *count) open() bool { return !c.charged && !c.over() }
+
+// isSpent reports whether the cost is known to be already spent.
+func (c *count) isSpent() bool { return c.spent || c.spentInRegion }
+
+func (it *item) over() bool { return it.state >= short }
+
+// connected reports whether the region had a session when the store or the cache answered.
+func (it *item) connected() bool { return it.basis == inSession }
+
+// hear takes the verdict on the item's ask.
+func (it *item) hear(v *bucket.Verdict, b basis) {
+	it.v, it.basis, it.state = *v, b, short
+	if v.Admitted {
+		it.state = fits
+	}
+}
+
+// looked takes the verdict on a look, and judges the cost by it. The state stays.
+func (it *item) looked(v *bucket.Verdict, at quota.Micros, b basis) {
+	it.v, it.answeredAt, it.basis = rejudge(&it.ask, v), at, b
+}
+
+// rejudge returns what the bucket of a verdict says to another ask.
+func rejudge(a *bucket.Ask, v *bucket.Verdict) bucket.Verdict {
+	return bucket.Judge(a, cache.BalanceOf(v), false)
+}
