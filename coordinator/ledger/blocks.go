@@ -30,8 +30,6 @@ type SetBlocks struct {
 	Now quota.Micros
 }
 
-func (SetBlocks) op() {}
-
 // Block is a block, with who has set it and why.
 type Block struct {
 	quota.Block
@@ -47,10 +45,7 @@ type blockShard struct {
 	sum    uint64   // of their digests
 }
 
-// Blocks returns the blocks. There are none before quota.CustomerVersion.
-func (l *Ledger) Blocks() Blocks { return l.blocks }
-
-func (l *Ledger) setBlocks(op SetBlocks) (err error) {
+func (op SetBlocks) apply(l *Ledger) (err error) {
 	if err = l.Allows(quota.CustomerVersion); err == nil {
 		l.blocks, err = l.blocks.With(op)
 	}

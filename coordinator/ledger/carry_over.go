@@ -13,11 +13,11 @@ import (
 // same leases, unless one is in flight. Then the larger burst counts as the region's, and the customer may be forgiven a part of the change.
 
 // carryOver books what the pools of token buckets lack. The books must be new.
-func (l *Ledger) carryOver() {
+func carryOver(l *Ledger) {
 	set, carried := l.current().Rules(), map[quota.Key]budget.Account{}
-	for k, a := range l.accounts {
+	for k, a := range l.accounts.byKey {
 		key, chosen := set.BudgetAfter(k)
-		if key == "" || a.InFixedWindow() || a.sliding() > 0 {
+		if key == "" || a.split.algorithm != (bucketPool{}) {
 			continue
 		}
 		// Overrides with several numbers become one budget.

@@ -135,7 +135,7 @@ func TestLimitsChangeWhileARegionIsAway(t *testing.T) {
 		}
 		d.must(OpenSession{Region: "eu", Incarnation: "eu-1"})
 		d.adopt("eu")
-		for a := range d.all() {
+		for a := range d.accounts.all {
 			if pool := a.Pool(); pool.Burst < 0 || pool.Rate.Tokens < 0 {
 				t.Errorf("when the region is back, the pool of %s is %v", a.unseen, pool)
 			}

@@ -45,16 +45,12 @@
 // The clock stands still while leaders change, and while a region may be using a share that the ledger still
 // counts as asleep. An entry of an older term is refused.
 //
-// # Algorithms
+// # Where things are
 //
-// Token buckets have a rate and a burst. Fixed windows have an account for each window and no refill: see
-// fixedwindow.go. Slots of a sliding window come back one window later: see sliding.go. A new kind of
-// algorithm needs changes in
+// op.go lists the operations. Each has its method apply in the file of its subject: assign.go, session.go, region.go,
+// config.go, rollout.go, cluster.go, blocks.go and budgets.go. An edit then goes from the roster (who may be using which
+// configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
 //
-//	quota.Limit                        what a limit is
-//	split.go      of, limitID          other keys when the algorithm of a limit changes
-//	account.go    Sleeps, refill,      what a lease may be, how the pool refills, and when an
-//	              assign, Idle         account is not needed any more
-//	config.go     adopt                what a raised limit brings
-//	unseen.go     adoptUnseen, open    what may be spent of a key without an account
+// An account has one of three pools: pool_bucket.go, pool_fixed.go or pool_sliding.go. A new algorithm is one more such
+// file, and a case in algorithmOf.
 package ledger

@@ -12,11 +12,7 @@ import (
 // Snapshots have the state hash, and nodes of different releases compare it. So the bytes that this file appends for
 // a state never change. A new field goes through appendLater.
 
-// Hash returns the hash of the whole state (I8). It costs time in the number of
-// regions and configurations, not of accounts, rules and edits: each account's digest is
-// added up as it changes, and rules and the history are hashed when there is an edit.
-func (l *Ledger) Hash() [32]byte {
-	var b []byte
+func appendLedger(b []byte, l *Ledger) []byte {
 	for _, c := range l.configs {
 		b = append(b, c.hash[:]...)
 	}
@@ -26,9 +22,12 @@ func (l *Ledger) Hash() [32]byte {
 	b = appendList(appendList(b, l.regions, appendRegion), l.configs, appendConfig)
 	// Two empty lists and an empty hash stand in the place of State.Accounts, State.Edits and State.Hash.
 	b = append(appendUints(b, 0, 0, sha256.Size), make([]byte, sha256.Size)...)
-	b = append(binary.BigEndian.AppendUint64(b, l.sum), l.edits.hash[:]...)
-	b = appendLater(appendLater(b, "version", int64(l.version)), "books", l.booksHash())
-	return sha256.Sum256(appendLater(b, "blocks", l.blocks.hash()))
+	b = append(binary.BigEndian.AppendUint64(b, l.accounts.sum), l.edits.hash[:]...)
+	b = appendLater(b, "version", int64(l.version))
+	if l.books != nil {
+		b = appendLater(b, "books", int64(l.books.Hash()))
+	}
+	return appendLater(b, "blocks", l.blocks.hash())
 }
 
 // appendLater appends a field that cluster version 1 does not have. It counts only when it is set, so a state that
@@ -84,9 +83,9 @@ func appendLimit(b []byte, l quota.Limit) []byte {
 	return appendInts(b, int64(l.Window))
 }
 
-// digest is the account's part in the state hash. It includes the sum of the standing shares,
+// digestOf returns an account's part in the state hash. It includes the sum of the standing shares,
 // to check that a restored ledger computes the same ones.
-func (a *Account) digest() uint64 {
+func digestOf(a *Account) uint64 {
 	b := appendText(make([]byte, 0, 512), string(a.Key))
 	b = append(b, a.split.limit...)
 	b = appendInts(b, int64(a.level), int64(a.at))
@@ -105,14 +104,15 @@ func (a *Account) digest() uint64 {
 	for _, r := range a.returns {
 		b = appendText(appendInts(b, int64(r.At), int64(r.Tokens)), r.From)
 	}
-	b = appendText(appendText(appendInts(b, int64(a.base), int64(a.oldFill)), a.unseen), a.owner)
+	b = appendText(appendText(appendInts(b, int64(a.aftermath.base), int64(a.aftermath.oldFill)), a.unseen), a.owner)
 	b = binary.AppendUvarint(b, uint64(len(a.Most)))
 	for _, m := range a.Most {
 		b = appendInts(b, int64(m.Limit), int64(m.Shares))
 	}
 	b = appendInts(b, int64(a.Whole), int64(a.Least), int64(a.Window))
-	b = binary.AppendUvarint(appendInts(b, int64(a.overflow.Tokens), int64(a.overflow.At)), a.overflow.Term)
-	b = appendCapacity(appendInts(b, int64(a.doubtUntil)), a.split.Sum)
+	o := a.aftermath.overflow
+	b = binary.AppendUvarint(appendInts(b, int64(o.Tokens), int64(o.At)), o.Term)
+	b = appendCapacity(appendInts(b, int64(a.aftermath.doubtUntil)), a.split.Sum)
 	d := sha256.Sum256(b)
 	return binary.LittleEndian.Uint64(d[:])
 }

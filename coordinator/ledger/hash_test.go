@@ -43,7 +43,7 @@ func firstState() State {
 func hashOf(s State) [32]byte {
 	l := &Ledger{
 		index: s.Index, term: s.Term, at: s.At, clock: s.Clock, stood: s.Stood, idle: s.Idle,
-		cluster: s.Cluster, leader: s.Leader, sessions: s.Sessions, limits: s.Limits, edits: newEdits(s.Edits),
+		cluster: s.Cluster, leader: s.Leader, sessions: s.Sessions, roster: roster{limits: s.Limits}, edits: newEdits(s.Edits),
 		version: s.Version, blocks: restoreBlocks(s.Blocks),
 	}
 	if s.Books != nil { // package budget tests their fields
@@ -57,11 +57,11 @@ func hashOf(s State) [32]byte {
 		l.configs = append(l.configs, &c)
 	}
 	for _, a := range s.Accounts {
-		l.sum += (&Account{
-			Key: a.Key, level: a.Level, at: a.At, held: a.Held, returns: a.Returns, base: a.Base, oldFill: a.OldFill,
-			unseen: a.Unseen, owner: a.Owner, Memory: a.Memory, overflow: a.Overflow, doubtUntil: a.DoubtUntil,
-			split: &split{Limit: a.Limit, Sum: a.Limit.Capacity, limit: appendLimit(nil, a.Limit)},
-		}).digest()
+		l.accounts.sum += digestOf(&Account{
+			Key: a.Key, level: a.Level, at: a.At, held: a.Held, returns: a.Returns, unseen: a.Unseen, owner: a.Owner, Memory: a.Memory,
+			aftermath: aftermath{base: a.Base, oldFill: a.OldFill, overflow: a.Overflow, doubtUntil: a.DoubtUntil},
+			split:     &split{Limit: a.Limit, Sum: a.Limit.Capacity, limit: appendLimit(nil, a.Limit)},
+		})
 	}
 	return l.Hash()
 }

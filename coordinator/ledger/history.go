@@ -38,14 +38,10 @@ func newEdits(all []Edit) edits {
 	return edits{all, sha256.Sum256(appendList(nil, all, appendEdit))}
 }
 
-// History returns the last edits, oldest first. Read only.
-func (l *Ledger) History() []Edit { return l.edits.all }
-
-// record adds an edit that has made the newest configuration. It forgets edits beyond MaxEdits, and the
+// with returns the history with one more edit. It forgets edits beyond MaxEdits, and the
 // oldest documents beyond maxHistoryBytes.
-func (l *Ledger) record(e Edit) {
-	e.Config = l.current().Version
-	all := append(slices.Clone(l.edits.all), e)
+func (h edits) with(e Edit) edits {
+	all := append(slices.Clone(h.all), e)
 	same := func(old Edit) bool { return (old.Rules > 0) == (e.Rules > 0) }
 	count := 0
 	for _, old := range all {
@@ -66,5 +62,5 @@ func (l *Ledger) record(e Edit) {
 			all[i].Sources, all[i].Forgotten = nil, all[i].Rules > 0
 		}
 	}
-	l.edits = newEdits(all)
+	return newEdits(all)
 }

@@ -1,8 +1,6 @@
 package ledger
 
 import (
-	"slices"
-
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -16,28 +14,19 @@ type Ledger struct {
 	// stood is the last Stood of term, and idle the sum of Stood over all terms.
 	stood, idle quota.Micros
 
-	cluster string
-	version quota.ClusterVersion // zero for quota.FirstVersion, which is neither stored nor hashed
-	leader  Lead
-
+	cluster  string
+	version  quota.ClusterVersion // zero for quota.FirstVersion, which is neither stored nor hashed
+	leader   Lead
 	sessions quota.SessionID // the last one given out
-	regions  []*Region       // sorted by name
 
-	configs []*Config // ascending; the last is the newest, and some region may still use the others
-	limits  uint64    // the oldest version whose limits count: see oldest and limitOf
-	splits  *splits   // of the configurations in use
-	edits   edits
-	blocks  Blocks
-	books   *budget.Books // nil before quota.BudgetVersion
+	roster
+	accounts accountTable
+	edits    edits
+	blocks   Blocks
+	books    *budget.Books // nil before quota.BudgetVersion
 
-	accounts  map[quota.Key]*Account
-	unseen    map[string]*Account // by limit, see unseen.go
-	sum       uint64              // of the hashes of all accounts
-	overdrawn int                 // how many accounts are overdrawn
-	rollout   bool                // see finishRollout
-	beyond    map[string]int      // by region, see Beyond
-	most      int                 // how many accounts there may be
-	full      *Account            // had no room for a new configuration, see fits
+	rollout    bool     // regions were offered a configuration, or have adopted one, and resplit has not followed yet
+	lackedRoom *Account // had no room for a new configuration, see Offer.fits
 }
 
 // New returns the state before the first entry: no cluster, no regions, no rules.
@@ -45,13 +34,11 @@ func New() *Ledger { return NewSmall(MaxAccounts) }
 
 // NewSmall returns a ledger that has room for fewer accounts. It is for tests: all nodes must have the same.
 func NewSmall(most int) *Ledger {
-	c := &Config{}
-	c.finish()
-	l := &Ledger{
-		configs: []*Config{c}, limits: 1, most: most,
-		accounts: map[quota.Key]*Account{}, unseen: map[string]*Account{}, beyond: map[string]int{},
+	l := &Ledger{roster: roster{configs: []*Config{{}}, limits: 1}}
+	l.current().finish()
+	l.accounts = accountTable{
+		byKey: map[quota.Key]*Account{}, unseen: map[string]*Account{}, beyond: map[string]int{}, splits: newSplits(&l.roster), most: most,
 	}
-	l.splits = newSplits(l)
 	return l
 }
 
@@ -78,42 +65,36 @@ func (r Result) Err(i int) error {
 // Apply applies the batch at a log index. Indexes at or below the last applied
 // one change nothing.
 func (l *Ledger) Apply(index uint64, b Batch) Result {
-	res := Result{Index: index}
 	if index <= l.index && l.index != 0 {
-		res.Refused = ErrApplied
-		return res
+		return Result{Index: index, Refused: ErrApplied}
 	}
 	l.index = index
 	if b.Term < l.term {
-		res.Refused = ErrOldTerm
-		return res
+		return Result{Index: index, Refused: ErrOldTerm}
 	}
 	l.advance(b.Term, b.At, b.Stood)
-	res.Errs = make([]error, len(b.Ops))
-	before := l.current().Version
+	errs, before := make([]error, len(b.Ops)), l.current().Version
 	for i, op := range b.Ops {
-		res.Errs[i] = l.apply(op)
-		l.followBooks(op)
-		if i+1 == len(b.Ops) || !sameRollout(op, b.Ops[i+1]) {
-			l.finishRollout()
+		errs[i] = l.apply(op)
+		if l.rollout && (i+1 == len(b.Ops) || !sameRollout(op, b.Ops[i+1])) {
+			l.rollout = false
+			l.resplit(true)
 		}
 	}
 	cur := l.current()
-	res.Config, res.Rules, res.Changed = cur.Version, cur.RulesVersion, cur.Version != before
-	return res
+	return Result{Index: index, Errs: errs, Config: cur.Version, Rules: cur.RulesVersion, Changed: cur.Version != before}
 }
 
-// sameRollout reports whether b does not read what a changes in the accounts: all regions get or adopt a configuration.
-func sameRollout(a, b Op) bool {
-	switch a.(type) {
-	case Offer:
-		_, same := b.(Offer)
-		return same
-	case Adopted:
-		_, same := b.(Adopted)
-		return same
+func (l *Ledger) apply(op Op) error {
+	switch op.(type) {
+	case Assign, Confirm, Drop, Post: // these change nothing that the books follow
+	case OpenSession, EndSession, MarkSilent, Offer, Adopted, SetRules, SetLimits, SetBlocks,
+		AddRegion, DrainRegion, RemoveRegion, Found, Upgrade, Lead:
+		defer l.followBooks()
+	default: // also a pointer to an operation
+		return ErrUnknownOp
 	}
-	return false
+	return op.apply(l)
 }
 
 // advance moves the ledger clock by what passed on the clock of one leader; it
@@ -128,130 +109,70 @@ func (l *Ledger) advance(term uint64, at, stood quota.Micros) {
 	l.at, l.stood = max(l.at, at), max(l.stood, stood)
 }
 
-func (l *Ledger) apply(op Op) error {
-	switch op := op.(type) {
-	case Assign:
-		return l.assign(op)
-	case Confirm:
-		return l.confirm(op)
-	case Drop:
-		return l.drop(op)
-	case OpenSession:
-		return l.openSession(op)
-	case EndSession:
-		return l.endSession(op)
-	case MarkSilent:
-		return l.markSilent(op)
-	case Offer:
-		return l.offer(op)
-	case Adopted:
-		return l.adopted(op)
-	case SetRules:
-		return l.setRules(op)
-	case SetLimits:
-		return l.setLimits(op)
-	case SetBlocks:
-		return l.setBlocks(op)
-	case AddRegion:
-		return l.addRegion(op)
-	case DrainRegion:
-		return l.drainRegion(op)
-	case RemoveRegion:
-		return l.removeRegion(op)
-	case Found:
-		return l.found(op)
-	case Upgrade:
-		return l.upgrade(op)
-	case Post:
-		return l.post(op)
-	case Lead:
-		l.leader = op
-		return nil
-	}
-	return ErrUnknownOp
+// moment is a time of the ledger.
+type moment struct {
+	clock, elapsed quota.Micros
+	term           uint64
 }
 
-// Index returns the index of the last entry applied.
-func (l *Ledger) Index() uint64 { return l.index }
+func (l *Ledger) now() moment { return moment{l.clock, l.Elapsed(), l.term} }
 
-// Term returns the term of the last entry applied.
-func (l *Ledger) Term() uint64 { return l.term }
-
-// Clock returns the ledger clock: the only time the state knows.
-func (l *Ledger) Clock() quota.Micros { return l.clock }
-
-// Elapsed returns how long leaders have led: the ledger clock, and the time in which it has
-// stood still though there was a leader. Silence counts by it.
-func (l *Ledger) Elapsed() quota.Micros { return l.clock + l.idle }
-
-// Cluster returns the cluster id, empty before Found.
-func (l *Ledger) Cluster() string { return l.cluster }
-
-// Leader returns what the last leader published of itself.
-func (l *Ledger) Leader() Lead { return l.leader }
-
-// Regions returns the registered regions, sorted by name. Read only.
-func (l *Ledger) Regions() []*Region { return l.regions }
-
-// Region returns a registered region, nil when there is none. Read only.
-func (l *Ledger) Region(name string) *Region {
-	if i, ok := l.findRegion(name); ok {
-		return l.regions[i]
+// edit adds a configuration if the regions can adopt it.
+func (l *Ledger) edit(change func(next *Config)) error {
+	next := l.next(change)
+	if err := l.leavesRoom(next); err != nil {
+		return err
 	}
+	l.reconfigure(next)
 	return nil
 }
 
-func (l *Ledger) findRegion(name string) (int, bool) {
-	return slices.BinarySearchFunc(l.regions, name, func(r *Region, n string) int {
-		switch {
-		case r.Name < n:
-			return -1
-		case r.Name > n:
-			return 1
+// reconfigure adds a new version. No region uses it yet: that changes with Offer and Adopted.
+func (l *Ledger) reconfigure(next *Config) {
+	if l.current().RulesVersion > 0 && l.inUse() {
+		// Other regions may have spent tokens under the earlier rules. So a region that has not
+		// adopted any rules yet begins without tokens.
+		for _, r := range l.regions {
+			if r.Offered == 0 {
+				r.Late, r.First = true, ""
+			}
 		}
-		return 0
-	})
+	}
+	l.configs = append(l.configs, next)
+	l.collect()
+	l.resplit(false)
 }
 
-// Account returns the account of a key, nil when there is none. Read only.
-func (l *Ledger) Account(k quota.Key) *Account { return l.accounts[k] }
-
-// Len returns the number of accounts.
-func (l *Ledger) Len() int { return len(l.accounts) }
-
-// Overdrawn returns how many accounts are overdrawn.
-func (l *Ledger) Overdrawn() int { return l.overdrawn }
-
-// Accounts calls f for every account, in no particular order, until f returns
-// false. Read only.
-func (l *Ledger) Accounts(f func(*Account) bool) {
-	for _, a := range l.accounts {
-		if !f(a) {
-			return
-		}
-	}
+// resplit follows a change of the rules or of the shares that regions may be using. For used, see splitChange.
+func (l *Ledger) resplit(used bool) {
+	l.limits = l.oldest()
+	l.accounts.splits = newSplits(&l.roster)
+	l.accounts.resplit(l.now(), used)
 }
 
-func (l *Ledger) found(op Found) error {
-	if l.cluster != "" {
-		return ErrFounded
+// record adds an edit that has made the newest configuration to the history.
+func (l *Ledger) record(e Edit) {
+	e.Config = l.current().Version
+	l.edits = l.edits.with(e)
+}
+
+// raise sets the version if that is later than the present one, and reports whether it was.
+func (l *Ledger) raise(to quota.ClusterVersion) bool {
+	if to <= l.Version() {
+		return false
 	}
-	if op.Cluster == "" || op.Version > quota.NewestVersion {
-		return ErrInvalid
+	l.version = to
+	return true
+}
+
+// followBooks tells the books what an operation may have changed, and opens them when the cluster gets budgets.
+func (l *Ledger) followBooks() {
+	if l.Version() < quota.BudgetVersion {
+		return
 	}
-	for _, s := range op.Shares {
-		if s.Region == "" || s.Weight < 0 || s.Weight > quota.MaxWeight {
-			return ErrInvalid
-		}
+	if l.books == nil {
+		l.books = budget.NewBooks()
+		defer carryOver(l)
 	}
-	l.cluster = op.Cluster
-	l.raise(op.Version)
-	if op.After != (Numbers{}) {
-		l.skip(op.After)
-	}
-	for _, s := range op.Shares {
-		l.register(s.Region, false)
-	}
-	l.reconfigure(l.next(func(next *Config) { next.Shares = sortedShares(op.Shares) }))
-	return nil
+	l.books.Follow(l.booksConfig(l.Version()))
 }

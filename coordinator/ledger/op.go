@@ -14,7 +14,7 @@ type Batch struct {
 
 // Op is one operation of a batch. Operations are applied in order and
 // independently: one that is refused changes nothing and does not stop the rest.
-type Op interface{ op() }
+type Op interface{ apply(l *Ledger) error }
 
 // Found names the cluster and sets the first share table. It is refused once
 // the cluster has an id. After are the last numbers of a cluster that this one replaces.
@@ -138,20 +138,3 @@ type Adopted struct {
 	Region  string
 	Version uint64
 }
-
-func (Found) op()        {}
-func (Upgrade) op()      {}
-func (Lead) op()         {}
-func (OpenSession) op()  {}
-func (EndSession) op()   {}
-func (MarkSilent) op()   {}
-func (Assign) op()       {}
-func (Confirm) op()      {}
-func (Drop) op()         {}
-func (SetRules) op()     {}
-func (SetLimits) op()    {}
-func (AddRegion) op()    {}
-func (DrainRegion) op()  {}
-func (RemoveRegion) op() {}
-func (Offer) op()        {}
-func (Adopted) op()      {}

@@ -99,14 +99,14 @@ func TestK91TermsOfOverridesAreBounded(t *testing.T) {
 	d := found(t)
 	for i := range 3 * maxOverrides {
 		k := quota.Key(fmt.Sprintf("api|user=u%d##override+60+%d", i, i))
-		if a := d.open(k, d.splits.of(k)); a == nil || a.Limit().Burst != quota.Whole(uint64(i)) {
+		if a := d.accounts.open(k, d.accounts.splits.of(k), d.Ledger.now()); a == nil || a.Limit().Burst != quota.Whole(uint64(i)) {
 			t.Fatalf("%s opens as %+v", k, a)
 		}
-		if len(d.splits.overrides) > maxOverrides {
-			t.Fatalf("%d splits of overrides", len(d.splits.overrides))
+		if len(d.accounts.splits.overrides) > maxOverrides {
+			t.Fatalf("%d splits of overrides", len(d.accounts.splits.overrides))
 		}
 	}
-	one, other := d.splits.of("api|user=a##override+60+7"), d.splits.of("api|user=b##override+60+7")
+	one, other := d.accounts.splits.of("api|user=a##override+60+7"), d.accounts.splits.of("api|user=b##override+60+7")
 	if one != other {
 		t.Error("accounts of one limit do not share their splits")
 	}

@@ -63,7 +63,7 @@ func anyOp(t *rapid.T, l *Ledger, keys []quota.Key) Op {
 	if a != nil {
 		per = a.Limit().Rate.Per
 	}
-	if a != nil && a.sliding() > 0 {
+	if a != nil && a.Limit().Window > 0 {
 		return anySlots(t, a, Assign{Region: region, Session: session, Key: key, Prev: epoch})
 	}
 	return Assign{
@@ -224,7 +224,7 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 			}
 			twice.Apply(index, Batch{Term: b.Term, At: b.At, Stood: b.Stood, Ops: doubled})
 
-			for k, a := range l.accounts {
+			for k, a := range l.accounts.byKey {
 				pool := a.Pool()
 				least := was[k].pool.Min(a.Share(""))
 				for r := range session { // it has ended, and its share has woken
@@ -252,8 +252,8 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 				}
 			}
 			beyond := New()
-			for _, a := range l.accounts {
-				beyond.countBeyond(a, 1)
+			for _, a := range l.accounts.byKey {
+				beyond.accounts.countBy(a, 1)
 			}
 			for _, r := range l.regions {
 				if have, want := l.Beyond(r.Name), beyond.Beyond(r.Name); have != want {
@@ -266,7 +266,7 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 			if l.Overdrawn() != overdrawn {
 				t.Fatalf("%d accounts are overdrawn, and the ledger counts %d", overdrawn, l.Overdrawn())
 			}
-			for id, u := range l.unseen {
+			for id, u := range l.accounts.unseen {
 				if level := u.Level(l.Clock()); level < 0 || level > max(u.Pool().Burst, 0) {
 					t.Fatalf("I3: pool of the unseen keys of %s has level %v of %v", id, level, u.Pool())
 				}
@@ -288,7 +288,7 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				replay, restored.most = restored, most
+				replay, restored.accounts.most = restored, most
 			}
 		}
 	})
@@ -297,7 +297,7 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 // unseenSplits returns the splits of the unseen keys of every limit in force.
 func unseenSplits(l *Ledger) map[string]*split {
 	of := map[string]*split{}
-	for id, u := range l.unseen {
+	for id, u := range l.accounts.unseen {
 		if !u.Orphaned() {
 			of[id] = u.split
 		}
@@ -314,7 +314,7 @@ func pools(l *Ledger, keys []quota.Key) map[quota.Key]struct{ limit, pool quota.
 			add(a)
 		}
 	}
-	for _, a := range l.accounts {
+	for _, a := range l.accounts.byKey {
 		add(a)
 	}
 	return of

@@ -9,15 +9,138 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
+// maxEarlier bounds the configurations that are kept for a region that adopts none.
+const maxEarlier = 8
+
+// Offers returns the configurations that were offered to the region and that it has not confirmed.
+func (r *Region) Offers() []uint64 {
+	if r.Offered == r.Confirmed {
+		return nil
+	}
+	return append(r.Earlier[:len(r.Earlier):len(r.Earlier)], r.Offered)
+}
+
+// offer adds an offer.
+func (r *Region) offer(version uint64) { r.Earlier, r.Offered = r.Offers(), version }
+
+// apply lets a region adopt the newest configuration, if the pools have room for its new standing
+// shares (I1).
+func (op Offer) apply(l *Ledger) error {
+	r := l.Region(op.Region)
+	switch {
+	case r == nil:
+		return ErrUnknownRegion
+	case r.Session == nil:
+		return ErrSession
+	case op.Version != l.current().Version:
+		return ErrVersion
+	case r.Offered == op.Version:
+		return nil
+	case len(r.Earlier) == maxEarlier, r.Confirmed == 0 && r.Offered > 0: // its first shares begin with tokens
+		return ErrInFlight
+	case !op.fits(l, r):
+		return ErrNoRoom
+	case op.overtakesLease(l, r):
+		return ErrInFlight
+	}
+	r.offer(op.Version)
+	l.rollout = true
+	return nil
+}
+
+// fits reports whether a region may start to use a configuration: the pool has room for every
+// standing share that grows. This includes the shares of keys without an account.
+func (op Offer) fits(l *Ledger, r *Region) bool {
+	was := *r
+	defer func() { *r = was }()
+	r.offer(op.Version)
+	offered := newSplits(&l.roster)
+	still := map[*split]bool{} // splits in which the region's share does not grow
+	lacksRoom := func(a *Account) bool {
+		if still[a.split] || !a.split.algorithm.needsRoom(a, &was) {
+			return false
+		}
+		then := *a
+		then.split = offered.next(a)
+		now := then.Share(r.Name)
+		_, before := a.split.counts.usable(&was, then.split.Limit.Capacity, l.limits)
+		if a.unseen == "" && !a.split.Override && a.Share(r.Name).Covers(now) && before.Covers(now) {
+			still[a.split] = true
+			return false
+		}
+		uses := a.Reserved(r.Name)
+		if h := a.holding(r.Name); h == nil || !h.Leased {
+			// The ledger can have reserved a share already that the region does not use: see startsFull.
+			uses = before
+		}
+		growth, pool := then.Reserved(r.Name).Sub(uses), then.Pool()
+		return !then.Orphaned() && (growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0)
+	}
+	// The same offer comes again every second, and most often the same account lacks room still.
+	if a := l.lackedRoom; a != nil && (l.Account(a.Key) == a || l.accounts.unseen[a.unseen] == a) && lacksRoom(a) {
+		return false
+	}
+	for a := range l.accounts.all {
+		if lacksRoom(a) {
+			l.lackedRoom = a
+			return false
+		}
+	}
+	l.lackedRoom = nil
+	return true
+}
+
+// overtakesLease reports whether a lease is on its way to the region that must arrive before the newest configuration.
+func (Offer) overtakesLease(l *Ledger, r *Region) bool {
+	for _, a := range l.accounts.byKey {
+		if a.split.algorithm.delaysOffer(a, r) {
+			return true
+		}
+	}
+	return false
+}
+
+func (op Adopted) apply(l *Ledger) error {
+	r := l.Region(op.Region)
+	switch {
+	case r == nil:
+		return ErrUnknownRegion
+	case r.Confirmed == op.Version:
+		return nil
+	case !slices.Contains(r.Offers(), op.Version):
+		return ErrNotInFlight
+	}
+	r.Confirmed = op.Version
+	if r.Earlier = slices.DeleteFunc(slices.Clone(r.Earlier), func(v uint64) bool { return v <= op.Version }); len(r.Earlier) == 0 {
+		r.Earlier = nil
+	}
+	l.collect()
+	l.rollout = true
+	return nil
+}
+
+// sameRollout reports whether b does not read what a changes in the accounts: all regions get or adopt a configuration.
+func sameRollout(a, b Op) bool {
+	switch a.(type) {
+	case Offer:
+		_, same := b.(Offer)
+		return same
+	case Adopted:
+		_, same := b.(Adopted)
+		return same
+	}
+	return false
+}
+
 // leavesRoom returns an error if not all regions could adopt a configuration, because one that is away keeps its shares by
 // an older one, or because they wait for each other. They could adopt no later one either. If that is so already, the edit
 // may be the one that helps.
-func (l *Ledger) leavesRoom(next *Config) error {
-	stuck, away := l.rollOut(next)
-	if len(stuck) == 0 {
+func (ro *roster) leavesRoom(next *Config) error {
+	stuck, away := ro.rollOut(next)
+	if !stuck {
 		return nil
 	}
-	if before, _ := l.rollOut(l.current()); len(before) > 0 {
+	if already, _ := ro.rollOut(ro.current()); already {
 		return nil
 	}
 	if len(away) == 0 {
@@ -27,24 +150,16 @@ func (l *Ledger) leavesRoom(next *Config) error {
 		ErrAway, strings.Join(away, " or "), away[0])
 }
 
-// Adoptable returns why an edit to these rules would be refused now, nil if it would not.
-func (l *Ledger) Adoptable(set *rules.Set) error {
-	if err := l.Allows(set.Needs()); err != nil {
-		return err
+// rollOut tries which regions can adopt a configuration, one after the other, as fits will decide. It reports whether
+// some cannot, and returns those that are away.
+func (ro *roster) rollOut(next *Config) (stuck bool, away []string) {
+	then := &roster{configs: ro.configs}
+	if next != ro.current() {
+		then.configs = append(slices.Clip(ro.configs), next)
 	}
-	return l.leavesRoom(l.next(func(next *Config) { next.documents = set }))
-}
-
-// rollOut tries which regions can adopt a configuration, one after the other, as fits will decide. It returns those that
-// cannot, and those that are away.
-func (l *Ledger) rollOut(next *Config) (stuck, away []string) {
-	then := &Ledger{configs: l.configs}
-	if next != l.current() {
-		then.configs = append(slices.Clip(l.configs), next)
-	}
-	all := slices.Clone(l.regions)
+	all := slices.Clone(ro.regions)
 	for _, s := range next.Shares {
-		if l.Region(s.Region) == nil {
+		if _, ok := ro.findRegion(s.Region); !ok {
 			all = append(all, &Region{Name: s.Region})
 		}
 	}
@@ -69,12 +184,7 @@ func (l *Ledger) rollOut(next *Config) (stuck, away []string) {
 			}
 		}
 	}
-	for i, r := range all {
-		if !done[i] {
-			stuck = append(stuck, r.Name)
-		}
-	}
-	return stuck, away
+	return slices.Contains(done, false), away
 }
 
 // limitParts are what regions have of one limit, while they adopt a configuration.
@@ -83,9 +193,9 @@ type limitParts struct {
 	grow []quota.Capacity // by region: how much more it will have
 }
 
-// partsOf returns the parts of all limits before any region has adopted the newest configuration of l.
-func partsOf(l *Ledger, next *Config, all []*Region) (limits []limitParts) {
-	splits := newSplits(l)
+// partsOf returns the parts of all limits before any region has adopted the newest configuration of ro.
+func partsOf(ro *roster, next *Config, all []*Region) (limits []limitParts) {
+	splits := newSplits(ro)
 	for _, rule := range slices.Concat(next.Rules().Rules(), next.Rules().Single()) {
 		for i := range rule.Limits {
 			k := rule.Sample(i, next.Rules())

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -17,15 +16,15 @@ type split struct {
 	Name     string // of the limit, where the rule has several
 	Limit    quota.Limit
 	Orphaned bool
-	Windowed bool    // the limit counts in fixed windows
 	Override bool    // the limit is a request's
 	Shares   []share // sorted by region, only those that are not zero
 	Sum      quota.Capacity
 	Excess   quota.Tokens // of all Shares
 
-	value  string // the encoding of the fields above
-	limit  []byte // the encoding of Limit
-	counts counts
+	value     string // the encoding of the fields above
+	limit     []byte // the encoding of Limit
+	counts    counts
+	algorithm algorithm // the same in all splits that an account ever has
 }
 
 type share struct {
@@ -38,7 +37,7 @@ type share struct {
 // encode returns all exported fields in one unambiguous form. It is never stored.
 func (t *split) encode() string {
 	b := appendText(appendText(appendText(nil, t.Rule), t.Only), t.Name)
-	b = appendBool(appendBool(appendBool(appendLimit(b, t.Limit), t.Orphaned), t.Windowed), t.Override)
+	b = appendBool(appendBool(appendLimit(b, t.Limit), t.Orphaned), t.Override)
 	b = appendList(b, t.Shares, func(b []byte, s share) []byte {
 		return appendInts(appendCapacity(appendText(b, s.Region), s.Capacity), int64(s.Excess))
 	})
@@ -46,15 +45,13 @@ func (t *split) encode() string {
 }
 
 // share returns the standing share that the ledger counts for a region.
-func (t *split) share(region string) quota.Capacity { return t.of(region).Capacity }
-
-func (t *split) of(region string) share {
+func (t *split) share(region string) quota.Capacity {
 	for _, s := range t.Shares {
 		if s.Region == region {
-			return s
+			return s.Capacity
 		}
 	}
-	return share{Region: region, Capacity: quota.Capacity{Rate: quota.Rate{Per: t.Limit.Rate.Per}}}
+	return quota.Capacity{Rate: quota.Rate{Per: t.Limit.Rate.Per}}
 }
 
 // limitID names the limit and its algorithm: an edit that changes the algorithm gives the limit new
@@ -70,16 +67,10 @@ func (t *split) limitID() string {
 func single(entries string) string { return "/" + entries }
 
 func (t *split) idOf(scope string) string {
-	id, seconds := scope+"#"+t.Name, strconv.FormatInt(int64(t.Limit.Rate.Per/quota.Second), 10)
-	switch {
-	case t.Orphaned || t.Override:
+	if t.Orphaned || t.Override {
 		return ""
-	case t.Limit.Window > 0:
-		return id + "#sliding+" + seconds
-	case t.Windowed:
-		return id + "#fixed+" + seconds
 	}
-	return id
+	return scope + "#" + t.Name + t.algorithm.idSuffix(t.Limit.Rate.Per)
 }
 
 // counts has what counts a key in each configuration in use.
@@ -95,8 +86,8 @@ type counted struct {
 // splits has the split of each key. Two keys have the same one if the same limit counts them in every
 // configuration. When the configurations in use change, it is replaced.
 type splits struct {
-	l    *Ledger
-	root branch
+	roster *roster
+	root   branch
 	// overrides are the splits of limits that requests bring, by value. There may be any number of
 	// them, so the map is cleared when it has maxOverrides. Then some accounts have copies of their own.
 	overrides map[string]*split
@@ -113,12 +104,12 @@ type branch struct {
 
 const maxOverrides = 1024
 
-func newSplits(l *Ledger) *splits { return &splits{l: l, overrides: map[string]*split{}} }
+func newSplits(ro *roster) *splits { return &splits{roster: ro, overrides: map[string]*split{}} }
 
 // branch returns the branch of a key, and what counts the key. known is what is known of that.
 func (t *splits) branch(k quota.Key, known counts) (*branch, counts) {
 	b, all := &t.root, t.buffer[:0]
-	for _, c := range t.l.configs {
+	for _, c := range t.roster.configs {
 		i := slices.IndexFunc(known, func(e counted) bool { return e.config == c })
 		if i >= 0 {
 			all = append(all, known[i])
@@ -148,7 +139,7 @@ func (t *splits) branch(k quota.Key, known counts) (*branch, counts) {
 // find returns the split of a key, nil if it was not computed yet. It changes nothing.
 func (t *splits) find(k quota.Key) *split {
 	b := &t.root
-	for _, c := range t.l.configs {
+	for _, c := range t.roster.configs {
 		_, limit := c.Rules().LimitOf(k)
 		if b = b.next[limit]; b == nil {
 			return nil
@@ -168,7 +159,7 @@ func (t *splits) in(b *branch, k quota.Key, all counts) *split {
 	if b.split == nil {
 		next := &split{Orphaned: true}
 		if e := all[len(all)-1]; e.limit != nil {
-			next = &split{Rule: e.rule.ID, Only: e.rule.Only, Name: e.limit.Name, Limit: t.limitOf(all), Windowed: e.limit.InFixedWindows()}
+			next = &split{Rule: e.rule.ID, Only: e.rule.Only, Name: e.limit.Name, Limit: t.limitOf(all)}
 		}
 		b.split = t.finish(k, next, all)
 	}
@@ -200,14 +191,10 @@ func (t *splits) next(a *Account) *split {
 // it is the larger of the old and the new limit. So keys that have enough tokens lose nothing when a
 // limit is lowered from 100 to 10: a pool with 90 of 100 tokens becomes a pool with 10 of 10.
 func (t *splits) limitOf(all counts) quota.Limit {
-	next := all[len(all)-1].limit
-	limit := next.Limit
+	limit := all[len(all)-1].limit.Limit
 	for _, e := range all[:len(all)-1] {
-		if e.config.Version < t.l.limits {
-			continue
-		}
-		if old := e.limit; old != nil && old.Window == limit.Window && old.InFixedWindows() == next.InFixedWindows() {
-			limit.Capacity = limit.Capacity.Max(old.Capacity.In(limit.Rate.Per))
+		if e.limit != nil && e.config.Version >= t.roster.limits {
+			limit.Capacity = limit.Capacity.Max(e.limit.Capacity.In(limit.Rate.Per))
 		}
 	}
 	return limit
@@ -217,17 +204,17 @@ func (t *splits) limitOf(all counts) quota.Limit {
 // will start full, the ledger reserves it as soon as the rule is set. Otherwise other regions could
 // spend its tokens first.
 func (t *splits) finish(k quota.Key, next *split, all counts) *split {
-	next.counts = slices.Clone(all)
+	next.counts, next.algorithm = slices.Clone(all), algorithmOf(k, next.Limit)
 	next.Sum.Rate.Per = next.Limit.Rate.Per
 	next.Override = !rules.OverrideOf(k).IsZero()
 	lowered := all.lowered(next.Limit.Capacity)
-	for _, r := range t.l.regions {
-		used, c := all.usable(r, next.Limit.Capacity, t.l.limits)
+	for _, r := range t.roster.regions {
+		used, c := all.usable(r, next.Limit.Capacity, t.roster.limits)
 		excess := used.Sub(c).Min(lowered)
 		c, lowered = used.Sub(excess), lowered.Sub(excess)
 		next.Excess += excess.Burst
 		if all.startsFull(r) {
-			c = c.Max(all.share(t.l.current().Version, r.Name, next.Limit.Rate.Per))
+			c = c.Max(all.share(t.roster.current().Version, r.Name, next.Limit.Rate.Per))
 		}
 		if !c.IsZero() || excess.Burst > 0 {
 			next.Shares = append(next.Shares, share{r.Name, c, excess.Burst})
@@ -266,20 +253,6 @@ func (t counts) usable(r *Region, limit quota.Capacity, limits uint64) (used, co
 		counts = counts.Max(c)
 	}
 	return used, counts
-}
-
-// OldShare returns the standing share that a region may really be using, if that is more than Account.Share: the limit was
-// lowered while the region was away, and it does not know that yet. For all other regions it is zero.
-func (l *Ledger) OldShare(a *Account, region string) quota.Capacity {
-	r := l.Region(region)
-	if r == nil || a.holding(region) != nil { // a region with a lease does not use its share
-		return quota.Capacity{}
-	}
-	used, _ := a.split.counts.usable(r, a.split.Limit.Capacity, l.limits)
-	if a.Share(region).Covers(used) {
-		return quota.Capacity{}
-	}
-	return used
 }
 
 // lowered returns how much larger the limit is in an older configuration. So much can regions that are away use beyond what

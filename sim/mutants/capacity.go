@@ -7,14 +7,14 @@ var capacityMutants = []Mutant{
 		Name:   "credit-beside-a-growing-share",
 		Breaks: "A standing share grows while a credit is in flight to its region. The region spends both.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/holding.go",
 			Old:  "		c.Burst = max(c.Burst, share.Burst+f.Credit)\n",
 		}},
 	}, {
 		Name:   "grow-before-shrink",
 		Breaks: "When a smaller lease is assigned, the difference is given to others at once, while the region still uses it.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/holding.go",
 			Old:  "	c = c.Max(f.Lease)\n",
 			New:  "	c = f.Lease\n",
 		}},
@@ -22,7 +22,7 @@ var capacityMutants = []Mutant{
 		Name:   "pool-ignores-flights",
 		Breaks: "The pool counts only confirmed leases. So capacity in flight is given to another region, too.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/holding.go",
 			Old:  "	if f == nil {\n		return c\n",
 			New:  "	if f == nil || h.Leased {\n		return c\n",
 		}},
@@ -30,7 +30,7 @@ var capacityMutants = []Mutant{
 		Name:   "credit-beyond-growth",
 		Breaks: "An assignment brings more tokens than its burst grows, and the pool refills what it has lost.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/assign.go",
 			Old:  "(op.Credit > growth.Burst || op.Credit > a.Level(l.clock))",
 			New:  "op.Credit > a.Level(l.clock)",
 		}},
@@ -38,7 +38,7 @@ var capacityMutants = []Mutant{
 		Name:   "credit-beyond-level",
 		Breaks: "An assignment brings as many tokens as its burst grows, even if the pool has fewer.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/assign.go",
 			Old:  "(op.Credit > growth.Burst || op.Credit > a.Level(l.clock))",
 			New:  "op.Credit > growth.Burst",
 		}},
@@ -46,31 +46,23 @@ var capacityMutants = []Mutant{
 		Name:   "refund-on-expiry",
 		Breaks: "The end of a session returns the tokens of its leases to the pool, though the region may have spent them.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/session.go",
-			Old:  "				if a.release(r.Name); a.sliding() > 0 {\n",
-			New: `				held := a.Reserved(r.Name).Burst
-				a.release(r.Name)
-				a.level += max(0, held-a.Reserved(r.Name).Burst)
-				if a.sliding() > 0 {
-`,
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "{ a.release(h.Region) }",
+			New:  "{\n	region, held := h.Region, a.Reserved(h.Region).Burst\n	a.release(region)\n	a.level += max(0, held-a.Reserved(region).Burst)\n}",
 		}},
 	}, {
 		Name:   "refund-of-credit-in-flight",
 		Breaks: "The end of a session returns the credit in flight to the pool, though the region may have received it.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/session.go",
-			Old:  "				if a.release(r.Name); a.sliding() > 0 {\n",
-			New: `				if f := a.holding(r.Name).Flight; f != nil {
-					a.level += f.Credit
-				}
-				if a.release(r.Name); a.sliding() > 0 {
-`,
+			Old:  "func() { a.split.algorithm.endSession(",
+			New:  "func() {\n				if h.Flight != nil && !a.InFixedWindow() {\n					a.level += h.Flight.Credit\n				}\n				a.split.algorithm.endSession(",
 		}},
 	}, {
 		Name:   "stale-confirmation",
 		Breaks: "An old confirmation ends a newer assignment that is in flight.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/assign.go",
 			Old:  "h == nil || h.Flight == nil || h.Epoch != op.Epoch",
 			New:  "h == nil || h.Flight == nil",
 		}},
@@ -79,7 +71,7 @@ var capacityMutants = []Mutant{
 		Breaks: "An account is deleted as soon as no region has a lease. The next one starts with a full pool.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/account.go",
-			Old:  "a.over(clock) || len(a.held) == 0 && a.full(clock)",
+			Old:  "a.over(clock) || len(a.held) == 0 && a.pool().full(a, clock)",
 			New:  "len(a.held) == 0",
 		}},
 	}, {
@@ -135,43 +127,42 @@ var capacityMutants = []Mutant{
 		Name:   "raised-again-is-new",
 		Breaks: "A limit that is lowered and raised again brings its tokens a second time.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "had, has := max(a.base, a.split.Limit.Burst), max(a.base, next.Limit.Burst)",
-			New:  "had, has := a.split.Limit.Burst, max(a.split.Limit.Burst, next.Limit.Burst)",
+			File: "coordinator/ledger/aftermath.go",
+			Old:  "had, has := max(m.base, e.was.Limit.Burst), max(m.base, e.next.Limit.Burst)",
+			New:  "had, has := e.was.Limit.Burst, max(e.was.Limit.Burst, e.next.Limit.Burst)",
 		}},
 	}, {
 		Name:   "lowered-again-keeps-the-tokens",
 		Breaks: "When a limit was raised for a moment, the pool keeps the tokens that came with it.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	a.level += has - had\n",
-			New:  "	a.level += max(0, has-had)\n",
+			File: "coordinator/ledger/aftermath.go",
+			Old:  "	return has - had\n",
+			New:  "	return max(0, has-had)\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitThatIsChangedForAMoment"},
 	}, {
 		Name:   "unseen-keys-forget-the-highest-limit",
 		Breaks: "The first lease of a key brings new tokens if its limit was lowered and raised again before.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/unseen.go",
-			Old:  "if a.base = now.base; ",
-			New:  "if _ = now.base; ",
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "	a.aftermath.base = then.aftermath.base\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitThatIsChangedForAMoment"},
 	}, {
 		Name:   "old-share-comes-again",
 		Breaks: "A raised limit brings the tokens that a region has just spent of its old share, which it kept while it was away.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  " || next.Excess < a.split.Excess {",
-			New:  " {",
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "	if e.next.Excess < e.was.Excess {",
+			New:  "	if false {",
 		}},
 		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotBringAnOldShareAgain"},
 	}, {
 		Name:   "drop-forgets-a-higher-limit",
 		Breaks: "An account is deleted because a lowered limit makes its pool full. The next one gets the spent tokens again.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
-			Old:  "clock-a.at < mayLast(max(a.oldFill, a.sliding()))",
+			File: "coordinator/ledger/aftermath.go",
+			Old:  "quiet < mayLast(max(m.oldFill, inUse))",
 			New:  "false",
 		}},
 		Test: Test{"coordinator/ledger", "TestAnAccountOutlivesItsHigherLimit"},
@@ -179,9 +170,9 @@ var capacityMutants = []Mutant{
 		Name:   "rate-for-the-past",
 		Breaks: "A pool that gets more rate also gets it for the time in which it has gained less than a millionth of a token.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
-			Old:  "	a.refill(clock)\n	a.at = clock\n",
-			New:  "	a.refill(clock)\n",
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "	a.at = now.clock // time that",
+			New:  "	// time that",
 		}},
 		Test: Test{"coordinator/ledger", "TestAPoolThatGetsMoreRateGetsNoTokensForThePast"},
 	},

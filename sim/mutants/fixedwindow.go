@@ -22,7 +22,7 @@ var windowMutants = []Mutant{
 		Name:   "account-before-the-first-rules",
 		Breaks: "A pool gives away tokens before any region has rules. Then an edit makes the first shares larger, and they begin full.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/assign.go",
 			Old:  "if opened && l.inUse() {",
 			New:  "if opened {",
 		}},
@@ -31,7 +31,7 @@ var windowMutants = []Mutant{
 		Name:   "raised-window-gains-too-much",
 		Breaks: "After standing shares have grown, a raised limit brings a window more tokens than a lowered one has taken.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/fixedwindow.go",
+			File: "coordinator/ledger/window_memory.go",
 			Old:  "min(a.whole()-before, max(0, a.whole()-m.Whole))",
 			New:  "a.whole() - before",
 		}},
@@ -69,8 +69,8 @@ var windowMutants = []Mutant{
 		Name:   "shrunk-window-share-comes-back",
 		Breaks: "The account of a window that began before standing shares shrank opens with a full pool, although the shares may be spent.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/unseen.go",
-			Old:  "a.keepFor = beginsAfter(t.Limit.Rate.Per)",
+			File: "coordinator/ledger/pool_fixed.go",
+			Old:  "a.keepFor = beginsAfter(a.Capacity().Rate.Per)",
 			New:  "a.keepFor = 1",
 		}},
 		Test: Test{"coordinator/ledger", "TestWindowsOpenWithoutTheTokensOfShrunkShares"},
@@ -78,7 +78,7 @@ var windowMutants = []Mutant{
 		Name:   "window-forgets-its-largest-shares",
 		Breaks: "After two edits of a limit, what regions may have spent of their larger shares is there again.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/fixedwindow.go",
+			File: "coordinator/ledger/window_memory.go",
 			Old:  "return m.Limit - m.Shares",
 			New:  "return m.Limit",
 		}},

@@ -49,7 +49,7 @@ var sessionMutants = []Mutant{
 		}, {
 			File: "coordinator/ledger/session.go",
 			Old:  "	case r.Session != nil:\n		return ErrSessionLive\n",
-			New:  "	case r.Session != nil && r.Session.Incarnation != op.Incarnation:\n		return ErrSessionLive\n	case r.Session != nil:\n		l.end(r)\n",
+			New:  "	case r.Session != nil && r.Session.Incarnation != op.Incarnation:\n		return ErrSessionLive\n	case r.Session != nil:\n		_ = EndSession{r.Name, r.Session.ID}.apply(l)\n",
 		}},
 	}, {
 		Name:   "expiry-from-receive",

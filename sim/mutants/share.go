@@ -30,25 +30,24 @@ var shareMutants = []Mutant{
 		Name:   "shares-grow-at-once",
 		Breaks: "A share grows before other regions have confirmed that theirs have shrunk.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	case !l.fits(r, op.Version):\n		return ErrNoRoom\n",
-			New:  "",
+			File: "coordinator/ledger/rollout.go",
+			Old:  "	case !op.fits(l, r):\n		return ErrNoRoom\n",
 		}},
 	}, {
 		Name:   "unseen-keys-are-full",
 		Breaks: "After shares have shrunk, new accounts open with a full pool, though the tokens of the shares may be spent.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/unseen.go",
-			Old:  "if a.base = now.base; !u.idle(l.clock) || u.overflow.Tokens > 0 {",
-			New:  "if a.base = now.base; false {",
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "!u.idle(now.clock) || o.Tokens > 0 {",
+			New:  "false {",
 		}},
 	}, {
 		Name:   "limit-of-one-key-starts-anew",
 		Breaks: "When a temporary limit is over, the key's account opens with a full pool, though the regions may have spent these tokens before.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/unseen.go",
-			Old:  "l.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)))]",
-			New:  "l.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)+\"?\"))]",
+			Old:  "t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)))]",
+			New:  "t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)+\"?\"))]",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitForOneKeyMakesNoTokens"},
 	}, {
@@ -82,7 +81,7 @@ var shareMutants = []Mutant{
 		Name:   "late-region-starts-full",
 		Breaks: "A region that adopts its first rules after they were edited starts full, though others had the tokens before.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
+			File: "coordinator/ledger/ledger.go",
 			Old:  "			if r.Offered == 0 {\n",
 			New:  "			if r.Offered == 0 && r.Late {\n",
 		}},
@@ -108,9 +107,9 @@ var shareMutants = []Mutant{
 		Name:   "unseen-keys-always-fit",
 		Breaks: "A share grows for keys without an account, though other regions have not given theirs back.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	for a := range l.all() {\n",
-			New:  "	for _, a := range l.accounts {\n",
+			File: "coordinator/ledger/rollout.go",
+			Old:  "	for a := range l.accounts.all {\n",
+			New:  "	for _, a := range l.accounts.byKey {\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestAShareThatGrowsWaitsForRoomInUnseenKeysToo"},
 	}, {

@@ -6,7 +6,7 @@ var sleepMutants = []Mutant{
 		Name:   "asleep-before-it-says-so",
 		Breaks: "A share counts as asleep when the smaller lease is assigned, while its region still uses the share.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
+			File: "coordinator/ledger/holding.go",
 			Old:  "	c = c.Max(f.Lease)\n",
 			New:  "	if !h.Leased && sleeps && !f.Release {\n		return f.Lease\n	}\n	c = c.Max(f.Lease)\n",
 		}},
@@ -14,14 +14,9 @@ var sleepMutants = []Mutant{
 		Name:   "asleep-after-the-session",
 		Breaks: "The ledger still counts a share as asleep after the session of its region has ended.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/session.go",
-			Old:  "				if a.release(r.Name); a.sliding() > 0 {\n",
-			New: `				if h := a.holding(r.Name); h.Leased && h.Asleep(a.Share(r.Name)) {
-					h.Flight = nil
-					return
-				}
-				if a.release(r.Name); a.sliding() > 0 {
-`,
+			File: "coordinator/ledger/pool_bucket.go",
+			Old:  "{ a.release(h.Region) }",
+			New:  "{\n	if h.Leased && h.Asleep(a.Share(h.Region)) {\n		h.Flight = nil\n		return\n	}\n	a.release(h.Region)\n}",
 		}},
 	}, {
 		Name:   "wakes-with-the-deadline",
@@ -113,7 +108,7 @@ var sleepMutants = []Mutant{
 		Breaks: "A region gets a session, and so all its shares, before others have given them back.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/session.go",
-			Old:  "	case l.overdrawn > 0:\n",
+			Old:  "	case l.Overdrawn() > 0:\n",
 			New:  "	case false:\n",
 		}, {
 			File: "coordinator/planner/sync.go",

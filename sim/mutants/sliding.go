@@ -14,17 +14,17 @@ var slidingMutants = []Mutant{
 		Name:   "confirmed-slots-are-free",
 		Breaks: "After a confirmation all slots that the region has lost are free, even those that are still in use.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account.go",
-			Old:  "surrendered, lost = h.freeSlots(op.InUse), a.find(incarnation)",
-			New:  "surrendered, lost = before, a.find(incarnation)",
+			File: "coordinator/ledger/pool_sliding.go",
+			Old:  "free, lost := h.freeSlots(op.InUse), a.find(incarnation)",
+			New:  "free, lost := before, a.find(incarnation)",
 		}},
 		Test: Test{"coordinator/ledger", "TestAShareThatShrinksWhileALeaseIsReleased"},
 	}, {
 		Name:   "slots-of-an-ended-session-are-free",
 		Breaks: "When a session ends, the slots of its leases are free at once, though they may be in use for another window.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/sliding.go",
-			Old:  "		a.addReturn(Return{clock + mayLast(a.sliding()), missing, from})\n",
+			File: "coordinator/ledger/pool_sliding.go",
+			Old:  "		a.addReturn(Return{a.at + mayLast(a.split.Limit.Window), missing, from})\n",
 			New:  "		a.level += missing\n",
 		}},
 	}, {
@@ -35,9 +35,9 @@ var slidingMutants = []Mutant{
 			Old:  "incarnation, leaves := r.Session.Incarnation, l.Leaves(r)",
 			New:  "incarnation, leaves := r.Name, l.Leaves(r)",
 		}, {
-			File: "coordinator/ledger/account.go",
-			Old:  "a.confirm(h, op, r.Session.Incarnation)",
-			New:  "a.confirm(h, op, r.Name)",
+			File: "coordinator/ledger/assign.go",
+			Old:  "confirm(a, h, op, r.Session.Incarnation)",
+			New:  "confirm(a, h, op, r.Name)",
 		}},
 		Test: Test{"coordinator/ledger", "TestARegionThatIsBackFindsItsSlots"},
 	}, {
@@ -52,9 +52,9 @@ var slidingMutants = []Mutant{
 		Name:   "shrunk-share-is-free",
 		Breaks: "When a standing share shrinks, its slots are in the pool at once, though they may be in use.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	a.split = next\n",
-			New:  "	if next.Limit.Window > 0 {\n		a.level += max(0, a.split.Sum.Burst-next.Sum.Burst)\n	}\n	a.split = next\n",
+			File: "coordinator/ledger/pool_sliding.go",
+			Old:  "		a.level += a.aftermath.brings(e)\n",
+			New:  "		a.level += a.aftermath.brings(e) + max(0, e.was.Sum.Burst-e.next.Sum.Burst)\n",
 		}},
 	}, {
 		Name:   "grown-share-is-free",
@@ -68,7 +68,7 @@ var slidingMutants = []Mutant{
 		Name:   "lease-over-a-growing-share",
 		Breaks: "A region gets a lease before it knows that other regions still use slots of its standing share.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/sliding.go",
+			File: "coordinator/ledger/pool_sliding.go",
 			Old:  "	case !op.Release && a.Adopting(r):\n",
 			New:  "	case false:\n",
 		}},
@@ -77,8 +77,8 @@ var slidingMutants = []Mutant{
 		Name:   "smaller-share-overtakes-a-lease",
 		Breaks: "A region gets a smaller share before the lease that includes the larger one, and forgets that others still use its slots.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	case l.overtakesLease(r):\n",
+			File: "coordinator/ledger/rollout.go",
+			Old:  "	case op.overtakesLease(l, r):\n",
 			New:  "	case false:\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestASmallerShareDoesNotOvertakeALease"},
@@ -95,9 +95,9 @@ var slidingMutants = []Mutant{
 		Name:   "old-slots-come-again",
 		Breaks: "A sliding window is lowered while a region is away, and raised again. The slots that this region has used count as free.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/config.go",
-			Old:  "	if a.sliding() > 0 || next.Excess",
-			New:  "	if a.sliding() > 0 {\n		a.base = max(a.base, a.split.Limit.Burst)\n	} else if next.Excess",
+			File: "coordinator/ledger/pool_sliding.go",
+			Old:  "keep(e.was.Limit.Burst + e.was.Excess) // with the slots",
+			New:  "keep(e.was.Limit.Burst) // with the slots",
 		}},
 		Test: Test{"coordinator/ledger", "TestARaisedLimitDoesNotFreeTheSlotsOfAnOldShare"},
 	},

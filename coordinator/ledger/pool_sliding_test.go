@@ -33,7 +33,7 @@ descriptors:
 
 // miscounted says what is wrong with what an account of a sliding window counts.
 func miscounted(a *Account) string {
-	if a.sliding() == 0 {
+	if a.Limit().Window == 0 {
 		if len(a.returns) > 0 {
 			return "a bucket has returns"
 		}
@@ -119,7 +119,7 @@ func (s *slots) want(what string, level, coming, us uint64) {
 	s.Helper()
 	a := s.Account(s.key)
 	now := *a
-	now.refill(s.Clock())
+	slidingPool{}.advance(&now, moment{clock: s.Clock()})
 	have := [3]quota.Tokens{a.Level(s.Clock()), now.returning(), a.Reserved("us").Burst}
 	if want := [3]quota.Tokens{quota.Whole(level), quota.Whole(coming), quota.Whole(us)}; have != want {
 		s.Errorf("%s: have level, returns and lease of us %v, want %v", what, have, want)

@@ -1,8 +1,10 @@
 package ledger
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -51,21 +53,6 @@ type AccountState struct {
 	DoubtUntil quota.Micros
 }
 
-// state returns all but the accounts, the history and the hash.
-func (l *Ledger) state() State {
-	s := State{
-		Index: l.index, Term: l.term, At: l.at, Clock: l.clock, Stood: l.stood, Idle: l.idle,
-		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits, Version: l.version,
-	}
-	for _, r := range l.regions {
-		s.Regions = append(s.Regions, r.clone())
-	}
-	for _, c := range l.configs {
-		s.Configs = append(s.Configs, *c)
-	}
-	return s
-}
-
 func (r Region) clone() Region {
 	if r.Session != nil {
 		session := *r.Session
@@ -74,22 +61,35 @@ func (r Region) clone() Region {
 	return r
 }
 
-// state shares the leases with the account.
-func (a *Account) state() AccountState {
-	return AccountState{a.Key, a.split.Limit, a.level, a.at, a.held, a.returns, a.base, a.oldFill, a.unseen, a.owner, a.Memory, a.overflow, a.doubtUntil}
-}
+// Hash returns the hash of the whole state (I8). It costs time in the number of
+// regions and configurations, not of accounts, rules and edits: each account's digest is
+// added up as it changes, and rules and the history are hashed when there is an edit.
+func (l *Ledger) Hash() [32]byte { return sha256.Sum256(appendLedger(nil, l)) }
 
 // Snapshot returns a copy of the state. It costs time in the number of accounts
 // and does no encoding, so that it may run between two entries.
 func (l *Ledger) Snapshot() State {
-	s := l.state()
-	s.Books = l.booksState()
-	s.Blocks = slices.Collect(l.blocks.At(0))
-	s.Hash, s.Edits, s.Accounts = l.Hash(), l.edits.all, make([]AccountState, 0, len(l.accounts)+len(l.unseen))
-	for a := range l.all() {
-		state := a.state()
-		state.Held = slices.Clone(a.held) // a flight is never changed in place, so it may be shared
-		s.Accounts = append(s.Accounts, state)
+	s := State{
+		Index: l.index, Term: l.term, At: l.at, Clock: l.clock, Stood: l.stood, Idle: l.idle,
+		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits, Version: l.version,
+		Hash: l.Hash(), Edits: l.edits.all, Blocks: slices.Collect(l.blocks.At(0)),
+		Accounts: make([]AccountState, 0, l.Len()+len(l.accounts.unseen)),
+	}
+	for _, r := range l.regions {
+		s.Regions = append(s.Regions, r.clone())
+	}
+	for _, c := range l.configs {
+		s.Configs = append(s.Configs, *c)
+	}
+	for a := range l.accounts.all {
+		m, held := &a.aftermath, slices.Clone(a.held) // a flight is never changed in place, so it may be shared
+		s.Accounts = append(s.Accounts, AccountState{
+			a.Key, a.split.Limit, a.level, a.at, held, a.returns, m.base, m.oldFill, a.unseen, a.owner, a.Memory, m.overflow, m.doubtUntil,
+		})
+	}
+	if l.books != nil {
+		books := l.books.Snapshot()
+		s.Books = &books
 	}
 	return s
 }
@@ -126,25 +126,44 @@ func Restore(s State) (*Ledger, error) {
 		r = r.clone()
 		l.regions = append(l.regions, &r)
 	}
-	l.splits = newSplits(l)
 	for _, a := range s.Accounts {
-		acct := l.newAccount(a.Key, &split{Limit: a.Limit}, a.Unseen)
-		acct.split = l.splits.next(acct)
-		acct.level, acct.at, acct.base, acct.owner = a.Level, a.At, a.Base, a.Owner
-		acct.oldFill, acct.Memory, acct.overflow, acct.doubtUntil = a.OldFill, a.Memory, a.Overflow, a.DoubtUntil
+		acct := newAccount(a.Key, &split{Limit: a.Limit, algorithm: algorithmOf(a.Key, a.Limit)}, a.Unseen, a.At)
+		acct.split = l.accounts.splits.next(acct)
+		acct.level, acct.owner, acct.Memory = a.Level, a.Owner, a.Memory
+		acct.aftermath = aftermath{a.Base, a.OldFill, a.Overflow, a.DoubtUntil}
 		acct.held, acct.returns = slices.Clone(a.Held), slices.Clone(a.Returns)
 		if a.Unseen == "" {
-			l.accounts[a.Key] = acct
+			l.accounts.byKey[a.Key] = acct
 		} else {
-			l.unseen[a.Unseen] = acct
+			l.accounts.unseen[a.Unseen] = acct
 		}
-		l.count(acct)
+		l.accounts.count(acct)
 	}
-	if err := l.restoreBooks(s.Books); err != nil {
-		return nil, err
+	if s.Books != nil {
+		books, err := budget.Restore(*s.Books, l.booksConfig(l.Version()))
+		if err != nil {
+			return nil, err
+		}
+		l.books = books
 	}
 	if have := l.Hash(); have != s.Hash {
 		return nil, fmt.Errorf("restore ledger at index %d: state hash is %x, want %x", s.Index, have[:8], s.Hash[:8])
 	}
 	return l, nil
+}
+
+// Renumber is for a ledger that has lost the end of its log, and with it all sessions. Only a single node
+// that others copy may call it.
+func (l *Ledger) Renumber(now time.Time) {
+	for _, r := range slices.Clone(l.regions) { // EndSession forgets those that were removed
+		if r.Session != nil {
+			_ = EndSession{r.Name, r.Session.ID}.apply(l) // it is the live one
+		}
+	}
+	last := Numbers{l.current().Version, l.sessions}.Later(now)
+	l.sessions = last.Session
+	l.reconfigure(l.next(func(*Config) {}))
+	l.current().Version = last.Config
+	l.resplit(true)
+	l.followBooks()
 }

@@ -1,0 +1,72 @@
+package ledger
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func (op Found) apply(l *Ledger) error {
+	if l.cluster != "" {
+		return ErrFounded
+	}
+	if op.Cluster == "" || op.Version > quota.NewestVersion {
+		return ErrInvalid
+	}
+	for _, s := range op.Shares {
+		if s.Region == "" || s.Weight < 0 || s.Weight > quota.MaxWeight {
+			return ErrInvalid
+		}
+	}
+	l.cluster = op.Cluster
+	l.raise(op.Version)
+	if op.After != (Numbers{}) { // leave out all numbers up to these
+		c := *l.current()
+		c.Version = op.After.Config
+		l.configs[len(l.configs)-1], l.limits, l.sessions = &c, c.Version+1, op.After.Session
+	}
+	for _, s := range op.Shares {
+		l.register(s.Region, false)
+	}
+	l.reconfigure(l.next(func(next *Config) { next.Shares = sortedShares(op.Shares) }))
+	return nil
+}
+
+func (op Upgrade) apply(l *Ledger) error {
+	if l.cluster == "" || op.Version > quota.NewestVersion {
+		return ErrInvalid
+	}
+	if l.raise(op.Version) {
+		if op.Version >= quota.BudgetVersion {
+			l.reconfigure(l.next(func(*Config) {})) // regions learn of budgets and of later versions with a configuration
+		}
+		l.record(Edit{Origin: op.Origin})
+	}
+	return nil
+}
+
+func (op Lead) apply(l *Ledger) error { //nolint:unparam // Op needs the result
+	l.leader = op
+	return nil
+}
+
+// A region ignores configurations and sessions with lower numbers than it has seen. So a cluster that goes
+// on from an older state, and a new cluster for the same regions, must not give out the same numbers again.
+
+// Numbers are the last ones that a cluster has given out, as far as is known.
+type Numbers struct {
+	Config  uint64
+	Session quota.SessionID
+}
+
+// Later returns larger numbers than any cluster has given out before now: the seconds since 2026, because no
+// cluster gives out one a second for long. If the clock is wrong and that is too little, it adds a gap to n.
+func (n Numbers) Later(now time.Time) Numbers {
+	const gap = 1_000_000
+	seconds := max(0, now.Sub(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))/time.Second)
+	later := Numbers{uint64(seconds), quota.FirstSession(uint64(seconds))}
+	if later.Config <= n.Config || later.Session <= n.Session {
+		return Numbers{n.Config + gap, quota.FirstSession(n.Session.Life() + gap)}
+	}
+	return later
+}
