@@ -88,13 +88,16 @@ func TestScriptsEqualReference(t *testing.T) {
 }
 
 // histories runs random histories on a store with a clock of its own.
-func histories(t *testing.T, run func(w *twins)) {
+func histories(t *testing.T, run func(w *twins)) { historiesOf(t, withTestClock, run) }
+
+// historiesOf is histories with scripts that edit has changed.
+func historiesOf(t *testing.T, edit func(source string) string, run func(w *twins)) {
 	ctx := context.Background()
 	if _, err := shared.Do("HSET", "test:clock", "s", "0", "us", "0"); err != nil {
 		t.Fatal(err)
 	}
 	cfg := Config{URL: shared.URL(), ServerID: "life", Timeout: patient, DialTimeout: patient, Budget: patient}
-	real, err := open(cfg, withTestClock)
+	real, err := open(cfg, edit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,6 +220,22 @@ func (w *twins) take() {
 // takeTogether serves requests on several sets of buckets in one flush. The
 // reference serves one set after the other, and of each its runs.
 func (w *twins) takeTogether() {
+	w.takeSets(drawnSets{
+		keys: [][]quota.Key{{"a"}, {"b"}, {"a", "b"}, {"b", "c}{", "a"}, {slides}, {slides, "a"}},
+		runs: []int{1, 2, 3}, ask: w.ask, ahead: w.ahead, cost: w.cost,
+	})
+}
+
+// drawnSets says how takeSets draws its requests.
+type drawnSets struct {
+	keys  [][]quota.Key
+	runs  []int // how many a set has
+	ask   func(quota.Key) bucket.Ask
+	cost  func(key quota.Key, burst quota.Tokens) quota.Tokens
+	ahead func(quota.Key, bucket.Standing) quota.Tokens
+}
+
+func (w *twins) takeSets(draw drawnSets) {
 	st := w.ref.State(w.now)
 	type set struct {
 		group *group
@@ -230,14 +249,14 @@ func (w *twins) takeTogether() {
 		if x.stale = rapid.IntRange(0, 9).Draw(w.t, "stale") == 0; x.stale {
 			x.group.config++
 		}
-		for _, key := range rapid.SampledFrom([][]quota.Key{{"a"}, {"b"}, {"a", "b"}, {"b", "c}{", "a"}, {slides}, {slides, "a"}}).Draw(w.t, "set") {
-			x.group.asks = append(x.group.asks, w.ask(key))
+		for _, key := range rapid.SampledFrom(draw.keys).Draw(w.t, "set") {
+			x.group.asks = append(x.group.asks, draw.ask(key))
 		}
-		for range rapid.IntRange(1, 3).Draw(w.t, "runs") {
+		for range rapid.SampledFrom(draw.runs).Draw(w.t, "runs") {
 			r := bucket.Run{Count: rapid.IntRange(1, 4).Draw(w.t, "count")}
 			asks := slices.Clone(x.group.asks)
 			for i := range asks {
-				asks[i].Cost = w.cost(asks[i].Key, asks[i].Standing.Burst) / quota.Tokens(rapid.IntRange(1, 3).Draw(w.t, "part"))
+				asks[i].Cost = draw.cost(asks[i].Key, asks[i].Standing.Burst) / quota.Tokens(rapid.IntRange(1, 3).Draw(w.t, "part"))
 				r.Costs = append(r.Costs, asks[i].Cost)
 			}
 			if n := len(x.runs); n > 0 && slices.Equal(x.runs[n-1].Costs, r.Costs) {
@@ -249,7 +268,7 @@ func (w *twins) takeTogether() {
 				waiter := newWaiter().(*waiter)
 				waiter.asks = slices.Clone(asks)
 				for i := range asks {
-					waiter.asks[i].Prefetch = w.ahead(asks[i].Key, asks[i].Standing)
+					waiter.asks[i].Prefetch = draw.ahead(asks[i].Key, asks[i].Standing)
 					x.group.busy = x.group.busy || waiter.asks[i].Prefetch > 0
 				}
 				x.group.waiters = append(x.group.waiters, waiter)

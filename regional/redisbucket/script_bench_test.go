@@ -2,6 +2,7 @@ package redisbucket
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -76,8 +77,12 @@ func (load scriptLoad) run(b *testing.B, batch int) {
 			}
 		}
 	}
-	for range load.keys / len(groups) {
-		flush()
+	// Each key begins at a level of its own.
+	for part := range slices.Chunk(slices.Clone(asks), maxCallBuckets) {
+		for i := range part {
+			part[i].Cost += quota.Tokens(i)
+		}
+		take(b, s, of(st, part...))
 	}
 	b.ReportAllocs()
 	before := redisCPU(b)

@@ -53,7 +53,7 @@ var adapterMutants = []Mutant{
 		}, {
 			File: "regional/redisbucket/scripts/take.lua",
 			Old:  "ask.prefetched, 'KEEPTTL')",
-			New:  "ask.prefetched, 'PX', lifetime(needed + LEASE_LIFE))",
+			New:  "ask.prefetched, 'PX', life)",
 		}},
 		Test: Test{"regional/redisbucket", "TestRecordsGetALifetimeAfterTheirSession"},
 	},

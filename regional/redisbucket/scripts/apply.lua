@@ -29,16 +29,16 @@ local function inUse()
 end
 
 local function answer()
-  if b.log then return { code, inUse(), awaits(b, 1) } end
+  if b.log then return { code, inUse(), b.algorithm.awaits(b, 1) } end
   return { code, b.lease.surrendered }
 end
 
 local function applyToSlots()
-  if b.holding == UNREADABLE then occupy(b, b.at, MAX) end -- any number of slots may be in use
+  if b.holding == UNREADABLE then b.algorithm.occupy(b, b.at, MAX) end -- any number of slots may be in use
   local state = HELD
   if assignment.release then state = inUse() > assignment.burst and LEAVING or RELEASED end
   setLease(rate .. ' ' .. per .. ' ' .. burst, 0, state)
-  saveSlidingWindow(b)
+  b.algorithm.save(b)
 end
 
 -- Adds the credit to a token bucket or a fixed window, and surrenders what the lease has no room for.
@@ -55,7 +55,7 @@ local function applyToTokens()
   end
   local fixed = b.share.algorithm == 'fixed'
   if not assignment.release then setLease(rate .. ' ' .. per .. ' ' .. burst, surrendered, HELD)
-  elseif fixed then setLease(int(b.share.burst) .. ' 0 ' .. int(b.spent), surrendered, RELEASED) -- see openFixedWindow
+  elseif fixed then setLease(int(b.share.burst) .. ' 0 ' .. int(b.spent), surrendered, RELEASED) -- see fixed_window.lua
   else setLease('0 0 0', surrendered, RELEASED) end
 
   -- The record drops the unspent time: at a higher rate it would give too many tokens.

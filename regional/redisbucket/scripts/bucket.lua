@@ -2,6 +2,7 @@
 -- it, and gives it to save: see algorithms.lua. It has these fields:
 --
 --   key, share   what it was opened with
+--   algorithm    the functions of the share's algorithm
 --   found        whether its key holds a record of this incarnation, or something unreadable
 --   fields       the named fields of that record. save writes them back
 --   lease        the record's lease if that is of the region's session, in any state; else false
@@ -31,6 +32,9 @@ end
 
 -- The epoch of the lease that a bucket is on, 0 if that is none of the region's session.
 local function epochInForce(b) return (b.holding == LEASE or b.holding == HOLD) and b.lease and b.lease.epoch or 0 end
+
+-- The part of the burst that prefetched tokens take up at time t.
+local function held(b, t) return b.prefetched and t < b.prefetched.till and b.prefetched.tokens or 0 end
 
 -- Changes the level, and with it what is spent of a fixed window. No sum that counts exceeds 2^53.
 local function setLevel(b, level)

@@ -6,7 +6,7 @@
 for i = 2, #KEYS do
   local tokens, share = unpack(ARGV, 2 * i - 2, 2 * i - 1)
   local b = open(KEYS[i], readShare(share))
-  if b.log then occupy(b, b.at, tokens + 0) else setLevel(b, max(b.level - tokens, -MAX)) end
+  if b.log then b.algorithm.occupy(b, b.at, tokens + 0) else setLevel(b, max(b.level - tokens, -MAX)) end
   save(b)
 end
 return { 1 }

@@ -1,31 +1,34 @@
 -- Fixed windows: see fixedBalance in package bucket. They add one field to a bucket:
 --
 --   spent   what the region has spent of the window. So much can be given back
-
--- Whether a lease counts, or its release. No session ends it, but a new life of the coordinators does.
-local function counts(lease)
-  return session == '0' or floor(session / 100000) == floor(lease.session / 100000) -- quota.SessionID.Life
-end
-
-local function openFixedWindow(b, record, lease)
-  local share = b.share
-  if lease and not counts(lease) then lease = nil end
-  local kept = lease and lease.state == HELD
-  b.level, b.spent = record and record.level or share.base, (b.fields.spent or 0) + 0
-  if record and not kept then
-    local returned = 0 -- what was spent before a release, and given back since
-    if lease and lease.state == RELEASED then
-      local shareThen, spentThen = lease.rate, lease.burst -- as apply.lua stores a release
-      if shareThen <= share.burst then returned = max(0, spentThen - b.spent) end
-    end
-    if record.at <= share.since then b.level = min(b.level, share.base + returned) end
-    b.level = min(b.level, share.burst + returned)
+local function fixedWindow()
+  -- Whether a lease counts, or its release. No session ends it, but a new life of the coordinators does.
+  local function counts(lease)
+    return session == '0' or floor(session / 100000) == floor(lease.session / 100000) -- quota.SessionID.Life
   end
-  useShare(b, share)
-  if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
-end
 
-local function saveFixedWindow(b)
-  b.fields.spent = int(b.spent)
-  write(b.key, format(HEAD, b.level, b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))
+  local function open(b, record, lease)
+    local share = b.share
+    if lease and not counts(lease) then lease = nil end
+    local kept = lease and lease.state == HELD
+    b.level, b.spent = record and record.level or share.base, (b.fields.spent or 0) + 0
+    if record and not kept then
+      local returned = 0 -- what was spent before a release, and given back since
+      if lease and lease.state == RELEASED then
+        local shareThen, spentThen = lease.rate, lease.burst -- as apply.lua stores a release
+        if shareThen <= share.burst then returned = max(0, spentThen - b.spent) end
+      end
+      if record.at <= share.since then b.level = min(b.level, share.base + returned) end
+      b.level = min(b.level, share.burst + returned)
+    end
+    useShare(b, share)
+    if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
+  end
+
+  local function save(b)
+    b.fields.spent = int(b.spent)
+    write(b.key, format(HEAD, b.level, b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))
+  end
+
+  return { open = open, save = save }
 end

@@ -14,9 +14,10 @@ if config ~= ARGV[2] then return { 0 } end
 
 -- vacate frees slots of a sliding window that were used at a given time, if they are still in use.
 -- It reports whether it did.
-local function vacate(log, at, cost)
+local function vacate(b, at, cost)
+  local log = b.log
   if log.newest == at then
-    giveback(log, min(cost, log.cost))
+    b.algorithm.giveback(log, min(cost, log.cost))
     return true
   end
   local before, had, after = match(';' .. log.others, '^(.*;)' .. int(at) .. ' (%d+);(.*)$')
@@ -50,7 +51,7 @@ end
 
 local function undo(b, charge)
   if not b.log then return restore(b, charge) end
-  return vacate(b.log, charge.at, charge.tokens) or vacate(b.log, ends(b, charge.at), charge.tokens)
+  return vacate(b, charge.at, charge.tokens) or vacate(b, b.algorithm.ends(b, charge.at), charge.tokens)
 end
 
 local n = 0

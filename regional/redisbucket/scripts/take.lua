@@ -32,98 +32,111 @@ local nextSet, lastKey = 4 + ARGV[3], 1 -- in ARGV and KEYS: all before is serve
 -- A share, if it is of a token bucket without debts, and its mode leaves the decision to the bucket.
 local function readUsualShare(text)
   local mode, rate, per, burst, base, since, began = match(text, '^bucket admit 0 (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
-  return mode and (live or mode == 'standing' or mode == 'hold') and
-    { rate = rate + 0, per = per + 0, burst = burst + 0, base = base + 0, since = since + 0, began = began + 0 }
+  return mode and (live or mode == 'standing' or mode == 'hold') and {
+    rate = rate + 0, per = per + 0, burst = burst + 0, base = base + 0, since = since + 0, began = began + 0,
+    lastLevel = false, lastAt = false, lastHead = false, lastLife = false, -- see writeUsual
+  }
 end
 
-local usualShares = {} -- by number
+local usual = {} -- shares and sets by their text: the sets of a call mostly differ in their keys alone
 
--- A set, if it has one run, gives nothing back, prefetches nothing, and has usual shares: a list of
--- asks, and the number of requests. An ask has room for what serveUsual reads of its bucket.
+-- A set, if it has one run, gives nothing back, prefetches nothing, and has usual shares: the number
+-- of requests, and an ask for each bucket. An ask has room for what readUsual notes in it.
 local function readUsualSet(text)
   local numbers, requests, costs = match(text, '^on ([^;]+); (%d+) cost ([%d ]+)$')
   if not numbers then return false end
-  local set, cost = { requests = requests + 0 }, nil
-  for number in gmatch(numbers, '%d+') do
-    local share = usualShares[number] or readUsualShare(ARGV[3 + number])
-    if not share then return false end
-    usualShares[number] = share
+  local set = { requests = requests + 0 }
+  repeat
+    local number, cost
+    number, numbers = match(numbers, '(%d+)(.*)')
     cost, costs = match(costs, '(%d+)(.*)')
-    set[#set + 1] = { share = share, cost = cost + 0, level = 0, at = 0, lease = '', prefetched = '' }
-  end
+    local share = ARGV[3 + number]
+    usual[share] = usual[share] or readUsualShare(share)
+    if not usual[share] then return false end
+    set[#set + 1] = { share = usual[share], cost = cost + 0, level = 0, at = 0, lease = '', prefetched = '' }
+  until numbers == ''
   return set
 end
 
--- Serves a set if all its records (record.lua) are usual, too. Otherwise it writes nothing, and returns false.
-local function serveUsual(set)
-  local admitted, r = set.requests, replied
-  for i = 1, #set do
-    local ask = set[i]
-    local share, level, at, lease, prefetched = ask.share, ask.share.base, ask.share.began, '', ''
-    local text, unspent = redis.pcall('GET', KEYS[lastKey + i]), 0
-    local of, epoch, rate, per, burst -- of the lease
-    if text then
-      if text.err then return false end
-      local incarnation, fields
-      level, at, incarnation, fields = match(text, '^(%-?%d+) (%d+) ([^|]*)(.*)')
-      if incarnation ~= inc or #level > 17 then return false end
-      level, at = level + 0, at + 0
-      if at > now then return false end
-      if fields ~= '' then
-        lease, of, epoch, rate, per, burst, prefetched = match(fields, '^(|lease=(%d+) (%d+) (%d+) (%d+) (%d+) %d+ 0)|life=%d+(.*)')
-        if not lease then lease, prefetched = '', fields end
-        -- The only other field may be that of prefetched tokens whose time was over at the last write.
-        if prefetched ~= '' and (match(prefetched, '^|prefetched=%d+ (%d+)$') or MAX) + 0 > at then return false end
-      end
-    end
-
-    if lease ~= '' then
-      if not live or of ~= session then return false end
-      rate, per, burst = rate + 0, per + 0, burst + 0
-      level, unspent = refill(level, now - at, rate, per, burst)
-      reply[r + 1], reply[r + 2], reply[r + 3] = ON_LEASE, level, unspent
-      reply[r + 4], reply[r + 5], reply[r + 6], reply[r + 7] = rate, per, burst, epoch + 0
-      r = r + 7
-    else
-      if share.burst == 0 or text and at < share.since then return false end
-      level, unspent = refill(level, now - at, share.rate, share.per, share.burst)
-      if not text then unspent = 0 end -- there is no record to keep a fraction in
-      reply[r + 1], reply[r + 2], reply[r + 3] = ON_SHARE, level, unspent
-      r = r + 3
-    end
-    if ask.cost > 0 and level < ask.cost * admitted then admitted = max(0, floor(level / ask.cost)) end
-    ask.level, ask.at, ask.lease, ask.prefetched = level, now - unspent, lease, prefetched
-  end
-  reply[r + 1] = admitted
-
-  for i = 1, #set do
-    local ask = set[i]
-    local key, taken = KEYS[lastKey + i], ask.cost * admitted
-    if taken > 0 then
-      local level = ask.level - taken
-      local head, needed = format(HEAD, level, ask.at, inc), tofull(level, ask.share)
-      if ask.lease == '' then
-        call('SET', key, head .. ask.prefetched, 'PX', lifetime(needed))
-      else
-        call('SET', key, head .. ask.lease .. '|life=' .. lifetime(needed + LEASE_LIFE) .. ask.prefetched, 'KEEPTTL')
-      end
+-- Refills the bucket of key, notes it in ask, and puts its balance after reply[r]. It returns the new
+-- end of the reply, or nothing if the record (record.lua) is not usual. A missing record counts as
+-- one with the level base at the time began. lease and prefetched are whole fields, kept as they are.
+local function readUsual(key, ask, r)
+  local share, text = ask.share, redis.pcall('GET', key)
+  local level, at, unspent, lease, prefetched = share.base, share.began, 0, '', ''
+  local of, epoch, rate, per, burst -- of the lease; of is its session
+  if text then
+    if text.err then return end
+    local incarnation, from -- where the named fields begin
+    level, at, incarnation, from = match(text, '^(%-?%d+) (%d+) ([^|]*)()')
+    if incarnation ~= inc or #level > 17 then return end
+    level, at = level + 0, at + 0
+    if at > now then return end -- the clock has stepped back
+    if from <= #text then
+      lease, of, epoch, rate, per, burst, prefetched = match(text, '^(|lease=(%d+) (%d+) (%d+) (%d+) (%d+) %d+ 0)|life=%d+(.*)', from)
+      if not lease then lease, prefetched = '', string.sub(text, from) end
+      -- The only other field may be that of prefetched tokens whose time was over at the last write.
+      if prefetched ~= '' and (match(prefetched, '^|prefetched=%d+ (%d+)$') or MAX) + 0 > at then return end
     end
   end
-  replied, lastKey = r + 1, lastKey + #set
-  return true
+
+  if lease == '' then
+    if share.burst == 0 or text and at < share.since then return end -- no share, or a newer one
+    level, unspent = refill(level, now - at, share.rate, share.per, share.burst)
+    if not text then unspent = 0 end -- there is no record to keep a fraction in
+    reply[r + 1], reply[r + 2], reply[r + 3] = ON_SHARE, level, unspent
+    r = r + 3
+  else
+    if not live or of ~= session then return end
+    rate, per, burst = rate + 0, per + 0, burst + 0
+    level, unspent = refill(level, now - at, rate, per, burst)
+    reply[r + 1], reply[r + 2], reply[r + 3] = ON_LEASE, level, unspent
+    reply[r + 4], reply[r + 5], reply[r + 6], reply[r + 7] = rate, per, burst, epoch + 0
+    r = r + 7
+  end
+  ask.level, ask.at, ask.lease, ask.prefetched = level, now - unspent, lease, prefetched
+  return r
 end
 
-local usualSets = {} -- by text: the sets of a call mostly differ in their keys alone
+-- Writes the record of an ask with a new level, as save in token_bucket.lua does. Buckets that were
+-- full all end alike, and formatting is dear, so a share remembers its last record without a lease.
+local function writeUsual(key, ask, level)
+  local share, at = ask.share, ask.at
+  if ask.lease ~= '' then
+    local life = lifetime(tofull(level, share) + LEASE_LIFE)
+    call('SET', key, format(HEAD, level, at, inc) .. ask.lease .. '|life=' .. life .. ask.prefetched, 'KEEPTTL')
+    return
+  end
+  if level ~= share.lastLevel or at ~= share.lastAt then
+    share.lastLevel, share.lastAt = level, at
+    share.lastHead, share.lastLife = format(HEAD, level, at, inc), lifetime(tofull(level, share))
+  end
+  call('SET', key, share.lastHead .. ask.prefetched, 'PX', share.lastLife)
+end
 
--- Serves sets until one is not usual. It reports whether all are served.
+-- Serves sets until one is not usual; of that one it writes nothing. It reports whether all are served.
 local function serveWhileUsual()
   for a = nextSet, #ARGV do
+    nextSet = a
     local text = ARGV[a]
-    if usualSets[text] == nil then usualSets[text] = readUsualSet(text) end
-    if not (usualSets[text] and serveUsual(usualSets[text])) then
-      nextSet = a
-      return false
+    if usual[text] == nil then usual[text] = readUsualSet(text) end
+    local set = usual[text]
+    if not set then return false end
+
+    local admitted, r = set.requests, replied
+    for i = 1, #set do
+      local ask = set[i]
+      r = readUsual(KEYS[lastKey + i], ask, r)
+      if not r then return false end
+      if ask.level < ask.cost * admitted and ask.cost > 0 then admitted = max(0, floor(ask.level / ask.cost)) end
     end
+    for i = 1, #set do
+      local ask = set[i]
+      local taken = ask.cost * admitted
+      if taken > 0 then writeUsual(KEYS[lastKey + i], ask, ask.level - taken) end
+    end
+    replied, lastKey = r + 1, lastKey + #set
+    reply[replied] = admitted
   end
   return true
 end

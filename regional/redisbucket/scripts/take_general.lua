@@ -1,6 +1,6 @@
 -- The general path of take.lua, which describes the call: TakeRuns of package bucket.
 
-local shares, sets = {}, {} -- by number, and by text
+local parsed = {} -- shares and sets by their text
 
 local function numbers(text)
   local list = {}
@@ -14,8 +14,9 @@ local function readSet(text)
   local prefetch = match(text, '; prefetch (.+)')
   local set = { shares = {}, runs = {}, prefetch = prefetch and numbers(prefetch) }
   for number in gmatch(match(text, '^on ([^;]+)'), '%d+') do
-    shares[number] = shares[number] or readShare(ARGV[3 + number])
-    set.shares[#set.shares + 1] = shares[number]
+    local share = ARGV[3 + number]
+    parsed[share] = parsed[share] or readShare(share)
+    set.shares[#set.shares + 1] = parsed[share]
   end
   for requests, costs in gmatch(text, '; (%d+) cost ([^;]+)') do
     set.runs[#set.runs + 1] = { requests = requests + 0, costs = numbers(costs) }
@@ -36,8 +37,8 @@ local function describe(b)
   reply[r + 8], reply[r + 9] = b.holding, b.found and 1 or 0
   replied = r + 9
   if b.log then
-    say(over(b))
-    say(fresh(b))
+    say(b.algorithm.over(b))
+    say(b.algorithm.fresh(b))
   else
     say(b.spent or held(b, b.at))
   end
@@ -52,9 +53,9 @@ local function serveRun(buckets, run)
     local b, cost = buckets[i], run.costs[i]
     if admitted > 0 then charge(b, cost, admitted) end
     if b.log then
-      if admitted > 0 then followLevel(b) end
+      if admitted > 0 then b.algorithm.followLevel(b) end
       local waits = admitted < run.requests and cost > 0 and cost > b.level and cost <= b.capacity.burst
-      say(waits and awaits(b, cost - b.level) or 0)
+      say(waits and b.algorithm.awaits(b, cost - b.level) or 0)
     end
   end
   return admitted
@@ -81,8 +82,8 @@ end
 
 repeat
   local text = ARGV[nextSet]
-  sets[text] = sets[text] or readSet(text)
-  serve(sets[text])
+  parsed[text] = parsed[text] or readSet(text)
+  serve(parsed[text])
   nextSet = nextSet + 1
 until serveWhileUsual()
 return reply

@@ -2,94 +2,94 @@
 --
 --   asleep       how long the standing share still sleeps
 --   prefetched   false, or tokens that take up a part of the burst, and till when: see prefetch.lua
-
--- The part of the burst that prefetched tokens take up at time t.
-local function held(b, t) return b.prefetched and t < b.prefetched.till and b.prefetched.tokens or 0 end
-
--- refill between two times, up to the burst less what is held.
-local function accrue(b, level, from, to, capacity)
-  local rate, per, burst, unspent = capacity.rate, capacity.per, capacity.burst, 0
-  if b.prefetched and from < b.prefetched.till then
-    local till = b.prefetched.till
-    level, unspent = refill(level, min(to, till) - from, rate, per, max(0, burst - b.prefetched.tokens))
-    if to <= till then return level, unspent end
-    from = till
+local function tokenBucket()
+  -- refill between two times, up to the burst less what is held.
+  local function accrue(b, level, from, to, capacity)
+    local rate, per, burst, unspent = capacity.rate, capacity.per, capacity.burst, 0
+    if b.prefetched and from < b.prefetched.till then
+      local till = b.prefetched.till
+      level, unspent = refill(level, min(to, till) - from, rate, per, max(0, burst - b.prefetched.tokens))
+      if to <= till then return level, unspent end
+      from = till
+    end
+    return refill(level, to - from + unspent, rate, per, burst)
   end
-  return refill(level, to - from + unspent, rate, per, burst)
-end
 
--- When sleeping shares wake: those with a lease of the present session, or of earlier ones. Read it
--- only if needed, which is rare.
-local function wakes(mine) return call('HGET', KEYS[1], mine and 'wake' or 'woke') + 0 end
+  -- When sleeping shares wake: those with a lease of the present session, or of earlier ones. Read it
+  -- only if needed, which is rare.
+  local function wakes(mine) return call('HGET', KEYS[1], mine and 'wake' or 'woke') + 0 end
 
--- The rate of a capacity in another period, rounded up.
-local function inperiod(capacity, per)
-  if capacity.per == per or capacity.per <= 0 then return capacity.rate end
-  local q, rest = widediv(capacity.rate, per, capacity.per)
-  if rest > 0 and q < MAX then q = q + 1 end
-  return q
-end
+  -- The rate of a capacity in another period, rounded up.
+  local function inperiod(capacity, per)
+    if capacity.per == per or capacity.per <= 0 then return capacity.rate end
+    local q, rest = widediv(capacity.rate, per, capacity.per)
+    if rest > 0 and q < MAX then q = q + 1 end
+    return q
+  end
 
--- Refills a bucket that has a record, and is not on its lease. The lease may be of any session.
-local function refillOnShare(b, record, lease)
-  local share, level, from = b.share, record.level, record.at
-  -- Until it wakes, the share has at most the size of the lease. This includes a lease that covers
-  -- the share, because the share may grow.
-  local wake, sleeping = 0, nil
-  if lease and lease.state == HELD then
-    wake = wakes(b.lease)
-    sleeping = { rate = min(inperiod(lease, share.per), share.rate), per = share.per, burst = min(lease.burst, share.burst) }
-    b.asleep = max(0, wake - high)
-  end
-  useShare(b, b.asleep > 0 and sleeping or share)
-  -- A lease of an older session does not matter any more when the shares of that session have woken.
-  if lease and not b.lease and high >= wakes(false) then b.fields.lease, b.fields.life = nil, nil end
+  -- Refills a bucket that has a record, and is not on its lease. The lease may be of any session.
+  local function refillOnShare(b, record, lease)
+    local share, level, from = b.share, record.level, record.at
+    -- Until it wakes, the share has at most the size of the lease. This includes a lease that covers
+    -- the share, because the share may grow.
+    local wake, sleeping = 0, nil
+    if lease and lease.state == HELD then
+      wake = wakes(b.lease)
+      sleeping = { rate = min(inperiod(lease, share.per), share.rate), per = share.per, burst = min(lease.burst, share.burst) }
+      b.asleep = max(0, wake - high)
+    end
+    useShare(b, b.asleep > 0 and sleeping or share)
+    -- A lease of an older session does not matter any more when the shares of that session have woken.
+    if lease and not b.lease and high >= wakes(false) then b.fields.lease, b.fields.life = nil, nil end
 
-  -- The share may have been smaller before since, and may have cut more.
-  if from < share.since then
-    level = accrue(b, level, max(from, wake, share.start), share.since, share.earlier)
-    from = share.since
+    -- The share may have been smaller before since, and may have cut more.
+    if from < share.since then
+      level = accrue(b, level, max(from, wake, share.start), share.since, share.earlier)
+      from = share.since
+    end
+    -- The share slept for a part of the time, or still does.
+    if sleeping and from < wake then
+      local to = max(from, min(b.at, wake))
+      level = accrue(b, min(level, sleeping.burst), from, to, sleeping)
+      from = to
+    end
+    -- Cut the level before the refill.
+    b.level, b.unspent = accrue(b, min(level, b.capacity.burst), from, b.at, b.capacity)
   end
-  -- The share slept for a part of the time, or still does.
-  if sleeping and from < wake then
-    local to = max(from, min(b.at, wake))
-    level = accrue(b, min(level, sleeping.burst), from, to, sleeping)
-    from = to
-  end
-  -- Cut the level before the refill.
-  b.level, b.unspent = accrue(b, min(level, b.capacity.burst), from, b.at, b.capacity)
-end
 
-local function openTokenBucket(b, record, lease)
-  local share = b.share
-  if not record then
-    useShare(b, share)
-    b.level = refill(share.base, now - share.began, b.capacity.rate, b.capacity.per, b.capacity.burst)
-    return
+  local function open(b, record, lease)
+    local share = b.share
+    if not record then
+      useShare(b, share)
+      b.level = refill(share.base, now - share.began, b.capacity.rate, b.capacity.per, b.capacity.burst)
+      return
+    end
+    if b.fields.prefetched then
+      local tokens, till = match(b.fields.prefetched, '^(%d+) (%d+)$')
+      b.prefetched = { tokens = tokens + 0, till = till + 0 }
+    end
+    if b.lease and lease.state == HELD and
+      (live or share.mode == 'hold' and inperiod(lease, share.per) >= share.rate and lease.burst >= share.burst) then
+      useLease(b, lease)
+      b.level, b.unspent = accrue(b, record.level, record.at, b.at, lease)
+    else
+      refillOnShare(b, record, lease)
+    end
   end
-  if b.fields.prefetched then
-    local tokens, till = match(b.fields.prefetched, '^(%d+) (%d+)$')
-    b.prefetched = { tokens = tokens + 0, till = till + 0 }
-  end
-  if b.lease and lease.state == HELD and
-    (live or share.mode == 'hold' and inperiod(lease, share.per) >= share.rate and lease.burst >= share.burst) then
-    useLease(b, lease)
-    b.level, b.unspent = accrue(b, record.level, record.at, b.at, lease)
-  else
-    refillOnShare(b, record, lease)
-  end
-end
 
--- A missing record counts as refilled. So the record lives until the bucket is full, both at the
--- capacity in force and at the standing share, which gains nothing while it sleeps. While it holds a
--- lease of the region's session it does not expire, and its life begins after the session: see tidy.lua.
-local function saveTokenBucket(b)
-  local head, atShare = format(HEAD, b.level, b.at - b.unspent, inc), tofull(b.level, b.share)
-  if b.lease and b.lease.state == HELD then
-    b.fields.life = lifetime(atShare + LEASE_LIFE)
-    return write(b.key, head, b.fields, 'KEEPTTL')
+  -- A missing record counts as refilled. So the record lives until the bucket is full, both at the
+  -- capacity in force and at the standing share, which gains nothing while it sleeps. While it holds a
+  -- lease of the region's session it does not expire, and its life begins after the session: see tidy.lua.
+  local function save(b)
+    local head, atShare = format(HEAD, b.level, b.at - b.unspent, inc), tofull(b.level, b.share)
+    if b.lease and b.lease.state == HELD then
+      b.fields.life = lifetime(atShare + LEASE_LIFE)
+      return write(b.key, head, b.fields, 'KEEPTTL')
+    end
+    local needed = b.asleep + atShare
+    if b.asleep == 0 then needed = max(tofull(b.level, b.capacity), b.lease and atShare or 0) end
+    write(b.key, head, b.fields, 'PX', lifetime(b.lease and needed + LEASE_LIFE or needed))
   end
-  local needed = b.asleep + atShare
-  if b.asleep == 0 then needed = max(tofull(b.level, b.capacity), b.lease and atShare or 0) end
-  write(b.key, head, b.fields, 'PX', lifetime(b.lease and needed + LEASE_LIFE or needed))
+
+  return { open = open, save = save }
 end
