@@ -42,7 +42,8 @@ local function refill(level, elapsed, rate, per, burst)
   if level >= burst then return burst, 0 end
   if elapsed <= 0 or rate <= 0 or per <= 0 then return level, 0 end
   local p, gained, rest = rate * elapsed
-  if p / per >= 2 * (burst - level) then return burst, 0 end -- full, however that was rounded
+  -- Full, however the quotient is rounded. Not so with a debt, because a gain ends at MAX.
+  if level >= 0 and p / per >= 2 * (burst - level) then return burst, 0 end
   if p <= MAX then
     gained = floor(p / per)
     rest = p - gained * per
