@@ -56,7 +56,7 @@ var capacityMutants = []Mutant{
 		Edits: []Edit{{
 			File: "coordinator/ledger/session.go",
 			Old:  "func() { a.split.algorithm.endSession(",
-			New:  "func() {\n				if h.Flight != nil && !a.InFixedWindow() {\n					a.level += h.Flight.Credit\n				}\n				a.split.algorithm.endSession(",
+			New:  "func() {\n				if h.Flight != nil && (leaves || !a.InFixedWindow()) {\n					a.level += h.Flight.Credit\n				}\n				a.split.algorithm.endSession(",
 		}},
 	}, {
 		Name:   "stale-confirmation",
