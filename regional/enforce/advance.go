@@ -71,8 +71,9 @@ func advance(ctx context.Context, t *task) stage {
 		return stageDiagnose
 	}
 	if t.over() && len(back.asks) > 0 {
-		_, err := send(context.WithoutCancel(ctx), t, &back) // also if the caller does not wait for it
-		gaveBack(t, &back, err)
+		if _, err := send(context.WithoutCancel(ctx), t, &back); err != nil { // also if the caller does not wait for it
+			t.e.cfg.Failed(err)
+		}
 		for _, c := range g.counts {
 			c.charged = false
 		}

@@ -32,19 +32,19 @@ func (c *count) dependsOnLooks() bool {
 	return len(c.items) > 1 || !l.Settle && !l.AsksFirst
 }
 
-// usesTallies reports whether a request may call the store for tallies.
-func usesTallies(t *task) bool {
-	return t.req.LooksFirst && t.e.looks.store != nil && !t.e.outage.Down()
+// tallied returns the descriptors of a request if it may call the store for tallies, and otherwise none.
+func tallied(t *task) []planned {
+	if t.req.LooksFirst && t.e.looks.store != nil && !t.e.outage.Down() {
+		return t.plan.descriptors
+	}
+	return nil
 }
 
 // shareLooks tells the other agents of the looks of a request, if they need them. This comes before the answer, so that
 // they know when the charge comes.
 func shareLooks(ctx context.Context, t *task) {
-	if !usesTallies(t) {
-		return
-	}
-	for i := range t.plan.descriptors {
-		if d := &t.plan.descriptors[i]; d.claim >= 0 && t.req.looksAt(i) && t.counts[d.claim].dependsOnLooks() {
+	for i, d := range tallied(t) {
+		if d.claim >= 0 && t.req.looksAt(i) && t.counts[d.claim].dependsOnLooks() {
 			t.e.looks.publish(ctx, d.rule, t.now, t.e.agents())
 		}
 	}
@@ -52,11 +52,7 @@ func shareLooks(ctx context.Context, t *task) {
 
 // learnSpent marks the costs of a group that were denied, and that the looks at other agents show to be spent.
 func learnSpent(ctx context.Context, t *task, g *group) {
-	if !usesTallies(t) {
-		return
-	}
-	for i := range t.plan.descriptors {
-		d := &t.plan.descriptors[i]
+	for i, d := range tallied(t) {
 		if d.claim < 0 || d.rule.Shadow != g.shadow || !t.req.statesCost(i) {
 			continue
 		}

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
 
@@ -35,7 +34,7 @@ func answer(t *task, into *Decision) {
 			continue
 		}
 		s, c := &d.Statuses[i], &t.counts[at]
-		if !d.Over {
+		if !d.Over && !c.rule.Shadow && !c.over() {
 			s.Delay = delayOf(c)
 			d.Delay = max(d.Delay, s.Delay)
 		}
@@ -52,6 +51,31 @@ func answer(t *task, into *Decision) {
 	*into = d
 }
 
+// excuse takes back the denials of limits that are not used up: their tokens are elsewhere, and the request has not
+// waited for them only because another limit denies it anyway. Clients then hear of that limit alone.
+func excuse(t *task) {
+	if !slices.ContainsFunc(t.enforced.items, onlyLacksTokens) {
+		return
+	}
+	before := map[*item]state{}
+	for _, it := range t.enforced.items {
+		if onlyLacksTokens(it) {
+			before[it], it.state = it.state, excused
+		}
+	}
+	if !t.over() { // nothing else denies it
+		for it, was := range before {
+			it.state = was
+		}
+	}
+}
+
+// onlyLacksTokens reports whether an item is over although the whole limit has the cost, which is on its way here.
+func onlyLacksTokens(it *item) bool {
+	p := it.prospect
+	return it.over() && p.Coming && (p.Patience > 0 || p.FirstLease) && it.leftOfLimit() >= max(1, it.ask.Cost)
+}
+
 // statusOf returns the status of a descriptor. settles says that a cost of the request is already spent.
 func statusOf(t *task, d *planned, settles bool) Status {
 	switch {
@@ -65,8 +89,8 @@ func statusOf(t *task, d *planned, settles bool) Status {
 	c := &t.counts[d.claim]
 	s := binding(t, c)
 	s.Rule = c.rule
-	if settles {
-		s.Uncharged = uncharged(c)
+	for i := 0; settles && i < len(c.items); i++ {
+		s.Uncharged = max(s.Uncharged, c.items[i].v.Uncharged)
 	}
 	if c.rule.Shadow && s.Over {
 		s.Over, s.Never, s.Shadowed = false, false, true
@@ -124,18 +148,5 @@ func spare(t *task, all []Status) {
 
 // paid reports whether any limit of a count was charged. A budget also counts what a policy allows.
 func paid(c *count) bool {
-	for i := 0; c.charged && i < len(c.items); i++ {
-		if it := &c.items[i]; it.budget || it.v.Holding != bucket.Allowed {
-			return true
-		}
-	}
-	return false
-}
-
-// uncharged returns how much of a cost to settle a count could not charge.
-func uncharged(c *count) (most quota.Tokens) {
-	for i := range c.items {
-		most = max(most, c.items[i].v.Uncharged)
-	}
-	return most
+	return c.charged && slices.ContainsFunc(c.items, func(it item) bool { return it.budget || it.v.Holding != bucket.Allowed })
 }

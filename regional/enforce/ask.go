@@ -10,14 +10,8 @@ import (
 
 // ask is the stage that takes the tokens of the enforced rules.
 func ask(ctx context.Context, t *task) stage {
-	end := decided
-	t.err = nil
-	if !t.over() { // else it is denied whatever the store would say
-		end, t.err = take(ctx, t, &t.enforced)
-	}
-	if t.err == nil {
-		t.err = countDenied(ctx, t, &t.enforced)
-	}
+	var end ending
+	end, t.err = takeOrCount(ctx, t, &t.enforced)
 	switch {
 	case t.err != nil:
 		return stageDiagnose
@@ -31,18 +25,14 @@ func ask(ctx context.Context, t *task) stage {
 // shadow is the stage that does what cannot change the decision. Shadow rules are counted whatever the others said.
 // An error here does not fail the request. The tokens may have been charged, so do not try again.
 func shadow(ctx context.Context, t *task) stage {
-	if g := &t.shadows; len(g.counts) > 0 {
-		if _, t.err = take(ctx, t, g); t.err == nil {
-			t.err = countDenied(ctx, t, g)
-		}
-		if t.err != nil {
-			t.e.cfg.Failed(t.err)
-		} else {
-			waits := !t.over() && waitForLease(t, g, stageShadow)
-			if observe(t, g, waits); waits {
-				return stageSuspend
-			}
-		}
+	g := &t.shadows
+	if _, t.err = takeOrCount(ctx, t, g); t.err != nil {
+		t.e.cfg.Failed(t.err)
+	} else if keys, most := coldKeys(t, g); len(keys) > 0 && !t.over() && suspend(t, keys, most, stageShadow) {
+		observe(t, g, true)
+		return stageSuspend
+	} else {
+		observe(t, g, false)
 	}
 	shareLooks(ctx, t)
 	return stageAnswer
@@ -56,6 +46,16 @@ const (
 	paused                 // nothing is charged yet, because a quota rule that denies may get a lease
 	coldCopy               // the cache has denied a key that is worth a wait
 )
+
+// takeOrCount is take, and then charges the costs that count although they were denied.
+func takeOrCount(ctx context.Context, t *task, g *group) (end ending, err error) {
+	if len(g.counts) > 0 && (g.shadow || !t.over()) { // else the store would change nothing
+		if end, err = take(ctx, t, g); err != nil {
+			return end, err
+		}
+	}
+	return end, countDenied(ctx, t, g)
+}
 
 // take asks for the open counts of a group. Only a request that the store has denied may wait, so it never ends with coldCopy.
 func take(ctx context.Context, t *task, g *group) (ending, error) {
@@ -95,10 +95,12 @@ func takeOnce(ctx context.Context, t *task, g *group) (ending, error) {
 		case g.shadow:
 		case t.over():
 			return decided, nil
-		case t.mayWait && len(coldKeys(t, g).keys) > 0:
+		case t.mayWait:
 			// Other quota rules admit the request. But first wait for the leases of those that deny, or the
 			// first request of a small quota would be charged to the others.
-			return paused, nil
+			if keys, _ := coldKeys(t, g); len(keys) > 0 {
+				return paused, nil
+			}
 		}
 	}
 	return decided, nil
@@ -134,7 +136,7 @@ func needsStore(t *task) bool {
 	strict := func(it *item) bool {
 		return it.ask.Cost > 0 && !it.ask.Settle && it.limit.OnStoreFailure != rules.OnStoreFailureAllow
 	}
-	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || deniedWithoutStore(t))
+	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || untilLocalTokens(t) > 0)
 }
 
 // record notes the answer to the last take.

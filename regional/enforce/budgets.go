@@ -33,23 +33,17 @@ type account struct {
 	budget.Outcome
 }
 
-// accounts has the budgets of a request by key. Several rules can count the same one.
-type accounts map[quota.Key]*account
-
-// of returns the account of a question.
-func (all *accounts) of(q *question) *account {
-	if *all == nil {
-		*all = accounts{}
-	}
-	ac := (*all)[q.ask.Key]
-	if ac == nil {
-		ac = &account{limit: q.limit}
-		if q.limit.Chosen() {
-			ac.chosen = q.limit.Burst
+// accountOf returns the account of a budget. It is that of another item if several rules count the same key.
+func accountOf(q *question, others []item) *account {
+	for i := range others {
+		if o := &others[i]; o.budget && o.ask.Key == q.ask.Key {
+			return o.account
 		}
-		(*all)[q.ask.Key] = ac
 	}
-	return ac
+	if q.limit.Chosen() {
+		return &account{limit: q.limit, chosen: q.limit.Burst}
+	}
+	return &account{limit: q.limit}
 }
 
 // need returns how much room an ask needs, 0 if nothing denies it.
@@ -120,15 +114,11 @@ func sendWithBudgets(ctx context.Context, t *task, s *step) (res TakeResult, err
 			return TakeResult{}, fmt.Errorf("ask for budgets: %w", ctx.Err())
 		}
 	}
-	all := make([]bucket.Verdict, len(s.items))
 	for i, it := range s.items {
 		if it.budget {
-			all[i], verdicts = verdicts[0], verdicts[1:]
-		} else {
-			all[i], res.Verdicts = res.Verdicts[0], res.Verdicts[1:]
+			res.Verdicts, verdicts = slices.Insert(slices.Clip(res.Verdicts), i, verdicts[0]), verdicts[1:]
 		}
 	}
-	res.Verdicts = all
 	return res, nil
 }
 
@@ -142,20 +132,20 @@ func undo(ctx context.Context, t *task, rates *step, verdicts []bucket.Verdict) 
 			v.Level, v.Uncharged = v.Level-a.Cost, 0
 		}
 	}
-	if len(back.asks) > 0 {
-		_, err := sendRates(context.WithoutCancel(ctx), t, &back)
-		gaveBack(t, &back, err)
+	if len(back.asks) == 0 {
+		return
+	}
+	if _, err := sendRates(context.WithoutCancel(ctx), t, &back); err != nil {
+		t.e.cfg.Failed(err)
 	}
 }
 
 // sendBudgets sets the verdicts on budgets, and reports whether all admit. Then they are charged, if charge is set.
 func sendBudgets(ctx context.Context, t *task, s *step, verdicts []bucket.Verdict, charge bool) bool {
 	now, policies := quota.MicrosOf(t.now), make([]bucket.Holding, len(s.asks))
-	if !t.e.connected(t.snap.now()) {
-		for i := range s.asks {
-			a := &s.asks[i]
-			policies[i] = policyOf(a, a.Mode == bucket.ModeAllow, a.Mode == bucket.ModeDeny)
-		}
+	away := !t.e.connected(t.snap.now())
+	for i, a := range s.asks {
+		policies[i] = policyOf(&a, away && a.Mode == bucket.ModeAllow, away && a.Mode == bucket.ModeDeny)
 	}
 	outcomes, ok := t.e.cfg.Budgets.Take(ctx, now, budgetAsks(s, policies, charge))
 	if !ok {

@@ -77,8 +77,7 @@ func neverFits(it *item) (s Status, ok bool) {
 	switch ac := it.account; {
 	case !it.over() || it.ask.Settle || ac.Coming:
 	case it.limit.Prepaid() && !ac.Alone && ac.left() < need(&it.ask):
-		left := remaining(ac.left())
-		return Status{Over: true, Limit: it.limit, Remaining: left, Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
+		return Status{Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
 	case it.limit.Prepaid():
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
 		return early(ZeroLimit, it.limit), true

@@ -89,9 +89,9 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 			next = fallBack(ctx, t)
 		case stageAnswer:
 			if answer(t, into); into.Prefetched {
-				t.e.repeats.keep(t)
+				t.snap.repeats.keep(t)
 			}
-			t.release()
+			t.e.tasks.Put(t)
 			return nil, nil
 		case stageSuspend:
 			return t.wait, nil
@@ -125,15 +125,9 @@ type task struct {
 // newTask returns a task that has only the memory of an earlier one.
 func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 	t := e.tasks.Get().(*task)
-	t.e, t.req, t.snap, t.now = e, *req, s, now
+	t.e, t.req, t.snap, t.now, t.plan.plannedAt = e, *req, s, now, 0
+	t.waited, t.mayWait, t.wait, t.err, t.refreshed, t.outOfTime = 0, false, nil, nil, false, false
 	return t
-}
-
-// release ends a task, and keeps its memory for another one.
-func (t *task) release() {
-	t.req, t.plan.plannedAt, t.waited, t.wait = Request{}, 0, 0, nil
-	t.err, t.refreshed, t.outOfTime = nil, false, false
-	t.e.tasks.Put(t)
 }
 
 // planBy plans the request by some rules. It forgets an earlier plan, and what was answered to it.
@@ -141,6 +135,14 @@ func (t *task) planBy(s *snapshot) {
 	t.snap = s
 	makePlan(t.e, s, t.now, &t.req, &t.plan)
 	t.outcome.reset(&t.plan)
+}
+
+// degrade says that the fallback answers. It decides by the newest rules.
+func (t *task) degrade() {
+	if newer := t.e.newerRules(); newer != nil {
+		t.planBy(&snapshot{Adoption: newer})
+	}
+	t.degraded = true
 }
 
 // Validate returns the error that Decide would return for req because it is invalid, or because no rules are loaded.
@@ -151,7 +153,8 @@ func (e *Enforcer) Validate(req Request) error {
 
 // rules returns the snapshot that decides the request, or an error if the request is invalid.
 func (e *Enforcer) rules(req *Request) (*snapshot, error) {
-	switch s := e.snap.Load(); {
+	s := e.snap.Load()
+	switch {
 	case req.Domain == "":
 		return nil, ErrEmptyDomain
 	case len(req.Descriptors) == 0:
@@ -160,14 +163,13 @@ func (e *Enforcer) rules(req *Request) (*snapshot, error) {
 		return nil, fmt.Errorf("%w: it has %d", ErrTooManyDescriptors, len(req.Descriptors))
 	case s == nil:
 		return nil, ErrNoConfig
-	default:
-		for i := range req.Descriptors {
-			if d := &req.Descriptors[i]; !d.Override.IsZero() {
-				if err := errors.Join(rules.CheckEntries(d.Entries), d.Override.Check(s.Cluster)); err != nil {
-					return nil, err
-				}
+	}
+	for i := range req.Descriptors {
+		if d := &req.Descriptors[i]; !d.Override.IsZero() {
+			if err := errors.Join(rules.CheckEntries(d.Entries), d.Override.Check(s.Cluster)); err != nil {
+				return nil, err
 			}
 		}
-		return s, nil
 	}
+	return s, nil
 }

@@ -68,11 +68,8 @@ func (q *question) delay(v *bucket.Verdict, charged bool) time.Duration {
 	return min(longest, max(0, leak-v.Unspent)).Duration()
 }
 
-// delayOf returns the delay of an admitted request for one count.
+// delayOf returns the delay of an admitted request for a count that admits it.
 func delayOf(c *count) (longest time.Duration) {
-	if c.rule.Shadow || c.over() {
-		return 0
-	}
 	for i := range c.items {
 		longest = max(longest, c.items[i].delay(&c.items[i].v, c.charged))
 	}

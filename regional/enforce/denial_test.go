@@ -248,7 +248,7 @@ func TestACopyKeepsNoRequestFromItsLease(t *testing.T) {
 	key, found := w.e.cache.Find(w.now, []byte("api|leased=a"), false)
 	q := cache.Query{At: w.now, Asks: []bucket.Ask{{Key: key, Cost: quota.Token}}, Copies: []cache.Copies{found}}
 	w.e.cache.Answer(&q, make([]bucket.Verdict, 1))
-	w.e.cache.Learn(&q, []bucket.Verdict{{Holding: bucket.OnNothing}})
+	w.e.cache.Learn(&q, []bucket.Verdict{{Holding: bucket.OnNothing}}, true)
 	if _, found = w.e.cache.Find(w.now, []byte(key), false); found == (cache.Copies{}) {
 		t.Fatal("there is no copy")
 	}

@@ -2,13 +2,14 @@ package enforce
 
 import (
 	"context"
-	"fmt"
+	"hash/maphash"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
@@ -56,6 +57,47 @@ type Config struct {
 	Wall func() quota.Micros
 }
 
+// View is what the sync loop knows of the region besides its configuration.
+type View struct {
+	Region bucket.Region
+	// Now is the store's clock when Region was read, 0 if it was not read. At is the monotonic
+	// clock at that time.
+	Now quota.Micros
+	At  time.Duration
+	// Agents is the number of live agents in the region, counted as 1 when less.
+	Agents int
+}
+
+// renewed returns how long ago the region's session was renewed last.
+func (v *View) renewed(wakeAfter time.Duration) quota.Micros {
+	if r := &v.Region; r.Session != 0 || r.MinSession != 0 {
+		return v.Now - (r.Wake - quota.MicrosOf(wakeAfter))
+	}
+	return bucket.Forever // the store has had no session since it lost its data
+}
+
+// justBegan reports whether the region has a session again for a moment only, and had none for longer than its shares sleep.
+func (v *View) justBegan() bool {
+	r := &v.Region
+	return r.Session != 0 && r.Woke < r.Began && v.Now-r.Began < 5*quota.Second
+}
+
+// snapshot is an adoption, and the latest time of the store's clock that was seen with it.
+type snapshot struct {
+	*lease.Adoption
+	seen    atomic.Int64
+	repeats *repeats // what was matched by these rules, nil without Config.Copies
+}
+
+func (s *snapshot) now() quota.Micros { return quota.Micros(s.seen.Load()) }
+
+// saw notes the store's clock. If two calls race, the earlier time may stay. It is also correct.
+func (s *snapshot) saw(t quota.Micros) {
+	if t > s.now() {
+		s.seen.Store(int64(t))
+	}
+}
+
 // Enforcer makes the decisions of one agent. It is safe for concurrent use.
 type Enforcer struct {
 	cfg   Config
@@ -68,13 +110,12 @@ type Enforcer struct {
 	elsewhere     elsewhere
 	newStoreUntil atomic.Int64 // until when requests wait for the session of a new store
 
-	// What requests leave to later ones. cache and repeats are nil without Config.Copies.
-	cache   *cache.Cache
-	repeats *repeats
-	outage  *outage.Outage
-	cold    coldstart.Keys
-	places  *coldstart.Places
-	looks   looks
+	// What requests leave to later ones. cache is nil without Config.Copies.
+	cache  *cache.Cache
+	outage *outage.Outage
+	cold   coldstart.Keys
+	places *coldstart.Places
+	looks  looks
 
 	refreshing chan struct{} // holds a token while a refresh runs
 	refreshed  atomic.Int64  // when a refresh last changed nothing, 0 for never
@@ -106,7 +147,7 @@ func New(cfg Config) *Enforcer {
 	e.looks.store, _ = cfg.Store.(TallyStore)
 	e.looks.failed = cfg.Failed
 	if cfg.Copies {
-		e.cache, e.repeats = new(cache.Cache), newRepeats()
+		e.cache = new(cache.Cache)
 	}
 	e.tasks.New = func() any { return new(task) }
 	e.view.Store(&View{})
@@ -117,10 +158,11 @@ func New(cfg Config) *Enforcer {
 func (e *Enforcer) Adopt(a *lease.Adoption) {
 	if a != nil {
 		s := &snapshot{Adoption: a}
-		s.saw(a.Read)
+		if s.saw(a.Read); e.cfg.Copies {
+			s.repeats = &repeats{seed: maphash.MakeSeed()}
+		}
 		e.snap.Store(s)
 		e.cache.Clear()
-		e.repeats.clear()
 	}
 }
 
@@ -186,28 +228,24 @@ func (e *Enforcer) SetElsewhere(now time.Duration, all []quota.Elsewhere) {
 // this agent cannot follow would cost a refresh for each request.
 const refreshPause = 100 * time.Millisecond
 
-// refresh updates the snapshot, once for all requests that find it stale.
-func (e *Enforcer) refresh(ctx context.Context, now time.Duration, stale *snapshot) error {
+// refresh updates the snapshot, once for all requests that find it stale. It reports whether there is a newer one.
+func (e *Enforcer) refresh(ctx context.Context, now time.Duration, stale *snapshot) bool {
 	select {
 	case e.refreshing <- struct{}{}:
 		defer func() { <-e.refreshing }()
 	case <-ctx.Done():
-		return ctx.Err()
+		return false
 	}
 	if e.snap.Load() != stale {
-		return nil
+		return true
 	}
 	last := time.Duration(e.refreshed.Load())
 	if e.cfg.Refresh == nil || last != 0 && now-last < refreshPause {
-		return ErrStale
+		return false
 	}
-	if err := e.cfg.Refresh(ctx); err != nil {
+	if e.cfg.Refresh(ctx) != nil || e.snap.Load() == stale {
 		e.refreshed.Store(int64(now))
-		return fmt.Errorf("refresh region state: %w", err)
+		return false
 	}
-	if e.snap.Load() == stale {
-		e.refreshed.Store(int64(now))
-		return ErrStale
-	}
-	return nil
+	return true
 }

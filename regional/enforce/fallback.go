@@ -18,7 +18,7 @@ var errNotAsked = errors.New("the store was not asked")
 // owesAny reports whether tokens for an enforced key were admitted while the store was away, and are not charged yet.
 // Its record still shows them.
 func owesAny(t *task) bool {
-	return slices.ContainsFunc(t.enforced.items, func(it *item) bool { return t.e.outage.Owes(it.ask.Key) })
+	return t.e.outage.Owing() && slices.ContainsFunc(t.enforced.items, func(it *item) bool { return t.e.outage.Owes(it.ask.Key) })
 }
 
 // diagnose is the stage after the store's error on the enforced rules. If the view was
@@ -27,12 +27,12 @@ func owesAny(t *task) bool {
 func diagnose(ctx context.Context, t *task) stage {
 	e, stale := t.e, errors.Is(t.err, ErrStale)
 	switch {
-	case stale && !t.refreshed && e.refresh(ctx, t.now, t.snap) == nil:
+	case stale && !t.refreshed && e.refresh(ctx, t.now, t.snap):
 		t.snap, t.refreshed = e.snap.Load(), true
 		return stageMatch
 	case errors.Is(ctx.Err(), context.Canceled):
 		return stageCancel
-	case stale && deniedWithoutStore(t) && waitForSession(t):
+	case stale && untilLocalTokens(t) > 0 && waitForSession(t):
 		return stageSuspend
 	}
 	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded)
@@ -49,10 +49,7 @@ func fallBack(ctx context.Context, t *task) stage {
 	if ctx.Err() == nil && waitForRefill(t) {
 		return stageSuspend
 	}
-	if newer := t.e.newerRules(); newer != nil {
-		t.planBy(&snapshot{Adoption: newer})
-	}
-	t.degraded = true
+	t.degrade()
 	t.askAgain(&t.enforced)
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { takeLocally(t, b) })
 	observeBlind(t)
@@ -107,31 +104,17 @@ func chargeLocally(t *task, b outage.Buckets, it *item) {
 			it.v.Uncharged = max(a.Cost, -a.Cost)
 		}
 	case it.count.cost > 0:
-		it.v.Uncharged = a.Cost
-		if v, ok := b.Charge(a); ok {
-			it.v = v
-		}
+		it.v = b.Charge(a, it.v)
 	case it.count.cost < 0:
-		it.v.Uncharged = -a.Cost
-		if !errors.Is(t.err, errNotAsked) {
-			return // the store may have done it
-		}
-		if v, ok := b.Refund(*a); ok {
-			it.v = v
+		if it.v.Uncharged = -a.Cost; errors.Is(t.err, errNotAsked) { // else the store may have done it
+			it.v = b.Refund(*a, it.v)
 		}
 	}
 }
 
-// deniedWithoutStore reports whether the fallback would deny the last take.
-func deniedWithoutStore(t *task) bool {
-	_, wait := untilLocalTokens(t)
-	return wait > 0
-}
-
-// untilLocalTokens returns when the outage began, and how long it takes until the last take would be admitted without the store.
-func untilLocalTokens(t *task) (since, wait time.Duration) {
+// untilLocalTokens returns how long it takes until the last take would be admitted without the store, 0 if it is now.
+func untilLocalTokens(t *task) (wait time.Duration) {
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
-		since = b.Since
 		for _, it := range t.last.items {
 			if it.ask.Cost <= 0 || it.ask.Settle {
 				continue
@@ -147,5 +130,5 @@ func untilLocalTokens(t *task) (since, wait time.Duration) {
 			wait = max(wait, retry)
 		}
 	})
-	return since, wait
+	return wait
 }

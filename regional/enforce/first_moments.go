@@ -3,6 +3,7 @@ package enforce
 import (
 	"time"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -25,7 +26,7 @@ func waitForSession(t *task) bool {
 
 // waitForRefill suspends a request if the agent's own buckets will admit it in time.
 func waitForRefill(t *task) bool {
-	since, wait := untilLocalTokens(t)
+	since, wait := t.e.outage.Since(), untilLocalTokens(t)
 	if !t.e.outage.Down() || t.now-since >= firstMoments || wait > patience(t) || !sleep(t, wait, stageFallBack) {
 		return false
 	}
@@ -44,14 +45,11 @@ func patience(t *task) time.Duration {
 
 // sleep suspends a request for some time, whether an assignment comes or not. It reports false if the request cannot wait.
 func sleep(t *task, d time.Duration, then stage) bool {
-	if !t.mayWait || t.e.cfg.ShadowMode || d <= 0 {
-		return false
-	}
-	w := awaited{most: d}
+	var keys []quota.Key
 	for _, it := range t.last.items {
-		w.keys = append(w.keys, it.ask.Key)
+		keys = append(keys, it.ask.Key)
 	}
-	if !suspend(t, w, then) {
+	if t.e.cfg.ShadowMode || d <= 0 || !suspend(t, keys, d, then) {
 		return false
 	}
 	t.e.cfg.Wake()

@@ -25,12 +25,12 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 		return d, nil
 	}
 	t := e.newTask(now, s, &req)
-	defer t.release()
+	defer e.tasks.Put(t)
 	t.planBy(s)
 	if err = errNotAsked; !e.decidesAlone(&t.plan) {
 		err = look(ctx, t)
 	}
-	if errors.Is(err, ErrStale) && e.refresh(ctx, now, s) == nil {
+	if errors.Is(err, ErrStale) && e.refresh(ctx, now, s) {
 		t.planBy(e.snap.Load())
 		err = look(ctx, t)
 	}
@@ -82,10 +82,7 @@ func look(ctx context.Context, t *task) error {
 
 // lookLocally is look by the policies of the newest rules. Shadow rules are not counted while the store is away.
 func lookLocally(t *task) {
-	if newer := t.e.newerRules(); newer != nil {
-		t.planBy(&snapshot{Adoption: newer})
-	}
-	t.degraded = true
+	t.degrade()
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {

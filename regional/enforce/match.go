@@ -1,11 +1,13 @@
 package enforce
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 )
 
 // match is the stage that plans a request: at first, and again after its view was refreshed.
@@ -43,11 +45,9 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *Request, p *plan
 	for i := range p.descriptors {
 		switch d := &p.descriptors[i]; {
 		case d.rule == nil || d.replaced:
-		case d.limit != nil:
-			d.claim = m.addOverride(d, cost(req, i))
-		case d.rule.Unlimited:
+		case d.limit == nil && d.rule.Unlimited:
 			p.unlimitedQuota = p.unlimitedQuota || m.isQuota(d.rule) && !d.rule.Shadow
-		case len(d.rule.Limits) > 0:
+		case d.limit != nil || len(d.rule.Limits) > 0:
 			d.claim = m.add(d, cost(req, i))
 		}
 	}
@@ -118,74 +118,57 @@ func (m *matcher) isBudget(l *rules.Limit) bool {
 }
 
 // add adds the cost of a descriptor to the claim of its key, and returns the index of the claim.
-func (m *matcher) add(d *planned, cost quota.Tokens) (at int) {
-	for i := range d.rule.Limits {
-		l := &d.rule.Limits[i]
-		q := m.newQuestion(l)
-		if q.budget {
-			m.name = d.rule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
-		} else {
-			m.name = d.rule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
-		}
-		m.setKey(q, !l.Shape && l.Window == 0 && !l.InFixedWindows())
-		if i == 0 {
-			var merged bool
-			if at, merged = m.claim(d.rule, cost, len(d.rule.Limits)); merged {
-				break
-			}
-		}
+func (m *matcher) add(d *planned, cost quota.Tokens) int {
+	first := len(m.questions)
+	if at := m.same(d.rule, m.addQuestion(d, 0)); at >= 0 {
+		m.questions = m.questions[:first]
+		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
+		return at
 	}
-	return at
+	for i := 1; d.limit == nil && i < len(d.rule.Limits); i++ {
+		m.addQuestion(d, i)
+	}
+	m.claims = append(m.claims, claim{rule: d.rule, quota: m.isQuota(d.rule), cost: cost, first: first, n: len(m.questions) - first})
+	return len(m.claims) - 1
 }
 
-// addOverride adds the cost of a descriptor to the claim of its own limit.
-func (m *matcher) addOverride(d *planned, cost quota.Tokens) int {
-	if m.isBudget(d.limit) {
-		d.limit, d.key = d.rule.AsBudget(d.limit, d.key)
+// addQuestion adds the question for limit i of a descriptor, or for its override, and returns its key.
+func (m *matcher) addQuestion(d *planned, i int) quota.Key {
+	l := d.limit
+	if l == nil {
+		l = &d.rule.Limits[i]
+	} else if m.isBudget(l) {
+		l, d.key = d.rule.AsBudget(l, d.key)
 	}
-	m.name = append(m.name[:0], d.key...)
-	m.setKey(m.newQuestion(d.limit), !d.limit.Shape)
-	at, _ := m.claim(d.rule, cost, 1)
-	return at
-}
-
-// newQuestion adds a question for a limit, in the fixed window in which the request came.
-func (m *matcher) newQuestion(l *rules.Limit) *question {
 	m.questions = append(m.questions, question{limit: l, budget: m.isBudget(l)})
 	q := &m.questions[len(m.questions)-1]
 	if l.InFixedWindows() {
-		if m.wall == 0 {
-			m.wall = m.e.cfg.Wall()
-		}
-		if m.plannedAt == 0 {
-			m.plannedAt = m.wall
-		}
-		q.window = l.WindowAt(m.plannedAt)
-		q.left = max(1, q.window.End-m.wall) // 0 would stand for the whole period
+		m.chooseWindow(q)
 	}
-	return q
-}
-
-// setKey gives a question the key in m.name, and the copies of its bucket.
-func (m *matcher) setKey(q *question, mayPrefetch bool) {
+	switch {
+	case d.limit != nil:
+		m.name = append(m.name[:0], d.key...)
+	case q.budget:
+		m.name = d.rule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
+	default:
+		m.name = d.rule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
+	}
 	if q.budget {
 		q.ask.Key = quota.Key(m.name)
 	} else {
-		q.ask.Key, q.copies = m.e.cache.Find(m.now, m.name, mayPrefetch)
+		q.ask.Key, q.copies = m.e.cache.Find(m.now, m.name, !l.Shape && (d.limit != nil || l.Window == 0 && !l.InFixedWindows()))
 	}
+	return q.ask.Key
 }
 
-// claim returns the index of the claim whose first question is the one that was added last. It is a new one, with n questions. But if
-// a claim already has that key, the cost is merged into it, and the question is dropped.
-func (m *matcher) claim(rule *rules.Rule, cost quota.Tokens, n int) (at int, merged bool) {
-	first := len(m.questions) - 1
-	if at = m.same(rule, m.questions[first].ask.Key); at < 0 {
-		m.claims = append(m.claims, claim{rule: rule, quota: m.isQuota(rule), cost: cost, first: first, n: n})
-		return len(m.claims) - 1, false
+// chooseWindow sets the fixed window in which the request came.
+func (m *matcher) chooseWindow(q *question) {
+	if m.wall == 0 {
+		m.wall = m.e.cfg.Wall()
 	}
-	m.questions = m.questions[:first]
-	m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
-	return at, true
+	m.plannedAt = cmp.Or(m.plannedAt, m.wall)
+	q.window = q.limit.WindowAt(m.plannedAt)
+	q.left = max(1, q.window.End-m.wall) // 0 would stand for the whole period
 }
 
 // linear is the largest number of claims that same compares one by one. An attacker may send hundreds.
@@ -226,15 +209,16 @@ func (m *matcher) markSpent() {
 // prepare completes a question of a claim, and decides what can be decided without the store.
 func (m *matcher) prepare(c *claim, q *question) {
 	l, s := q.limit, m.snap
+	mayBeRaised := q.budget && !l.IsFinal() // a customer's record can give more than the rule does
 	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l.OnDisconnect)
 	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0
-	if spent := m.req.Settle || c.spent && !l.AsksFirst; (l.Burst > 0 || q.mayBeRaised()) && (spent && c.cost > 0 || c.cost == 0) {
+	if spent := m.req.Settle || c.spent && !l.AsksFirst; (l.Burst > 0 || mayBeRaised) && (spent && c.cost > 0 || c.cost == 0) {
 		*q = q.owing(spent)
 	}
 	m.settles = m.settles || q.ask.Settle
 	switch {
 	case q.ask.Settle || c.cost < 0: // nothing denies it
-	case q.mayBeRaised() && !s.Unknown: // the allowance decides
+	case mayBeRaised && !s.Unknown: // the allowance decides
 	case l.Burst <= 0:
 		c.early, c.earlyBy = ZeroLimit, l
 	case q.ask.Cost > l.Burst+l.MaxDebt && (c.early == "" || c.early == BurstExceeded && maxWait(l) > maxWait(c.earlyBy)):
@@ -249,4 +233,19 @@ func (m *matcher) prepare(c *claim, q *question) {
 	default:
 		q.ask.Standing = s.StandingIn(q.window, q.ask.Key, l, s.now(), m.wall)
 	}
+}
+
+// ModeOf returns the mode for a limit's on_disconnect: what the store does while the region is disconnected. A region that reaches no
+// coordinator loses its session after a few seconds, and its leases with it. From then on, the store decides by the standing share,
+// by the last lease, or gives the same answer to all.
+func ModeOf(o rules.OnDisconnect) bucket.Mode {
+	switch o {
+	case rules.OnDisconnectHold:
+		return bucket.ModeHold
+	case rules.OnDisconnectDeny:
+		return bucket.ModeDeny
+	case rules.OnDisconnectAllow:
+		return bucket.ModeAllow
+	}
+	return bucket.ModeStanding
 }

@@ -77,7 +77,7 @@ const (
 	pending  state = iota // it is still to be asked, or to be asked again
 	fits                  // its bucket has the cost. Whether that was charged is a matter of the whole count
 	advanced              // it admits by an advance: see advance.go
-	excused               // it was over, but that is not held against the client: see excuse.go
+	excused               // it was over, but that is not held against the client: see excuse
 	// From here on it is over.
 	short     // its bucket lacks the cost, or a policy denies
 	tooLate   // its delay would be too long: see delay.go
@@ -106,7 +106,6 @@ func (o *outcome) reset(p *plan) {
 		shadows:  group{counts: o.shadows.counts[:0], items: o.shadows.items[:0], shadow: true},
 		last:     o.last.emptied(),
 	}
-	var budgets accounts
 	for i := range o.counts {
 		c, g := &o.counts[i], &o.enforced
 		if c.claim = &p.claims[i]; c.rule.Shadow {
@@ -117,7 +116,7 @@ func (o *outcome) reset(p *plan) {
 			it, q := &c.items[j], &p.questions[c.first+j]
 			it.question, it.planned, it.count, g.items = q, q, c, append(g.items, it)
 			if q.budget {
-				it.account = budgets.of(q)
+				it.account = accountOf(q, o.items[:c.first+j])
 			}
 		}
 	}

@@ -66,9 +66,6 @@ type question struct {
 	copies cache.Copies // of its bucket, when the request was planned
 }
 
-// mayBeRaised reports whether a customer's record can give more than the rule does.
-func (q *question) mayBeRaised() bool { return q.budget && !q.limit.IsFinal() }
-
 // owing returns the question for a bucket that may owe what is already spent, and a look that sees it. A sliding window has no debts,
 // so it charges what is free.
 func (q question) owing(spent bool) question {

@@ -13,8 +13,8 @@ import (
 )
 
 // repeats remember requests that were paid from prefetched tokens. If the same request comes again,
-// its rule, key and prefetched tokens need not be found again. This only saves time: the answer is
-// the same without it. So the hash may have a random seed, and simulations can still be replayed.
+// its rule, key and prefetched tokens need not be found again. That saves two thirds of the time (BenchmarkRepeat),
+// and nothing else: the answer is the same without it. So the hash may have a random seed, and simulations can still be replayed.
 //
 // Only requests with one descriptor and one limit are remembered. In an application's own process,
 // where the time counts, nearly all requests are like that. Each request has one slot, given by its
@@ -36,7 +36,6 @@ const (
 
 // repeat is what was found for a request. Only place changes.
 type repeat struct {
-	snapshot *snapshot
 	until    time.Duration
 	domain   string
 	entries  []rules.Entry
@@ -46,12 +45,10 @@ type repeat struct {
 	place    demand.Place
 }
 
-func newRepeats() *repeats { return &repeats{seed: maphash.MakeSeed()} }
-
 // slot returns the slot of a request, nil if it may not be remembered. If the entries of a request are
 // in any order, their final order is not known before it is planned.
 func (rs *repeats) slot(req *Request) *atomic.Pointer[repeat] {
-	if len(req.Descriptors) != 1 || req.Settle || req.AnyOrder || req.Descriptors[0].Override != (rules.Override{}) {
+	if rs == nil || len(req.Descriptors) != 1 || req.Settle || req.AnyOrder || req.Descriptors[0].Override != (rules.Override{}) {
 		return nil
 	}
 	h := maphash.String(rs.seed, req.Domain)
@@ -62,24 +59,10 @@ func (rs *repeats) slot(req *Request) *atomic.Pointer[repeat] {
 	return &rs.slots[h%maxRepeats]
 }
 
-// clear forgets all requests, and with them the rules that they point to.
-func (rs *repeats) clear() {
-	if rs == nil {
-		return
-	}
-	for i := range rs.slots {
-		rs.slots[i].Store(nil)
-	}
-}
-
 // keep remembers a request that was paid from prefetched tokens.
 func (rs *repeats) keep(t *task) {
-	p := &t.plan
-	if rs == nil || len(p.questions) != 1 {
-		return
-	}
-	slot := rs.slot(&t.req)
-	if slot == nil {
+	p, slot := &t.plan, rs.slot(&t.req)
+	if slot == nil || len(p.questions) != 1 {
 		return
 	}
 	d := &t.req.Descriptors[0]
@@ -92,8 +75,8 @@ func (rs *repeats) keep(t *task) {
 		return
 	}
 	r := &repeat{
-		snapshot: t.snap, until: t.now + repeatLife,
-		rule: p.claims[0].rule, question: *q,
+		until: t.now + repeatLife,
+		rule:  p.claims[0].rule, question: *q,
 		domain: strings.Clone(t.req.Domain), entries: slices.Clone(d.Entries), sources: slices.Clone(d.Sources),
 	}
 	for i := range r.entries {
@@ -105,7 +88,7 @@ func (rs *repeats) keep(t *task) {
 }
 
 // find returns what is remembered for a request, nil for nothing.
-func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
+func (rs *repeats) find(now time.Duration, req *Request) *repeat {
 	if rs == nil || int64(now) >= rs.until.Load() {
 		return nil
 	}
@@ -114,7 +97,7 @@ func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
 		return nil
 	}
 	r := slot.Load()
-	if r == nil || r.snapshot != s || now >= r.until || r.domain != req.Domain ||
+	if r == nil || now >= r.until || r.domain != req.Domain ||
 		!slices.Equal(r.entries, req.Descriptors[0].Entries) || !slices.Equal(r.sources, req.Descriptors[0].Sources) {
 		return nil
 	}
@@ -124,7 +107,7 @@ func (rs *repeats) find(s *snapshot, now time.Duration, req *Request) *repeat {
 // decideRepeat decides a request that is remembered and can be paid. Otherwise it reports false,
 // nothing is charged, and the request must be planned.
 func decideRepeat(e *Enforcer, now time.Duration, s *snapshot, req *Request, into *Decision) bool {
-	r := e.repeats.find(s, now, req)
+	r := s.repeats.find(now, req)
 	if r == nil {
 		return false
 	}

@@ -17,6 +17,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
+func (w *world) repeats() *repeats { return w.e.snap.Load().repeats }
+
 // Two agents, each with a region of its own, are asked the same; one remembers requests
 // and the other does not. They answer the same, ask their stores the same, and tell the
 // same of the demand.
@@ -34,7 +36,6 @@ descriptors:
 `}
 
 		with, without := newWorld(t, docs[0], copying), newWorld(t, docs[0], copying)
-		without.e.repeats = nil
 		both := func(do func(w *world)) { do(with); do(without) }
 		kinds := []Descriptor{d("user=a"), d("user=a"), d("user=a"), d("user=a"), d("user=b"), d("slow=a"), d("two=a"), d("shaped=a"), d("shadow=a"), d("shadow=a"), d("other=a"), d("user=a|x=1")}
 		for range rapid.IntRange(1, 20).Draw(rt, "phases") {
@@ -71,13 +72,14 @@ descriptors:
 			}
 			gap := rapid.SampledFrom([]time.Duration{100 * time.Microsecond, 500 * time.Microsecond, time.Millisecond, 9 * time.Millisecond}).Draw(rt, "gap")
 			costs := rapid.SliceOfN(rapid.SampledFrom([]uint32{0, 1, 1, 1, 3, 3, 20, 900, 9000}), 3, 7).Draw(rt, "costs")
+			without.e.snap.Load().repeats = nil
 			var into [2]Decision
 			for i := range rapid.IntRange(1, 200).Draw(rt, "requests") {
 				req.Hits = 1
 				if i%11 == 0 { // a cost is not part of what is remembered
 					req.Hits = costs[i/11%len(costs)]
 				}
-				if with.e.repeats.find(with.e.snap.Load(), with.now+gap, &req) != nil {
+				if with.repeats().find(with.now+gap, &req) != nil {
 					remembered++
 				}
 				for j, w := range []*world{with, without} {
@@ -136,24 +138,24 @@ func TestWhatIsRememberedIsACopy(t *testing.T) {
 	}
 	req.Descriptors[0].Entries[0].Value = "b"
 	again := Request{Domain: "api", Descriptors: []Descriptor{d("user=a")}}
-	if w.e.repeats.find(w.e.snap.Load(), w.now, &again) == nil {
+	if w.repeats().find(w.now, &again) == nil {
 		t.Error("the request is forgotten")
 	}
-	if w.e.repeats.find(w.e.snap.Load(), w.now, &req) != nil {
+	if w.repeats().find(w.now, &req) != nil {
 		t.Error("another request is taken for it")
 	}
-	w.e.repeats.slot(&req).Store(w.e.repeats.slot(&again).Load())
-	if w.e.repeats.find(w.e.snap.Load(), w.now, &req) != nil {
+	w.repeats().slot(&req).Store(w.repeats().slot(&again).Load())
+	if w.repeats().find(w.now, &req) != nil {
 		t.Error("a request of the same hash is taken for it")
 	}
-	if w.e.repeats.find(w.e.snap.Load(), w.now+repeatLife, &again) != nil {
+	if w.repeats().find(w.now+repeatLife, &again) != nil {
 		t.Error("it is remembered for longer than it may be")
 	}
-	slot := w.e.repeats.slot(&again)
+	slot := w.repeats().slot(&again)
 	late := slot.Load()
 	w.adopt(busyRules)
 	slot.Store(late) // by a request that was on its way
-	if w.e.repeats.find(w.e.snap.Load(), w.now, &again) != nil {
+	if w.repeats().find(w.now, &again) != nil {
 		t.Error("it is remembered when the rules have changed")
 	}
 }
@@ -171,7 +173,7 @@ descriptors:
 		for i := range 400 {
 			w.now += time.Millisecond
 			req := Request{Domain: "api", Descriptors: []Descriptor{d(kind + "=" + value(i))}}
-			if w.decide(1, req.Descriptors...).Prefetched && w.e.repeats.find(w.e.snap.Load(), w.now, &req) != nil {
+			if w.decide(1, req.Descriptors...).Prefetched && w.repeats().find(w.now, &req) != nil {
 				remembered++
 			}
 		}
@@ -211,5 +213,29 @@ func TestARequestThatIsRememberedIsDeniedFromMemory(t *testing.T) {
 	_, found := w.e.cache.Find(w.now, []byte(k), true)
 	if q.Copies = append(q.Copies, found); w.e.cache.Answer(&q, make([]bucket.Verdict, 1)) != cache.Paid {
 		t.Error("less than 39 were prefetched")
+	}
+}
+
+// BenchmarkRepeat shows what remembering a request saves: both are paid from prefetched tokens.
+func BenchmarkRepeat(b *testing.B) {
+	for _, name := range []string{"remembered", "planned"} {
+		b.Run(name, func(b *testing.B) {
+			w := newWorld(b, busyRules, copying)
+			if w.e.cfg.Demand = w.tracker; name == "planned" {
+				w.e.snap.Load().repeats = nil
+			}
+			req, dec, prefetched := Request{Domain: "api", Descriptors: []Descriptor{d("user=a")}}, Decision{}, 0
+			b.ReportAllocs()
+			for b.Loop() {
+				w.now += 125 * time.Microsecond
+				if err := w.e.DecideInto(b.Context(), w.now, req, &dec); err != nil || dec.Over {
+					b.Fatal(dec, err)
+				}
+				if w.asked, w.patient = w.asked[:0], w.patient[:0]; dec.Prefetched {
+					prefetched++
+				}
+			}
+			b.ReportMetric(float64(prefetched)/float64(b.N), "prefetched/op")
+		})
 	}
 }

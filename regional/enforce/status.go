@@ -29,9 +29,7 @@ func (it *item) status() Status {
 	if it.basis == local && s.Source == FromShare {
 		s.Source = FromFallback
 	}
-	if !it.window.IsZero() {
-		s.WindowSeconds = uint32(it.window.Length() / quota.Second)
-	}
+	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
 	left := it.leftOfLimit()
 	if it.over() {
 		s.TooLarge = it.v.Capacity.Burst > 0 && it.ask.Cost > it.v.Capacity.Burst+it.ask.Debt

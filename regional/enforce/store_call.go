@@ -13,7 +13,7 @@ import (
 type step struct {
 	asks    []bucket.Ask
 	items   []*item        // for each ask
-	copies  []cache.Copies // for each ask, or empty: then the cache neither answers nor learns
+	copies  []cache.Copies // for each ask, or empty if only the store may answer
 	patient bool           // Take.Patient
 }
 
@@ -51,19 +51,6 @@ func sendRates(ctx context.Context, t *task, s *step) (TakeResult, error) {
 	if err == nil && len(res.Verdicts) != len(s.asks) {
 		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(s.asks))
 	}
-	if err != nil {
-		res.Verdicts = nil
-	}
-	t.e.cache.Learn(&q, res.Verdicts)
+	t.e.cache.Learn(&q, res.Verdicts, err == nil)
 	return res, err
-}
-
-// gaveBack ends a step that gives a denied request back what it has paid. Even after an error, its buckets may have more tokens now.
-func gaveBack(t *task, s *step, err error) {
-	if err != nil {
-		t.e.cfg.Failed(err)
-	}
-	for i := range s.asks {
-		t.e.cache.Forget(s.asks[i].Key)
-	}
 }

@@ -70,7 +70,7 @@ func (e *Enforcer) SetAhead(c quota.Config) error {
 
 // newerRules returns the rules that count while the store is away, nil for those that the region has adopted.
 func (e *Enforcer) newerRules() *lease.Adoption {
-	if a := e.outage.Ahead(); a != nil && a.Version > e.snap.Load().Version {
+	if down, a := e.outage.Down(), e.outage.Ahead(); down && a != nil && a.Version > e.snap.Load().Version {
 		return a
 	}
 	return nil

@@ -12,8 +12,8 @@ import (
 // wait is the stage for a request that is denied, or that is not charged yet because a quota rule of it may get a lease.
 func wait(ctx context.Context, t *task) stage {
 	g, denied := &t.enforced, t.over()
-	switch {
-	case waitForLease(t, g, stageAsk) || denied && !t.e.connected(t.snap.now()) && waitForSession(t):
+	switch keys, most := coldKeys(t, g); {
+	case suspend(t, keys, most, stageAsk) || denied && !t.e.connected(t.snap.now()) && waitForSession(t):
 		observe(t, g, true)
 		return stageSuspend
 	case !denied: // the other quota rules pay
@@ -43,12 +43,12 @@ type Wait struct {
 	then stage // where it enters the loop again
 }
 
-// suspend gives a task a Wait. It reports false if the request cannot wait.
-func suspend(t *task, w awaited, then stage) bool {
-	if len(w.keys) == 0 || !t.e.places.Enter(w.keys) {
+// suspend gives a task a Wait for some keys. It reports false if there are none, or the request cannot wait.
+func suspend(t *task, keys []quota.Key, most time.Duration, then stage) bool {
+	if !t.mayWait || len(keys) == 0 || !t.e.places.Enter(keys) {
 		return false
 	}
-	t.wait = &Wait{Keys: w.keys, Most: w.most, task: t, then: then}
+	t.wait = &Wait{Keys: keys, Most: most, task: t, then: then}
 	return true
 }
 
@@ -61,11 +61,9 @@ func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (
 	t.now, t.waited, t.resumed, t.refreshed = t.now+waited, t.waited+waited, true, false
 	applied = applied || waited >= w.Most // else the caller has no more time
 	t.mayWait = applied && ctx.Err() == nil
-	switch {
-	case ctx.Err() != nil:
-	case w.then == stageShadow:
+	if ctx.Err() == nil && w.then == stageShadow {
 		t.askAgain(&t.shadows)
-	default:
+	} else if ctx.Err() == nil {
 		t.askAgain(&t.enforced)
 	}
 	var d Decision
@@ -77,53 +75,25 @@ func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (
 	return d, again, err
 }
 
-// waitForLease suspends a request if only cold keys of a group deny it.
-func waitForLease(t *task, g *group, then stage) bool {
-	if !t.mayWait {
-		return false
-	}
-	w := coldKeys(t, g)
-	w.most = min(w.most, lookAgain)
-	return suspend(t, w, then)
-}
-
-// awaited is some keys, and how long to wait for all of them.
-type awaited struct {
-	keys []quota.Key
-	most time.Duration
-}
-
-// coldKeys returns the keys of a group that deny. It returns none if
+// coldKeys returns the keys of a group that deny, and how long to wait for all of them before the next look. It returns none if
 // the wait would not help: a rule that must admit cannot get more tokens, or no quota rule can.
-func coldKeys(t *task, g *group) (w awaited) {
-	quotas := 0 // that can get more tokens
-	for _, c := range g.counts {
-		switch {
-		case !c.over():
-		case c.early == "" && !slices.ContainsFunc(c.items, func(it item) bool { return it.over() && it.prospect.Patience <= 0 }):
-			if w.add(c); c.quota {
-				quotas++
+func coldKeys(t *task, g *group) (keys []quota.Key, most time.Duration) {
+	most = lookAgain
+	quotaDenies := !g.shadow && t.quotasDeny() // even after the wait
+	for _, it := range g.items {
+		switch c := it.count; {
+		case c.early != "" || slices.ContainsFunc(c.items, func(it item) bool { return it.over() && it.prospect.Patience <= 0 }):
+			if !c.quota { // else another quota rule may admit
+				return nil, 0
 			}
-		case !c.quota: // else another quota rule may admit
-			return awaited{}
+		case it.over():
+			keys, most, quotaDenies = append(keys, it.ask.Key), min(most, it.prospect.Patience), quotaDenies && !c.quota
 		}
 	}
-	if !g.shadow && quotas == 0 && t.quotasDeny() {
-		return awaited{}
+	if quotaDenies {
+		return nil, 0
 	}
-	return w
-}
-
-// add adds the keys that deny a count.
-func (w *awaited) add(c *count) {
-	for i := range c.items {
-		if it := &c.items[i]; it.over() {
-			if len(w.keys) == 0 || it.prospect.Patience < w.most {
-				w.most = it.prospect.Patience
-			}
-			w.keys = append(w.keys, it.ask.Key)
-		}
-	}
+	return keys, most
 }
 
 // noteDenials notes the items that the last take denied. If the next request for a key may wait for

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -210,8 +211,14 @@ func (w *world) Await(ctx context.Context, keys []quota.Key, limit time.Duration
 	return w.now - began, true
 }
 
-// waiting returns how many requests wait.
-func (w *world) waiting() int { return w.e.cfg.MaxWaiting - w.e.places.Free() }
+// waiting returns how many requests wait: it takes all other places for a moment.
+func (w *world) waiting() int {
+	n := w.e.cfg.MaxWaiting
+	for ; w.e.places.Enter([]quota.Key{quota.Key(strconv.Itoa(n))}); n-- {
+		defer w.e.places.Leave([]quota.Key{quota.Key(strconv.Itoa(n))})
+	}
+	return n
+}
 
 func (w *world) refresh(context.Context) error {
 	w.refreshes++

@@ -91,8 +91,8 @@ var debtMutants = []Mutant{
 		Breaks: "A settlement reports tokens as charged that it could not charge.",
 		Edits: []Edit{{
 			File: "regional/enforce/answer.go",
-			Old:  "		most = max(most, c.items[i].v.Uncharged)\n",
-			New:  "		most = max(most, 0*c.items[i].v.Uncharged)\n",
+			Old:  "		s.Uncharged = max(s.Uncharged, c.items[i].v.Uncharged)\n",
+			New:  "		s.Uncharged = max(s.Uncharged, 0*c.items[i].v.Uncharged)\n",
 		}},
 	},
 }

@@ -88,8 +88,8 @@ var windowMutants = []Mutant{
 		Breaks: "All windows have the same key, which is never refilled.",
 		Edits: []Edit{{
 			File: "regional/enforce/match.go",
-			Old:  "	q.window = l.WindowAt(m.plannedAt)\n",
-			New:  "	q.window = l.WindowAt(0)\n",
+			Old:  "	q.window = q.limit.WindowAt(m.plannedAt)\n",
+			New:  "	q.window = q.limit.WindowAt(0)\n",
 		}},
 		Test: Test{Package: "regional/enforce", Name: "TestK16AFixedWindowDoublesAtItsEdge"},
 	},

@@ -85,16 +85,16 @@ var regionMutants = []Mutant{
 		Breaks: "When the store fails, the agent's own buckets start full, in addition to those in the store.",
 		Edits: []Edit{{
 			File: "regional/enforce/internal/outage/buckets.go",
-			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.Since), back))",
-			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.Since), back))",
+			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), back))",
+			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.outage.Since()), back))",
 		}},
 	}, {
 		Name:   "outage-begins-with-the-request",
 		Breaks: "The agent's own buckets refill from when the first unanswered request was sent, while the store still gave the same tokens to others.",
 		Edits: []Edit{{
 			File: "regional/enforce/internal/outage/outage.go",
-			Old:  "o.since = now + waited",
-			New:  "o.since = now",
+			Old:  "o.since.Store(int64(now + waited))",
+			New:  "o.since.Store(int64(now))",
 		}},
 		Test: Test{"regional/enforce", "TestBoundWhileTheStoreIsSlow"},
 	}, {

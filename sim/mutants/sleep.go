@@ -170,7 +170,7 @@ var sleepMutants = []Mutant{
 		Breaks: "An agent whose store has answered once takes the keys that have fallen asleep lately for all that sleep.",
 		Edits: []Edit{{
 			File: "regional/enforce/internal/outage/sleeping.go",
-			Old:  " && o.asleep.asked",
+			Old:  " || !s.asked",
 		}},
 		Test: Test{"regional/enforce", "TestAnAnswerOfAnEarlierOutageIsIgnored"},
 	}, {

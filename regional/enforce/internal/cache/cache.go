@@ -73,7 +73,7 @@ func (c *Cache) Find(now time.Duration, name []byte, countable bool) (quota.Key,
 type Query struct {
 	At     time.Duration // when the request came
 	Asks   []bucket.Ask
-	Copies []Copies // for each ask. If it is empty, the cache neither answers nor learns
+	Copies []Copies // for each ask. If it is empty, the cache learns only of refunds
 
 	invalidations uint64 // of the cache, before the store was asked
 }
@@ -101,12 +101,15 @@ func (c *Cache) Answer(q *Query, verdicts []bucket.Verdict) Answer {
 	return Miss
 }
 
-// Learn makes copies from the store's verdicts on a query, and drops those that they make wrong. verdicts is nil if the store has not answered.
-func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict) {
-	for i := range q.Copies {
-		a, found := &q.Asks[i], &q.Copies[i]
+// Learn makes copies from the store's verdicts on a query, and drops those that they make wrong. answered is false after an error.
+func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict, answered bool) {
+	for i := range q.Asks {
+		a, found := &q.Asks[i], Copies{}
+		if len(q.Copies) > 0 {
+			found = q.Copies[i]
+		}
 		var v *bucket.Verdict
-		if verdicts != nil {
+		if answered {
 			v = &verdicts[i]
 		}
 		if a.Prefetch > 0 {
@@ -115,7 +118,7 @@ func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict) {
 		switch {
 		case a.Cost < 0:
 			c.Forget(a.Key) // also if nobody knows whether the tokens were given back
-		case v == nil:
+		case v == nil || len(q.Copies) == 0:
 		case !v.Admitted:
 			c.add(&denial{key: a.Key, at: q.At, cost: a.Cost, bucket: BalanceOf(v)}, q.invalidations)
 		case found.denial != nil:

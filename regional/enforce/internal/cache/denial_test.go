@@ -25,7 +25,7 @@ func TestAnAnswerFromBeforeAnAssignmentIsNotRemembered(t *testing.T) {
 		if assigned {
 			c.Forget("api|user=b")
 		}
-		c.Learn(&q, []bucket.Verdict{{Holding: bucket.OnNothing}})
+		c.Learn(&q, []bucket.Verdict{{Holding: bucket.OnNothing}}, true)
 		if _, found := c.Find(time.Hour, []byte(k), false); (found.denial == nil) != assigned {
 			t.Errorf("with an assignment: %v, remembered: %+v", assigned, found.denial)
 		}

@@ -25,18 +25,19 @@ const (
 
 // prefetch has the prefetched tokens of one key.
 type prefetch struct {
+	reservedUntil atomic.Int64 // see Reserve
+
 	key quota.Key
 
 	deniedUntil atomic.Int64 // until then, a copy of the bucket may deny
 
-	mu            sync.Mutex
-	left          quota.Tokens
-	until         time.Duration  // when left expires
-	bucket        bucket.Balance // from the store's last answer, less what was used since
-	fetching      bool           // a request that prefetches is on its way
-	notBefore     time.Duration  // when to prefetch again after the store gave nothing
-	reservedUntil time.Duration  // see Reserve
-	requested     requested
+	mu        sync.Mutex
+	left      quota.Tokens
+	until     time.Duration  // when left expires
+	bucket    bucket.Balance // from the store's last answer, less what was used since
+	fetching  bool           // a request that prefetches is on its way
+	notBefore time.Duration  // when to prefetch again after the store gave nothing
+	requested requested
 }
 
 // requested is what requests have cost: cost in the heatSpan that began at from, and before in the
@@ -95,14 +96,8 @@ func (c *Copies) TrySpend(now time.Duration, a *bucket.Ask, v *bucket.Verdict) b
 
 // Reserve lets one caller at a time keep copies that have paid, for TrySpend. It reports whether this is the one, from now on for life.
 func (c *Copies) Reserve(now, life time.Duration) bool {
-	pf := c.prefetch
-	pf.mu.Lock()
-	defer pf.mu.Unlock()
-	if now < pf.reservedUntil {
-		return false
-	}
-	pf.reservedUntil = now + life
-	return true
+	until := c.prefetch.reservedUntil.Load()
+	return int64(now) >= until && c.prefetch.reservedUntil.CompareAndSwap(until, int64(now+life))
 }
 
 // has reports whether there are enough tokens.
@@ -143,11 +138,9 @@ func (pf *prefetch) startFetch(now time.Duration, cost quota.Tokens) quota.Token
 func (pf *prefetch) giveBack(cost quota.Tokens, until time.Duration) {
 	pf.mu.Lock()
 	defer pf.mu.Unlock()
-	if pf.until != until {
-		return
+	if pf.until == until {
+		pf.left, pf.bucket.Level = pf.left+cost, pf.bucket.Level+cost
 	}
-	pf.left += cost
-	pf.bucket.Level += cost
 }
 
 // fetched ends a prefetch. at is when its request began. v is the store's verdict on the request, nil

@@ -11,7 +11,6 @@ import (
 // Buckets are the agent's own buckets at one moment. They are valid only during the call that has passed them.
 type Buckets struct {
 	Now    quota.Micros
-	Since  time.Duration // when the outage began
 	outage *Outage
 	agents quota.Tokens // that divide the standing share
 }
@@ -21,7 +20,7 @@ type Buckets struct {
 func (o *Outage) Step(now time.Duration, agents int64, f func(Buckets)) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	f(Buckets{Now: quota.MicrosOf(max(now, o.since)), Since: o.since, outage: o, agents: quota.Tokens(agents)})
+	f(Buckets{Now: quota.MicrosOf(max(now, o.Since())), outage: o, agents: quota.Tokens(agents)})
 }
 
 // Judge returns the answer of a policy to an ask, and charges nothing.
@@ -40,13 +39,14 @@ func (b Buckets) Judge(a *bucket.Ask, policy rules.OnStoreFailure) bucket.Verdic
 	}
 }
 
-// Charge charges an ask that Judge has admitted, or a cost to settle. The key then owes it to the store. ok is false if nothing of
-// a cost to settle could be charged.
-func (b Buckets) Charge(a *bucket.Ask) (v bucket.Verdict, ok bool) {
+// Charge charges an ask that Judge has admitted, or a cost to settle. The key then owes it to the store. judged is the verdict so
+// far. It stays if nothing can be charged, and all is Uncharged.
+func (b Buckets) Charge(a *bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	o, balance := b.outage, b.balance(a)
-	v = bucket.Judge(b.perAgent(*a), balance, true)
+	v := bucket.Judge(b.perAgent(*a), balance, true)
 	if a.Settle && (b.refusesDebt(a.Key) || v.Uncharged == a.Cost) {
-		return v, false
+		judged.Uncharged = a.Cost
+		return judged
 	}
 	d := o.debts[a.Key]
 	if d == nil {
@@ -62,21 +62,21 @@ func (b Buckets) Charge(a *bucket.Ask) (v bucket.Verdict, ok bool) {
 		d.log = d.log.Admit(b.Now, a.Standing.Rate.Per, a.Cost-v.Uncharged)
 	}
 	d.owed, d.config = min(d.owed+a.Cost-v.Uncharged, quota.MaxTokens), a.Standing.Config
-	return v, true
+	return v
 }
 
 // Refund gives back at most what this agent has admitted of a key while the store was away: it does
 // not know what was charged in the store. A debt that is on its way to the store does not change. The
-// rest is lost, and is Uncharged. ok is false if that is all of it.
-func (b Buckets) Refund(a bucket.Ask) (v bucket.Verdict, ok bool) {
+// rest is lost, and is Uncharged. If that is all of it, it returns judged.
+func (b Buckets) Refund(a bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	o := b.outage
 	d := o.debts[a.Key]
 	if d == nil || d.charging {
-		return v, false
+		return judged
 	}
 	balance, whole := b.balance(&a), a.Cost
 	a.Cost = max(a.Cost, -d.owed)
-	v = bucket.Judge(&a, balance, true)
+	v := bucket.Judge(&a, balance, true)
 	v.Uncharged = a.Cost - whole
 	d.setLevel(b.Now, &v, balance.Capacity.Burst)
 	if d.sliding {
@@ -86,14 +86,14 @@ func (b Buckets) Refund(a bucket.Ask) (v bucket.Verdict, ok bool) {
 		delete(o.debts, a.Key)
 		o.owing.Store(len(o.debts) > 0)
 	}
-	return v, true
+	return v
 }
 
 // IfAwake returns when the bucket of an ask has its cost if its share does not sleep. ok is false if it never has, or if the coordinator
 // has already named all shares that sleep.
 func (b Buckets) IfAwake(a *bucket.Ask) (at time.Duration, ok bool) {
 	soon, ok := a.Standing.TimeTo(0, a.Cost*b.agents)
-	return b.Since + soon.Duration(), ok && !b.outage.asleep.complete
+	return b.outage.Since() + soon.Duration(), ok && !b.outage.asleep.complete
 }
 
 // perAgent returns the ask for one agent's part of the standing share. Its Debt is also a part. Of a look, it only says that
@@ -122,21 +122,43 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	if b.Now < back {
 		share.Rate.Tokens, share.Burst = 0, 0
 	}
-	if a.Standing.Sliding {
-		return b.slidingBalance(a, share.Burst)
-	}
 	balance := bucket.Balance{Holding: bucket.OnStanding, Capacity: share}
-	if d := b.outage.debts[a.Key]; d != nil {
+	switch d := b.outage.debts[a.Key]; {
+	case a.Standing.Sliding:
+		balance = b.slidingBalance(a, d, share.Burst)
+	case d != nil:
 		level := min(d.level, share.Burst)
 		if d.at < back {
 			level = min(level, 0) // the share begins again, empty
 		}
 		balance.Level, balance.Unspent = share.Refill(level, b.Now-max(d.at, back))
-	} else if b.outage.Down() {
-		balance.Level, balance.Unspent = share.Refill(0, b.Now-max(quota.MicrosOf(b.Since), back))
+	case b.outage.Down():
+		balance.Level, balance.Unspent = share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), back))
 	}
 	if share.Burst == 0 {
 		balance.Holding = bucket.OnNothing
+	}
+	return balance
+}
+
+// slidingBalance is balance for a sliding window, with the key's debt or nil. Only the store knows which slots are in use. So for one window
+// the whole share counts as in use, and an agent admits nothing. After that, all slots from before
+// the outage are free, and every agent admits at most its part of the share in any window. So the
+// region's share is never used twice.
+func (b Buckets) slidingBalance(a *bucket.Ask, d *debt, burst quota.Tokens) bucket.Balance {
+	length := a.Standing.Rate.Per
+	var log bucket.Log
+	if d != nil {
+		log = d.log
+	}
+	balance := log.Balance(b.Now, length, burst, a.Cost)
+	if d == nil && !b.outage.Down() {
+		balance.Level = 0 // the store knows the free slots, and answers
+	}
+	if left := quota.MicrosOf(b.outage.Since()) + length - b.Now; left > 0 {
+		balance.Level = min(balance.Level, 0)
+		balance.Wait = max(balance.Wait, left)
+		balance.Reset = max(balance.Reset, left)
 	}
 	return balance
 }

@@ -38,11 +38,8 @@ func (d *debt) due() quota.Tokens {
 // tooEarly reports whether only newer rules than the region has adopted count the key. Without these rules the
 // store does not know its share, and would keep the debt for years.
 func (d *debt) tooEarly(k quota.Key, a *lease.Adoption) bool {
-	if d.config <= a.Version {
-		return false
-	}
 	_, l := a.Set.LimitOf(k)
-	return l == nil
+	return d.config > a.Version && l == nil
 }
 
 // Owing reports whether any key has a debt.
@@ -50,9 +47,6 @@ func (o *Outage) Owing() bool { return o.owing.Load() }
 
 // Owes reports whether a key has a debt.
 func (o *Outage) Owes(k quota.Key) bool {
-	if !o.owing.Load() {
-		return false
-	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.debts[k] != nil
@@ -76,9 +70,6 @@ func (o *Outage) Debts() int {
 // This cannot wait for BeginCharges: a store that has lost its data takes no charges before it has the rules, and
 // by then the region has a session.
 func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
-	if !o.owing.Load() {
-		return
-	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, d := range o.debts {

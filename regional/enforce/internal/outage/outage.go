@@ -29,15 +29,16 @@ import (
 // Outage is the present or the last outage, and the debts of all. It is safe for concurrent use.
 type Outage struct {
 	maxKeys int
+	wake    time.Duration
 	owes    func()
 
 	// These are read without mu, so that a request pays no lock while the store answers.
 	down  atomic.Bool                    // there is an outage
 	owing atomic.Bool                    // there are debts
+	since atomic.Int64                   // when the outage began; stored under mu
 	ahead atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
 
 	mu     sync.Mutex
-	since  time.Duration // when the outage began
 	debts  map[quota.Key]*debt
 	asleep sleepingShares
 }
@@ -45,24 +46,26 @@ type Outage struct {
 // New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
 // owes is called after the first debt, and when an outage ends with debts. It must not block.
 func New(maxKeys int, wake time.Duration, owes func()) *Outage {
-	return &Outage{maxKeys: maxKeys, owes: owes, debts: make(map[quota.Key]*debt), asleep: sleepingShares{wake: wake}}
+	return &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: make(map[quota.Key]*debt)}
 }
 
 // Down reports whether there is an outage.
 func (o *Outage) Down() bool { return o.down.Load() }
 
+// Since returns when the present or the last outage began.
+func (o *Outage) Since() time.Duration { return time.Duration(o.since.Load()) }
+
 // Begin says that the store did not answer a call from now on, for as long as waited. The outage
 // begins after the wait: until then, the store may have given the refill to other requests. noneAsleep says that no share slept
 // right before.
 func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
-	if o.down.Load() {
-		return
-	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !o.down.Load() {
-		o.since = now + waited
-		o.asleep.fail(o.since, noneAsleep)
+		o.since.Store(int64(now + waited))
+		if o.asleep = (sleepingShares{}); !noneAsleep {
+			o.asleep.awakeFrom = o.Since() + o.wake
+		}
 		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
 		o.down.Store(true)
 	}
@@ -85,10 +88,5 @@ func (o *Outage) SetAhead(a *lease.Adoption) {
 	}
 }
 
-// Ahead returns the rules of SetAhead, nil for none.
-func (o *Outage) Ahead() *lease.Adoption {
-	if !o.down.Load() {
-		return nil
-	}
-	return o.ahead.Load()
-}
+// Ahead returns the rules of SetAhead, nil for none. They count only while the store is Down.
+func (o *Outage) Ahead() *lease.Adoption { return o.ahead.Load() }

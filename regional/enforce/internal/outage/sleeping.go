@@ -19,8 +19,6 @@ const sessionLife = 40 * time.Second
 // may still reach the store. If it says so for longer than a session lives by itself, they do reach it, and use all that the
 // region has. Then this agent has no part of any share.
 type sleepingShares struct {
-	wake      time.Duration
-	since     time.Duration // when the outage began
 	alone     bool          // only this agent does not reach the store
 	emptyFrom time.Duration // when that was over, and all shares began again
 	awakeFrom time.Duration // when all shares are awake, on the monotonic clock
@@ -32,7 +30,7 @@ type sleepingShares struct {
 	news      news
 }
 
-// news is what the last answer since the last setTime has said. An answer comes without a time, so it counts from the next one.
+// news is what the last answer since the last StillDown has said. An answer comes without a time, so it counts from the next one.
 type news uint8
 
 const (
@@ -41,16 +39,14 @@ const (
 	allAwake         // it is over, and the other regions have given back what they used
 )
 
-// fail begins an outage. noneAsleep says that no share slept right before.
-func (s *sleepingShares) fail(since time.Duration, noneAsleep bool) {
-	*s = sleepingShares{wake: s.wake, since: since, awakeFrom: since + s.wake}
-	if noneAsleep {
-		s.awakeFrom = 0
+// SetAsleep takes the coordinator's answer, unless Asleep was last called in an earlier outage.
+func (o *Outage) SetAsleep(answer quota.Asleep) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	s := &o.asleep
+	if !o.down.Load() || !s.asked {
+		return
 	}
-}
-
-// update stores an answer of the coordinator.
-func (s *sleepingShares) update(answer quota.Asleep) {
 	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
 		s.keys = make(map[quota.Key]bool, len(answer.Keys))
 	}
@@ -71,9 +67,12 @@ func (s *sleepingShares) update(answer quota.Asleep) {
 	s.news = sessionOpen
 }
 
-// setTime tells the time. Shares that have woken begin empty: other regions had what they gained
-// before.
-func (s *sleepingShares) setTime(now time.Duration) {
+// StillDown says that the store was away until now. The coordinator's last answer counts from then. Shares that have woken begin empty:
+// other regions had what they gained before.
+func (o *Outage) StillDown(now time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	s := &o.asleep
 	switch s.news {
 	case noNews:
 	case allAwake:
@@ -81,7 +80,7 @@ func (s *sleepingShares) setTime(now time.Duration) {
 			s.alone, s.emptyFrom = false, now
 		}
 	case sessionOpen:
-		s.awakeFrom, s.alone = now+s.wake, now-s.since > sessionLife
+		s.awakeFrom, s.alone = now+o.wake, now-o.Since() > sessionLife
 	}
 	s.news = noNews
 }
@@ -100,22 +99,6 @@ func (o *Outage) Asleep() quota.Asleep {
 	defer o.mu.Unlock()
 	o.asleep.asked = true
 	return o.asleep.known
-}
-
-// SetAsleep takes the coordinator's answer, unless Asleep was last called in an earlier outage.
-func (o *Outage) SetAsleep(answer quota.Asleep) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.down.Load() && o.asleep.asked {
-		o.asleep.update(answer)
-	}
-}
-
-// StillDown says that the store was away until now. The coordinator's last answer counts from then.
-func (o *Outage) StillDown(now time.Duration) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.asleep.setTime(now)
 }
 
 // Alone reports whether other agents of the region reach the store, and this one does not.

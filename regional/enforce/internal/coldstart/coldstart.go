@@ -7,6 +7,8 @@
 package coldstart
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,7 +24,7 @@ const (
 	firstLeaseTakes = time.Second
 	// maxCold is how many cold keys are stored. For further keys no request waits.
 	maxCold = 65_536
-	// sweepEvery is how often old keys are dropped.
+	// sweepEvery is how often the keys are dropped that were not denied lately.
 	sweepEvery = time.Second
 )
 
@@ -70,7 +72,10 @@ type Prospect struct {
 func (k *Keys) Note(now time.Duration, d Denial) Prospect {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.sweep(now)
+	if now-k.swept >= sweepEvery {
+		k.swept = now
+		maps.DeleteFunc(k.keys, func(_ quota.Key, cold coldKey) bool { return now-cold.waitFrom >= 2*ColdFor })
+	}
 	cold, known := k.keys[d.Key]
 	if !known || now-cold.waitFrom >= d.Pause {
 		if d.Lease == EnoughLease || !known && len(k.keys) >= maxCold {
@@ -96,19 +101,6 @@ func (k *Keys) Note(now time.Duration, d Denial) Prospect {
 	return p
 }
 
-// sweep drops the keys that were not denied lately.
-func (k *Keys) sweep(now time.Duration) {
-	if now-k.swept < sweepEvery {
-		return
-	}
-	k.swept = now
-	for key, cold := range k.keys {
-		if now-cold.waitFrom >= 2*ColdFor {
-			delete(k.keys, key)
-		}
-	}
-}
-
 // Forget lets the next requests wait, too, because a wait was worth it: a lease has brought a token. A key that
 // is denied all the time still delays few requests.
 func (k *Keys) Forget(keys []quota.Key) {
@@ -117,4 +109,41 @@ func (k *Keys) Forget(keys []quota.Key) {
 	for _, key := range keys {
 		delete(k.keys, key)
 	}
+}
+
+// Places limits how many requests wait. It is safe for concurrent use.
+type Places struct {
+	mu      sync.Mutex
+	free    int
+	waitFor map[quota.Key]int // how many requests wait for each key, never 0
+}
+
+// NewPlaces returns n free places.
+func NewPlaces(n int) *Places { return &Places{free: n, waitFor: make(map[quota.Key]int)} }
+
+// Enter reports whether one more request may wait for some keys, and counts it. The requests for one key can take half of
+// the places that are free, so that one busy client leaves some for all others.
+func (p *Places) Enter(keys []quota.Key) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if slices.ContainsFunc(keys, func(k quota.Key) bool { return 2*p.waitFor[k] >= p.free }) {
+		return false
+	}
+	for _, k := range keys {
+		p.waitFor[k]++
+	}
+	p.free--
+	return true
+}
+
+// Leave frees the place of a request that has entered.
+func (p *Places) Leave(keys []quota.Key) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, k := range keys {
+		if p.waitFor[k]--; p.waitFor[k] == 0 {
+			delete(p.waitFor, k)
+		}
+	}
+	p.free++
 }

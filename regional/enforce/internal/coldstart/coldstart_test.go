@@ -12,13 +12,13 @@ func TestOneKeyTakesHalfOfTheFreePlaces(t *testing.T) {
 	for entered < 20 && p.Enter(busy) {
 		entered++
 	}
-	if entered != 3 || !p.Enter(other) || p.Free() != 4 {
-		t.Fatalf("have %d places for one key and %d free, want 3, one for another key, and 4", entered, p.Free())
+	if entered != 3 || !p.Enter(other) || p.free != 4 {
+		t.Fatalf("have %d places for one key and %d free, want 3, one for another key, and 4", entered, p.free)
 	}
 	for range entered {
 		p.Leave(busy)
 	}
-	if p.Leave(other); p.Free() != 8 || len(p.waitFor) > 0 {
-		t.Errorf("have %d free, and %v still counted as waiting", p.Free(), p.waitFor)
+	if p.Leave(other); p.free != 8 || len(p.waitFor) > 0 {
+		t.Errorf("have %d free, and %v still counted as waiting", p.free, p.waitFor)
 	}
 }
