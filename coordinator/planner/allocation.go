@@ -25,9 +25,8 @@ type allocation struct {
 	wish
 
 	fair, goal part  // fair part of what is needed; the same plus a part of the surplus
-	growth     part  // part of what the pool can give now
+	growth     part  // part of what the pool can give now; 0 before setGrowth
 	fromPool   int64 // tokens that it gets from the pool now
-	inUse      int64 // burst that cannot be recalled, even if the region is idle
 }
 
 // grant says which leases a region may get now.

@@ -30,10 +30,7 @@ type demand struct {
 	supplied  bool // the tokens for it have arrived
 
 	bucket levelGuess
-	// From the last confirmation of a sliding window: how many slots the region may use since, and when the first slot in use
-	// was to be free, 0 if unknown.
-	slotLimit quota.Tokens
-	nextFree  quota.Micros
+	slots  slotAnswer
 }
 
 // observe adds a report of the region. assigned is the epoch of its newest lease, confirmed or not, and 0 without one.
@@ -82,7 +79,7 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 // whole rate of its lease, and its bucket is full. It weighs only 50 ms, so the first
 // real report outweighs it.
 func (d *demand) assume(now quota.Micros, rate quota.Rate) {
-	d.bucket.doubt()
+	d.bucket.doubtful = true
 	const w = 0.05
 	d.asked = arrivals{count: rate.PerSecond() * w, covered: w, elapsed: w, at: now}
 	d.lastRequest, d.reportedAt, d.bucket.at = now, now, now
@@ -91,10 +88,7 @@ func (d *demand) assume(now quota.Micros, rate quota.Rate) {
 
 // confirm notes the answer to the assignment in flight. p is the region before the confirmation.
 func (d *demand) confirm(now quota.Micros, p *position, answer quota.Applied) {
-	d.bucket.confirmedAt, d.bucket.confirmedEpoch, d.nextFree = now, p.holding.Epoch, 0
-	if answer.NextFree > 0 {
-		d.nextFree = now + quota.MicrosOf(answer.NextFree)
-	}
+	d.bucket.confirmedAt, d.bucket.confirmedEpoch = now, p.holding.Epoch
 	if d.bucket.epoch >= p.holding.Epoch {
 		return // the last report is of this lease: its level has the credit, and the credit did not help what it refused
 	}

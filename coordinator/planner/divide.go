@@ -133,7 +133,7 @@ func (a *allocation) fairWant(dim int, winner *allocation) int64 {
 	case a.use == modest:
 		return min(a.part[dim], partOf(a.reserved())[dim])
 	}
-	return part{burst: a.inUse}[dim]
+	return 0
 }
 
 // addSurplus raises the goals in one dimension. While some regions lack rate, only these get more.
@@ -158,9 +158,6 @@ func (div *division) addSurplus(dim int, total int64) {
 // burst with which tokens of the pool travel. Then it raises regions to their fair parts, and then
 // towards their goals. Only the last step leaves the reserve for newcomers in the pool.
 func (div *division) setGrowth(dim int, free int64) {
-	for _, a := range div.allocations {
-		a.growth[dim] = 0
-	}
 	give := func(free int64, claim func(a *allocation) (want part, weight int64)) {
 		for a, n := range split(div.allocations, free, func(a *allocation) fairshare.Claim {
 			if a.reachable && a.inFlight() {

@@ -122,6 +122,7 @@ func replan(t *division, times int) {
 		p.divide()
 		leaseChanges{t, p}.plan(t.shortage())
 		for _, s := range t.allocations {
+			s.growth = part{}
 			if s.inFlight() {
 				t.confirm(s, quota.Applied{})
 			}

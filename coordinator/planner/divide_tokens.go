@@ -131,7 +131,7 @@ func (p *stocks) topUp() (lack int64) {
 	if winner := p.tokenTurn(left); winner != nil {
 		p.setTargets(left, winner)
 	}
-	spare := max(0, min(p.level.Floor(), p.spare()[burst]))
+	spare := p.spareTokens()
 	var low []*stock
 	for _, s := range p.near {
 		if s.active() && !s.paused && s.has < max(1, s.largestCost) && s.has < left {

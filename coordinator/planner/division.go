@@ -19,12 +19,11 @@ type division struct {
 	entry   *entry
 	turn    uint64 // a random number for burstTurn and tokenTurn
 
-	account  *ledger.Draft
-	limit    quota.Limit
-	orphaned bool
-	exists   bool           // the account exists
-	pool     quota.Capacity // negative while regions have to give capacity back
-	level    quota.Tokens   // of the pool
+	account *ledger.Draft
+	limit   quota.Limit
+	exists  bool           // the ledger has the account
+	pool    quota.Capacity // negative while regions have to give capacity back
+	level   quota.Tokens   // of the pool
 
 	allocations []*allocation // in the order of the ledger's regions
 	inReach     []*allocation // those that are reachable
@@ -45,7 +44,7 @@ func newDivision(now quota.Micros, l *ledger.Ledger, regions regions, e *entry) 
 	}
 	div := &division{
 		strategy: strategyOf(e.key, acct.Limit()), now: now, ledger: l, regions: regions, entry: e,
-		account: acct, limit: acct.Limit(), orphaned: acct.Orphaned(), exists: l.Account(e.key) != nil, pool: acct.Pool(), level: acct.Level(),
+		account: acct, limit: acct.Limit(), exists: l.Account(e.key) != nil, pool: acct.Pool(), level: acct.Level(),
 	}
 	// A turn lasts long enough to fill a bucket, and so long that the changes between turns cost little.
 	div.turn = fairshare.Rank(string(e.key), strconv.FormatInt(int64(now/between(4, 60, 2*div.scale.fillTime)), 10))
@@ -61,7 +60,7 @@ func (div *division) allocationOf(lr *ledger.Region) allocation {
 		position: positionIn(&div.account.Account, lr.Name), demand: e.demand(lr.Name), idleFor: div.now - e.addedAt,
 	}
 	a.nextShare.Rate.Per = div.limit.Rate.Per
-	if shares := div.ledger.Current().Shares; !div.orphaned {
+	if shares := div.ledger.Current().Shares; !div.account.Orphaned() {
 		weight, _ := div.limit.WeightOf(lr.Name, shares)
 		a.nextShare, a.weight = div.limit.StandingShare(lr.Name, shares), weight*first
 	}
@@ -80,7 +79,7 @@ func (div *division) allocationOf(lr *ledger.Region) allocation {
 			d.bucket.epoch = 0 // of an earlier session: the report would seem to be newer than the next lease
 		}
 	}
-	r.track(e.key, a.holding, a.held)
+	r.track(e.key, a.holding)
 	return a
 }
 
@@ -99,6 +98,9 @@ func (div *division) total() part { return part{int64(div.limit.Rate.Tokens), di
 func (div *division) spare() part {
 	return part{max(int64(div.pool.Rate.Tokens), 0), max(div.pool.Burst, 0).Floor()}
 }
+
+// spareTokens returns how many tokens the pool can give away: each one needs burst to travel with.
+func (div *division) spareTokens() int64 { return max(0, min(div.level.Floor(), div.spare()[burst])) }
 
 // canWake reports whether the pool has enough to raise a region to its share.
 func (div *division) canWake(a *allocation) bool {
@@ -181,7 +183,6 @@ func (div *division) repair() {
 func (div *division) send(a *allocation, op ledger.Assign) {
 	op.Region, op.Session, op.Key, op.Prev = a.region.name, a.region.session, div.entry.key, a.holding.Epoch
 	div.account.Assign(op)
-	div.exists = true
 	div.planned(a, op)
 }
 

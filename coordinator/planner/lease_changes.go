@@ -10,8 +10,8 @@ type leaseChanges struct {
 
 // bucketPolicy is what the two strategies for token buckets decide differently about a change.
 type bucketPolicy interface {
-	// rateTooSoon reports whether a change of the region's rate has to wait. If so, it defers the plan.
-	rateTooSoon(*allocation) bool
+	// tooSoon reports whether a change of the region's rate or burst has to wait. If so, it defers the plan.
+	tooSoon(a *allocation, dim int) bool
 	// mostCredit returns how many tokens a growth of the region's burst may bring.
 	mostCredit(a *allocation, growth quota.Tokens) quota.Tokens
 	// hoards reports whether the region's burst is cut to its goal for the tokens in it, even if no region lacks burst.
@@ -60,7 +60,7 @@ func (c leaseChanges) excessCut(a *allocation, short shortage) (to part, worth b
 			band /= 2
 		}
 		to[dim] = a.goal[dim]
-		worth = worth || short[dim] == recallAll || excess >= band && !c.tooSoon(a, dim)
+		worth = worth || short[dim] == recallAll || excess >= band && !c.policy.tooSoon(a, dim)
 	}
 	if c.policy.hoards(a) {
 		to[burst], worth = a.goal[burst], true
@@ -130,9 +130,5 @@ func (c leaseChanges) worthGrowth(a *allocation, dim int, to part) bool {
 	if a.low {
 		band = min(max(1, band/10), tenth(cur))
 	}
-	return to[dim]-cur >= band && !c.tooSoon(a, dim)
-}
-
-func (c leaseChanges) tooSoon(a *allocation, dim int) bool {
-	return dim == rate && c.policy.rateTooSoon(a)
+	return to[dim]-cur >= band && !c.policy.tooSoon(a, dim)
 }

@@ -33,9 +33,6 @@ func (g *levelGuess) counted() quota.Tokens {
 	return g.level + g.credited
 }
 
-// doubt notes that tokens may have reached the bucket unseen.
-func (g *levelGuess) doubt() { g.doubtful = true }
-
 // observeRequests believes only reports with requests. Others repeat the level that their agent saw last.
 func (g *levelGuess) observeRequests(now quota.Micros, u quota.Usage, assigned quota.Epoch) {
 	g.observe(now, u, assigned, hasRequests(u))
@@ -63,7 +60,7 @@ func (g *levelGuess) observe(now quota.Micros, u quota.Usage, assigned quota.Epo
 	case u.Epoch == assigned:
 		g.doubtful = onShare && u.Burst == 0 // an agent without its store has seen no bucket
 	case u.Epoch < g.epoch, u.Epoch > g.epoch && u.Epoch < g.confirmedEpoch && g.credited > 0:
-		g.doubt() // the report is of an older lease, and lacks the tokens that newer ones have brought
+		g.doubtful = true // the report is of an older lease, and lacks the tokens that newer ones have brought
 	}
 	if g.level, g.burst = u.Level, u.Burst; u.Epoch != g.epoch || onShare {
 		g.epoch, g.credited, g.exact = u.Epoch, 0, false

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"container/heap"
 	"errors"
 
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -84,8 +85,7 @@ func (b *schedule) syncEntry(now quota.Micros, l *ledger.Ledger, regions regions
 	}
 	a := l.Account(k)
 	for name, r := range regions {
-		h, held := holdingOf(a, name)
-		r.track(k, h, held)
+		r.track(k, holdingOf(a, name))
 	}
 	if a != nil {
 		e.noCredit = false
@@ -93,13 +93,13 @@ func (b *schedule) syncEntry(now quota.Micros, l *ledger.Ledger, regions regions
 	if e.due == never {
 		e.due = now
 	}
-	b.requeue(e, e.due)
+	heap.Push(&b.queue, e)
 }
 
-// holdingOf is Account.Holding for an account that may be nil.
-func holdingOf(a *ledger.Account, region string) (h ledger.Holding, held bool) {
-	if a == nil {
-		return h, false
+// holdingOf returns the holding of a region, a zero one if it has none or the account is nil.
+func holdingOf(a *ledger.Account, region string) (h ledger.Holding) {
+	if a != nil {
+		h, _ = a.Holding(region)
 	}
-	return a.Holding(region)
+	return h
 }

@@ -1,42 +1,43 @@
 package planner
 
 import (
+	"container/heap"
+
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // planDue appends the operations of all keys that are due.
 func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions) []ledger.Op {
-	for n := 0; n < maxPlans && len(ops) < maxOps; n++ {
-		e := b.popDue(now)
-		if e == nil {
-			break
-		}
-		ops = b.plan(ops, now, l, regions, e)
+	for n := 0; n < maxPlans && len(ops) < maxOps && b.nextDue() <= now; n++ {
+		ops = b.planFirst(ops, now, l, regions)
 	}
 	return ops
 }
 
-// plan appends the operations of one key: confirmations, lease changes, or the end of an idle
-// account. A key with operations is planned again when their outcome is known.
-func (b *schedule) plan(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions, e *entry) []ledger.Op {
+// planFirst takes the first key out of the queue, and appends its operations: confirmations, lease changes, or the end
+// of an idle account. A key with operations is planned again when their outcome is known.
+func (b *schedule) planFirst(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions) []ledger.Op {
+	e := heap.Pop(&b.queue).(*entry)
 	e.due = never
 	div := newDivision(now, l, regions, e)
 	if div == nil {
-		b.drop(e)
+		delete(b.entries, e.key)
 		return ops
 	}
 	div.ops = ops
 	if e.short = div.decide(div); len(div.ops) > len(ops) {
 		return div.ops
 	}
-	switch acct := l.Account(e.key); {
-	case acct != nil && l.Idle(acct) && !div.busy() && div.mayDrop(div):
+	full := div.level >= max(div.pool.Burst, 0) // as the pool of a fixed window is if there has never been a request
+	switch {
+	case div.exists && l.Idle(l.Account(e.key)) && !div.busy() && (full || now-e.reportedAt >= div.scale.keepAge):
 		ops = append(ops, ledger.Drop{Key: e.key})
 	case !div.exists && !div.busy() && now >= e.unsureUntil:
-		b.drop(e)
+		delete(b.entries, e.key)
 	default:
-		b.requeue(e, max(now+retryAge, div.nextPlan()))
+		e.due = max(now+retryAge, div.nextPlan())
+		heap.Push(&b.queue, e)
 	}
 	e.forgetIdle(now, div.scale) // last, because allocations point to the demands
 	return ops
@@ -53,8 +54,6 @@ func (div *division) nextPlan() quota.Micros {
 		return due
 	}
 }
-
-func always(*division) bool { return true }
 
 // leaseDue returns when a lease becomes idle, or else when the pool is full and the account can be dropped.
 func leaseDue(div *division) quota.Micros {

@@ -324,11 +324,10 @@ func benchmarkPlan(b *testing.B, rules []quota.Source, span string) {
 		if n%len(usage) == 0 {
 			d.term.schedule.planAllBy(d.at(), d.l)
 		}
-		e := d.term.schedule.popDue(d.at())
-		if e == nil {
+		if d.term.schedule.nextDue() > d.at() {
 			b.Fatal("nothing is due")
 		}
-		if ops := d.term.schedule.plan(nil, d.at(), d.l, d.term.regions, e); len(ops) > 0 {
+		if ops := d.term.schedule.planFirst(nil, d.at(), d.l, d.term.regions); len(ops) > 0 {
 			d.term.Done(d.at(), d.l, ops, nil)
 		}
 	}

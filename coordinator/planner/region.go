@@ -61,20 +61,9 @@ type flight struct {
 	first   quota.Micros   // when it was first sent to any agent
 }
 
-// send notes that the assignment is sent to an agent now.
-func (f *flight) send(now quota.Micros, agent string) {
-	f.agent, f.sent = agent, now
-	if f.first == 0 {
-		f.first = now
-	}
-}
-
-// startSession resets what belongs to a session. s is nil if the region has none now.
-func (r *region) startSession(s *ledger.Session, until quota.Micros) {
-	r.session, r.until = 0, until
-	if s != nil {
-		r.session = s.ID
-	}
+// startSession resets what belongs to a session. id is 0 if the region has none now.
+func (r *region) startSession(id quota.SessionID, until quota.Micros) {
+	r.session, r.until = id, until
 	r.mark, r.endPending, r.answerStored = markKnown, false, 0
 	r.waitingSince, r.unsent = never, nil
 	for i := range r.agents {
@@ -129,22 +118,19 @@ func (r *region) removeAgent(name string) {
 	slices.Sort(r.unsent)
 }
 
-// expireAgents forgets an agent that has not been heard for longer than age.
+// expireAgents forgets an agent that has not been heard for longer than age. The next call finds the next one.
 func (r *region) expireAgents(now, age quota.Micros) {
-	for _, a := range r.agents {
-		if now-a.heard > age {
-			r.removeAgent(a.name)
-			return // removeAgent has changed the slice; the next call finds the next one
-		}
+	if i := slices.IndexFunc(r.agents, func(a agent) bool { return now-a.heard > age }); i >= 0 {
+		r.removeAgent(r.agents[i].name)
 	}
 }
 
-// receiver returns the agent that gets an assignment: the preferred one if it was heard lately,
-// else the one heard last. It returns "" if no agent is connected.
-func (r *region) receiver(now quota.Micros, prefer string) string {
+// receiver returns the agent that gets an assignment: the one that last reported the key if it was heard lately,
+// else the one heard last. It returns "" if no agent is connected. d may be nil.
+func (r *region) receiver(now quota.Micros, d *demand) string {
 	var best agent
 	for _, a := range r.agents {
-		if a.name == prefer && now-a.heard <= routeAge {
+		if d != nil && a.name == d.agent && now-a.heard <= routeAge {
 			return a.name
 		}
 		if best.name == "" || a.heard > best.heard {
@@ -180,10 +166,10 @@ func (r *region) measureLag(now quota.Micros, k quota.Key) {
 }
 
 // track updates the flight of a key from the ledger.
-func (r *region) track(k quota.Key, h ledger.Holding, held bool) {
+func (r *region) track(k quota.Key, h ledger.Holding) {
 	f := r.flights[k]
 	switch {
-	case !held || h.Flight == nil:
+	case h.Flight == nil:
 		delete(r.flights, k)
 	case f == nil || f.epoch != h.Epoch:
 		r.flights[k] = &flight{epoch: h.Epoch}

@@ -61,24 +61,6 @@ func (e *entry) pushElsewhere(now quota.Micros, regions regions) {
 	}
 }
 
-// nextFree returns how long until the next slot of a sliding window is free, in any region or in the
-// pool. It returns 0 if that is unknown.
-func (e *entry) nextFree(now quota.Micros, l *ledger.Ledger) quota.Micros {
-	next := never
-	if a := l.Account(e.key); a != nil && len(a.Returns()) > 0 {
-		next = a.Returns()[0].At - l.Clock()
-	}
-	for i := range e.demands {
-		if free := e.demands[i].nextFree - now; free > 0 {
-			next = min(next, free)
-		}
-	}
-	if next == never {
-		return 0
-	}
-	return max(next, 0)
-}
-
 // tokensOutside returns the tokens of a key that this region could still get from the pool and from
 // other regions. used reports whether at least 5 % of the limit and half a token is missing from them.
 func (e *entry) tokensOutside(now quota.Micros, l *ledger.Ledger, regions regions, r *region) (have quota.Tokens, used bool) {

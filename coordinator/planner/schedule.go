@@ -75,13 +75,6 @@ func (b *schedule) demand(k quota.Key, region string) *demand {
 	return nil
 }
 
-func (b *schedule) drop(e *entry) {
-	delete(b.entries, e.key)
-	if e.index >= 0 {
-		heap.Remove(&b.queue, e.index)
-	}
-}
-
 // planBy makes sure that e is planned at the given time or earlier.
 func (b *schedule) planBy(e *entry, at quota.Micros) {
 	if e.due <= at {
@@ -108,18 +101,12 @@ func (b *schedule) planAllBy(at quota.Micros, l *ledger.Ledger) {
 	heap.Init(&b.queue)
 }
 
-// popDue takes the next entry that is due out of the queue, nil if none is.
-func (b *schedule) popDue(now quota.Micros) *entry {
-	if len(b.queue) == 0 || b.queue[0].due > now {
-		return nil
+// nextDue returns when the first entry in the queue is due.
+func (b *schedule) nextDue() quota.Micros {
+	if len(b.queue) == 0 {
+		return never
 	}
-	return heap.Pop(&b.queue).(*entry)
-}
-
-// requeue puts an entry back into the queue.
-func (b *schedule) requeue(e *entry, due quota.Micros) {
-	e.due = due
-	heap.Push(&b.queue, e)
+	return b.queue[0].due
 }
 
 // queue is a heap of entries, ordered by due time and then by key, so that no plan
@@ -129,10 +116,7 @@ type queue []*entry
 func (q queue) Len() int { return len(q) }
 
 func (q queue) Less(i, j int) bool {
-	if q[i].due != q[j].due {
-		return q[i].due < q[j].due
-	}
-	return q[i].key < q[j].key
+	return q[i].due < q[j].due || q[i].due == q[j].due && q[i].key < q[j].key
 }
 
 func (q queue) Swap(i, j int) {

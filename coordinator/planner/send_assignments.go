@@ -40,11 +40,10 @@ func (t *Term) Push(now quota.Micros, l *ledger.Ledger) []Push {
 			if f == nil || f.agent != "" {
 				continue
 			}
-			a, ok := assignment(l, r, k, f)
+			a, ok := f.send(now, l, r, k, r.receiver(now, t.schedule.demand(k, r.name)))
 			if !ok {
 				continue
 			}
-			f.send(now, r.receiver(now, t.reporter(k, r.name)))
 			r.agent(f.agent).noteReported(k) // with another lease, other tokens are elsewhere
 			i := slices.IndexFunc(all[first:], func(p Push) bool { return p.Agent == f.agent })
 			if i < 0 {
@@ -52,9 +51,7 @@ func (t *Term) Push(now quota.Micros, l *ledger.Ledger) []Push {
 				all = append(all, Push{r.name, f.agent, quota.SyncResponse{Cluster: l.Cluster()}})
 			}
 			all[first+i].Assignments = append(all[first+i].Assignments, a)
-			if r.waitingSince == never {
-				r.waitingSince = now
-			}
+			r.waitingSince = min(r.waitingSince, now)
 		}
 		r.unsent = nil
 		for i := range all[first:] {
@@ -78,11 +75,11 @@ func (t *Term) assignmentsFor(now quota.Micros, l *ledger.Ledger, r *region, age
 	var all []quota.Assignment
 	room := quota.NewRoom(maxAssigned)
 	for k, f := range r.flights {
-		if f.agent != "" && now-f.sent < max(resendAge, 2*r.lag) || r.receiver(now, t.reporter(k, r.name)) != agent || !room.Take(k) {
+		justSent := f.agent != "" && now-f.sent < max(resendAge, 2*r.lag)
+		if justSent || r.receiver(now, t.schedule.demand(k, r.name)) != agent || !room.Take(k) {
 			continue
 		}
-		if a, ok := assignment(l, r, k, f); ok {
-			f.send(now, agent)
+		if a, ok := f.send(now, l, r, k, agent); ok {
 			all = append(all, a)
 		}
 	}
@@ -90,21 +87,14 @@ func (t *Term) assignmentsFor(now quota.Micros, l *ledger.Ledger, r *region, age
 	return all
 }
 
-// assignment returns an assignment in flight. ok is false if the ledger does not have it any more.
-func assignment(l *ledger.Ledger, r *region, k quota.Key, f *flight) (a quota.Assignment, ok bool) {
-	h, held := holdingOf(l.Account(k), r.name)
-	if !held || h.Flight == nil || h.Epoch != f.epoch {
+// send returns the assignment, and notes that it goes to the agent now. ok is false if the ledger does not have it any more.
+func (f *flight) send(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key, agent string) (a quota.Assignment, ok bool) {
+	h := holdingOf(l.Account(k), r.name)
+	if h.Flight == nil || h.Epoch != f.epoch {
 		return a, false
 	}
+	f.agent, f.sent, f.first = agent, now, cmp.Or(f.first, now)
 	return quota.Assignment{
 		Key: k, Session: r.session, Epoch: h.Epoch, Lease: h.Flight.Lease, Credit: h.Flight.Credit, Release: h.Flight.Release,
 	}, true
-}
-
-// reporter returns the agent of a region that last reported a key, "" if unknown.
-func (t *Term) reporter(k quota.Key, region string) string {
-	if d := t.schedule.demand(k, region); d != nil {
-		return d.agent
-	}
-	return ""
 }

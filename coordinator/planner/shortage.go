@@ -34,35 +34,40 @@ func (div *division) shortage() (short shortage) {
 // it lacks only half a dead band.
 const smallLackAge = 10 * quota.Second
 
-// urgency compares what regions lack in one dimension with what is coming.
-func (div *division) urgency(dim int) urgency {
+// missing returns what regions and an overdrawn pool lack in one dimension, beyond what is free or will soon come back.
+func (div *division) missing(dim int, free int64) int64 {
 	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -div.pool.Rate.Tokens}, Burst: -div.pool.Burst})
-	coming, lack := div.spare()[dim], max(debt[dim], 0)
-	much, starved := lack, int64(0) // the part of lack that is clear; the most rate that one region that runs low could get now
+	n := max(debt[dim], 0) - free
+	for _, a := range div.allocations {
+		reserved := partOf(a.reserved())[dim]
+		n += max(0, max(a.fair[dim], a.awakeShare()[dim])-reserved)
+		if a.reachable && a.inFlight() {
+			n -= reserved - partOf(a.arriving())[dim]
+		}
+	}
+	return n
+}
+
+// urgency says how much of what is missing in one dimension is clearly needed.
+func (div *division) urgency(dim int) urgency {
+	var slight, starved int64 // what regions can do without; the most rate that one region that runs low could get now
 	for _, a := range div.allocations {
 		owns, reserved := a.awakeShare()[dim], partOf(a.reserved())[dim]
-		if a.reachable && a.inFlight() {
-			coming += reserved - partOf(a.arriving())[dim]
-		}
-		need, band := max(a.fair[dim], owns)-reserved, div.deadBand(dim, a.fair[dim])
-		if need <= 0 {
-			continue
-		}
-		lack += need
+		need, band := max(0, max(a.fair[dim], owns)-reserved), div.deadBand(dim, a.fair[dim])
 		suffers := a.low && (need >= tenth(a.fair[dim]) || a.unchangedFor >= smallLackAge && need >= max(1, band/2))
-		if suffers || need >= 2*band || owns > reserved {
-			much += need
+		if !suffers && need < 2*band && owns <= reserved {
+			slight += need
 		}
 		if dim == rate && suffers && a.assignable() {
 			starved = max(starved, need)
 		}
 	}
-	switch {
-	case starved > 0 && div.needsSmallExcesses(dim, much-coming, starved):
+	switch missing := div.missing(dim, div.spare()[dim]); {
+	case starved > 0 && div.needsSmallExcesses(dim, missing-slight, starved):
 		return recallAll
-	case much > coming:
+	case missing > slight:
 		return recallHalfBand
-	case lack > coming:
+	case missing > 0:
 		return recallBand
 	}
 	return recallNothing

@@ -20,10 +20,8 @@ type strategy struct {
 	// decide plans the confirmations and the lease changes that are worth proposing now: at most one change for each
 	// region, and none while another is in flight. It reports whether some region lacks something.
 	decide func(*division) (short bool)
-	// If decide has planned nothing, mayDrop says whether an account that is idle may be dropped, and else due when the
-	// key must be planned even if there are no reports.
-	mayDrop func(*division) bool
-	due     func(*division) quota.Micros
+	// due returns when the key must be planned even if there are no reports, after decide has planned nothing.
+	due func(*division) quota.Micros
 }
 
 // strategyOf chooses the strategy of a key. No entry stores the choice, because an edit of the limit can change it.
@@ -48,16 +46,15 @@ type scale struct {
 	fillTime  float64      // seconds from empty to full
 	memory    quota.Micros // how fast the estimate of the rate fades
 	idleAfter quota.Micros // a region without requests for so long is idle
+	keepAge   quota.Micros // how long after the last report an idle account is kept, unless its pool is full
 	// After a pause of overloadAge a region is not overloaded any more, and after one of roomAge it needs no
-	// room for its largest request. Either can be forever.
+	// room for its largest request. Either can be never.
 	overloadAge, roomAge quota.Micros
 }
 
-const forever = quota.Micros(math.MaxInt64)
-
 // scaleOf returns the scale from which all strategies begin.
 func scaleOf(l quota.Limit) scale {
-	s := scale{burst: l.Burst.Floor(), perSecond: l.Steady(l.Capacity).PerSecond(), period: seconds(l.Rate.Per), overloadAge: forever, roomAge: horizon}
+	s := scale{burst: l.Burst.Floor(), perSecond: l.Steady(l.Capacity).PerSecond(), period: seconds(l.Rate.Per), overloadAge: never, roomAge: horizon}
 	s.maxDenied, s.fillTime = 2*float64(s.burst)/seconds(horizon), math.Inf(1) // without a rate: twice its tokens
 	if s.perSecond > 0 {
 		s.maxDenied, s.fillTime = 2*s.perSecond, float64(s.burst)/s.perSecond

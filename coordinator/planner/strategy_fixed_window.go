@@ -14,9 +14,11 @@ import (
 // then nobody asks for its key any more. So the leases are released some time after the last
 // request, and the account is dropped when the ledger allows it.
 func byFixedWindow(l quota.Limit) strategy {
+	s := tokenScale(l)
+	s.keepAge = forgetAge
 	return strategy{
-		scale: tokenScale(l), observeLevel: (*levelGuess).observeChanges, refill: noRefill,
-		lostLease: (*demand).lostLease, decide: decideFixedWindow, mayDrop: windowForgotten, due: windowDue,
+		scale: s, observeLevel: (*levelGuess).observeChanges, refill: noRefill,
+		lostLease: (*demand).lostLease, decide: decideFixedWindow, due: windowDue,
 	}
 }
 
@@ -37,7 +39,7 @@ func decideFixedWindow(div *division) (short bool) {
 	div.confirmAnswered(confirmTokens)
 	p := windowPlan{newStocks(div)}
 	p.setWishes()
-	if div.orphaned || !div.busy() && div.now >= releaseAt(div.entry) {
+	if div.account.Orphaned() || !div.busy() && div.now >= releaseAt(div.entry) {
 		div.releaseAll()
 		return false
 	}
@@ -112,23 +114,14 @@ func releaseAt(e *entry) quota.Micros {
 	return last + windowIdleAge + quota.Micros(fairshare.Rank(string(e.key), "")%uint64(releaseSpread))
 }
 
-// windowForgotten reports whether the last report is old, or the pool is full, as it is if there has never been a request.
-func windowForgotten(div *division) bool {
-	return div.now-div.entry.reportedAt >= forgetAge || div.level >= max(div.pool.Burst, 0)
-}
-
 // windowDue returns when the leases are released, or else when the account can be dropped.
 func windowDue(div *division) quota.Micros {
-	e, l := div.entry, div.ledger
+	e := div.entry
 	if at := releaseAt(e); div.now < at && div.held() {
 		return at
 	}
 	if !div.busy() && !div.held() {
 		e.demands = nil // only the drop is left, much later
 	}
-	due := max(div.now+quota.Second, e.reportedAt+forgetAge)
-	if acct := l.Account(e.key); acct != nil {
-		due = max(due, div.now+acct.Left(l.Clock()))
-	}
-	return due
+	return max(div.now+quota.Second, e.reportedAt+forgetAge, div.now+div.account.Left(div.ledger.Clock()))
 }

@@ -13,16 +13,12 @@ import (
 func byRate(l quota.Limit) strategy {
 	return strategy{
 		scale: scaleOf(l), observeLevel: (*levelGuess).observeRequests, refill: refillByLease,
-		lostLease: (*demand).lostLease, decide: decideByRate, mayDrop: always, due: leaseDue,
+		lostLease: (*demand).lostLease, decide: decideByRate, due: leaseDue,
 	}
 }
 
-// ratePlan is the state of byRate while it plans a key, and its bucketPolicy.
-type ratePlan struct {
-	*division
-	anyLow   bool // some region in reach is running out of tokens
-	anyWaits bool // requests wait for tokens somewhere
-}
+// ratePlan is a division by byRate, and its bucketPolicy.
+type ratePlan struct{ *division }
 
 func decideByRate(div *division) (short bool) {
 	div.confirmAnswered((*demand).confirm)
@@ -31,7 +27,7 @@ func decideByRate(div *division) (short bool) {
 			a.wish = rateWish(div.now, a, div.scale)
 		}
 	}
-	if div.orphaned {
+	if div.account.Orphaned() {
 		div.releaseAll()
 		return false
 	}
@@ -50,12 +46,10 @@ func (p *ratePlan) divide() {
 	}
 	p.divideRate(left[rate], winner)
 	p.addSurplus(burst, left[burst])
-	p.anyLow = slices.ContainsFunc(p.inReach, func(a *allocation) bool { return a.active() && a.low })
-	p.anyWaits = slices.ContainsFunc(p.allocations, func(a *allocation) bool { return a.waiting > 0 })
 }
 
 // The rate follows the load at once, and a bucket that grows is filled.
-func (*ratePlan) rateTooSoon(*allocation) bool                               { return false }
+func (*ratePlan) tooSoon(*allocation, int) bool                              { return false }
 func (*ratePlan) mostCredit(_ *allocation, growth quota.Tokens) quota.Tokens { return growth }
 
 // hoards looks at the level, because a large burst does no harm while the bucket is empty. But tokens that the region
@@ -65,14 +59,15 @@ func (p *ratePlan) hoards(a *allocation) bool {
 	if d := a.demand; d != nil && d.fresh(p.now) {
 		level = max(d.bucket.level.Floor(), 0)
 	}
-	helps := p.lacksRate || p.anyLow && a.use == idle && a.idleFor >= unreportedAge
+	runsLow := func(other *allocation) bool { return other.active() && other.low }
+	helps := p.lacksRate || a.use == idle && a.idleFor >= unreportedAge && slices.ContainsFunc(p.inReach, runsLow)
 	return helps && level-a.goal[burst] >= p.deadBand(burst, a.cur()[burst])
 }
 
 // idleBurst is 1 % of the limit's, which admits the next requests at once, and costs no rate. But if requests wait,
 // these may be the last tokens.
 func (p *ratePlan) idleBurst() int64 {
-	if p.anyWaits {
+	if slices.ContainsFunc(p.allocations, func(a *allocation) bool { return a.waiting > 0 }) {
 		return 0
 	}
 	return p.scale.burst / 100

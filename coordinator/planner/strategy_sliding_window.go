@@ -17,18 +17,20 @@ func bySlidingWindow(l quota.Limit) strategy {
 	s.memory = between(5, 300, s.fillTime) // a region needs slots for what arrives in one window
 	// A region keeps free slots for its largest request also during a pause. In longer windows, others would miss them for too long.
 	if l.Window <= 60*quota.Second {
-		s.roomAge = forever
+		s.roomAge = never
 	}
 	return strategy{
 		scale: s, observeLevel: (*levelGuess).observeRequests, refill: refillByLease,
-		lostLease: (*demand).lostEpoch, decide: decideSlidingWindow, mayDrop: always, due: leaseDue,
+		lostLease: (*demand).lostEpoch, decide: decideSlidingWindow, due: leaseDue,
 	}
 }
 
-// slots is what the planner knows about a region's slots, in whole tokens. allocation.inUse says how many may be in use.
+// slots is what the planner knows about a region's slots, in whole tokens.
 type slots struct {
 	*allocation
 	slotLimit int64 // how many it may have in use when it admits a request
+	inUse     int64 // how many may be in use; they cannot be recalled
+	extra     int64 // how many more it gets in divideFreeSlots
 	freed     bool  // fewer may be in use, and only the region knows how many
 	overrun   bool  // it denies requests of a large limit, and not only a few large ones
 	adopting  bool  // it may be adopting another share, and gets no slots before it has
@@ -56,13 +58,13 @@ func decideSlidingWindow(div *division) (short bool) {
 		if p.countSlots(s); s.demand != nil {
 			p.setWish(s)
 		}
-		if div.orphaned && s.active() {
+		if div.account.Orphaned() && s.active() {
 			s.use = modest
 		}
 	}
 	p.divide()
-	lack := p.missingSlots()
-	p.recallSlots(lack)
+	missing := div.missing(burst, div.spareTokens())
+	p.recallSlots(missing)
 	if div.entry.noCredit {
 		p.openWithLease()
 		return false
@@ -72,14 +74,41 @@ func decideSlidingWindow(div *division) (short bool) {
 	// not only when they would have moved out of the window.
 	p.assignAgain(func(a *allocation) bool { return div.account.Lost(a.incarnation) > 0 })
 	p.assignAgain(div.hasLost)
-	return lack > 0 || div.anyMisses()
+	return missing > 0 || div.anyMisses()
+}
+
+// slotAnswer is what a region's demand keeps of the last confirmation of a sliding window.
+type slotAnswer struct {
+	limit    quota.Tokens // how many slots the region may use since
+	nextFree quota.Micros // when the first slot in use was to be free, 0 if unknown
 }
 
 // confirmSlots is demand.confirm for a sliding window, where the answer says how many slots are in use.
 func confirmSlots(d *demand, now quota.Micros, p *position, answer quota.Applied) {
 	d.confirm(now, p, answer)
-	d.slotLimit = p.holding.Flight.Lease.Burst
-	d.bucket.burst, d.bucket.level = d.slotLimit, d.slotLimit-answer.InUse
+	d.slots = slotAnswer{limit: p.holding.Flight.Lease.Burst}
+	if answer.NextFree > 0 {
+		d.slots.nextFree = now + quota.MicrosOf(answer.NextFree)
+	}
+	d.bucket.burst, d.bucket.level = d.slots.limit, d.slots.limit-answer.InUse
+}
+
+// nextFree returns how long until the next slot of a sliding window is free, in any region or in the
+// pool. It returns 0 if that is unknown.
+func (e *entry) nextFree(now quota.Micros, l *ledger.Ledger) quota.Micros {
+	next := never
+	if a := l.Account(e.key); a != nil && len(a.Returns()) > 0 {
+		next = a.Returns()[0].At - l.Clock()
+	}
+	for i := range e.demands {
+		if free := e.demands[i].slots.nextFree - now; free > 0 {
+			next = min(next, free)
+		}
+	}
+	if next == never {
+		return 0
+	}
+	return max(next, 0)
 }
 
 // slotDeviations is for how many standard deviations of the arrivals in a window a region gets
@@ -106,7 +135,7 @@ func (p *slotPlan) countSlots(s *slots) {
 	switch s.holding.Epoch {
 	case 0:
 	case g.confirmedEpoch:
-		s.slotLimit = s.demand.slotLimit.Floor()
+		s.slotLimit = s.demand.slots.limit.Floor()
 	case g.epoch: // a leader before this one has sent the lease
 		s.slotLimit = min(cur, g.burst.Floor())
 	}
@@ -140,10 +169,10 @@ func (p *slotPlan) refillsSlowly(cost float64) bool { return p.scale.perSecond <
 // the next one is free. It says that when it confirms an assignment. A busy region tells the first with
 // its reports, and if its slots become free every second, nobody needs the second.
 func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
-	if d.nextFree == 0 || d.bucket.burst == 0 && d.bucket.level == 0 { // an agent without its store may know neither burst nor level
+	if d.slots.nextFree == 0 || d.bucket.burst == 0 && d.bucket.level == 0 { // an agent without its store may know neither burst nor level
 		return d.reportedAt > d.bucket.confirmedAt
 	}
-	return now >= d.nextFree && now-d.bucket.confirmedAt >= max(quota.Second, window/60)
+	return now >= d.slots.nextFree && now-d.bucket.confirmedAt >= max(quota.Second, window/60)
 }
 
 // divide sets the fair parts and the goals.
@@ -152,6 +181,11 @@ func (p *slotPlan) divide() {
 	overrun := slices.ContainsFunc(p.all, func(s *slots) bool { return s.overrun })
 	if !overrun {
 		p.divideFreeSlots(left)
+	}
+	for _, s := range p.near {
+		if s.use == idle { // it still needs its slots in use
+			s.use, s.part[burst] = modest, s.inUse
+		}
 	}
 	p.setFair(burst, left, nil)
 	// A turn can take all free slots from the others. A request that only may come is not worth that.
@@ -169,7 +203,6 @@ func (p *slotPlan) divide() {
 func (p *slotPlan) divideFreeSlots(left int64) {
 	for _, s := range p.near {
 		left -= max(s.inUse, s.floor()[burst])
-		s.growth[burst] = 0
 	}
 	if left < 0 {
 		return
@@ -182,12 +215,12 @@ func (p *slotPlan) divideFreeSlots(left int64) {
 		}
 	}
 	for _, now := range []bool{true, false} {
-		for s, n := range split(p.near, left, func(s *slots) fairshare.Claim { return s.claim(s.growth[burst], s.moreSlots(now)) }) {
-			s.growth[burst] = n
+		for s, n := range split(p.near, left, func(s *slots) fairshare.Claim { return s.claim(s.extra, s.moreSlots(now)) }) {
+			s.extra = n
 		}
 	}
 	for _, s := range p.near {
-		s.part[burst] = max(s.inUse, s.floor()[burst]) + s.growth[burst]
+		s.part[burst] = max(s.inUse, s.floor()[burst]) + s.extra
 	}
 }
 
@@ -202,29 +235,12 @@ func (s *slots) moreSlots(now bool) int64 {
 	return 0
 }
 
-// missingSlots returns how many slots regions lack beyond those that the pool has or will soon get
-// back.
-func (p *slotPlan) missingSlots() int64 {
-	missing := ceilTokens(max(0, -p.pool.Burst)) - p.freeSlots()
-	for _, s := range p.all {
-		reserved := partOf(s.reserved())[burst]
-		missing += max(0, max(s.fair[burst], s.floor()[burst])-reserved)
-		if s.reachable && s.inFlight() {
-			missing -= max(0, reserved-partOf(s.arriving())[burst])
-		}
-	}
-	return missing
-}
-
 // slotBand is deadBand for a sliding window: half a standard deviation of n arrivals. It is smaller
 // for long windows, because slots move slowly there, and stay in the wrong region for long.
 func (p *slotPlan) slotBand(n int64) int64 {
 	part := min(max(4/p.scale.period, 0.5), 1)
 	return max(1, int64(math.Sqrt(float64(n))/2*part), p.total()[burst]/500)
 }
-
-// freeSlots returns how many slots the pool can give away.
-func (p *slotPlan) freeSlots() int64 { return max(0, min(p.spare()[burst], p.level.Floor())) }
 
 // recallSlots recalls slots that other regions need, and leases that are not used. A region with
 // too many slots gets a smaller lease at once, and another one each time when some of its slots have
@@ -263,7 +279,7 @@ func (p *slotPlan) recallSlots(missing int64) {
 
 // fillSlots divides the free slots, first up to the fair parts, then towards the goals.
 func (p *slotPlan) fillSlots() {
-	p.setGrowth(burst, p.freeSlots())
+	p.setGrowth(burst, p.spareTokens())
 	for _, s := range p.all {
 		if !s.ready() || !s.active() && !s.leased() {
 			continue

@@ -15,7 +15,7 @@ import (
 func byTokens(l quota.Limit) strategy {
 	return strategy{
 		scale: tokenScale(l), observeLevel: (*levelGuess).observeChanges, refill: refillByLease,
-		lostLease: (*demand).lostLease, decide: decideByTokens, mayDrop: always, due: leaseDue,
+		lostLease: (*demand).lostLease, decide: decideByTokens, due: leaseDue,
 	}
 }
 
@@ -26,7 +26,7 @@ func decideByTokens(div *division) (short bool) {
 	div.confirmAnswered(confirmTokens)
 	p := &tokenPlan{newStocks(div)}
 	p.setWishes()
-	if div.orphaned {
+	if div.account.Orphaned() {
 		div.releaseAll()
 		return false
 	}
@@ -181,15 +181,15 @@ func (p *tokenPlan) burstIn(turn int, s *stock) int64 {
 	return s.burstForCredit()
 }
 
-// rateTooSoon lets a change of the rate wait if the lease has changed or requests have begun a moment ago. A late change costs few
+// tooSoon lets a change of the rate wait if the lease has changed or requests have begun a moment ago. A late change costs few
 // tokens. But during a change the region cannot get any. A region that needs no more than its share keeps it for a moment
 // after its last request.
-func (p *tokenPlan) rateTooSoon(a *allocation) bool {
+func (p *tokenPlan) tooSoon(a *allocation, dim int) bool {
 	since := a.unchangedFor
 	if !a.leased() && !a.active() {
 		since = a.idleFor
 	}
-	soon := a.demand.justBegan(p.now) || seconds(since) < p.scale.fillTime/60
+	soon := dim == rate && (a.demand.justBegan(p.now) || seconds(since) < p.scale.fillTime/60)
 	p.deferred = p.deferred || soon
 	return soon
 }

@@ -127,10 +127,10 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	e.reportedAt = now
 	r.agent(agent).noteReported(u.Key)
 	d, by := e.ensureDemand(r.name), strategyOf(u.Key, limit)
-	h, _ := holdingOf(l.Account(u.Key), r.name)
+	h := holdingOf(l.Account(u.Key), r.name)
 	d.observe(now, u, agent, h.Epoch, by)
 	if r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt {
-		d.bucket.doubt() // the failure that ended the last session has held the report back
+		d.bucket.doubtful = true // the failure that ended the last session has held the report back
 	}
 	switch {
 	case mayNeedMore(u) || h.Leased && by.lostLease(d, h):

@@ -44,7 +44,7 @@ func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 		// Keys with new reports come first. Plan the others within a few seconds.
 		e := t.schedule.add(a.Key, now, now+quota.Second+quota.Micros(fairshare.Rank(string(a.Key), "")%4e6))
 		for _, h := range a.Holdings() {
-			t.regions[h.Region].track(a.Key, h, true)
+			t.regions[h.Region].track(a.Key, h)
 			if h.Leased {
 				e.ensureDemand(h.Region).assume(now, a.Limit().Steady(h.Lease))
 			}
@@ -71,14 +71,14 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 				r.rollout.allConnectedAt = now + reconnectTime(t.timing)
 			}
 			t.regions[lr.Name] = r
-			r.startSession(lr.Session, now+lifetime(t.timing))
+			r.startSession(id, now+lifetime(t.timing))
 		} else if id != r.session {
 			for k := range r.flights { // it ends before the region has confirmed these, and their tokens may have arrived
 				if d := t.schedule.demand(k, r.name); d != nil {
-					d.bucket.doubt()
+					d.bucket.doubtful = true
 				}
 			}
-			r.startSession(lr.Session, now+lifetime(t.timing))
+			r.startSession(id, now+lifetime(t.timing))
 			r.sessionOpenedAt, r.answerStored, r.storeWorkedAt = now, now, now // no share has slept before
 			t.schedule.planAllBy(now, l)
 		}
@@ -110,15 +110,11 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 	if !slices.ContainsFunc(ops, changesShares) {
 		ops = t.schedule.planDue(ops, now, l, t.regions)
 	}
-	if len(t.schedule.queue) > 0 {
-		again = min(again, t.schedule.queue[0].due)
-	}
-	tick := t.ticked + quota.MicrosOf(t.timing.Tick)
-	if propose = len(ops) > 0 || now >= tick; propose {
+	tick := quota.MicrosOf(t.timing.Tick)
+	if propose = len(ops) > 0 || now >= t.ticked+tick; propose {
 		t.ticked = now
-		tick = now + quota.MicrosOf(t.timing.Tick)
 	}
-	return ops, max(now, min(again, tick)), propose
+	return ops, max(now, min(again, t.schedule.nextDue(), t.ticked+tick)), propose
 }
 
 func changesShares(op ledger.Op) bool {
