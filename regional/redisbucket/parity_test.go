@@ -220,14 +220,14 @@ func (w *twins) take() {
 // takeTogether serves requests on several sets of buckets in one flush. The
 // reference serves one set after the other, and of each its runs.
 func (w *twins) takeTogether() {
-	w.takeSets(drawnSets{
+	w.takeSets(setDraws{
 		keys: [][]quota.Key{{"a"}, {"b"}, {"a", "b"}, {"b", "c}{", "a"}, {slides}, {slides, "a"}},
 		runs: []int{1, 2, 3}, ask: w.ask, ahead: w.ahead, cost: w.cost,
 	})
 }
 
-// drawnSets says how takeSets draws its requests.
-type drawnSets struct {
+// setDraws says how takeSets draws its requests.
+type setDraws struct {
 	keys  [][]quota.Key
 	runs  []int // how many a set has
 	ask   func(quota.Key) bucket.Ask
@@ -235,53 +235,26 @@ type drawnSets struct {
 	ahead func(quota.Key, bucket.Standing) quota.Tokens
 }
 
-func (w *twins) takeSets(draw drawnSets) {
+// drawnSet is a group, and its requests as the reference takes them.
+type drawnSet struct {
+	group *group
+	runs  []bucket.Run
+	stale bool
+}
+
+func (w *twins) takeSets(draw setDraws) {
 	st := w.ref.State(w.now)
-	type set struct {
-		group *group
-		runs  []bucket.Run
-		stale bool
-	}
-	var sets []set
+	var sets []drawnSet
 	var groups []*group
 	for range rapid.IntRange(1, 4).Draw(w.t, "sets") {
-		x := set{group: &group{incarnation: st.Incarnation, config: st.Config}}
-		if x.stale = rapid.IntRange(0, 9).Draw(w.t, "stale") == 0; x.stale {
-			x.group.config++
-		}
-		for _, key := range rapid.SampledFrom(draw.keys).Draw(w.t, "set") {
-			x.group.asks = append(x.group.asks, draw.ask(key))
-		}
-		for range rapid.SampledFrom(draw.runs).Draw(w.t, "runs") {
-			r := bucket.Run{Count: rapid.IntRange(1, 4).Draw(w.t, "count")}
-			asks := slices.Clone(x.group.asks)
-			for i := range asks {
-				asks[i].Cost = draw.cost(asks[i].Key, asks[i].Standing.Burst) / quota.Tokens(rapid.IntRange(1, 3).Draw(w.t, "part"))
-				r.Costs = append(r.Costs, asks[i].Cost)
-			}
-			if n := len(x.runs); n > 0 && slices.Equal(x.runs[n-1].Costs, r.Costs) {
-				x.runs[n-1].Count += r.Count
-			} else {
-				x.runs = append(x.runs, r)
-			}
-			for range r.Count {
-				waiter := newWaiter().(*waiter)
-				waiter.asks = slices.Clone(asks)
-				for i := range asks {
-					waiter.asks[i].Prefetch = draw.ahead(asks[i].Key, asks[i].Standing)
-					x.group.busy = x.group.busy || waiter.asks[i].Prefetch > 0
-				}
-				x.group.waiters = append(x.group.waiters, waiter)
-			}
-		}
+		x := w.drawSet(st, draw)
 		sets = append(sets, x)
 		groups = append(groups, x.group)
 	}
 	new(flusher).flush(w.real, groups)
 	for _, x := range sets {
-		waiters := x.group.waiters
 		if x.stale {
-			for _, waiter := range waiters {
+			for _, waiter := range x.group.waiters {
 				<-waiter.done
 				if !errors.Is(waiter.err, enforce.ErrStale) {
 					w.t.Fatalf("take together: want stale, have %v", waiter.err)
@@ -289,37 +262,76 @@ func (w *twins) takeSets(draw drawnSets) {
 			}
 			continue
 		}
-		// Of each bucket the one who asks for the most ahead counts, and the first gets it.
-		asks, first := slices.Clone(x.group.asks), make([]int, len(x.group.asks))
+		w.compareSet(st, x)
+	}
+}
+
+func (w *twins) drawSet(st bucket.State, draw setDraws) drawnSet {
+	x := drawnSet{group: &group{incarnation: st.Incarnation, config: st.Config}}
+	if x.stale = rapid.IntRange(0, 9).Draw(w.t, "stale") == 0; x.stale {
+		x.group.config++
+	}
+	for _, key := range rapid.SampledFrom(draw.keys).Draw(w.t, "set") {
+		x.group.asks = append(x.group.asks, draw.ask(key))
+	}
+	for range rapid.SampledFrom(draw.runs).Draw(w.t, "runs") {
+		r := bucket.Run{Count: rapid.IntRange(1, 4).Draw(w.t, "count")}
+		asks := slices.Clone(x.group.asks)
 		for i := range asks {
-			asks[i].Prefetch, first[i] = 0, -1
-			for j, waiter := range waiters {
-				if asks[i].Prefetch = max(asks[i].Prefetch, waiter.asks[i].Prefetch); asks[i].Prefetch > 0 && first[i] < 0 {
-					first[i] = j
-				}
+			asks[i].Cost = draw.cost(asks[i].Key, asks[i].Standing.Burst) / quota.Tokens(rapid.IntRange(1, 3).Draw(w.t, "part"))
+			r.Costs = append(r.Costs, asks[i].Cost)
+		}
+		if n := len(x.runs); n > 0 && slices.Equal(x.runs[n-1].Costs, r.Costs) {
+			x.runs[n-1].Count += r.Count
+		} else {
+			x.runs = append(x.runs, r)
+		}
+		for range r.Count {
+			waiter := newWaiter().(*waiter)
+			waiter.asks = slices.Clone(asks)
+			for i := range asks {
+				waiter.asks[i].Prefetch = draw.ahead(asks[i].Key, asks[i].Standing)
+				x.group.busy = x.group.busy || waiter.asks[i].Prefetch > 0
+			}
+			x.group.waiters = append(x.group.waiters, waiter)
+		}
+	}
+	return x
+}
+
+// compareSet serves a set in the reference, and compares the answers of its waiters.
+func (w *twins) compareSet(st bucket.State, x drawnSet) {
+	waiters := x.group.waiters
+	// Of each bucket the one who asks for the most ahead counts, and the first gets it.
+	asks, first := slices.Clone(x.group.asks), make([]int, len(x.group.asks))
+	for i := range asks {
+		asks[i].Prefetch, first[i] = 0, -1
+		for j, waiter := range waiters {
+			if asks[i].Prefetch = max(asks[i].Prefetch, waiter.asks[i].Prefetch); asks[i].Prefetch > 0 && first[i] < 0 {
+				first[i] = j
 			}
 		}
-		left, admitted, waits, grants := w.ref.TakeRuns(w.now, asks, x.runs)
-		j := 0
-		for i, r := range x.runs {
-			bucket.Await(left, waits[i])
-			for place := range r.Count {
-				<-waiters[0].done
-				want := enforce.TakeResult{
-					Now: st.Now, Admitted: place < admitted[i], Verdicts: bucket.Verdicts(waiters[0].asks, left, place, admitted[i]),
-				}
-				for i, grant := range grants {
-					if first[i] == j {
-						want.Verdicts[i].Prefetched = grant
-					}
-				}
-				j++
-				have, err := waiters[0].result(waiters[0].asks)
-				w.same("take together", want, have, nil, err)
-				waiters = waiters[1:]
+	}
+	left, admitted, waits, grants := w.ref.TakeRuns(w.now, asks, x.runs)
+	j := 0
+	for i, r := range x.runs {
+		bucket.Await(left, waits[i])
+		for place := range r.Count {
+			<-waiters[0].done
+			want := enforce.TakeResult{
+				Now: st.Now, Admitted: place < admitted[i], Verdicts: bucket.Verdicts(waiters[0].asks, left, place, admitted[i]),
 			}
-			r.Charge(x.group.asks, left, admitted[i])
+			for i, grant := range grants {
+				if first[i] == j {
+					want.Verdicts[i].Prefetched = grant
+				}
+			}
+			j++
+			have, err := waiters[0].result(waiters[0].asks)
+			w.same("take together", want, have, nil, err)
+			waiters = waiters[1:]
 		}
+		r.Charge(x.group.asks, left, admitted[i])
 	}
 }
 

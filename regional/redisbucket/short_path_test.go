@@ -186,7 +186,7 @@ func (u usualHistory) step() {
 	case 5:
 		u.connect(max(st.Session, st.MinSession, 1))
 	default:
-		u.takeSets(drawnSets{
+		u.takeSets(setDraws{
 			keys: [][]quota.Key{{"a"}, {"c}{"}, {"a", "c}{"}, {"a"}, {"c}{"}, {"a", monthly}, {"c}{", "a"}},
 			runs: []int{1, 1, 1, 1, 1, 1, 2, 1}, ask: u.ask, ahead: u.ahead, cost: u.cost,
 		})
