@@ -49,7 +49,10 @@ const (
 
 // takeOrCount is take, and then charges the costs that count although they were denied.
 func takeOrCount(ctx context.Context, t *task, g *group) (end ending, err error) {
-	if len(g.counts) > 0 && (g.shadow || !t.over()) { // else the store would change nothing
+	if len(g.counts) == 0 {
+		return decided, nil
+	}
+	if g.shadow || !t.over() { // else it is denied whatever the store would say
 		if end, err = take(ctx, t, g); err != nil {
 			return end, err
 		}

@@ -6,24 +6,24 @@
 // A blocked request is denied at once (blocks.go), and one that prefetched tokens have just paid for is paid again at
 // once (repeat.go). Every other one becomes a task, which the loop in decide.go takes through these stages:
 //
-//		  ┌────── the view was stale: once ─────── diagnose ──► fall back ──────────────┐
-//		  ▼                                           ▲                                 ▼
-//		match ──► ask ──────────── error ─────────────┘                  ┌─► shadow ──► answer
-//		          ▲ ├───────────── admitted ─────────────────────────────┤
-//		          │ └─ denied ──► wait ──────────────────────────────────┤
-//		          └─── Resume ────┘ └──► advance ────────────────────────┘
+//	match ──► ask ──admitted─────────────────────► shadow ──► answer
+//	  ▲        ├────denied──► wait ──► [advance] ────┘          ▲
+//	  │        └────error───► diagnose ──► fall back ───────────┘
+//	  └──────stale view, once────┘
 //
-//	  - match finds the rules, and makes a plan: one question for each limit. Nothing changes a plan. What is answered
-//	    is kept apart, in the outcome.
-//	  - ask takes the tokens of all enforced rules in one step, or none. The cache may answer in the place of the store.
-//	    Usually that is the only call. There are more for quota rules that deny, for a longest delay (delay.go), for costs
-//	    that count although they are denied (denied_costs.go), and for budgets (budgets.go).
-//	  - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop.
-//	  - advance admits a request before its first lease, if its limits allow that.
-//	  - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too.
-//	  - diagnose says what follows an error of the store in ask or advance: new rules, a wait, or the fallback.
-//	  - fall back decides by each limit's on_store_failure. It may first wait a moment for the agent's own buckets.
-//	  - answer turns the outcome into statuses.
+// Each stage returns the next one:
+//
+//   - match finds the rules, and makes a plan: one question for each limit. Nothing changes a plan. What is answered
+//     is kept apart, in the outcome.
+//   - ask takes the tokens of all enforced rules in one step, or none. The cache may answer in the place of the store.
+//     Usually that is the only call. There are more for quota rules that deny, for a longest delay (delay.go), for costs
+//     that count although they are denied (denied_costs.go), and for budgets (budgets.go).
+//   - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop, at ask.
+//   - advance admits a request before its first lease, if its limits allow that.
+//   - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too, and then runs again.
+//   - diagnose says what follows an error of the store in ask or advance: new rules, a wait for a session, or the fallback.
+//   - fall back decides by each limit's on_store_failure. It may first suspend the request for a moment (first_moments.go).
+//   - answer turns the outcome into statuses (status.go, remaining.go, retry_after.go).
 //
 // A stage is a function in the file of its name; shadow is in ask.go, and diagnose in fallback.go. The stories in
 // testdata show them at work: begin with first_lease.txt.

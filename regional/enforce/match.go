@@ -246,6 +246,7 @@ func ModeOf(o rules.OnDisconnect) bucket.Mode {
 		return bucket.ModeDeny
 	case rules.OnDisconnectAllow:
 		return bucket.ModeAllow
+	default:
+		return bucket.ModeStanding
 	}
-	return bucket.ModeStanding
 }
