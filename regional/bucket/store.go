@@ -128,7 +128,9 @@ func (s *Store) Take(now quota.Micros, asks []Ask) (admitted bool, verdicts []Ve
 	for i := range merged {
 		run.Costs[i] = merged[i].Cost
 	}
-	start, n, waits, prefetched := s.TakeRuns(now, merged, []Run{run})
+	// Most requests have one limit. Then these are on the stack.
+	start, n, waits := slices.Grow(make([]Balance, 0, 1), len(merged))[:len(merged)], make([]int, 1), make([][]quota.Micros, 1)
+	prefetched := s.takeRuns(now, merged, []Run{run}, start, n, waits)
 	Await(start, waits[0])
 	verdicts = Verdicts(merged, start, 0, n[0])
 	for i, g := range prefetched {
@@ -147,8 +149,13 @@ func (s *Store) Take(now quota.Micros, asks []Ask) (admitted bool, verdicts []Ve
 //   - prefetched: how much was prefetched of each bucket, nil if no ask wants that. Tokens are
 //     prefetched after all runs, if at least one request was admitted.
 func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Balance, admitted []int, waits [][]quota.Micros, prefetched []Prefetched) {
+	start, admitted, waits = make([]Balance, len(asks)), make([]int, len(runs)), make([][]quota.Micros, len(runs))
+	return start, admitted, waits, s.takeRuns(now, asks, runs, start, admitted, waits)
+}
+
+// takeRuns is TakeRuns. It writes start, admitted and waits into memory of the caller.
+func (s *Store) takeRuns(now quota.Micros, asks []Ask, runs []Run, start []Balance, admitted []int, waits [][]quota.Micros) (prefetched []Prefetched) {
 	high := max(now, s.high)
-	start = make([]Balance, len(asks))
 	ats := make([]quota.Micros, len(asks))
 	// Most requests have one limit. Then windows and left are on the stack.
 	windows := slices.Grow(make([]slidingWindow, 0, 1), len(asks))[:len(asks)]
@@ -161,7 +168,6 @@ func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Bala
 		start[i], ats[i] = s.region.balance(now, high, rec, found, a.Standing, a.Mode)
 	}
 	left := append(make([]Balance, 0, 1), start...)
-	admitted, waits = make([]int, len(runs)), make([][]quota.Micros, len(runs))
 	for i, r := range runs {
 		admitted[i] = r.Admit(asks, left)
 		r.Charge(asks, left, admitted[i])
@@ -188,7 +194,7 @@ func (s *Store) TakeRuns(now quota.Micros, asks []Ask, runs []Run) (start []Bala
 			s.write(now, a.Key, rec, b.Capacity, a.Standing)
 		}
 	}
-	return start, admitted, waits, prefetched
+	return prefetched
 }
 
 // Charge takes tokens that were admitted while the store was away. A level may go below zero, but
