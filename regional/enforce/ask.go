@@ -25,14 +25,15 @@ func ask(ctx context.Context, t *task) stage {
 // shadow is the stage that does what cannot change the decision. Shadow rules are counted whatever the others said.
 // An error here does not fail the request. The tokens may have been charged, so do not try again.
 func shadow(ctx context.Context, t *task) stage {
-	g := &t.shadows
-	if _, t.err = takeOrCount(ctx, t, g); t.err != nil {
-		t.e.cfg.Failed(t.err)
-	} else if keys, most := coldKeys(t, g); len(keys) > 0 && !t.over() && suspend(t, keys, most, stageShadow) {
-		observe(t, g, true)
-		return stageSuspend
-	} else {
-		observe(t, g, false)
+	if g := &t.shadows; len(g.counts) > 0 {
+		if _, t.err = takeOrCount(ctx, t, g); t.err != nil {
+			t.e.cfg.Failed(t.err)
+		} else if keys, most := coldKeys(t, g); !t.over() && suspend(t, keys, most, stageShadow) {
+			observe(t, g, true)
+			return stageSuspend
+		} else {
+			observe(t, g, false)
+		}
 	}
 	shareLooks(ctx, t)
 	return stageAnswer
@@ -49,9 +50,6 @@ const (
 
 // takeOrCount is take, and then charges the costs that count although they were denied.
 func takeOrCount(ctx context.Context, t *task, g *group) (end ending, err error) {
-	if len(g.counts) == 0 {
-		return decided, nil
-	}
 	if g.shadow || !t.over() { // else it is denied whatever the store would say
 		if end, err = take(ctx, t, g); err != nil {
 			return end, err
