@@ -5,7 +5,7 @@
 //	                          ├─► enforce.Decide ┤
 //	client ─HTTP──► httpapi ──┘        │         └─► (away: local buckets)
 //	                                   ▼ demand
-//	                                 uplink ◄──gRPC stream──► coordinator
+//	                               agentloop ◄──uplink: gRPC stream──► coordinator
 //	                                   │
 //	                                   └─► sessions, leases, rules ──► the region's Redis
 //

@@ -54,7 +54,7 @@ func (r *Region) Watch(ctx context.Context) (wait time.Duration, err error) {
 // poll refreshes and charges debts, or tells decisions that the store is away. It returns when to do so again.
 func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 	e, asked := r.cfg.Enforcer, r.cfg.Now()
-	if err := r.Refresh(ctx); errors.Is(err, enforce.ErrStoreDown) || ctx.Err() != nil {
+	if away := errors.Is(r.Refresh(ctx), enforce.ErrStoreDown) || ctx.Err() != nil; away {
 		e.Lost(asked, r.cfg.Now()-asked)
 		return watchSoon, nil
 	}
