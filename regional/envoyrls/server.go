@@ -62,6 +62,10 @@ type Config struct {
 // cost more than they save.
 const workers = 32
 
+// The windows of flow control, in bytes. They are fixed, because gRPC would measure them with a ping after each
+// request on a quiet connection. A larger request gets a larger window when it is read.
+const streamWindow, connectionWindow = 64 << 10, 4 << 20
+
 // maxRequest is the largest request in bytes. A larger one would pass uncounted. An Envoy takes 60 KiB of
 // header fields from a client, and 8 MiB at most. A request can have the same field several times.
 const maxRequest = 64 << 20
@@ -91,6 +95,7 @@ func New(cfg Config) *Server {
 		grpc.MaxConcurrentStreams(cfg.MaxConcurrentStreams),
 		grpc.ConnectionTimeout(10 * time.Second),
 		grpc.NumStreamWorkers(workers),
+		grpc.StaticStreamWindowSize(streamWindow), grpc.StaticConnWindowSize(connectionWindow),
 		grpc.WaitForHandlers(true), // so that nothing decides after Stop has returned
 		grpc.KeepaliveParams(keepalive.ServerParameters{
 			MaxConnectionAge: cfg.MaxConnectionAge, MaxConnectionAgeGrace: cfg.MaxConnectionGrace,
