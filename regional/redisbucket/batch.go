@@ -25,9 +25,9 @@ import (
 // costs one script call for each round trip, however many requests it has, and many keys share a
 // call. No request waits only to share a call.
 //
-// A set of buckets always has the same lane, and a lane has one flush at a time. So requests are
-// served in the order of their arrival, exactly as if each had its own call. In a cluster each
-// partition has a lane.
+// A lane has one flush at a time. So requests are served in the order of their arrival, exactly as if
+// each had its own call. A server has one lane: a second one would halve the batches, and a call costs
+// several times as much as a request in it. In a cluster each partition has a lane.
 //
 // A lane holds at most maxWaiting requests and refuses more at once. The memory of a waiting request
 // belongs to its caller, who waits, too.
@@ -40,6 +40,7 @@ type lane struct {
 	busy    bool              // a flush is under way
 	closed  bool
 	flusher flusher // of the flush under way
+	carried int     // requests in the last flush; only a flush uses it
 
 	// In a cluster only: the lane's partition, and refunds, which go before the queue.
 	partition int
@@ -47,8 +48,6 @@ type lane struct {
 }
 
 const (
-	// lanes is how many flushes can be under way at once.
-	lanes = 2
 	// maxWaiting is how many requests may wait in one lane. At a round trip of 1 ms the last of them
 	// waits for about 50 ms. More requests would only time out.
 	maxWaiting = 8192
@@ -181,8 +180,7 @@ func (l *lane) leave(w *waiter) (sent bool) {
 func (l *lane) run(s *Store) {
 	defer s.flushes.Done()
 	for {
-		// Let callers that were just answered run first: their next request may join this flush.
-		runtime.Gosched()
+		l.yield()
 		groups, refunds := l.next()
 		if len(groups)+len(refunds) == 0 {
 			return
@@ -202,6 +200,14 @@ func (l *lane) run(s *Store) {
 	}
 }
 
+// yield lets callers that were just answered run first: their next request may join this flush. For a lone caller
+// it would only wake another thread.
+func (l *lane) yield() {
+	if l.carried > 1 {
+		runtime.Gosched()
+	}
+}
+
 // next takes all requests and refunds that wait. If there are none, the lane is idle.
 func (l *lane) next() (groups []*group, refunds []refund) {
 	l.mu.Lock()
@@ -211,7 +217,7 @@ func (l *lane) next() (groups []*group, refunds []refund) {
 		return nil, nil
 	}
 	groups, refunds, l.refunds = l.queue, l.refunds, nil
-	l.queue, l.spare, l.waiting = l.spare[:0], groups, 0
+	l.queue, l.spare, l.carried, l.waiting = l.spare[:0], groups, l.waiting, 0
 	clear(l.open)
 	for _, g := range groups {
 		g.waiters = slices.DeleteFunc(g.waiters, func(w *waiter) bool { return w.gone })

@@ -3,7 +3,6 @@ package redisbucket
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 
 	"github.com/redis/go-redis/v9"
@@ -83,8 +82,7 @@ func (b *budgetStore) join(l *budgetLane, t budgetTake) (*waiter, error) {
 func (b *budgetStore) run(l *budgetLane) {
 	defer b.s.flushes.Done()
 	for {
-		// Let callers that were just answered run first: their next request may join this flush.
-		runtime.Gosched()
+		l.yield()
 		if !l.nextTakes() {
 			return
 		}
@@ -101,7 +99,9 @@ func (l *budgetLane) nextTakes() (some bool) {
 	for _, w := range l.taken {
 		w.sent = true
 	}
-	l.busy = len(l.taken) > 0
+	if l.busy = len(l.taken) > 0; l.busy {
+		l.carried = len(l.taken)
+	}
 	return l.busy
 }
 

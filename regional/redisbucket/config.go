@@ -223,7 +223,7 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 	s.late = fmt.Errorf("no answer within %s: %w", cfg.Budget, context.DeadlineExceeded)
 	s.tooLate = fmt.Errorf("no answer within %s: %w", cfg.Patience, context.DeadlineExceeded)
 	s.breaker = s.newBreaker()
-	n := lanes
+	n := 1
 	if at.kind == cluster {
 		s.cluster = s.newClustered()
 		n = partitions

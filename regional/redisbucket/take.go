@@ -35,8 +35,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, e
 	if s.cluster != nil {
 		res, err = s.cluster.take(ctx, t, asks)
 	} else {
-		id := s.identity(asks)
-		res, err = s.ask(ctx, &s.lanes[id%uint64(len(s.lanes))], id, t, asks)
+		res, err = s.ask(ctx, &s.lanes[0], s.identity(asks), t, asks)
 	}
 	if err != nil {
 		return enforce.TakeResult{Waited: res.Waited}, err

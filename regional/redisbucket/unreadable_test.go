@@ -156,7 +156,7 @@ func TestAnUnreadableRecordHarmsNoOtherKeyOfItsCall(t *testing.T) {
 	queued(t, s, keys)
 	release()
 	wg.Wait()
-	if calls := count(t, s.metrics.calls); calls > 2*lanes {
+	if calls := count(t, s.metrics.calls); calls > 2 {
 		t.Errorf("%v calls: the requests did not share them", calls)
 	}
 }
