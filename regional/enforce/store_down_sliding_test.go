@@ -95,6 +95,7 @@ func TestDenialsOfASlidingWindowAreRemembered(t *testing.T) {
 	w.want("2", false, w.decide(2, d("user=a")))
 	w.now += 9960 * time.Millisecond
 	w.want("4 are left", true, w.decide(5, d("user=a")))
+	w.want("asked again, so it is remembered", true, w.decide(5, d("user=a")))
 	takes := w.takes
 	dec := w.want("as much", true, w.decide(5, d("user=a")))
 	if w.takes != takes || dec.Retry < 39*time.Millisecond || dec.Retry > 40*time.Millisecond {

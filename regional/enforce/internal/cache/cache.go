@@ -1,11 +1,11 @@
-// Package cache answers from copies of the store's buckets, where that cannot break a limit. A copy
-// is used for 0.1 seconds at most. There are two kinds:
+// Package cache answers from copies of the store's buckets, where that cannot break a limit. A key that is asked for often has
+// one entry, with two copies. Each is used for 0.1 seconds at most:
 //
 //   - A bucket that denied is copied as it was. The copy denies what the bucket would deny (denial.go).
 //   - For a busy key, the agent prefetches tokens from the bucket. They pay for requests (prefetch.go).
 //
-// Without a copy that can answer, the store is asked. So a lost copy neither admits nor denies
-// anything.
+// Without a copy that can answer, the store is asked. So a lost entry neither admits nor denies anything. A key that is asked for
+// rarely has none: it costs a hash, and a count in a fixed table (shard.go).
 package cache
 
 import (
@@ -23,7 +23,7 @@ type Cache struct {
 	// invalidations counts the events that drop copies of buckets that denied. If one happens while
 	// an answer is on its way, the answer may be older than the event, and is not copied.
 	invalidations atomic.Uint64
-	shards        [copyShards]copyShard
+	shards        [shards]shard
 }
 
 const (
@@ -33,38 +33,35 @@ const (
 	ClockError = 50
 )
 
-// Copies has the copies of one bucket. Each may be nil.
+// entry is all that is kept of one key.
+type entry struct {
+	key       quota.Key
+	denial    atomic.Pointer[denial] // the last one, nil if the bucket may have changed since
+	prefetch  prefetch
+	busyUntil time.Duration // until then, tokens are prefetched; guarded by the shard
+}
+
+// Copies is what one request may use of a key. With the zero Copies, the store is asked and a denial is not kept.
 type Copies struct {
-	denial    *denial
-	prefetch  *prefetch
+	entry     *entry        // nil for none
+	asked     bool          // the key was asked for a moment before, so a denial is worth keeping
+	mayPay    bool          // the key is busy, and its tokens may be used; then it has an entry
 	paidUntil time.Duration // when the prefetched tokens expire that have paid, 0 if none have
 }
 
 // WithoutTokens returns the copies that can only deny.
-func (c Copies) WithoutTokens() Copies { return Copies{denial: c.denial} }
+func (c Copies) WithoutTokens() Copies { return Copies{entry: c.entry, asked: c.asked} }
 
-// Find returns the copies of the bucket with a name, and the name as a key. countable says that
-// tokens may be prefetched for the key. The request then counts for how busy the key is.
-func (c *Cache) Find(now time.Duration, name []byte, countable bool) (quota.Key, Copies) {
+// Find counts a request for the bucket with a name. It returns the name as a key, and the copies. mayPrefetch says that
+// tokens may be prefetched for the key.
+func (c *Cache) Find(now time.Duration, name []byte, mayPrefetch bool) (quota.Key, Copies) {
 	if c == nil || len(name) > MaxKey {
 		return quota.Key(name), Copies{}
 	}
-	var found Copies
 	h := hash(name)
-	s := &c.shards[h%copyShards]
-	s.mu.Lock()
-	found.denial = s.denied.get(now, denialLife, name)
-	if countable {
-		if found.prefetch = s.busy.young[quota.Key(name)]; found.prefetch == nil {
-			found.prefetch = s.count(now, name, h/copyShards)
-		}
-	}
-	s.mu.Unlock()
-	switch {
-	case found.prefetch != nil: // its key needs no new memory
-		return found.prefetch.key, found
-	case found.denial != nil:
-		return found.denial.key, found
+	found := c.shards[h%shards].find(now, name, h, mayPrefetch)
+	if found.entry != nil {
+		return found.entry.key, found // it needs no new memory
 	}
 	return quota.Key(name), found
 }
@@ -113,16 +110,16 @@ func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict, answered bool) {
 			v = &verdicts[i]
 		}
 		if a.Prefetch > 0 {
-			found.prefetch.fetched(q.At, v)
+			found.entry.prefetch.fetched(q.At, v)
 		}
 		switch {
 		case a.Cost < 0:
 			c.Forget(a.Key) // also if nobody knows whether the tokens were given back
-		case v == nil || len(q.Copies) == 0:
-		case !v.Admitted:
-			c.add(&denial{key: a.Key, at: q.At, cost: a.Cost, bucket: BalanceOf(v)}, q.invalidations)
-		case found.denial != nil:
-			c.Drop(a.Key) // the bucket has fewer tokens now than its copy
+		case v == nil:
+		case !v.Admitted && found.asked:
+			c.keep(a.Key, &denial{at: q.At, cost: a.Cost, bucket: BalanceOf(v)}, q.invalidations)
+		case found.entry != nil:
+			found.entry.denial.Store(nil) // the bucket has fewer tokens now than its copy
 		}
 	}
 }
@@ -148,11 +145,12 @@ func (c *Cache) Drop(k quota.Key) {
 	if c == nil {
 		return
 	}
-	s := &c.shards[hash(k)%copyShards]
+	s := &c.shards[hash(k)%shards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.denied.young, k)
-	delete(s.denied.old, k)
+	if e := s.entries[k]; e != nil {
+		e.denial.Store(nil)
+	}
 }
 
 // ForgetAll is Forget for all keys.
@@ -169,9 +167,11 @@ func (c *Cache) clear(prefetched bool) {
 	for i := range c.shards {
 		s := &c.shards[i]
 		s.mu.Lock()
-		s.denied.clear()
 		if prefetched {
-			s.busy.clear()
+			s.entries = nil
+		}
+		for _, e := range s.entries {
+			e.denial.Store(nil)
 		}
 		s.mu.Unlock()
 	}

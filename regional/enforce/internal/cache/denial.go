@@ -21,48 +21,35 @@ import (
 // copy is used for denialLife at most. Then a key that is denied thousands of times costs ten script
 // calls a second. denialLife is also well below the round trip that a larger lease takes.
 type denial struct {
-	key    quota.Key
 	at     time.Duration // before the store was asked
 	cost   quota.Tokens
 	bucket bucket.Balance
 }
 
-const (
-	// denialLife is how long a copy of a bucket that denied is used.
-	denialLife = 100 * time.Millisecond
-	// maxDenials is how many such copies there are at most. They take at most 24 MB, usually a
-	// tenth of it.
-	maxDenials = 32_768
-)
+// denialLife is how long a copy of a bucket that denied is used.
+const denialLife = 100 * time.Millisecond
 
-// add keeps a copy of a bucket that denied. before is what c.invalidations was when the store was
-// asked. Old copies were dropped when the request looked for copies (Find).
-func (c *Cache) add(d *denial, before uint64) {
-	if len(d.key) > MaxKey {
-		return
-	}
-	s := &c.shards[hash(d.key)%copyShards]
+// holds reports whether a denial may be used. d may be nil.
+func (d *denial) holds(now time.Duration) bool { return d != nil && now-d.at < denialLife }
+
+// keep keeps a copy of a bucket that denied. before is what c.invalidations was when the store was asked.
+func (c *Cache) keep(k quota.Key, d *denial, before uint64) {
+	s := &c.shards[hash(k)%shards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.denied.len() >= maxDenials/copyShards || c.invalidations.Load() != before {
-		return
-	}
-	s.denied.put(d.key, d)
-	for _, busy := range []map[quota.Key]*prefetch{s.busy.young, s.busy.old} {
-		if pf := busy[d.key]; pf != nil {
-			pf.deniedUntil.Store(int64(d.at + denialLife))
-		}
+	if c.invalidations.Load() == before && (len(s.entries) < maxDenials/shards || s.entries[k] != nil) {
+		s.entryOf(k).denial.Store(d)
 	}
 }
 
 // deny answers a query if copies deny one of its asks.
 func (q *Query) deny(verdicts []bucket.Verdict) (denied bool) {
 	for i := range q.Asks {
-		d := q.Copies[i].denial
-		if d == nil {
+		e := q.Copies[i].entry
+		if e == nil {
 			continue
 		}
-		if v := d.verdict(q.At, &q.Asks[i]); !v.Admitted {
+		if v := e.denial.Load().verdict(q.At, &q.Asks[i]); !v.Admitted {
 			if !denied {
 				clear(verdicts)
 			}
@@ -76,7 +63,7 @@ func (q *Query) deny(verdicts []bucket.Verdict) (denied bool) {
 // asked.
 func (d *denial) verdict(now time.Duration, a *bucket.Ask) bucket.Verdict {
 	mayAdmit := bucket.Verdict{Admitted: true}
-	if now < d.at || now-d.at >= denialLife {
+	if !d.holds(now) || now < d.at {
 		return mayAdmit
 	}
 	// The copy is refilled for a longer time than has passed.

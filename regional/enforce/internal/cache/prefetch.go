@@ -18,18 +18,12 @@ import (
 // Looks, refunds, settlements, shaped limits (their delay needs the exact level) and windows always
 // ask the store.
 
-const (
-	// sameSpan is the largest computed difference between two prefetches that end together.
-	sameSpan = heatSpan / 8
-)
+// sameSpan is the largest computed difference between two prefetches that end together.
+const sameSpan = heatSpan / 8
 
 // prefetch has the prefetched tokens of one key.
 type prefetch struct {
 	reservedUntil atomic.Int64 // see Reserve
-
-	key quota.Key
-
-	deniedUntil atomic.Int64 // until then, a copy of the bucket may deny
 
 	mu        sync.Mutex
 	left      quota.Tokens
@@ -81,12 +75,12 @@ func (pf *prefetch) spend(now time.Duration, a *bucket.Ask) (v bucket.Verdict, p
 // TrySpend pays for an ask from copies that have paid before, and sets its verdict, if that needs no call to the store.
 // Otherwise it reports false and changes nothing.
 func (c *Copies) TrySpend(now time.Duration, a *bucket.Ask, v *bucket.Verdict) bool {
-	pf := c.prefetch
+	pf := &c.entry.prefetch
 	pf.mu.Lock()
 	defer pf.mu.Unlock()
 	before := pf.requested
 	pf.requested.add(now, a.Cost)
-	if now < time.Duration(pf.deniedUntil.Load()) || !pf.has(now, a.Cost) || pf.low(now, a.Cost) && !pf.fetching {
+	if c.entry.denial.Load().holds(now) || !pf.has(now, a.Cost) || pf.low(now, a.Cost) && !pf.fetching {
 		pf.requested = before
 		return false
 	}
@@ -96,8 +90,8 @@ func (c *Copies) TrySpend(now time.Duration, a *bucket.Ask, v *bucket.Verdict) b
 
 // Reserve lets one caller at a time keep copies that have paid, for TrySpend. It reports whether this is the one, from now on for life.
 func (c *Copies) Reserve(now, life time.Duration) bool {
-	until := c.prefetch.reservedUntil.Load()
-	return int64(now) >= until && c.prefetch.reservedUntil.CompareAndSwap(until, int64(now+life))
+	until := c.entry.prefetch.reservedUntil.Load()
+	return int64(now) >= until && c.entry.prefetch.reservedUntil.CompareAndSwap(until, int64(now+life))
 }
 
 // has reports whether there are enough tokens.
@@ -167,19 +161,19 @@ func (pf *prefetch) fetched(at time.Duration, v *bucket.Verdict) {
 // asked. That call also prefetches for the keys that have too few tokens.
 func (q *Query) pay(verdicts []bucket.Verdict) (paid bool) {
 	for i := range q.Asks {
-		if a := &q.Asks[i]; q.Copies[i].prefetch == nil || a.Cost <= 0 || a.Settle {
+		if a := &q.Asks[i]; !q.Copies[i].mayPay || a.Cost <= 0 || a.Settle {
 			return false
 		}
 	}
 	paid = true
 	for i := range q.Asks {
 		c, a := &q.Copies[i], &q.Asks[i]
-		verdicts[i], c.paidUntil, a.Prefetch = c.prefetch.spend(q.At, a)
+		verdicts[i], c.paidUntil, a.Prefetch = c.entry.prefetch.spend(q.At, a)
 		paid = paid && c.paidUntil > 0
 	}
 	for i := 0; !paid && i < len(q.Asks); i++ {
 		if c := &q.Copies[i]; c.paidUntil > 0 {
-			c.prefetch.giveBack(q.Asks[i].Cost, c.paidUntil)
+			c.entry.prefetch.giveBack(q.Asks[i].Cost, c.paidUntil)
 		}
 	}
 	return paid

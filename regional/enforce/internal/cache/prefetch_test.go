@@ -11,12 +11,12 @@ import (
 
 // spends reports whether a has paid one request, and what that is to draw else.
 func (a *prefetch) spends(now time.Duration, cost quota.Tokens) (paid time.Duration, ahead quota.Tokens) {
-	_, paid, ahead = a.spend(now, &bucket.Ask{Key: a.key, Cost: cost})
+	_, paid, ahead = a.spend(now, &bucket.Ask{Cost: cost})
 	return paid, ahead
 }
 
 func TestAPrefetchEndsByTheAgentsClockFromBeforeItAsked(t *testing.T) {
-	a := &prefetch{key: "k"}
+	a := new(prefetch)
 	const at = time.Hour
 	if paid, ahead := a.spends(at, quota.Token); paid != 0 || ahead == 0 {
 		t.Fatalf("have %v prefetched, paid until %v; want a draw", ahead, paid)
@@ -36,7 +36,7 @@ func TestAPrefetchEndsByTheAgentsClockFromBeforeItAsked(t *testing.T) {
 }
 
 func TestTokensOfASlotAreNotGivenBackToTheNext(t *testing.T) {
-	a := &prefetch{key: "k"}
+	a := new(prefetch)
 	v := bucket.Verdict{Level: 10 * quota.Token, Prefetched: bucket.Prefetched{Tokens: 5 * quota.Token, Span: bucket.PrefetchSpan}}
 	a.fetched(time.Hour, &v)
 	paid, _ := a.spends(time.Hour, quota.Token)
@@ -52,41 +52,40 @@ func TestTokensOfASlotAreNotGivenBackToTheNext(t *testing.T) {
 }
 
 func TestAPrefetchIsNeverForNothing(t *testing.T) {
-	a := &prefetch{key: "k", until: time.Hour + time.Nanosecond}
+	a := &prefetch{until: time.Hour + time.Nanosecond}
 	if _, ahead := a.spends(time.Hour, 1); ahead == 0 {
 		t.Error("prefetched nothing, and nobody draws after that")
 	}
 }
 
+func (c *Cache) len() (n int) {
+	for i := range c.shards {
+		n += len(c.shards[i].entries)
+	}
+	return n
+}
+
 // However many keys are asked for, only so many have prefetched tokens, and they lose it.
 func TestPrefetchesAreBounded(t *testing.T) {
 	c := new(Cache)
-	find := func(now time.Duration, key []byte) *prefetch {
-		_, found := c.Find(now, key, true)
-		return found.prefetch
-	}
-	for i := range 3 * maxPrefetches {
+	for i := range 2 * maxEntries {
 		key := fmt.Appendf(nil, "key %d", i)
 		for range hot {
-			find(time.Hour, key)
+			c.Find(time.Hour, key, true)
 		}
 	}
-	have := func() (n int) {
-		for i := range c.shards {
-			n += c.shards[i].busy.len()
-		}
-		return n
-	}
-	if n := have(); n > maxPrefetches || n < maxPrefetches/2 {
-		t.Errorf("%d keys have prefetched tokens, want up to %d", n, maxPrefetches)
+	if n := c.len(); n > maxEntries || n < maxEntries/2 {
+		t.Errorf("%d keys have prefetched tokens, want up to %d", n, maxEntries)
 	}
 	for i := range 1000 {
-		find(time.Hour+2*prefetchLife, fmt.Appendf(nil, "other %d", i))
+		c.Find(time.Hour+busyFor, fmt.Appendf(nil, "other %d", i), true)
 	}
-	if n := have(); n != 0 {
+	if n := c.len(); n != 0 {
 		t.Errorf("%d keys have prefetched tokens that nobody asks for", n)
 	}
-	if find(time.Hour, make([]byte, MaxKey+1)) != nil {
-		t.Error("a name that is too long has prefetched tokens")
+	for range hot {
+		if _, found := c.Find(time.Hour, make([]byte, MaxKey+1), true); found != (Copies{}) {
+			t.Fatal("a name that is too long has copies")
+		}
 	}
 }
