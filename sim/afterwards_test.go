@@ -172,7 +172,7 @@ func TestTheAuditorKnowsWhatMayBeOwed(t *testing.T) {
 func TestADebtIsForgottenWithItsStore(t *testing.T) {
 	w, r, audit := amendable(t)
 	k := w.keys[0]
-	if err := r.store.Charge(r.time(), r.store.State(r.time()).Incarnation, []bucket.Charge{{Key: k.key, Tokens: quota.Whole(200), Standing: r.agents[0].standing("", k.key, r.time())}}); err != nil {
+	if err := r.store.Charge(r.time(), r.store.State(r.time()).Incarnation, []bucket.Charge{{Key: k.key, Tokens: quota.Whole(200), Standing: r.agents[0].local.Standing("", k.key, r.time())}}); err != nil {
 		t.Fatal(err)
 	}
 	owed := w.owed(k)

@@ -28,10 +28,7 @@ type rounds struct {
 }
 
 // preparation is an adoption that waits for the tables of all lines.
-type preparation struct {
-	pending budget.Set
-	adopt   func()
-}
+type preparation struct{ pending budget.Set }
 
 const (
 	rest          = 100 * quota.Second / 1000 // as uplink's
@@ -48,7 +45,7 @@ func (a *agent) newRounds() *rounds {
 	r := &rounds{a: a, life: a.lives}
 	r.clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: linesPort{port{a}}, Rand: b.rand.Uint64, Failed: func(error) {},
-		Agents: func() int { return max(1, a.peers) },
+		Agents: func() int { return a.local.Agents() },
 		Wake:   func() { r.wake(0) },
 	})
 	r.poll()
@@ -188,7 +185,7 @@ func (r *rounds) end(round *budget.Round, resp *budget.Response) {
 		r.note(resp)
 	}
 	if p := r.preparing; p != nil && (p.pending == 0 || err != nil || resp == nil && !round.Empty()) {
-		r.adopt(p)
+		r.endPreparation(p)
 	}
 	r.step()
 }
@@ -212,29 +209,29 @@ func (r *rounds) note(resp *budget.Response) {
 	}
 }
 
-// prepare gets the tables of a configuration before it is adopted. If it returns true, it calls adopt later. The sync loop stands still
-// until then.
-func (r *rounds) prepare(c *quota.Config, adopt func()) bool {
-	if r == nil || !c.Budgets || c.Version <= max(r.prepared, r.a.config()) {
-		return false
+// prepare gets the tables of a configuration before it is adopted. It is the sync loop's Prepare.
+func (r *rounds) prepare(_ context.Context, c *quota.Config) (wait quota.Micros) {
+	if r == nil {
+		return 0
 	}
-	r.adopt(r.preparing)
-	p := &preparation{pending: budget.All, adopt: adopt}
-	r.prepared, r.preparing = c.Version, p
-	r.clerk.Nudge(budget.All)
-	r.wake(0)
-	r.after(prepareWithin, func() { r.adopt(p) })
-	return true
+	if c.Budgets && c.Version > max(r.prepared, r.a.config()) {
+		p := &preparation{pending: budget.All}
+		r.prepared, r.preparing = c.Version, p
+		r.clerk.Nudge(budget.All)
+		r.wake(0)
+		r.after(prepareWithin, func() { r.endPreparation(p) })
+	}
+	if r.preparing == nil {
+		return 0
+	}
+	return prepareWithin
 }
 
-func (r *rounds) prepares() bool { return r != nil && r.preparing != nil }
-
-// adopt ends a preparation, unless it is over.
-func (r *rounds) adopt(p *preparation) {
-	if p != nil && p == r.preparing {
+// endPreparation lets the sync loop go on, unless the preparation is over.
+func (r *rounds) endPreparation(p *preparation) {
+	if p == r.preparing {
 		r.preparing = nil
-		p.adopt()
-		r.a.step()
+		r.a.stepping.in(0)
 	}
 }
 

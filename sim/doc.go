@@ -1,9 +1,9 @@
-// Package sim runs the production packages ledger, planner, lease, demand, enforce and bucket in
-// one goroutine over virtual time. The log, the network, the regional stores and the clocks are
-// simulated. An auditor checks that the admitted requests keep the Bound.
+// Package sim runs the production packages ledger, planner, agentloop, lease, demand, enforce and
+// bucket in one goroutine over virtual time. The log, the network, the regional stores and the clocks
+// are simulated. An auditor checks that the admitted requests keep the Bound.
 //
 //	workload ──► agent: enforce ──► store: bucket        check: auditor
-//	               │  lease, demand                        ▲   ▲
+//	               │  agentloop, demand                    ▲   ▲
 //	             netsim                            admissions  every entry
 //	               │                                           │
 //	             leader: planner, ledger ──► replog ──► truth: ledger

@@ -201,10 +201,10 @@ func (l *leader) wake(in quota.Micros) {
 
 // receive handles one sync as term.sync does: it commits what is needed first, checks the
 // leadership, and answers.
-func (l *leader) receive(a *agent, req quota.SyncRequest) {
+func (l *leader) receive(from *link, req quota.SyncRequest) {
 	w := l.w
 	if l.memory == nil || l.gone {
-		w.send(nodeName, a.region.name, func() { a.unanswered(req.Seq) }) // not the leader
+		w.send(nodeName, req.Region, func() { from.refuse(req.Seq) })
 		return
 	}
 	before := l.memory.Receive(l.now(), l.ledger, req)
@@ -223,7 +223,7 @@ func (l *leader) receive(a *agent, req quota.SyncRequest) {
 			if resp.Refusal != nil {
 				w.count("syncs refused: " + refusalName(resp.Refusal.Code))
 			}
-			w.send(nodeName, a.region.name, func() { a.deliver(req.Agent, resp) })
+			w.send(nodeName, req.Region, func() { from.deliver(resp) })
 			l.soon()
 		})
 	}
@@ -250,8 +250,8 @@ func (l *leader) report(req quota.SyncRequest) {
 func (l *leader) push() {
 	for _, p := range l.memory.Push(l.now(), l.ledger) {
 		for _, a := range l.w.region(p.Region).agents {
-			if a.name == p.Agent {
-				l.w.send(nodeName, p.Region, func() { a.deliver(p.Agent, p.SyncResponse) })
+			if to := a.link; a.name == p.Agent {
+				l.w.send(nodeName, p.Region, func() { to.deliver(p.SyncResponse) })
 			}
 		}
 	}
