@@ -47,9 +47,9 @@
 //
 // # Where things are
 //
-// op.go lists the operations. Each has its method apply in the file of its subject: assign.go, session.go, region.go,
-// config.go, rollout.go, cluster.go, blocks.go and budgets.go. An edit then goes from the roster (who may be using which
-// configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
+// op.go lists the operations, but for those of blocks.go and budgets.go. Each has its method apply in the file of its subject:
+// assign.go, account_table.go, session.go, region.go, config.go, rollout.go or cluster.go. An edit then goes from the roster (who may be
+// using which configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
 //
 // An account has one of three pools: pool_bucket.go, pool_fixed.go or pool_sliding.go. A new algorithm is one more such
 // file, and a case in algorithmOf.

@@ -29,7 +29,7 @@
 //
 // Each one confirms what regions have answered, sets their wishes, divides, and changes the leases, with these parts:
 //
-//	wish            the rate and the burst that a region needs
+//	wish            the rate and the burst that a region's arrivals need; a strategy corrects them by the level
 //	divide          what each region should have, by water-filling
 //	divide_tokens   the same for the tokens that are left
 //	shortage        how urgently regions need what others have

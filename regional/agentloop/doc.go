@@ -7,8 +7,8 @@
 //	                          ▼ rules, what it has read    │ rules, state, debts
 //	            enforcer ◄── Region ◄──────────────────────┘
 //
-// Nothing here waits, starts a goroutine or has a clock of its own. Loop.Step and Region.Watch do what is due through
-// their ports, and return when to call them again. They are two, so that a coordinator that does not read cannot keep
+// Nothing here sleeps, starts a goroutine or has a clock of its own. Loop.Step and Region.Watch do what is due through
+// their ports, which may block, and return when to call them again. They are two, so that a coordinator that does not read cannot keep
 // an agent from noticing that its store is back, or has new rules.
 //
 // A Loop is in one of five states. Package lease judges when a sync is due, and what an answer allows.

@@ -11,7 +11,7 @@ import (
 
 const (
 	// watchEvery is how often the state is read without a reason. If no request notices it before,
-	// the agent learns so late that the store is back or that another agent adopted a configuration.
+	// the agent learns so late that the store is away or that another agent adopted a configuration.
 	watchEvery = time.Second
 	// watchSoon replaces watchEvery before there are rules, and while the store does not answer or
 	// has debts to be charged.

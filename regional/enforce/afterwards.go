@@ -7,7 +7,7 @@ import "context"
 // wire a charge looks like any request with many hits. The looks tell the difference: if a rule has one for
 // each charge, the hits that requests state are already spent. They are charged whatever the bucket holds.
 // The answer is a denial if they were more than what was left, in case nothing was spent yet.
-// looks.go counts the looks and charges of the whole region.
+// afterwards_tally.go counts the looks and charges of the whole region.
 //
 // Other gateways state the size of a request before its work, and for an empty one that is 0, too. There
 // denied requests must take nothing. Their zeros are few, and `settle: false` is for rules where they are not.

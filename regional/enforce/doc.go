@@ -13,8 +13,8 @@
 //
 // Each stage returns the next one:
 //
-//   - match finds the rules, and makes a plan: one question for each limit. Nothing changes a plan. What is answered
-//     is kept apart, in the outcome.
+//   - match finds the rules, adds up the costs of each key, and makes a plan: one question for each limit. Nothing changes
+//     a plan. What is answered is kept apart, in the outcome. plan.go and outcome.go have these two types.
 //   - ask takes the tokens of all enforced rules in one step, or none. The cache may answer in the place of the store.
 //     Usually that is the only call. There are more for quota rules that deny, for a longest delay (delay.go), for costs
 //     that count although they are denied (denied_costs.go), and for budgets (budgets.go).
@@ -30,6 +30,8 @@
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no task: cache has
 // prefetched tokens and recent denials, coldstart the keys that are worth a wait, and outage the agent's own buckets and their debts.
+//
+// Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, and look.go is a dry run.
 //
 // # Invariant
 //

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/regional/lease"
 )
 
-// This file has what the sync loop does and asks while the store is away, and when it is back. What requests do then is in fallback.go.
+// This file has what package agentloop does and asks while the store is away, and charges the debts when it is back. What requests do then is in fallback.go.
 
 // Lost tells the enforcer that the store did not answer a call that began at asked, for as long as
 // waited. It is for calls that are no decisions.
@@ -90,8 +90,8 @@ func (e *Enforcer) InForce() *lease.Adoption { return cmp.Or(e.newerRules(), e.A
 // chargeBatch is how many debts one call to the store charges.
 const chargeBatch = 100
 
-// Settle charges the store with what was admitted while it was away. The sync loop calls it after
-// it has read the region's state and called SetView. Otherwise a store that does not answer could
+// Settle charges the store with what was admitted while it was away. Call it after the region's
+// state was read and SetView was called. Otherwise a store that does not answer could
 // execute the same charge again and again.
 //
 // After an error it is unknown whether the store has charged the last batch. The next call charges

@@ -25,6 +25,7 @@ local function fixedWindow()
     if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
   end
 
+  -- The agent says how long the record lasts: see regional/lease/fixedwindow.go.
   local function save(b)
     b.fields.spent = int(b.spent)
     write(b.key, format(HEAD, b.level, b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))

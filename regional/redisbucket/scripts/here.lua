@@ -1,4 +1,4 @@
--- Runs before every operation on a partition of a cluster. The partition's state counts only on the
+-- Runs before operations on a partition of a cluster (scripts.go). The partition's state counts only on the
 -- node on which it has arrived, and in the incarnation of the region that the caller knows. The caller
 -- adds that incarnation as the last argument; it is removed for the operation.
 do

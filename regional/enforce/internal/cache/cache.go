@@ -5,7 +5,7 @@
 //   - For a busy key, the agent prefetches tokens from the bucket. They pay for requests (prefetch.go).
 //
 // Without a copy that can answer, the store is asked. So a lost entry neither admits nor denies anything. A key that is asked for
-// rarely has none: it costs a hash, and a count in a fixed table (shard.go).
+// rarely has none: it costs a hash, and a count in a fixed table (busy_keys.go).
 package cache
 
 import (

@@ -15,8 +15,8 @@ import (
 // buckets. This call also prefetches more tokens, unless another one already does. A request with
 // several keys is paid from prefetched tokens of all of them, or of none.
 //
-// Looks, refunds, settlements, shaped limits (their delay needs the exact level) and windows always
-// ask the store.
+// Prefetched tokens never pay for looks, refunds, settlements, shaped limits (their delay needs the exact
+// level) or windows. busy_keys.go says when a key is busy.
 
 // sameSpan is the largest computed difference between two prefetches that end together.
 const sameSpan = heatSpan / 8
