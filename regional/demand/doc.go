@@ -2,7 +2,8 @@
 //
 // Every decision is observed: what was asked for, what was admitted, what was left. The tracker sums
 // this per key. For the next sync it returns the sums of the keys that changed. It reports arrivals,
-// not only consumption: if shares followed consumption, a busy region would starve.
+// not only consumption: if shares followed consumption, a busy region would starve. A request that
+// waits counts as admitted until it is decided: see observe in shard.go.
 //
 // Invariant: every admitted cost appears in exactly one collected report, unless the tracker had to
 // forget the key for lack of room. Memory is bounded, however many keys there are.

@@ -56,8 +56,8 @@ func observeCharge(cfg *Config, it *item, place *demand.Place) {
 	}
 }
 
-// demandOf returns the store's answer to an item as demand. wanted is false for a request that has only
-// looked. A denied look counts as one token, because its real cost is unknown. The
+// demandOf returns the store's answer to an item as demand. wanted is false for a budget, and for a look unless
+// it is denied and its bucket may owe. Then it counts as one token, because its real cost is unknown. The
 // bucket need not have the tokens of a settlement, nor the debt.
 func demandOf(it *item, charged bool) (o demand.Observation, wanted bool) {
 	a := &it.ask

@@ -1,11 +1,12 @@
--- Gives back what a take has charged, if the bucket is still the one that was charged.
+-- In a cluster only: undoes a charge because another partition has denied the request, if the bucket
+-- is still the one that was charged. A caller's refund is a negative cost: see cost.lua.
 --
 -- Without the charge, the bucket might have been full for a while, and would have gained nothing
 -- then. So what it gained in that time is not given back. After another refund, it is not known how
 -- full the bucket would have been. Then nothing that it gained since the charge is given back. So
 -- the level and all that can still be given back are together never more than the burst, and grow
 -- no faster than the bucket. If a request has given tokens back to the bucket since the charge
--- (take.lua), nothing is given back: the room may be full already.
+-- (cost.lua), nothing is given back: the room may be full already.
 -- KEYS: state, bucket...
 -- ARGV: incarnation, config version, then per bucket: tokens, the epoch of the lease, 0 for none, when
 --   it was charged, its level before, share.

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// ColdFor is the time from one wait for a key to the next, so that a key that is denied all the
-	// time delays few requests. If a key was denied for that long and has a lease, the region has
+	// ColdFor is the usual time from one wait for a key to the next (Denial.Pause), so that a key that is denied
+	// all the time delays few requests. If a key was denied for that long and has a lease, the region has
 	// its part of the limit. Then clients learn when the lease refills.
 	ColdFor = 10 * time.Second
 	// firstLeaseTakes is how long a first lease may take to come in full.
