@@ -282,9 +282,11 @@ func same(a, b *rules.Limit) bool {
 	return a == b || a.Override && b.Override && a.Capacity == b.Capacity
 }
 
+var escapeQuotes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
 // quoted renders a String of RFC 8941: printable ASCII in quotes.
 func quoted(s string) string {
-	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(printable(s)) + `"`
+	return `"` + escapeQuotes.Replace(printable(s)) + `"`
 }
 
 // printable percent-encodes characters that a header field must not have. Names come from the rule
