@@ -79,17 +79,21 @@ const (
 
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
-	const perCPU, redis, median, p99 = 1, 3, 5, 6
+	const perCPU, server, redis, median, p99, toPeer = 1, 2, 3, 5, 6, 10
 	for _, row := range p.table(t, "What a decision costs") {
 		block := "\n" + strings.TrimSuffix(row[0], "s") + "s\n"
-		ours, exact, peer := f.columns(block, "quorate"), f.columns(block, "quorate, exact"), f.columns(block, "peer")
-		p.says(t, "| %s | %s | %s | %s | %s | %s |", row[0], grouped(ours[perCPU]), grouped(exact[perCPU]), grouped(peer[perCPU]), ours[median], ours[p99])
+		ours, exact := f.columns(block, "quorate"), f.columns(block, "quorate, exact")
+		p.says(t, "| %s | %s | %.1f | %.1f |", row[0], grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
+	}
+	for label, system := range map[string]string{"full load is": "quorate", "envoyproxy/ratelimit has": "peer", "the empty handler": "empty handler"} {
+		p.says(t, "%s %s and %s", label, f.columns("10k keys, at a tenth", system)[p99], f.columns("10k keys, at half", system)[p99])
 	}
 	many, alone := f.columns("10k keys, 50 callers", "quorate"), f.columns("10k keys, 1 callers", "quorate")
-	p.says(t, "costs Redis %s µs", many[redis])
+	p.says(t, "takes %s µs in the agent and %s in Redis; an empty handler takes %s",
+		many[server], many[redis], f.columns("10k keys, 50 callers", "empty handler")[server])
 	p.says(t, "prefetched tokens takes %s ns", f.one(`with prefetched tokens +(\d+)`))
 	p.says(t, "`rate.Limiter` %s ns", f.one(`the sharded map, one key +(\d+)`))
-	readPage(t, frontPage).says(t, "makes %s decisions; the median takes %s ms", grouped(many[perCPU]), alone[median])
+	readPage(t, frontPage).says(t, "makes %.1f times the decisions of envoyproxy/ratelimit; the median takes %s ms", f.number(many[toPeer]), alone[median])
 }
 
 func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
@@ -109,6 +113,7 @@ func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	if f.columns("", "all nodes take a snapshot")[ended] != "0" || f.columns("", "the leader is killed")[ended] != "0" {
 		t.Errorf("%s says that no session ends, but %s has one", p.path, f.path)
 	}
+	f = results(t, "bench-agent.txt")
 	ratio := func(workload string) float64 {
 		return f.number(f.columns(workload, "quorate, exact")[perCPU]) / f.number(f.columns(workload, "quorate, budget")[perCPU])
 	}
