@@ -11,13 +11,33 @@ import (
 )
 
 // TestSleepEqualsReference is TestScriptsEqualReference for one key whose leases are often
-// smaller than its share: sessions end in all ways, the share sleeps and wakes.
+// smaller than its share: sessions end in all ways, the share sleeps and wakes. Random steps rarely
+// lead to either, so each history begins with a share that sleeps.
 func TestSleepEqualsReference(t *testing.T) {
-	slept, woke := 0, 0
-	history := func(w *twins) {
+	histories(t, func(w *twins) {
 		w.length = 1
 		w.tick(10 * quota.Second) // a clock that goes back to before the incarnation ends it
-		st := full(per(30, quota.Second, 30))
+		st, small := full(per(30, quota.Second, 30)), per(10, quota.Second, 10)
+		take := func(a bucket.Ask) bucket.Verdict {
+			now := w.ref.State(w.now)
+			want := enforce.TakeResult{Now: now.Now}
+			want.Admitted, want.Verdicts = w.ref.Take(w.now, []bucket.Ask{a})
+			have, err := w.real.Take(w.ctx, of(now, a))
+			w.same("take", want, have, nil, err)
+			return want.Verdicts[0]
+		}
+		after := func(seconds quota.Micros, want quota.Capacity) {
+			w.tick(seconds * quota.Second)
+			w.same("state", w.ref.State(w.now), state(w.t, w.real), nil, nil)
+			if v := take(ask("a", 1, st)); v.Holding != bucket.OnStanding || v.Capacity != want {
+				w.t.Fatalf("want a share of %v, have %+v", want, v)
+			}
+		}
+		w.renew(w.inc, 1, w.now+10*quota.Second, w.now+55*quota.Second)
+		w.applied(w.inc, bucket.ApplyAsk{Assignment: quota.Assignment{Key: "a", Session: 1, Epoch: 1, Lease: small}, Standing: st})
+		if after(11, small); rapid.Bool().Draw(w.t, "wakes at first") {
+			after(60, st.Capacity)
+		}
 		for epoch := range quota.Epoch(rapid.IntRange(1, 40).Draw(w.t, "steps")) {
 			w.tick(quota.Micros(rapid.SampledFrom([]int64{0, 0, 3e5, 1e6, 1e7, 3e7, 6e7, 4e9, -2e5}).Draw(w.t, "time")))
 			now := w.ref.State(w.now)
@@ -26,18 +46,10 @@ func TestSleepEqualsReference(t *testing.T) {
 			case 0, 1, 2, 3:
 				a := ask("a", rapid.Uint64Range(0, 20).Draw(w.t, "cost"), st)
 				a.Mode = bucket.Mode(rapid.IntRange(0, 3).Draw(w.t, "mode"))
-				want := enforce.TakeResult{Now: now.Now}
-				want.Admitted, want.Verdicts = w.ref.Take(w.now, []bucket.Ask{a})
-				have, err := w.real.Take(w.ctx, of(now, a))
-				w.same("take", want, have, nil, err)
-				if v := want.Verdicts[0]; v.Holding == bucket.OnStanding && v.Capacity != st.Capacity {
-					slept++
-				} else if rec, _ := w.ref.Read("a"); v.Holding == bucket.OnStanding && rec.Epoch > 0 && !rec.Released && !rec.Lease.Covers(st.Capacity) {
-					woke++
-				}
+				take(a)
 			case 4, 5:
 				a := quota.Assignment{
-					Key: "a", Session: now.Session, Epoch: epoch + 1, Credit: quota.Whole(rapid.Uint64Range(0, 30).Draw(w.t, "credit")),
+					Key: "a", Session: now.Session, Epoch: epoch + 2, Credit: quota.Whole(rapid.Uint64Range(0, 30).Draw(w.t, "credit")),
 					Lease: below(w.t, per(60, quota.Second, 60)), Release: rapid.IntRange(0, 4).Draw(w.t, "release") == 0,
 				}
 				w.applied(w.inc, bucket.ApplyAsk{Assignment: a, Standing: st})
@@ -53,13 +65,7 @@ func TestSleepEqualsReference(t *testing.T) {
 			}
 			w.compare()
 		}
-	}
-	for i := 0; i < 5 && (slept == 0 || woke == 0); i++ { // both are rare, so one set of histories can lack them
-		histories(t, history)
-	}
-	if slept == 0 || woke == 0 {
-		t.Errorf("%d takes were from a share that slept, and %d from one that had woken", slept, woke)
-	}
+	})
 }
 
 // TestReleasedWindowsEqualReference is the same for a fixed window, whose region gets back what it has spent.
