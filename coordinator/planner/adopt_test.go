@@ -58,6 +58,28 @@ func TestARegionHasAdoptedWhatAllOfItsAgentsDecideBy(t *testing.T) {
 	}
 }
 
+// A region that is removed adopts the newest rules without an offer. If it is added again in the same session, it is past its first one.
+func TestARegionThatIsPastItsFirstOfferGetsTheNextOne(t *testing.T) {
+	d := newDesk(t, thousand, "eu", "us")
+	at := func(v uint64) func(*quota.SyncRequest) { return func(r *quota.SyncRequest) { r.Config = v } }
+	d.commit(ledger.AddRegion{Region: "ap"})
+	d.sync("ap", at(0))
+	d.round()
+	if r := d.l.Region("ap"); r.Confirmed != 0 || r.Offered == 0 {
+		t.Fatalf("want an open first offer, have %+v", r)
+	}
+	d.commit(ledger.RemoveRegion{Region: "ap", Force: true})
+	removed := d.l.Current().Version
+	d.commit(ledger.AddRegion{Region: "ap"})
+	for range 5 {
+		d.sync("ap", at(removed))
+		d.wait(time.Second)
+	}
+	if have, want := d.l.Region("ap").Offered, d.l.Current().Version; have != want {
+		t.Errorf("offered: want configuration %d, have %d", want, have)
+	}
+}
+
 // A new leader does not know which agents there are until they have had time to connect.
 func TestANewLeaderWaitsForTheAgentsOfARegion(t *testing.T) {
 	d := newDesk(t, thousand, "eu", "us")

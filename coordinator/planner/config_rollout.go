@@ -72,6 +72,10 @@ func configOf(l *ledger.Ledger, version uint64) *quota.Config {
 // may have connected yet, it returns when to look again.
 func (r *region) confirmConfig(ops []ledger.Op, now quota.Micros, lr *ledger.Region) ([]ledger.Op, quota.Micros) {
 	v := r.adopted()
+	if lr.Confirmed == 0 {
+		// No offer can follow the first one. A region that was removed for a moment may be past it, at rules in which it has no part.
+		v = min(v, lr.Offered)
+	}
 	switch {
 	case r.rollout.adopting || !slices.Contains(lr.Offers(), v):
 		return ops, never
