@@ -75,7 +75,8 @@ func (x *explorer) applied(op ledger.Op) {
 }
 
 // forgotten says that the books have dropped the lines of a region. Without force, it must have nothing left to book, except for the
-// late costs and refunds of a region that is away: they need no allowance, so nobody can know of them.
+// late costs and refunds of a region that is away: they need no allowance, so nobody can know of them. A region that drops its
+// session after the removal is forgotten before its next round.
 func (x *explorer) forgotten(name string, away bool) {
 	w := x.w
 	w.count(either(x.removed[name], "regions removed by force", "regions drained and removed"))
@@ -84,7 +85,10 @@ func (x *explorer) forgotten(name string, away bool) {
 	if away {
 		seen.ExcuseLate()
 	}
-	if n := seen.Unbooked(); n > 0 && !x.removed[name] {
+	r := w.region(name)
+	state := r.store.State(r.time())
+	dropped := state.Session == 0 && state.MinSession > 0
+	if n := seen.Unbooked(); n > 0 && !x.removed[name] && !dropped {
 		w.violate("Booked", "%s is removed without force, and %d of its charges are not booked", name, n)
 	}
 	seen.Fault()

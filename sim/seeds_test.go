@@ -4,7 +4,7 @@ import "testing"
 
 // Seeds of long sweeps that once broke a promise, each with what it had met.
 func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
-	for seed, met := range map[uint64]string{
+	keepsEveryPromise(t, stormy, map[uint64]string{
 		16826:  "a region that waits for its rules, and others with a little too much each",
 		44450:  "the same, after a minute in which the region reached nobody",
 		21230:  "a configuration pushed to a life of the store that was over, by a leader that was deposed",
@@ -40,10 +40,20 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		47166:  "a repeated request: the region stored the first answer, and the leader counted from the second",
 		58462:  "a region that had used its part of an old sliding window, an account opened meanwhile, and the old limit again",
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
-		5014:   "charges from an outage, whose first call never reached the store: the check put later ones into their batch",
-		6874:   "refunds in a drained region that was away when it was removed",
-	} {
-		r, err := Run(stormy(seed), seed)
+	})
+	keepsEveryPromise(t, Draw, map[uint64]string{ // worlds with budgets
+		5014: "charges from an outage, whose first call never reached the store: the check put later ones into their batch",
+		6874: "refunds in a drained region that was away when it was removed",
+		4969: "a region that was removed and added again in one session, before it had confirmed its first rules",
+		9609: "the same, in its first incarnation",
+		5969: "a removed region that dropped its session before its next round",
+	})
+}
+
+func keepsEveryPromise(t *testing.T, draw func(seed uint64) Plan, seeds map[uint64]string) {
+	t.Helper()
+	for seed, met := range seeds {
+		r, err := Run(draw(seed), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
