@@ -105,5 +105,6 @@ var regionMutants = []Mutant{
 			Old:  "err := e.cfg.Store.Charge(ctx, s.Incarnation, charges)",
 			New:  "var err error",
 		}},
+		Test: Test{"regional/enforce", "TestADebtWaitsForTheRulesThatCountIt"},
 	},
 }

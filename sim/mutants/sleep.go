@@ -73,6 +73,7 @@ var sleepMutants = []Mutant{
 			Old:  "	if stored != 0 && stored == a.answer {\n		r.answerStored, r.storeWorkedAt = max(r.answerStored, a.answeredAt), now\n",
 			New:  "	if stored != 1<<63 {\n		r.answerStored, r.storeWorkedAt = now, now\n",
 		}},
+		Test: Test{"coordinator/planner", "TestTrustCountsFromTheOldestAnswerThatARegionHasStored"},
 	}, {
 		Name:   "new-leader-trusts",
 		Breaks: "A new leader assumes that all regions have just stored an answer.",
@@ -81,6 +82,7 @@ var sleepMutants = []Mutant{
 			Old:  "			r.startSession(id, now+lifetime(t.timing))\n		} else",
 			New:  "			r.startSession(id, now+lifetime(t.timing))\n			r.answerStored = now + 1\n		} else",
 		}},
+		Test: Test{"coordinator/planner", "TestARepeatedRequestGivesNoMoreTrust"},
 	}, {
 		Name:   "trust-while-overdrawn",
 		Breaks: "Regions still trust that all shares sleep while a share that has woken is in use elsewhere.",
