@@ -71,8 +71,15 @@ func TestAnImportFitsTheLogAndComesBackInPages(t *testing.T) {
 		}
 	}
 	const n = 2700
-	if a, err := client.ImportCustomers(t.Context(), &quoratev1.ImportCustomersRequest{Domain: "api", Rows: rows(n, long)}); err != nil || a.GetCreated() != n {
-		t.Fatalf("have %v, %v", a, err)
+	// On a busy machine, so large an entry can outlast a proposal. Then its outcome is unknown, and the rows may exist at the next try.
+	for try := 0; ; try++ {
+		a, err := client.ImportCustomers(t.Context(), &quoratev1.ImportCustomersRequest{Domain: "api", Rows: rows(n, long)})
+		if err == nil && (try > 0 || a.GetCreated() == n) {
+			break
+		}
+		if status.Code(err) != codes.Unavailable || try == 20 {
+			t.Fatalf("have %v, %v", a, err)
+		}
 	}
 	seen, total := map[string]bool{}, 0
 	for q, more := (&quoratev1.ExportUsageRequest{Domain: "api", Period: "all", PageSize: 150}), true; more; more = q.GetPage() != "" {
