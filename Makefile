@@ -96,6 +96,7 @@ test: redis ## vet and run the tests, with the race detector where it matters (i
 	$(GO) vet ./...
 	@$(MAKE) $(HALVES) ONLY=quick PKG='$(filter-out $(shell $(GO) list $(SHORTENED)),$(shell $(GO) list ./...))'
 	@$(MAKE) $(HALVES) ONLY=short PKG='$(SHORTENED)'
+	$(GO) test -vet=off -count=1 -run 'Move' ./coordinator/raftnode
 
 test-slow: redis ## run what `make test` shortens or skips: random worlds, faults on real processes (minutes)
 	@$(MAKE) $(HALVES) ONLY=slow PKG='$(filter-out $(SHORTENED),$(call having,^func $(SLOW)\b))'
