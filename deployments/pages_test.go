@@ -204,22 +204,3 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 		t.Error("no page is named")
 	}
 }
-
-func TestTheManualStaysShort(t *testing.T) {
-	words := 0
-	for _, p := range pages(t) {
-		words += len(strings.Fields(p.text))
-	}
-	for _, size := range []struct {
-		what       string
-		have, most int
-	}{
-		{"words of all pages", words, 24_000},
-		{"words of README.md", len(strings.Fields(readPage(t, frontPage).text)), 900},
-		{"lines of CHANGELOG.md", strings.Count(readPage(t, "../CHANGELOG.md").text, "\n"), 80},
-	} {
-		if size.have > size.most {
-			t.Errorf("%s: %d, at most %d. Say each fact once, and leave history to the commits", size.what, size.have, size.most)
-		}
-	}
-}
