@@ -16,6 +16,9 @@ const (
 	BudgetVersion
 	// CustomerVersion adds records of customers, events and blocks.
 	CustomerVersion
+	// InvoiceVersion has each account keep its own period, and keeps closed periods and balances through refunds and
+	// edits.
+	InvoiceVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -40,6 +43,9 @@ var versionChanges = [...][]string{
 		"Customers of a budget may have a limit, an anchor and a balance of their own. Closed periods and events are kept.",
 		"Customers can be blocked, with `quoratectl block`.",
 		"Rules may use `starts`, `prepaid`, `notify_at`, `range`, `merge`, and units spelt like `minutes` or `1d`.",
+	},
+	InvoiceVersion: {
+		"A new anchor, `starts` or `time_zone` keeps the start and the use of a customer's running period.",
 	},
 }
 
