@@ -67,6 +67,7 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 	ctx := context.Background()
 	return h, errors.Join(
 		routes.RegisterCustomersHandlerClient(ctx, h.routes, quoratev1.NewCustomersClient(leader)),
+		routes.RegisterPeriodsHandlerClient(ctx, h.routes, quoratev1.NewPeriodsClient(leader)),
 		routes.RegisterBlocksHandlerClient(ctx, h.routes, quoratev1.NewBlocksClient(leader)),
 		h.routes.HandlePath(http.MethodGet, "/openapi.json", func(w http.ResponseWriter, _ *http.Request, _ map[string]string) {
 			w.Header().Set("Content-Type", "application/json")

@@ -46,7 +46,10 @@ type Post struct {
 	Forget    [][]byte   `protobuf:"bytes,9,rep,name=forget,proto3" json:"forget,omitempty"`
 	Amendment *Amendment `protobuf:"bytes,10,opt,name=amendment,proto3" json:"amendment,omitempty"`
 	// delivered is the last event that the webhook is done with.
-	Delivered     uint64 `protobuf:"varint,11,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	Delivered uint64 `protobuf:"varint,11,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	// From cluster version 5 on: turn has a bit for each shard whose ended periods are closed, and restored says that accounts come from a backup.
+	Turn          uint64 `protobuf:"fixed64,12,opt,name=turn,proto3" json:"turn,omitempty"`
+	Restored      bool   `protobuf:"varint,13,opt,name=restored,proto3" json:"restored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -158,12 +161,28 @@ func (x *Post) GetDelivered() uint64 {
 	return 0
 }
 
+func (x *Post) GetTurn() uint64 {
+	if x != nil {
+		return x.Turn
+	}
+	return 0
+}
+
+func (x *Post) GetRestored() bool {
+	if x != nil {
+		return x.Restored
+	}
+	return false
+}
+
 // CalendarWindow is the present fixed window of a calendar.
 type CalendarWindow struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Calendar      string                 `protobuf:"bytes,1,opt,name=calendar,proto3" json:"calendar,omitempty"`
-	StartUs       int64                  `protobuf:"varint,2,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
-	EndUs         int64                  `protobuf:"varint,3,opt,name=end_us,json=endUs,proto3" json:"end_us,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Calendar string                 `protobuf:"bytes,1,opt,name=calendar,proto3" json:"calendar,omitempty"`
+	StartUs  int64                  `protobuf:"varint,2,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
+	EndUs    int64                  `protobuf:"varint,3,opt,name=end_us,json=endUs,proto3" json:"end_us,omitempty"`
+	// earlier_us is the start of the window before, from cluster version 5 on.
+	EarlierUs     int64 `protobuf:"varint,4,opt,name=earlier_us,json=earlierUs,proto3" json:"earlier_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -219,6 +238,13 @@ func (x *CalendarWindow) GetEndUs() int64 {
 	return 0
 }
 
+func (x *CalendarWindow) GetEarlierUs() int64 {
+	if x != nil {
+		return x.EarlierUs
+	}
+	return 0
+}
+
 // BudgetAccount is what a customer had used at a time.
 type BudgetAccount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -228,8 +254,11 @@ type BudgetAccount struct {
 	Used   int64 `protobuf:"varint,3,opt,name=used,proto3" json:"used,omitempty"`
 	AtUs   int64 `protobuf:"varint,4,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	// slots are those of a sliding window, the oldest first.
-	Slots         []*Slot   `protobuf:"bytes,5,rep,name=slots,proto3" json:"slots,omitempty"`
-	Customer      *Customer `protobuf:"bytes,6,opt,name=customer,proto3" json:"customer,omitempty"`
+	Slots    []*Slot   `protobuf:"bytes,5,rep,name=slots,proto3" json:"slots,omitempty"`
+	Customer *Customer `protobuf:"bytes,6,opt,name=customer,proto3" json:"customer,omitempty"`
+	// running is the account's period, and calendar the digest of the calendar that has its end. Both are from cluster version 5 on.
+	Running       *Period `protobuf:"bytes,7,opt,name=running,proto3" json:"running,omitempty"`
+	Calendar      uint64  `protobuf:"fixed64,8,opt,name=calendar,proto3" json:"calendar,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -306,6 +335,20 @@ func (x *BudgetAccount) GetCustomer() *Customer {
 	return nil
 }
 
+func (x *BudgetAccount) GetRunning() *Period {
+	if x != nil {
+		return x.Running
+	}
+	return nil
+}
+
+func (x *BudgetAccount) GetCalendar() uint64 {
+	if x != nil {
+		return x.Calendar
+	}
+	return 0
+}
+
 type Slot struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// after_us is the time since the slot before, or the time itself for the first one.
@@ -361,13 +404,15 @@ func (x *Slot) GetTokens() int64 {
 
 // Booking is a batch of one shard of a region, with the allowances that the leader wishes for it.
 type Booking struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
-	Id            uint64                 `protobuf:"fixed64,2,opt,name=id,proto3" json:"id,omitempty"`
-	Prev          uint64                 `protobuf:"fixed64,3,opt,name=prev,proto3" json:"prev,omitempty"`
-	Entries       []*Charge              `protobuf:"bytes,4,rep,name=entries,proto3" json:"entries,omitempty"`
-	Defaults      []*Allowance           `protobuf:"bytes,5,rep,name=defaults,proto3" json:"defaults,omitempty"`
-	Exceptions    []*Allowance           `protobuf:"bytes,6,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Shard      uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
+	Id         uint64                 `protobuf:"fixed64,2,opt,name=id,proto3" json:"id,omitempty"`
+	Prev       uint64                 `protobuf:"fixed64,3,opt,name=prev,proto3" json:"prev,omitempty"`
+	Entries    []*Charge              `protobuf:"bytes,4,rep,name=entries,proto3" json:"entries,omitempty"`
+	Defaults   []*Allowance           `protobuf:"bytes,5,rep,name=defaults,proto3" json:"defaults,omitempty"`
+	Exceptions []*Allowance           `protobuf:"bytes,6,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	// denied has what denied requests needed, from cluster version 5 on.
+	Denied        []*Charge `protobuf:"bytes,7,rep,name=denied,proto3" json:"denied,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -440,6 +485,13 @@ func (x *Booking) GetDefaults() []*Allowance {
 func (x *Booking) GetExceptions() []*Allowance {
 	if x != nil {
 		return x.Exceptions
+	}
+	return nil
+}
+
+func (x *Booking) GetDenied() []*Charge {
+	if x != nil {
+		return x.Denied
 	}
 	return nil
 }
@@ -570,9 +622,15 @@ type Books struct {
 	Events   []*Event          `protobuf:"bytes,6,rep,name=events,proto3" json:"events,omitempty"`
 	// Only the first part has these three. They are about events: the last one that is gone, the last one that is delivered, and how many
 	// were dropped.
-	Gone          uint64 `protobuf:"varint,7,opt,name=gone,proto3" json:"gone,omitempty"`
-	Delivered     uint64 `protobuf:"varint,8,opt,name=delivered,proto3" json:"delivered,omitempty"`
-	Dropped       uint64 `protobuf:"varint,9,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	Gone      uint64 `protobuf:"varint,7,opt,name=gone,proto3" json:"gone,omitempty"`
+	Delivered uint64 `protobuf:"varint,8,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	Dropped   uint64 `protobuf:"varint,9,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	// The rest is from cluster version 5 on, and only in the first part. edited_us is the time of the last edit of the rules. The books
+	// lack what was used from lost_from_us until lost_until_us, because they were restored.
+	EditedUs      int64   `protobuf:"varint,10,opt,name=edited_us,json=editedUs,proto3" json:"edited_us,omitempty"`
+	LostFromUs    int64   `protobuf:"varint,11,opt,name=lost_from_us,json=lostFromUs,proto3" json:"lost_from_us,omitempty"`
+	LostUntilUs   int64   `protobuf:"varint,12,opt,name=lost_until_us,json=lostUntilUs,proto3" json:"lost_until_us,omitempty"`
+	Moves         []*Move `protobuf:"bytes,13,rep,name=moves,proto3" json:"moves,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -670,6 +728,87 @@ func (x *Books) GetDropped() uint64 {
 	return 0
 }
 
+func (x *Books) GetEditedUs() int64 {
+	if x != nil {
+		return x.EditedUs
+	}
+	return 0
+}
+
+func (x *Books) GetLostFromUs() int64 {
+	if x != nil {
+		return x.LostFromUs
+	}
+	return 0
+}
+
+func (x *Books) GetLostUntilUs() int64 {
+	if x != nil {
+		return x.LostUntilUs
+	}
+	return 0
+}
+
+func (x *Books) GetMoves() []*Move {
+	if x != nil {
+		return x.Moves
+	}
+	return nil
+}
+
+// Move says that the accounts of one class of budgets have become those of another.
+type Move struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Move) Reset() {
+	*x = Move{}
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Move) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Move) ProtoMessage() {}
+
+func (x *Move) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Move.ProtoReflect.Descriptor instead.
+func (*Move) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Move) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *Move) GetTo() []byte {
+	if x != nil {
+		return x.To
+	}
+	return nil
+}
+
 // Line is one shard of one region. If it has the region and the shard of the line before it, it
 // continues that line's lists.
 type Line struct {
@@ -690,7 +829,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -702,7 +841,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -715,7 +854,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Line) GetRegion() string {
@@ -785,7 +924,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\x9a\x03\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xca\x03\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -798,21 +937,27 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06forget\x18\t \x03(\fR\x06forget\x122\n" +
 	"\tamendment\x18\n" +
 	" \x01(\v2\x14.ledger.v1.AmendmentR\tamendment\x12\x1c\n" +
-	"\tdelivered\x18\v \x01(\x04R\tdelivered\"^\n" +
+	"\tdelivered\x18\v \x01(\x04R\tdelivered\x12\x12\n" +
+	"\x04turn\x18\f \x01(\x06R\x04turn\x12\x1a\n" +
+	"\brestored\x18\r \x01(\bR\brestored\"}\n" +
 	"\x0eCalendarWindow\x12\x1a\n" +
 	"\bcalendar\x18\x01 \x01(\tR\bcalendar\x12\x19\n" +
 	"\bstart_us\x18\x02 \x01(\x03R\astartUs\x12\x15\n" +
-	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\"\xba\x01\n" +
+	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\x12\x1d\n" +
+	"\n" +
+	"earlier_us\x18\x04 \x01(\x03R\tearlierUs\"\x83\x02\n" +
 	"\rBudgetAccount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06chosen\x18\x02 \x01(\x03R\x06chosen\x12\x12\n" +
 	"\x04used\x18\x03 \x01(\x03R\x04used\x12\x13\n" +
 	"\x05at_us\x18\x04 \x01(\x03R\x04atUs\x12%\n" +
 	"\x05slots\x18\x05 \x03(\v2\x0f.ledger.v1.SlotR\x05slots\x12/\n" +
-	"\bcustomer\x18\x06 \x01(\v2\x13.ledger.v1.CustomerR\bcustomer\"9\n" +
+	"\bcustomer\x18\x06 \x01(\v2\x13.ledger.v1.CustomerR\bcustomer\x12+\n" +
+	"\arunning\x18\a \x01(\v2\x11.ledger.v1.PeriodR\arunning\x12\x1a\n" +
+	"\bcalendar\x18\b \x01(\x06R\bcalendar\"9\n" +
 	"\x04Slot\x12\x19\n" +
 	"\bafter_us\x18\x01 \x01(\x03R\aafterUs\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\xd8\x01\n" +
+	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\x83\x02\n" +
 	"\aBooking\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x06R\x02id\x12\x12\n" +
@@ -821,14 +966,15 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\bdefaults\x18\x05 \x03(\v2\x14.ledger.v1.AllowanceR\bdefaults\x124\n" +
 	"\n" +
 	"exceptions\x18\x06 \x03(\v2\x14.ledger.v1.AllowanceR\n" +
-	"exceptions\"D\n" +
+	"exceptions\x12)\n" +
+	"\x06denied\x18\a \x03(\v2\x11.ledger.v1.ChargeR\x06denied\"D\n" +
 	"\x06Charge\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
 	"\x03net\x18\x02 \x01(\x12R\x03net\x12\x16\n" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xd6\x02\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xe0\x03\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -838,7 +984,16 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06events\x18\x06 \x03(\v2\x10.ledger.v1.EventR\x06events\x12\x12\n" +
 	"\x04gone\x18\a \x01(\x04R\x04gone\x12\x1c\n" +
 	"\tdelivered\x18\b \x01(\x04R\tdelivered\x12\x18\n" +
-	"\adropped\x18\t \x01(\x04R\adropped\"\xdd\x02\n" +
+	"\adropped\x18\t \x01(\x04R\adropped\x12\x1b\n" +
+	"\tedited_us\x18\n" +
+	" \x01(\x03R\beditedUs\x12 \n" +
+	"\flost_from_us\x18\v \x01(\x03R\n" +
+	"lostFromUs\x12\"\n" +
+	"\rlost_until_us\x18\f \x01(\x03R\vlostUntilUs\x12%\n" +
+	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\"*\n" +
+	"\x04Move\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\fR\x02to\"\xdd\x02\n" +
 	"\x04Line\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x12\n" +
@@ -864,7 +1019,7 @@ func file_ledger_v1_books_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_books_proto_rawDescData
 }
 
-var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_ledger_v1_books_proto_goTypes = []any{
 	(*Post)(nil),           // 0: ledger.v1.Post
 	(*CalendarWindow)(nil), // 1: ledger.v1.CalendarWindow
@@ -874,37 +1029,42 @@ var file_ledger_v1_books_proto_goTypes = []any{
 	(*Charge)(nil),         // 5: ledger.v1.Charge
 	(*Allowance)(nil),      // 6: ledger.v1.Allowance
 	(*Books)(nil),          // 7: ledger.v1.Books
-	(*Line)(nil),           // 8: ledger.v1.Line
-	(*Absence)(nil),        // 9: ledger.v1.Absence
-	(*Amendment)(nil),      // 10: ledger.v1.Amendment
-	(*Customer)(nil),       // 11: ledger.v1.Customer
-	(*Event)(nil),          // 12: ledger.v1.Event
+	(*Move)(nil),           // 8: ledger.v1.Move
+	(*Line)(nil),           // 9: ledger.v1.Line
+	(*Absence)(nil),        // 10: ledger.v1.Absence
+	(*Amendment)(nil),      // 11: ledger.v1.Amendment
+	(*Customer)(nil),       // 12: ledger.v1.Customer
+	(*Period)(nil),         // 13: ledger.v1.Period
+	(*Event)(nil),          // 14: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
 	2,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
 	4,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	9,  // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
-	10, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	10, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	11, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
 	3,  // 5: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	11, // 6: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	5,  // 7: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	6,  // 8: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	6,  // 9: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	1,  // 10: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	2,  // 11: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	8,  // 12: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	9,  // 13: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	12, // 14: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	6,  // 15: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	6,  // 16: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 17: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	6,  // 18: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	19, // [19:19] is the sub-list for method output_type
-	19, // [19:19] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	12, // 6: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	13, // 7: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	5,  // 8: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	6,  // 9: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	6,  // 10: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	5,  // 11: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	1,  // 12: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	2,  // 13: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	9,  // 14: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	10, // 15: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	14, // 16: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	8,  // 17: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	6,  // 18: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	6,  // 19: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	6,  // 20: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	6,  // 21: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	22, // [22:22] is the sub-list for method output_type
+	22, // [22:22] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -919,7 +1079,7 @@ func file_ledger_v1_books_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_books_proto_rawDesc), len(file_ledger_v1_books_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   9,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

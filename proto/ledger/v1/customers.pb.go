@@ -95,16 +95,22 @@ func (x *Amendment) GetChanges() []*RecordChange {
 }
 
 type RecordChange struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	Version       *uint64                `protobuf:"varint,2,opt,name=version,proto3,oneof" json:"version,omitempty"`
-	Limit         *int64                 `protobuf:"zigzag64,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	Anchor        *uint32                `protobuf:"varint,4,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
-	Id            string                 `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`
-	TopUp         int64                  `protobuf:"zigzag64,6,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
-	Remove        bool                   `protobuf:"varint,7,opt,name=remove,proto3" json:"remove,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Key     []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Version *uint64                `protobuf:"varint,2,opt,name=version,proto3,oneof" json:"version,omitempty"`
+	Limit   *int64                 `protobuf:"zigzag64,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	Anchor  *uint32                `protobuf:"varint,4,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
+	Id      string                 `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`
+	TopUp   int64                  `protobuf:"zigzag64,6,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
+	Remove  bool                   `protobuf:"varint,7,opt,name=remove,proto3" json:"remove,omitempty"`
+	// The rest is from cluster version 5 on.
+	AnchorTime     uint32 `protobuf:"varint,8,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
+	Renewal        string `protobuf:"bytes,9,opt,name=renewal,proto3" json:"renewal,omitempty"`
+	Chosen         int64  `protobuf:"varint,10,opt,name=chosen,proto3" json:"chosen,omitempty"`
+	BroughtBalance int64  `protobuf:"zigzag64,11,opt,name=brought_balance,json=broughtBalance,proto3" json:"brought_balance,omitempty"`
+	BroughtUsed    int64  `protobuf:"varint,12,opt,name=brought_used,json=broughtUsed,proto3" json:"brought_used,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *RecordChange) Reset() {
@@ -186,15 +192,56 @@ func (x *RecordChange) GetRemove() bool {
 	return false
 }
 
+func (x *RecordChange) GetAnchorTime() uint32 {
+	if x != nil {
+		return x.AnchorTime
+	}
+	return 0
+}
+
+func (x *RecordChange) GetRenewal() string {
+	if x != nil {
+		return x.Renewal
+	}
+	return ""
+}
+
+func (x *RecordChange) GetChosen() int64 {
+	if x != nil {
+		return x.Chosen
+	}
+	return 0
+}
+
+func (x *RecordChange) GetBroughtBalance() int64 {
+	if x != nil {
+		return x.BroughtBalance
+	}
+	return 0
+}
+
+func (x *RecordChange) GetBroughtUsed() int64 {
+	if x != nil {
+		return x.BroughtUsed
+	}
+	return 0
+}
+
 type Customer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Record        *CustomerRecord        `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
-	Balance       int64                  `protobuf:"zigzag64,2,opt,name=balance,proto3" json:"balance,omitempty"`
-	Paid          int64                  `protobuf:"varint,3,opt,name=paid,proto3" json:"paid,omitempty"`
-	Waived        int64                  `protobuf:"zigzag64,4,opt,name=waived,proto3" json:"waived,omitempty"`
-	Told          uint32                 `protobuf:"varint,5,opt,name=told,proto3" json:"told,omitempty"`
-	ToldOf        int64                  `protobuf:"varint,6,opt,name=told_of,json=toldOf,proto3" json:"told_of,omitempty"`
-	Closed        []*Period              `protobuf:"bytes,7,rep,name=closed,proto3" json:"closed,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Record  *CustomerRecord        `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
+	Balance int64                  `protobuf:"zigzag64,2,opt,name=balance,proto3" json:"balance,omitempty"`
+	Paid    int64                  `protobuf:"varint,3,opt,name=paid,proto3" json:"paid,omitempty"`
+	Waived  int64                  `protobuf:"zigzag64,4,opt,name=waived,proto3" json:"waived,omitempty"`
+	Told    uint32                 `protobuf:"varint,5,opt,name=told,proto3" json:"told,omitempty"`
+	ToldOf  int64                  `protobuf:"varint,6,opt,name=told_of,json=toldOf,proto3" json:"told_of,omitempty"`
+	Closed  []*Period              `protobuf:"bytes,7,rep,name=closed,proto3" json:"closed,omitempty"`
+	// The rest is from cluster version 5 on.
+	Corrections   []*Correction `protobuf:"bytes,8,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	FormerTopUps  []*TopUp      `protobuf:"bytes,9,rep,name=former_top_ups,json=formerTopUps,proto3" json:"former_top_ups,omitempty"`
+	Round         uint32        `protobuf:"varint,10,opt,name=round,proto3" json:"round,omitempty"`
+	Refused       uint64        `protobuf:"fixed64,11,opt,name=refused,proto3" json:"refused,omitempty"`
+	Funding       uint64        `protobuf:"fixed64,12,opt,name=funding,proto3" json:"funding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -278,6 +325,117 @@ func (x *Customer) GetClosed() []*Period {
 	return nil
 }
 
+func (x *Customer) GetCorrections() []*Correction {
+	if x != nil {
+		return x.Corrections
+	}
+	return nil
+}
+
+func (x *Customer) GetFormerTopUps() []*TopUp {
+	if x != nil {
+		return x.FormerTopUps
+	}
+	return nil
+}
+
+func (x *Customer) GetRound() uint32 {
+	if x != nil {
+		return x.Round
+	}
+	return 0
+}
+
+func (x *Customer) GetRefused() uint64 {
+	if x != nil {
+		return x.Refused
+	}
+	return 0
+}
+
+func (x *Customer) GetFunding() uint64 {
+	if x != nil {
+		return x.Funding
+	}
+	return 0
+}
+
+type Correction struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	OfStartUs     int64                  `protobuf:"varint,1,opt,name=of_start_us,json=ofStartUs,proto3" json:"of_start_us,omitempty"`
+	OfEndUs       int64                  `protobuf:"varint,2,opt,name=of_end_us,json=ofEndUs,proto3" json:"of_end_us,omitempty"`
+	InUs          int64                  `protobuf:"varint,3,opt,name=in_us,json=inUs,proto3" json:"in_us,omitempty"`
+	Refunded      int64                  `protobuf:"varint,4,opt,name=refunded,proto3" json:"refunded,omitempty"`
+	ToBalance     int64                  `protobuf:"varint,5,opt,name=to_balance,json=toBalance,proto3" json:"to_balance,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Correction) Reset() {
+	*x = Correction{}
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Correction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Correction) ProtoMessage() {}
+
+func (x *Correction) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Correction.ProtoReflect.Descriptor instead.
+func (*Correction) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Correction) GetOfStartUs() int64 {
+	if x != nil {
+		return x.OfStartUs
+	}
+	return 0
+}
+
+func (x *Correction) GetOfEndUs() int64 {
+	if x != nil {
+		return x.OfEndUs
+	}
+	return 0
+}
+
+func (x *Correction) GetInUs() int64 {
+	if x != nil {
+		return x.InUs
+	}
+	return 0
+}
+
+func (x *Correction) GetRefunded() int64 {
+	if x != nil {
+		return x.Refunded
+	}
+	return 0
+}
+
+func (x *Correction) GetToBalance() int64 {
+	if x != nil {
+		return x.ToBalance
+	}
+	return 0
+}
+
 type CustomerRecord struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Version       uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
@@ -286,13 +444,14 @@ type CustomerRecord struct {
 	Funded        int64                  `protobuf:"zigzag64,4,opt,name=funded,proto3" json:"funded,omitempty"`
 	Edits         []*RecordEdit          `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
 	TopUps        []*TopUp               `protobuf:"bytes,6,rep,name=top_ups,json=topUps,proto3" json:"top_ups,omitempty"`
+	AnchorTime    uint32                 `protobuf:"varint,7,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerRecord) Reset() {
 	*x = CustomerRecord{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -304,7 +463,7 @@ func (x *CustomerRecord) String() string {
 func (*CustomerRecord) ProtoMessage() {}
 
 func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -317,7 +476,7 @@ func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRecord.ProtoReflect.Descriptor instead.
 func (*CustomerRecord) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *CustomerRecord) GetVersion() uint64 {
@@ -362,6 +521,13 @@ func (x *CustomerRecord) GetTopUps() []*TopUp {
 	return nil
 }
 
+func (x *CustomerRecord) GetAnchorTime() uint32 {
+	if x != nil {
+		return x.AnchorTime
+	}
+	return 0
+}
+
 type RecordEdit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
@@ -371,13 +537,15 @@ type RecordEdit struct {
 	Anchor        uint32                 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
 	Id            string                 `protobuf:"bytes,6,opt,name=id,proto3" json:"id,omitempty"`
 	TopUp         int64                  `protobuf:"zigzag64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
+	AnchorTime    uint32                 `protobuf:"varint,8,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
+	Renewal       string                 `protobuf:"bytes,9,opt,name=renewal,proto3" json:"renewal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RecordEdit) Reset() {
 	*x = RecordEdit{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -389,7 +557,7 @@ func (x *RecordEdit) String() string {
 func (*RecordEdit) ProtoMessage() {}
 
 func (x *RecordEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -402,7 +570,7 @@ func (x *RecordEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordEdit.ProtoReflect.Descriptor instead.
 func (*RecordEdit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RecordEdit) GetAtUs() int64 {
@@ -454,17 +622,32 @@ func (x *RecordEdit) GetTopUp() int64 {
 	return 0
 }
 
+func (x *RecordEdit) GetAnchorTime() uint32 {
+	if x != nil {
+		return x.AnchorTime
+	}
+	return 0
+}
+
+func (x *RecordEdit) GetRenewal() string {
+	if x != nil {
+		return x.Renewal
+	}
+	return ""
+}
+
 type TopUp struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
 	Tokens        int64                  `protobuf:"zigzag64,2,opt,name=tokens,proto3" json:"tokens,omitempty"`
+	Missing       int64                  `protobuf:"varint,3,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TopUp) Reset() {
 	*x = TopUp{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -476,7 +659,7 @@ func (x *TopUp) String() string {
 func (*TopUp) ProtoMessage() {}
 
 func (x *TopUp) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -489,7 +672,7 @@ func (x *TopUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopUp.ProtoReflect.Descriptor instead.
 func (*TopUp) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *TopUp) GetId() uint64 {
@@ -506,6 +689,13 @@ func (x *TopUp) GetTokens() int64 {
 	return 0
 }
 
+func (x *TopUp) GetMissing() int64 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
+}
+
 type Period struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	StartUs       int64                  `protobuf:"varint,1,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
@@ -513,13 +703,14 @@ type Period struct {
 	Limit         int64                  `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	Charged       int64                  `protobuf:"zigzag64,4,opt,name=charged,proto3" json:"charged,omitempty"`
 	Paid          int64                  `protobuf:"varint,5,opt,name=paid,proto3" json:"paid,omitempty"`
+	Shortened     bool                   `protobuf:"varint,6,opt,name=shortened,proto3" json:"shortened,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Period) Reset() {
 	*x = Period{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -531,7 +722,7 @@ func (x *Period) String() string {
 func (*Period) ProtoMessage() {}
 
 func (x *Period) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -544,7 +735,7 @@ func (x *Period) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Period.ProtoReflect.Descriptor instead.
 func (*Period) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Period) GetStartUs() int64 {
@@ -582,17 +773,25 @@ func (x *Period) GetPaid() int64 {
 	return 0
 }
 
+func (x *Period) GetShortened() bool {
+	if x != nil {
+		return x.Shortened
+	}
+	return false
+}
+
 type Absence struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	Region        string                 `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	UntilUs       int64                  `protobuf:"varint,3,opt,name=until_us,json=untilUs,proto3" json:"until_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Absence) Reset() {
 	*x = Absence{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -604,7 +803,7 @@ func (x *Absence) String() string {
 func (*Absence) ProtoMessage() {}
 
 func (x *Absence) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -617,7 +816,7 @@ func (x *Absence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Absence.ProtoReflect.Descriptor instead.
 func (*Absence) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Absence) GetAtUs() int64 {
@@ -634,20 +833,31 @@ func (x *Absence) GetRegion() string {
 	return ""
 }
 
+func (x *Absence) GetUntilUs() int64 {
+	if x != nil {
+		return x.UntilUs
+	}
+	return 0
+}
+
 type Event struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
-	Percent       uint32                 `protobuf:"varint,3,opt,name=percent,proto3" json:"percent,omitempty"`
-	Period        *Period                `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
-	Balance       int64                  `protobuf:"zigzag64,5,opt,name=balance,proto3" json:"balance,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	Id                 uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Key                []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	Percent            uint32                 `protobuf:"varint,3,opt,name=percent,proto3" json:"percent,omitempty"`
+	Period             *Period                `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
+	Balance            int64                  `protobuf:"zigzag64,5,opt,name=balance,proto3" json:"balance,omitempty"`
+	Occasion           uint64                 `protobuf:"fixed64,6,opt,name=occasion,proto3" json:"occasion,omitempty"`
+	Needed             int64                  `protobuf:"varint,7,opt,name=needed,proto3" json:"needed,omitempty"`
+	Corrected          int64                  `protobuf:"varint,8,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	CorrectedToBalance int64                  `protobuf:"varint,9,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -659,7 +869,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -672,7 +882,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Event) GetId() uint64 {
@@ -710,6 +920,34 @@ func (x *Event) GetBalance() int64 {
 	return 0
 }
 
+func (x *Event) GetOccasion() uint64 {
+	if x != nil {
+		return x.Occasion
+	}
+	return 0
+}
+
+func (x *Event) GetNeeded() int64 {
+	if x != nil {
+		return x.Needed
+	}
+	return 0
+}
+
+func (x *Event) GetCorrected() int64 {
+	if x != nil {
+		return x.Corrected
+	}
+	return 0
+}
+
+func (x *Event) GetCorrectedToBalance() int64 {
+	if x != nil {
+		return x.CorrectedToBalance
+	}
+	return 0
+}
+
 var File_ledger_v1_customers_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_customers_proto_rawDesc = "" +
@@ -719,7 +957,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xd7\x01\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xf6\x02\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -727,11 +965,18 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06anchor\x18\x04 \x01(\rH\x02R\x06anchor\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x05 \x01(\tR\x02id\x12\x15\n" +
 	"\x06top_up\x18\x06 \x01(\x12R\x05topUp\x12\x16\n" +
-	"\x06remove\x18\a \x01(\bR\x06removeB\n" +
+	"\x06remove\x18\a \x01(\bR\x06remove\x12\x1f\n" +
+	"\vanchor_time\x18\b \x01(\rR\n" +
+	"anchorTime\x12\x18\n" +
+	"\arenewal\x18\t \x01(\tR\arenewal\x12\x16\n" +
+	"\x06chosen\x18\n" +
+	" \x01(\x03R\x06chosen\x12'\n" +
+	"\x0fbrought_balance\x18\v \x01(\x12R\x0ebroughtBalance\x12!\n" +
+	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsedB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\xdb\x01\n" +
+	"\a_anchor\"\x96\x03\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -739,14 +984,30 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06waived\x18\x04 \x01(\x12R\x06waived\x12\x12\n" +
 	"\x04told\x18\x05 \x01(\rR\x04told\x12\x17\n" +
 	"\atold_of\x18\x06 \x01(\x03R\x06toldOf\x12)\n" +
-	"\x06closed\x18\a \x03(\v2\x11.ledger.v1.PeriodR\x06closed\"\xc8\x01\n" +
+	"\x06closed\x18\a \x03(\v2\x11.ledger.v1.PeriodR\x06closed\x127\n" +
+	"\vcorrections\x18\b \x03(\v2\x15.ledger.v1.CorrectionR\vcorrections\x126\n" +
+	"\x0eformer_top_ups\x18\t \x03(\v2\x10.ledger.v1.TopUpR\fformerTopUps\x12\x14\n" +
+	"\x05round\x18\n" +
+	" \x01(\rR\x05round\x12\x18\n" +
+	"\arefused\x18\v \x01(\x06R\arefused\x12\x18\n" +
+	"\afunding\x18\f \x01(\x06R\afunding\"\x98\x01\n" +
+	"\n" +
+	"Correction\x12\x1e\n" +
+	"\vof_start_us\x18\x01 \x01(\x03R\tofStartUs\x12\x1a\n" +
+	"\tof_end_us\x18\x02 \x01(\x03R\aofEndUs\x12\x13\n" +
+	"\x05in_us\x18\x03 \x01(\x03R\x04inUs\x12\x1a\n" +
+	"\brefunded\x18\x04 \x01(\x03R\brefunded\x12\x1d\n" +
+	"\n" +
+	"to_balance\x18\x05 \x01(\x03R\ttoBalance\"\xe9\x01\n" +
 	"\x0eCustomerRecord\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x12R\x05limit\x12\x16\n" +
 	"\x06anchor\x18\x03 \x01(\rR\x06anchor\x12\x16\n" +
 	"\x06funded\x18\x04 \x01(\x12R\x06funded\x12+\n" +
 	"\x05edits\x18\x05 \x03(\v2\x15.ledger.v1.RecordEditR\x05edits\x12)\n" +
-	"\atop_ups\x18\x06 \x03(\v2\x10.ledger.v1.TopUpR\x06topUps\"\xa0\x01\n" +
+	"\atop_ups\x18\x06 \x03(\v2\x10.ledger.v1.TopUpR\x06topUps\x12\x1f\n" +
+	"\vanchor_time\x18\a \x01(\rR\n" +
+	"anchorTime\"\xdb\x01\n" +
 	"\n" +
 	"RecordEdit\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
@@ -755,25 +1016,35 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05limit\x18\x04 \x01(\x12R\x05limit\x12\x16\n" +
 	"\x06anchor\x18\x05 \x01(\rR\x06anchor\x12\x0e\n" +
 	"\x02id\x18\x06 \x01(\tR\x02id\x12\x15\n" +
-	"\x06top_up\x18\a \x01(\x12R\x05topUp\"/\n" +
+	"\x06top_up\x18\a \x01(\x12R\x05topUp\x12\x1f\n" +
+	"\vanchor_time\x18\b \x01(\rR\n" +
+	"anchorTime\x12\x18\n" +
+	"\arenewal\x18\t \x01(\tR\arenewal\"I\n" +
 	"\x05TopUp\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"~\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
+	"\amissing\x18\x03 \x01(\x03R\amissing\"\x9c\x01\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\x03R\x05limit\x12\x18\n" +
 	"\acharged\x18\x04 \x01(\x12R\acharged\x12\x12\n" +
-	"\x04paid\x18\x05 \x01(\x03R\x04paid\"6\n" +
+	"\x04paid\x18\x05 \x01(\x03R\x04paid\x12\x1c\n" +
+	"\tshortened\x18\x06 \x01(\bR\tshortened\"Q\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
-	"\x06region\x18\x02 \x01(\tR\x06region\"\x88\x01\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12\x19\n" +
+	"\buntil_us\x18\x03 \x01(\x03R\auntilUs\"\x8c\x02\n" +
 	"\x05Event\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
 	"\apercent\x18\x03 \x01(\rR\apercent\x12)\n" +
 	"\x06period\x18\x04 \x01(\v2\x11.ledger.v1.PeriodR\x06period\x12\x18\n" +
-	"\abalance\x18\x05 \x01(\x12R\abalanceB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
+	"\abalance\x18\x05 \x01(\x12R\abalance\x12\x1a\n" +
+	"\boccasion\x18\x06 \x01(\x06R\boccasion\x12\x16\n" +
+	"\x06needed\x18\a \x01(\x03R\x06needed\x12\x1c\n" +
+	"\tcorrected\x18\b \x01(\x03R\tcorrected\x120\n" +
+	"\x14corrected_to_balance\x18\t \x01(\x03R\x12correctedToBalanceB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
 
 var (
 	file_ledger_v1_customers_proto_rawDescOnce sync.Once
@@ -787,30 +1058,33 @@ func file_ledger_v1_customers_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_customers_proto_rawDescData
 }
 
-var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_ledger_v1_customers_proto_goTypes = []any{
 	(*Amendment)(nil),      // 0: ledger.v1.Amendment
 	(*RecordChange)(nil),   // 1: ledger.v1.RecordChange
 	(*Customer)(nil),       // 2: ledger.v1.Customer
-	(*CustomerRecord)(nil), // 3: ledger.v1.CustomerRecord
-	(*RecordEdit)(nil),     // 4: ledger.v1.RecordEdit
-	(*TopUp)(nil),          // 5: ledger.v1.TopUp
-	(*Period)(nil),         // 6: ledger.v1.Period
-	(*Absence)(nil),        // 7: ledger.v1.Absence
-	(*Event)(nil),          // 8: ledger.v1.Event
+	(*Correction)(nil),     // 3: ledger.v1.Correction
+	(*CustomerRecord)(nil), // 4: ledger.v1.CustomerRecord
+	(*RecordEdit)(nil),     // 5: ledger.v1.RecordEdit
+	(*TopUp)(nil),          // 6: ledger.v1.TopUp
+	(*Period)(nil),         // 7: ledger.v1.Period
+	(*Absence)(nil),        // 8: ledger.v1.Absence
+	(*Event)(nil),          // 9: ledger.v1.Event
 }
 var file_ledger_v1_customers_proto_depIdxs = []int32{
 	1, // 0: ledger.v1.Amendment.changes:type_name -> ledger.v1.RecordChange
-	3, // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
-	6, // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
-	4, // 3: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
-	5, // 4: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
-	6, // 5: ledger.v1.Event.period:type_name -> ledger.v1.Period
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	4, // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
+	7, // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
+	3, // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
+	6, // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
+	5, // 5: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
+	6, // 6: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
+	7, // 7: ledger.v1.Event.period:type_name -> ledger.v1.Period
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_customers_proto_init() }
@@ -825,7 +1099,7 @@ func file_ledger_v1_customers_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_customers_proto_rawDesc), len(file_ledger_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   9,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -78,7 +78,11 @@ type GetRulesResponse struct {
 	// outstanding is absent for an earlier version.
 	Outstanding *Outstanding `protobuf:"bytes,4,opt,name=outstanding,proto3" json:"outstanding,omitempty"`
 	// budgets says that the coordinators count limits by the day or longer. It is not set for an earlier version.
-	Budgets       bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
+	Budgets bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
+	// cluster_version says which accounts an edit keeps. It is 0 for an earlier version of the rules, and from release 0.2.0.
+	ClusterVersion uint32 `protobuf:"varint,6,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
+	// stranded are the records and balances that these rules do not count. It is absent if there are none.
+	Stranded      *Stranded `protobuf:"bytes,7,opt,name=stranded,proto3" json:"stranded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -148,6 +152,82 @@ func (x *GetRulesResponse) GetBudgets() bool {
 	return false
 }
 
+func (x *GetRulesResponse) GetClusterVersion() uint32 {
+	if x != nil {
+		return x.ClusterVersion
+	}
+	return 0
+}
+
+func (x *GetRulesResponse) GetStranded() *Stranded {
+	if x != nil {
+		return x.Stranded
+	}
+	return nil
+}
+
+// Stranded are accounts with a record or a balance that no rule counts.
+type Stranded struct {
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	Accounts           int64                  `protobuf:"varint,1,opt,name=accounts,proto3" json:"accounts,omitempty"`
+	BalanceMicrotokens int64                  `protobuf:"varint,2,opt,name=balance_microtokens,json=balanceMicrotokens,proto3" json:"balance_microtokens,omitempty"`
+	// advice says for people how the rules can keep some of them. Only PreviewRules sets it.
+	Advice        []string `protobuf:"bytes,3,rep,name=advice,proto3" json:"advice,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stranded) Reset() {
+	*x = Stranded{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stranded) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stranded) ProtoMessage() {}
+
+func (x *Stranded) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stranded.ProtoReflect.Descriptor instead.
+func (*Stranded) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Stranded) GetAccounts() int64 {
+	if x != nil {
+		return x.Accounts
+	}
+	return 0
+}
+
+func (x *Stranded) GetBalanceMicrotokens() int64 {
+	if x != nil {
+		return x.BalanceMicrotokens
+	}
+	return 0
+}
+
+func (x *Stranded) GetAdvice() []string {
+	if x != nil {
+		return x.Advice
+	}
+	return nil
+}
+
 type ListEditsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -156,7 +236,7 @@ type ListEditsRequest struct {
 
 func (x *ListEditsRequest) Reset() {
 	*x = ListEditsRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[2]
+	mi := &file_quorate_v1_admin_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -168,7 +248,7 @@ func (x *ListEditsRequest) String() string {
 func (*ListEditsRequest) ProtoMessage() {}
 
 func (x *ListEditsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[2]
+	mi := &file_quorate_v1_admin_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -181,7 +261,7 @@ func (x *ListEditsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEditsRequest.ProtoReflect.Descriptor instead.
 func (*ListEditsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{2}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{3}
 }
 
 // Edit is one edit of the rules or of a region.
@@ -205,7 +285,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[3]
+	mi := &file_quorate_v1_admin_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -217,7 +297,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[3]
+	mi := &file_quorate_v1_admin_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -230,7 +310,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{3}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Edit) GetRulesVersion() uint64 {
@@ -299,7 +379,7 @@ type ListEditsResponse struct {
 
 func (x *ListEditsResponse) Reset() {
 	*x = ListEditsResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[4]
+	mi := &file_quorate_v1_admin_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -311,7 +391,7 @@ func (x *ListEditsResponse) String() string {
 func (*ListEditsResponse) ProtoMessage() {}
 
 func (x *ListEditsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[4]
+	mi := &file_quorate_v1_admin_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -324,7 +404,7 @@ func (x *ListEditsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEditsResponse.ProtoReflect.Descriptor instead.
 func (*ListEditsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{4}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ListEditsResponse) GetEdits() []*Edit {
@@ -340,14 +420,17 @@ type ApplyRulesRequest struct {
 	// if_version allows the edit only if the rules have this rules_version.
 	IfVersion *uint64 `protobuf:"varint,2,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// message says why, in at most 500 characters. It is kept in the history.
-	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Message string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	// strand_accounts allows an edit after which no rule counts some records or balances. From cluster version 5 on, such an
+	// edit is otherwise refused with FAILED_PRECONDITION.
+	StrandAccounts bool `protobuf:"varint,4,opt,name=strand_accounts,json=strandAccounts,proto3" json:"strand_accounts,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ApplyRulesRequest) Reset() {
 	*x = ApplyRulesRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[5]
+	mi := &file_quorate_v1_admin_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -359,7 +442,7 @@ func (x *ApplyRulesRequest) String() string {
 func (*ApplyRulesRequest) ProtoMessage() {}
 
 func (x *ApplyRulesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[5]
+	mi := &file_quorate_v1_admin_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -372,7 +455,7 @@ func (x *ApplyRulesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplyRulesRequest.ProtoReflect.Descriptor instead.
 func (*ApplyRulesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{5}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ApplyRulesRequest) GetSources() []*Source {
@@ -396,6 +479,13 @@ func (x *ApplyRulesRequest) GetMessage() string {
 	return ""
 }
 
+func (x *ApplyRulesRequest) GetStrandAccounts() bool {
+	if x != nil {
+		return x.StrandAccounts
+	}
+	return false
+}
+
 type PreviewRulesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sources       []*Source              `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
@@ -405,7 +495,7 @@ type PreviewRulesRequest struct {
 
 func (x *PreviewRulesRequest) Reset() {
 	*x = PreviewRulesRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[6]
+	mi := &file_quorate_v1_admin_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -417,7 +507,7 @@ func (x *PreviewRulesRequest) String() string {
 func (*PreviewRulesRequest) ProtoMessage() {}
 
 func (x *PreviewRulesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[6]
+	mi := &file_quorate_v1_admin_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -430,7 +520,7 @@ func (x *PreviewRulesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewRulesRequest.ProtoReflect.Descriptor instead.
 func (*PreviewRulesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{6}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PreviewRulesRequest) GetSources() []*Source {
@@ -451,14 +541,16 @@ type ApplyRulesResponse struct {
 	// changed_keys is how many keys with an account have another limit then, or none.
 	ChangedKeys int64 `protobuf:"varint,6,opt,name=changed_keys,json=changedKeys,proto3" json:"changed_keys,omitempty"`
 	// estimate is only in the answer to PreviewRules. It is absent if nothing can be said.
-	Estimate      *Estimate `protobuf:"bytes,7,opt,name=estimate,proto3" json:"estimate,omitempty"`
+	Estimate *Estimate `protobuf:"bytes,7,opt,name=estimate,proto3" json:"estimate,omitempty"`
+	// stranded are the records and balances that the edit leaves without a rule. It is absent if there are none.
+	Stranded      *Stranded `protobuf:"bytes,8,opt,name=stranded,proto3" json:"stranded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ApplyRulesResponse) Reset() {
 	*x = ApplyRulesResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[7]
+	mi := &file_quorate_v1_admin_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -470,7 +562,7 @@ func (x *ApplyRulesResponse) String() string {
 func (*ApplyRulesResponse) ProtoMessage() {}
 
 func (x *ApplyRulesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[7]
+	mi := &file_quorate_v1_admin_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -483,7 +575,7 @@ func (x *ApplyRulesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplyRulesResponse.ProtoReflect.Descriptor instead.
 func (*ApplyRulesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{7}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ApplyRulesResponse) GetRulesVersion() uint64 {
@@ -535,6 +627,13 @@ func (x *ApplyRulesResponse) GetEstimate() *Estimate {
 	return nil
 }
 
+func (x *ApplyRulesResponse) GetStranded() *Stranded {
+	if x != nil {
+		return x.Stranded
+	}
+	return nil
+}
+
 // Estimate says what an edit would have changed in the last two minutes. It knows only the busiest keys, and only
 // limits by the minute or shorter.
 type Estimate struct {
@@ -551,7 +650,7 @@ type Estimate struct {
 
 func (x *Estimate) Reset() {
 	*x = Estimate{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[8]
+	mi := &file_quorate_v1_admin_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -563,7 +662,7 @@ func (x *Estimate) String() string {
 func (*Estimate) ProtoMessage() {}
 
 func (x *Estimate) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[8]
+	mi := &file_quorate_v1_admin_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -576,7 +675,7 @@ func (x *Estimate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Estimate.ProtoReflect.Descriptor instead.
 func (*Estimate) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Estimate) GetKeys() int64 {
@@ -617,7 +716,7 @@ type Outstanding struct {
 
 func (x *Outstanding) Reset() {
 	*x = Outstanding{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[9]
+	mi := &file_quorate_v1_admin_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -629,7 +728,7 @@ func (x *Outstanding) String() string {
 func (*Outstanding) ProtoMessage() {}
 
 func (x *Outstanding) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[9]
+	mi := &file_quorate_v1_admin_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -642,7 +741,7 @@ func (x *Outstanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outstanding.ProtoReflect.Descriptor instead.
 func (*Outstanding) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Outstanding) GetRegions() []string {
@@ -679,7 +778,7 @@ type KeyName struct {
 
 func (x *KeyName) Reset() {
 	*x = KeyName{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[10]
+	mi := &file_quorate_v1_admin_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -691,7 +790,7 @@ func (x *KeyName) String() string {
 func (*KeyName) ProtoMessage() {}
 
 func (x *KeyName) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[10]
+	mi := &file_quorate_v1_admin_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -704,7 +803,7 @@ func (x *KeyName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyName.ProtoReflect.Descriptor instead.
 func (*KeyName) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *KeyName) GetDomain() string {
@@ -742,7 +841,7 @@ type SetLimitRequest struct {
 
 func (x *SetLimitRequest) Reset() {
 	*x = SetLimitRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[11]
+	mi := &file_quorate_v1_admin_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -754,7 +853,7 @@ func (x *SetLimitRequest) String() string {
 func (*SetLimitRequest) ProtoMessage() {}
 
 func (x *SetLimitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[11]
+	mi := &file_quorate_v1_admin_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -767,7 +866,7 @@ func (x *SetLimitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLimitRequest.ProtoReflect.Descriptor instead.
 func (*SetLimitRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetLimitRequest) GetKey() *KeyName {
@@ -808,7 +907,7 @@ type ResetLimitRequest struct {
 
 func (x *ResetLimitRequest) Reset() {
 	*x = ResetLimitRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[12]
+	mi := &file_quorate_v1_admin_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -820,7 +919,7 @@ func (x *ResetLimitRequest) String() string {
 func (*ResetLimitRequest) ProtoMessage() {}
 
 func (x *ResetLimitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[12]
+	mi := &file_quorate_v1_admin_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -833,7 +932,7 @@ func (x *ResetLimitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetLimitRequest.ProtoReflect.Descriptor instead.
 func (*ResetLimitRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ResetLimitRequest) GetKey() *KeyName {
@@ -860,7 +959,7 @@ type RemoveLimitRequest struct {
 
 func (x *RemoveLimitRequest) Reset() {
 	*x = RemoveLimitRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[13]
+	mi := &file_quorate_v1_admin_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -872,7 +971,7 @@ func (x *RemoveLimitRequest) String() string {
 func (*RemoveLimitRequest) ProtoMessage() {}
 
 func (x *RemoveLimitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[13]
+	mi := &file_quorate_v1_admin_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -885,7 +984,7 @@ func (x *RemoveLimitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveLimitRequest.ProtoReflect.Descriptor instead.
 func (*RemoveLimitRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *RemoveLimitRequest) GetKey() *KeyName {
@@ -908,14 +1007,16 @@ type LimitChange struct {
 	Limit         *TemporaryLimit        `protobuf:"bytes,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	Outstanding   *Outstanding           `protobuf:"bytes,3,opt,name=outstanding,proto3" json:"outstanding,omitempty"`
 	// notes say for people which keys the request has named, if its values have another normal form.
-	Notes         []string `protobuf:"bytes,4,rep,name=notes,proto3" json:"notes,omitempty"`
+	Notes []string `protobuf:"bytes,4,rep,name=notes,proto3" json:"notes,omitempty"`
+	// reset_limits names for people each limit that a reset has reset.
+	ResetLimits   []string `protobuf:"bytes,5,rep,name=reset_limits,json=resetLimits,proto3" json:"reset_limits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LimitChange) Reset() {
 	*x = LimitChange{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[14]
+	mi := &file_quorate_v1_admin_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -927,7 +1028,7 @@ func (x *LimitChange) String() string {
 func (*LimitChange) ProtoMessage() {}
 
 func (x *LimitChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[14]
+	mi := &file_quorate_v1_admin_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -940,7 +1041,7 @@ func (x *LimitChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LimitChange.ProtoReflect.Descriptor instead.
 func (*LimitChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *LimitChange) GetConfigVersion() uint64 {
@@ -967,6 +1068,13 @@ func (x *LimitChange) GetOutstanding() *Outstanding {
 func (x *LimitChange) GetNotes() []string {
 	if x != nil {
 		return x.Notes
+	}
+	return nil
+}
+
+func (x *LimitChange) GetResetLimits() []string {
+	if x != nil {
+		return x.ResetLimits
 	}
 	return nil
 }
@@ -1000,7 +1108,7 @@ type TemporaryLimit struct {
 
 func (x *TemporaryLimit) Reset() {
 	*x = TemporaryLimit{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[15]
+	mi := &file_quorate_v1_admin_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1120,7 @@ func (x *TemporaryLimit) String() string {
 func (*TemporaryLimit) ProtoMessage() {}
 
 func (x *TemporaryLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[15]
+	mi := &file_quorate_v1_admin_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1025,7 +1133,7 @@ func (x *TemporaryLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TemporaryLimit.ProtoReflect.Descriptor instead.
 func (*TemporaryLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *TemporaryLimit) GetKeyLimit() *KeyLimit {
@@ -1128,7 +1236,7 @@ type ListLimitsRequest struct {
 
 func (x *ListLimitsRequest) Reset() {
 	*x = ListLimitsRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[16]
+	mi := &file_quorate_v1_admin_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1140,7 +1248,7 @@ func (x *ListLimitsRequest) String() string {
 func (*ListLimitsRequest) ProtoMessage() {}
 
 func (x *ListLimitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[16]
+	mi := &file_quorate_v1_admin_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1153,7 +1261,7 @@ func (x *ListLimitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLimitsRequest.ProtoReflect.Descriptor instead.
 func (*ListLimitsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListLimitsRequest) GetDomain() string {
@@ -1172,7 +1280,7 @@ type ListLimitsResponse struct {
 
 func (x *ListLimitsResponse) Reset() {
 	*x = ListLimitsResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[17]
+	mi := &file_quorate_v1_admin_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1184,7 +1292,7 @@ func (x *ListLimitsResponse) String() string {
 func (*ListLimitsResponse) ProtoMessage() {}
 
 func (x *ListLimitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[17]
+	mi := &file_quorate_v1_admin_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1197,7 +1305,7 @@ func (x *ListLimitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLimitsResponse.ProtoReflect.Descriptor instead.
 func (*ListLimitsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ListLimitsResponse) GetLimits() []*TemporaryLimit {
@@ -1215,7 +1323,7 @@ type ListRegionsRequest struct {
 
 func (x *ListRegionsRequest) Reset() {
 	*x = ListRegionsRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[18]
+	mi := &file_quorate_v1_admin_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1335,7 @@ func (x *ListRegionsRequest) String() string {
 func (*ListRegionsRequest) ProtoMessage() {}
 
 func (x *ListRegionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[18]
+	mi := &file_quorate_v1_admin_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1348,7 @@ func (x *ListRegionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegionsRequest.ProtoReflect.Descriptor instead.
 func (*ListRegionsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{19}
 }
 
 type Region struct {
@@ -1269,7 +1377,7 @@ type Region struct {
 
 func (x *Region) Reset() {
 	*x = Region{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[19]
+	mi := &file_quorate_v1_admin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1281,7 +1389,7 @@ func (x *Region) String() string {
 func (*Region) ProtoMessage() {}
 
 func (x *Region) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[19]
+	mi := &file_quorate_v1_admin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1294,7 +1402,7 @@ func (x *Region) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Region.ProtoReflect.Descriptor instead.
 func (*Region) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Region) GetName() string {
@@ -1408,7 +1516,7 @@ type AgentCertificate struct {
 
 func (x *AgentCertificate) Reset() {
 	*x = AgentCertificate{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[20]
+	mi := &file_quorate_v1_admin_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1420,7 +1528,7 @@ func (x *AgentCertificate) String() string {
 func (*AgentCertificate) ProtoMessage() {}
 
 func (x *AgentCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[20]
+	mi := &file_quorate_v1_admin_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1433,7 +1541,7 @@ func (x *AgentCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AgentCertificate.ProtoReflect.Descriptor instead.
 func (*AgentCertificate) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AgentCertificate) GetRegion() string {
@@ -1470,7 +1578,7 @@ type RefusedAgent struct {
 
 func (x *RefusedAgent) Reset() {
 	*x = RefusedAgent{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[21]
+	mi := &file_quorate_v1_admin_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1482,7 +1590,7 @@ func (x *RefusedAgent) String() string {
 func (*RefusedAgent) ProtoMessage() {}
 
 func (x *RefusedAgent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[21]
+	mi := &file_quorate_v1_admin_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1495,7 +1603,7 @@ func (x *RefusedAgent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedAgent.ProtoReflect.Descriptor instead.
 func (*RefusedAgent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RefusedAgent) GetRegion() string {
@@ -1531,7 +1639,7 @@ type ListRegionsResponse struct {
 
 func (x *ListRegionsResponse) Reset() {
 	*x = ListRegionsResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[22]
+	mi := &file_quorate_v1_admin_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1543,7 +1651,7 @@ func (x *ListRegionsResponse) String() string {
 func (*ListRegionsResponse) ProtoMessage() {}
 
 func (x *ListRegionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[22]
+	mi := &file_quorate_v1_admin_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1556,7 +1664,7 @@ func (x *ListRegionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegionsResponse.ProtoReflect.Descriptor instead.
 func (*ListRegionsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{22}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListRegionsResponse) GetRegions() []*Region {
@@ -1599,7 +1707,7 @@ type AddRegionRequest struct {
 
 func (x *AddRegionRequest) Reset() {
 	*x = AddRegionRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[23]
+	mi := &file_quorate_v1_admin_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1719,7 @@ func (x *AddRegionRequest) String() string {
 func (*AddRegionRequest) ProtoMessage() {}
 
 func (x *AddRegionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[23]
+	mi := &file_quorate_v1_admin_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1732,7 @@ func (x *AddRegionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRegionRequest.ProtoReflect.Descriptor instead.
 func (*AddRegionRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{23}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AddRegionRequest) GetName() string {
@@ -1658,7 +1766,7 @@ type DrainRegionRequest struct {
 
 func (x *DrainRegionRequest) Reset() {
 	*x = DrainRegionRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[24]
+	mi := &file_quorate_v1_admin_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1670,7 +1778,7 @@ func (x *DrainRegionRequest) String() string {
 func (*DrainRegionRequest) ProtoMessage() {}
 
 func (x *DrainRegionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[24]
+	mi := &file_quorate_v1_admin_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1683,7 +1791,7 @@ func (x *DrainRegionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRegionRequest.ProtoReflect.Descriptor instead.
 func (*DrainRegionRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{24}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DrainRegionRequest) GetName() string {
@@ -1712,7 +1820,7 @@ type RemoveRegionRequest struct {
 
 func (x *RemoveRegionRequest) Reset() {
 	*x = RemoveRegionRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[25]
+	mi := &file_quorate_v1_admin_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1724,7 +1832,7 @@ func (x *RemoveRegionRequest) String() string {
 func (*RemoveRegionRequest) ProtoMessage() {}
 
 func (x *RemoveRegionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[25]
+	mi := &file_quorate_v1_admin_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1737,7 +1845,7 @@ func (x *RemoveRegionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRegionRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRegionRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{25}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RemoveRegionRequest) GetName() string {
@@ -1771,7 +1879,7 @@ type RegionChange struct {
 
 func (x *RegionChange) Reset() {
 	*x = RegionChange{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[26]
+	mi := &file_quorate_v1_admin_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1783,7 +1891,7 @@ func (x *RegionChange) String() string {
 func (*RegionChange) ProtoMessage() {}
 
 func (x *RegionChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[26]
+	mi := &file_quorate_v1_admin_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1796,7 +1904,7 @@ func (x *RegionChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionChange.ProtoReflect.Descriptor instead.
 func (*RegionChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{26}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RegionChange) GetConfigVersion() uint64 {
@@ -1825,7 +1933,7 @@ type ListLeasesRequest struct {
 
 func (x *ListLeasesRequest) Reset() {
 	*x = ListLeasesRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[27]
+	mi := &file_quorate_v1_admin_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1837,7 +1945,7 @@ func (x *ListLeasesRequest) String() string {
 func (*ListLeasesRequest) ProtoMessage() {}
 
 func (x *ListLeasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[27]
+	mi := &file_quorate_v1_admin_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1850,7 +1958,7 @@ func (x *ListLeasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLeasesRequest.ProtoReflect.Descriptor instead.
 func (*ListLeasesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{27}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListLeasesRequest) GetDomain() string {
@@ -1895,7 +2003,7 @@ type LeaseHolder struct {
 
 func (x *LeaseHolder) Reset() {
 	*x = LeaseHolder{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[28]
+	mi := &file_quorate_v1_admin_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1907,7 +2015,7 @@ func (x *LeaseHolder) String() string {
 func (*LeaseHolder) ProtoMessage() {}
 
 func (x *LeaseHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[28]
+	mi := &file_quorate_v1_admin_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1920,7 +2028,7 @@ func (x *LeaseHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseHolder.ProtoReflect.Descriptor instead.
 func (*LeaseHolder) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{28}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LeaseHolder) GetRegion() string {
@@ -2005,7 +2113,7 @@ type Account struct {
 
 func (x *Account) Reset() {
 	*x = Account{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[29]
+	mi := &file_quorate_v1_admin_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2017,7 +2125,7 @@ func (x *Account) String() string {
 func (*Account) ProtoMessage() {}
 
 func (x *Account) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[29]
+	mi := &file_quorate_v1_admin_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2030,7 +2138,7 @@ func (x *Account) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Account.ProtoReflect.Descriptor instead.
 func (*Account) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{29}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Account) GetKey() string {
@@ -2106,7 +2214,7 @@ type ListLeasesResponse struct {
 
 func (x *ListLeasesResponse) Reset() {
 	*x = ListLeasesResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[30]
+	mi := &file_quorate_v1_admin_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2118,7 +2226,7 @@ func (x *ListLeasesResponse) String() string {
 func (*ListLeasesResponse) ProtoMessage() {}
 
 func (x *ListLeasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[30]
+	mi := &file_quorate_v1_admin_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2131,7 +2239,7 @@ func (x *ListLeasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLeasesResponse.ProtoReflect.Descriptor instead.
 func (*ListLeasesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{30}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ListLeasesResponse) GetAccounts() []*Account {
@@ -2158,7 +2266,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[31]
+	mi := &file_quorate_v1_admin_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2170,7 +2278,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[31]
+	mi := &file_quorate_v1_admin_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2183,7 +2291,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{31}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Entry) GetKey() string {
@@ -2214,7 +2322,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[32]
+	mi := &file_quorate_v1_admin_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2226,7 +2334,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[32]
+	mi := &file_quorate_v1_admin_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2239,7 +2347,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{32}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ExplainRequest) GetDomain() string {
@@ -2292,7 +2400,7 @@ type RegionDemand struct {
 
 func (x *RegionDemand) Reset() {
 	*x = RegionDemand{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[33]
+	mi := &file_quorate_v1_admin_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2304,7 +2412,7 @@ func (x *RegionDemand) String() string {
 func (*RegionDemand) ProtoMessage() {}
 
 func (x *RegionDemand) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[33]
+	mi := &file_quorate_v1_admin_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2317,7 +2425,7 @@ func (x *RegionDemand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionDemand.ProtoReflect.Descriptor instead.
 func (*RegionDemand) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{33}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RegionDemand) GetRegion() string {
@@ -2409,7 +2517,7 @@ type ExplainedLimit struct {
 
 func (x *ExplainedLimit) Reset() {
 	*x = ExplainedLimit{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[34]
+	mi := &file_quorate_v1_admin_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2421,7 +2529,7 @@ func (x *ExplainedLimit) String() string {
 func (*ExplainedLimit) ProtoMessage() {}
 
 func (x *ExplainedLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[34]
+	mi := &file_quorate_v1_admin_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2434,7 +2542,7 @@ func (x *ExplainedLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainedLimit.ProtoReflect.Descriptor instead.
 func (*ExplainedLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{34}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ExplainedLimit) GetRule() string {
@@ -2559,14 +2667,17 @@ type BudgetUsage struct {
 	AwayAtStart            []string `protobuf:"bytes,22,rep,name=away_at_start,json=awayAtStart,proto3" json:"away_at_start,omitempty"`
 	AwayAtEnd              []string `protobuf:"bytes,23,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
 	// closed says that the window has ended. Then used is what was charged and the balance has not paid, and nothing is left.
-	Closed        bool `protobuf:"varint,24,opt,name=closed,proto3" json:"closed,omitempty"`
+	Closed bool `protobuf:"varint,24,opt,name=closed,proto3" json:"closed,omitempty"`
+	// These two are as in CustomerPeriod. Only ListUsage sets them.
+	Shortened     bool                `protobuf:"varint,25,opt,name=shortened,proto3" json:"shortened,omitempty"`
+	Corrections   []*BudgetCorrection `protobuf:"bytes,26,rep,name=corrections,proto3" json:"corrections,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BudgetUsage) Reset() {
 	*x = BudgetUsage{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	mi := &file_quorate_v1_admin_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2578,7 +2689,7 @@ func (x *BudgetUsage) String() string {
 func (*BudgetUsage) ProtoMessage() {}
 
 func (x *BudgetUsage) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[35]
+	mi := &file_quorate_v1_admin_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2591,7 +2702,7 @@ func (x *BudgetUsage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BudgetUsage.ProtoReflect.Descriptor instead.
 func (*BudgetUsage) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{35}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *BudgetUsage) GetKey() string {
@@ -2762,6 +2873,89 @@ func (x *BudgetUsage) GetClosed() bool {
 	return false
 }
 
+func (x *BudgetUsage) GetShortened() bool {
+	if x != nil {
+		return x.Shortened
+	}
+	return false
+}
+
+func (x *BudgetUsage) GetCorrections() []*BudgetCorrection {
+	if x != nil {
+		return x.Corrections
+	}
+	return nil
+}
+
+// BudgetCorrection is a Correction, in Unix times and micro-tokens.
+type BudgetCorrection struct {
+	state                protoimpl.MessageState `protogen:"open.v1"`
+	WindowStartUs        int64                  `protobuf:"varint,1,opt,name=window_start_us,json=windowStartUs,proto3" json:"window_start_us,omitempty"`
+	WindowEndUs          int64                  `protobuf:"varint,2,opt,name=window_end_us,json=windowEndUs,proto3" json:"window_end_us,omitempty"`
+	RefundedMicrotokens  int64                  `protobuf:"varint,3,opt,name=refunded_microtokens,json=refundedMicrotokens,proto3" json:"refunded_microtokens,omitempty"`
+	ToBalanceMicrotokens int64                  `protobuf:"varint,4,opt,name=to_balance_microtokens,json=toBalanceMicrotokens,proto3" json:"to_balance_microtokens,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *BudgetCorrection) Reset() {
+	*x = BudgetCorrection{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BudgetCorrection) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BudgetCorrection) ProtoMessage() {}
+
+func (x *BudgetCorrection) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BudgetCorrection.ProtoReflect.Descriptor instead.
+func (*BudgetCorrection) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *BudgetCorrection) GetWindowStartUs() int64 {
+	if x != nil {
+		return x.WindowStartUs
+	}
+	return 0
+}
+
+func (x *BudgetCorrection) GetWindowEndUs() int64 {
+	if x != nil {
+		return x.WindowEndUs
+	}
+	return 0
+}
+
+func (x *BudgetCorrection) GetRefundedMicrotokens() int64 {
+	if x != nil {
+		return x.RefundedMicrotokens
+	}
+	return 0
+}
+
+func (x *BudgetCorrection) GetToBalanceMicrotokens() int64 {
+	if x != nil {
+		return x.ToBalanceMicrotokens
+	}
+	return 0
+}
+
 // AwayRegion is a region that may have spent something that is not booked.
 type AwayRegion struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -2776,7 +2970,7 @@ type AwayRegion struct {
 
 func (x *AwayRegion) Reset() {
 	*x = AwayRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	mi := &file_quorate_v1_admin_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2788,7 +2982,7 @@ func (x *AwayRegion) String() string {
 func (*AwayRegion) ProtoMessage() {}
 
 func (x *AwayRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[36]
+	mi := &file_quorate_v1_admin_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2801,7 +2995,7 @@ func (x *AwayRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwayRegion.ProtoReflect.Descriptor instead.
 func (*AwayRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{36}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AwayRegion) GetRegion() string {
@@ -2842,7 +3036,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	mi := &file_quorate_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2854,7 +3048,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[37]
+	mi := &file_quorate_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2867,7 +3061,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{37}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ExplainResponse) GetLimits() []*ExplainedLimit {
@@ -2913,7 +3107,7 @@ type NodeStatusRequest struct {
 
 func (x *NodeStatusRequest) Reset() {
 	*x = NodeStatusRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[38]
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2925,7 +3119,7 @@ func (x *NodeStatusRequest) String() string {
 func (*NodeStatusRequest) ProtoMessage() {}
 
 func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[38]
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2938,7 +3132,7 @@ func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusRequest.ProtoReflect.Descriptor instead.
 func (*NodeStatusRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{38}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
 }
 
 type AddNodeRequest struct {
@@ -2950,7 +3144,7 @@ type AddNodeRequest struct {
 
 func (x *AddNodeRequest) Reset() {
 	*x = AddNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[39]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2962,7 +3156,7 @@ func (x *AddNodeRequest) String() string {
 func (*AddNodeRequest) ProtoMessage() {}
 
 func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[39]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2975,7 +3169,7 @@ func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddNodeRequest.ProtoReflect.Descriptor instead.
 func (*AddNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{39}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AddNodeRequest) GetNode() string {
@@ -2995,7 +3189,7 @@ type RemoveNodeRequest struct {
 
 func (x *RemoveNodeRequest) Reset() {
 	*x = RemoveNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3007,7 +3201,7 @@ func (x *RemoveNodeRequest) String() string {
 func (*RemoveNodeRequest) ProtoMessage() {}
 
 func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3020,7 +3214,7 @@ func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveNodeRequest.ProtoReflect.Descriptor instead.
 func (*RemoveNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RemoveNodeRequest) GetMember() string {
@@ -3038,7 +3232,7 @@ type StepDownRequest struct {
 
 func (x *StepDownRequest) Reset() {
 	*x = StepDownRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3050,7 +3244,7 @@ func (x *StepDownRequest) String() string {
 func (*StepDownRequest) ProtoMessage() {}
 
 func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3063,7 +3257,7 @@ func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepDownRequest.ProtoReflect.Descriptor instead.
 func (*StepDownRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
 }
 
 type MembersChange struct {
@@ -3074,7 +3268,7 @@ type MembersChange struct {
 
 func (x *MembersChange) Reset() {
 	*x = MembersChange{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3086,7 +3280,7 @@ func (x *MembersChange) String() string {
 func (*MembersChange) ProtoMessage() {}
 
 func (x *MembersChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3099,7 +3293,7 @@ func (x *MembersChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersChange.ProtoReflect.Descriptor instead.
 func (*MembersChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
 }
 
 type Member struct {
@@ -3117,7 +3311,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3129,7 +3323,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3142,7 +3336,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Member) GetId() string {
@@ -3190,7 +3384,7 @@ type WaitingNode struct {
 
 func (x *WaitingNode) Reset() {
 	*x = WaitingNode{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3202,7 +3396,7 @@ func (x *WaitingNode) String() string {
 func (*WaitingNode) ProtoMessage() {}
 
 func (x *WaitingNode) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3215,7 +3409,7 @@ func (x *WaitingNode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingNode.ProtoReflect.Descriptor instead.
 func (*WaitingNode) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WaitingNode) GetNode() string {
@@ -3268,7 +3462,7 @@ type NodeStatusResponse struct {
 
 func (x *NodeStatusResponse) Reset() {
 	*x = NodeStatusResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3280,7 +3474,7 @@ func (x *NodeStatusResponse) String() string {
 func (*NodeStatusResponse) ProtoMessage() {}
 
 func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3293,7 +3487,7 @@ func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusResponse.ProtoReflect.Descriptor instead.
 func (*NodeStatusResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *NodeStatusResponse) GetNode() string {
@@ -3446,7 +3640,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3458,7 +3652,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3471,7 +3665,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ActivityRequest) GetKey() []byte {
@@ -3535,7 +3729,7 @@ type KeyActivity struct {
 
 func (x *KeyActivity) Reset() {
 	*x = KeyActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3547,7 +3741,7 @@ func (x *KeyActivity) String() string {
 func (*KeyActivity) ProtoMessage() {}
 
 func (x *KeyActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3560,7 +3754,7 @@ func (x *KeyActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyActivity.ProtoReflect.Descriptor instead.
 func (*KeyActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *KeyActivity) GetKey() []byte {
@@ -3675,7 +3869,7 @@ type Chart struct {
 
 func (x *Chart) Reset() {
 	*x = Chart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3687,7 +3881,7 @@ func (x *Chart) String() string {
 func (*Chart) ProtoMessage() {}
 
 func (x *Chart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3700,7 +3894,7 @@ func (x *Chart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chart.ProtoReflect.Descriptor instead.
 func (*Chart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Chart) GetKey() *KeyActivity {
@@ -3751,7 +3945,7 @@ type ChartRegion struct {
 
 func (x *ChartRegion) Reset() {
 	*x = ChartRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3763,7 +3957,7 @@ func (x *ChartRegion) String() string {
 func (*ChartRegion) ProtoMessage() {}
 
 func (x *ChartRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3776,7 +3970,7 @@ func (x *ChartRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChartRegion.ProtoReflect.Descriptor instead.
 func (*ChartRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ChartRegion) GetRegion() string {
@@ -3848,7 +4042,7 @@ type RegionActivity struct {
 
 func (x *RegionActivity) Reset() {
 	*x = RegionActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3860,7 +4054,7 @@ func (x *RegionActivity) String() string {
 func (*RegionActivity) ProtoMessage() {}
 
 func (x *RegionActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3873,7 +4067,7 @@ func (x *RegionActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionActivity.ProtoReflect.Descriptor instead.
 func (*RegionActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RegionActivity) GetRegion() string {
@@ -3965,7 +4159,7 @@ type RuleTotal struct {
 
 func (x *RuleTotal) Reset() {
 	*x = RuleTotal{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3977,7 +4171,7 @@ func (x *RuleTotal) String() string {
 func (*RuleTotal) ProtoMessage() {}
 
 func (x *RuleTotal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3990,7 +4184,7 @@ func (x *RuleTotal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleTotal.ProtoReflect.Descriptor instead.
 func (*RuleTotal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RuleTotal) GetRule() string {
@@ -4030,7 +4224,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4042,7 +4236,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4055,7 +4249,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ActivityResponse) GetLeader() *NodeStatusResponse {
@@ -4108,7 +4302,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4120,7 +4314,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4133,7 +4327,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
 }
 
 type BackupResponse struct {
@@ -4146,7 +4340,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4158,7 +4352,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4171,7 +4365,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -4188,13 +4382,19 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x16quorate/v1/admin.proto\x12\n" +
 	"quorate.v1\x1a\x16quorate/v1/lease.proto\"6\n" +
 	"\x0fGetRulesRequest\x12#\n" +
-	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xe1\x01\n" +
+	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xbc\x02\n" +
 	"\x10GetRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12,\n" +
 	"\asources\x18\x02 \x03(\v2\x12.quorate.v1.SourceR\asources\x12%\n" +
 	"\x0econfig_version\x18\x03 \x01(\x04R\rconfigVersion\x129\n" +
 	"\voutstanding\x18\x04 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x18\n" +
-	"\abudgets\x18\x05 \x01(\bR\abudgets\"\x12\n" +
+	"\abudgets\x18\x05 \x01(\bR\abudgets\x12'\n" +
+	"\x0fcluster_version\x18\x06 \x01(\rR\x0eclusterVersion\x120\n" +
+	"\bstranded\x18\a \x01(\v2\x14.quorate.v1.StrandedR\bstranded\"o\n" +
+	"\bStranded\x12\x1a\n" +
+	"\baccounts\x18\x01 \x01(\x03R\baccounts\x12/\n" +
+	"\x13balance_microtokens\x18\x02 \x01(\x03R\x12balanceMicrotokens\x12\x16\n" +
+	"\x06advice\x18\x03 \x03(\tR\x06advice\"\x12\n" +
 	"\x10ListEditsRequest\"\xe0\x01\n" +
 	"\x04Edit\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12%\n" +
@@ -4206,15 +4406,16 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06change\x18\a \x01(\tR\x06change\x12\x1c\n" +
 	"\tforgotten\x18\b \x01(\bR\tforgotten\";\n" +
 	"\x11ListEditsResponse\x12&\n" +
-	"\x05edits\x18\x01 \x03(\v2\x10.quorate.v1.EditR\x05edits\"\x8e\x01\n" +
+	"\x05edits\x18\x01 \x03(\v2\x10.quorate.v1.EditR\x05edits\"\xb7\x01\n" +
 	"\x11ApplyRulesRequest\x12,\n" +
 	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\x12\"\n" +
 	"\n" +
 	"if_version\x18\x02 \x01(\x04H\x00R\tifVersion\x88\x01\x01\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessageB\r\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x12'\n" +
+	"\x0fstrand_accounts\x18\x04 \x01(\bR\x0estrandAccountsB\r\n" +
 	"\v_if_version\"C\n" +
 	"\x13PreviewRulesRequest\x12,\n" +
-	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\"\xa7\x02\n" +
+	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\"\xd9\x02\n" +
 	"\x12ApplyRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x129\n" +
@@ -4222,7 +4423,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x0econfig_version\x18\x04 \x01(\x04R\rconfigVersion\x12\x1b\n" +
 	"\tlost_keys\x18\x05 \x01(\x03R\blostKeys\x12!\n" +
 	"\fchanged_keys\x18\x06 \x01(\x03R\vchangedKeys\x120\n" +
-	"\bestimate\x18\a \x01(\v2\x14.quorate.v1.EstimateR\bestimate\"R\n" +
+	"\bestimate\x18\a \x01(\v2\x14.quorate.v1.EstimateR\bestimate\x120\n" +
+	"\bstranded\x18\b \x01(\v2\x14.quorate.v1.StrandedR\bstranded\"R\n" +
 	"\bEstimate\x12\x12\n" +
 	"\x04keys\x18\x01 \x01(\x03R\x04keys\x12\x16\n" +
 	"\x06denied\x18\x02 \x01(\x01R\x06denied\x12\x1a\n" +
@@ -4246,12 +4448,13 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\"S\n" +
 	"\x12RemoveLimitRequest\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.quorate.v1.KeyNameR\x03key\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xb7\x01\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xda\x01\n" +
 	"\vLimitChange\x12%\n" +
 	"\x0econfig_version\x18\x01 \x01(\x04R\rconfigVersion\x120\n" +
 	"\x05limit\x18\x02 \x01(\v2\x1a.quorate.v1.TemporaryLimitR\x05limit\x129\n" +
 	"\voutstanding\x18\x03 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x14\n" +
-	"\x05notes\x18\x04 \x03(\tR\x05notes\"\xfb\x02\n" +
+	"\x05notes\x18\x04 \x03(\tR\x05notes\x12!\n" +
+	"\freset_limits\x18\x05 \x03(\tR\vresetLimits\"\xfb\x02\n" +
 	"\x0eTemporaryLimit\x121\n" +
 	"\tkey_limit\x18\x01 \x01(\v2\x14.quorate.v1.KeyLimitR\bkeyLimit\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -4385,7 +4588,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01\x12/\n" +
 	"\x06budget\x18\v \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12*\n" +
 	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04awayB\x13\n" +
-	"\x11_left_microtokens\"\xf8\x06\n" +
+	"\x11_left_microtokens\"\xd6\a\n" +
 	"\vBudgetUsage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1e\n" +
 	"\n" +
@@ -4414,10 +4617,17 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x18from_balance_microtokens\x18\x15 \x01(\x03R\x16fromBalanceMicrotokens\x12\"\n" +
 	"\raway_at_start\x18\x16 \x03(\tR\vawayAtStart\x12\x1e\n" +
 	"\vaway_at_end\x18\x17 \x03(\tR\tawayAtEnd\x12\x16\n" +
-	"\x06closed\x18\x18 \x01(\bR\x06closed\x1a7\n" +
+	"\x06closed\x18\x18 \x01(\bR\x06closed\x12\x1c\n" +
+	"\tshortened\x18\x19 \x01(\bR\tshortened\x12>\n" +
+	"\vcorrections\x18\x1a \x03(\v2\x1c.quorate.v1.BudgetCorrectionR\vcorrections\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\\\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc7\x01\n" +
+	"\x10BudgetCorrection\x12&\n" +
+	"\x0fwindow_start_us\x18\x01 \x01(\x03R\rwindowStartUs\x12\"\n" +
+	"\rwindow_end_us\x18\x02 \x01(\x03R\vwindowEndUs\x121\n" +
+	"\x14refunded_microtokens\x18\x03 \x01(\x03R\x13refundedMicrotokens\x124\n" +
+	"\x16to_balance_microtokens\x18\x04 \x01(\x03R\x14toBalanceMicrotokens\"\\\n" +
 	"\n" +
 	"AwayRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x19\n" +
@@ -4577,159 +4787,164 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
-	(*ListEditsRequest)(nil),    // 2: quorate.v1.ListEditsRequest
-	(*Edit)(nil),                // 3: quorate.v1.Edit
-	(*ListEditsResponse)(nil),   // 4: quorate.v1.ListEditsResponse
-	(*ApplyRulesRequest)(nil),   // 5: quorate.v1.ApplyRulesRequest
-	(*PreviewRulesRequest)(nil), // 6: quorate.v1.PreviewRulesRequest
-	(*ApplyRulesResponse)(nil),  // 7: quorate.v1.ApplyRulesResponse
-	(*Estimate)(nil),            // 8: quorate.v1.Estimate
-	(*Outstanding)(nil),         // 9: quorate.v1.Outstanding
-	(*KeyName)(nil),             // 10: quorate.v1.KeyName
-	(*SetLimitRequest)(nil),     // 11: quorate.v1.SetLimitRequest
-	(*ResetLimitRequest)(nil),   // 12: quorate.v1.ResetLimitRequest
-	(*RemoveLimitRequest)(nil),  // 13: quorate.v1.RemoveLimitRequest
-	(*LimitChange)(nil),         // 14: quorate.v1.LimitChange
-	(*TemporaryLimit)(nil),      // 15: quorate.v1.TemporaryLimit
-	(*ListLimitsRequest)(nil),   // 16: quorate.v1.ListLimitsRequest
-	(*ListLimitsResponse)(nil),  // 17: quorate.v1.ListLimitsResponse
-	(*ListRegionsRequest)(nil),  // 18: quorate.v1.ListRegionsRequest
-	(*Region)(nil),              // 19: quorate.v1.Region
-	(*AgentCertificate)(nil),    // 20: quorate.v1.AgentCertificate
-	(*RefusedAgent)(nil),        // 21: quorate.v1.RefusedAgent
-	(*ListRegionsResponse)(nil), // 22: quorate.v1.ListRegionsResponse
-	(*AddRegionRequest)(nil),    // 23: quorate.v1.AddRegionRequest
-	(*DrainRegionRequest)(nil),  // 24: quorate.v1.DrainRegionRequest
-	(*RemoveRegionRequest)(nil), // 25: quorate.v1.RemoveRegionRequest
-	(*RegionChange)(nil),        // 26: quorate.v1.RegionChange
-	(*ListLeasesRequest)(nil),   // 27: quorate.v1.ListLeasesRequest
-	(*LeaseHolder)(nil),         // 28: quorate.v1.LeaseHolder
-	(*Account)(nil),             // 29: quorate.v1.Account
-	(*ListLeasesResponse)(nil),  // 30: quorate.v1.ListLeasesResponse
-	(*Entry)(nil),               // 31: quorate.v1.Entry
-	(*ExplainRequest)(nil),      // 32: quorate.v1.ExplainRequest
-	(*RegionDemand)(nil),        // 33: quorate.v1.RegionDemand
-	(*ExplainedLimit)(nil),      // 34: quorate.v1.ExplainedLimit
-	(*BudgetUsage)(nil),         // 35: quorate.v1.BudgetUsage
-	(*AwayRegion)(nil),          // 36: quorate.v1.AwayRegion
-	(*ExplainResponse)(nil),     // 37: quorate.v1.ExplainResponse
-	(*NodeStatusRequest)(nil),   // 38: quorate.v1.NodeStatusRequest
-	(*AddNodeRequest)(nil),      // 39: quorate.v1.AddNodeRequest
-	(*RemoveNodeRequest)(nil),   // 40: quorate.v1.RemoveNodeRequest
-	(*StepDownRequest)(nil),     // 41: quorate.v1.StepDownRequest
-	(*MembersChange)(nil),       // 42: quorate.v1.MembersChange
-	(*Member)(nil),              // 43: quorate.v1.Member
-	(*WaitingNode)(nil),         // 44: quorate.v1.WaitingNode
-	(*NodeStatusResponse)(nil),  // 45: quorate.v1.NodeStatusResponse
-	(*ActivityRequest)(nil),     // 46: quorate.v1.ActivityRequest
-	(*KeyActivity)(nil),         // 47: quorate.v1.KeyActivity
-	(*Chart)(nil),               // 48: quorate.v1.Chart
-	(*ChartRegion)(nil),         // 49: quorate.v1.ChartRegion
-	(*RegionActivity)(nil),      // 50: quorate.v1.RegionActivity
-	(*RuleTotal)(nil),           // 51: quorate.v1.RuleTotal
-	(*ActivityResponse)(nil),    // 52: quorate.v1.ActivityResponse
-	(*BackupRequest)(nil),       // 53: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 54: quorate.v1.BackupResponse
-	nil,                         // 55: quorate.v1.BudgetUsage.KeysEntry
-	(*Source)(nil),              // 56: quorate.v1.Source
-	(*KeyLimit)(nil),            // 57: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 58: quorate.v1.Capacity
-	(*Assignment)(nil),          // 59: quorate.v1.Assignment
+	(*Stranded)(nil),            // 2: quorate.v1.Stranded
+	(*ListEditsRequest)(nil),    // 3: quorate.v1.ListEditsRequest
+	(*Edit)(nil),                // 4: quorate.v1.Edit
+	(*ListEditsResponse)(nil),   // 5: quorate.v1.ListEditsResponse
+	(*ApplyRulesRequest)(nil),   // 6: quorate.v1.ApplyRulesRequest
+	(*PreviewRulesRequest)(nil), // 7: quorate.v1.PreviewRulesRequest
+	(*ApplyRulesResponse)(nil),  // 8: quorate.v1.ApplyRulesResponse
+	(*Estimate)(nil),            // 9: quorate.v1.Estimate
+	(*Outstanding)(nil),         // 10: quorate.v1.Outstanding
+	(*KeyName)(nil),             // 11: quorate.v1.KeyName
+	(*SetLimitRequest)(nil),     // 12: quorate.v1.SetLimitRequest
+	(*ResetLimitRequest)(nil),   // 13: quorate.v1.ResetLimitRequest
+	(*RemoveLimitRequest)(nil),  // 14: quorate.v1.RemoveLimitRequest
+	(*LimitChange)(nil),         // 15: quorate.v1.LimitChange
+	(*TemporaryLimit)(nil),      // 16: quorate.v1.TemporaryLimit
+	(*ListLimitsRequest)(nil),   // 17: quorate.v1.ListLimitsRequest
+	(*ListLimitsResponse)(nil),  // 18: quorate.v1.ListLimitsResponse
+	(*ListRegionsRequest)(nil),  // 19: quorate.v1.ListRegionsRequest
+	(*Region)(nil),              // 20: quorate.v1.Region
+	(*AgentCertificate)(nil),    // 21: quorate.v1.AgentCertificate
+	(*RefusedAgent)(nil),        // 22: quorate.v1.RefusedAgent
+	(*ListRegionsResponse)(nil), // 23: quorate.v1.ListRegionsResponse
+	(*AddRegionRequest)(nil),    // 24: quorate.v1.AddRegionRequest
+	(*DrainRegionRequest)(nil),  // 25: quorate.v1.DrainRegionRequest
+	(*RemoveRegionRequest)(nil), // 26: quorate.v1.RemoveRegionRequest
+	(*RegionChange)(nil),        // 27: quorate.v1.RegionChange
+	(*ListLeasesRequest)(nil),   // 28: quorate.v1.ListLeasesRequest
+	(*LeaseHolder)(nil),         // 29: quorate.v1.LeaseHolder
+	(*Account)(nil),             // 30: quorate.v1.Account
+	(*ListLeasesResponse)(nil),  // 31: quorate.v1.ListLeasesResponse
+	(*Entry)(nil),               // 32: quorate.v1.Entry
+	(*ExplainRequest)(nil),      // 33: quorate.v1.ExplainRequest
+	(*RegionDemand)(nil),        // 34: quorate.v1.RegionDemand
+	(*ExplainedLimit)(nil),      // 35: quorate.v1.ExplainedLimit
+	(*BudgetUsage)(nil),         // 36: quorate.v1.BudgetUsage
+	(*BudgetCorrection)(nil),    // 37: quorate.v1.BudgetCorrection
+	(*AwayRegion)(nil),          // 38: quorate.v1.AwayRegion
+	(*ExplainResponse)(nil),     // 39: quorate.v1.ExplainResponse
+	(*NodeStatusRequest)(nil),   // 40: quorate.v1.NodeStatusRequest
+	(*AddNodeRequest)(nil),      // 41: quorate.v1.AddNodeRequest
+	(*RemoveNodeRequest)(nil),   // 42: quorate.v1.RemoveNodeRequest
+	(*StepDownRequest)(nil),     // 43: quorate.v1.StepDownRequest
+	(*MembersChange)(nil),       // 44: quorate.v1.MembersChange
+	(*Member)(nil),              // 45: quorate.v1.Member
+	(*WaitingNode)(nil),         // 46: quorate.v1.WaitingNode
+	(*NodeStatusResponse)(nil),  // 47: quorate.v1.NodeStatusResponse
+	(*ActivityRequest)(nil),     // 48: quorate.v1.ActivityRequest
+	(*KeyActivity)(nil),         // 49: quorate.v1.KeyActivity
+	(*Chart)(nil),               // 50: quorate.v1.Chart
+	(*ChartRegion)(nil),         // 51: quorate.v1.ChartRegion
+	(*RegionActivity)(nil),      // 52: quorate.v1.RegionActivity
+	(*RuleTotal)(nil),           // 53: quorate.v1.RuleTotal
+	(*ActivityResponse)(nil),    // 54: quorate.v1.ActivityResponse
+	(*BackupRequest)(nil),       // 55: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 56: quorate.v1.BackupResponse
+	nil,                         // 57: quorate.v1.BudgetUsage.KeysEntry
+	(*Source)(nil),              // 58: quorate.v1.Source
+	(*KeyLimit)(nil),            // 59: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 60: quorate.v1.Capacity
+	(*Assignment)(nil),          // 61: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	56, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
-	9,  // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
-	3,  // 2: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	56, // 3: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	56, // 4: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
-	9,  // 5: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
-	8,  // 6: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
-	31, // 7: quorate.v1.KeyName.entries:type_name -> quorate.v1.Entry
-	10, // 8: quorate.v1.SetLimitRequest.key:type_name -> quorate.v1.KeyName
-	10, // 9: quorate.v1.ResetLimitRequest.key:type_name -> quorate.v1.KeyName
-	10, // 10: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
-	15, // 11: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
-	9,  // 12: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	57, // 13: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
-	15, // 14: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
-	19, // 15: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
-	21, // 16: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
-	20, // 17: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	58, // 18: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	59, // 19: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	58, // 20: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	58, // 21: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	58, // 22: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	58, // 23: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
-	28, // 24: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
-	29, // 25: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
-	31, // 26: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
-	29, // 27: quorate.v1.ExplainedLimit.account:type_name -> quorate.v1.Account
-	33, // 28: quorate.v1.ExplainedLimit.demand:type_name -> quorate.v1.RegionDemand
-	15, // 29: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
-	35, // 30: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
-	36, // 31: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	55, // 32: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
-	34, // 33: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
-	43, // 34: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
-	44, // 35: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	35, // 36: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	47, // 37: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	49, // 38: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	45, // 39: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	48, // 40: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	47, // 41: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	51, // 42: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	50, // 43: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 44: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	2,  // 45: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	5,  // 46: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	6,  // 47: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	11, // 48: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	12, // 49: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	13, // 50: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	16, // 51: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	18, // 52: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	23, // 53: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	24, // 54: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	25, // 55: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	27, // 56: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	32, // 57: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	38, // 58: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	46, // 59: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	53, // 60: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	39, // 61: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	40, // 62: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	41, // 63: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 64: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	4,  // 65: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	7,  // 66: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	7,  // 67: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	14, // 68: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	14, // 69: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	14, // 70: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	17, // 71: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	22, // 72: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	26, // 73: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	26, // 74: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	26, // 75: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	30, // 76: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	37, // 77: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	45, // 78: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	52, // 79: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	54, // 80: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	42, // 81: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	42, // 82: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	42, // 83: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	64, // [64:84] is the sub-list for method output_type
-	44, // [44:64] is the sub-list for method input_type
-	44, // [44:44] is the sub-list for extension type_name
-	44, // [44:44] is the sub-list for extension extendee
-	0,  // [0:44] is the sub-list for field type_name
+	58, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
+	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
+	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
+	58, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	58, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
+	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
+	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
+	32, // 9: quorate.v1.KeyName.entries:type_name -> quorate.v1.Entry
+	11, // 10: quorate.v1.SetLimitRequest.key:type_name -> quorate.v1.KeyName
+	11, // 11: quorate.v1.ResetLimitRequest.key:type_name -> quorate.v1.KeyName
+	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
+	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
+	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
+	59, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
+	20, // 17: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
+	22, // 18: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
+	21, // 19: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
+	60, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	61, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	60, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	60, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	60, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	60, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	29, // 26: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
+	30, // 27: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
+	32, // 28: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
+	30, // 29: quorate.v1.ExplainedLimit.account:type_name -> quorate.v1.Account
+	34, // 30: quorate.v1.ExplainedLimit.demand:type_name -> quorate.v1.RegionDemand
+	16, // 31: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
+	36, // 32: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
+	38, // 33: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
+	57, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	37, // 35: quorate.v1.BudgetUsage.corrections:type_name -> quorate.v1.BudgetCorrection
+	35, // 36: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
+	45, // 37: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
+	46, // 38: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
+	36, // 39: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	49, // 40: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	51, // 41: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	47, // 42: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	50, // 43: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	49, // 44: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	53, // 45: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	52, // 46: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 47: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 48: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 49: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 50: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 51: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 52: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 53: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 54: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 55: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 56: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 57: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 58: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 59: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 60: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	40, // 61: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	48, // 62: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	55, // 63: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	41, // 64: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	42, // 65: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	43, // 66: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 67: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 68: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 69: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 70: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 71: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 72: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 73: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 74: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 75: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 76: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 77: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 78: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 79: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 80: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	47, // 81: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	54, // 82: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	56, // 83: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	44, // 84: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	44, // 85: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	44, // 86: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	67, // [67:87] is the sub-list for method output_type
+	47, // [47:67] is the sub-list for method input_type
+	47, // [47:47] is the sub-list for extension type_name
+	47, // [47:47] is the sub-list for extension extendee
+	0,  // [0:47] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -4738,16 +4953,16 @@ func file_quorate_v1_admin_proto_init() {
 		return
 	}
 	file_quorate_v1_lease_proto_init()
-	file_quorate_v1_admin_proto_msgTypes[5].OneofWrappers = []any{}
-	file_quorate_v1_admin_proto_msgTypes[34].OneofWrappers = []any{}
-	file_quorate_v1_admin_proto_msgTypes[45].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[6].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[35].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[47].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   56,
+			NumMessages:   58,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

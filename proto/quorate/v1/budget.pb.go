@@ -333,6 +333,8 @@ type Want struct {
 	LeastMicrotokens  int64 `protobuf:"varint,2,opt,name=least_microtokens,json=leastMicrotokens,proto3" json:"least_microtokens,omitempty"`
 	TotalMicrotokens  int64 `protobuf:"varint,3,opt,name=total_microtokens,json=totalMicrotokens,proto3" json:"total_microtokens,omitempty"`
 	ChosenMicrotokens int64 `protobuf:"varint,4,opt,name=chosen_microtokens,json=chosenMicrotokens,proto3" json:"chosen_microtokens,omitempty"`
+	// denied is what a request needed that was denied because the budget seems to be spent.
+	DeniedMicrotokens int64 `protobuf:"varint,5,opt,name=denied_microtokens,json=deniedMicrotokens,proto3" json:"denied_microtokens,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -391,6 +393,13 @@ func (x *Want) GetTotalMicrotokens() int64 {
 func (x *Want) GetChosenMicrotokens() int64 {
 	if x != nil {
 		return x.ChosenMicrotokens
+	}
+	return 0
+}
+
+func (x *Want) GetDeniedMicrotokens() int64 {
+	if x != nil {
+		return x.DeniedMicrotokens
 	}
 	return 0
 }
@@ -697,7 +706,10 @@ type HintTerms struct {
 	BurstMicrotokens   int64 `protobuf:"varint,3,opt,name=burst_microtokens,json=burstMicrotokens,proto3" json:"burst_microtokens,omitempty"`
 	BalanceMicrotokens int64 `protobuf:"varint,4,opt,name=balance_microtokens,json=balanceMicrotokens,proto3" json:"balance_microtokens,omitempty"`
 	// anchor is a date like 20260117, or 0.
-	Anchor        uint32 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	Anchor uint32 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	// These are the Unix times of the customer's running period, and 0 if it is the window of the rule.
+	PeriodStartUs int64 `protobuf:"varint,6,opt,name=period_start_us,json=periodStartUs,proto3" json:"period_start_us,omitempty"`
+	PeriodEndUs   int64 `protobuf:"varint,7,opt,name=period_end_us,json=periodEndUs,proto3" json:"period_end_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -763,6 +775,20 @@ func (x *HintTerms) GetBalanceMicrotokens() int64 {
 func (x *HintTerms) GetAnchor() uint32 {
 	if x != nil {
 		return x.Anchor
+	}
+	return 0
+}
+
+func (x *HintTerms) GetPeriodStartUs() int64 {
+	if x != nil {
+		return x.PeriodStartUs
+	}
+	return 0
+}
+
+func (x *HintTerms) GetPeriodEndUs() int64 {
+	if x != nil {
+		return x.PeriodEndUs
 	}
 	return 0
 }
@@ -882,12 +908,13 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x05Spent\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12'\n" +
 	"\x0fnet_microtokens\x18\x02 \x01(\x12R\x0enetMicrotokens\x12-\n" +
-	"\x12chosen_microtokens\x18\x03 \x01(\x03R\x11chosenMicrotokens\"\xa1\x01\n" +
+	"\x12chosen_microtokens\x18\x03 \x01(\x03R\x11chosenMicrotokens\"\xd0\x01\n" +
 	"\x04Want\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12+\n" +
 	"\x11least_microtokens\x18\x02 \x01(\x03R\x10leastMicrotokens\x12+\n" +
 	"\x11total_microtokens\x18\x03 \x01(\x03R\x10totalMicrotokens\x12-\n" +
-	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\"\xa0\x01\n" +
+	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\x12-\n" +
+	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\"\xa0\x01\n" +
 	"\fBookResponse\x120\n" +
 	"\aanswers\x18\x01 \x03(\v2\x16.quorate.v1.LineAnswerR\aanswers\x12.\n" +
 	"\x06tables\x18\x02 \x03(\v2\x16.quorate.v1.LineAnswerR\x06tables\x12\x18\n" +
@@ -911,13 +938,15 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x10used_microtokens\x18\x02 \x01(\x03R\x0fusedMicrotokens\x12\x19\n" +
 	"\blasts_us\x18\x03 \x01(\x03R\alastsUs\x12\x17\n" +
 	"\anext_us\x18\x04 \x01(\x03R\x06nextUs\x12+\n" +
-	"\x05terms\x18\x05 \x01(\v2\x15.quorate.v1.HintTermsR\x05terms\"\xc0\x01\n" +
+	"\x05terms\x18\x05 \x01(\v2\x15.quorate.v1.HintTermsR\x05terms\"\x8c\x02\n" +
 	"\tHintTerms\x12\x10\n" +
 	"\x03own\x18\x01 \x01(\bR\x03own\x12+\n" +
 	"\x11limit_microtokens\x18\x02 \x01(\x03R\x10limitMicrotokens\x12+\n" +
 	"\x11burst_microtokens\x18\x03 \x01(\x03R\x10burstMicrotokens\x12/\n" +
 	"\x13balance_microtokens\x18\x04 \x01(\x03R\x12balanceMicrotokens\x12\x16\n" +
-	"\x06anchor\x18\x05 \x01(\rR\x06anchor\"8\n" +
+	"\x06anchor\x18\x05 \x01(\rR\x06anchor\x12&\n" +
+	"\x0fperiod_start_us\x18\x06 \x01(\x03R\rperiodStartUs\x12\"\n" +
+	"\rperiod_end_us\x18\a \x01(\x03R\vperiodEndUs\"8\n" +
 	"\n" +
 	"DueRequest\x12*\n" +
 	"\x06sender\x18\x01 \x01(\v2\x12.quorate.v1.SenderR\x06sender\"#\n" +

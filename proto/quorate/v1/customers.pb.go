@@ -24,6 +24,105 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type RenewCustomerRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The domain of the rule.
+	Domain string `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	// The keys of the descriptor, with the customer's values.
+	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The name of a limit or a counter. It is needed only if the customer has several budgets.
+	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
+	// Names the renewal, like the number of an invoice, in at most 128 bytes.
+	Id string `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
+	// The customer's own number of requests from the new period on. Absent, it stays as it is.
+	Limit *uint32 `protobuf:"varint,5,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED.
+	IfVersion *uint64 `protobuf:"varint,6,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
+	// Why, in at most 200 characters.
+	Reason        string `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewCustomerRequest) Reset() {
+	*x = RenewCustomerRequest{}
+	mi := &file_quorate_v1_customers_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewCustomerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewCustomerRequest) ProtoMessage() {}
+
+func (x *RenewCustomerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_customers_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewCustomerRequest.ProtoReflect.Descriptor instead.
+func (*RenewCustomerRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *RenewCustomerRequest) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *RenewCustomerRequest) GetKeys() map[string]string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *RenewCustomerRequest) GetBudget() string {
+	if x != nil {
+		return x.Budget
+	}
+	return ""
+}
+
+func (x *RenewCustomerRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *RenewCustomerRequest) GetLimit() uint32 {
+	if x != nil && x.Limit != nil {
+		return *x.Limit
+	}
+	return 0
+}
+
+func (x *RenewCustomerRequest) GetIfVersion() uint64 {
+	if x != nil && x.IfVersion != nil {
+		return *x.IfVersion
+	}
+	return 0
+}
+
+func (x *RenewCustomerRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 type SetCustomerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The domain of the rule.
@@ -36,10 +135,12 @@ type SetCustomerRequest struct {
 	Limit *uint32 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
 	// Removes the own limit, so that the rule's number counts.
 	ClearLimit bool `protobuf:"varint,5,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
-	// A date like "2026-01-17" on which one of the customer's periods begins. Of a time like "2026-01-17T09:30:00Z" counts
-	// its date in the rule's time zone. Absent, it stays as it is; "" removes it.
+	// A date like "2026-01-17" or a time like "2026-01-17T09:30:00Z" at which one of the customer's periods begins. Later
+	// ones begin at the same time of day in the rule's time zone. The running period keeps its start and its use, and ends
+	// when the next one begins by the new anchor. Absent, it stays as it is; "" removes it.
 	Anchor *string `protobuf:"bytes,6,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
-	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED.
+	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED, unless the record has the
+	// values of this request already.
 	IfVersion *uint64 `protobuf:"varint,7,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
 	Reason        string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -49,7 +150,7 @@ type SetCustomerRequest struct {
 
 func (x *SetCustomerRequest) Reset() {
 	*x = SetCustomerRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[0]
+	mi := &file_quorate_v1_customers_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -61,7 +162,7 @@ func (x *SetCustomerRequest) String() string {
 func (*SetCustomerRequest) ProtoMessage() {}
 
 func (x *SetCustomerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[0]
+	mi := &file_quorate_v1_customers_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -74,7 +175,7 @@ func (x *SetCustomerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCustomerRequest.ProtoReflect.Descriptor instead.
 func (*SetCustomerRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{0}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *SetCustomerRequest) GetDomain() string {
@@ -147,7 +248,7 @@ type GetCustomerRequest struct {
 
 func (x *GetCustomerRequest) Reset() {
 	*x = GetCustomerRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[1]
+	mi := &file_quorate_v1_customers_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -159,7 +260,7 @@ func (x *GetCustomerRequest) String() string {
 func (*GetCustomerRequest) ProtoMessage() {}
 
 func (x *GetCustomerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[1]
+	mi := &file_quorate_v1_customers_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -172,7 +273,7 @@ func (x *GetCustomerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCustomerRequest.ProtoReflect.Descriptor instead.
 func (*GetCustomerRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{1}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *GetCustomerRequest) GetDomain() string {
@@ -213,7 +314,7 @@ type GetCustomerResponse struct {
 
 func (x *GetCustomerResponse) Reset() {
 	*x = GetCustomerResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[2]
+	mi := &file_quorate_v1_customers_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -225,7 +326,7 @@ func (x *GetCustomerResponse) String() string {
 func (*GetCustomerResponse) ProtoMessage() {}
 
 func (x *GetCustomerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[2]
+	mi := &file_quorate_v1_customers_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -238,7 +339,7 @@ func (x *GetCustomerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCustomerResponse.ProtoReflect.Descriptor instead.
 func (*GetCustomerResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{2}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *GetCustomerResponse) GetCustomer() *Customer {
@@ -290,7 +391,7 @@ type ListCustomersRequest struct {
 
 func (x *ListCustomersRequest) Reset() {
 	*x = ListCustomersRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[3]
+	mi := &file_quorate_v1_customers_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -302,7 +403,7 @@ func (x *ListCustomersRequest) String() string {
 func (*ListCustomersRequest) ProtoMessage() {}
 
 func (x *ListCustomersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[3]
+	mi := &file_quorate_v1_customers_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -315,7 +416,7 @@ func (x *ListCustomersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCustomersRequest.ProtoReflect.Descriptor instead.
 func (*ListCustomersRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{3}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ListCustomersRequest) GetDomain() string {
@@ -353,7 +454,7 @@ type ListCustomersResponse struct {
 
 func (x *ListCustomersResponse) Reset() {
 	*x = ListCustomersResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[4]
+	mi := &file_quorate_v1_customers_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -365,7 +466,7 @@ func (x *ListCustomersResponse) String() string {
 func (*ListCustomersResponse) ProtoMessage() {}
 
 func (x *ListCustomersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[4]
+	mi := &file_quorate_v1_customers_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -378,7 +479,7 @@ func (x *ListCustomersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCustomersResponse.ProtoReflect.Descriptor instead.
 func (*ListCustomersResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{4}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ListCustomersResponse) GetCustomers() []*Customer {
@@ -424,7 +525,7 @@ type RemoveCustomerRequest struct {
 
 func (x *RemoveCustomerRequest) Reset() {
 	*x = RemoveCustomerRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[5]
+	mi := &file_quorate_v1_customers_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -436,7 +537,7 @@ func (x *RemoveCustomerRequest) String() string {
 func (*RemoveCustomerRequest) ProtoMessage() {}
 
 func (x *RemoveCustomerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[5]
+	mi := &file_quorate_v1_customers_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -449,7 +550,7 @@ func (x *RemoveCustomerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveCustomerRequest.ProtoReflect.Descriptor instead.
 func (*RemoveCustomerRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{5}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RemoveCustomerRequest) GetDomain() string {
@@ -509,22 +610,24 @@ type TopUpCustomerRequest struct {
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The name of a limit or a counter. It is needed only if the customer has several budgets.
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
-	// The requests to add. Below 0 it takes back what is left of a balance.
+	// The requests to add. Below 0 it takes back as much as is left of the balance.
 	Amount int64 `protobuf:"varint,4,opt,name=amount,proto3" json:"amount,omitempty"`
-	// Names the top-up, like the number of an order, in at most 128 bytes. A record remembers its last 1,000 ids. The same id
+	// Names the top-up, like the number of an order, in at most 128 bytes. An account remembers its last 1,000 ids. The same id
 	// with another amount is refused with ALREADY_EXISTS.
 	Id string `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`
 	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED.
 	IfVersion *uint64 `protobuf:"varint,6,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
-	Reason        string `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
+	// In place of amount, one with decimals like 12.5. It can have as many as `hits_per_request` of the rule has zeros.
+	DecimalAmount float64 `protobuf:"fixed64,8,opt,name=decimal_amount,json=decimalAmount,proto3" json:"decimal_amount,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TopUpCustomerRequest) Reset() {
 	*x = TopUpCustomerRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[6]
+	mi := &file_quorate_v1_customers_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -536,7 +639,7 @@ func (x *TopUpCustomerRequest) String() string {
 func (*TopUpCustomerRequest) ProtoMessage() {}
 
 func (x *TopUpCustomerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[6]
+	mi := &file_quorate_v1_customers_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -549,7 +652,7 @@ func (x *TopUpCustomerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopUpCustomerRequest.ProtoReflect.Descriptor instead.
 func (*TopUpCustomerRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{6}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *TopUpCustomerRequest) GetDomain() string {
@@ -601,6 +704,13 @@ func (x *TopUpCustomerRequest) GetReason() string {
 	return ""
 }
 
+func (x *TopUpCustomerRequest) GetDecimalAmount() float64 {
+	if x != nil {
+		return x.DecimalAmount
+	}
+	return 0
+}
+
 // The outcome of a change. Connected regions follow within two seconds.
 type CustomerChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -610,14 +720,16 @@ type CustomerChange struct {
 	// to remove.
 	Changed bool `protobuf:"varint,2,opt,name=changed,proto3" json:"changed,omitempty"`
 	// Why the change may not do what was meant.
-	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The part of a top-up below 0 that the balance did not have.
+	Missing       float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerChange) Reset() {
 	*x = CustomerChange{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[7]
+	mi := &file_quorate_v1_customers_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -629,7 +741,7 @@ func (x *CustomerChange) String() string {
 func (*CustomerChange) ProtoMessage() {}
 
 func (x *CustomerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[7]
+	mi := &file_quorate_v1_customers_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -642,7 +754,7 @@ func (x *CustomerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerChange.ProtoReflect.Descriptor instead.
 func (*CustomerChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{7}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *CustomerChange) GetCustomer() *Customer {
@@ -666,6 +778,13 @@ func (x *CustomerChange) GetWarnings() []string {
 	return nil
 }
 
+func (x *CustomerChange) GetMissing() float64 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
+}
+
 type ImportCustomersRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The domain of the rules.
@@ -682,7 +801,7 @@ type ImportCustomersRequest struct {
 
 func (x *ImportCustomersRequest) Reset() {
 	*x = ImportCustomersRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[8]
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -694,7 +813,7 @@ func (x *ImportCustomersRequest) String() string {
 func (*ImportCustomersRequest) ProtoMessage() {}
 
 func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[8]
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -707,7 +826,7 @@ func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersRequest.ProtoReflect.Descriptor instead.
 func (*ImportCustomersRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ImportCustomersRequest) GetDomain() string {
@@ -740,19 +859,27 @@ func (x *ImportCustomersRequest) GetReason() string {
 
 // One record of an import. The fields are those of SetCustomerRequest.
 type CustomerRow struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Keys          map[string]string      `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	Budget        string                 `protobuf:"bytes,2,opt,name=budget,proto3" json:"budget,omitempty"`
-	Limit         *uint32                `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	ClearLimit    bool                   `protobuf:"varint,4,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
-	Anchor        *string                `protobuf:"bytes,5,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Keys       map[string]string      `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Budget     string                 `protobuf:"bytes,2,opt,name=budget,proto3" json:"budget,omitempty"`
+	Limit      *uint32                `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	ClearLimit bool                   `protobuf:"varint,4,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
+	Anchor     *string                `protobuf:"bytes,5,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
+	// A balance that the customer brings from elsewhere. It is added once: an import that repeats it changes nothing.
+	Balance *float64 `protobuf:"fixed64,6,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
+	// What the customer has used of the running period elsewhere, likewise added once. It counts against the limit, and is
+	// not charged again.
+	Used *float64 `protobuf:"fixed64,7,opt,name=used,proto3,oneof" json:"used,omitempty"`
+	// The id of the Customer that the row was listed from, if any. If the row names that same customer, and they have a
+	// record, its balance and used change nothing.
+	Account       string `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerRow) Reset() {
 	*x = CustomerRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -764,7 +891,7 @@ func (x *CustomerRow) String() string {
 func (*CustomerRow) ProtoMessage() {}
 
 func (x *CustomerRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -777,7 +904,7 @@ func (x *CustomerRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRow.ProtoReflect.Descriptor instead.
 func (*CustomerRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *CustomerRow) GetKeys() map[string]string {
@@ -815,6 +942,27 @@ func (x *CustomerRow) GetAnchor() string {
 	return ""
 }
 
+func (x *CustomerRow) GetBalance() float64 {
+	if x != nil && x.Balance != nil {
+		return *x.Balance
+	}
+	return 0
+}
+
+func (x *CustomerRow) GetUsed() float64 {
+	if x != nil && x.Used != nil {
+		return *x.Used
+	}
+	return 0
+}
+
+func (x *CustomerRow) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
 // A wrong row is INVALID_ARGUMENT, except in a dry run, which lists all of them.
 type ImportCustomersResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -840,7 +988,7 @@ type ImportCustomersResponse struct {
 
 func (x *ImportCustomersResponse) Reset() {
 	*x = ImportCustomersResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -852,7 +1000,7 @@ func (x *ImportCustomersResponse) String() string {
 func (*ImportCustomersResponse) ProtoMessage() {}
 
 func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +1013,7 @@ func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersResponse.ProtoReflect.Descriptor instead.
 func (*ImportCustomersResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ImportCustomersResponse) GetCreated() uint32 {
@@ -936,7 +1084,7 @@ type RowProblem struct {
 
 func (x *RowProblem) Reset() {
 	*x = RowProblem{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -948,7 +1096,7 @@ func (x *RowProblem) String() string {
 func (*RowProblem) ProtoMessage() {}
 
 func (x *RowProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -961,7 +1109,7 @@ func (x *RowProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowProblem.ProtoReflect.Descriptor instead.
 func (*RowProblem) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RowProblem) GetRow() uint32 {
@@ -991,7 +1139,8 @@ type Customer struct {
 	Version uint64 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`
 	// The limit of the record, absent if the rule's counts.
 	OwnLimit *uint32 `protobuf:"varint,6,opt,name=own_limit,json=ownLimit,proto3,oneof" json:"own_limit,omitempty"`
-	// The anchor of the record like "2026-01-17", empty if periods begin as the rule says.
+	// The anchor of the record like "2026-01-17", or like "2026-01-17T09:30:00" in the rule's time zone. Empty if periods
+	// begin as the rule says.
 	Anchor string `protobuf:"bytes,7,opt,name=anchor,proto3" json:"anchor,omitempty"`
 	// What top-ups have left. Late costs can take that of a prepaid budget below 0.
 	Balance float64 `protobuf:"fixed64,8,opt,name=balance,proto3" json:"balance,omitempty"`
@@ -1013,7 +1162,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1025,7 +1174,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1038,7 +1187,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Customer) GetId() string {
@@ -1147,21 +1296,25 @@ type CustomerPeriod struct {
 	End *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`
 	// The limit at the end of the period, or now.
 	Limit float64 `protobuf:"fixed64,3,opt,name=limit,proto3" json:"limit,omitempty"`
-	// All costs less all refunds, also what a reset has forgiven.
+	// All costs less their refunds, also what a reset has forgiven.
 	Charged float64 `protobuf:"fixed64,4,opt,name=charged,proto3" json:"charged,omitempty"`
 	// The part of charged that the balance has paid.
 	FromBalance float64 `protobuf:"fixed64,5,opt,name=from_balance,json=fromBalance,proto3" json:"from_balance,omitempty"`
 	// The regions that were cut off when the period began. It can have some of their use of earlier periods.
 	AwayAtStart []string `protobuf:"bytes,6,rep,name=away_at_start,json=awayAtStart,proto3" json:"away_at_start,omitempty"`
 	// The regions that were cut off when it ended. Some of their use in it is charged in a later period.
-	AwayAtEnd     []string `protobuf:"bytes,7,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
+	AwayAtEnd []string `protobuf:"bytes,7,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
+	// True if the cluster was restored from a backup that lacks a part of the period. That part's use is not in charged.
+	Shortened bool `protobuf:"varint,8,opt,name=shortened,proto3" json:"shortened,omitempty"`
+	// The refunds that came in this period for reservations of closed ones. They are not part of charged.
+	Corrections   []*Correction `protobuf:"bytes,9,rep,name=corrections,proto3" json:"corrections,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerPeriod) Reset() {
 	*x = CustomerPeriod{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1173,7 +1326,7 @@ func (x *CustomerPeriod) String() string {
 func (*CustomerPeriod) ProtoMessage() {}
 
 func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1186,7 +1339,7 @@ func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerPeriod.ProtoReflect.Descriptor instead.
 func (*CustomerPeriod) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CustomerPeriod) GetStart() *timestamppb.Timestamp {
@@ -1238,6 +1391,92 @@ func (x *CustomerPeriod) GetAwayAtEnd() []string {
 	return nil
 }
 
+func (x *CustomerPeriod) GetShortened() bool {
+	if x != nil {
+		return x.Shortened
+	}
+	return false
+}
+
+func (x *CustomerPeriod) GetCorrections() []*Correction {
+	if x != nil {
+		return x.Corrections
+	}
+	return nil
+}
+
+// What was given back of a period's charges after it had closed.
+type Correction struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The closed period.
+	PeriodStart *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=period_start,json=periodStart,proto3" json:"period_start,omitempty"`
+	PeriodEnd   *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=period_end,json=periodEnd,proto3" json:"period_end,omitempty"`
+	// How much less it would have charged.
+	Refunded float64 `protobuf:"fixed64,3,opt,name=refunded,proto3" json:"refunded,omitempty"`
+	// The part of refunded that has gone back to the balance.
+	ToBalance     float64 `protobuf:"fixed64,4,opt,name=to_balance,json=toBalance,proto3" json:"to_balance,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Correction) Reset() {
+	*x = Correction{}
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Correction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Correction) ProtoMessage() {}
+
+func (x *Correction) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Correction.ProtoReflect.Descriptor instead.
+func (*Correction) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Correction) GetPeriodStart() *timestamppb.Timestamp {
+	if x != nil {
+		return x.PeriodStart
+	}
+	return nil
+}
+
+func (x *Correction) GetPeriodEnd() *timestamppb.Timestamp {
+	if x != nil {
+		return x.PeriodEnd
+	}
+	return nil
+}
+
+func (x *Correction) GetRefunded() float64 {
+	if x != nil {
+		return x.Refunded
+	}
+	return 0
+}
+
+func (x *Correction) GetToBalance() float64 {
+	if x != nil {
+		return x.ToBalance
+	}
+	return 0
+}
+
 type CustomerRegion struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
@@ -1251,7 +1490,7 @@ type CustomerRegion struct {
 
 func (x *CustomerRegion) Reset() {
 	*x = CustomerRegion{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1263,7 +1502,7 @@ func (x *CustomerRegion) String() string {
 func (*CustomerRegion) ProtoMessage() {}
 
 func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1276,7 +1515,7 @@ func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRegion.ProtoReflect.Descriptor instead.
 func (*CustomerRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CustomerRegion) GetRegion() string {
@@ -1311,15 +1550,17 @@ type CustomerEdit struct {
 	OwnLimit *uint32 `protobuf:"varint,4,opt,name=own_limit,json=ownLimit,proto3,oneof" json:"own_limit,omitempty"`
 	Anchor   string  `protobuf:"bytes,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
 	// The id and the amount of a top-up.
-	TopUpId       string  `protobuf:"bytes,6,opt,name=top_up_id,json=topUpId,proto3" json:"top_up_id,omitempty"`
-	TopUp         float64 `protobuf:"fixed64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
+	TopUpId string  `protobuf:"bytes,6,opt,name=top_up_id,json=topUpId,proto3" json:"top_up_id,omitempty"`
+	TopUp   float64 `protobuf:"fixed64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
+	// The id of a renewal.
+	RenewalId     string `protobuf:"bytes,8,opt,name=renewal_id,json=renewalId,proto3" json:"renewal_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerEdit) Reset() {
 	*x = CustomerEdit{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1331,7 +1572,7 @@ func (x *CustomerEdit) String() string {
 func (*CustomerEdit) ProtoMessage() {}
 
 func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1344,7 +1585,7 @@ func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEdit.ProtoReflect.Descriptor instead.
 func (*CustomerEdit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CustomerEdit) GetTime() *timestamppb.Timestamp {
@@ -1396,6 +1637,13 @@ func (x *CustomerEdit) GetTopUp() float64 {
 	return 0
 }
 
+func (x *CustomerEdit) GetRenewalId() string {
+	if x != nil {
+		return x.RenewalId
+	}
+	return ""
+}
+
 type ExportUsageRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The domain of the rules.
@@ -1416,7 +1664,7 @@ type ExportUsageRequest struct {
 
 func (x *ExportUsageRequest) Reset() {
 	*x = ExportUsageRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1676,7 @@ func (x *ExportUsageRequest) String() string {
 func (*ExportUsageRequest) ProtoMessage() {}
 
 func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1441,7 +1689,7 @@ func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageRequest.ProtoReflect.Descriptor instead.
 func (*ExportUsageRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ExportUsageRequest) GetDomain() string {
@@ -1499,7 +1747,7 @@ type ExportUsageResponse struct {
 
 func (x *ExportUsageResponse) Reset() {
 	*x = ExportUsageResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1511,7 +1759,7 @@ func (x *ExportUsageResponse) String() string {
 func (*ExportUsageResponse) ProtoMessage() {}
 
 func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1524,7 +1772,7 @@ func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageResponse.ProtoReflect.Descriptor instead.
 func (*ExportUsageResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ExportUsageResponse) GetRows() []*UsageRow {
@@ -1587,7 +1835,7 @@ type UsageRow struct {
 
 func (x *UsageRow) Reset() {
 	*x = UsageRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1599,7 +1847,7 @@ func (x *UsageRow) String() string {
 func (*UsageRow) ProtoMessage() {}
 
 func (x *UsageRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1612,7 +1860,7 @@ func (x *UsageRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsageRow.ProtoReflect.Descriptor instead.
 func (*UsageRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *UsageRow) GetId() string {
@@ -1665,7 +1913,7 @@ type ListEventsRequest struct {
 
 func (x *ListEventsRequest) Reset() {
 	*x = ListEventsRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1677,7 +1925,7 @@ func (x *ListEventsRequest) String() string {
 func (*ListEventsRequest) ProtoMessage() {}
 
 func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1690,7 +1938,7 @@ func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsRequest.ProtoReflect.Descriptor instead.
 func (*ListEventsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListEventsRequest) GetAfter() string {
@@ -1729,7 +1977,7 @@ type ListEventsResponse struct {
 
 func (x *ListEventsResponse) Reset() {
 	*x = ListEventsResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1741,7 +1989,7 @@ func (x *ListEventsResponse) String() string {
 func (*ListEventsResponse) ProtoMessage() {}
 
 func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1754,7 +2002,7 @@ func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsResponse.ProtoReflect.Descriptor instead.
 func (*ListEventsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ListEventsResponse) GetEvents() []*CustomerEvent {
@@ -1785,12 +2033,14 @@ func (x *ListEventsResponse) GetMissed() bool {
 	return false
 }
 
-// A customer's use has reached a threshold of the rule's `notify_at`, or a period has ended. It is also the body of a webhook.
+// A customer's use has reached a threshold of the rule's `notify_at`, a customer is refused, or a period has ended. It is
+// also the body of a webhook.
 type CustomerEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// "threshold.reached" or "period.ended".
+	// "threshold.reached", "customer.refused" or "period.ended".
 	Type string `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
-	// Like "evt_1768642200000000". An event has the same id however often it is read or sent.
+	// "evt_" and up to 32 letters and digits. An event has the same id however often it is read or sent, and also if it
+	// happens again after a restore.
 	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	// When it was booked.
 	Time   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=time,proto3" json:"time,omitempty"`
@@ -1798,7 +2048,7 @@ type CustomerEvent struct {
 	Keys   map[string]string      `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The name of the limit or the counter, empty for the only limit of a rule.
 	Budget string `protobuf:"bytes,6,opt,name=budget,proto3" json:"budget,omitempty"`
-	// The threshold in percent of limit, 0 at the end of a period.
+	// The threshold in percent of limit, 0 for other types.
 	Threshold uint32 `protobuf:"varint,7,opt,name=threshold,proto3" json:"threshold,omitempty"`
 	// Only budgets in fixed windows have periods.
 	PeriodStart *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=period_start,json=periodStart,proto3" json:"period_start,omitempty"`
@@ -1807,15 +2057,22 @@ type CustomerEvent struct {
 	Limit   float64 `protobuf:"fixed64,10,opt,name=limit,proto3" json:"limit,omitempty"`
 	Charged float64 `protobuf:"fixed64,11,opt,name=charged,proto3" json:"charged,omitempty"`
 	// The part of charged that the balance has paid.
-	FromBalance   float64 `protobuf:"fixed64,12,opt,name=from_balance,json=fromBalance,proto3" json:"from_balance,omitempty"`
-	Balance       float64 `protobuf:"fixed64,13,opt,name=balance,proto3" json:"balance,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FromBalance float64 `protobuf:"fixed64,12,opt,name=from_balance,json=fromBalance,proto3" json:"from_balance,omitempty"`
+	Balance     float64 `protobuf:"fixed64,13,opt,name=balance,proto3" json:"balance,omitempty"`
+	// What the refused request needed.
+	Needed float64 `protobuf:"fixed64,14,opt,name=needed,proto3" json:"needed,omitempty"`
+	// As in CustomerPeriod, for the end of a period.
+	Shortened bool `protobuf:"varint,15,opt,name=shortened,proto3" json:"shortened,omitempty"`
+	// The sums of refunded and to_balance of the period's corrections, for the end of a period.
+	Corrected          float64 `protobuf:"fixed64,16,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	CorrectedToBalance float64 `protobuf:"fixed64,17,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *CustomerEvent) Reset() {
 	*x = CustomerEvent{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1827,7 +2084,7 @@ func (x *CustomerEvent) String() string {
 func (*CustomerEvent) ProtoMessage() {}
 
 func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1840,7 +2097,7 @@ func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEvent.ProtoReflect.Descriptor instead.
 func (*CustomerEvent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CustomerEvent) GetType() string {
@@ -1934,12 +2191,54 @@ func (x *CustomerEvent) GetBalance() float64 {
 	return 0
 }
 
+func (x *CustomerEvent) GetNeeded() float64 {
+	if x != nil {
+		return x.Needed
+	}
+	return 0
+}
+
+func (x *CustomerEvent) GetShortened() bool {
+	if x != nil {
+		return x.Shortened
+	}
+	return false
+}
+
+func (x *CustomerEvent) GetCorrected() float64 {
+	if x != nil {
+		return x.Corrected
+	}
+	return 0
+}
+
+func (x *CustomerEvent) GetCorrectedToBalance() float64 {
+	if x != nil {
+		return x.CorrectedToBalance
+	}
+	return 0
+}
+
 var File_quorate_v1_customers_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\x1aquorate/v1/customers.proto\x12\n" +
-	"quorate.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xf4\x02\n" +
+	"quorate.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xbf\x02\n" +
+	"\x14RenewCustomerRequest\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12>\n" +
+	"\x04keys\x18\x02 \x03(\v2*.quorate.v1.RenewCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
+	"\x06budget\x18\x03 \x01(\tR\x06budget\x12\x0e\n" +
+	"\x02id\x18\x04 \x01(\tR\x02id\x12\x19\n" +
+	"\x05limit\x18\x05 \x01(\rH\x00R\x05limit\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"if_version\x18\x06 \x01(\x04H\x01R\tifVersion\x88\x01\x01\x12\x16\n" +
+	"\x06reason\x18\a \x01(\tR\x06reason\x1a7\n" +
+	"\tKeysEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
+	"\x06_limitB\r\n" +
+	"\v_if_version\"\xf4\x02\n" +
 	"\x12SetCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12<\n" +
 	"\x04keys\x18\x02 \x03(\v2(.quorate.v1.SetCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
@@ -1990,7 +2289,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
-	"\v_if_version\"\xb2\x02\n" +
+	"\v_if_version\"\xd9\x02\n" +
 	"\x14TopUpCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12>\n" +
 	"\x04keys\x18\x02 \x03(\v2*.quorate.v1.TopUpCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
@@ -1999,32 +2298,40 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x02id\x18\x05 \x01(\tR\x02id\x12\"\n" +
 	"\n" +
 	"if_version\x18\x06 \x01(\x04H\x00R\tifVersion\x88\x01\x01\x12\x16\n" +
-	"\x06reason\x18\a \x01(\tR\x06reason\x1a7\n" +
+	"\x06reason\x18\a \x01(\tR\x06reason\x12%\n" +
+	"\x0edecimal_amount\x18\b \x01(\x01R\rdecimalAmount\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
-	"\v_if_version\"x\n" +
+	"\v_if_version\"\x92\x01\n" +
 	"\x0eCustomerChange\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x8e\x01\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x18\n" +
+	"\amissing\x18\x04 \x01(\x01R\amissing\"\x8e\x01\n" +
 	"\x16ImportCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.quorate.v1.CustomerRowR\x04rows\x12\x17\n" +
 	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x83\x02\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\xea\x02\n" +
 	"\vCustomerRow\x125\n" +
 	"\x04keys\x18\x01 \x03(\v2!.quorate.v1.CustomerRow.KeysEntryR\x04keys\x12\x16\n" +
 	"\x06budget\x18\x02 \x01(\tR\x06budget\x12\x19\n" +
 	"\x05limit\x18\x03 \x01(\rH\x00R\x05limit\x88\x01\x01\x12\x1f\n" +
 	"\vclear_limit\x18\x04 \x01(\bR\n" +
 	"clearLimit\x12\x1b\n" +
-	"\x06anchor\x18\x05 \x01(\tH\x01R\x06anchor\x88\x01\x01\x1a7\n" +
+	"\x06anchor\x18\x05 \x01(\tH\x01R\x06anchor\x88\x01\x01\x12\x1d\n" +
+	"\abalance\x18\x06 \x01(\x01H\x02R\abalance\x88\x01\x01\x12\x17\n" +
+	"\x04used\x18\a \x01(\x01H\x03R\x04used\x88\x01\x01\x12\x18\n" +
+	"\aaccount\x18\b \x01(\tR\aaccount\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\x96\x02\n" +
+	"\a_anchorB\n" +
+	"\n" +
+	"\b_balanceB\a\n" +
+	"\x05_used\"\x96\x02\n" +
 	"\x17ImportCustomersResponse\x12\x18\n" +
 	"\acreated\x18\x01 \x01(\rR\acreated\x12\x18\n" +
 	"\aupdated\x18\x02 \x01(\rR\aupdated\x12\x1c\n" +
@@ -2058,7 +2365,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\x87\x02\n" +
+	"_own_limit\"\xdf\x02\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2066,12 +2373,22 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\acharged\x18\x04 \x01(\x01R\acharged\x12!\n" +
 	"\ffrom_balance\x18\x05 \x01(\x01R\vfromBalance\x12\"\n" +
 	"\raway_at_start\x18\x06 \x03(\tR\vawayAtStart\x12\x1e\n" +
-	"\vaway_at_end\x18\a \x03(\tR\tawayAtEnd\"\x81\x01\n" +
+	"\vaway_at_end\x18\a \x03(\tR\tawayAtEnd\x12\x1c\n" +
+	"\tshortened\x18\b \x01(\bR\tshortened\x128\n" +
+	"\vcorrections\x18\t \x03(\v2\x16.quorate.v1.CorrectionR\vcorrections\"\xc1\x01\n" +
+	"\n" +
+	"Correction\x12=\n" +
+	"\fperiod_start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vperiodStart\x129\n" +
+	"\n" +
+	"period_end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\tperiodEnd\x12\x1a\n" +
+	"\brefunded\x18\x03 \x01(\x01R\brefunded\x12\x1d\n" +
+	"\n" +
+	"to_balance\x18\x04 \x01(\x01R\ttoBalance\"\x81\x01\n" +
 	"\x0eCustomerRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1c\n" +
 	"\tallowance\x18\x02 \x01(\x01R\tallowance\x129\n" +
 	"\n" +
-	"away_since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tawaySince\"\xe3\x01\n" +
+	"away_since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tawaySince\"\x82\x02\n" +
 	"\fCustomerEdit\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
@@ -2079,7 +2396,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\town_limit\x18\x04 \x01(\rH\x00R\bownLimit\x88\x01\x01\x12\x16\n" +
 	"\x06anchor\x18\x05 \x01(\tR\x06anchor\x12\x1a\n" +
 	"\ttop_up_id\x18\x06 \x01(\tR\atopUpId\x12\x15\n" +
-	"\x06top_up\x18\a \x01(\x01R\x05topUpB\f\n" +
+	"\x06top_up\x18\a \x01(\x01R\x05topUp\x12\x1d\n" +
+	"\n" +
+	"renewal_id\x18\b \x01(\tR\trenewalIdB\f\n" +
 	"\n" +
 	"_own_limit\"\xec\x01\n" +
 	"\x12ExportUsageRequest\x12\x16\n" +
@@ -2116,7 +2435,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vnext_cursor\x18\x02 \x01(\tR\n" +
 	"nextCursor\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
-	"\x06missed\x18\x04 \x01(\bR\x06missed\"\x8a\x04\n" +
+	"\x06missed\x18\x04 \x01(\bR\x06missed\"\x90\x05\n" +
 	"\rCustomerEvent\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12.\n" +
@@ -2132,7 +2451,11 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	" \x01(\x01R\x05limit\x12\x18\n" +
 	"\acharged\x18\v \x01(\x01R\acharged\x12!\n" +
 	"\ffrom_balance\x18\f \x01(\x01R\vfromBalance\x12\x18\n" +
-	"\abalance\x18\r \x01(\x01R\abalance\x1a7\n" +
+	"\abalance\x18\r \x01(\x01R\abalance\x12\x16\n" +
+	"\x06needed\x18\x0e \x01(\x01R\x06needed\x12\x1c\n" +
+	"\tshortened\x18\x0f \x01(\bR\tshortened\x12\x1c\n" +
+	"\tcorrected\x18\x10 \x01(\x01R\tcorrected\x120\n" +
+	"\x14corrected_to_balance\x18\x11 \x01(\x01R\x12correctedToBalance\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x012\x95\x05\n" +
@@ -2145,7 +2468,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x0fImportCustomers\x12\".quorate.v1.ImportCustomersRequest\x1a#.quorate.v1.ImportCustomersResponse\x12N\n" +
 	"\vExportUsage\x12\x1e.quorate.v1.ExportUsageRequest\x1a\x1f.quorate.v1.ExportUsageResponse\x12K\n" +
 	"\n" +
-	"ListEvents\x12\x1d.quorate.v1.ListEventsRequest\x1a\x1e.quorate.v1.ListEventsResponseB7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
+	"ListEvents\x12\x1d.quorate.v1.ListEventsRequest\x1a\x1e.quorate.v1.ListEventsResponse2X\n" +
+	"\aPeriods\x12M\n" +
+	"\rRenewCustomer\x12 .quorate.v1.RenewCustomerRequest\x1a\x1a.quorate.v1.CustomerChangeB7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
 
 var (
 	file_quorate_v1_customers_proto_rawDescOnce sync.Once
@@ -2159,94 +2484,103 @@ func file_quorate_v1_customers_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_customers_proto_rawDescData
 }
 
-var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_quorate_v1_customers_proto_goTypes = []any{
-	(*SetCustomerRequest)(nil),      // 0: quorate.v1.SetCustomerRequest
-	(*GetCustomerRequest)(nil),      // 1: quorate.v1.GetCustomerRequest
-	(*GetCustomerResponse)(nil),     // 2: quorate.v1.GetCustomerResponse
-	(*ListCustomersRequest)(nil),    // 3: quorate.v1.ListCustomersRequest
-	(*ListCustomersResponse)(nil),   // 4: quorate.v1.ListCustomersResponse
-	(*RemoveCustomerRequest)(nil),   // 5: quorate.v1.RemoveCustomerRequest
-	(*TopUpCustomerRequest)(nil),    // 6: quorate.v1.TopUpCustomerRequest
-	(*CustomerChange)(nil),          // 7: quorate.v1.CustomerChange
-	(*ImportCustomersRequest)(nil),  // 8: quorate.v1.ImportCustomersRequest
-	(*CustomerRow)(nil),             // 9: quorate.v1.CustomerRow
-	(*ImportCustomersResponse)(nil), // 10: quorate.v1.ImportCustomersResponse
-	(*RowProblem)(nil),              // 11: quorate.v1.RowProblem
-	(*Customer)(nil),                // 12: quorate.v1.Customer
-	(*CustomerPeriod)(nil),          // 13: quorate.v1.CustomerPeriod
-	(*CustomerRegion)(nil),          // 14: quorate.v1.CustomerRegion
-	(*CustomerEdit)(nil),            // 15: quorate.v1.CustomerEdit
-	(*ExportUsageRequest)(nil),      // 16: quorate.v1.ExportUsageRequest
-	(*ExportUsageResponse)(nil),     // 17: quorate.v1.ExportUsageResponse
-	(*UsageRow)(nil),                // 18: quorate.v1.UsageRow
-	(*ListEventsRequest)(nil),       // 19: quorate.v1.ListEventsRequest
-	(*ListEventsResponse)(nil),      // 20: quorate.v1.ListEventsResponse
-	(*CustomerEvent)(nil),           // 21: quorate.v1.CustomerEvent
-	nil,                             // 22: quorate.v1.SetCustomerRequest.KeysEntry
-	nil,                             // 23: quorate.v1.GetCustomerRequest.KeysEntry
-	nil,                             // 24: quorate.v1.RemoveCustomerRequest.KeysEntry
-	nil,                             // 25: quorate.v1.TopUpCustomerRequest.KeysEntry
-	nil,                             // 26: quorate.v1.CustomerRow.KeysEntry
-	nil,                             // 27: quorate.v1.Customer.KeysEntry
-	nil,                             // 28: quorate.v1.ExportUsageRequest.KeysEntry
-	nil,                             // 29: quorate.v1.UsageRow.KeysEntry
-	nil,                             // 30: quorate.v1.CustomerEvent.KeysEntry
-	(*timestamppb.Timestamp)(nil),   // 31: google.protobuf.Timestamp
+	(*RenewCustomerRequest)(nil),    // 0: quorate.v1.RenewCustomerRequest
+	(*SetCustomerRequest)(nil),      // 1: quorate.v1.SetCustomerRequest
+	(*GetCustomerRequest)(nil),      // 2: quorate.v1.GetCustomerRequest
+	(*GetCustomerResponse)(nil),     // 3: quorate.v1.GetCustomerResponse
+	(*ListCustomersRequest)(nil),    // 4: quorate.v1.ListCustomersRequest
+	(*ListCustomersResponse)(nil),   // 5: quorate.v1.ListCustomersResponse
+	(*RemoveCustomerRequest)(nil),   // 6: quorate.v1.RemoveCustomerRequest
+	(*TopUpCustomerRequest)(nil),    // 7: quorate.v1.TopUpCustomerRequest
+	(*CustomerChange)(nil),          // 8: quorate.v1.CustomerChange
+	(*ImportCustomersRequest)(nil),  // 9: quorate.v1.ImportCustomersRequest
+	(*CustomerRow)(nil),             // 10: quorate.v1.CustomerRow
+	(*ImportCustomersResponse)(nil), // 11: quorate.v1.ImportCustomersResponse
+	(*RowProblem)(nil),              // 12: quorate.v1.RowProblem
+	(*Customer)(nil),                // 13: quorate.v1.Customer
+	(*CustomerPeriod)(nil),          // 14: quorate.v1.CustomerPeriod
+	(*Correction)(nil),              // 15: quorate.v1.Correction
+	(*CustomerRegion)(nil),          // 16: quorate.v1.CustomerRegion
+	(*CustomerEdit)(nil),            // 17: quorate.v1.CustomerEdit
+	(*ExportUsageRequest)(nil),      // 18: quorate.v1.ExportUsageRequest
+	(*ExportUsageResponse)(nil),     // 19: quorate.v1.ExportUsageResponse
+	(*UsageRow)(nil),                // 20: quorate.v1.UsageRow
+	(*ListEventsRequest)(nil),       // 21: quorate.v1.ListEventsRequest
+	(*ListEventsResponse)(nil),      // 22: quorate.v1.ListEventsResponse
+	(*CustomerEvent)(nil),           // 23: quorate.v1.CustomerEvent
+	nil,                             // 24: quorate.v1.RenewCustomerRequest.KeysEntry
+	nil,                             // 25: quorate.v1.SetCustomerRequest.KeysEntry
+	nil,                             // 26: quorate.v1.GetCustomerRequest.KeysEntry
+	nil,                             // 27: quorate.v1.RemoveCustomerRequest.KeysEntry
+	nil,                             // 28: quorate.v1.TopUpCustomerRequest.KeysEntry
+	nil,                             // 29: quorate.v1.CustomerRow.KeysEntry
+	nil,                             // 30: quorate.v1.Customer.KeysEntry
+	nil,                             // 31: quorate.v1.ExportUsageRequest.KeysEntry
+	nil,                             // 32: quorate.v1.UsageRow.KeysEntry
+	nil,                             // 33: quorate.v1.CustomerEvent.KeysEntry
+	(*timestamppb.Timestamp)(nil),   // 34: google.protobuf.Timestamp
 }
 var file_quorate_v1_customers_proto_depIdxs = []int32{
-	22, // 0: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
-	23, // 1: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
-	12, // 2: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
-	31, // 3: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
-	14, // 4: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
-	13, // 5: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
-	15, // 6: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
-	12, // 7: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
-	24, // 8: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
-	25, // 9: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
-	12, // 10: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	9,  // 11: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	26, // 12: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	11, // 13: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	11, // 14: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	27, // 15: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	13, // 16: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	31, // 17: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	31, // 18: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	31, // 19: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	31, // 20: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	28, // 21: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	18, // 22: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	31, // 23: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	29, // 24: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	13, // 25: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	21, // 26: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	31, // 27: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	30, // 28: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	31, // 29: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	31, // 30: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	0,  // 31: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	1,  // 32: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	3,  // 33: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	5,  // 34: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	6,  // 35: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	8,  // 36: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	16, // 37: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	19, // 38: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	7,  // 39: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	2,  // 40: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	4,  // 41: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	7,  // 42: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	7,  // 43: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	10, // 44: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	17, // 45: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	20, // 46: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	39, // [39:47] is the sub-list for method output_type
-	31, // [31:39] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	24, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
+	25, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
+	26, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
+	13, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
+	34, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
+	16, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
+	14, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
+	17, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
+	13, // 8: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
+	27, // 9: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
+	28, // 10: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
+	13, // 11: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
+	10, // 12: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	29, // 13: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	12, // 14: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	12, // 15: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	30, // 16: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	14, // 17: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	34, // 18: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	34, // 19: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	15, // 20: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	34, // 21: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	34, // 22: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	34, // 23: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	34, // 24: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	31, // 25: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	20, // 26: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	34, // 27: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	32, // 28: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	14, // 29: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	23, // 30: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	34, // 31: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	33, // 32: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	34, // 33: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	34, // 34: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 35: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 36: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 37: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 38: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 39: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	9,  // 40: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	18, // 41: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	21, // 42: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 43: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 44: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 45: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 46: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 47: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 48: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	11, // 49: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	19, // 50: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	22, // 51: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 52: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	44, // [44:53] is the sub-list for method output_type
+	35, // [35:44] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }
@@ -2255,20 +2589,21 @@ func file_quorate_v1_customers_proto_init() {
 		return
 	}
 	file_quorate_v1_customers_proto_msgTypes[0].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[5].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[1].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[6].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[9].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[12].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[15].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[7].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[10].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[13].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[17].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_customers_proto_rawDesc), len(file_quorate_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   31,
+			NumMessages:   34,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   2,
 		},
 		GoTypes:           file_quorate_v1_customers_proto_goTypes,
 		DependencyIndexes: file_quorate_v1_customers_proto_depIdxs,

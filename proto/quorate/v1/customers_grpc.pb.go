@@ -51,7 +51,7 @@ type CustomersClient interface {
 	GetCustomer(ctx context.Context, in *GetCustomerRequest, opts ...grpc.CallOption) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(ctx context.Context, in *ListCustomersRequest, opts ...grpc.CallOption) (*ListCustomersResponse, error)
-	// Removes a customer's record, so that the rule counts again. Use and closed periods stay.
+	// Removes a customer's record, so that the rule counts again. Use, closed periods and the ids of top-ups stay.
 	RemoveCustomer(ctx context.Context, in *RemoveCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.
 	TopUpCustomer(ctx context.Context, in *TopUpCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
@@ -171,7 +171,7 @@ type CustomersServer interface {
 	GetCustomer(context.Context, *GetCustomerRequest) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(context.Context, *ListCustomersRequest) (*ListCustomersResponse, error)
-	// Removes a customer's record, so that the rule counts again. Use and closed periods stay.
+	// Removes a customer's record, so that the rule counts again. Use, closed periods and the ids of top-ups stay.
 	RemoveCustomer(context.Context, *RemoveCustomerRequest) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.
 	TopUpCustomer(context.Context, *TopUpCustomerRequest) (*CustomerChange, error)
@@ -418,6 +418,116 @@ var Customers_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListEvents",
 			Handler:    _Customers_ListEvents_Handler,
+		},
+	},
+	Streams:  []grpc.StreamDesc{},
+	Metadata: "quorate/v1/customers.proto",
+}
+
+const (
+	Periods_RenewCustomer_FullMethodName = "/quorate.v1.Periods/RenewCustomer"
+)
+
+// PeriodsClient is the client API for Periods service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// Periods changes the periods of customers. It names them as Customers does. A cluster before version 5 answers
+// FAILED_PRECONDITION.
+type PeriodsClient interface {
+	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
+	RenewCustomer(ctx context.Context, in *RenewCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
+}
+
+type periodsClient struct {
+	cc grpc.ClientConnInterface
+}
+
+func NewPeriodsClient(cc grpc.ClientConnInterface) PeriodsClient {
+	return &periodsClient{cc}
+}
+
+func (c *periodsClient) RenewCustomer(ctx context.Context, in *RenewCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CustomerChange)
+	err := c.cc.Invoke(ctx, Periods_RenewCustomer_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// PeriodsServer is the server API for Periods service.
+// All implementations must embed UnimplementedPeriodsServer
+// for forward compatibility.
+//
+// Periods changes the periods of customers. It names them as Customers does. A cluster before version 5 answers
+// FAILED_PRECONDITION.
+type PeriodsServer interface {
+	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
+	RenewCustomer(context.Context, *RenewCustomerRequest) (*CustomerChange, error)
+	mustEmbedUnimplementedPeriodsServer()
+}
+
+// UnimplementedPeriodsServer must be embedded to have
+// forward compatible implementations.
+//
+// NOTE: this should be embedded by value instead of pointer to avoid a nil
+// pointer dereference when methods are called.
+type UnimplementedPeriodsServer struct{}
+
+func (UnimplementedPeriodsServer) RenewCustomer(context.Context, *RenewCustomerRequest) (*CustomerChange, error) {
+	return nil, status.Error(codes.Unimplemented, "method RenewCustomer not implemented")
+}
+func (UnimplementedPeriodsServer) mustEmbedUnimplementedPeriodsServer() {}
+func (UnimplementedPeriodsServer) testEmbeddedByValue()                 {}
+
+// UnsafePeriodsServer may be embedded to opt out of forward compatibility for this service.
+// Use of this interface is not recommended, as added methods to PeriodsServer will
+// result in compilation errors.
+type UnsafePeriodsServer interface {
+	mustEmbedUnimplementedPeriodsServer()
+}
+
+func RegisterPeriodsServer(s grpc.ServiceRegistrar, srv PeriodsServer) {
+	// If the following call panics, it indicates UnimplementedPeriodsServer was
+	// embedded by pointer and is nil.  This will cause panics if an
+	// unimplemented method is ever invoked, so we test this at initialization
+	// time to prevent it from happening at runtime later due to I/O.
+	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
+		t.testEmbeddedByValue()
+	}
+	s.RegisterService(&Periods_ServiceDesc, srv)
+}
+
+func _Periods_RenewCustomer_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RenewCustomerRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeriodsServer).RenewCustomer(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Periods_RenewCustomer_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeriodsServer).RenewCustomer(ctx, req.(*RenewCustomerRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+// Periods_ServiceDesc is the grpc.ServiceDesc for Periods service.
+// It's only intended for direct use with grpc.RegisterService,
+// and not to be introspected or modified (even as a copy)
+var Periods_ServiceDesc = grpc.ServiceDesc{
+	ServiceName: "quorate.v1.Periods",
+	HandlerType: (*PeriodsServer)(nil),
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "RenewCustomer",
+			Handler:    _Periods_RenewCustomer_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -284,6 +284,33 @@ func local_request_Customers_ListEvents_0(ctx context.Context, marshaler runtime
 	return msg, metadata, err
 }
 
+func request_Periods_RenewCustomer_0(ctx context.Context, marshaler runtime.Marshaler, client extQuoratev1.PeriodsClient, req *http.Request, pathParams map[string]string) (proto.Message, runtime.ServerMetadata, error) {
+	var (
+		protoReq extQuoratev1.RenewCustomerRequest
+		metadata runtime.ServerMetadata
+	)
+	if err := marshaler.NewDecoder(req.Body).Decode(&protoReq); err != nil && !errors.Is(err, io.EOF) {
+		return nil, metadata, status.Errorf(codes.InvalidArgument, "%v", err)
+	}
+	if req.Body != nil {
+		_, _ = io.Copy(io.Discard, req.Body)
+	}
+	msg, err := client.RenewCustomer(ctx, &protoReq, grpc.Header(&metadata.HeaderMD), grpc.Trailer(&metadata.TrailerMD))
+	return msg, metadata, err
+}
+
+func local_request_Periods_RenewCustomer_0(ctx context.Context, marshaler runtime.Marshaler, server extQuoratev1.PeriodsServer, req *http.Request, pathParams map[string]string) (proto.Message, runtime.ServerMetadata, error) {
+	var (
+		protoReq extQuoratev1.RenewCustomerRequest
+		metadata runtime.ServerMetadata
+	)
+	if err := marshaler.NewDecoder(req.Body).Decode(&protoReq); err != nil && !errors.Is(err, io.EOF) {
+		return nil, metadata, status.Errorf(codes.InvalidArgument, "%v", err)
+	}
+	msg, err := server.RenewCustomer(ctx, &protoReq)
+	return msg, metadata, err
+}
+
 // RegisterCustomersHandlerServer registers the http handlers for service Customers to "mux".
 // UnaryRPC     :call CustomersServer directly.
 // StreamingRPC :currently unsupported pending https://github.com/grpc/grpc-go/issues/906.
@@ -449,6 +476,36 @@ func RegisterCustomersHandlerServer(ctx context.Context, mux *runtime.ServeMux, 
 			return
 		}
 		forward_Customers_ListEvents_0(annotatedContext, mux, outboundMarshaler, w, req, resp, mux.GetForwardResponseOptions()...)
+	})
+
+	return nil
+}
+
+// RegisterPeriodsHandlerServer registers the http handlers for service Periods to "mux".
+// UnaryRPC     :call PeriodsServer directly.
+// StreamingRPC :currently unsupported pending https://github.com/grpc/grpc-go/issues/906.
+// Note that using this registration option will cause many gRPC library features to stop working. Consider using RegisterPeriodsHandlerFromEndpoint instead.
+// GRPC interceptors will not work for this type of registration. To use interceptors, you must use the "runtime.WithMiddlewares" option in the "runtime.NewServeMux" call.
+func RegisterPeriodsHandlerServer(ctx context.Context, mux *runtime.ServeMux, server extQuoratev1.PeriodsServer) error {
+	mux.Handle(http.MethodPost, pattern_Periods_RenewCustomer_0, func(w http.ResponseWriter, req *http.Request, pathParams map[string]string) {
+		ctx, cancel := context.WithCancel(req.Context())
+		defer cancel()
+		var stream runtime.ServerTransportStream
+		ctx = grpc.NewContextWithServerTransportStream(ctx, &stream)
+		inboundMarshaler, outboundMarshaler := runtime.MarshalerForRequest(mux, req)
+		annotatedContext, err := runtime.AnnotateIncomingContext(ctx, mux, req, "/quorate.v1.Periods/RenewCustomer", runtime.WithHTTPPathPattern("/v1/customers/renew"))
+		if err != nil {
+			runtime.HTTPError(ctx, mux, outboundMarshaler, w, req, err)
+			return
+		}
+		resp, md, err := local_request_Periods_RenewCustomer_0(annotatedContext, inboundMarshaler, server, req, pathParams)
+		md.HeaderMD, md.TrailerMD = metadata.Join(md.HeaderMD, stream.Header()), metadata.Join(md.TrailerMD, stream.Trailer())
+		annotatedContext = runtime.NewServerMetadataContext(annotatedContext, md)
+		if err != nil {
+			runtime.HTTPError(annotatedContext, mux, outboundMarshaler, w, req, err)
+			return
+		}
+		forward_Periods_RenewCustomer_0(annotatedContext, mux, outboundMarshaler, w, req, resp, mux.GetForwardResponseOptions()...)
 	})
 
 	return nil
@@ -649,4 +706,68 @@ var (
 	forward_Customers_ImportCustomers_0 = runtime.ForwardResponseMessage
 	forward_Customers_ExportUsage_0     = runtime.ForwardResponseMessage
 	forward_Customers_ListEvents_0      = runtime.ForwardResponseMessage
+)
+
+// RegisterPeriodsHandlerFromEndpoint is same as RegisterPeriodsHandler but
+// automatically dials to "endpoint" and closes the connection when "ctx" gets done.
+func RegisterPeriodsHandlerFromEndpoint(ctx context.Context, mux *runtime.ServeMux, endpoint string, opts []grpc.DialOption) (err error) {
+	conn, err := grpc.NewClient(endpoint, opts...)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			if cerr := conn.Close(); cerr != nil {
+				grpclog.Errorf("Failed to close conn to %s: %v", endpoint, cerr)
+			}
+			return
+		}
+		go func() {
+			<-ctx.Done()
+			if cerr := conn.Close(); cerr != nil {
+				grpclog.Errorf("Failed to close conn to %s: %v", endpoint, cerr)
+			}
+		}()
+	}()
+	return RegisterPeriodsHandler(ctx, mux, conn)
+}
+
+// RegisterPeriodsHandler registers the http handlers for service Periods to "mux".
+// The handlers forward requests to the grpc endpoint over "conn".
+func RegisterPeriodsHandler(ctx context.Context, mux *runtime.ServeMux, conn *grpc.ClientConn) error {
+	return RegisterPeriodsHandlerClient(ctx, mux, extQuoratev1.NewPeriodsClient(conn))
+}
+
+// RegisterPeriodsHandlerClient registers the http handlers for service Periods
+// to "mux". The handlers forward requests to the grpc endpoint over the given implementation of "extQuoratev1.PeriodsClient".
+// Note: the gRPC framework executes interceptors within the gRPC handler. If the passed in "extQuoratev1.PeriodsClient"
+// doesn't go through the normal gRPC flow (creating a gRPC client etc.) then it will be up to the passed in
+// "extQuoratev1.PeriodsClient" to call the correct interceptors. This client ignores the HTTP middlewares.
+func RegisterPeriodsHandlerClient(ctx context.Context, mux *runtime.ServeMux, client extQuoratev1.PeriodsClient) error {
+	mux.Handle(http.MethodPost, pattern_Periods_RenewCustomer_0, func(w http.ResponseWriter, req *http.Request, pathParams map[string]string) {
+		ctx, cancel := context.WithCancel(req.Context())
+		defer cancel()
+		inboundMarshaler, outboundMarshaler := runtime.MarshalerForRequest(mux, req)
+		annotatedContext, err := runtime.AnnotateContext(ctx, mux, req, "/quorate.v1.Periods/RenewCustomer", runtime.WithHTTPPathPattern("/v1/customers/renew"))
+		if err != nil {
+			runtime.HTTPError(ctx, mux, outboundMarshaler, w, req, err)
+			return
+		}
+		resp, md, err := request_Periods_RenewCustomer_0(annotatedContext, inboundMarshaler, client, req, pathParams)
+		annotatedContext = runtime.NewServerMetadataContext(annotatedContext, md)
+		if err != nil {
+			runtime.HTTPError(annotatedContext, mux, outboundMarshaler, w, req, err)
+			return
+		}
+		forward_Periods_RenewCustomer_0(annotatedContext, mux, outboundMarshaler, w, req, resp, mux.GetForwardResponseOptions()...)
+	})
+	return nil
+}
+
+var (
+	pattern_Periods_RenewCustomer_0 = runtime.MustPattern(runtime.NewPattern(1, []int{2, 0, 2, 1, 2, 2}, []string{"v1", "customers", "renew"}, ""))
+)
+
+var (
+	forward_Periods_RenewCustomer_0 = runtime.ForwardResponseMessage
 )
