@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/activity"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -79,9 +80,9 @@ func keyActivityOf(k activity.Key) *quoratev1.KeyActivity {
 	}
 	rule := k.Rule
 	if counter := k.Limit.Counter; counter != "" { // the key does not say which of its rules the customer has
-		rule, m.Rule, m.Name = nil, k.Limit.Class(), "counter "+escaped(counter)
+		rule, m.Rule, m.Name = nil, k.Limit.Class(), "counter "+billing.Escaped(counter)
 	}
-	m.Budget = budgetUsage(rule, *k.Budget)
+	m.Budget = billing.BudgetUsage(rule, *k.Budget)
 	return m
 }
 

@@ -174,9 +174,9 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 		return nil, old, a.toStatus(fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ledger.ErrVersion, old.RulesVersion, *e.ifVersion))
 	}
 	if budgets && resp.GetChanged() {
-		lost, changed, err := a.changedBudgets(ctx, e.set.With(old.KeyLimits()))
+		lost, changed, err := a.billing.ChangedBudgets(ctx, e.set.With(old.KeyLimits()))
 		resp.LostKeys, resp.ChangedKeys = resp.GetLostKeys()+lost, resp.GetChangedKeys()+changed
-		return resp, old, err
+		return resp, old, a.toStatus(err)
 	}
 	return resp, old, nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -145,7 +146,7 @@ func (s blocksService) change(ctx context.Context, verb string, req blocksReques
 		s.feed.announce() // also after an error: the outcome may be unknown
 	}
 	err = s.toStatus(err)
-	s.logChange(ctx, oneLine(req.GetDomain()+": "+because(verb+e.logged(), req.GetReason())), fmt.Sprintf("%d changed", e.resp.GetChanged()), err)
+	s.logChange(ctx, oneLine(req.GetDomain()+": "+billing.Because(verb+e.logged(), req.GetReason())), fmt.Sprintf("%d changed", e.resp.GetChanged()), err)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -87,6 +88,6 @@ func fromBlock(b ledger.Block) *quoratev1.Block {
 	for _, e := range entries {
 		m.Entries = append(m.Entries, &quoratev1.Entry{Key: strings.ToValidUTF8(e.Key, "�"), Value: strings.ToValidUTF8(e.Value, "�")})
 	}
-	m.Until, m.Time = timestamp(quota.Micros(b.Until)*quota.Second), wallTime(b.Origin.Time)
+	m.Until, m.Time = billing.Timestamp(quota.Micros(b.Until)*quota.Second), wallTime(b.Origin.Time)
 	return m
 }

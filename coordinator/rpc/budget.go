@@ -3,9 +3,9 @@ package rpc
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -83,16 +83,13 @@ func (b budgetService) sender(ctx context.Context, m *quoratev1.Sender, forStore
 	return Sender{m.GetCluster(), m.GetRegion(), m.GetIncarnation()}, b.isAgent(ctx, agentID{m.GetRegion(), m.GetAgent()})
 }
 
-// flushWithin is how long flush waits for the regions.
-const flushWithin = 1500 * time.Millisecond
-
 // flush has booked what the regions have spent of some lines until now. It gives up on regions that are slow or away.
 // The error is a gRPC status.
 func (s *Server) flush(ctx context.Context, lines budget.Set) error {
 	if s.cfg.Books == nil {
 		return nil
 	}
-	wait, cancel := context.WithTimeout(ctx, flushWithin)
+	wait, cancel := context.WithTimeout(ctx, billing.FlushWithin)
 	defer cancel()
 	for range 2 { // the first batch may have been sealed before the call
 		if err := s.cfg.Books.Collect(wait, lines); err != nil && wait.Err() == nil {

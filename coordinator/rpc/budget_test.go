@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -122,7 +123,7 @@ func TestFlushCollectsTwiceAndGivesUpOnSlowRegions(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			books, began := &anyBooks{collecting: collecting}, time.Now()
 			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), budget.All)
-			if have := books.collected.Load(); err != nil || have != want || time.Since(began) > flushWithin {
+			if have := books.collected.Load(); err != nil || have != want || time.Since(began) > billing.FlushWithin {
 				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(began), want)
 			}
 		})

@@ -4,113 +4,105 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+// EventMessage returns an event as ListEvents answers it, and as a webhook sends it.
+func EventMessage(e budget.Event) *v1.CustomerEvent { return billing.EventMessage(e) }
+
+// customersService passes the calls about customers to package billing, and turns its errors into statuses.
 type customersService struct {
-	quoratev1.UnimplementedCustomersServer
+	v1.UnimplementedCustomersServer
+	v1.UnimplementedAccountsServer
+	v1.UnimplementedPeriodsServer
 	*Server
 }
 
-// config returns the configuration of a cluster that has records, without a leadership check.
-func (s customersService) config() (c ledger.Config, err error) {
-	if s.cfg.Books == nil {
-		return c, ledger.ErrNeedsUpgrade
-	}
-	var tooOld error
-	if err := s.cfg.Books.Peek(func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(quota.CustomerVersion) }); err != nil {
-		return c, err
-	}
-	return c, tooOld
-}
-
-// find returns the customer that a request names, without a leadership check.
-func (s customersService) find(domain string, name customerName) (foundCustomer, error) {
-	c, err := s.config()
+// translate makes a call of package billing.
+func translate[Q, A any](
+	ctx context.Context, s customersService, call func(context.Context, Q) (*A, error), q Q,
+) (*A, error) {
+	a, err := call(ctx, q)
 	if err != nil {
-		return foundCustomer{}, err
-	}
-	return findCustomer(c, domain, name)
-}
-
-// confirm is for an outcome that no commit has confirmed. A leader that was deposed may have old rules and records, so it must not answer.
-func (s customersService) confirm(ctx context.Context, outcome error) error {
-	if err := s.node.Read(ctx, func(View) {}); err != nil {
-		return s.toStatus(err)
-	}
-	return s.toStatus(outcome)
-}
-
-// GetCustomer implements quoratev1.CustomersServer.
-func (s customersService) GetCustomer(ctx context.Context, req *quoratev1.GetCustomerRequest) (*quoratev1.GetCustomerResponse, error) {
-	found, err := s.find(req.GetDomain(), req)
-	if err != nil {
-		return nil, s.confirm(ctx, err)
-	}
-	fresh, err := s.freshen(ctx, budget.Only(budget.ShardOf(found.key)))
-	if err != nil {
-		return nil, err
-	}
-	resp := &quoratev1.GetCustomerResponse{AsOf: timestamp(fresh.asOf)}
-	err = s.node.Read(ctx, func(v View) {
-		u := found.usage(v)
-		away := absencesFor(v.Ledger.Books(), u)
-		resp.Customer, resp.Regions = customerMessage(u, away), customerRegions(v, u.Key, fresh)
-		for _, p := range u.Customer.Closed {
-			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, away))
-		}
-		if r := u.Customer.Record; r != nil {
-			for _, e := range r.Edits {
-				resp.Edits = append(resp.Edits, customerEdit(e))
-			}
-		}
-	})
-	return resp, s.toStatus(err)
-}
-
-func customerRegions(v View, k quota.Key, fresh freshness) (all []*quoratev1.CustomerRegion) {
-	since := map[string]quota.Micros{}
-	for _, a := range fresh.away(v) {
-		since[a.GetRegion()] = quota.Micros(a.GetSinceUs())
-	}
-	for _, r := range v.Ledger.Regions() {
-		allowance, _ := v.Ledger.Books().Allowance(r.Name, k)
-		all = append(all, &quoratev1.CustomerRegion{Region: r.Name, Allowance: requests(allowance), AwaySince: timestamp(since[r.Name])})
-	}
-	return all
-}
-
-// ListCustomers implements quoratev1.CustomersServer. It does not wait for the regions.
-func (s customersService) ListCustomers(ctx context.Context, req *quoratev1.ListCustomersRequest) (*quoratev1.ListCustomersResponse, error) {
-	c, err := s.config()
-	var from bookmark
-	if err == nil {
-		from, err = parsePageText(req.GetPage())
-	}
-	if err != nil {
-		return nil, s.confirm(ctx, err)
-	}
-	var shards [][]budget.Usage
-	var away []budget.Absence
-	ours := inDomain(req.GetDomain())
-	if err := s.node.Read(ctx, func(v View) {
-		shards = copyAccounts(v.Ledger.Books(), from.shard, func(u budget.Usage) bool { return u.Customer.Record != nil && ours(u) })
-		away = v.Ledger.Books().Absences()
-	}); err != nil {
 		return nil, s.toStatus(err)
 	}
-	page, next := cutPage(from, shards, pageSize(req.GetPageSize()), 1)
-	resp, at := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}, absencesOf(away)
-	for _, u := range page {
-		resp.Customers = append(resp.Customers, customerMessage(u, at))
+	return a, nil
+}
+
+func (s customersService) SetCustomer(ctx context.Context, q *v1.SetCustomerRequest) (*v1.CustomerChange, error) {
+	return translate(ctx, s, s.billing.SetCustomer, q)
+}
+
+func (s customersService) GetCustomer(ctx context.Context, q *v1.GetCustomerRequest) (*v1.GetCustomerResponse, error) {
+	return translate(ctx, s, s.billing.GetCustomer, q)
+}
+
+func (s customersService) ListCustomers(
+	ctx context.Context, q *v1.ListCustomersRequest,
+) (*v1.ListCustomersResponse, error) {
+	return translate(ctx, s, s.billing.ListCustomers, q)
+}
+
+func (s customersService) RemoveCustomer(ctx context.Context, q *v1.RemoveCustomerRequest) (*v1.CustomerChange, error) {
+	return translate(ctx, s, s.billing.RemoveCustomer, q)
+}
+
+func (s customersService) TopUpCustomer(ctx context.Context, q *v1.TopUpCustomerRequest) (*v1.CustomerChange, error) {
+	return translate(ctx, s, s.billing.TopUpCustomer, q)
+}
+
+func (s customersService) ImportCustomers(
+	ctx context.Context, q *v1.ImportCustomersRequest,
+) (*v1.ImportCustomersResponse, error) {
+	return translate(ctx, s, s.billing.ImportCustomers, q)
+}
+
+func (s customersService) ExportUsage(ctx context.Context, q *v1.ExportUsageRequest) (*v1.ExportUsageResponse, error) {
+	return translate(ctx, s, s.billing.ExportUsage, q)
+}
+
+func (s customersService) ListEvents(ctx context.Context, q *v1.ListEventsRequest) (*v1.ListEventsResponse, error) {
+	return translate(ctx, s, s.billing.ListEvents, q)
+}
+
+func (s customersService) ListUsage(ctx context.Context, q *v1.ListUsageRequest) (*v1.ListUsageResponse, error) {
+	return translate(ctx, s, s.billing.ListUsage, q)
+}
+
+// billingLeader implements billing.Leader.
+type billingLeader struct{ *Server }
+
+func (v View) forBilling() billing.View {
+	return billing.View{Ledger: v.Ledger, Budgets: v.Budgets, Now: v.Now}
+}
+
+func (l billingLeader) Read(ctx context.Context, read func(billing.View)) error {
+	return l.node.Read(ctx, func(v View) { read(v.forBilling()) })
+}
+
+func (l billingLeader) Peek(read func(billing.View)) error {
+	if l.cfg.Books == nil {
+		return ledger.ErrNeedsUpgrade
 	}
-	if req.GetPage() == "" {
-		resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
-		if len(page) == 0 && resp.GetNextPage() == "" { // records outlive their domain
-			return resp, s.toStatus(knowsDomain(c.Rules(), req.GetDomain()))
-		}
+	return l.cfg.Books.Peek(func(v View) { read(v.forBilling()) })
+}
+
+func (l billingLeader) Amend(ctx context.Context, m *budget.Amendment) error {
+	return l.cfg.Books.Amend(ctx, m)
+}
+
+func (l billingLeader) Flush(ctx context.Context, lines budget.Set) error { return l.flush(ctx, lines) }
+
+func (l billingLeader) Who(ctx context.Context) string {
+	who, proven := l.who(ctx)
+	if !proven {
+		who += " (not proven)"
 	}
-	return resp, nil
+	return who
+}
+
+func (l billingLeader) Log(ctx context.Context, what, result string, err error) {
+	l.logChange(ctx, what, result, l.toStatus(err))
 }

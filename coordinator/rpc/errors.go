@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -33,10 +34,10 @@ var codesOf = []struct {
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
 	{ledger.ErrBlocks, codes.FailedPrecondition},
 	{rules.ErrBlock, codes.InvalidArgument},
-	{errNoBudget, codes.NotFound},
-	{errCustomer, codes.InvalidArgument},
-	{errHasBalance, codes.FailedPrecondition},
-	{errNotKept, codes.OutOfRange},
+	{billing.ErrNoBudget, codes.NotFound},
+	{billing.ErrRequest, codes.InvalidArgument},
+	{billing.ErrHasBalance, codes.FailedPrecondition},
+	{billing.ErrNotKept, codes.OutOfRange},
 	{budget.ErrRecordVersion, codes.Aborted},
 	{budget.ErrRecords, codes.FailedPrecondition},
 	{budget.ErrOtherTopUp, codes.AlreadyExists},

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -31,7 +32,7 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		}
 	}
 	x := explanation{
-		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{}, budgets: map[*quoratev1.ExplainedLimit]namedBudget{},
+		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{}, budgets: map[*quoratev1.ExplainedLimit]billing.Budget{},
 	}
 	var cluster string
 	var agents []agentID
@@ -55,9 +56,9 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 	var left map[string]map[quota.Key]quota.Tokens
 	var asking sync.WaitGroup
 	asking.Go(func() { left = a.ask(ctx, cluster, agents, slices.Collect(maps.Values(x.rates))) })
-	fresh, err := a.freshen(ctx, linesOf(slices.Collect(maps.Values(x.budgets))))
+	fresh, err := a.billing.Freshen(ctx, billing.LinesOf(slices.Collect(maps.Values(x.budgets))))
 	if asking.Wait(); err != nil {
-		return nil, err
+		return nil, a.toStatus(err)
 	}
 	return x.resp, a.read(ctx, func(v View) {
 		for m, k := range x.rates {
@@ -73,7 +74,7 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 type explanation struct {
 	resp    *quoratev1.ExplainResponse
 	rates   map[*quoratev1.ExplainedLimit]quota.Key
-	budgets map[*quoratev1.ExplainedLimit]namedBudget
+	budgets map[*quoratev1.ExplainedLimit]billing.Budget
 }
 
 func (x explanation) addRate(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) {
@@ -81,7 +82,7 @@ func (x explanation) addRate(v View, rule *rules.Rule, l *rules.Limit, k quota.K
 	x.resp.Limits, x.rates[m] = append(x.resp.Limits, m), k
 }
 
-func (x explanation) addBudget(b namedBudget) {
+func (x explanation) addBudget(b billing.Budget) {
 	m := &quoratev1.ExplainedLimit{}
 	x.resp.Limits, x.budgets[m] = append(x.resp.Limits, m), b
 }
@@ -90,7 +91,7 @@ func (x explanation) addBudget(b namedBudget) {
 func (x explanation) addKey(v View, k quota.Key) {
 	set := v.Ledger.Current().Rules()
 	if _, l := set.BudgetOf(k); l != nil && v.Ledger.Books() != nil {
-		x.addBudget(budgetOfKey(set, k))
+		x.addBudget(billing.BudgetOfKey(set, k))
 	} else if rule, l := set.LimitOf(k); l != nil {
 		x.addRate(v, rule, l, k)
 	}
@@ -125,7 +126,7 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 	switch {
 	case own != nil && counted(own):
 		own, key = whose.AsBudget(own, key)
-		x.addBudget(namedBudget{key: key, rule: whose, limit: own})
+		x.addBudget(billing.Budget{Key: key, Rule: whose, Limit: own})
 	case own != nil:
 		x.addRate(v, whose, own, key)
 	case rule == nil:
@@ -134,7 +135,7 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 	default:
 		for i := range rule.Limits {
 			if l := &rule.Limits[i]; counted(l) {
-				x.addBudget(budgetOfRule(rule, domain, entries, i))
+				x.addBudget(billing.BudgetOfRule(rule, domain, entries, i))
 			} else {
 				x.addRate(v, rule, l, keyOf(v, rule, domain, entries, i))
 			}

@@ -5,18 +5,19 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // explainBudget says what is used of a budget, and what each region may spend of it.
-func explainBudget(v View, m *quoratev1.ExplainedLimit, b namedBudget, fresh freshness) {
-	u := b.usage(v)
+func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh billing.Freshness) {
+	u := b.Usage(v.forBilling())
 	if u.Counted == nil { // the rules have changed meanwhile
 		return
 	}
-	m.Budget, m.Away = budgetUsage(b.rule, u), fresh.away(v)
+	m.Budget, m.Away = billing.BudgetUsage(b.Rule, u), fresh.Away(v.forBilling())
 	m.Rule, m.LimitName, m.Algorithm = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class()), m.GetBudget().GetLimitName(), m.GetBudget().GetAlgorithm()
 	left := m.GetBudget().GetLeftMicrotokens()
 	m.LeftMicrotokens, m.AccountOpen = &left, u.Used > 0 || u.Customer.Record != nil
@@ -27,10 +28,10 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b namedBudget, fresh fre
 	}
 	id, _ := rules.DecodeBudgetKey(u.Key) // a key that is counted decodes
 	m.Account = &quoratev1.Account{
-		Key: m.GetBudget().GetKey(), Domain: escaped(id.Domain), Descriptor_: m.GetBudget().GetDescriptor_(),
+		Key: m.GetBudget().GetKey(), Domain: billing.Escaped(id.Domain), Descriptor_: m.GetBudget().GetDescriptor_(),
 		Limit: quoratev1.FromCapacity(whole), Pool: quoratev1.FromCapacity(whole),
 	}
-	for _, one := range limitsOf(v.Ledger.Current(), b.single) {
+	for _, one := range limitsOf(v.Ledger.Current(), b.Single) {
 		m.Temporary = append(m.Temporary, temporaryLimit(v.Ledger, one))
 		m.Account.LimitUntilS = max(m.Account.LimitUntilS, one.Until)
 	}
@@ -62,7 +63,7 @@ func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*
 	}
 	away := slices.ContainsFunc(allAway, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == d.GetRegion() })
 	switch {
-	case isBan(u.Counted) || u.Limit == 0 && u.Left() == 0 && !u.Counted.Prepaid():
+	case billing.IsBan(u.Counted) || u.Limit == 0 && u.Left() == 0 && !u.Counted.Prepaid():
 		return reasonZero
 	case u.Left() < max(denied, u.Counted.Cost(quota.Token)):
 		return reasonExhausted

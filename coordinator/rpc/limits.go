@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -151,15 +152,8 @@ func entriesOf(key *quoratev1.KeyName) (all []rules.Entry) {
 
 // findKey returns the first reading of a key: see rules.Set.Readings.
 func findKey(c ledger.Config, key *quoratev1.KeyName) (foundKey, error) {
-	k := foundKey{config: c, domain: key.GetDomain(), entries: c.Rules().Readings(key.GetDomain(), entriesOf(key))[0]}
-	var trace []string
-	if k.rule, trace = c.Rules().ExplainAnyOrder(k.domain, k.entries); k.rule == nil {
-		return k, fmt.Errorf("%w: no rule counts it: %s", rules.ErrKeyLimit, trace[len(trace)-1])
-	}
-	if len(k.rule.Limits) == 0 {
-		return k, fmt.Errorf("%w: the rule %s is unlimited", rules.ErrKeyLimit, k.rule.ID)
-	}
-	return k, nil
+	d, err := billing.Find(c, key.GetDomain(), entriesOf(key))
+	return foundKey{config: c, domain: d.Domain, entries: d.Entries, rule: d.Rule}, err
 }
 
 // name returns the key without limit and window.
@@ -250,19 +244,11 @@ func (a adminService) changeLimits(ctx context.Context, key *quoratev1.KeyName, 
 		shown, err = a.tryLimits(ctx, key, reason, edit, resp)
 	}
 	err = a.toStatus(err)
-	a.logChange(ctx, oneLine(shown+": "+because(what, reason)), versionOf(true, "configuration", resp.GetConfigVersion()), err)
+	a.logChange(ctx, oneLine(shown+": "+billing.Because(what, reason)), versionOf(true, "configuration", resp.GetConfigVersion()), err)
 	if err != nil {
 		return nil, err
 	}
 	return resp, nil
-}
-
-// because adds a reason to a change, if there is one.
-func because(what, reason string) string {
-	if reason = oneLine(reason); reason != "" {
-		what += ", because: " + reason
-	}
-	return what
 }
 
 // tryLimits also returns the key for the log.
@@ -318,7 +304,7 @@ func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryL
 		m.NoEffect = strings.TrimPrefix(err.Error(), rules.ErrKeyLimit.Error()+": ")
 		return m
 	}
-	m.RuleLimit, m.NoEffect = replaced.String(), beatenByRecord(led, l, replaced)
+	m.RuleLimit, m.NoEffect = replaced.String(), billing.BeatenByRecord(led, l, replaced)
 	if l.Reset == 0 {
 		own := *replaced
 		own.RequestsPerUnit = uint32(l.Requests)

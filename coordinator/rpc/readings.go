@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -42,7 +43,7 @@ func (a adminService) eachReading(ctx context.Context, key *quoratev1.KeyName, c
 			failed = err
 		case codes.InvalidArgument:
 			failed = err
-			notes = append(notes, fmt.Sprintf("nothing has changed for %s: %s", shownEntries(set, domain, entries), status.Convert(err).Message()))
+			notes = append(notes, fmt.Sprintf("nothing has changed for %s: %s", billing.Shown(set, domain, entries), status.Convert(err).Message()))
 		default:
 			return nil, err
 		}
@@ -69,9 +70,9 @@ func readingNotes(set *rules.Set, domain string, typed []rules.Entry, readings [
 	switch {
 	case len(readings) > 1:
 		notes = append(notes, fmt.Sprintf("this names two keys: %s for values from a source like client:ip or request:path, and %s for Envoy and literal values",
-			shownEntries(set, domain, last), shownEntries(set, domain, readings[0])))
+			billing.Shown(set, domain, last), billing.Shown(set, domain, readings[0])))
 	case !sameEntries(typed, last):
-		notes = append(notes, "the rules count this as "+shownEntries(set, domain, last))
+		notes = append(notes, "the rules count this as "+billing.Shown(set, domain, last))
 	}
 	if slices.ContainsFunc(typed, func(e rules.Entry) bool {
 		_, single := normal.ParseAddress(e.Value)
@@ -85,17 +86,4 @@ func readingNotes(set *rules.Set, domain string, typed []rules.Entry, readings [
 // sameEntries reports whether a reading has the typed entries, in any order. A digest stands for itself.
 func sameEntries(typed, reading []rules.Entry) bool {
 	return !slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) == "" && !slices.Contains(reading, e) })
-}
-
-// shownEntries returns a reading for people, without the values that its rule hides.
-func shownEntries(set *rules.Set, domain string, entries []rules.Entry) string {
-	rule := set.Match(domain, entries)
-	var parts []string
-	for i, e := range entries {
-		if rule != nil && rules.DigestIn(e.Value) == "" {
-			e.Value = rule.Shown(i, e.Value)
-		}
-		parts = append(parts, e.String())
-	}
-	return strings.Join(parts, ", ")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -54,21 +55,9 @@ func findBudgetReset(l *ledger.Ledger, name *quoratev1.KeyName) (r budgetReset) 
 	return r
 }
 
-// overrides returns the keys of the budgets that requests for k can bring with a period, or with any for 0.
-func (k foundKey) overrides(period quota.Micros) (keys []quota.Key) {
-	for _, unit := range []rules.Unit{rules.UnitDay, rules.UnitWeek, rules.UnitMonth, rules.UnitYear} {
-		o, _ := rules.NewOverride(1, unit) // which fails only for other units
-		rule, limit, key := k.config.Rules().Overridden(k.domain, k.entries, o)
-		if limit == nil || !limit.IsBudget() || period != 0 && period != limit.Rate.Per {
-			continue
-		}
-		if k.rule != nil && len(k.rule.Limits) > 0 {
-			key = quota.Key(k.name()) // the caller may have given digests
-		}
-		_, key = rule.AsBudget(limit, key)
-		keys = append(keys, key)
-	}
-	return keys
+// overrides is billing.Descriptor.Overrides.
+func (k foundKey) overrides(period quota.Micros) []quota.Key {
+	return billing.Descriptor{Config: k.config, Domain: k.domain, Entries: k.entries, Rule: k.rule}.Overrides(period)
 }
 
 // forgive resets budgets, and logs it. What the regions have spent is booked first, or it would count afterwards.
@@ -93,7 +82,7 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 		})
 	}
 	err = a.toStatus(err)
-	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+because("forgive what was spent of budgets", reason)), "done", err)
+	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+billing.Because("forgive what was spent of budgets", reason)), "done", err)
 	if err != nil {
 		return nil, err
 	}

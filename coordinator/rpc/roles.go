@@ -73,6 +73,7 @@ var callers = map[string][]identity.Role{
 	quoratev1.Customers_RemoveCustomer_FullMethodName:  support,
 	quoratev1.Customers_TopUpCustomer_FullMethodName:   support,
 	quoratev1.Customers_ImportCustomers_FullMethodName: support,
+	quoratev1.Periods_RenewCustomer_FullMethodName:     support,
 	quoratev1.Customers_GetCustomer_FullMethodName:     readers,
 	quoratev1.Customers_ListCustomers_FullMethodName:   readers,
 	quoratev1.Customers_ExportUsage_FullMethodName:     readers,

@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -72,6 +73,7 @@ type Server struct {
 	looks   looks
 	feed    *blockFeed
 	metrics metrics
+	billing *billing.Service
 }
 
 // New returns a server that does not listen yet.
@@ -90,6 +92,7 @@ func New(cfg Config, node Node) *Server {
 	}
 	s := &Server{cfg: cfg, node: node, health: health.NewServer(), feed: newBlockFeed()}
 	s.streams = streams{open: map[*stream]bool{}, inRegion: map[string]int{}, byAgent: map[agentID]*stream{}}
+	s.billing = billing.New(billingLeader{s})
 	s.looks.open = map[*look]bool{}
 	s.metrics = newMetrics(cfg.Registerer, func() float64 { return float64(s.streams.count()) })
 	options := []grpc.ServerOption{
@@ -119,8 +122,9 @@ func New(cfg Config, node Node) *Server {
 	quoratev1.RegisterClusterServer(s.grpc, clusterService{Server: s})
 	quoratev1.RegisterBudgetServer(s.grpc, budgetService{Server: s})
 	quoratev1.RegisterBackupsServer(s.grpc, backupsService{Server: s})
-	quoratev1.RegisterAccountsServer(s.grpc, usageService{Server: s})
+	quoratev1.RegisterAccountsServer(s.grpc, customersService{Server: s})
 	quoratev1.RegisterCustomersServer(s.grpc, customersService{Server: s})
+	quoratev1.RegisterPeriodsServer(s.grpc, customersService{Server: s})
 	quoratev1.RegisterBlocksServer(s.grpc, blocksService{Server: s})
 	quoratev1.RegisterBlockFeedServer(s.grpc, blockFeedService{Server: s})
 	healthv1.RegisterHealthServer(s.grpc, s.health)

@@ -17,7 +17,9 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 // forPeople are the files that write times for people and their programs, or read when a temporary limit or a block ends.
 var forPeople = []string{
 	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
-	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go", "coordinator/rpc/customer_message.go", "coordinator/rpc/usage_periods.go",
+	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
+	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
+	"coordinator/internal/billing/usage_periods.go",
 	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
 }
 

@@ -1,15 +1,17 @@
-package rpc
+package billing
 
 import (
 	"cmp"
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 const (
@@ -37,7 +39,7 @@ type bookmark struct {
 // withTime begins a bookmark that has asOf. It is no shard.
 const withTime = 0xff
 
-var errPage = malformed("page", "not the next_page of an answer")
+var errPage = fmt.Errorf("%w: field page: not the next_page of an answer", quoratev1.ErrMalformed)
 
 func parseBookmark(page []byte) (b bookmark, err error) {
 	if len(page) > 9 && page[0] == withTime {

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"fmt"
@@ -15,8 +15,8 @@ import (
 // requests returns an amount as the service Customers has it. Every amount has a number of its own.
 func requests(n quota.Tokens) float64 { return float64(n) / float64(quota.Token) }
 
-// timestamp returns a Unix time, nil for 0.
-func timestamp(unix quota.Micros) *timestamppb.Timestamp {
+// Timestamp returns a Unix time, nil for 0.
+func Timestamp(unix quota.Micros) *timestamppb.Timestamp {
 	if unix == 0 {
 		return nil
 	}
@@ -53,7 +53,7 @@ func absencesFor(b *budget.Books, u budget.Usage) absences {
 
 func customerPeriod(p budget.Period, away absences) *quoratev1.CustomerPeriod {
 	return &quoratev1.CustomerPeriod{
-		Start: timestamp(p.Start), End: timestamp(p.End), Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
+		Start: Timestamp(p.Start), End: Timestamp(p.End), Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
 		AwayAtStart: away[p.Start], AwayAtEnd: away[p.End],
 	}
 }
@@ -79,7 +79,7 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 	switch {
 	case l == nil:
 		return "no rule counts this budget; the record is kept for a rule that comes back"
-	case isBan(l):
+	case IsBan(l):
 		return "the rule or a temporary limit allows 0, which no record raises"
 	case r.Limit != budget.None && l.Prepaid():
 		return "the budget is prepaid, so the own limit does not count"
@@ -91,7 +91,7 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 
 func customerEdit(e budget.Edit) *quoratev1.CustomerEdit {
 	return &quoratev1.CustomerEdit{
-		Time: timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: ownLimit(e.Limit), Anchor: e.Anchor.String(), TopUpId: e.ID, TopUp: requests(e.TopUp),
+		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: ownLimit(e.Limit), Anchor: e.Anchor.String(), TopUpId: e.ID, TopUp: requests(e.TopUp),
 	}
 }
 
@@ -108,12 +108,12 @@ func per(l *rules.Limit) string {
 	return l.Unit.String()
 }
 
-// isBan reports whether a limit denies all requests, whatever a record says.
-func isBan(l *rules.Limit) bool { return l.IsFinal() && !l.Override }
+// IsBan reports whether a limit denies all requests, whatever a record says.
+func IsBan(l *rules.Limit) bool { return l.IsFinal() && !l.Override }
 
 // inForce returns the limit that a request meets, and what it can spend.
 func inForce(u budget.Usage) (limit, left quota.Tokens) {
-	if u.Counted == nil || isBan(u.Counted) {
+	if u.Counted == nil || IsBan(u.Counted) {
 		return 0, 0
 	}
 	return u.Limit, u.Left()

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"errors"
@@ -66,7 +66,7 @@ func TestWhichPeriodsARequestMeans(t *testing.T) {
 		if len(chosen.warnings) > 0 {
 			have, chosen.warnings = append(have, "?"), nil
 		}
-		if err := chosen.check(set.Budgets()); errors.Is(err, errNotKept) {
+		if err := chosen.check(set.Budgets()); errors.Is(err, ErrNotKept) {
 			have = append(have, "!!")
 		} else if len(chosen.warnings) > 0 {
 			have = append(have, "!")

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"cmp"
@@ -13,14 +13,13 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// errCustomer means that a request about a customer is wrong. The text says why.
-var errCustomer = errors.New("invalid request")
+// ErrRequest means that a request about a customer is wrong. The text says why.
+var ErrRequest = errors.New("invalid request")
 
 func wrongf(format string, args ...any) error {
-	return fmt.Errorf("%w: %w", errCustomer, fmt.Errorf(format, args...))
+	return fmt.Errorf("%w: %w", ErrRequest, fmt.Errorf(format, args...))
 }
 
 // customerName is the part of a request that names a customer of a domain.
@@ -31,7 +30,7 @@ type customerName interface {
 
 // foundCustomer is the budget that a request names, with what its caller should know about the name.
 type foundCustomer struct {
-	namedBudget
+	Budget
 	// terms is the limit that says what a record can have.
 	terms    *rules.Limit
 	warnings []string
@@ -47,35 +46,30 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 		return foundCustomer{}, wrongf("a customer has 1 to %d keys, like customer=ann, and this one has %d", rules.MaxDepth, len(typed))
 	}
 	readings := set.Readings(domain, typed)
-	k := foundKey{config: c, domain: domain, entries: readings[0], rule: set.Match(domain, readings[0])}
+	k := Descriptor{Config: c, Domain: domain, Entries: readings[0], Rule: set.Match(domain, readings[0])}
 	if slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
-		k, _ = findEntries(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
+		k, _ = Find(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
 	}
 	all := k.customerBudgets()
 	if len(all) == 0 {
-		return foundCustomer{}, noBudget(findEntries(c, domain, typed))
+		return foundCustomer{}, noBudget(Find(c, domain, typed))
 	}
 	b, err := chooseBudget(all, name.GetBudget())
 	if err != nil {
 		return foundCustomer{}, err
 	}
-	found := foundCustomer{namedBudget: b, terms: b.limit}
+	found := foundCustomer{Budget: b, terms: b.Limit}
 	if found.terms == nil {
-		_, found.terms = set.BudgetOf(b.key)
+		_, found.terms = set.BudgetOf(b.Key)
 	}
 	if len(readings) > 1 {
 		found.warnings = append(found.warnings, fmt.Sprintf("this is the customer as Envoy sends them; from a source like client:ip or request:path they are %s, which has a record of its own",
-			shownEntries(set, domain, readings[1])))
+			Shown(set, domain, readings[1])))
 	}
-	if strings.Contains(string(b.key), "*") && b.rule != nil && b.rule.ShareThreshold {
-		found.warnings = append(found.warnings, fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.rule.ID))
+	if strings.Contains(string(b.Key), "*") && b.Rule != nil && b.Rule.ShareThreshold {
+		found.warnings = append(found.warnings, fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.Rule.ID))
 	}
 	return found, nil
-}
-
-// findEntries is findKey for entries that are no message.
-func findEntries(c ledger.Config, domain string, entries []rules.Entry) (foundKey, error) {
-	return findKey(c, keyName(&quoratev1.KeyName{Domain: domain}, entries))
 }
 
 func knowsDomain(set *rules.Set, domain string) error {
@@ -83,35 +77,35 @@ func knowsDomain(set *rules.Set, domain string) error {
 		return nil
 	}
 	_, trace := set.Explain(domain, nil)
-	return fmt.Errorf("%w: %s", errNoBudget, trace[0])
+	return fmt.Errorf("%w: %s", ErrNoBudget, trace[0])
 }
 
-// noBudget takes the results of findKey for a key without a budget, and says why it has none.
-func noBudget(k foundKey, unmatched error) error {
+// noBudget takes the results of Find for a key without a budget, and says why it has none.
+func noBudget(k Descriptor, unmatched error) error {
 	if unmatched != nil {
-		return fmt.Errorf("%w: %s", errNoBudget, strings.TrimPrefix(unmatched.Error(), rules.ErrKeyLimit.Error()+": "))
+		return fmt.Errorf("%w: %s", ErrNoBudget, strings.TrimPrefix(unmatched.Error(), rules.ErrKeyLimit.Error()+": "))
 	}
 	return fmt.Errorf("%w: the rule %s has only rates, and the coordinators count only limits by the day or longer, without `shape` and `on_disconnect: hold`",
-		errNoBudget, k.rule.ID)
+		ErrNoBudget, k.Rule.ID)
 }
 
 // chooseBudget returns the budget with a name. It need not be named if it is the only one.
-func chooseBudget(all []namedBudget, name string) (namedBudget, error) {
+func chooseBudget(all []Budget, name string) (Budget, error) {
 	if name == "" && len(all) == 1 {
 		return all[0], nil
 	}
 	var names []string
 	for _, b := range all {
-		own := whose(b.key).budget
-		if own == name || name != "" && b.limit != nil && b.limit.Name == name {
+		own := whose(b.Key).budget
+		if own == name || name != "" && b.Limit != nil && b.Limit.Name == name {
 			return b, nil
 		}
 		names = append(names, cmp.Or(own, "one without a name"))
 	}
 	if name == "" {
-		return namedBudget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s", strings.Join(names, ", "))
+		return Budget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s", strings.Join(names, ", "))
 	}
-	return namedBudget{}, wrongf("the customer has no budget %.60q, only: %s", name, strings.Join(names, ", "))
+	return Budget{}, wrongf("the customer has no budget %.60q, only: %s", name, strings.Join(names, ", "))
 }
 
 // entriesOfKeys returns the entries for the keys of a message, sorted.
@@ -151,7 +145,7 @@ func whose(k quota.Key) owner {
 		for n := 2; hasKey(o.keys, key); n++ {
 			key = validText(p.Key) + "#" + strconv.Itoa(n)
 		}
-		o.keys[key], parts[i] = value, escaped(p.String())
+		o.keys[key], parts[i] = value, Escaped(p.String())
 	}
 	o.descriptor = strings.Join(parts, ", ")
 	return o
@@ -167,7 +161,7 @@ func validText(text string) string {
 	if utf8.ValidString(text) {
 		return text
 	}
-	return escaped(text)
+	return Escaped(text)
 }
 
 // keyNames returns the keys that the accounts of a domain's budgets have, in the order of the rules.

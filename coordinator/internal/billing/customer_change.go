@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"context"
@@ -22,8 +22,8 @@ const (
 	needsAnchorRule = "it needs a limit by the week, the month or the year with `quota: {algorithm: fixed_window, align: calendar}`"
 )
 
-// errHasBalance means that a record is not removed, because of its balance.
-var errHasBalance = errors.New("the record has a balance")
+// ErrHasBalance means that a record is not removed, because of its balance.
+var ErrHasBalance = errors.New("the record has a balance")
 
 // customerTerms is the part of a request that has a limit and an anchor.
 type customerTerms struct {
@@ -34,7 +34,7 @@ type customerTerms struct {
 
 // change returns the change of a customer's record.
 func (t customerTerms) change(found foundCustomer) (budget.Change, error) {
-	c := budget.Change{Key: found.key}
+	c := budget.Change{Key: found.Key}
 	switch {
 	case t.limit != nil && t.clearLimit:
 		return c, wrongf("give `limit` or `clear_limit`, not both")
@@ -80,8 +80,8 @@ func alters(c budget.Change, r *budget.Record) bool {
 	return r == nil || c.Limit != nil && *c.Limit != r.Limit || c.Anchor != nil && *c.Anchor != r.Anchor
 }
 
-// SetCustomer implements quoratev1.CustomersServer.
-func (s customersService) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {
+// SetCustomer is that of quoratev1.CustomersServer.
+func (s *Service) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {
 	found, err := s.find(req.GetDomain(), req)
 	var c budget.Change
 	if err == nil {
@@ -94,12 +94,12 @@ func (s customersService) SetCustomer(ctx context.Context, req *quoratev1.SetCus
 	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) { return c, alters(c, has.Record), nil })
 }
 
-// TopUpCustomer implements quoratev1.CustomersServer.
-func (s customersService) TopUpCustomer(ctx context.Context, req *quoratev1.TopUpCustomerRequest) (*quoratev1.CustomerChange, error) {
+// TopUpCustomer is that of quoratev1.CustomersServer.
+func (s *Service) TopUpCustomer(ctx context.Context, req *quoratev1.TopUpCustomerRequest) (*quoratev1.CustomerChange, error) {
 	found, err := s.find(req.GetDomain(), req)
 	switch id, n := req.GetId(), req.GetAmount(); {
 	case err != nil:
-	case id == "" || len(id) > maxTopUpID || id != oneLine(id):
+	case id == "" || len(id) > maxTopUpID || id != OneLine(id):
 		err = wrongf("a top-up needs an id of 1 to %d bytes that print, without space around them, like order-17; with it the top-up counts once", maxTopUpID)
 	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
 		err = wrongf("the amount is %d; give 1 to %d requests, or as many below 0 to take some back", n, quota.MaxWhole)
@@ -107,27 +107,27 @@ func (s customersService) TopUpCustomer(ctx context.Context, req *quoratev1.TopU
 	if err != nil {
 		return nil, s.refuse(ctx, req.GetDomain(), "top up a customer", err)
 	}
-	c := budget.Change{Key: found.key, Version: req.IfVersion, ID: req.GetId(), TopUp: quota.Tokens(req.GetAmount()) * quota.Token}
+	c := budget.Change{Key: found.Key, Version: req.IfVersion, ID: req.GetId(), TopUp: quota.Tokens(req.GetAmount()) * quota.Token}
 	if c.TopUp < 0 { // what the regions have spent is no longer there to be taken back
-		if err := s.flush(ctx, budget.Only(budget.ShardOf(c.Key))); err != nil {
+		if err := s.leader.Flush(ctx, budget.Only(budget.ShardOf(c.Key))); err != nil {
 			return nil, err
 		}
 	}
 	return s.changeOne(ctx, found, req.GetReason(), func(budget.Customer) (budget.Change, bool, error) { return c, true, nil })
 }
 
-// RemoveCustomer implements quoratev1.CustomersServer.
-func (s customersService) RemoveCustomer(ctx context.Context, req *quoratev1.RemoveCustomerRequest) (*quoratev1.CustomerChange, error) {
+// RemoveCustomer is that of quoratev1.CustomersServer.
+func (s *Service) RemoveCustomer(ctx context.Context, req *quoratev1.RemoveCustomerRequest) (*quoratev1.CustomerChange, error) {
 	found, err := s.findToRemove(req)
 	if err != nil {
 		return nil, s.refuse(ctx, req.GetDomain(), "remove a customer", err)
 	}
 	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) {
-		c := budget.Change{Key: found.key, Version: req.IfVersion, Remove: true}
+		c := budget.Change{Key: found.Key, Version: req.IfVersion, Remove: true}
 		switch {
 		case req.GetForce() || has.Record == nil:
 		case has.Balance != 0:
-			return c, false, fmt.Errorf("%w of %s, which would be lost; give `force` (--force) to remove it anyway", errHasBalance, has.Balance)
+			return c, false, fmt.Errorf("%w of %s, which would be lost; give `force` (--force) to remove it anyway", ErrHasBalance, has.Balance)
 		case c.Version == nil: // a top-up may come in between
 			c.Version = &has.Record.Version
 		}
@@ -136,7 +136,7 @@ func (s customersService) RemoveCustomer(ctx context.Context, req *quoratev1.Rem
 }
 
 // findToRemove also finds a record that no rule counts, by its id.
-func (s customersService) findToRemove(req *quoratev1.RemoveCustomerRequest) (foundCustomer, error) {
+func (s *Service) findToRemove(req *quoratev1.RemoveCustomerRequest) (foundCustomer, error) {
 	if req.GetId() == "" {
 		return s.find(req.GetDomain(), req)
 	}
@@ -145,58 +145,53 @@ func (s customersService) findToRemove(req *quoratev1.RemoveCustomerRequest) (fo
 		return foundCustomer{}, wrongf("give either keys, or the id of a customer of this domain as the list shows it")
 	}
 	_, err := s.config()
-	return foundCustomer{namedBudget: namedBudget{key: key, single: key}}, err
+	return foundCustomer{Budget: Budget{Key: key, Single: key}}, err
 }
 
-// refuse logs a change that is wrong, and returns its status. where is a domain or a key.
-func (s customersService) refuse(ctx context.Context, where, what string, err error) error {
+// refuse logs a change that is wrong, and returns why. where is a domain or a key.
+func (s *Service) refuse(ctx context.Context, where, what string, err error) error {
 	err = s.confirm(ctx, err)
-	s.logChange(ctx, oneLine(fmt.Sprintf("%.100s: %s", where, what)), "", err)
+	s.leader.Log(ctx, OneLine(fmt.Sprintf("%.100s: %s", where, what)), "", err)
 	return err
 }
 
 // amendment returns one without changes, by the caller.
-func (s customersService) amendment(ctx context.Context, reason string) (*budget.Amendment, error) {
+func (s *Service) amendment(ctx context.Context, reason string) (*budget.Amendment, error) {
 	if n := utf8.RuneCountInString(reason); n > maxReason {
 		return nil, wrongf("the reason has %d characters, and may have %d", n, maxReason)
 	}
-	who, proven := s.who(ctx)
-	if !proven {
-		who += " (not proven)"
-	}
-	return &budget.Amendment{At: UnixTime(), Who: who, Reason: oneLine(reason)}, nil
+	return &budget.Amendment{At: unixTime(), Who: s.leader.Who(ctx), Reason: OneLine(reason)}, nil
 }
 
 // recordEdit returns the change for a customer as they are now, and whether it would change anything.
 type recordEdit func(has budget.Customer) (c budget.Change, changes bool, err error)
 
 // changeOne changes a record, and logs it. The commit is its only leadership check.
-func (s customersService) changeOne(ctx context.Context, found foundCustomer, reason string, edit recordEdit) (*quoratev1.CustomerChange, error) {
+func (s *Service) changeOne(ctx context.Context, found foundCustomer, reason string, edit recordEdit) (*quoratev1.CustomerChange, error) {
 	var has budget.Customer
 	var c budget.Change
 	resp := &quoratev1.CustomerChange{Warnings: found.warnings}
 	m, err := s.amendment(ctx, reason)
 	if err == nil {
-		err = s.cfg.Books.Peek(func(v View) { has = found.usage(v).Customer })
+		err = s.leader.Peek(func(v View) { has = found.Usage(v).Customer })
 	}
 	if err == nil {
 		c, resp.Changed, err = edit(has)
 	}
 	if err != nil {
-		return nil, s.refuse(ctx, string(found.key), "change a customer", err)
+		return nil, s.refuse(ctx, string(found.Key), "change a customer", err)
 	}
 	m.Changes = []budget.Change{c}
-	if err = s.cfg.Books.Amend(ctx, m); errors.Is(err, budget.ErrRepeated) || errors.Is(err, budget.ErrNoRecord) {
+	if err = s.leader.Amend(ctx, m); errors.Is(err, budget.ErrRepeated) || errors.Is(err, budget.ErrNoRecord) {
 		resp.Changed, err = false, nil
 	}
-	err = s.toStatus(err)
 	if resp.GetChanged() || err != nil {
-		s.logChange(ctx, string(found.key)+": "+because(describeChange(c), reason), "done", err)
+		s.leader.Log(ctx, string(found.Key)+": "+Because(describeChange(c), reason), "done", err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Books.Peek(func(v View) { found.showIn(v, resp) }); err != nil {
+	if err := s.leader.Peek(func(v View) { found.showIn(v, resp) }); err != nil {
 		resp.Warnings = append(resp.Warnings, "the change is made, but the leader has changed since; get the customer to see it")
 	}
 	return resp, nil
@@ -204,11 +199,11 @@ func (s customersService) changeOne(ctx context.Context, found foundCustomer, re
 
 // showIn adds the customer to the answer to a change.
 func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange) {
-	u := f.usage(v)
+	u := f.Usage(v)
 	resp.Customer = customerMessage(u, absencesFor(v.Ledger.Books(), u))
 	if why := resp.GetCustomer().GetNoEffect(); why != "" {
 		resp.Warnings = append(resp.Warnings, why)
-	} else if u.HasOwnLimit() && f.rule != nil && f.rule.Only != "" && hasTemporaryLimit(v.Ledger.Current(), f.single) {
+	} else if u.HasOwnLimit() && f.Rule != nil && f.Rule.Only != "" && hasTemporaryLimit(v.Ledger.Current(), f.Single) {
 		resp.Warnings = append(resp.Warnings, "the customer has a temporary limit, which has no effect beside an own limit; quoratectl limits rm removes it")
 	}
 }
@@ -244,8 +239,8 @@ func describeChange(c budget.Change) string {
 	return strings.Join(parts, ", ")
 }
 
-// beatenByRecord says why a temporary limit has no effect because of the customer's record, "" if that is not so.
-func beatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) string {
+// BeatenByRecord says why a temporary limit has no effect because of the customer's record, "" if that is not so.
+func BeatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) string {
 	id, err := rules.DecodeKey(l.Key)
 	if err != nil || led.Books() == nil || !replaced.IsBudget() || l.Reset > 0 || l.Requests == 0 {
 		return ""
@@ -261,7 +256,7 @@ func beatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit
 		return ""
 	}
 	for i := range rule.Limits {
-		if u := led.Books().Usage(budgetOfRule(rule, id.Domain, entries, i).key); rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
+		if u := led.Books().Usage(BudgetOfRule(rule, id.Domain, entries, i).Key); rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
 			return fmt.Sprintf("the customer's record has the limit %s, which counts instead; change it with quoratectl customers set, or top up", u.Limit)
 		}
 	}

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"cmp"
@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// errNotKept means that no budget of a domain keeps the periods that a request asks for.
-var errNotKept = errors.New("the period is not kept any more")
+// ErrNotKept means that no budget of a domain keeps the periods that a request asks for.
+var ErrNotKept = errors.New("the period is not kept any more")
 
 // maxWarnings bounds those of a page: a domain can have thousands of budgets.
 const maxWarnings = 20
@@ -163,14 +163,14 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 }
 
 // check notes the budgets that lack the periods. The accounts cannot tell, because those of customers who have left are gone. It
-// returns errNotKept if no customer of these budgets can have one.
+// returns ErrNotKept if no customer of these budgets can have one.
 func (p *periods) check(all []rules.Budget) error {
 	if p.kind == currentPeriod || p.asOf == 0 {
 		return nil
 	}
 	var windowed, gone int
 	for _, b := range all {
-		l, name := b.Limit, escaped(strings.TrimSuffix(b.Limit.Class(), "#"))
+		l, name := b.Limit, Escaped(strings.TrimSuffix(b.Limit.Class(), "#"))
 		if !l.InFixedWindows() {
 			if !l.Prepaid() {
 				p.warn("the budget %s has no closed periods: they need `algorithm: fixed_window`", name)
@@ -196,7 +196,7 @@ func (p *periods) check(all []rules.Budget) error {
 		}
 	}
 	if gone > 0 && gone == windowed {
-		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", errNotKept, strings.Join(p.warnings, "; "))
+		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", ErrNotKept, strings.Join(p.warnings, "; "))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"context"
@@ -18,8 +18,8 @@ func eventID(id uint64) string { return eventPrefix + strconv.FormatUint(id, 10)
 func EventMessage(e budget.Event) *quoratev1.CustomerEvent {
 	o, p := whose(e.Key), e.Period
 	m := &quoratev1.CustomerEvent{
-		Type: "threshold.reached", Id: eventID(e.ID), Time: timestamp(quota.Micros(e.ID)), Domain: o.domain, Keys: o.keys, Budget: o.budget,
-		Threshold: e.Percent, PeriodStart: timestamp(p.Start), PeriodEnd: timestamp(p.End),
+		Type: "threshold.reached", Id: eventID(e.ID), Time: Timestamp(quota.Micros(e.ID)), Domain: o.domain, Keys: o.keys, Budget: o.budget,
+		Threshold: e.Percent, PeriodStart: Timestamp(p.Start), PeriodEnd: Timestamp(p.End),
 		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid), Balance: requests(e.Balance),
 	}
 	if e.Percent == 0 {
@@ -28,21 +28,21 @@ func EventMessage(e budget.Event) *quoratev1.CustomerEvent {
 	return m
 }
 
-// ListEvents implements quoratev1.CustomersServer.
-func (s customersService) ListEvents(ctx context.Context, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
+// ListEvents is that of quoratev1.CustomersServer.
+func (s *Service) ListEvents(ctx context.Context, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
 	c, err := s.config()
 	if err != nil {
 		return nil, s.confirm(ctx, err)
 	}
 	var q budget.Queue
-	if err := s.node.Read(ctx, func(v View) { q = v.Ledger.Books().Queue() }); err != nil {
-		return nil, s.toStatus(err)
+	if err := s.leader.Read(ctx, func(v View) { q = v.Ledger.Books().Queue() }); err != nil {
+		return nil, err
 	}
 	resp, err := pageOfEvents(q, req)
 	if err == nil && req.GetDomain() != "" && len(resp.GetEvents()) == 0 { // events outlive their domain
 		err = knowsDomain(c.Rules(), req.GetDomain())
 	}
-	return resp, s.toStatus(err)
+	return resp, err
 }
 
 func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
@@ -76,7 +76,7 @@ func parseCursor(text string, q budget.Queue) (uint64, error) {
 	digits, prefixed := strings.CutPrefix(text, eventPrefix)
 	id, err := strconv.ParseUint(digits, 10, 64)
 	const tomorrow = 24 * 3600 * quota.Second // an id is a time, and a cursor of the future would hide all events
-	if !prefixed || err != nil || id > max(q.Last(), uint64(UnixTime()+tomorrow)) {
+	if !prefixed || err != nil || id > max(q.Last(), uint64(unixTime()+tomorrow)) {
 		return 0, wrongf("%.40q is no cursor: give the next_cursor of an answer, the id of an event, `now`, or none for the oldest event", text)
 	}
 	return id, nil

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"context"
@@ -7,13 +7,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// changedBudgets is changedKeys for the accounts of budgets. There can be millions, so it reads them a few shards at a time, and looks
+// ChangedBudgets counts the accounts that other rules would not count, or count otherwise. There can be millions, so it reads them a few shards at a time, and looks
 // them up without the lock.
-func (a adminService) changedBudgets(ctx context.Context, next *rules.Set) (lost, changed int64, err error) {
+func (s *Service) ChangedBudgets(ctx context.Context, next *rules.Set) (lost, changed int64, err error) {
 	inUse := func(u budget.Usage) bool { return u.Counted != nil && (u.Used > 0 || u.Customer.Record != nil) }
 	for shard := 0; shard < budget.Shards; {
 		var shards [][]budget.Usage
-		if err := a.read(ctx, func(v View) { shards = copyAccounts(v.Ledger.Books(), shard, inUse) }); err != nil {
+		if err := s.leader.Read(ctx, func(v View) { shards = copyAccounts(v.Ledger.Books(), shard, inUse) }); err != nil {
 			return 0, 0, err
 		}
 		for _, all := range shards {

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"context"
@@ -18,8 +18,8 @@ const (
 	namedRows = 20
 )
 
-// ImportCustomers implements quoratev1.CustomersServer.
-func (s customersService) ImportCustomers(ctx context.Context, req *quoratev1.ImportCustomersRequest) (*quoratev1.ImportCustomersResponse, error) {
+// ImportCustomers is that of quoratev1.CustomersServer.
+func (s *Service) ImportCustomers(ctx context.Context, req *quoratev1.ImportCustomersRequest) (*quoratev1.ImportCustomersResponse, error) {
 	resp := &quoratev1.ImportCustomersResponse{}
 	m, err := s.prepareImport(ctx, req, resp)
 	switch {
@@ -34,13 +34,13 @@ func (s customersService) ImportCustomers(ctx context.Context, req *quoratev1.Im
 	if resp.Ids = nil; len(m.Changes) == 0 {
 		return resp, s.confirm(ctx, nil)
 	}
-	err = s.toStatus(s.cfg.Books.Amend(ctx, m))
-	s.logChange(ctx, oneLine(req.GetDomain()+": "+because("import customers", req.GetReason())), fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
+	err = s.leader.Amend(ctx, m)
+	s.leader.Log(ctx, OneLine(req.GetDomain()+": "+Because("import customers", req.GetReason())), fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
 	return resp, err
 }
 
 // prepareImport fills the answer, and returns the amendment for the rows that change something.
-func (s customersService) prepareImport(ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse) (*budget.Amendment, error) {
+func (s *Service) prepareImport(ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse) (*budget.Amendment, error) {
 	c, err := s.config()
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (s customersService) prepareImport(ctx context.Context, req *quoratev1.Impo
 		return nil, err
 	}
 	resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
-	return m, s.cfg.Books.Peek(func(v View) {
+	return m, s.leader.Peek(func(v View) {
 		books := v.Ledger.Books()
 		resp.Room = uint32(max(0, budget.MaxRecords-books.Records()))
 		for _, change := range changes {
@@ -86,17 +86,17 @@ func readRows(c ledger.Config, req *quoratev1.ImportCustomersRequest, resp *quor
 		found, err := findCustomer(c, req.GetDomain(), row)
 		var change budget.Change
 		if err == nil {
-			resp.Ids[i] = string(found.key)
+			resp.Ids[i] = string(found.Key)
 			change, err = customerTerms{row.Limit, row.GetClearLimit(), row.Anchor}.change(found)
 		}
-		if err == nil && seen[found.key] {
+		if err == nil && seen[found.Key] {
 			err = wrongf("an earlier row has the same customer; keep one of them")
 		}
-		if bytes += len(found.key); bytes > maxRowBytes {
+		if bytes += len(found.Key); bytes > maxRowBytes {
 			return nil, wrongf("the keys of the import have more than %d bytes; send fewer rows at a time", maxRowBytes)
 		}
-		if seen[found.key] = true; err != nil {
-			resp.Problems = append(resp.Problems, &quoratev1.RowProblem{Row: uint32(i), Message: strings.TrimPrefix(err.Error(), errCustomer.Error()+": ")})
+		if seen[found.Key] = true; err != nil {
+			resp.Problems = append(resp.Problems, &quoratev1.RowProblem{Row: uint32(i), Message: strings.TrimPrefix(err.Error(), ErrRequest.Error()+": ")})
 			continue
 		}
 		for _, warning := range found.warnings {

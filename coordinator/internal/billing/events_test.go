@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package rpc
+package billing
 
 import (
 	"context"
@@ -11,22 +11,20 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-type usageService struct {
-	quoratev1.UnimplementedAccountsServer
-	*Server
-}
-
-// ListUsage implements quoratev1.AccountsServer.
-func (u usageService) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
+// ListUsage is that of quoratev1.AccountsServer.
+func (s *Service) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
 	from, err := parseBookmark(req.GetPage())
 	if err != nil {
-		return nil, u.toStatus(err)
+		return nil, err
 	}
-	resp, err := u.listUsage(ctx, usageQuestion{
-		needs: quota.BudgetVersion, domain: req.GetDomain(), entries: entriesOf(&quoratev1.KeyName{Entries: req.GetEntries()}), period: req.GetPeriod(),
+	var entries []rules.Entry
+	for _, e := range req.GetEntries() {
+		entries = append(entries, rules.Entry{Key: e.GetKey(), Value: e.GetValue()})
+	}
+	return s.listUsage(ctx, usageQuestion{
+		needs: quota.BudgetVersion, domain: req.GetDomain(), entries: entries, period: req.GetPeriod(),
 		from: from, first: len(req.GetPage()) == 0, most: maxPage,
 	})
-	return resp, u.toStatus(err)
 }
 
 // usageQuestion asks for the use of one customer, or without entries for a page of a domain.
@@ -39,7 +37,7 @@ type usageQuestion struct {
 	most           int // accounts
 }
 
-func (s *Server) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.ListUsageResponse, error) {
+func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.ListUsageResponse, error) {
 	chosen, err := parsePeriods(q.period)
 	if err != nil {
 		return nil, err
@@ -49,7 +47,7 @@ func (s *Server) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Lis
 	}
 	var c ledger.Config
 	var tooOld error
-	if err := s.node.Read(ctx, func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(q.needs) }); err != nil {
+	if err := s.leader.Read(ctx, func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(q.needs) }); err != nil {
 		return nil, err
 	}
 	if tooOld != nil {
@@ -71,24 +69,24 @@ func (s *Server) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Lis
 }
 
 // usageOfCustomer answers with the budgets that some entries name, and those that their requests have brought.
-func (s *Server) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) error {
-	k, unmatched := findEntries(c, q.domain, q.entries)
+func (s *Service) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) error {
+	k, unmatched := Find(c, q.domain, q.entries)
 	all := k.budgets()
 	for _, entries := range c.Rules().Readings(q.domain, q.entries)[1:] {
-		other, _ := findEntries(c, q.domain, entries) // a second reading has a rule
+		other, _ := Find(c, q.domain, entries) // a second reading has a rule
 		all = appendBudgets(all, other.budgets()...)
 	}
-	fresh, err := s.freshen(ctx, linesOf(all))
+	fresh, err := s.Freshen(ctx, LinesOf(all))
 	if err != nil {
 		return err
 	}
 	var counted []rules.Budget
-	err = s.node.Read(ctx, func(v View) {
-		resp.AsOfUs, resp.Away, chosen.asOf = int64(fresh.asOf), fresh.away(v), v.Ledger.Books().Now()
+	err = s.leader.Read(ctx, func(v View) {
+		resp.AsOfUs, resp.Away, chosen.asOf = int64(fresh.asOf), fresh.Away(v), v.Ledger.Books().Now()
 		for _, b := range all {
-			if u := b.usage(v); u.Counted != nil && (!u.Counted.Override || u.Limit > 0 || u.Used > 0) {
+			if u := b.Usage(v); u.Counted != nil && (!u.Counted.Override || u.Limit > 0 || u.Used > 0) {
 				counted = append(counted, rules.Budget{Limit: u.Counted})
-				resp.Budgets = appendPeriods(resp.Budgets, b.rule, u, chosen, absencesFor(v.Ledger.Books(), u))
+				resp.Budgets = appendPeriods(resp.Budgets, b.Rule, u, chosen, absencesFor(v.Ledger.Books(), u))
 			}
 		}
 	})
@@ -102,20 +100,20 @@ func (s *Server) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQu
 }
 
 // usageOfDomain answers with a page of the accounts of a domain.
-func (s *Server) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) (err error) {
-	var fresh freshness
+func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) (err error) {
+	var fresh Freshness
 	if q.first {
-		if fresh, err = s.freshen(ctx, budget.All); err != nil {
+		if fresh, err = s.Freshen(ctx, budget.All); err != nil {
 			return err
 		}
 	}
 	var shards [][]budget.Usage
 	var away []budget.Absence
-	err = s.node.Read(ctx, func(v View) {
+	err = s.leader.Read(ctx, func(v View) {
 		books := v.Ledger.Books()
 		shards, away = copyAccounts(books, q.from.shard, inDomain(q.domain)), books.Absences()
 		if q.first {
-			resp.AsOfUs, resp.Away = int64(fresh.asOf), fresh.away(v)
+			resp.AsOfUs, resp.Away = int64(fresh.asOf), fresh.Away(v)
 		}
 		if q.first && chosen.kind != currentPeriod {
 			q.from.asOf = books.Now()
@@ -143,7 +141,7 @@ func (s *Server) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuest
 // appendPeriods appends a message for each of the account's periods that are asked for.
 func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away absences) []*quoratev1.BudgetUsage {
 	for _, p := range chosen.of(u) {
-		m := budgetUsage(rule, u)
+		m := BudgetUsage(rule, u)
 		m.AwayAtStart, m.AwayAtEnd = away[p.Start], away[p.End]
 		if m.Closed = p.closed; p.closed {
 			m.WindowStartUs, m.WindowEndUs, m.OwnLimit = int64(p.Start), int64(p.End), false

@@ -1,0 +1,64 @@
+package billing
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Descriptor is what somebody has typed to name a key, and the rule that counts it.
+type Descriptor struct {
+	Config ledger.Config
+	Domain string
+	// Entries are in the order of the rule.
+	Entries []rules.Entry
+	// Rule is nil if none matches.
+	Rule *rules.Rule
+}
+
+// Find returns the first reading of typed entries: see rules.Set.Readings. The error says why no limit counts it.
+func Find(c ledger.Config, domain string, typed []rules.Entry) (Descriptor, error) {
+	k := Descriptor{Config: c, Domain: domain, Entries: c.Rules().Readings(domain, typed)[0]}
+	var trace []string
+	k.Rule, trace = c.Rules().ExplainAnyOrder(domain, k.Entries)
+	if k.Rule == nil {
+		return k, fmt.Errorf("%w: no rule counts it: %s", rules.ErrKeyLimit, trace[len(trace)-1])
+	}
+	if len(k.Rule.Limits) == 0 {
+		return k, fmt.Errorf("%w: the rule %s is unlimited", rules.ErrKeyLimit, k.Rule.ID)
+	}
+	return k, nil
+}
+
+// Overrides returns the keys of the budgets that requests for k can bring with a period, or with any for 0.
+func (k Descriptor) Overrides(period quota.Micros) (keys []quota.Key) {
+	for _, unit := range []rules.Unit{rules.UnitDay, rules.UnitWeek, rules.UnitMonth, rules.UnitYear} {
+		o, _ := rules.NewOverride(1, unit) // which fails only for other units
+		rule, limit, key := k.Config.Rules().Overridden(k.Domain, k.Entries, o)
+		if limit == nil || !limit.IsBudget() || period != 0 && period != limit.Rate.Per {
+			continue
+		}
+		if k.Rule != nil && len(k.Rule.Limits) > 0 { // the caller may have given digests
+			key = quota.Key(rules.EntriesOf(k.Rule.Key(k.Domain, k.Entries, 0)))
+		}
+		_, key = rule.AsBudget(limit, key)
+		keys = append(keys, key)
+	}
+	return keys
+}
+
+// Shown returns a reading for people, without the values that its rule hides.
+func Shown(set *rules.Set, domain string, entries []rules.Entry) string {
+	rule := set.Match(domain, entries)
+	var parts []string
+	for i, e := range entries {
+		if rule != nil && rules.DigestIn(e.Value) == "" {
+			e.Value = rule.Shown(i, e.Value)
+		}
+		parts = append(parts, e.String())
+	}
+	return strings.Join(parts, ", ")
+}
