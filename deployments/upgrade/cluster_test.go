@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/sim/live"
 )
@@ -59,6 +62,16 @@ func (c cluster) endpoints() string {
 		all = append(all, n.GRPCAddr())
 	}
 	return strings.Join(all, ",")
+}
+
+// dial returns a connection to a coordinator. Its calls wait while the coordinator restarts.
+func dial(t *testing.T, c *live.Coordinator) *grpc.ClientConn {
+	t.Helper()
+	conn, err := grpc.NewClient(c.GRPCAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithDefaultCallOptions(grpc.WaitForReady(true)))
+	must(t, err)
+	t.Cleanup(func() { must(t, conn.Close()) })
+	return conn
 }
 
 // ctl runs the quoratectl of some binaries. Its error has what it has printed.

@@ -49,22 +49,27 @@ type customers struct {
 
 func startCustomers(t *testing.T, w *live.World) *customers {
 	t.Helper()
-	track := func(key, value string, requests uint64, per time.Duration) *live.Track {
-		limit := quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(requests), Per: quota.MicrosOf(per)}, Burst: quota.Whole(requests)}
-		return w.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: value}}}, limit)
-	}
-	const month = 30 * 24 * time.Hour
-	c := &customers{
-		world: w, greedy: track("greedy", "ann", perSecond, time.Second), modest: track("modest", "ann", 10000, time.Second),
-	}
+	c := &customers{world: w}
+	c.greedy = c.track("greedy", "ann", perSecond, time.Second)
+	c.modest = c.track("modest", "ann", 10000, time.Second)
 	for _, customer := range []string{"large", "small"} {
-		c.monthly = append(c.monthly, track("bucket", customer, perMonth, month), track("window", customer, perMonth, month))
+		c.monthly = append(c.monthly, c.trackMonthly("bucket", customer), c.trackMonthly("window", customer))
 	}
 	for i, r := range w.Regions() {
 		c.load(t, live.LoadSpec{Region: r.Name, Track: c.modest, Demand: workload.Steady(20)})
 		c.load(t, live.LoadSpec{Region: r.Name, Requests: byTurns(c.greedy, i)})
 	}
 	return c
+}
+
+func (c *customers) track(key, value string, requests uint64, per time.Duration) *live.Track {
+	tokens := quota.Whole(requests)
+	limit := quota.Capacity{Rate: quota.Rate{Tokens: tokens, Per: quota.MicrosOf(per)}, Burst: tokens}
+	return c.world.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: value}}}, limit)
+}
+
+func (c *customers) trackMonthly(key, value string) *live.Track {
+	return c.track(key, value, perMonth, 30*24*time.Hour)
 }
 
 // byTurns returns requests at twice the limit in every second period of three seconds, and at a fifth
@@ -89,18 +94,23 @@ func (c *customers) load(t *testing.T, spec live.LoadSpec) *live.Load {
 	return l
 }
 
-// ask lets a monthly customer make requests in some regions until enough is true of their counts.
-func (c *customers) ask(t *testing.T, track *live.Track, regions []*live.Region, enough func(live.Counts) bool) {
+// ask lets all monthly customers make requests in all regions until enough is true of the counts of each.
+func (c *customers) ask(t *testing.T, enough func(*live.Track, live.Counts) bool) {
 	t.Helper()
-	for _, r := range regions {
-		defer c.load(t, live.LoadSpec{Region: r.Name, Track: track, Demand: workload.Steady(50), Cost: monthlyCost}).Stop()
-	}
-	eventually(t, name(track)+" has made enough requests", func() error {
-		if counts := track.Tally().Counts; !enough(counts) {
-			return fmt.Errorf("in micro-tokens: %+v", counts)
+	for _, track := range c.monthly {
+		for _, r := range c.world.Regions() {
+			spec := live.LoadSpec{Region: r.Name, Track: track, Demand: workload.Steady(25), Cost: monthlyCost}
+			defer c.load(t, spec).Stop()
 		}
-		return nil
-	})
+	}
+	for _, track := range c.monthly {
+		eventually(t, name(track)+" has made enough requests", func() error {
+			if counts := track.Tally().Counts; !enough(track, counts) {
+				return fmt.Errorf("in micro-tokens: %+v", counts)
+			}
+			return nil
+		})
+	}
 }
 
 // parts are what the monthly customers ask of each region before the upgrade. A large part is more than
@@ -136,12 +146,15 @@ func (c *customers) spendAPart(t *testing.T) {
 // spendTheRest lets the monthly customers spend all that they can get. The tokens for one request can
 // stay divided among the regions.
 func (c *customers) spendTheRest(t *testing.T) {
+	c.ask(t, func(_ *live.Track, n live.Counts) bool { return n.Admitted >= quota.Whole(perMonth-monthlyCost) })
+	denied := map[*live.Track]quota.Tokens{}
 	for _, track := range c.monthly {
-		c.ask(t, track, c.world.Regions(), func(n live.Counts) bool { return n.Admitted >= quota.Whole(perMonth-monthlyCost) })
-		denied := track.Tally().Counts.Denied
-		c.ask(t, track, c.world.Regions(), func(n live.Counts) bool {
-			return n.Denied >= denied+quota.Whole(100*monthlyCost) || n.Admitted > quota.Whole(perMonth)
-		})
+		denied[track] = track.Tally().Counts.Denied
+	}
+	c.ask(t, func(track *live.Track, n live.Counts) bool {
+		return n.Denied >= denied[track]+quota.Whole(100*monthlyCost) || n.Admitted > quota.Whole(perMonth)
+	})
+	for _, track := range c.monthly {
 		if have := track.Tally().Counts.Admitted; have > quota.Whole(perMonth) {
 			t.Errorf("%s has got %v of %d", name(track), have, perMonth)
 		}

@@ -22,6 +22,20 @@ type redisSample struct {
 	// Lifetimes has the milliseconds that keys had to live. Keys that do not expire are not in it.
 	Lifetimes map[string]int64
 	Customers []regionalLevel
+	Budgets   []regionalBudget
+	// Blocked has the blocks of the domain shop, as the coordinator has listed them.
+	Blocked []string
+}
+
+// regionalBudget is what a region has of a customer's budget, in requests.
+type regionalBudget struct {
+	Key, Value string
+	// Allowance is what the coordinator has said that the region may spend.
+	Allowance float64
+	// Unbooked is what the region has spent of that afterwards.
+	Unbooked int64
+	// Left is what the coordinator has said that the customer has left, less Unbooked.
+	Left int64
 }
 
 // regionalLevel is what the region's agent said that it has of a customer's limit.
@@ -31,12 +45,16 @@ type regionalLevel struct {
 }
 
 // dump reads all keys of a region's servers, which nobody writes any more.
-func dump(t *testing.T, region string, a answers, servers ...*redistest.Server) redisSample {
+func dump(t *testing.T, region string, a answers, budgets []regionalBudget, servers ...*redistest.Server) redisSample {
 	t.Helper()
 	s := redisSample{
 		Region: region, Strings: map[string][]byte{}, Hashes: map[string]map[string]string{}, Sets: map[string][]redis.Z{}, Lifetimes: map[string]int64{},
 	}
 	s.Time = time.Now().UTC()
+	s.Budgets = budgets
+	for _, b := range a.Books.Blocks.m.GetBlocks() {
+		s.Blocked = append(s.Blocked, b.GetDescriptor_())
+	}
 	for _, server := range servers {
 		client := redis.NewClient(&redis.Options{Addr: server.Addr()})
 		keys, err := client.Keys(t.Context(), "*").Result()

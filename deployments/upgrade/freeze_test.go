@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
@@ -32,16 +33,19 @@ import (
 
 var freeze = flag.String("freeze", "", "write the frozen samples of this released commit")
 
-// The limits of customers are slow, so that what is left does not depend on how fast the story is played.
+// These limits are slow, so that what is left does not depend on how fast the story is played. They are shorter than a
+// day, so they are rates, with leases.
 const frozenRules = `domain: shop
 descriptors:
-  - {key: bucket, rate_limit: {unit: month, requests_per_unit: 1000}}
-  - {key: window, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, align: calendar, time_zone: Europe/Berlin}}}
-  - {key: sliding, rate_limit: {unit: day, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}}
-  - {key: token, hash_value: true, rate_limit: {unit: month, requests_per_unit: 1000}}
-  - {key: path, value: "/img/*", share_threshold: true, rate_limit: {unit: month, requests_per_unit: 1000}}
-  - {key: model, rate_limit: {unit: month, requests_per_unit: 1000, quota: {max_debt: 500}}}
-  - {key: plan, allow_override: true, rate_limit: {unit: month, requests_per_unit: 1000}}
+  - {key: bucket, rate_limit: &slow {unit: hour, requests_per_unit: 1, quota: {burst: 1000}}}
+  - key: window
+    rate_limit: {unit: hour, unit_multiplier: 12, requests_per_unit: 1000, quota: {algorithm: fixed_window}}
+  - key: sliding
+    rate_limit: {unit: hour, unit_multiplier: 12, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}
+  - {key: token, hash_value: true, rate_limit: *slow}
+  - {key: path, value: "/img/*", share_threshold: true, rate_limit: *slow}
+  - {key: model, rate_limit: {unit: hour, requests_per_unit: 1, quota: {burst: 1000, max_debt: 500}}}
+  - {key: plan, allow_override: true, rate_limit: *slow}
   - {key: brief, rate_limit: {unit: second, requests_per_unit: 100}}
   - {key: busy, rate_limit: {unit: second, requests_per_unit: 10000, quota: {burst: 100000000}}}
 `
@@ -50,10 +54,13 @@ descriptors:
 type story struct {
 	cluster
 	release binaries
-	out     string            // the directory that becomes the archive
-	agents  map[string]string // their HTTP addresses, by region
-	kills   []func()          // of the agents
-	left    map[string]int64  // by key=value
+	out     string              // the directory that becomes the archive
+	agents  map[string]string   // their HTTP addresses, by region
+	kills   []func()            // of the agents
+	left    map[string]int64    // of rates, by key=value
+	payers  map[string]*account // of budgets, by key=value
+	conn    *grpc.ClientConn    // to the coordinator
+	dayEnds time.Time           // when the first period of the rule daily ends
 }
 
 // TestFreeze writes the archive of a release: see the package comment.
@@ -66,28 +73,36 @@ func TestFreeze(t *testing.T) {
 		t.Fatalf("%s exists, and is never written again", archive)
 	}
 	s := &story{release: released(t, *freeze), out: t.TempDir(), agents: map[string]string{}, left: map[string]int64{}}
+	s.payers = map[string]*account{}
 	s.cluster = startCluster(t, live.Options{
 		Binaries: string(s.release), Coordinators: 1,
 		Regions: []live.RegionSpec{{Name: "eu", Store: live.StoreNone}, {Name: "us", Store: live.StoreNone}},
 	})
+	s.conn = dial(t, s.Coordinator(0))
 	single, parted := redistest.Run(t), redistest.RunCluster(t, 3, false)
 	s.found(t, map[string]string{"eu": single.URL(), "us": parted.URL()})
 
+	s.closingCustomers(t)
 	s.firstCustomers(t)
+	s.firstPayers(t)
 	s.keepCoordinator(t, "log")
 	must(t, s.ReplaceCoordinator(t.Context(), s.Coordinator(0), string(s.release)))
 
 	s.awaitSnapshot(t)
 	s.laterCustomers(t)
+	s.laterPayers(t)
 	s.rareRecords(t)
+	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
 	must(t, err)
 	last := s.keepCoordinator(t, "snapshot")
+	inEU := s.spendUnbooked(t, "eu", last.Books)
+	inUS := s.spendUnbooked(t, "us", last.Books)
 	for _, kill := range s.kills {
 		kill()
 	}
-	s.keep(t, "redis/single.json", dump(t, "eu", last, single))
-	s.keep(t, "redis/cluster.json", dump(t, "us", last, parted.Nodes...))
+	s.keep(t, "redis/single.json", dump(t, "eu", last, inEU, single))
+	s.keep(t, "redis/cluster.json", dump(t, "us", last, inUS, parted.Nodes...))
 
 	var packed bytes.Buffer
 	w := zip.NewWriter(&packed)
@@ -103,7 +118,8 @@ func (s *story) found(t *testing.T, stores map[string]string) {
 	operate(t, s.admin().AddRegion, &quoratev1.AddRegionRequest{Name: "ap", Weight: 1})
 	operate(t, s.admin().DrainRegion, &quoratev1.DrainRegionRequest{Name: "ap"})
 	operate(t, s.admin().RemoveRegion, &quoratev1.RemoveRegionRequest{Name: "ap", Force: true})
-	s.applyRules(t, frozenRules)
+	s.dayEnds = time.Now().UTC().Add(80 * time.Second).Truncate(time.Minute)
+	s.applyRules(t, "")
 	token := filepath.Join(t.TempDir(), "token")
 	must(t, os.WriteFile(token, []byte(clientToken), 0o600))
 	for region, url := range stores {
@@ -140,7 +156,7 @@ func (s *story) firstCustomers(t *testing.T) {
 	s.setLimit(t, "window=mistake", 2000)
 	operate(t, s.admin().RemoveLimit, &quoratev1.RemoveLimitRequest{Key: keyName("window=mistake")})
 	delete(s.left, "window=mistake")
-	s.applyRules(t, frozenRules+"  - {key: health, rate_limit: {unlimited: true}}\n")
+	s.applyRules(t, "  - {key: health, rate_limit: {unlimited: true}}\n")
 	s.awaitRegions(t)
 	s.spend(t, "eu", "bucket=forgiven", 3)
 	s.spend(t, "us", "window=sale", 1200)
@@ -165,6 +181,7 @@ func (s *story) rareRecords(t *testing.T) {
 		s.spend(t, region, "bucket=refunded", 50)
 		s.call(t, region, "/v1/settle?domain=shop&bucket=refunded&estimate=50&actual=20", "", http.StatusOK)
 		s.left["bucket=refunded"] += 30
+		s.call(t, region, "/v1/check?domain=shop&plan=gold&override=100/hour&hits=9", "", http.StatusOK)
 		s.call(t, region, "/v1/check?domain=shop&plan=gold&override=5000/month&hits=9", "", http.StatusOK)
 		s.call(t, region, "/v1/settle?domain=shop&model="+region+"&estimate=0&actual=1200", "", http.StatusOK) // a debt
 	}
@@ -193,15 +210,17 @@ func keyName(who string) *quoratev1.KeyName {
 	return &quoratev1.KeyName{Domain: "shop", Entries: []*quoratev1.Entry{{Key: key, Value: value}}}
 }
 
-// setLimit gives a new customer another monthly limit for three days.
+// setLimit gives a new customer another limit of the rule window for three days.
 func (s *story) setLimit(t *testing.T, who string, requests int64) {
 	t.Helper()
-	operate(t, s.admin().SetLimit, &quoratev1.SetLimitRequest{Key: keyName(who), Limit: fmt.Sprint(requests, "/month"), ForS: 3 * 86400, Reason: "a campaign"})
+	operate(t, s.admin().SetLimit, &quoratev1.SetLimitRequest{Key: keyName(who), Limit: fmt.Sprint(requests, "/12hours"), ForS: 3 * 86400, Reason: "a campaign"})
 	s.left[who] = requests
 }
 
-func (s *story) applyRules(t *testing.T, text string) {
+// applyRules applies the rules of the story, and more.
+func (s *story) applyRules(t *testing.T, more string) {
 	t.Helper()
+	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04")) + more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}}})
 }
 
@@ -290,6 +309,7 @@ func (s *story) keepCoordinator(t *testing.T, name string) (a answers) {
 		key, value, _ := strings.Cut(who, "=")
 		customers = append(customers, customer{Key: key, Value: value, Left: s.left[who]})
 	}
+	books := s.awaitBooks(t)
 	eventually(t, "the coordinator says what customers have left, and no lease is changing", func() error {
 		a = ask(t, s.admin(), customers)
 		var wrong []error
@@ -303,6 +323,7 @@ func (s *story) keepCoordinator(t *testing.T, name string) (a answers) {
 		}
 		return errors.Join(wrong...)
 	})
+	a.Books = books
 	s.Coordinator(0).Kill()
 	must(t, os.CopyFS(filepath.Join(s.out, name, "data"), os.DirFS(filepath.Join(s.Dir(), "n1"))))
 	s.keep(t, name+"/answers.json", a)

@@ -28,7 +28,8 @@ import (
 
 // frozen has the SHA-256 of each release's archive. Lines are added, and never changed.
 var frozen = map[string]string{
-	"2816024": "97906c8de2053dfbc02ac03299cbb23747338261c9f9dd647d516c3556371577",
+	"2816024":  "97906c8de2053dfbc02ac03299cbb23747338261c9f9dd647d516c3556371577",
+	"1369d76a": "175bb66cc5fe2dd0c6f1a4c7c0d6d875d94510a571c520a40566c772061f36ac",
 }
 
 // eachRelease runs a test on the archive of each release.
@@ -73,7 +74,8 @@ func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) 
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, data))
 	want := readAnswers(t, archive, name)
-	have := ask(t, startAt(t, want, coordinator.Config{DataDir: dir}), want.Customers)
+	conn := startAt(t, want, coordinator.Config{DataDir: dir})
+	have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
 	compare(t, have, want, documents, regions, temporaryLimits, history, sessions, leases)
 	for i, c := range want.Customers {
 		// What the regions have is in their Redis, and regional/redisbucket compares it.
@@ -86,9 +88,21 @@ func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) 
 			t.Errorf("%s has %v left, want %s with %d", account.GetKey(), quota.Tokens(left), key, c.Left)
 		}
 	}
+	compareBooks(t, conn, want, events)
 }
 
-// A backup does not have what customers have used.
+// compareBooks compares what a backup has of the books, and more, if the release had books.
+func compareBooks(t *testing.T, conn grpc.ClientConnInterface, want answers, more ...func(answers) []string) {
+	t.Helper()
+	if want.Books == nil {
+		return
+	}
+	have := answers{Books: askBooks(t, conn, want.Books.Payers)}
+	compare(t, have, want, append(more, records, use, edits, invoices, closedPeriods, blocks)...)
+	repeatTopUps(t, conn, want.Books.Payers)
+}
+
+// A backup has no events, and not what customers have used of rates.
 func TestABackupOpensWhole(t *testing.T) {
 	eachRelease(t, func(t *testing.T, archive fs.FS) {
 		text, err := fs.ReadFile(archive, "backup.json")
@@ -96,8 +110,10 @@ func TestABackupOpensWhole(t *testing.T) {
 		b, err := backup.Read(text)
 		must(t, err)
 		want := readAnswers(t, archive, "snapshot")
-		have := ask(t, startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b}), want.Customers)
+		conn := startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b})
+		have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
 		compare(t, have, want, documents, regions, temporaryLimits, limitsOfCustomers)
+		compareBooks(t, conn, want)
 	})
 }
 
@@ -111,7 +127,7 @@ func readAnswers(t *testing.T, archive fs.FS, name string) (a answers) {
 
 // startAt lets virtual time pass until the moment of a sample, and runs a coordinator in the place of
 // the one that gave its answers. It returns when the coordinator serves.
-func startAt(t *testing.T, sample answers, cfg coordinator.Config) quoratev1.AdminClient {
+func startAt(t *testing.T, sample answers, cfg coordinator.Config) *grpc.ClientConn {
 	t.Helper()
 	time.Sleep(time.Until(sample.Time))
 	member := sample.Status.m.GetMembers()[0]
@@ -141,7 +157,7 @@ func startAt(t *testing.T, sample answers, cfg coordinator.Config) quoratev1.Adm
 		case <-time.After(10 * time.Millisecond):
 		}
 		if status, err := admin.NodeStatus(t.Context(), &quoratev1.NodeStatusRequest{}); err == nil && status.GetReady() {
-			return admin
+			return conn
 		}
 	}
 }

@@ -16,35 +16,54 @@ import (
 	"github.com/quorate/quorate/sim/live"
 )
 
-// lastRelease is the commit that TestRollingUpgrade begins with.
-const lastRelease = "2816024"
+// release is a commit that users run.
+type release struct {
+	name, commit string
+	// sells says that it has customers' records and balances.
+	sells bool
+}
 
-// rollout is a cluster under load on its way from the last release to the working tree.
+// releases are what TestRollingUpgrade begins with.
+var releases = []release{
+	{name: "0.1.0", commit: "2816024"},
+	{name: "0.2.0", commit: "1369d76a", sells: true},
+}
+
+// rollout is a cluster under load on its way from a release to the working tree.
 type rollout struct {
 	cluster
 	*customers
 	old, next binaries
 	// pending has the names of the processes that run the old binaries.
 	pending []string
+	// payers are the monthly customers with a record, and exported is the books after their last request.
+	payers   []payer
+	exported answers
 }
 
-// TestRollingUpgrade upgrades a cluster of the last release under load, one process at a time. Old
+// TestRollingUpgrade upgrades a cluster of each release under load, one process at a time. Old
 // and new processes meet in every way: one region has a new agent before any coordinator is new, and
 // the other one has old agents until all coordinators are.
 func TestRollingUpgrade(t *testing.T) {
-	r := &rollout{old: released(t, lastRelease), next: present(t)}
-	r.cluster = startCluster(t, live.Options{
-		Binaries: string(r.old), Rules: customerRules(t),
-		Regions: []live.RegionSpec{{Name: "eu", Agents: 2, Store: live.StoreRedis}, {Name: "us", Agents: 2, Store: live.StoreRedis}},
-	})
-	r.pending = []string{"eu-1", "eu-2", "n1", "n2", "n3", "us-1", "us-2"}
-	r.customers = startCustomers(t, r.World)
+	next := present(t)
+	for _, from := range releases {
+		old := released(t, from.commit) // before any cluster has load, which a compiler would starve
+		t.Run(from.name, func(t *testing.T) {
+			t.Parallel()
+			r := &rollout{old: old, next: next}
+			r.play(t, from)
+		})
+	}
+}
 
-	for _, step := range []struct {
-		name string
-		do   func(*testing.T)
-	}{
-		{"monthly customers use a part of their limits", r.spendAPart},
+type step struct {
+	name string
+	do   func(*testing.T)
+}
+
+func (r *rollout) steps(from release) []step {
+	spend := step{"monthly customers use a part of their limits", r.spendAPart}
+	replace := []step{
 		{"an agent, under old coordinators", r.agent("eu", 0)},
 		{"a follower", r.follower},
 		{"the cluster version stays while the leader is old", r.upgradeIsRefused},
@@ -55,10 +74,37 @@ func TestRollingUpgrade(t *testing.T) {
 		{"an agent, under new coordinators", r.agent("us", 0)},
 		{"the cluster version stays while an agent is old", r.upgradeIsRefused},
 		{"the last agent", r.agent("us", 1)},
-		{"the cluster version is raised", r.upgrade},
-		{"an old agent is refused", r.oldAgentIsRefused},
-		{"monthly customers get the rest of their limits, and no more", r.spendTheRest},
-	} {
+	}
+	raise := step{"the cluster version is raised", r.upgrade}
+	refuse := step{"an old agent is refused", r.oldAgentIsRefused}
+	finish := step{"monthly customers get the rest of their limits, and no more", r.spendTheRest}
+	if !from.sells {
+		return slices.Concat([]step{spend}, replace, []step{raise, refuse, finish})
+	}
+	exact := step{"the invoices are exact", r.invoicesAreExact}
+	same := step{"the export is that of the old release", r.exportIsTheSame}
+	return slices.Concat(
+		[]step{{"customers buy plans and top up", r.sellPlans}, spend, exact},
+		replace,
+		[]step{same, raise, same, {"old top-ups count once", r.topUpsCountOnce}, refuse, finish, exact})
+}
+
+func (r *rollout) play(t *testing.T, from release) {
+	rules := customerRules(t)
+	if from.sells {
+		rules += payingRules
+	}
+	r.cluster = startCluster(t, live.Options{
+		Binaries: string(r.old), Rules: rules,
+		Regions: []live.RegionSpec{
+			{Name: "eu", Agents: 2, Store: live.StoreRedis},
+			{Name: "us", Agents: 2, Store: live.StoreRedis},
+		},
+	})
+	r.pending = []string{"eu-1", "eu-2", "n1", "n2", "n3", "us-1", "us-2"}
+	r.customers = startCustomers(t, r.World)
+
+	for _, step := range r.steps(from) {
 		if !t.Run(step.name, func(t *testing.T) {
 			step.do(t)
 			r.areServed(t)

@@ -38,6 +38,8 @@ type answers struct {
 	Limits    message[*quoratev1.ListLimitsResponse]
 	Leases    message[*quoratev1.ListLeasesResponse]
 	Customers []customer
+	// Books is nil for release 0.1.0, which has no budgets.
+	Books *books `json:",omitempty"`
 }
 
 // customer is one descriptor in the domain shop, whose rule has one limit.

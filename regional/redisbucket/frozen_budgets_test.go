@@ -1,0 +1,148 @@
+package redisbucket
+
+import (
+	"archive/zip"
+	"encoding/json"
+	"io/fs"
+	"path/filepath"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/internal/blocklist"
+	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+// frozenBudgets is a sample with what its release had of budgets and blocks. Amounts are requests.
+type frozenBudgets struct {
+	frozenRegion
+	Budgets []struct {
+		Key, Value string
+		// Allowance is what the coordinator had given the region, and Unbooked what was spent of that afterwards.
+		Allowance float64
+		Unbooked  uint64
+		// Left is what the customer has left, as far as the region can know.
+		Left uint64
+	}
+	Blocked []string
+}
+
+// This test knows nothing of the layout: whatever a later one is, it must answer the same.
+func TestFrozenSamplesOfBudgets(t *testing.T) {
+	archives, err := filepath.Glob("../../deployments/upgrade/testdata/*.zip")
+	if err != nil || len(archives) < 2 {
+		t.Fatalf("the samples are %v: %v", archives, err)
+	}
+	for _, path := range archives {
+		if filepath.Base(path) == "2816024.zip" { // it has no budgets
+			continue
+		}
+		t.Run(filepath.Base(path)+"/single", func(t *testing.T) {
+			f := readFrozenBudgets(t, path, "redis/single.json")
+			f.check(t, f.open(t, redistest.Run(t).URL()))
+		})
+		t.Run(filepath.Base(path)+"/cluster", func(t *testing.T) {
+			f := readFrozenBudgets(t, path, "redis/cluster.json")
+			f.check(t, f.open(t, redistest.RunCluster(t, 3, false).URL()))
+		})
+	}
+}
+
+func readFrozenBudgets(t *testing.T, path, name string) (f frozenBudgets) {
+	t.Helper()
+	archive, err := zip.OpenReader(path)
+	succeed(t, err)
+	defer archive.Close()
+	text, err := fs.ReadFile(archive, name)
+	succeed(t, err, json.Unmarshal(text, &f))
+	if len(f.Budgets) == 0 || len(f.Blocked) == 0 {
+		t.Fatalf("the sample has %d budgets and %d blocks", len(f.Budgets), len(f.Blocked))
+	}
+	return f
+}
+
+func (f frozenBudgets) check(t *testing.T, s *Store) {
+	st := state(t, s)
+	current, prev, err := s.Config(t.Context())
+	succeed(t, err)
+	adopted, err := lease.Adopt(f.Region, st, current, prev)
+	succeed(t, err)
+
+	unbooked := f.checkAllowances(t, s.Budgets(), adopted.Set)
+	batches, reached, err := s.Budgets().Seal(t.Context(), budget.All, 0, 1)
+	if err != nil || reached != budget.All {
+		t.Fatalf("the lines %x were sealed: %v", reached, err)
+	}
+	// A line may have had a sealed batch and open entries. The next batch has those.
+	var answers []budget.Answer
+	for _, b := range batches {
+		answers = append(answers, budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
+	}
+	succeed(t, s.Budgets().Apply(t.Context(), answers))
+	more, _, err := s.Budgets().Seal(t.Context(), budget.All, 0, 2)
+	succeed(t, err)
+	for _, b := range append(batches, more...) {
+		for _, e := range b.Entries {
+			unbooked[e.Key] -= e.Net
+		}
+	}
+	for key, rest := range unbooked {
+		if rest != 0 {
+			t.Errorf("the batches have %v less of %s than was spent", rest, key)
+		}
+	}
+	f.checkBlocks(t, s)
+}
+
+// checkAllowances looks at each budget without a charge, and returns what is not booked of each key.
+func (f frozenBudgets) checkAllowances(t *testing.T, lines budget.Store, set *rules.Set) map[quota.Key]quota.Tokens {
+	t.Helper()
+	unbooked := map[quota.Key]quota.Tokens{}
+	for _, b := range f.Budgets {
+		entries := []rules.Entry{{Key: b.Key, Value: b.Value}}
+		rule := set.Match("shop", entries)
+		limit := &rule.Limits[0]
+		key := quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0))
+		unbooked[key] = quota.Whole(b.Unbooked)
+		room := quota.Tokens(b.Allowance*float64(quota.Token)+0.5) - unbooked[key]
+
+		look := func(need quota.Tokens) budget.Verdict {
+			ask := budget.Ask{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
+			verdicts, err := lines.Take(t.Context(), []budget.Ask{ask})
+			succeed(t, err)
+			return verdicts[0]
+		}
+		v := look(room)
+		if !v.Fits || look(room+1).Fits {
+			t.Errorf("%s has not exactly %v of room: %+v", key, room, v)
+		}
+		if left := v.Terms.Total(limit.Burst) - v.Used; left/quota.Token != quota.Tokens(b.Left) {
+			t.Errorf("%s has %v left, want %d: %+v", key, left, b.Left, v)
+		}
+	}
+	return unbooked
+}
+
+func (f frozenBudgets) checkBlocks(t *testing.T, s *Store) {
+	t.Helper()
+	var blocks *rules.Blocks
+	var count int
+	list := blocklist.New(func(b *rules.Blocks, n int) {
+		blocks = b
+		count = n
+	})
+	succeed(t, list.Sync(t.Context(), s))
+	if count != len(f.Blocked) {
+		t.Fatalf("have %d blocks, want %v", count, f.Blocked)
+	}
+	blocked := false
+	blocks.Each("shop", []rules.Entry{{Key: "customer", Value: "fraud"}}, func(quota.Block) bool {
+		blocked = true
+		return true
+	})
+	if !blocked {
+		t.Error("customer=fraud is not blocked")
+	}
+}
