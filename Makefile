@@ -22,8 +22,10 @@ long race: RAPID_SEED := 0
 # What `make release` builds for: containers and Debian packages of this machine. A published release has more.
 PLATFORMS  ?= linux/$(shell $(GO) env GOARCH)
 
-# The last release: what `make compatible` compares with, and where `make lint` begins.
-RELEASED := 2816024
+# The commits of the releases, the oldest first: 0.1.0 and 0.2.0. `make compatible` compares with each.
+RELEASES := 2816024 1369d76a
+# Where `make lint` and the lists of names begin.
+FIRST    := $(firstword $(RELEASES))
 
 TOOLS           := .cache/tools
 APIDIFF         := $(TOOLS)/apidiff-v0.0.0-20261211212107-2c960c75c82f
@@ -134,29 +136,36 @@ check: ## gofmt and go vet
 	$(GO) vet ./...
 	$(GO) vet -tags $(TAGS) ./...
 
-lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all lines that are new since the last release
-	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(RELEASED) ./...
+lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all lines that are new since 0.1.0
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(FIRST) ./...
 
 proto: $(BUF) ## regenerate the code of proto/
 	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate && $(CURDIR)/$(BUF) generate --template buf.gen.http.yaml
 
 .PHONY: compatible compatible-go compatible-proto compatible-names record-names history test-upgrade test-budgets test-alerts
-compatible: compatible-go compatible-proto compatible-names ## check that all names of the last release are still there
+compatible: compatible-go compatible-proto compatible-names ## check that all names of each release are still there
 
-OLD    := .cache/compatible/$(RELEASED)
+# A folder with the source of each release. Its exported names are in the file FOLDER.names.
+OLD    := $(addprefix .cache/compatible/,$(RELEASES))
 EXPORT  = GOFLAGS="$$GOFLAGS -tags=$(TAGS)" $(CURDIR)/$(APIDIFF) -m -w $(CURDIR)/$(1) $$($(GO) list -m)
 
 # apidiff ends with code 0 whatever it finds, and names each internal package on stderr.
-compatible-go: $(APIDIFF) $(OLD)
-	cd $(OLD) && $(call EXPORT,$(OLD).old)
-	$(call EXPORT,$(OLD).new)
-	@$(APIDIFF) -m -incompatible $(OLD).old $(OLD).new >$(OLD).diff 2>$(OLD).log || { cat $(OLD).log; exit 1; }
-	@if [ -s $(OLD).diff ]; then echo "These changes break programs that were written against $(RELEASED):"; cat $(OLD).diff; exit 1; fi
+compatible-go: $(APIDIFF) $(OLD:=.names)
+	@mkdir -p bin
+	$(call EXPORT,bin/names)
+	@for old in $(OLD); do \
+		broken=$$($(APIDIFF) -m -incompatible $$old.names bin/names 2>$$old.log) || { cat $$old.log; exit 1; }; \
+		if [ -n "$$broken" ]; then echo "These changes break programs that were written against $${old##*/}:"; echo "$$broken"; exit 1; fi; \
+	done
+
+$(OLD:=.names): %.names: $(APIDIFF) go.mod | %
+	cd $* && $(call EXPORT,$@.part)
+	mv $@.part $@
 
 compatible-proto: $(BUF) $(OLD)
-	$(BUF) breaking proto --against $(OLD)/proto
+	set -e; for old in $(OLD); do $(BUF) breaking proto --against $$old/proto; done
 
-NAMES = $(GO) test -tags compat -count=1 ./cmd/internal/compat -release $(RELEASED)
+NAMES = $(GO) test -tags compat -count=1 ./cmd/internal/compat -release $(FIRST)
 
 compatible-names: history build
 	$(NAMES)
@@ -166,14 +175,14 @@ record-names: history build ## add new commands, flags, settings, rule keys, rou
 
 $(OLD): | history
 	rm -rf $@.part && mkdir -p $@.part
-	git archive $(RELEASED) | tar -x -C $@.part
+	git archive $(@F) | tar -x -C $@.part
 	mv $@.part $@
 
 history:
-	@git cat-file -e '$(RELEASED)^{commit}' 2>/dev/null || { echo "This needs the history back to $(RELEASED): git fetch --unshallow"; exit 1; }
+	@git cat-file -e '$(FIRST)^{commit}' 2>/dev/null || { echo "This needs the history back to $(FIRST): git fetch --unshallow"; exit 1; }
 
-test-upgrade: history redis ## build the last release, and upgrade a cluster of it under load (minutes)
-	$(GO) test -tags upgrade -count=1 -timeout 20m -run TestRollingUpgrade ./deployments/upgrade
+test-upgrade: history redis ## build each release, and upgrade a cluster of it under load (minutes)
+	$(GO) test -tags upgrade -count=1 -timeout 20m -parallel 4 -run TestRollingUpgrade ./deployments/upgrade
 
 test-budgets: redis ## check on real processes that monthly budgets are exact after fail-overs, edits and a restore (minutes)
 	$(GO) test -tags budgets -count=1 -timeout 30m ./deployments/budgets

@@ -14,7 +14,7 @@ const root = "../../.."
 
 var (
 	update  = flag.Bool("update", false, "add new names to the lists")
-	release = flag.String("release", "", "the commit of the last release")
+	release = flag.String("release", "", "the commit of the first release")
 	binDir  = flag.String("bin", root+"/bin", "the folder with the binaries")
 )
 
