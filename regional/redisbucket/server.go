@@ -67,6 +67,11 @@ func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv ser
 		trial = s.trial(ctx)
 		_ = cn.Process(ctx, trial) // it keeps its error
 	}
+	if s.cluster != nil && redirected(trial.Err()) {
+		// The key is on another node. A server that redirects is a plain cluster, which runs scripts without keys.
+		trial = newValues(ctx, []any{"eval", s.scripts.trial.source, 0})
+		_ = cn.Process(ctx, trial) // it keeps its error
+	}
 	if sv.node, err = readTrial(trial); err != nil {
 		return sv, err
 	}
@@ -86,10 +91,11 @@ func tryEach(ctx context.Context, cn *redis.Conn, cmds ...redis.Cmder) error {
 	return err
 }
 
-// trial returns a call of trial.lua, with its source.
+// trial returns a call of trial.lua, with its source. It has a key, because ElastiCache Serverless refuses scripts
+// without one.
 func (s *Store) trial(ctx context.Context) values {
 	if s.cluster != nil {
-		return newValues(ctx, []any{"eval", s.scripts.trial.source, 0})
+		return newValues(ctx, []any{"eval", s.scripts.trial.source, 1, s.head(0) + "state"})
 	}
 	n := s.names()
 	return newValues(ctx, []any{"eval", s.scripts.trial.source, 3, n.state, n.config, n.leased})

@@ -1,5 +1,6 @@
 // Package hostedtest puts a proxy before a real Redis, which behaves as hosted services do: it hides fields of INFO, refuses commands
-// and keys of several slots, and keeps the connections of clients when the server behind it restarts.
+// and keys of several slots, and keeps the connections of clients when the server behind it restarts. Like ElastiCache
+// Serverless, every proxy refuses a script without keys, and a command with more than 3,999 arguments.
 package hostedtest
 
 import (
@@ -24,7 +25,13 @@ type Service struct {
 	Shards bool
 	// Spreads looks for the key of a GET on an empty shard, unless it has a hash tag. It refuses nothing.
 	Spreads bool
+	// OwnsSlots answers CLUSTER SLOTS with the proxy's own address for all slots, so that clients of a cluster stay
+	// with the proxy.
+	OwnsSlots bool
 }
+
+// maxArguments is how many words a command can have after its name.
+const maxArguments = 3999
 
 // Run starts a proxy on the loopback that ends with the test, and returns its URL.
 func (s Service) Run(tb testing.TB, backend string) string {
@@ -67,7 +74,7 @@ func (s Service) serve(client net.Conn, server *upstream) {
 		if err != nil || len(words) == 0 {
 			return
 		}
-		reply, err := s.answer(server, command, words)
+		reply, err := s.answer(client.LocalAddr(), server, command, words)
 		if err != nil {
 			return
 		}
@@ -77,11 +84,18 @@ func (s Service) serve(client net.Conn, server *upstream) {
 	}
 }
 
-func (s Service) answer(server *upstream, command string, words []string) (string, error) {
+func (s Service) answer(own net.Addr, server *upstream, command string, words []string) (string, error) {
 	name := strings.ToLower(words[0])
 	switch {
 	case slices.Contains(s.Refuses, name):
 		return "-ERR unknown command '" + name + "'\r\n", nil
+	case len(words)-1 > maxArguments:
+		return "-ERR the request has too many arguments\r\n", nil
+	case strings.HasPrefix(name, "eval") && words[2] == "0":
+		return "-ERR Lua scripts without any input keys are not supported\r\n", nil
+	case s.OwnsSlots && name == "cluster" && strings.EqualFold(words[1], "slots"):
+		host, port, err := net.SplitHostPort(own.String())
+		return fmt.Sprintf("*1\r\n*3\r\n:0\r\n:16383\r\n*2\r\n$%d\r\n%s\r\n:%s\r\n", len(host), host, port), err
 	case s.Shards && strings.HasPrefix(name, "eval") && crossesSlots(words):
 		return "-CROSSSLOT Keys in request don't hash to the same slot\r\n", nil
 	case s.Spreads && name == "get" && tag(words[1]) == words[1]:
