@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -100,6 +101,8 @@ func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (upgrade, error) {
 		return u, err
 	case o.to != 0 && o.to < u.From:
 		return u, cli.Usagef("--to %d: the cluster has version %d, and a version cannot be lowered", o.to, u.From)
+	case o.to == 0 && u.From == u.To:
+		return u, leaderIsBehind(t.askAll(c.Context()).Nodes, u.To)
 	case o.dryRun || u.From == u.To || len(u.Obstacles) > 0:
 		return u, nil
 	}
@@ -143,6 +146,23 @@ func (t *tool) oldLeader(ctx context.Context) error {
 	}
 	return cli.Fail(cli.No, fmt.Errorf("nothing has changed; coordinators that know only cluster version 1: %s", strings.Join(old, ", ")),
 		"Start all coordinators and agents with a newer release first, one after the other.")
+}
+
+// leaderIsBehind returns an error if the leader finds nothing to do only because it is not upgraded yet, while other
+// nodes are. known is the newest version that it knows.
+func leaderIsBehind(nodes []node, known uint32) error {
+	if !slices.ContainsFunc(nodes, func(n node) bool { return n.Protocol > known }) {
+		return nil
+	}
+	var old []string
+	for _, n := range nodes {
+		if n.Reachable && n.Protocol <= known {
+			old = append(old, n.Node)
+		}
+	}
+	err := fmt.Errorf("nothing has changed; coordinators that know only cluster version %d: %s",
+		known, cmp.Or(strings.Join(old, ", "), "the leader"))
+	return cli.Fail(cli.No, err, "Start all coordinators and agents with a newer release first, one after the other.")
 }
 
 // confirm shows the changes and asks. Without a terminal it refuses.
