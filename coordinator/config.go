@@ -2,9 +2,7 @@ package coordinator
 
 import (
 	"crypto/rand"
-	"crypto/sha256"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -334,8 +332,7 @@ func (c Config) foundingText() string {
 
 func (c Config) foundingContent() string {
 	if c.Restore != nil {
-		text, err := json.Marshal(c.Restore)
-		return fmt.Sprintf("a backup of cluster %s (%.4x)", c.Restore.Cluster, sha256.Sum256(fmt.Append(text, err)))
+		return fmt.Sprintf("a backup of cluster %s (%.4x)", c.Restore.Cluster, fingerprint(c.Restore))
 	}
 	var regions []string
 	for _, s := range sharesOf(c.Regions) {

@@ -2,10 +2,16 @@ package coordinator
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
+	"golang.org/x/time/rate"
+
+	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/ledger"
 )
 
@@ -37,11 +43,30 @@ func (t *term) restoreAccounts(ctx context.Context) error {
 	if err := t.restoreBlocks(ctx); err != nil {
 		return fmt.Errorf("restore blocks: %w", err)
 	}
+	done := 0
+	progress := rate.Sometimes{Interval: 5 * time.Second}
 	for part := range b.Postings() {
+		progress.Do(func() { n.log.Info("restoring the accounts of the backup", "done", done, "of", len(b.Accounts)) })
+		done += len(part.Accounts)
 		if err := t.post(ctx, part); err != nil {
 			return fmt.Errorf("restore accounts: %w", err)
 		}
 	}
 	n.log.Info("the new cluster has begun with the backup", slog.String("cluster", b.Cluster), slog.Int("accounts", len(b.Accounts)))
 	return nil
+}
+
+// fingerprint tells backups apart, so that the nodes of a new cluster notice if they have different ones. It takes the
+// accounts one by one, because their text can have gigabytes.
+func fingerprint(b *backup.Backup) []byte {
+	sum := sha256.New()
+	head := *b
+	head.Accounts = nil
+	text, err := json.Marshal(head)
+	sum.Write(fmt.Append(text, err))
+	for _, a := range b.Accounts {
+		text, _ := a.MarshalText() // which never fails
+		sum.Write(text)
+	}
+	return sum.Sum(nil)
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -18,13 +17,10 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/settings"
-	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
-	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/xds"
@@ -41,7 +37,8 @@ type options struct {
 	Regions        map[string]int64 `key:"regions" usage:"regions of a new cluster with their weights, as us=1,eu=1; the same on all nodes; use quoratectl regions to change them later"`
 	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; 1 admits agents of release 0.1.0; use quoratectl cluster upgrade to raise it later (default: the newest, or that of the backup)"`
 	Restore        string           `key:"restore" usage:"backup of a lost cluster, from quoratectl cluster backup; a new cluster goes on in its place; all of its nodes need the file"`
-	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"largest backup that is read, in MiB; reading takes several times as much memory"`
+	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"largest backup that is read, in MiB without compression"`
+	RestoreWait    bool             `key:"restore_wait" usage:"a new node waits for the file in restore; the command receive writes it"`
 	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml, *.json), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
 	Dialect        string           `key:"dialect" usage:"dialect of the documents in rules that name none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
 	MergeDomains   bool             `key:"merge_domains" usage:"join the documents of the directory that have the same domain, as merge: true in each does"`
@@ -75,7 +72,7 @@ type options struct {
 
 func defaults() options {
 	return options{
-		RaftAddr: ":7601", GRPCAddr: ":7600", AdminAddr: "127.0.0.1:7680", Reflection: true, RestoreMaxMiB: 512,
+		RaftAddr: ":7601", GRPCAddr: ":7600", AdminAddr: "127.0.0.1:7680", Reflection: true, RestoreMaxMiB: 2048,
 		Heartbeat: 2 * time.Second, Apply: 5 * time.Second, Drain: 5 * time.Second, Log: logging.Default(),
 	}
 }
@@ -101,7 +98,7 @@ func command() *cobra.Command {
 		}
 		return serve(c.Context(), o, s.Warnings(), c.ErrOrStderr())
 	}
-	root.AddCommand(recoverCommand(&o, s))
+	root.AddCommand(recoverCommand(&o, s), receiveCommand(&o, s))
 	return root
 }
 
@@ -112,6 +109,9 @@ func serve(ctx context.Context, o options, warnings []string, stderr io.Writer) 
 	}
 	for _, w := range warnings {
 		log.Warn(w)
+	}
+	if !o.awaitBackup(ctx, log) {
+		return nil
 	}
 	n, err := o.node(log)
 	if err != nil {
@@ -164,23 +164,8 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	source, wrong := o.ruleSource(files)
 	cfg.Rules, cfg.Dialect, err = source, rules.Dialect(o.Dialect), errors.Join(err, wrong)
 	err = errors.Join(err, o.Deprecated.secure(&cfg, files))
-	if o.Restore != "" {
-		text, unreadable := smallfile.Read(o.Restore, smallfile.Limit(o.RestoreMaxMiB)<<20)
-		if unreadable == nil {
-			cfg.Restore, unreadable = backup.Read(text)
-		} else if errors.Is(unreadable, smallfile.ErrTooLarge) {
-			unreadable = fmt.Errorf("%w, and if it is, raise --restore-max-mib", unreadable)
-		}
-		_, noLog := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
-		switch startedBefore := noLog == nil; {
-		case startedBefore && unreadable == nil:
-			log.Info("the data directory is not empty. If it has a cluster, the backup in the setting `restore` is not used")
-		case startedBefore:
-			log.Warn("the backup in the setting `restore` cannot be read. Only a new cluster needs it: otherwise remove the setting", slog.Any("error", unreadable))
-		case unreadable != nil:
-			err = errors.Join(err, fmt.Errorf("restore %s: %w", o.Restore, unreadable))
-		}
-	}
+	cfg.Restore, wrong = o.backup(log)
+	err = errors.Join(err, wrong)
 	return cfg, errors.Join(err, cfg.Validate())
 }
 

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -11,53 +15,83 @@ import (
 )
 
 func (t *tool) clusterBackup() *cobra.Command {
-	return &cobra.Command{
+	var compress bool
+	var keep int
+	c := &cobra.Command{
 		Use: "backup FILE", Short: "Save what a new cluster needs to replace a lost one", Args: oneFile,
 		Long: "Writes the rules, the temporary limits and the regions to FILE, or with - to standard output. If all coordinators are lost with their disks,\n" +
 			"start new ones with empty data directories and --restore FILE. The agents go on with them.\n\n" +
 			"From cluster version 3 on it has what customers have used of limits by the day or longer, and so their keys. It has the\n" +
-			"cluster's version, and a checksum.",
+			"cluster's version, and a checksum.\n\n" +
+			"A FILE that ends in .gz is compressed. If FILE is a folder, it gets a compressed file with the time\n" +
+			"in its name.",
+		Example: "  quoratectl cluster backup backup.json.gz\n  quoratectl cluster backup /backups --keep 48",
 		RunE: func(c *cobra.Command, args []string) error {
+			path := args[0]
+			inFolder := path != "-" && isFolder(path)
+			if c.Flags().Changed("keep") && (keep < 1 || !inFolder) {
+				return cli.Fail(cli.Usage, errors.New("--keep needs a number from 1 on, and a folder that exists as FILE"),
+					"See "+c.CommandPath()+" --help.")
+			}
 			if err := t.load(); err != nil {
 				return err
 			}
-			answer, err := t.fetchBackup(c.Context())
+			whole, err := t.fetchBackup(c.Context(), c.ErrOrStderr())
 			if err != nil {
 				return err
 			}
-			b, text, err := assemble(answer)
-			if err != nil {
-				return cli.Fail(cli.Unavailable, fmt.Errorf("the coordinator's answer: %w", err), "Use a quoratectl of the coordinators' version.")
+			if inFolder {
+				path = filepath.Join(path, time.Now().UTC().Format(datedName))
 			}
-			if args[0] == "-" {
-				if _, err := c.OutOrStdout().Write(text); err != nil {
-					return cli.Fail(cli.Usage, fmt.Errorf("write the backup: %w", err), "")
-				}
-				return nil
-			}
-			if err := replaceFiles(file{args[0], text, 0o600}); err != nil {
+			if err := whole.save(path, compress || strings.HasSuffix(path, ".gz"), c.OutOrStdout()); err != nil {
 				return cli.Fail(cli.Usage, fmt.Errorf("write the backup: %w", err), "")
 			}
-			if about, err := os.Stat(args[0]); err == nil && !about.Mode().IsRegular() {
-				return nil // it can be standard output, and a backup has to be alone there
-			}
-			result := struct {
-				File           string `json:"file"`
-				Cluster        string `json:"cluster"`
-				ConfigVersion  uint64 `json:"config_version"`
-				ClusterVersion uint32 `json:"cluster_version"`
-				Accounts       int    `json:"accounts"`
-			}{args[0], b.Cluster, b.Config, uint32(b.Version.OrFirst()), len(b.Accounts)}
-			return t.print(c, result, func(w io.Writer) error {
-				has := plural(len(b.Rules), "rule document") + ", " + plural(len(b.Regions), "region")
-				if len(b.Accounts) > 0 {
-					has += ", " + plural(len(b.Accounts), "account")
+			if keep > 0 {
+				if err := removeOldBackups(path, keep); err != nil {
+					return cli.Fail(cli.Usage, fmt.Errorf("remove old backups: %w", err), path+" is written.")
 				}
-				_, err := fmt.Fprintf(w, "%s: %s\n", args[0], has)
-				return err
-			})
+			}
+			return t.printBackup(c, path, whole)
 		},
 	}
+	c.Flags().BoolVar(&compress, "gzip", false, "compress the backup, whatever FILE is")
+	c.Flags().IntVar(&keep, "keep", 0, "how many backups to keep if FILE is a folder (default: all)")
+	return c
+}
+
+// save writes the backup to a path, or for "-" to stdout.
+func (f *fetched) save(path string, compressed bool, stdout io.Writer) error {
+	content, err := f.content(compressed)
+	if err != nil {
+		return err
+	}
+	if path == "-" {
+		_, err := io.Copy(stdout, content)
+		return err
+	}
+	return replaceFiles(file{path: path, stream: content, mode: 0o600})
+}
+
+func (t *tool) printBackup(c *cobra.Command, path string, whole *fetched) error {
+	if about, err := os.Stat(path); path == "-" || err == nil && !about.Mode().IsRegular() {
+		return nil // it can be standard output, and a backup has to be alone there
+	}
+	b := whole.head
+	result := struct {
+		File           string `json:"file"`
+		Cluster        string `json:"cluster"`
+		ConfigVersion  uint64 `json:"config_version"`
+		ClusterVersion uint32 `json:"cluster_version"`
+		Accounts       int    `json:"accounts"`
+	}{path, b.Cluster, b.Config, uint32(b.Version.OrFirst()), whole.accounts}
+	return t.print(c, result, func(w io.Writer) error {
+		has := plural(len(b.Rules), "rule document") + ", " + plural(len(b.Regions), "region")
+		if whole.accounts > 0 {
+			has += ", " + plural(whole.accounts, "account")
+		}
+		_, err := fmt.Fprintf(w, "%s: %s\n", path, has)
+		return err
+	})
 }
 
 func oneFile(c *cobra.Command, args []string) error {

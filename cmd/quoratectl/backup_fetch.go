@@ -1,70 +1,129 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
+	"github.com/klauspost/compress/gzip"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/coordinator/backup"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fetchBackup returns the parts of a backup as one. The timeout is for each part, because all can have hundreds of megabytes.
-func (t *tool) fetchBackup(command context.Context) (*quoratev1.BackupPart, error) {
+// fetched is a whole backup. It is compressed while it arrives, so a million records take little memory, and nothing
+// is written before the last one is there.
+type fetched struct {
+	// head is the backup without its accounts.
+	head       *backup.Backup
+	accounts   int
+	compressed bytes.Buffer
+	// unreadable is why this release cannot read the head. Then nothing else is set.
+	unreadable error
+}
+
+// content returns the file. It can be called once.
+func (f *fetched) content(compressed bool) (io.Reader, error) {
+	if compressed {
+		return &f.compressed, nil
+	}
+	return gzip.NewReader(&f.compressed)
+}
+
+// firstPartTimeouts is how many times --timeout the first part may take. Before it, the leader books what the regions
+// have spent, and copies all accounts.
+const firstPartTimeouts = 12
+
+// fetchBackup returns a backup, and writes to progress if that takes long. The timeout is for each part, because all
+// can have hundreds of megabytes.
+func (t *tool) fetchBackup(command context.Context, progress io.Writer) (*fetched, error) {
 	same := func(conn grpc.ClientConnInterface) grpc.ClientConnInterface { return conn }
-	fetch := func(conn grpc.ClientConnInterface, attempt context.Context, q *quoratev1.StreamRequest, _ ...grpc.CallOption) (*quoratev1.BackupPart, error) {
+	fetch := func(
+		conn grpc.ClientConnInterface, attempt context.Context, q *quoratev1.StreamRequest, _ ...grpc.CallOption,
+	) (*fetched, error) {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(attempt))
 		defer cancel()
 		defer context.AfterFunc(command, cancel)()
-		deadline, _ := attempt.Deadline()
-		silent := time.AfterFunc(time.Until(deadline), cancel)
+		silent := time.AfterFunc(firstPartTimeouts*t.Timeout, cancel)
 		defer silent.Stop()
-		whole, err := joinParts(ctx, conn, q, func() { silent.Reset(t.Timeout) })
+		told := time.Now()
+		whole, err := joinParts(ctx, conn, q, func(accounts int) {
+			silent.Reset(t.Timeout)
+			if accounts > 0 && time.Since(told) > 5*time.Second {
+				told = time.Now()
+				fmt.Fprintf(progress, "%s so far\n", plural(accounts, "account"))
+			}
+		})
 		switch {
 		case status.Code(err) == codes.Unimplemented:
-			answer, err := quoratev1.NewAdminClient(conn).Backup(attempt, &quoratev1.BackupRequest{})
-			return &quoratev1.BackupPart{Json: answer.GetJson()}, err
+			return fetchAtOnce(attempt, conn)
 		case err != nil && ctx.Err() != nil && command.Err() == nil:
 			return nil, status.FromContextError(context.DeadlineExceeded).Err()
 		}
 		return whole, err
 	}
-	return askService(command, t, reads, same, fetch, &quoratev1.StreamRequest{})
+	whole, err := askService(command, t, reads, same, fetch, &quoratev1.StreamRequest{})
+	if err == nil && whole.unreadable != nil {
+		return nil, cli.Fail(cli.Unavailable, fmt.Errorf("the coordinator's answer: %w", whole.unreadable),
+			"Use a quoratectl of the coordinators' version.")
+	}
+	return whole, err
 }
 
-func joinParts(ctx context.Context, conn grpc.ClientConnInterface, q *quoratev1.StreamRequest, arrived func()) (*quoratev1.BackupPart, error) {
+// joinParts reads the stream of a backup. It calls arrived with the number of accounts before it waits for more.
+func joinParts(
+	ctx context.Context, conn grpc.ClientConnInterface, q *quoratev1.StreamRequest, arrived func(accounts int),
+) (*fetched, error) {
 	stream, err := quoratev1.NewBackupsClient(conn).Stream(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	whole, err := stream.Recv()
-	for err == nil {
-		arrived()
-		var part *quoratev1.BackupPart
-		if part, err = stream.Recv(); errors.Is(err, io.EOF) {
-			return whole, nil
-		}
-		whole.Accounts = append(whole.Accounts, part.GetAccounts()...)
+	first, err := stream.Recv()
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+	whole := &fetched{}
+	if whole.head, whole.unreadable = backup.Read(first.GetJson()); whole.unreadable != nil {
+		return whole, nil
+	}
+	var broken error // of the stream, with its status
+	accounts := func(yield func(string, error) bool) {
+		for part := first; broken == nil; part, broken = stream.Recv() {
+			for _, a := range part.GetAccounts() {
+				whole.accounts++
+				if !yield(a, nil) {
+					return
+				}
+			}
+			arrived(whole.accounts)
+		}
+	}
+	out := gzip.NewWriter(&whole.compressed)
+	if err := errors.Join(whole.head.EncodeTo(out, first.GetRelease(), accounts), out.Close()); err != nil {
+		return nil, err
+	}
+	if !errors.Is(broken, io.EOF) {
+		return nil, broken
+	}
+	return whole, nil
 }
 
-// assemble returns a backup and its file.
-func assemble(whole *quoratev1.BackupPart) (b *backup.Backup, text []byte, err error) {
-	if b, err = backup.Read(whole.GetJson()); err != nil || len(whole.GetAccounts()) == 0 {
-		return b, whole.GetJson(), err
+// fetchAtOnce asks a leader of release 0.1.0, which has neither streams nor accounts.
+func fetchAtOnce(ctx context.Context, conn grpc.ClientConnInterface) (*fetched, error) {
+	answer, err := quoratev1.NewAdminClient(conn).Backup(ctx, &quoratev1.BackupRequest{})
+	if err != nil {
+		return nil, err
 	}
-	b.Accounts = make([]backup.Account, len(whole.GetAccounts()))
-	for i, a := range whole.GetAccounts() {
-		if err := b.Accounts[i].UnmarshalText([]byte(a)); err != nil {
-			return nil, nil, err
-		}
-	}
-	text, err = b.Encode(whole.GetRelease())
-	return b, text, err
+	whole := &fetched{}
+	whole.head, whole.unreadable = backup.Read(answer.GetJson())
+	out := gzip.NewWriter(&whole.compressed)
+	_, err = out.Write(answer.GetJson())
+	return whole, errors.Join(err, out.Close())
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"net"
 	"strings"
 	"testing"
@@ -33,7 +34,7 @@ func (s partsServer) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStream
 	return err
 }
 
-func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*quoratev1.BackupPart, error) {
+func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*fetched, error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -43,7 +44,7 @@ func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*quoratev1.B
 	quoratev1.RegisterBackupsServer(server, s)
 	go server.Serve(l) //nolint:errcheck // ends with Stop
 	defer server.Stop()
-	return (&tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}).fetchBackup(t.Context())
+	return (&tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}).fetchBackup(t.Context(), io.Discard)
 }
 
 func TestABackupInPartsBecomesOneFile(t *testing.T) {
@@ -51,11 +52,15 @@ func TestABackupInPartsBecomesOneFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, text, err := assemble(whole)
+	content, err := whole.content(false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if b, err := backup.Read(text); err != nil || len(b.Accounts) != 2 || b.Accounts[0].Used != 3 || !strings.Contains(string(text), `"release": "test"`) {
+	text, err := io.ReadAll(content)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if b, err := backup.Read(text); err != nil || len(b.Accounts) != 2 || b.Accounts[1].Used != 3 || !strings.Contains(string(text), `"release": "test"`) {
 		t.Errorf("have %v:\n%s", err, text)
 	}
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -77,6 +79,10 @@ type pair struct {
 	pem  identity.PEM
 }
 
+func (p pair) files() []file {
+	return []file{{path: p.Key, text: p.pem.Key, mode: 0o600}, {path: p.Cert, text: p.pem.Cert, mode: 0o644}}
+}
+
 // issued is a certificate of `certs issue`.
 type issued struct {
 	pair
@@ -85,6 +91,8 @@ type issued struct {
 	// For says who uses it, and Use how.
 	For string `json:"for"`
 	Use string `json:"use"`
+	// Hosts are the names and addresses by which HTTPS clients accept it.
+	Hosts []string `json:"hosts,omitempty"`
 }
 
 func (t *tool) certsIssue() *cobra.Command {
@@ -100,7 +108,7 @@ func (t *tool) certsIssue() *cobra.Command {
 			"  billing/NAME       a program that may read and change the records of customers and block them, and nothing else\n" +
 			"  reader/NAME        somebody who may look, and change nothing\n\n" +
 			"To renew a certificate, issue it again with --force and copy it to its place. Coordinators and\n" +
-			"agents use the new one without a restart.",
+			"agents use the new one without a restart. Without --host it keeps the hosts of the old one.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -131,6 +139,9 @@ func (t *tool) certsIssue() *cobra.Command {
 			return t.print(c, result, func(w io.Writer) error {
 				for _, m := range result.Certificates {
 					fmt.Fprintf(w, "%s, valid until %s\n  files: %s %s %s\n  use:   %s\n", m.For, m.Expires.Format(time.DateOnly), m.Cert, m.Key, result.CA, m.Use)
+					if len(m.Hosts) > 0 {
+						fmt.Fprintf(w, "  hosts: %s\n", strings.Join(m.Hosts, " "))
+					}
 				}
 				_, err := fmt.Fprintln(w, "\nCopy the files of each one to its machine. Only its own user may read the key.")
 				return err
@@ -139,7 +150,7 @@ func (t *tool) certsIssue() *cobra.Command {
 	}
 	o.flags(c, 365)
 	c.Flags().StringSliceVar(&hosts, "host", nil,
-		"host name or IP address of an agent, for clients that check it, like curl and Envoy; coordinators need none")
+		"host name or IP address, which HTTPS clients check: for coordinators with api_addr, and for agents with TLS ports")
 	return c
 }
 
@@ -153,12 +164,16 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	if life <= 0 {
 		return issued{}, cli.Fail(cli.No, fmt.Errorf("the CA %s expired on %s", o.path("ca.crt"), ca.Expires.Format(time.DateOnly)), "Make another one: quoratectl certs init --dir DIRECTORY.")
 	}
+	name := o.path(strings.ReplaceAll(id.Path(), "/", "-"))
+	if len(hosts) == 0 {
+		hosts = hostsIn(name + ".crt")
+	}
 	made, err := ca.Issue(id, hosts, life)
 	if err != nil {
 		return issued{}, err
 	}
-	name := o.path(strings.ReplaceAll(id.Path(), "/", "-"))
 	m := issued{pair: pair{name + ".crt", name + ".key", made}, ID: id.URI().String(), Expires: time.Now().Add(life).UTC().Truncate(time.Second), For: id.String()}
+	m.Hosts = hosts
 	program := "quoratectl"
 	switch id.Role {
 	case identity.Coordinator:
@@ -168,6 +183,24 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	m.Use = fmt.Sprintf("%s --tls-cert %s --tls-key %s --tls-ca %s", program, m.Cert, m.Key, o.path("ca.crt"))
 	return m, nil
+}
+
+// hostsIn returns the hosts of the certificate in a file, and none if there is no such certificate.
+func hostsIn(path string) []string {
+	text, _ := smallfile.Read(path, smallfile.PEM)
+	block, _ := pem.Decode(text)
+	if block == nil {
+		return nil
+	}
+	old, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return nil
+	}
+	hosts := old.DNSNames
+	for _, ip := range old.IPAddresses {
+		hosts = append(hosts, ip.String())
+	}
+	return hosts
 }
 
 func (o *certs) valid() error {
@@ -212,7 +245,7 @@ func (o *certs) write(pairs []pair) error {
 	}
 	var files []file
 	for _, p := range pairs {
-		files = append(files, file{p.Key, p.pem.Key, 0o600}, file{p.Cert, p.pem.Cert, 0o644})
+		files = append(files, p.files()...)
 	}
 	return replaceFiles(files...)
 }

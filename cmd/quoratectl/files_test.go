@@ -17,18 +17,18 @@ func TestReplaceFiles(t *testing.T) {
 		}
 		return string(text)
 	}
-	if err := replaceFiles(file{at("ca.key"), []byte("old"), 0o600}, file{at("ca.crt"), []byte("old"), 0o644}); err != nil {
+	if err := replaceFiles(file{at("ca.key"), []byte("old"), 0o600, nil}, file{at("ca.crt"), []byte("old"), 0o644, nil}); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Symlink(at("ca.crt"), at("link")); err != nil {
 		t.Fatal(err)
 	}
-	if err := replaceFiles(file{at("link"), []byte("new"), 0o644}); err != nil || read("ca.crt") != "new" {
+	if err := replaceFiles(file{at("link"), []byte("new"), 0o644, nil}); err != nil || read("ca.crt") != "new" {
 		t.Errorf("a link: have %q, %v", read("ca.crt"), err)
 	}
 
 	// The second file cannot be written, so the first one stays.
-	if err := replaceFiles(file{at("ca.key"), []byte("new"), 0o600}, file{at("nowhere/ca.crt"), []byte("new"), 0o644}); err == nil || read("ca.key") != "old" {
+	if err := replaceFiles(file{at("ca.key"), []byte("new"), 0o600, nil}, file{at("nowhere/ca.crt"), []byte("new"), 0o644, nil}); err == nil || read("ca.key") != "old" {
 		t.Errorf("one of two: have %q, %v", read("ca.key"), err)
 	}
 
@@ -37,7 +37,7 @@ func TestReplaceFiles(t *testing.T) {
 	}
 	got := make(chan string)
 	go func() { got <- read("pipe") }()
-	if err := replaceFiles(file{at("pipe"), []byte("backup"), 0o600}); err != nil {
+	if err := replaceFiles(file{at("pipe"), []byte("backup"), 0o600, nil}); err != nil {
 		t.Fatal(err)
 	}
 	if have := <-got; have != "backup" {

@@ -5,22 +5,60 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"hash"
 	"maps"
 	"slices"
+	"strconv"
 )
 
-// checksum returns the SHA-256 of all values of a JSON object but its field "checksum". White space, escapes and
+// checksum is the SHA-256 of all values of a backup's JSON object but its field "checksum". White space, escapes and
 // the order of fields do not count, so a backup may pass through jq or another system's line ends. Stored backups
 // depend on the result: it never changes.
-func checksum(text []byte) (string, error) {
-	in := json.NewDecoder(bytes.NewReader(text))
+//
+// It takes the list of accounts piece by piece, because that can have gigabytes.
+type checksum struct {
+	hash hash.Hash
+	// rest is what follows the accounts.
+	rest []byte
+}
+
+// newChecksum begins the checksum of a JSON object. If that has the field "accounts" as an empty list, the caller
+// writes the elements, each as appendText returns it.
+func newChecksum(head []byte) (*checksum, error) {
+	in := json.NewDecoder(bytes.NewReader(head))
 	in.UseNumber()
-	all, err := canonical(in, 0)
-	return fmt.Sprintf("sha256:%x", sha256.Sum256(all)), err
+	if _, err := in.Token(); err != nil {
+		return nil, err
+	}
+	fields, err := canonicalFields(in)
+	if err != nil {
+		return nil, err
+	}
+	delete(fields, "checksum")
+	text := []byte("{")
+	gap := 0
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		text = appendText(text, name)
+		if name == accountsField {
+			gap = len(text) + len("[")
+		}
+		text = append(text, fields[name]...)
+	}
+	c := &checksum{hash: sha256.New(), rest: append(text[gap:], '}')}
+	c.hash.Write(text[:gap])
+	return c, nil
+}
+
+func (c *checksum) Write(accounts []byte) (int, error) { return c.hash.Write(accounts) }
+
+// end returns the checksum. Nothing may be written afterwards.
+func (c *checksum) end() string {
+	c.hash.Write(c.rest)
+	return fmt.Sprintf("sha256:%x", c.hash.Sum(nil))
 }
 
 // canonical returns the next value in one unambiguous form.
-func canonical(in *json.Decoder, depth int) ([]byte, error) {
+func canonical(in *json.Decoder) ([]byte, error) {
 	token, err := in.Token()
 	if err != nil {
 		return nil, err
@@ -28,12 +66,16 @@ func canonical(in *json.Decoder, depth int) ([]byte, error) {
 	var out []byte
 	switch token {
 	case json.Delim('{'):
-		if out, err = canonicalFields(in, depth); err != nil {
+		fields, err := canonicalFields(in)
+		if err != nil {
 			return nil, err
+		}
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			out = append(appendText(out, name), fields[name]...)
 		}
 	case json.Delim('['):
 		for in.More() {
-			item, err := canonical(in, depth+1)
+			item, err := canonical(in)
 			if err != nil {
 				return nil, err
 			}
@@ -51,9 +93,9 @@ func canonical(in *json.Decoder, depth int) ([]byte, error) {
 	return fmt.Appendf(nil, "%v%s%v", token, out, end), err
 }
 
-// canonicalFields returns the fields of an object, sorted. It refuses a name that is there twice, because only one of
+// canonicalFields returns the fields of an object by name. It refuses a name that is there twice, because only one of
 // the values would count.
-func canonicalFields(in *json.Decoder, depth int) (out []byte, err error) {
+func canonicalFields(in *json.Decoder) (map[string][]byte, error) {
 	fields := map[string][]byte{}
 	for in.More() {
 		token, err := in.Token()
@@ -64,17 +106,14 @@ func canonicalFields(in *json.Decoder, depth int) (out []byte, err error) {
 		if fields[name] != nil {
 			return nil, fmt.Errorf("the field %q is there twice. Remove one of them", name)
 		}
-		if fields[name], err = canonical(in, depth+1); err != nil {
+		if fields[name], err = canonical(in); err != nil {
 			return nil, err
 		}
 	}
-	if depth == 0 {
-		delete(fields, "checksum")
-	}
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		out = append(appendText(out, name), fields[name]...)
-	}
-	return out, nil
+	return fields, nil
 }
 
-func appendText(b []byte, s string) []byte { return fmt.Appendf(b, "%d:%s", len(s), s) }
+func appendText(b []byte, s string) []byte {
+	b = strconv.AppendInt(b, int64(len(s)), 10)
+	return append(append(b, ':'), s...)
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -24,30 +25,40 @@ type file struct {
 // unchecked is the checksum of a file that somebody has changed on purpose.
 const unchecked = "none"
 
+// accountsField is the name of Backup.Accounts in the file.
+const accountsField = "accounts"
+
 // Encode returns the file of a backup, which names the cluster version and the release that writes it, and has a
 // checksum.
 func (b *Backup) Encode(release string) ([]byte, error) {
-	f := file{Backup: *b, ClusterVersion: b.Version.OrFirst(), Release: release}
-	f.Accounts = slices.Clone(b.Accounts)
-	slices.SortFunc(f.Accounts, func(x, y Account) int { return cmp.Compare(x.Key, y.Key) })
-	text, err := json.Marshal(f)
-	if err == nil {
-		f.Checksum, err = checksum(text)
-	}
-	if err == nil {
-		text, err = json.MarshalIndent(f, "", "  ")
-	}
+	sorted := slices.Clone(b.Accounts)
+	slices.SortFunc(sorted, func(x, y Account) int { return cmp.Compare(x.Key, y.Key) })
+	var text bytes.Buffer
+	err := b.EncodeTo(&text, release, func(yield func(string, error) bool) {
+		for _, a := range sorted {
+			line, err := a.MarshalText()
+			if !yield(string(line), err) {
+				return
+			}
+		}
+	})
 	if err != nil {
-		return nil, fmt.Errorf("write the backup: %w", err)
+		return nil, err
 	}
-	return append(text, '\n'), nil
+	return text.Bytes(), nil
 }
 
 // Read reads and checks a backup. It refuses one of which a new cluster would not get everything.
-func Read(text []byte) (*Backup, error) {
-	text = bytes.TrimPrefix(text, []byte("\uFEFF"))
+func Read(text []byte) (*Backup, error) { return Decode(bytes.NewReader(text)) }
+
+// Decode is Read for a stream, of which it keeps only the result in memory.
+func Decode(r io.Reader) (*Backup, error) {
+	s, err := split(r)
 	var f file
-	err := json.Unmarshal(text, &f) // it reads the versions even if another field has a wrong type
+	if err == nil {
+		// This reads the versions even if another field has a wrong type. Accounts of a later version may be unreadable.
+		err = cmp.Or(json.Unmarshal(s.head, &f), s.unreadable)
+	}
 	switch {
 	case f.Format != Format && f.Format != 0:
 		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
@@ -59,13 +70,14 @@ func Read(text []byte) (*Backup, error) {
 		return nil, fmt.Errorf("%w: %w. Give a whole file that `quoratectl cluster backup` has written, in UTF-8", ErrInvalid, err)
 	}
 	f.Version = f.ClusterVersion
-	if err := f.check(text); err != nil {
+	f.Accounts = append(s.accounts, f.Accounts...)
+	if err := f.check(s); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	return &f.Backup, nil
 }
 
-func (f *file) check(text []byte) error {
+func (f *file) check(s *stream) error {
 	const another = "Give a file that `quoratectl cluster backup` has written"
 	switch {
 	case f.Format == 0:
@@ -75,19 +87,19 @@ func (f *file) check(text []byte) error {
 	case f.Config == 0 && len(f.Regions)+len(f.Rules)+len(f.Limits) == 0:
 		return errors.New("it has no rules, no regions and no configuration. " + another)
 	}
-	strict := json.NewDecoder(bytes.NewReader(text))
+	strict := json.NewDecoder(bytes.NewReader(s.head))
 	strict.DisallowUnknownFields()
 	if err := strict.Decode(new(file)); err != nil {
 		return fmt.Errorf("%w, whose content would be lost. Correct its name, or restore the backup with the release that has made it", err)
 	}
-	if err := f.checkSum(text); err != nil {
+	if err := f.checkSum(s); err != nil {
 		return err
 	}
 	return cmp.Or(f.checkContent(), f.checkBlocks(), f.checkAccounts())
 }
 
-func (f *file) checkSum(text []byte) error {
-	sum, err := checksum(text)
+func (f *file) checkSum(s *stream) error {
+	sum, err := s.checksum()
 	what := "its checksum does not match, so it was changed or damaged"
 	switch {
 	case err != nil:

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/internal/settings"
+	"github.com/quorate/quorate/coordinator/backup"
+)
+
+func receiveCommand(o *options, s *settings.Settings) *cobra.Command {
+	return &cobra.Command{
+		Use: "receive", Short: "Take a backup from standard input, for a node that waits for one", Args: cobra.NoArgs,
+		Long: "Run this with the settings of a new node that has --restore FILE and --restore-wait. It checks\n" +
+			"the backup, which may be compressed, and only then gives it the name FILE. So a backup gets\n" +
+			"into a container that has no shell. Send the same backup to all nodes.",
+		Example: "  kubectl exec -i quorate-0 -- quorate-coordinator receive <backup.json.gz",
+		RunE: func(c *cobra.Command, _ []string) error {
+			const help = "See quorate-coordinator receive --help."
+			if err := s.Load(); err != nil {
+				return cli.Fail(cli.Usage, err, help)
+			}
+			log, err := logging.New(c.ErrOrStderr(), o.Log)
+			if err != nil {
+				return cli.Fail(cli.Usage, err, "")
+			}
+			if o.Restore == "" {
+				return cli.Fail(cli.Usage, errors.New("the setting `restore` names no file"), help)
+			}
+			if o.startedBefore() {
+				return cli.Fail(cli.No, fmt.Errorf("the node in %s has started, and takes no backup any more", o.DataDir),
+					"To restore another one, begin again with empty data directories on all nodes.")
+			}
+			b, err := o.receive(c.InOrStdin(), log)
+			if err != nil {
+				return cli.Fail(cli.Usage, fmt.Errorf("receive the backup: %w", err), "Nothing was kept.")
+			}
+			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: a backup of cluster %s with %d accounts\n",
+				o.Restore, b.Cluster, len(b.Accounts))
+			return err
+		},
+	}
+}
+
+// receive writes the file of the setting restore. It has that name only when it is whole and valid.
+func (o options) receive(in io.Reader, log *slog.Logger) (*backup.Backup, error) {
+	temp, err := os.CreateTemp(filepath.Dir(o.Restore), ".receive-*")
+	if err != nil {
+		return nil, err
+	}
+	defer os.Remove(temp.Name())
+	b, err := o.readBackup(io.TeeReader(in, temp), log)
+	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
+		return nil, err
+	}
+	return b, os.Rename(temp.Name(), o.Restore)
+}
