@@ -43,6 +43,7 @@ func (n *Node) startAPI(p components) (stop func(), err error) {
 	if n.cfg.ServerTLS != nil {
 		own, _ := identity.Own(n.cfg.ServerTLS) // checked by Validate
 		creds, trustDomain = credentials.NewTLS(n.cfg.ClientTLS), own.Domain
+		n.warnOfNamelessAPI()
 	} else if host, port, _ := net.SplitHostPort(address); host == "" {
 		address = net.JoinHostPort("127.0.0.1", port)
 	}

@@ -35,7 +35,7 @@ func newRoot() *cobra.Command {
 	t.settings.Attach(root)
 	output.AddFlag(root, root.PersistentFlags(), &t.format)
 	root.AddCommand(t.doctorCommand(), t.rulesCommand(), t.clusterCommand(), t.regionsCommand(), t.leasesCommand(), t.limitsCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand(), t.usageCommand(), t.explainCommand(), t.topCommand(), t.consoleCommand(), t.certsCommand())
-	root.AddCommand(t.customersCommand(), t.eventsCommand())
+	root.AddCommand(t.customersCommand(), t.eventsCommand(), t.initCommand())
 	return root
 }
 

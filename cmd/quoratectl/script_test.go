@@ -96,6 +96,7 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"customers set": {"--domain", "api", "user=ann", "--limit", "5"}, "customers get": {"--domain", "api", "user=ann"}, "customers ls": {"--domain", "api"},
 		"customers rm": {"--domain", "api", "user=ann"}, "customers top-up": {"--domain", "api", "user=ann", "5", "--id", "1"}, "customers import": {"--domain", "api", rows},
 		"cluster upgrade": {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"}, "cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
+		"init":       {"--coordinators", "c1", "--agents", "us=a1", "--dir"},
 		"certs init": {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
 	}
 	leaves := 0
@@ -121,6 +122,9 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 			root := newRoot()
 			root.SetIn(strings.NewReader(firstRules))
 			line := append(path[:len(path):len(path)], args[strings.Join(path, " ")]...)
+			if line[len(line)-1] == "--dir" { // it must be empty each time
+				line = append(line, t.TempDir())
+			}
 			line = append(line, "-o", format, "--endpoints", strings.Join(c.endpoints(), ","))
 			code := cli.Run(t.Context(), root, line, &out, &stderr)
 			c.close()

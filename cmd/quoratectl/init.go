@@ -1,0 +1,122 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/site"
+)
+
+const initHelp = `Writes a folder for each machine, with its settings and its certificate, and folders for the operator,
+the billing system and the applications. Then it prints what to copy and start. It only writes files,
+into a new or empty --dir.
+
+Name each machine as the others reach it. One machine can have a coordinator and an agent. For two of
+a kind on one machine, add a port. A coordinator at HOST:7700 uses 7700, 7701, 7780 and 7790; an agent
+at HOST:8100 uses 8100 to 8102.
+
+If all machines are localhost, the cluster runs where the files are written.`
+
+const initExample = `  quoratectl init --coordinators c1.example.com,c2.example.com,c3.example.com \
+    --agents us=us-1.example.com,us=us-2.example.com,eu=eu-1.example.com,eu=eu-2.example.com \
+    --redis us=redis://redis-us.example.com:6379 --redis eu=redis://redis-eu.example.com:6379
+  quoratectl init --coordinators localhost:7600,localhost:7700,localhost:7800 \
+    --agents us=localhost:8100,eu=localhost:8200 --redis us=embedded --redis eu=embedded`
+
+func (t *tool) initCommand() *cobra.Command {
+	var request site.Request
+	var dir, trustDomain, operator string
+	c := &cobra.Command{
+		Use: "init", Short: "Write the settings, certificates and secrets of a new cluster", Args: cobra.NoArgs,
+		Long: initHelp, Example: initExample,
+		RunE: func(c *cobra.Command, _ []string) error {
+			var err error
+			if request.Dir, err = filepath.Abs(dir); err != nil {
+				return cli.Fail(cli.Usage, err, "")
+			}
+			s, err := site.New(request)
+			if err != nil {
+				return cli.Fail(cli.Usage, err, "See "+c.CommandPath()+" --help.")
+			}
+			files, err := s.Files(trustDomain, operator)
+			if err != nil {
+				return cli.Fail(cli.Usage, err, "")
+			}
+			if err := writeSite(dir, files); err != nil {
+				return cli.Fail(cli.Usage, err, "Nothing was written. Choose another folder with --dir.")
+			}
+			result := struct {
+				Folders []site.Folder `json:"folders"`
+			}{s.Folders(dir)}
+			return t.print(c, result, func(w io.Writer) error { return printFolders(w, s, result.Folders) })
+		},
+	}
+	f := c.Flags()
+	f.StringSliceVar(&request.Coordinators, "coordinators", nil,
+		"machines of the coordinators, as HOST,HOST,HOST; NODE=HOST names one (default names: n1, n2, …)")
+	f.StringSliceVar(&request.Agents, "agents", nil, "machines of the agents with their regions, as REGION=HOST,…")
+	f.StringArrayVar(&request.Redis, "redis", nil,
+		"Redis of a region as REGION=URL, once for each (default: the one on the machine of the region's only agent)")
+	f.StringSliceVar(&request.APINames, "api-name", nil,
+		"another name by which the billing API is reached, like that of a load balancer before the coordinators")
+	f.StringVar(&request.WebhookURL, "webhook-url", "", "address that gets the events of customers")
+	f.StringVar(&dir, "dir", "cluster", "folder for all files")
+	f.StringVar(&operator, "operator", "admin", "your name, as the history of changes will show it")
+	f.StringVar(&trustDomain, "trust-domain", "quorate.internal", "name of the cluster in its certificates")
+	return c
+}
+
+// writeSite writes all files into a folder that is new or empty, or none.
+func writeSite(dir string, files map[string]site.File) (err error) {
+	switch there, err := os.ReadDir(dir); {
+	case len(there) > 0:
+		return fmt.Errorf("%s is not empty", dir)
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	made := map[string]bool{}
+	defer func() {
+		for folder := range made {
+			if err != nil {
+				err = errors.Join(err, os.RemoveAll(folder))
+			}
+		}
+	}()
+	var all []file
+	for _, f := range files {
+		path := filepath.Join(dir, f.Path)
+		if folder := filepath.Dir(path); !made[folder] {
+			if err := os.Mkdir(folder, 0o700); err != nil { // it fails if another init is at work
+				return err
+			}
+			made[folder] = true
+		}
+		all = append(all, file{path: path, text: f.Text, mode: f.Mode})
+	}
+	return replaceFiles(all...)
+}
+
+func printFolders(w io.Writer, s *site.Site, folders []site.Folder) error {
+	if !s.Local {
+		fmt.Fprint(w, "These commands are for machines that have quorate's Debian package. "+
+			"Start all coordinators: they wait for each other.\n\n")
+	}
+	for _, f := range folders {
+		fmt.Fprintf(w, "%s is for %s\n", f.Path, f.For)
+		for _, command := range f.Commands {
+			fmt.Fprintf(w, "  %s\n", command)
+		}
+	}
+	_, err := fmt.Fprintln(w, "\nThe certificates last a year. Doctor warns two weeks before their end.")
+	return err
+}

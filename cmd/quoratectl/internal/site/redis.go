@@ -1,0 +1,63 @@
+package site
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// ownRedis is the Redis of a region that has one host, and for which the request names none.
+const ownRedis = "redis://127.0.0.1:6379"
+
+var (
+	redisURL = regexp.MustCompile(`^(embedded$|(rediss?(\+sentinel|\+cluster)?|unix)://.)`)
+	// onOwnMachine matches a Redis that agents on two hosts cannot share.
+	onOwnMachine = regexp.MustCompile(`^(embedded|unix:|\w+://(localhost|127\.[\d.]+|\[::1\])([:/?]|$))`)
+)
+
+// addRedis gives each agent the Redis of its region.
+func (s *Site) addRedis(texts []string) error {
+	urls := map[string]string{}
+	for _, text := range texts {
+		region, url, _ := strings.Cut(text, "=")
+		switch {
+		case strings.Contains(text, "@") || strings.Contains(text, "password="):
+			return errors.New("--redis: leave the user and the password out; agent.yaml gets the lines for them")
+		case !redisURL.MatchString(url):
+			return fmt.Errorf("--redis %s: write REGION=URL, like us=redis://redis-us.example.com:6379", text)
+		case !slices.Contains(s.Regions, region):
+			return fmt.Errorf("--redis %s: --agents has no such region, only %s", text, strings.Join(s.Regions, ", "))
+		case urls[region] != "":
+			return fmt.Errorf("--redis: the region %s is there twice, and has one Redis", region)
+		}
+		urls[region] = url
+	}
+	for i := range s.Agents {
+		a := &s.Agents[i]
+		if a.Redis = urls[a.Region]; a.Redis == "" {
+			a.Redis = ownRedis
+		}
+		for _, earlier := range s.Agents[:i] {
+			if err := s.checkRedis(earlier, *a); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkRedis checks that two agents have the same Redis exactly if they have the same region.
+func (s *Site) checkRedis(a, b Agent) error {
+	neighbours := s.Local || a.Host == b.Host
+	shared := a.Redis == b.Redis && a.Redis != "embedded" && (neighbours || !onOwnMachine.MatchString(a.Redis))
+	switch {
+	case a.Region == b.Region && !shared:
+		return fmt.Errorf("the agents of %s need one Redis that all of them reach; name it with --redis %[1]s=URL", a.Region)
+	case a.Region != b.Region && shared:
+		return fmt.Errorf("%s and %s would share %s, and each region needs its own; name it with --redis %[2]s=URL",
+			a.Region, b.Region, a.Redis)
+	}
+	return nil
+}

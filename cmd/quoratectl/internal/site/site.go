@@ -1,0 +1,281 @@
+// Package site makes the files that the machines of a new cluster need, for quoratectl init. It writes none of them.
+//
+// A Request is what the operator has typed. New checks it and returns a Site, whose Files fit each other: every address
+// in the settings is a name in the certificate of the process behind it.
+package site
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Request has the flags of quoratectl init.
+type Request struct {
+	// Coordinators are [NODE=]HOST[:PORT], Agents REGION=HOST[:PORT], and Redis REGION=URL.
+	Coordinators, Agents, Redis []string
+	// APINames are more names by which the billing API is reached.
+	APINames   []string
+	WebhookURL string
+	// Dir is the absolute path of the folder that gets the files.
+	Dir string
+}
+
+// Site is a cluster that can start: no two of its processes have the same name or port.
+type Site struct {
+	Coordinators []Coordinator
+	Agents       []Agent
+	// Regions are those of the agents, sorted.
+	Regions    []string
+	APINames   []string
+	WebhookURL string
+	// Local says that all hosts are the loopback. Then the files are used where they are written.
+	Local bool
+	dir   string
+}
+
+// Coordinator is one node.
+type Coordinator struct {
+	Machine
+	Node string
+	// The ports. The first is that of the request, and the others keep the distance that their defaults have.
+	GRPC, Raft, Admin, API int
+}
+
+// Agent is one agent.
+type Agent struct {
+	Machine
+	Region, Name, Redis string
+	HTTP, GRPC, Admin   int
+}
+
+// The default ports of the binaries.
+const (
+	coordinatorPort = 7600
+	agentPort       = 8080
+	agentAdminPort  = 6070
+)
+
+// New returns the site of a request, or all its mistakes.
+func New(r Request) (*Site, error) {
+	s := &Site{APINames: r.APINames, WebhookURL: r.WebhookURL, dir: r.Dir}
+	if err := errors.Join(s.addCoordinators(r.Coordinators), s.addAgents(r.Agents), s.checkBilling()); err != nil {
+		return nil, err
+	}
+	s.separate()
+	if err := errors.Join(s.checkLocal(), s.checkPorts(), s.addRedis(r.Redis)); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *Site) addCoordinators(texts []string) error {
+	if len(texts)%2 == 0 {
+		return fmt.Errorf("--coordinators: name 3 or 5 machines, or 1 for a trial, not %d; a majority of them must run",
+			len(texts))
+	}
+	var problems []error
+	for i, text := range texts {
+		node, address, named := strings.Cut(text, "=")
+		if !named {
+			node = fmt.Sprint("n", i+1)
+			address = text
+		}
+		m, port, err := parseAddress(address, coordinatorPort)
+		if slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return c.Node == node }) {
+			err = fmt.Errorf("the node %s is there twice", node)
+		}
+		if err != nil {
+			problems = append(problems, fmt.Errorf("--coordinators %s: %w", text, err))
+		}
+		c := Coordinator{Machine: m, Node: node, GRPC: port, Raft: port + 1, Admin: port + 80, API: port + 90}
+		s.Coordinators = append(s.Coordinators, c)
+	}
+	return errors.Join(problems...)
+}
+
+func (s *Site) addAgents(texts []string) error {
+	if len(texts) == 0 {
+		return errors.New("--agents: name the machines of each region, like us=us-1.example.com,eu=eu-1.example.com")
+	}
+	var problems []error
+	count := map[string]int{}
+	for _, text := range texts {
+		region, address, named := strings.Cut(text, "=")
+		if !named {
+			problems = append(problems, fmt.Errorf("--agents %s: write its region before it, like us=%[1]s", text))
+			continue
+		}
+		m, port, err := parseAddress(address, agentPort)
+		if err := errors.Join(err, quota.CheckRegion(region)); err != nil {
+			problems = append(problems, fmt.Errorf("--agents %s: %w", text, err))
+		}
+		count[region]++
+		a := Agent{Machine: m, Region: region, HTTP: port, GRPC: port + 1, Admin: agentAdminPort}
+		a.Name = fmt.Sprint(region, "-", count[region])
+		if port != agentPort {
+			a.Admin = port + 2
+		}
+		s.Agents = append(s.Agents, a)
+	}
+	s.Regions = slices.Sorted(maps.Keys(count))
+	return errors.Join(problems...)
+}
+
+// separate gives processes of one kind that share a host a folder each, because their files have the same names.
+func (s *Site) separate() {
+	coordinators := map[string]int{}
+	for _, c := range s.Coordinators {
+		coordinators[c.Host]++
+	}
+	for i, c := range s.Coordinators {
+		if coordinators[c.Host] > 1 {
+			s.Coordinators[i].port = c.GRPC
+		}
+	}
+	agents := map[string]int{}
+	for _, a := range s.Agents {
+		agents[a.Host]++
+	}
+	for i, a := range s.Agents {
+		if agents[a.Host] > 1 {
+			s.Agents[i].port = a.HTTP
+		}
+	}
+}
+
+func (s *Site) checkBilling() error {
+	var problems []error
+	for _, name := range s.APINames {
+		if err := checkHost(name); err != nil {
+			problems = append(problems, fmt.Errorf("--api-name: %w", err))
+		}
+	}
+	u, err := url.Parse(s.WebhookURL)
+	isWeb := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
+	if s.WebhookURL != "" && !isWeb {
+		problems = append(problems, errors.New("--webhook-url: write an address like https://billing.example.com/quorate"))
+	}
+	return errors.Join(problems...)
+}
+
+// Machines returns the machines in the order of the request. One that has a coordinator and an agent is there once.
+func (s *Site) Machines() (all []Machine) {
+	add := func(m Machine) {
+		if !slices.Contains(all, m) {
+			all = append(all, m)
+		}
+	}
+	for _, c := range s.Coordinators {
+		add(c.Machine)
+	}
+	for _, a := range s.Agents {
+		add(a.Machine)
+	}
+	return all
+}
+
+func (s *Site) checkLocal() error {
+	all := s.Machines()
+	s.Local = isLoopback(all[0].Host)
+	for _, m := range all {
+		if isLoopback(m.Host) != s.Local {
+			return fmt.Errorf("%s and %s cannot reach each other, because one is the loopback; "+
+				"name all machines as the others reach them", all[0].Host, m.Host)
+		}
+	}
+	return nil
+}
+
+func (s *Site) checkPorts() error {
+	owners := map[string]string{}
+	var problems []error
+	claim := func(m Machine, owner string, ports ...int) {
+		host := strings.Replace(m.Host, "localhost", "127.0.0.1", 1)
+		for _, port := range ports {
+			address := net.JoinHostPort(host, strconv.Itoa(port))
+			if other, taken := owners[address]; taken {
+				problems = append(problems, fmt.Errorf("%s and %s would both listen on %s; give one of them another "+
+					"machine, or a port like %s", other, owner, m.Address(port), m.Address(ports[0]+100)))
+				return
+			}
+			owners[address] = owner
+		}
+	}
+	for _, c := range s.Coordinators {
+		claim(c.Machine, "coordinator "+c.Node, c.GRPC, c.Raft, c.Admin, c.API)
+	}
+	for _, a := range s.Agents {
+		claim(a.Machine, "agent "+a.Name, a.HTTP, a.GRPC, a.Admin)
+	}
+	return errors.Join(problems...)
+}
+
+// Where the Debian package looks for settings and keeps data.
+const (
+	packageConfigDir = "/etc/quorate"
+	packageDataDir   = "/var/lib/quorate"
+)
+
+// ConfigDir returns the folder in which a machine has its files when it runs.
+func (s *Site) ConfigDir(m Machine) string {
+	if s.Local {
+		return path.Join(s.dir, m.Folder())
+	}
+	if m.port != 0 {
+		return path.Join(packageConfigDir, strconv.Itoa(m.port))
+	}
+	return packageConfigDir
+}
+
+// DataDir returns the data directory of a coordinator.
+func (s *Site) DataDir(m Machine) string {
+	if s.Local {
+		return path.Join(s.ConfigDir(m), "data")
+	}
+	return strings.Replace(s.ConfigDir(m), packageConfigDir, packageDataDir, 1)
+}
+
+// Packaged reports whether the units of the Debian package start the processes of a machine.
+func (s *Site) Packaged(m Machine) bool { return s.ConfigDir(m) == packageConfigDir }
+
+// Listen returns the address on which a process listens for other machines.
+func (s *Site) Listen(m Machine, port int) string {
+	if s.Local {
+		return m.Address(port)
+	}
+	return fmt.Sprint(":", port)
+}
+
+// ListenLocally returns the address on which a process listens for its own machine.
+func (s *Site) ListenLocally(m Machine, port int) string {
+	if s.Local {
+		return m.Address(port)
+	}
+	return fmt.Sprint("127.0.0.1:", port)
+}
+
+// InitialCluster returns the setting of that name.
+func (s *Site) InitialCluster() string {
+	var nodes []string
+	for _, c := range s.Coordinators {
+		nodes = append(nodes, c.Node+"="+c.Address(c.Raft))
+	}
+	return strings.Join(nodes, ",")
+}
+
+// Endpoints returns the gRPC addresses of the coordinators.
+func (s *Site) Endpoints() (all []string) {
+	for _, c := range s.Coordinators {
+		all = append(all, c.Address(c.GRPC))
+	}
+	return all
+}

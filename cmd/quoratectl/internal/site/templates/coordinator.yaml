@@ -1,0 +1,41 @@
+{{- $s := .Site }}{{ $c := .Process }}{{ $dir := $s.ConfigDir $c.Machine -}}
+# Coordinator {{ $c.Node }} on {{ $c.Host }}. `quorate-coordinator --help` lists all settings.
+
+node: {{ quote $c.Node }}
+
+# Keep this folder on a disk that lasts. It has this node's copy of rules, records and balances.
+data_dir: {{ quote ($s.DataDir $c.Machine) }}
+
+# The nodes and regions that the cluster begins with. Later use `quoratectl cluster` and `quoratectl regions`.
+initial_cluster: {{ quote $s.InitialCluster }}
+regions:
+{{- range $s.Regions }}
+  {{ quote . }}: 1
+{{- end }}
+
+# For agents and quoratectl, for the other coordinators, and for metrics. The last one has no password.
+grpc_addr: {{ quote ($s.Listen $c.Machine $c.GRPC) }}
+grpc_advertise: {{ quote ($c.Address $c.GRPC) }}
+raft_addr: {{ quote ($s.Listen $c.Machine $c.Raft) }}
+admin_addr: {{ quote ($s.ListenLocally $c.Machine $c.Admin) }}
+{{- if not $s.Local }}
+
+# This suits coordinators in several regions. Within one region, 2s replaces a dead leader sooner.
+raft_heartbeat: 5s
+{{- end }}
+
+tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}
+tls_key: {{ quote (path $dir (print .Certificate ".key")) }}
+tls_ca: {{ quote (path $dir "ca.crt") }}
+
+# The HTTP API for billing systems. It asks for a certificate of this cluster.
+api_addr: {{ quote ($s.Listen $c.Machine $c.API) }}
+
+# Where the events of customers go. Both lines are the same on all coordinators.
+{{- if $s.WebhookURL }}
+webhook_url: {{ quote $s.WebhookURL }}
+webhook_secret_file: {{ quote (path $dir "webhook.secret") }}
+{{- else }}
+# webhook_url: https://billing.example.com/quorate
+# webhook_secret_file: {{ quote (path $dir "webhook.secret") }}
+{{- end }}
