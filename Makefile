@@ -21,6 +21,9 @@ long race: RAPID_SEED := 0
 
 # What `make release` builds for: containers and Debian packages of this machine. A published release has more.
 PLATFORMS  ?= linux/$(shell $(GO) env GOARCH)
+# The version of PyPI's tzdata, from which the image gets IANA's time zones. Empty leaves it with the older ones of Go.
+TZDATA     ?= 2026.6
+ZONES       = $(if $(TZDATA),.cache/tzdata-$(TZDATA)/tzdata/zoneinfo)
 
 # The commits of the releases, the oldest first: 0.1.0 and 0.2.0. `make compatible` compares with each.
 RELEASES := 2816024 1369d76a
@@ -63,14 +66,18 @@ build: ## build the binaries into bin/
 
 .PHONY: release reproducible test-install
 # Equal commits and an equal version of Go give equal files on every machine: they have the date of the commit, and no paths.
-release: ## archives, images, Debian packages, SBOM and checksums of this commit in bin/release/ (PLATFORMS)
+release: $(ZONES) ## archives, images, Debian packages, SBOM and checksums of this commit in bin/release/ (PLATFORMS)
 	rm -rf bin/release
 	@set -e; for platform in $(PLATFORMS); do \
 		echo "build for $$platform" >&2; \
 		GOOS=$${platform%/*} GOARCH=$${platform#*/} CGO_ENABLED=0 \
 			$(GO) build -trimpath -buildvcs=false -ldflags '-s -w $(LDFLAGS)' -o bin/release/$$platform/ ./cmd/...; \
 	done
-	$(GO) run ./deployments/pack $(or $(VERSION),devel) $(or $(shell git log -1 --format=%ct 2>/dev/null),0) bin/release
+	$(GO) run ./deployments/pack $(or $(VERSION),devel) $(or $(shell git log -1 --format=%ct 2>/dev/null),0) bin/release $(ZONES)
+
+.cache/tzdata-%/tzdata/zoneinfo:
+	@command -v python3 >/dev/null || { echo "The image's time zones come from PyPI. Install python3, or add TZDATA= to go without."; exit 1; }
+	$(call venv,.cache/tzdata-$*/pip,--no-compile --target .cache/tzdata-$* tzdata==$*)
 
 reproducible: release ## make the release again from an empty cache in another folder, and compare (long)
 	rm -rf .cache/again

@@ -182,6 +182,7 @@ func (n *Node) Status() rpc.Status {
 		Version: n.cfg.Version, Ready: n.ready() == nil, Missing: n.missingNodes(), RulesProblem: n.rulesProblem(),
 	}
 	n.fsm.View(func(l *ledger.Ledger) { s.Cluster, s.Accounts = l.Cluster(), l.Len() })
+	s.TimeZoneData, s.TimeZones = n.zones()
 	for _, m := range r.Members {
 		s.Members = append(s.Members, rpc.Member{ID: m.ID, Node: m.Node, Address: m.Address, Voter: m.Voter, Answers: m.Answers})
 	}

@@ -127,6 +127,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	n.log.Info("coordinator node runs", slog.String("node", n.cfg.Node), slog.String("version", n.cfg.Version),
 		slog.String("raft", n.cfg.RaftAdvertise), slog.String("grpc", n.cfg.GRPCAdvertise), slog.String("admin", n.cfg.AdminAddr))
+	n.logZoneData()
 
 	var failure error
 	select {

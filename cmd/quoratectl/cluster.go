@@ -59,7 +59,10 @@ type node struct {
 	// WorstHeadroom is the smallest distance to the Bound in all usage reports, or null if
 	// there were none. If it is negative, the Bound was broken.
 	WorstHeadroom *tokens `json:"worst_headroom_tokens"`
+	// TimeZoneData says where the node's time zones come from. Releases up to 0.2.0 do not say.
+	TimeZoneData string `json:"time_zone_data,omitempty"`
 
+	zones        map[string]string   // digests of the zones in the rules
 	certificates []*x509.Certificate // that the node has shown
 }
 
@@ -172,6 +175,8 @@ func askNode(ctx context.Context, t *tool, endpoint string) node {
 		n.certificates = secure.State.PeerCertificates
 	}
 	n.Reachable, n.Ready, n.RulesProblem = true, a.GetReady(), a.GetRulesProblem()
+	n.TimeZoneData = a.GetTimeZoneData()
+	n.zones = a.GetTimeZones()
 	n.Node, n.Cluster, n.Role, n.Leader, n.LeaderAddress = a.GetNode(), a.GetCluster(), a.GetRole(), a.GetLeader(), a.GetLeaderAddress()
 	n.Term, n.AppliedIndex, n.CommitIndex = a.GetTerm(), a.GetAppliedIndex(), a.GetCommitIndex()
 	n.StateHash, n.Accounts, n.Version = a.GetStateHash(), a.GetAccounts(), a.GetVersion()

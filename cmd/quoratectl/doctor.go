@@ -75,6 +75,7 @@ func (t *tool) examine(ctx context.Context) []check {
 			"Start the missing nodes, or look at their logs"),
 		checkTolerance(s), checkVersions(s.Nodes),
 	}
+	all = append(all, checkZones(s.Nodes)...)
 	if s.ClusterVersion > 0 {
 		all = append(all, result("cluster", s.describe(), nil, ""))
 	}

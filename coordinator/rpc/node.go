@@ -82,6 +82,9 @@ type Status struct {
 	// RulesProblem says why the rules of the node's source are not in force. It is empty if they are, or if the
 	// node has no source.
 	RulesProblem string
+	// TimeZoneData says where the node's time zones come from. TimeZones has a digest of each zone that the rules name.
+	TimeZoneData string
+	TimeZones    map[string]string
 }
 
 // Member is one member of the cluster: a node with its data directory. Answers is set at a leader that the

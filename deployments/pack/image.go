@@ -20,7 +20,7 @@ const (
 
 // image returns a container image as `docker save` writes it: docker, podman, containerd and crane read
 // that. The binaries are static, so there is nothing else in it but what they look for: the CAs that a
-// Redis in a cloud has, and folders that the user can write to.
+// Redis in a cloud has, time zones, and folders that the user can write to.
 func (r release) image(p platform) ([]byte, error) {
 	files := tree{
 		"etc/passwd":                        {text: fmt.Appendf(nil, "root:x:0:0::/:\nquorate:x:%d:%d::/var/lib/quorate:\n", nobody, nobody)},
@@ -31,6 +31,11 @@ func (r release) image(p platform) ([]byte, error) {
 	}
 	if err := p.install(files, "quorate-coordinator", "quorate-agent", "quoratectl", "quorate-dev"); err != nil {
 		return nil, err
+	}
+	if r.zones != "" {
+		if err := addZones(files, r.zones); err != nil {
+			return nil, err
+		}
 	}
 	layer, err := r.tar(files)
 	if err != nil {

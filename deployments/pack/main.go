@@ -2,10 +2,11 @@
 // packages, Helm charts, the list of what is in them, and checksums. `make release` runs it in the root of the
 // repository.
 //
-//	go run ./deployments/pack VERSION DATE DIR
+//	go run ./deployments/pack VERSION DATE DIR [ZONEINFO]
 //
 // The binaries are in DIR/OS/ARCH/, and the other files go to DIR. DATE is that of the commit, in seconds
 // since 1970. Equal binaries give equal files, byte by byte: no file has the time or the place of the build.
+// ZONEINFO is a folder with the time zones for the images.
 package main
 
 import (
@@ -20,13 +21,17 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 4 {
-		fmt.Fprintln(os.Stderr, "usage: pack VERSION DATE DIR")
+	if len(os.Args) != 4 && len(os.Args) != 5 {
+		fmt.Fprintln(os.Stderr, "usage: pack VERSION DATE DIR [ZONEINFO]")
 		os.Exit(2)
 	}
 	seconds, err := strconv.ParseInt(os.Args[2], 10, 64)
 	if err == nil {
-		err = release{version: os.Args[1], date: time.Unix(seconds, 0).UTC(), dir: os.Args[3]}.pack()
+		r := release{version: os.Args[1], date: time.Unix(seconds, 0).UTC(), dir: os.Args[3]}
+		if len(os.Args) == 5 {
+			r.zones = os.Args[4]
+		}
+		err = r.pack()
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "pack:", err)
@@ -39,6 +44,7 @@ type release struct {
 	version string // as v1.2.3, or the hash of a commit
 	date    time.Time
 	dir     string
+	zones   string // a folder with the time zones for images, or empty
 }
 
 // platform has the binaries for one operating system and processor.

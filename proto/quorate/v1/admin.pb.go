@@ -3455,7 +3455,11 @@ type NodeStatusResponse struct {
 	Protocol       uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
 	// rules_problem says why the rules of the node's source are not in force. It is empty if they are, or if the
 	// node has no source.
-	RulesProblem  string `protobuf:"bytes,19,opt,name=rules_problem,json=rulesProblem,proto3" json:"rules_problem,omitempty"`
+	RulesProblem string `protobuf:"bytes,19,opt,name=rules_problem,json=rulesProblem,proto3" json:"rules_problem,omitempty"`
+	// time_zone_data says where the node's time zones come from, like "2026f in /usr/share/zoneinfo".
+	TimeZoneData string `protobuf:"bytes,31,opt,name=time_zone_data,json=timeZoneData,proto3" json:"time_zone_data,omitempty"`
+	// time_zones has a digest for each zone that the rules name. It differs between nodes that disagree about its clocks.
+	TimeZones     map[string]string `protobuf:"bytes,32,rep,name=time_zones,json=timeZones,proto3" json:"time_zones,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3621,6 +3625,20 @@ func (x *NodeStatusResponse) GetRulesProblem() string {
 		return x.RulesProblem
 	}
 	return ""
+}
+
+func (x *NodeStatusResponse) GetTimeZoneData() string {
+	if x != nil {
+		return x.TimeZoneData
+	}
+	return ""
+}
+
+func (x *NodeStatusResponse) GetTimeZones() map[string]string {
+	if x != nil {
+		return x.TimeZones
+	}
+	return nil
 }
 
 type ActivityRequest struct {
@@ -4656,7 +4674,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xa3\x05\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xd5\x06\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -4678,7 +4696,13 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\amissing\x18\x10 \x03(\tR\amissing\x12'\n" +
 	"\x0fcluster_version\x18\x11 \x01(\rR\x0eclusterVersion\x12\x1a\n" +
 	"\bprotocol\x18\x12 \x01(\rR\bprotocol\x12#\n" +
-	"\rrules_problem\x18\x13 \x01(\tR\frulesProblemB\x1d\n" +
+	"\rrules_problem\x18\x13 \x01(\tR\frulesProblem\x12$\n" +
+	"\x0etime_zone_data\x18\x1f \x01(\tR\ftimeZoneData\x12L\n" +
+	"\n" +
+	"time_zones\x18  \x03(\v2-.quorate.v1.NodeStatusResponse.TimeZonesEntryR\ttimeZones\x1a<\n" +
+	"\x0eTimeZonesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x1d\n" +
 	"\x1b_worst_headroom_microtokens\"a\n" +
 	"\x0fActivityRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
@@ -4787,7 +4811,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -4847,18 +4871,19 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*BackupRequest)(nil),       // 55: quorate.v1.BackupRequest
 	(*BackupResponse)(nil),      // 56: quorate.v1.BackupResponse
 	nil,                         // 57: quorate.v1.BudgetUsage.KeysEntry
-	(*Source)(nil),              // 58: quorate.v1.Source
-	(*KeyLimit)(nil),            // 59: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 60: quorate.v1.Capacity
-	(*Assignment)(nil),          // 61: quorate.v1.Assignment
+	nil,                         // 58: quorate.v1.NodeStatusResponse.TimeZonesEntry
+	(*Source)(nil),              // 59: quorate.v1.Source
+	(*KeyLimit)(nil),            // 60: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 61: quorate.v1.Capacity
+	(*Assignment)(nil),          // 62: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	58, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	59, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
 	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	58, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	58, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	59, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	59, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
@@ -4868,17 +4893,17 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	59, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	60, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	20, // 17: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	22, // 18: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	21, // 19: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	60, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	61, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	60, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	60, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	60, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	60, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	61, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	62, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	61, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	61, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	61, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	61, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	29, // 26: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	30, // 27: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	32, // 28: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -4892,59 +4917,60 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	35, // 36: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
 	45, // 37: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
 	46, // 38: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	36, // 39: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	49, // 40: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	51, // 41: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	47, // 42: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	50, // 43: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	49, // 44: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	53, // 45: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	52, // 46: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 47: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	3,  // 48: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	6,  // 49: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	7,  // 50: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	12, // 51: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	13, // 52: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	14, // 53: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	17, // 54: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	19, // 55: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	24, // 56: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	25, // 57: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	26, // 58: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	28, // 59: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	33, // 60: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	40, // 61: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	48, // 62: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	55, // 63: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	41, // 64: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	42, // 65: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	43, // 66: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 67: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	5,  // 68: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	8,  // 69: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	8,  // 70: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	15, // 71: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	15, // 72: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	15, // 73: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	18, // 74: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	23, // 75: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	27, // 76: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	27, // 77: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	27, // 78: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	31, // 79: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	39, // 80: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	47, // 81: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	54, // 82: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	56, // 83: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	44, // 84: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	44, // 85: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	44, // 86: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	67, // [67:87] is the sub-list for method output_type
-	47, // [47:67] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	58, // 39: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
+	36, // 40: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	49, // 41: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	51, // 42: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	47, // 43: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	50, // 44: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	49, // 45: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	53, // 46: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	52, // 47: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 48: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 49: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 50: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 51: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 52: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 53: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 54: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 55: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 56: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 57: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 58: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 59: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 60: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 61: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	40, // 62: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	48, // 63: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	55, // 64: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	41, // 65: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	42, // 66: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	43, // 67: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 68: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 69: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 70: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 71: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 72: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 73: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 74: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 75: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 76: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 77: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 78: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 79: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 80: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 81: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	47, // 82: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	54, // 83: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	56, // 84: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	44, // 85: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	44, // 86: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	44, // 87: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	68, // [68:88] is the sub-list for method output_type
+	48, // [48:68] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -4962,7 +4988,7 @@ func file_quorate_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   58,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
