@@ -20,4 +20,4 @@ jobs:
           go run github.com/google/go-containerregistry/cmd/crane@v0.22.1 auth login ghcr.io -u "$GITHUB_ACTOR" -p "$GH_TOKEN"
           .github/publish ghcr.io/quorate/quorate "$VERSION"
       - name: publish the files
-        run: gh release create "$VERSION" --title "$VERSION" --notes "See CHANGELOG.md." --verify-tag bin/release/quorate_* bin/release/SHA256SUMS
+        run: .github/announce "$VERSION"

@@ -44,3 +44,15 @@ func TestPublish(t *testing.T) {
 		t.Errorf("have %s", have)
 	}
 }
+
+// A release candidate must not become the release that GitHub offers as the latest.
+func TestAReleaseCandidateIsAnnouncedAsOne(t *testing.T) {
+	// This gh prints its arguments.
+	const script = `gh() { echo "$@"; }; export -f gh; cd ../.. && .github/announce "$0"`
+	for version, want := range map[string]bool{"v1.2.3": false, "v1.2.3-rc.1": true} {
+		have := output(t, "bash", "-c", script, version)
+		if !strings.HasPrefix(have, "release create "+version) || strings.Contains(have, "--prerelease") != want {
+			t.Errorf("%s: have gh %s", version, have)
+		}
+	}
+}
