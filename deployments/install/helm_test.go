@@ -20,22 +20,30 @@ import (
 
 // Kubernetes accepts what the charts make, with few settings and with all.
 func TestCharts(t *testing.T) {
+	t.Parallel()
+	var all string
 	for _, tt := range []struct{ chart, values string }{
 		{"coordinator", "regions.us=1,rules.a=b"},
 		{"coordinator", "regions.us=1,certificates="},
 		{"coordinator", "regions.us=1,envoyGateway=true"},
 		{"coordinator", manyServers},
+		{"coordinator", selling + ",domain=example.com,restore=true,backup.schedule=@hourly,backup.upload.image=uploader"},
+		{"coordinator", "regions.us=1,certificates=,backup.schedule=@hourly,backup.claim=backups"},
 		{"coordinator", "regions.us=1,replicas=1,nodes={us-0,eu-0,ap-0},domain=example.com,loadBalancerAnnotations.a=b,storageClass=s"},
 		{"agent", "region=us,coordinators={a:7600,b:7600},redis=built-in,certificates="},
 		{"agent", "region=us,coordinators={a:7600},redis=redis://r:6379,settings.redis_password.name=s,settings.redis_password.key=k"},
 	} {
-		output(t, "helm", "lint", "--strict", released(t, tt.chart+"_chart.tgz"), "--set", tt.values)
-		file := filepath.Join(t.TempDir(), "chart.yaml")
-		if err := os.WriteFile(file, []byte(output(t, "helm", "template", "quorate", released(t, tt.chart+"_chart.tgz"), "--set", tt.values)), 0o600); err != nil {
-			t.Fatal(err)
+		for _, more := range []string{os.DevNull, podValues} {
+			chart := []string{released(t, tt.chart+"_chart.tgz"), "--set", tt.values, "--values", more}
+			output(t, "helm", append([]string{"lint", "--strict"}, chart...)...)
+			all += output(t, "helm", append([]string{"template", "quorate"}, chart...)...)
 		}
-		output(t, "kubernetes-validate", "--strict", "--quiet", file)
 	}
+	file := filepath.Join(t.TempDir(), "charts.yaml")
+	if err := os.WriteFile(file, []byte(all), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	output(t, "kubernetes-validate", "--strict", "--quiet", file)
 }
 
 // pods are those of one chart. They run in containers, with the variables and files that Kubernetes gives them.
@@ -106,8 +114,14 @@ func (p *pods) settings(name string) map[string]string {
 	return all
 }
 
-// start starts a pod, and returns when it is ready.
+// start starts a pod, and returns when it lives.
 func (p *pods) start(name, admin string) {
+	p.t.Helper()
+	p.launch(name)
+	p.await(name+" lives", func() bool { return p.get(name, admin, "/livez") == 200 })
+}
+
+func (p *pods) launch(name string) {
 	p.t.Helper()
 	spec := p.template.Spec.Containers[0]
 	mounts := map[string]string{}
@@ -120,7 +134,6 @@ func (p *pods) start(name, admin string) {
 	args := strings.ReplaceAll(strings.Join(append(spec.Command, spec.Args...), "\n"), "$(QUORATE_NODE)", settings["QUORATE_NODE"])
 	p.running[name] = p.command(name, strings.Split(args, "\n"), settings, mounts)
 	p.run(name, p.running[name])
-	p.await(name+" lives", func() bool { return p.get(name, admin, "/livez") == 200 })
 }
 
 func (p *pods) ready(names ...string) {
@@ -143,6 +156,7 @@ func (p *pods) ask(name string, args ...string) string {
 // The coordinators of the chart start, survive an upgrade and the loss of a volume, and become five. An agent
 // of the other chart finds them.
 func TestCoordinatorsInKubernetes(t *testing.T) {
+	t.Parallel()
 	var names []string
 	for i := range 5 {
 		names = append(names, fmt.Sprintf("quorate-%d.quorate.default.svc", i))

@@ -11,8 +11,9 @@ import (
 	"testing"
 )
 
-// tools stand for kubectl, which needs a Kubernetes cluster, and for `helm install`. They still fail if a file or a
-// setting does not exist. `make test-install` has already made the release that the page checks.
+// tools stand for kubectl, which needs a Kubernetes cluster, for other machines, and for `helm install`.
+// They still fail if a file or a setting does not exist. `make test-install` has already made the release that the
+// page checks.
 const tools = `set -e
 kubectl() {
   for flag in "$@"; do
@@ -22,19 +23,18 @@ kubectl() {
 helm() {
   command helm template "${@:2}"
 }
+scp() { test -e "$2"; }
+ssh() { :; }
 git() { :; }
 make() { test -n "$GOTOOLCHAIN"; }
 curl() { test -e "${2##*/}"; }
 `
 
-// The commands of docs/install.md work as they are written.
+// The commands of docs/kubernetes.md and docs/install.md work as they are written.
 func TestCommandsOfThePage(t *testing.T) {
-	text, err := os.ReadFile("../../docs/install.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := output(t, "cat", "../../docs/kubernetes.md", "../../docs/install.md")
 	script := tools
-	for _, block := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
+	for _, block := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(text, -1) {
 		script += block[1]
 	}
 	root, err := filepath.Abs("../..")

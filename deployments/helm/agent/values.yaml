@@ -6,7 +6,7 @@ coordinators: []
 #  - quorate-0.quorate.default.svc:7600
 
 # The region's Redis, of version 7 or later, as a URL: redis://HOST:6379. To try it out, `built-in` starts one
-# that loses its data when it restarts.
+# that loses its data when it restarts. A URL with a password belongs in a secret: see `settings`.
 redis: ""
 
 # The secret with the certificate for the coordinators: tls.crt, tls.key and ca.crt. Without it (""), the
@@ -16,12 +16,32 @@ certificates: quorate-agent
 replicas: 2
 image: ""     # default: ghcr.io/quorate/quorate in the version of this chart
 resources:
-  requests: {cpu: 250m, memory: 128Mi}
+  requests: {cpu: "1", memory: 256Mi}
 
 # Other settings of quorate-agent, by the names in deployments/agent.yaml. For a first week without denials, add
 # `shadow_mode: true`. Take passwords and tokens from secrets of yours, by name and key.
 settings:
+  # redis: {name: redis, key: url}
   # redis_password: {name: redis, key: password}
   # client_token: {name: quorate-clients, key: token}
   log_format: json
   drain_delay: 5s     # until Kubernetes sends no more requests
+
+# More variables and files for the container, as a pod's specification has them.
+extraEnv: []
+#  - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "http://collector.monitoring:4318"}
+extraVolumes: []
+#  - {name: redis-ca, secret: {secretName: redis-ca}}
+extraVolumeMounts: []
+#  - {name: redis-ca, mountPath: /redis-ca, readOnly: true}
+
+# These go into the pods as they are.
+imagePullSecrets: []
+#  - {name: registry}
+serviceAccountName: ""
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
+podAnnotations: {}
+podLabels: {}

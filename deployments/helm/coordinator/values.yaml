@@ -38,8 +38,48 @@ image: ""     # default: ghcr.io/quorate/quorate in the version of this chart
 storage: 5Gi
 storageClass: ""     # default: that of the Kubernetes cluster
 resources:
-  requests: {cpu: 100m, memory: 128Mi}
+  requests: {cpu: "2", memory: 512Mi}
+
+# Backups on a schedule. They need a claim, an upload, or both.
+backup:
+  schedule: ""     # like "0 * * * *" for every hour
+  # A PersistentVolumeClaim of yours, which keeps the newest backups.
+  claim: ""
+  keep: 48
+  # A container that runs after each backup. It finds the files in /backups, and runs as user 65532.
+  upload: {}
+  #  image: amazon/aws-cli
+  #  args: [s3, sync, /backups, "s3://my-backups/quorate"]
+  volumes: []      # for the volumeMounts of that container
+  resources:
+    requests: {cpu: 250m, memory: 128Mi}
+
+# true lets new coordinators wait for a backup of a lost cluster: see docs/kubernetes.md#restore.
+restore: false
 
 # Other settings of quorate-coordinator, by the names in deployments/coordinator.yaml. They replace what the chart sets.
+# Take secrets from yours, by name and key.
 settings:
+  # api_addr: ":7690"     # the billing API, behind the service RELEASE-api
+  # webhook_url: https://billing.example.com/quorate
+  # webhook_secret: {name: quorate-webhook, key: secret}
   log_format: json
+
+# More variables and files for the container, as a pod's specification has them.
+extraEnv: []
+#  - {name: ZONEINFO, value: /zones}
+extraVolumes: []
+#  - {name: zones, hostPath: {path: /usr/share/zoneinfo}}
+extraVolumeMounts: []
+#  - {name: zones, mountPath: /zones, readOnly: true}
+
+# These go into the pods as they are.
+imagePullSecrets: []
+#  - {name: registry}
+serviceAccountName: ""
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
+podAnnotations: {}
+podLabels: {}

@@ -1,3 +1,4 @@
+{{- if not (or .Values.redis (get (.Values.settings | default dict) "redis")) }}{{ fail "redis: name the URL of the region's Redis, or `built-in`" }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -10,8 +11,17 @@ spec:
   selector: {matchLabels: *labels}
   template:
     metadata:
-      labels: *labels
+      labels:
+        app.kubernetes.io/name: quorate-agent
+        app.kubernetes.io/instance: {{ .Release.Name }}
+        {{- range $key, $value := omit (.Values.podLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+        {{ $key }}: {{ $value | quote }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
+      {{- include "quorate-agent.placement" . | trim | nindent 6 }}
       enableServiceLinks: false   # its variables also begin with QUORATE_
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -25,21 +35,11 @@ spec:
         - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods}
       containers:
         - name: agent
-          image: {{ .Values.image | default (printf "ghcr.io/quorate/quorate:%s" .Chart.AppVersion) }}
+          image: {{ include "quorate-agent.image" . }}
           command: [quorate-agent]
           env:
-            {{- range include "quorate-agent.variables" . | fromYamlArray }}
-            {{- if not (hasKey ($.Values.settings | default dict) (.name | trimPrefix "QUORATE_" | lower)) }}
-            - {{ toJson . }}
-            {{- end }}
-            {{- end }}
-            {{- range $key, $value := .Values.settings }}
-            {{- if kindIs "map" $value }}
-            - {name: QUORATE_{{ upper $key }}, valueFrom: {secretKeyRef: {{ toJson $value }}}}
-            {{- else }}
-            - {name: QUORATE_{{ upper $key }}, value: {{ $value | quote }}}
-            {{- end }}
-            {{- end }}
+            {{- $own := include "quorate-agent.variables" . | fromYamlArray }}
+            {{- include "quorate-agent.env" (dict "Values" .Values "own" $own) | trim | nindent 12 }}
           ports:
             - {name: http, containerPort: 8080}
             - {name: grpc, containerPort: 8081}
@@ -51,13 +51,21 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          {{- if .Values.certificates }}
           volumeMounts:
+            {{- if .Values.certificates }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
+        {{- if .Values.certificates }}
         - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
-          {{- end }}
-{{- /* The variables that the chart sets, unless settings has them: Kubernetes refuses one that is there twice. */}}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+{{- /* The variables that the chart sets. */}}
 {{- define "quorate-agent.variables" }}
 - {name: QUORATE_REGION, value: {{ .Values.region | quote }}}
 - {name: QUORATE_COORDINATORS, value: {{ join "," .Values.coordinators | quote }}}

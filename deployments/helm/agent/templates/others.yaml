@@ -45,6 +45,7 @@ spec:
       labels: {{ $redis }}
     spec:
       automountServiceAccountToken: false
+      {{- include "quorate-agent.placement" . | trim | nindent 6 }}
       securityContext: {runAsNonRoot: true, runAsUser: 999, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: redis

@@ -1,4 +1,5 @@
 {{- $labels := printf "{app.kubernetes.io/name: quorate-coordinator, app.kubernetes.io/instance: %s}" .Release.Name }}
+{{- $api := include "quorate-coordinator.apiPort" . }}
 # Gives each coordinator a name. They must find each other before they are ready.
 apiVersion: v1
 kind: Service
@@ -13,6 +14,20 @@ spec:
     - {name: grpc, port: 7600}
     - {name: raft, port: 7601}
     - {name: admin, port: 7680}
+{{- if $api }}
+    - {name: api, port: {{ $api }}}
+---
+# One address for billing systems. Every coordinator that is ready serves the API.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-api
+  labels: {{ $labels }}
+spec:
+  selector: {{ $labels }}
+  ports:
+    - {name: api, port: {{ $api }}, appProtocol: https}
+{{- end }}
 ---
 # Only one coordinator may be away at a time when nodes of Kubernetes are drained.
 apiVersion: policy/v1
@@ -54,5 +69,8 @@ spec:
   ports:
     - {name: grpc, port: 7600}
     - {name: raft, port: 7601}
+    {{- if $api }}
+    - {name: api, port: {{ $api }}}
+    {{- end }}
 {{- end }}
 {{- end }}

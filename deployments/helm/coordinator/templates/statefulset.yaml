@@ -1,13 +1,7 @@
-{{- $domain := .Values.domain | default (printf "%s.%s.svc" .Release.Name .Release.Namespace) }}
-{{- $nodes := .Values.nodes }}
-{{- if not $nodes }}
-  {{- range until (int (min .Values.replicas 3)) }}{{ $nodes = append $nodes (printf "%s-%d" $.Release.Name .) }}{{ end }}
-{{- end }}
+{{- $domain := include "quorate-coordinator.domain" . }}
 {{- $cluster := list }}
-{{- $endpoints := list }}
-{{- range $nodes }}
+{{- range include "quorate-coordinator.nodes" . | splitList "," }}
   {{- $cluster = append $cluster (printf "%s=%s.%s:7601" . . $domain) }}
-  {{- $endpoints = append $endpoints (printf "%s.%s:7600" . $domain) }}
 {{- end }}
 {{- $regions := list }}
 {{- range $name, $weight := .Values.regions }}{{ $regions = append $regions (printf "%s=%v" $name $weight) }}{{ end }}
@@ -40,8 +34,17 @@ spec:
   selector: {matchLabels: *labels}
   template:
     metadata:
-      labels: *labels
+      labels:
+        app.kubernetes.io/name: quorate-coordinator
+        app.kubernetes.io/instance: {{ .Release.Name }}
+        {{- range $key, $value := omit (.Values.podLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+        {{ $key }}: {{ $value | quote }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
+      {{- include "quorate-coordinator.placement" . | trim | nindent 6 }}
       enableServiceLinks: false   # its variables also begin with QUORATE_
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -55,7 +58,7 @@ spec:
         - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods}
       containers:
         - name: coordinator
-          image: {{ .Values.image | default (printf "ghcr.io/quorate/quorate:%s" .Chart.AppVersion) }}
+          image: {{ include "quorate-coordinator.image" . }}
           command: [quorate-coordinator]
           {{- if .Values.certificates }}
           args:
@@ -63,18 +66,20 @@ spec:
             - --tls-key=/certificates/coordinator-$(QUORATE_NODE).key
           {{- end }}
           env:
-            {{- range include "quorate-coordinator.variables" (dict "Values" .Values "Release" .Release "cluster" $cluster "domain" $domain "regions" $regions "servers" $servers "endpoints" $endpoints) | fromYamlArray }}
-            {{- if not (hasKey ($.Values.settings | default dict) (.name | trimPrefix "QUORATE_" | lower)) }}
-            - {{ toJson . }}
-            {{- end }}
-            {{- end }}
-            {{- range $key, $value := .Values.settings }}
-            - {name: QUORATE_{{ upper $key }}, value: {{ $value | quote }}}
-            {{- end }}
+            {{- $facts := dict "Values" .Values "Release" .Release "cluster" $cluster "domain" $domain "regions" $regions "servers" $servers }}
+            {{- $own := include "quorate-coordinator.variables" $facts | fromYamlArray }}
+            {{- include "quorate-coordinator.env" (dict "Values" .Values "own" $own) | trim | nindent 12 }}
           ports:
             - {name: grpc, containerPort: 7600}
             - {name: raft, containerPort: 7601}
             - {name: admin, containerPort: 7680}
+            {{- with include "quorate-coordinator.apiPort" . }}
+            - {name: api, containerPort: {{ . }}}
+            {{- end }}
+          {{- if or .Values.restore (get (.Values.settings | default dict) "restore") }}
+          # The ports open when the backup has arrived and is read. That may take a day.
+          startupProbe: {httpGet: {path: /livez, port: admin}, periodSeconds: 5, failureThreshold: 17280}
+          {{- end }}
           livenessProbe: {httpGet: {path: /livez, port: admin}, periodSeconds: 10, failureThreshold: 6}
           readinessProbe: {httpGet: {path: /readyz, port: admin}, periodSeconds: 5}
           resources: {{ toJson .Values.resources }}
@@ -95,6 +100,9 @@ spec:
             {{- if .Values.certificates }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         {{- if .Values.rules }}
         - {name: rules, configMap: {name: {{ .Release.Name }}-rules}}
@@ -107,6 +115,9 @@ spec:
         {{- if .Values.certificates }}
         - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
         {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
@@ -115,7 +126,7 @@ spec:
         storageClassName: {{ . }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.storage }}}}
-{{- /* The variables that the chart sets, unless settings has them: Kubernetes refuses one that is there twice. */}}
+{{- /* The variables that the chart sets. */}}
 {{- define "quorate-coordinator.variables" }}
 - {name: QUORATE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
 - {name: QUORATE_DATA_DIR, value: /var/lib/quorate}
@@ -123,6 +134,10 @@ spec:
 - {name: QUORATE_RAFT_ADVERTISE, value: "$(QUORATE_NODE).{{ .domain }}:7601"}
 - {name: QUORATE_REGIONS, value: {{ join "," .regions | quote }}}
 - {name: QUORATE_ADMIN_ADDR, value: ":7680"}   # for the probes and Prometheus
+{{- if .Values.restore }}
+- {name: QUORATE_RESTORE, value: /var/lib/quorate/restore}
+- {name: QUORATE_RESTORE_WAIT, value: "true"}
+{{- end }}
 {{- if .Values.nodes }}
 - {name: QUORATE_RAFT_HEARTBEAT, value: 5s}
 {{- end }}
@@ -140,5 +155,5 @@ spec:
 - {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
 - {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}
 {{- end }}
-- {name: QUORATE_ENDPOINTS, value: {{ join "," .endpoints | quote }}}
+- {name: QUORATE_ENDPOINTS, value: {{ include "quorate-coordinator.endpoints" . | quote }}}
 {{- end }}

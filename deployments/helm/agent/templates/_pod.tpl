@@ -1,0 +1,36 @@
+{{- /* What the values say about where and as whom every pod of this chart runs. */}}
+{{- define "quorate-agent.placement" }}
+{{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
+{{- with get $.Values $key }}
+{{ $key }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate-agent.image" }}
+{{- .Values.image | default (printf "ghcr.io/quorate/quorate:%s" .Chart.AppVersion) }}
+{{- end }}
+
+{{- /*
+The variables of a container: the chart's own, then settings, then extraEnv. A later one takes the place of an earlier
+one with its name, because Kubernetes refuses a name that is there twice. A setting with name and key is from a secret.
+*/}}
+{{- define "quorate-agent.env" }}
+{{- $all := .own }}
+{{- range $key, $value := .Values.settings }}
+  {{- $name := printf "QUORATE_%s" (upper $key) }}
+  {{- if kindIs "map" $value }}
+    {{- $all = append $all (dict "name" $name "valueFrom" (dict "secretKeyRef" $value)) }}
+  {{- else }}
+    {{- $all = append $all (dict "name" $name "value" (ternary "" (toString $value) (kindIs "invalid" $value))) }}
+  {{- end }}
+{{- end }}
+{{- $all = concat $all (.Values.extraEnv | default list) }}
+{{- $last := dict }}
+{{- range $i, $variable := $all }}{{ $_ := set $last .name $i }}{{ end }}
+{{- range $i, $variable := $all }}
+{{- if eq $i (get $last .name) }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
