@@ -88,3 +88,6 @@ func (t *term) amend(ctx context.Context, entry *amendments) {
 		t.books.announce()
 	})
 }
+
+// keysPerPost is how many changes of single records share a log entry. So many of the longest keys fit into one.
+const keysPerPost = 128

@@ -2,27 +2,32 @@ package coordinator
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
 )
 
-// bookkeeper is what a term has for budgets. The term's lock guards planner, changed and gathering.
+// bookkeeper is what a term has for budgets. The term's lock guards the Bookkeeper, changed and gathering.
 type bookkeeper struct {
-	planner *budget.Planner
-	changed chan struct{} // closed and replaced when the planner may have another answer for those who wait
-	sweep   chan struct{} // holds a token when an entry may have left shards to sweep
-	ended   chan struct{} // closed when the term has ended
+	planner.Bookkeeper
+	planner *budget.Planner // that of the Bookkeeper
+	changed chan struct{}   // closed and replaced when the planner may have another answer for those who wait
+	sweep   chan struct{}   // holds a token when an entry may have left shards to sweep
+	ended   chan struct{}   // closed when the term has ended
 	// gathering is the entry that single changes of records can still join, nil for none.
 	gathering *amendments
 }
 
 func newBookkeeper() bookkeeper {
-	return bookkeeper{planner: budget.NewPlanner(), changed: make(chan struct{}), sweep: make(chan struct{}, 1), ended: make(chan struct{})}
+	k := planner.NewBookkeeper()
+	return bookkeeper{
+		Bookkeeper: k, planner: k.Planner,
+		changed: make(chan struct{}), sweep: make(chan struct{}, 1), ended: make(chan struct{}),
+	}
 }
 
 // announce wakes all who wait in awaitBooks. The caller holds the term's lock.
@@ -97,40 +102,18 @@ func (t *term) keepBooks(ctx context.Context) {
 	}
 }
 
-// tickBooks posts a tick. If that fails, later ones find the same accounts to close.
+// tickBooks posts a tick.
 func (t *term) tickBooks(ctx context.Context) {
-	var post budget.Posting
-	var needed bool
+	var ops []ledger.Op
 	t.withBooks(func(now quota.Micros, b *budget.Books) {
-		forgotten := t.books.planner.Forgotten()
-		post, needed = t.books.planner.Tick(now, rpc.UnixTime(), b)
-		t.node.metrics.books.forgotten.Add(float64(t.books.planner.Forgotten() - forgotten))
+		forgotten := t.books.Forgotten()
+		for _, p := range t.books.Tick(now, rpc.UnixTime(), b) {
+			ops = append(ops, ledger.Post{Posting: p})
+		}
+		t.node.metrics.books.forgotten.Add(float64(t.books.Forgotten() - forgotten))
 		t.books.announce()
 	})
-	if !needed {
-		return
+	if len(ops) > 0 {
+		_, _ = t.commit(ctx, ops) // the metrics count a failure
 	}
-	var ops []ledger.Op
-	for _, p := range inParts(post) {
-		ops = append(ops, ledger.Post{Posting: p})
-	}
-	_, _ = t.commit(ctx, ops) // the metrics count a failure
-}
-
-// keysPerPost is how many of the longest keys fit into a log entry, with room to spare.
-const keysPerPost = 128
-
-// inParts divides the posting of a tick. Clients choose the length of keys, and commit can spread only whole operations over entries.
-func inParts(tick budget.Posting) []budget.Posting {
-	parts := []budget.Posting{{Now: tick.Now, Windows: tick.Windows, Absences: tick.Absences}}
-	for keys := range slices.Chunk(tick.Forgive, keysPerPost) {
-		parts = append(parts, budget.Posting{Forgive: keys})
-	}
-	for keys := range slices.Chunk(tick.Forget, keysPerPost) {
-		parts = append(parts, budget.Posting{Forget: keys})
-	}
-	for keys := range slices.Chunk(tick.Close, keysPerPost) {
-		parts = append(parts, budget.Posting{Close: keys})
-	}
-	return parts
 }

@@ -61,6 +61,7 @@ func (a *agent) start(in quota.Micros) {
 	a.rounds = a.newRounds()
 	a.enforcer = a.newEnforcer()
 	a.local = a.newLocal()
+	a.rounds.start()
 	a.loop = a.newLoop()
 	a.began = w.loop.Now() + in
 	a.watching.by(a.began)
@@ -103,10 +104,7 @@ func (a *agent) newLoop() *agentloop.Loop {
 	return agentloop.New(agentloop.Config{
 		Keeper: lease.Config{Region: a.region.name, Agent: a.name, Timing: w.plan.Timing, Rand: w.rand.Float64},
 		Link:   a.link, Store: port{a}, Local: countedLocal{a.local, w}, Demand: a.demand, Prepare: a.rounds.prepare, Clocks: a.clocks,
-		// A call of the store takes no time here.
-		WithTimeout: func(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
-			return ctx, func() {}
-		},
+		WithTimeout:  withoutTimeout,
 		StoreTimeout: time.Second,
 		Events: agentloop.Events{ // the ports count what happens
 			Assigned: a.notify,
@@ -114,6 +112,11 @@ func (a *agent) newLoop() *agentloop.Loop {
 			Applied: func(_, _, _ int) {}, LookFailed: func(error) {},
 		},
 	})
+}
+
+// withoutTimeout stands for context.WithTimeout. The store's port ends calls that take too long.
+func withoutTimeout(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
+	return ctx, func() {}
 }
 
 // countedLocal counts what an agent is told while its store is away.

@@ -2,16 +2,20 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// rounds carries the rounds of one agent process to the leader, and asks it which lines are due. It stands for uplink's rounds. The
-// methods that agent calls do nothing for nil.
+// rounds drives agentloop.Rounds from the event loop, as package uplink does from goroutines. The methods that agent
+// calls do nothing for nil.
 type rounds struct {
+	*agentloop.Rounds
 	a     *agent
 	life  int
 	clerk *budget.Clerk
@@ -19,24 +23,16 @@ type rounds struct {
 	leader      *leader
 	incarnation string
 
-	open        *budget.Round
-	wakes       int          // number of the last wake-up, which cancels the earlier ones
-	cutOffUntil quota.Micros // no round begins before it without a leader
-	polls       int          // number of the question that is open
-	prepared    uint64       // the newest configuration that has had its preparation
-	preparing   *preparation
+	open  *agentloop.Round // nil between two rounds
+	wakes int              // number of the last wake-up, which cancels the earlier ones
+	polls int              // number of the question that is open
 }
 
-// preparation is an adoption that waits for the tables of all lines.
-type preparation struct{ pending budget.Set }
+const rest = agentloop.Rest
 
-const (
-	rest          = 100 * quota.Second / 1000 // as uplink's
-	cutOffPause   = 500 * quota.Second / 1000 // as uplink's
-	prepareWithin = 600 * quota.Second / 1000 // as uplink's
-)
+var errNoAnswer = errors.New("the leader has not answered")
 
-// newRounds returns the rounds of a process that starts, nil in a world without budgets.
+// newRounds returns the rounds of a process that starts, nil in a world without budgets. They begin with start.
 func (a *agent) newRounds() *rounds {
 	b := a.region.w.budgets
 	if b == nil {
@@ -48,8 +44,29 @@ func (a *agent) newRounds() *rounds {
 		Agents: func() int { return a.local.Agents() },
 		Wake:   func() { r.wake(0) },
 	})
-	r.poll()
 	return r
+}
+
+// start needs the agent's enforcer and its view of the region.
+func (r *rounds) start() {
+	if r == nil {
+		return
+	}
+	a := r.a
+	r.Rounds = agentloop.NewRounds(agentloop.RoundsConfig{
+		Clerk:        r.clerk,
+		Local:        a.local,
+		InForce:      r.inForce,
+		Now:          r.now,
+		Mono:         a.region.w.loop.Now,
+		Wall:         a.wall,
+		WithTimeout:  withoutTimeout,
+		StoreTimeout: time.Second,
+		Wake:         func() { r.wake(0) },
+		Prepared:     func() { a.stepping.in(0) },
+		Answered:     a.notify,
+	})
+	r.poll()
 }
 
 // budgets returns the clerk as the enforcer needs it.
@@ -106,9 +123,11 @@ func (r *rounds) answered(l *leader, incarnation string) {
 	if r == nil {
 		return
 	}
-	if incarnation != "" && incarnation != r.incarnation { // the store may have lost its tables
+	if l == nil {
+		r.Disconnected()
+	} else {
 		r.incarnation = incarnation
-		r.clerk.Nudge(budget.All)
+		r.Connected(incarnation)
 	}
 	if r.leader != l {
 		r.leader = l
@@ -123,51 +142,38 @@ func (r *rounds) inForce() bool {
 
 // step begins a round if one is due.
 func (r *rounds) step() {
-	w := r.a.region.w
-	wait := r.clerk.Next(r.now())
-	if r.leader == nil {
-		wait = max(wait, r.cutOffUntil-w.loop.Now())
+	if r.open != nil {
+		return
 	}
-	switch {
-	case r.open != nil:
-		return
-	case r.preparing == nil && !r.inForce():
-		r.wake(rest)
-		return
-	case wait > 0:
+	if wait := r.Next(); wait > 0 {
 		r.wake(wait)
 		return
 	}
-	round, _ := r.clerk.Begin(context.Background(), r.now()) // the port counts what fails
-	r.open = &round
-	switch {
-	case round.Empty():
-		r.end(&round, nil)
-	case r.leader == nil:
-		r.cutOffUntil = w.loop.Now() + cutOffPause
-		r.end(&round, nil)
-	default:
-		r.send(&round)
+	r.open = r.Begin(context.Background())
+	if r.open.Request == nil {
+		r.end(r.open, nil, nil)
+		return
 	}
+	r.send(r.open)
 }
 
-// send sends a round to the leader. A message that the network loses stands for a connection that breaks, so the round ends as soon as a
-// sync would.
-func (r *rounds) send(round *budget.Round) {
+// send sends a round to the leader. A message that the network loses stands for a connection that breaks, so the round
+// ends as soon as a sync would.
+func (r *rounds) send(round *agentloop.Round) {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
-	wall := r.a.wall() - w.budgets.skipped
+	skipped := w.budgets.skipped
 	w.send(region, nodeName, func() {
-		req := round.Request
-		req.Wall = wall + w.budgets.skipped // no message is on its way for that long
-		l.book(region, incarnation, &req, func(resp *budget.Response) {
-			w.send(nodeName, region, func() { r.end(round, resp) })
+		req := *round.Request
+		req.Wall += w.budgets.skipped - skipped // no message is on its way for that long
+		l.book(region, incarnation, &req, func(resp *budget.Response, err error) {
+			w.send(nodeName, region, func() { r.end(round, resp, err) })
 		})
 	})
-	r.after(quota.MicrosOf(w.plan.Timing.Answer), func() { r.end(round, nil) })
+	r.after(quota.MicrosOf(w.plan.Timing.Answer), func() { r.end(round, nil, errNoAnswer) })
 }
 
 // end ends a round. An answer that comes after that stands for an agent that was paused before its call of the store.
-func (r *rounds) end(round *budget.Round, resp *budget.Response) {
+func (r *rounds) end(round *agentloop.Round, resp *budget.Response, unanswered error) {
 	w := r.a.region.w
 	if r.open != round || r.a.lives != r.life {
 		if resp != nil {
@@ -177,69 +183,33 @@ func (r *rounds) end(round *budget.Round, resp *budget.Response) {
 		return
 	}
 	r.open = nil
-	err := r.clerk.End(context.Background(), r.now(), round, resp)
-	for _, k := range round.Keys {
-		r.a.notify(k)
+	_ = r.End(context.Background(), round, resp, unanswered) // the port counts what fails
+	if resp != nil && len(resp.Tables) > 0 {
+		w.count("tables read without the store")
 	}
-	if resp != nil {
-		r.note(resp)
-	}
-	if p := r.preparing; p != nil && (p.pending == 0 || err != nil || resp == nil && !round.Empty()) {
-		r.endPreparation(p)
+	if resp != nil && len(resp.Refused) > 0 {
+		w.count("wants refused")
 	}
 	r.step()
 }
 
-// note takes the lines that have their tables from the preparation, and counts what a response has.
-func (r *rounds) note(resp *budget.Response) {
-	w, settled := r.a.region.w, budget.Set(0)
-	for i := range resp.Answers {
-		if a := &resp.Answers[i]; a.Last == a.To {
-			settled |= budget.Only(a.Shard)
-		}
-	}
-	if p := r.preparing; p != nil {
-		p.pending = p.pending&^settled | resp.Again
-	}
-	if len(resp.Tables) > 0 {
-		w.count("tables read without the store")
-	}
-	if len(resp.Refused) > 0 {
-		w.count("wants refused")
-	}
-}
-
-// prepare gets the tables of a configuration before it is adopted. It is the sync loop's Prepare.
-func (r *rounds) prepare(_ context.Context, c *quota.Config) (wait quota.Micros) {
+// prepare is the sync loop's Prepare.
+func (r *rounds) prepare(ctx context.Context, c *quota.Config) (wait quota.Micros) {
 	if r == nil {
 		return 0
 	}
-	if c.Budgets && c.Version > max(r.prepared, r.a.config()) {
-		p := &preparation{pending: budget.All}
-		r.prepared, r.preparing = c.Version, p
-		r.clerk.Nudge(budget.All)
-		r.wake(0)
-		r.after(prepareWithin, func() { r.endPreparation(p) })
+	wait = r.Prepare(ctx, c)
+	if wait > 0 {
+		r.after(wait, func() { r.a.stepping.in(0) }) // by the true time, as all pauses of rounds
 	}
-	if r.preparing == nil {
-		return 0
-	}
-	return prepareWithin
-}
-
-// endPreparation lets the sync loop go on, unless the preparation is over.
-func (r *rounds) endPreparation(p *preparation) {
-	if p == r.preparing {
-		r.preparing = nil
-		r.a.stepping.in(0)
-	}
+	return wait
 }
 
 // poll asks the leader which lines it waits for, again and again.
 func (r *rounds) poll() {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
 	r.polls++
-	if l == nil || !r.inForce() || r.away() {
+	if !r.MayPoll() {
 		r.after(rest, r.poll)
 		return
 	}
@@ -257,9 +227,4 @@ func (r *rounds) poll() {
 		})
 	})
 	r.after(budget.PollFor+quota.MicrosOf(w.plan.Timing.Answer), func() { done(0, 0) })
-}
-
-func (r *rounds) away() bool {
-	_, _, away := r.a.enforcer.Away()
-	return away
 }

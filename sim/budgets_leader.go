@@ -5,12 +5,13 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// bookkeeper is what a leader has for budgets. It stands for package coordinator's books and bookkeeper.
+// bookkeeper drives planner.Bookkeeper from the event loop, as package coordinator does from goroutines.
 type bookkeeper struct {
-	planner *budget.Planner
+	planner.Bookkeeper
 	skipped quota.Micros // before the term began
 	skew    quota.Micros // the error of its wall clock
 	polls   []heldPoll
@@ -22,15 +23,15 @@ type bookkeeper struct {
 
 // heldPoll is an agent's question which lines are due.
 type heldPoll struct {
-	region, incarnation string
-	until               quota.Micros // in true time
-	answer              func(due budget.Set, pause quota.Micros)
+	from   planner.Sender
+	until  quota.Micros // in true time
+	answer func(due budget.Set, pause quota.Micros)
 }
 
 // openBooks begins the term's work for budgets.
 func (l *leader) openBooks() {
 	if b := l.w.budgets; b != nil {
-		l.books = &bookkeeper{planner: budget.NewPlanner(), skipped: b.skipped, skew: b.explorer.leaderSkew()}
+		l.books = &bookkeeper{Bookkeeper: planner.NewBookkeeper(), skipped: b.skipped, skew: b.explorer.leaderSkew()}
 		l.w.loop.After(budget.TickEvery, l.tick)
 	}
 }
@@ -40,32 +41,33 @@ func (l *leader) booksNow() quota.Micros { return l.now() + l.w.budgets.skipped 
 
 func (l *leader) wall() quota.Micros { return l.w.wall() + l.books.skew }
 
-// admits reports whether the leader hears an agent. forStore says that it speaks for its region's store.
-func (l *leader) admits(region, incarnation string, forStore bool) bool {
-	if l.memory == nil || l.gone {
-		return false
-	}
-	r := l.ledger.Region(region)
-	return r != nil && (!forStore || r.Session == nil || r.Session.Incarnation == incarnation || l.ledger.Leaves(r))
-}
+func (l *leader) leads() bool { return l.memory != nil && !l.gone }
 
-// book answers a round, with nil for an error. An answer to a batch follows a committed entry, and one that only reads a leadership check.
-func (l *leader) book(region, incarnation string, req *budget.Request, answer func(*budget.Response)) {
+// book answers a round.
+func (l *leader) book(region, incarnation string, req *budget.Request, answer func(*budget.Response, error)) {
 	w := l.w
-	if !l.admits(region, incarnation, len(req.Batches) > 0) {
-		answer(nil)
+	if !l.leads() {
+		answer(nil, errNotLeader)
+		return
+	}
+	round, err := l.books.Open(l.ledger, planner.Sender{Region: region, Incarnation: incarnation}, req)
+	if err != nil {
+		answer(nil, err)
 		return
 	}
 	finish := func(ok bool) {
 		if !ok {
-			answer(nil)
+			answer(nil, errNotLeader)
 			return
 		}
-		resp := l.books.planner.Answer(l.booksNow(), l.ledger.Books(), region, req)
-		answer(&resp)
+		resp := l.books.Answer(l.booksNow(), l.ledger.Books(), round)
+		answer(&resp, nil)
 		l.lookSoon()
 	}
-	if len(req.Batches) == 0 {
+	for l.books.Plan(l.booksNow(), l.wall(), l.ledger.Books(), round) {
+		continue
+	}
+	if !round.Writes() {
 		leads := w.log.Leads(l.term)
 		w.loop.After(w.faults.Log.Commit, func() { finish(leads) })
 		return
@@ -73,18 +75,14 @@ func (l *leader) book(region, incarnation string, req *budget.Request, answer fu
 	if slices.ContainsFunc(req.Wants, func(w budget.Want) bool { return w.Least > 0 }) {
 		l.books.wanted = w.loop.Now()
 	}
-	post := l.books.planner.Receive(l.booksNow(), l.wall(), l.ledger.Books(), region, req)
-	w.budgets.explorer.tamper(&post)
-	l.propose([]ledger.Op{ledger.Post{Posting: post}}, func(errs []error) { finish(len(errs) > 0 && errs[0] == nil) })
+	w.budgets.explorer.tamper(&round.Posting)
+	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) { finish(len(errs) > 0 && errs[0] == nil) })
 }
 
-// hold answers an agent's question when some lines are due, or after budget.PollFor. pause is how long the agent waits before the next one.
+// hold answers an agent's question when some lines are due, or after budget.PollFor. pause is how long the agent waits
+// before the next one.
 func (l *leader) hold(region, incarnation string, answer func(due budget.Set, pause quota.Micros)) {
-	if !l.admits(region, incarnation, true) {
-		answer(0, rest)
-		return
-	}
-	p := heldPoll{region, incarnation, l.w.loop.Now() + budget.PollFor, answer}
+	p := heldPoll{planner.Sender{Region: region, Incarnation: incarnation}, l.w.loop.Now() + budget.PollFor, answer}
 	if !l.answers(p) {
 		l.books.polls = append(l.books.polls, p)
 	}
@@ -92,17 +90,20 @@ func (l *leader) hold(region, incarnation string, answer func(due budget.Set, pa
 
 // answers answers a question if it is time to, and otherwise schedules a look.
 func (l *leader) answers(p heldPoll) bool {
-	if !l.admits(p.region, p.incarnation, true) {
+	if !l.leads() {
 		p.answer(0, rest)
 		return true
 	}
-	due, wait := l.books.planner.Due(l.booksNow(), l.ledger.Books(), p.region)
-	if wait = min(wait, p.until-l.w.loop.Now()); due != 0 || wait <= 0 {
+	due, wait, err := l.books.Poll(l.booksNow(), p.until-l.w.loop.Now(), l.ledger, p.from)
+	switch {
+	case err != nil:
+		p.answer(0, rest)
+	case wait == 0:
 		p.answer(due, 0)
-		return true
+	default:
+		l.lookIn(wait)
 	}
-	l.lookIn(wait)
-	return false
+	return wait == 0
 }
 
 // lookSoon is called when the planner may have shards to sweep, or other answers.
@@ -128,7 +129,8 @@ func (l *leader) lookIn(d quota.Micros) {
 		if k.looks != look {
 			return
 		}
-		for k.lookAt = 0; k.planner.Sweep(l.booksNow(), l.ledger.Books()); {
+		k.lookAt = 0
+		for k.Sweep(l.booksNow(), l.ledger.Books()) {
 			continue
 		}
 		k.polls = slices.DeleteFunc(k.polls, l.answers)
@@ -145,9 +147,13 @@ func (l *leader) tick() {
 		return
 	}
 	l.books.ticked = l.w.loop.Now()
-	if post, needed := l.books.planner.Tick(l.booksNow(), l.wall(), l.ledger.Books()); needed {
-		l.w.budgets.explorer.tamper(&post)
-		l.propose([]ledger.Op{ledger.Post{Posting: post}}, func([]error) {})
+	if posts := l.books.Tick(l.booksNow(), l.wall(), l.ledger.Books()); len(posts) > 0 {
+		l.w.budgets.explorer.tamper(&posts[0])
+		var ops []ledger.Op
+		for _, p := range posts {
+			ops = append(ops, ledger.Post{Posting: p})
+		}
+		l.propose(ops, func([]error) {})
 	}
 	l.lookSoon()
 }

@@ -17,6 +17,7 @@ import (
 
 var (
 	digests       = flag.Int("digests", 0, "compare so many seeds with testdata/digests.txt, from -seed on")
+	digestStep    = flag.Int("step", 1, "compare only every n-th of these seeds; -seed 4 -step 5 gives the worlds with budgets")
 	recordDigests = flag.Bool("record", false, "write the digests instead")
 )
 
@@ -28,8 +29,8 @@ func TestDigests(t *testing.T) {
 	if *digests == 0 {
 		t.Skip("run `make digests`")
 	}
-	if *recordDigests && *first != 1 {
-		t.Fatal("the file begins with seed 1: record without -seed")
+	if *recordDigests && (*first != 1 || *digestStep != 1) {
+		t.Fatal("the file begins with seed 1: record without -seed and -step")
 	}
 	have := digestsOf(t, *first, *digests)
 	if *recordDigests {
@@ -47,7 +48,7 @@ func TestDigests(t *testing.T) {
 		t.Fatalf("%s has only %d seeds", digestsFile, len(want))
 	}
 	for i, line := range have {
-		if w := want[int(*first)-1+i]; line != w {
+		if w := want[int(*first)-1+i]; i%*digestStep == 0 && line != w {
 			t.Errorf("seed, decisions, ledgers: have %s, want %s", line, w)
 		}
 	}
@@ -68,10 +69,10 @@ func TestADigestSeesWhatACallerIsTold(t *testing.T) {
 	}
 }
 
-// digestsOf returns a line for each of n seeds, which it runs on all cores.
+// digestsOf returns a line for each of n seeds, which it runs on all cores. Those that -step leaves out are empty.
 func digestsOf(t *testing.T, first uint64, n int) []string {
 	lines, todo := make([]string, n), make(chan int, n)
-	for i := range n {
+	for i := 0; i < n; i += *digestStep {
 		todo <- i
 	}
 	close(todo)

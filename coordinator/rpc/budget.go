@@ -2,11 +2,11 @@ package rpc
 
 import (
 	"context"
-	"errors"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -33,7 +33,7 @@ type Books interface {
 type Sender struct{ Cluster, Region, Incarnation string }
 
 // ErrSender means that an agent belongs to another cluster, or uses another store than its region.
-var ErrSender = errors.New("the agent is refused")
+var ErrSender = planner.ErrSender
 
 type budgetService struct {
 	quoratev1.UnimplementedBudgetServer

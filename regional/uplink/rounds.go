@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	"github.com/quorate/quorate/regional/agentloop"
 )
 
 // Budgets is what the loop needs to have an agent's budgets booked. All fields are required.
@@ -23,30 +24,22 @@ type Budgets struct {
 	InForce func() bool
 }
 
-const (
-	// rest is how often a goroutine without work looks whether it has some.
-	rest = 100 * time.Millisecond
-	// bookTimeout bounds one call. It is long, because a batch can have megabytes; the sync loop ends a dead link sooner.
-	bookTimeout = 10 * time.Second
-	// cutOffPause is the time between two rounds without a leader. They still end an outage of the store.
-	cutOffPause = 500 * time.Millisecond
-)
+// bookTimeout bounds one call. It is long, because a batch can have megabytes; the sync loop ends a dead link sooner.
+const bookTimeout = 10 * time.Second
 
-var errNoLeader = errors.New("there is no connection to the leader")
+var errLinkClosed = errors.New("the connection to the leader has just ended")
 
-// rounds carries the clerk's rounds to the leader, over the connection of the sync loop.
+// rounds drives agentloop.Rounds in real time, over the connection of the sync loop.
 type rounds struct {
-	Budgets
+	*agentloop.Rounds
+	budgets Budgets
 	u       *Uplink
 	metrics roundMetrics
 	route   atomic.Pointer[route] // nil without a link that the leader has answered on
-	asks    chan *preparation
 
-	// Only the goroutine of the sync loop uses these fields.
-	last     route  // the newest one
-	prepared uint64 // the newest configuration that has had its preparation
-
-	// Only the goroutine that runs rounds uses this field.
+	// last is the newest route. Only the goroutine of the sync loop uses it.
+	last route
+	// Only the goroutine that runs rounds uses trouble.
 	trouble trouble
 }
 
@@ -57,10 +50,32 @@ type route struct {
 }
 
 func newRounds(u *Uplink) *rounds {
-	if u.cfg.Budgets == nil {
+	b := u.cfg.Budgets
+	if b == nil {
 		return nil
 	}
-	return &rounds{Budgets: *u.cfg.Budgets, u: u, metrics: newRoundMetrics(u.cfg.Registerer), asks: make(chan *preparation)}
+	loop := agentloop.NewRounds(agentloop.RoundsConfig{
+		Clerk:        b.Clerk,
+		Local:        u.cfg.Local,
+		InForce:      b.InForce,
+		Now:          b.Now,
+		Mono:         b.Now,
+		Wall:         func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
+		WithTimeout:  context.WithTimeout,
+		StoreTimeout: u.cfg.StoreTimeout,
+		Wake:         func() { signal(b.Wake) },
+		Prepared:     func() { signal(u.prepared) },
+		Answered:     u.Notify,
+	})
+	return &rounds{Rounds: loop, budgets: *b, u: u, metrics: newRoundMetrics(u.cfg.Registerer)}
+}
+
+// signal puts a token into a channel, unless it has one.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // answered says that the leader has answered on a link. The agent belongs to the first cluster that does not refuse it.
@@ -75,22 +90,26 @@ func (r *rounds) answered(l *link, resp *quota.SyncResponse, incarnation string)
 	if now == r.last {
 		return
 	}
-	r.route.Store(&now)
-	if r.last.incarnation != incarnation { // the store may have lost its tables
-		r.Clerk.Nudge(budget.All)
-	}
 	r.last = now
-	select {
-	case r.Wake <- struct{}{}:
-	default:
-	}
+	r.route.Store(&now)
+	r.Connected(incarnation)
+	signal(r.budgets.Wake)
 }
 
 // disconnected says that the link is closed.
 func (r *rounds) disconnected() {
 	if r != nil {
+		r.Disconnected()
 		r.route.Store(nil)
 	}
+}
+
+// prepare is the sync loop's Prepare.
+func (r *rounds) prepare(ctx context.Context, c *quota.Config) (wait quota.Micros) {
+	if r == nil {
+		return 0
+	}
+	return r.Prepare(ctx, c)
 }
 
 func (r *rounds) sender(to *route) *quoratev1.Sender {
@@ -99,68 +118,58 @@ func (r *rounds) sender(to *route) *quoratev1.Sender {
 
 // run runs the rounds that are due until ctx ends.
 func (r *rounds) run(ctx context.Context) {
-	var preparing *preparation
-	var cutOffUntil time.Time
 	for ctx.Err() == nil {
-		wait := rest
-		if preparing != nil || r.InForce() {
-			wait = r.Clerk.Next(r.Now()).Duration()
-		}
-		if r.route.Load() == nil {
-			wait = max(wait, time.Until(cutOffUntil))
-		}
-		select {
-		case <-ctx.Done():
-		case <-r.Wake:
-		case preparing = <-r.asks:
-			r.Clerk.Nudge(budget.All)
-		case <-time.After(wait):
-		}
-		if ctx.Err() != nil || !r.ready(preparing != nil, cutOffUntil) {
-			continue
-		}
-		resp, err := r.round(ctx, false)
-		if errors.Is(err, errNoLeader) {
-			cutOffUntil = time.Now().Add(cutOffPause)
-		}
-		preparing = preparing.after(resp, err)
+		r.step(ctx)
 	}
 }
 
-// ready reports whether a round is to begin now.
-func (r *rounds) ready(preparing bool, cutOffUntil time.Time) bool {
-	return (preparing || r.InForce()) && r.Clerk.Next(r.Now()) == 0 && (r.route.Load() != nil || time.Until(cutOffUntil) <= 0)
+// leave has booked what a stopping agent knows of, and reports whether that is done. run must have ended.
+func (r *rounds) leave(ctx context.Context) bool {
+	if r == nil {
+		return true
+	}
+	r.Leave()
+	for {
+		over, booked := r.Left()
+		if over || ctx.Err() != nil {
+			return booked
+		}
+		r.step(ctx)
+	}
 }
 
-// round runs one round, and wakes the requests that wait for it. The response is nil if the leader was not asked, or has not
-// answered. Calls of the store outlive ctx, so that a shutdown leaves none with an unknown outcome.
-func (r *rounds) round(ctx context.Context, leaving bool) (resp *budget.Response, err error) {
-	began, store := time.Now(), context.WithoutCancel(ctx)
-	var round budget.Round
-	sealed := r.u.timed(store, "seal what was spent", func(ctx context.Context) (err error) {
-		round, err = r.Clerk.Begin(ctx, r.Now())
-		return err
-	})
-	if !round.Empty() {
-		round.Wall, round.Leaving = quota.Micros(time.Now().UnixMicro()), leaving
-		resp, err = r.book(ctx, &round.Request)
+// step runs a round if one is due, and otherwise waits until one may be.
+func (r *rounds) step(ctx context.Context) {
+	wait := r.Next()
+	if wait == 0 {
+		r.round(ctx)
+		return
 	}
-	err = errors.Join(err, sealed, r.u.timed(store, "store allowances", func(ctx context.Context) error {
-		return r.Clerk.End(ctx, r.Now(), &round, resp)
-	}))
-	for _, k := range round.Keys {
-		r.u.Notify(k)
+	select {
+	case <-ctx.Done():
+	case <-r.budgets.Wake:
+	case <-time.After(wait.Duration()):
 	}
+}
+
+func (r *rounds) round(ctx context.Context) {
+	began := time.Now()
+	round := r.Begin(ctx)
+	var resp *budget.Response
+	var err error
+	if round.Request != nil {
+		resp, err = r.book(ctx, round.Request)
+	}
+	err = r.End(ctx, round, resp, err)
 	if (err != nil || resp != nil) && ctx.Err() == nil {
 		r.observe(time.Since(began), err)
 	}
-	return resp, err
 }
 
 func (r *rounds) book(ctx context.Context, req *budget.Request) (*budget.Response, error) {
 	to := r.route.Load()
 	if to == nil {
-		return nil, errNoLeader
+		return nil, errLinkClosed
 	}
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
@@ -171,14 +180,12 @@ func (r *rounds) book(ctx context.Context, req *budget.Request) (*budget.Respons
 	return toRound(m)
 }
 
-// poll asks the leader which lines it waits for, until ctx ends. The question also says that the region reaches its store, so an agent
-// that does not must not ask.
+// poll asks the leader which lines it waits for, until ctx ends.
 func (r *rounds) poll(ctx context.Context) {
 	for ctx.Err() == nil {
-		_, _, away := r.u.cfg.Local.Away()
 		to := r.route.Load()
-		if away || to == nil || !r.InForce() || r.due(ctx, to) != nil { // rounds meet the same errors, and log them
-			_ = pause(ctx, quota.MicrosOf(rest))
+		if to == nil || !r.MayPoll() || r.due(ctx, to) != nil { // rounds meet the same errors, and log them
+			_ = pause(ctx, agentloop.Rest)
 		}
 	}
 }
@@ -187,6 +194,6 @@ func (r *rounds) due(ctx context.Context, to *route) error {
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
 	m, err := quoratev1.NewBudgetClient(to.link.conn).Due(ctx, &quoratev1.DueRequest{Sender: r.sender(to)})
-	r.Clerk.Nudge(budget.Set(m.GetLines()))
+	r.budgets.Clerk.Nudge(budget.Set(m.GetLines()))
 	return err
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"reflect"
 	"testing"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -42,28 +41,6 @@ func TestMalformedAnswersReachNoStore(t *testing.T) {
 		change(m)
 		if have, err := toRound(&quoratev1.BookResponse{Tables: []*quoratev1.LineAnswer{m}}); have != nil || !errors.Is(err, quoratev1.ErrMalformed) {
 			t.Errorf("%s: have %+v, %v", reason, have, err)
-		}
-	}
-}
-
-func TestWhenAPreparationIsOver(t *testing.T) {
-	booked := []budget.Answer{{Shard: 1, To: 2, Last: 2}}
-	for _, tt := range []struct {
-		reason string
-		resp   *budget.Response
-		err    error
-		left   time.Duration
-		over   bool
-	}{
-		{"the last line has its table", &budget.Response{Answers: booked}, nil, time.Hour, true},
-		{"the leader wants another batch", &budget.Response{Answers: booked, Again: budget.Only(1)}, nil, time.Hour, false},
-		{"the line begins anew", &budget.Response{Answers: []budget.Answer{{Shard: 1, To: 2, Last: 3}}}, nil, time.Hour, false},
-		{"the round has failed", nil, errNoLeader, time.Hour, true},
-		{"nobody waits any more", nil, nil, 0, true},
-	} {
-		p := &preparation{pending: budget.Only(1), until: time.Now().Add(tt.left), done: make(chan struct{})}
-		if over := p.after(tt.resp, tt.err) == nil; over != tt.over {
-			t.Errorf("%s: have %v, want %v", tt.reason, over, tt.over)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package uplink
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"net"
@@ -76,6 +75,7 @@ type Uplink struct {
 	rounds   *rounds // nil without Config.Budgets
 	follower follower
 	urgent   chan struct{} // holds one token
+	prepared chan struct{} // holds a token when an adoption need not wait any longer
 	status   atomic.Pointer[Status]
 
 	// Only the goroutine of Run uses these fields.
@@ -117,27 +117,20 @@ func New(cfg Config) *Uplink {
 	}
 	u := &Uplink{cfg: cfg, metrics: newMetrics(cfg.Registerer), urgent: make(chan struct{}, 1), problems: problemLog{log: cfg.Logger}}
 	u.leader = &leader{u: u, endpoints: newEndpoints(cfg.Coordinators), began: time.Now()}
+	u.prepared = make(chan struct{}, 1)
 	u.rounds, u.follower.rerouted = newRounds(u), make(chan struct{}, 1)
 	u.status.Store(&Status{Phase: lease.Connecting})
 	u.loop = agentloop.New(agentloop.Config{
 		Keeper: lease.Config{Region: cfg.Region, Agent: cfg.Agent, Timing: cfg.Timing, Rand: rand.Float64},
 		Link:   u.leader, Store: cfg.Store, Local: cfg.Local, Demand: cfg.Demand, Events: u.events(),
-		Prepare: func(ctx context.Context, c *quota.Config) quota.Micros {
-			u.rounds.prepare(ctx, c)
-			return 0
-		},
-		Clocks: u.readNow, WithTimeout: context.WithTimeout, StoreTimeout: cfg.StoreTimeout,
+		Prepare: u.rounds.prepare,
+		Clocks:  u.readNow, WithTimeout: context.WithTimeout, StoreTimeout: cfg.StoreTimeout,
 	})
 	return u
 }
 
 // Urgent makes the loop report at once. It never blocks.
-func (u *Uplink) Urgent() {
-	select {
-	case u.urgent <- struct{}{}:
-	default:
-	}
-}
+func (u *Uplink) Urgent() { signal(u.urgent) }
 
 // Status returns what the loop knows now.
 func (u *Uplink) Status() Status { return *u.status.Load() }
@@ -189,6 +182,7 @@ func (u *Uplink) sleep(ctx context.Context, wait quota.Micros) {
 	case <-ctx.Done():
 	case <-timer.C:
 	case <-u.leader.changed():
+	case <-u.prepared:
 	case <-u.urgent:
 		u.loop.Urgent()
 	}
@@ -221,16 +215,6 @@ func (u *Uplink) leave(ctx context.Context) {
 func (u *Uplink) readNow() lease.Clock {
 	mono, boot, realtime := u.cfg.Clocks()
 	return lease.Clock{Mono: mono, Boot: boot, Real: realtime}
-}
-
-// timed runs f with the store's timeout.
-func (u *Uplink) timed(ctx context.Context, verb string, f func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, u.cfg.StoreTimeout)
-	defer cancel()
-	if err := f(ctx); err != nil {
-		return fmt.Errorf("%s: %w", verb, err)
-	}
-	return nil
 }
 
 // pause waits for d, or until ctx ends.

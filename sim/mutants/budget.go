@@ -107,8 +107,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R6: the leader books a batch in its own memory, and answers before the commit.",
 		Edits: []Edit{{
 			File: "coordinator/books.go",
-			Old:  "err = t.post(ctx, post)",
-			New:  "t.withBooks(func(_ quota.Micros, b *budget.Books) { err = b.Post(post) })\n		go t.post(context.WithoutCancel(ctx), post)",
+			Old:  "err = t.post(ctx, round.Posting)",
+			New:  "t.withBooks(func(_ quota.Micros, b *budget.Books) { err = b.Post(round.Posting) })\n		go t.post(context.WithoutCancel(ctx), round.Posting)",
 		}},
 		Test: Test{"coordinator", "TestALeaderThatIsCutOffAnswersNoRound"},
 	}, {
@@ -116,8 +116,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R6: a leader that cannot commit answers from its old books.",
 		Edits: []Edit{{
 			File: "coordinator/books.go",
-			Old:  "err = t.post(ctx, post)",
-			New:  "_ = t.post(ctx, post)",
+			Old:  "err = t.post(ctx, round.Posting)",
+			New:  "_ = t.post(ctx, round.Posting)",
 		}},
 		Test: Test{"coordinator", "TestALeaderThatIsCutOffAnswersNoRound"},
 	}, {

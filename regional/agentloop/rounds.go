@@ -1,0 +1,176 @@
+package agentloop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// RoundsConfig sets up Rounds. All fields are required.
+type RoundsConfig struct {
+	Clerk *budget.Clerk
+	Local Local
+	// InForce reports whether the configuration that decisions use has budgets.
+	InForce func() bool
+
+	// Now reads the clock whose times the clerk gets from decisions, Mono the clock of pauses, and Wall the Unix time.
+	Now, Mono, Wall func() quota.Micros
+	// WithTimeout is context.WithTimeout on the clock of pauses, and StoreTimeout bounds one call of the store.
+	WithTimeout  func(context.Context, time.Duration) (context.Context, context.CancelFunc)
+	StoreTimeout time.Duration
+
+	// Wake says that Next has a shorter answer now. It must not block.
+	Wake func()
+	// Prepared says that Prepare no longer waits. It must not block.
+	Prepared func()
+	// Answered says that a key has had its round, so requests that wait for it may go on.
+	Answered func(quota.Key)
+}
+
+// Rounds is the loop that has an agent's budgets booked. Its driver repeats three steps, one round at a time:
+//
+//	wait for Next ──► Begin ──► send the round's Request to the leader, if it has one ──► End
+//
+// Beside that, the driver asks the leader which lines are due while MayPoll holds, and nudges the clerk with the answer.
+// The other methods are for the sync loop. Rounds is safe for concurrent use.
+type Rounds struct {
+	cfg RoundsConfig
+
+	mu sync.Mutex
+	// connected says that the leader has answered the last sync. incarnation is the store that the syncs speak for.
+	connected   bool
+	incarnation string
+	// cutOffUntil is the earliest time of the next round, as long as the agent is not connected.
+	cutOffUntil quota.Micros
+	// prepared is the newest configuration that has had its preparation.
+	prepared uint64
+	// preparing is nil unless an adoption waits for its tables.
+	preparing *preparation
+	// departure is nil until the agent stops.
+	departure *departure
+}
+
+const (
+	// Rest is how often a driver without work looks whether it has some.
+	Rest = 100 * quota.Second / 1000
+	// cutOffPause is the time between two rounds without a leader. They still end an outage of the store.
+	cutOffPause = 500 * quota.Second / 1000
+)
+
+// errNoLeader fails a round that has something to tell, and nobody to tell it to.
+var errNoLeader = errors.New("there is no connection to the leader")
+
+// NewRounds returns the rounds of an agent that is not connected yet.
+func NewRounds(cfg RoundsConfig) *Rounds { return &Rounds{cfg: cfg} }
+
+// Connected says that the leader has answered a sync that spoke for an incarnation of the store.
+func (r *Rounds) Connected(incarnation string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.connected = true
+	if incarnation != r.incarnation {
+		r.incarnation = incarnation
+		r.cfg.Clerk.Nudge(budget.All) // the store may have lost its tables
+	}
+}
+
+// Disconnected says that the link to the leader is closed.
+func (r *Rounds) Disconnected() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.connected = false
+}
+
+// MayPoll reports whether to ask the leader which lines are due. The question also says that the region reaches its
+// store, so an agent that does not must not ask.
+func (r *Rounds) MayPoll() bool {
+	_, _, away := r.cfg.Local.Away()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.connected && !away && r.cfg.InForce()
+}
+
+// Next returns how long until the next round is due, 0 if it is due now.
+func (r *Rounds) Next() quota.Micros {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.preparation() == nil && !r.cfg.InForce() {
+		return Rest
+	}
+	wait := r.cfg.Clerk.Next(r.cfg.Now())
+	if !r.connected {
+		wait = max(wait, r.cutOffUntil-r.cfg.Mono())
+	}
+	return wait
+}
+
+// Round is a round that has begun.
+type Round struct {
+	// Request is for the leader. It is nil if there is nothing to tell, or no leader to tell it to.
+	Request *budget.Request
+
+	sealed budget.Round
+	// err says what has failed before the request was sent.
+	err error
+}
+
+// Begin seals the lines that are due. Its calls of the store outlive ctx, so that a shutdown leaves none with an
+// unknown outcome.
+func (r *Rounds) Begin(ctx context.Context) *Round {
+	round := new(Round)
+	round.err = r.timed(ctx, "seal what was spent", func(ctx context.Context) (err error) {
+		round.sealed, err = r.cfg.Clerk.Begin(ctx, r.cfg.Now())
+		return err
+	})
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case round.sealed.Empty():
+	case !r.connected:
+		r.cutOffUntil = r.cfg.Mono() + cutOffPause
+		round.err = errors.Join(errNoLeader, round.err)
+	default:
+		round.Request = &round.sealed.Request
+		round.Request.Wall = r.cfg.Wall()
+		round.Request.Leaving = r.departure != nil
+	}
+	return round
+}
+
+// End ends a round with the leader's response, or with the reason why there is none. Both are nil for a round without
+// a Request. It wakes the requests that wait for the round, and returns all that has failed in it.
+func (r *Rounds) End(ctx context.Context, round *Round, resp *budget.Response, unanswered error) error {
+	stored := r.timed(ctx, "store allowances", func(ctx context.Context) error {
+		return r.cfg.Clerk.End(ctx, r.cfg.Now(), &round.sealed, resp)
+	})
+	for _, k := range round.sealed.Keys {
+		r.cfg.Answered(k)
+	}
+	err := errors.Join(unanswered, round.err, stored)
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if p := r.preparation(); p != nil && p.endsWith(resp, err) {
+		r.preparing = nil
+		r.cfg.Prepared()
+	}
+	if r.departure != nil && err != nil {
+		r.departure.failures++
+	}
+	return err
+}
+
+// timed runs f with the store's timeout, also if ctx has ended.
+func (r *Rounds) timed(ctx context.Context, verb string, f func(context.Context) error) error {
+	ctx, cancel := r.cfg.WithTimeout(context.WithoutCancel(ctx), r.cfg.StoreTimeout)
+	defer cancel()
+	if err := f(ctx); err != nil {
+		return fmt.Errorf("%s: %w", verb, err)
+	}
+	return nil
+}

@@ -1,0 +1,45 @@
+package agentloop
+
+import "github.com/quorate/quorate/coordinator/budget"
+
+// departure counts the last rounds of an agent that stops.
+type departure struct {
+	// passes is how often all lines were made due, at most lastPasses.
+	passes int
+	// failures is how many rounds have failed.
+	failures int
+}
+
+const (
+	// lastPasses is how many rounds each line has before its agent stops. In the first one a drained region gives up its
+	// allowances, and the second one confirms that.
+	lastPasses = 2
+	// lastTries is how many of these rounds may fail.
+	lastTries = 3
+)
+
+// Leave says that the agent stops, and has made its last decision. Then run rounds until Left says that they are over.
+// Call it again for another attempt.
+func (r *Rounds) Leave() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.departure = new(departure)
+}
+
+// Left reports whether an agent that stops has had its last round, and whether all that it knows of is booked.
+func (r *Rounds) Left() (over, booked bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	d := r.departure
+	if !r.cfg.InForce() {
+		return true, true
+	}
+	if d.passes == 0 || r.cfg.Clerk.Settled() {
+		if d.passes == lastPasses {
+			return true, true
+		}
+		d.passes++
+		r.cfg.Clerk.Nudge(budget.All)
+	}
+	return d.failures >= lastTries || !r.connected, false
+}
