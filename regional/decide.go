@@ -37,7 +37,8 @@ func (a *Agent) decideInto(ctx context.Context, req enforce.Request, d *enforce.
 // outside the bound. It also counts the latter.
 func (a *Agent) notice(req *enforce.Request, d *enforce.Decision, i int) {
 	s := &d.Statuses[i]
-	if s.Reason == enforce.NoRule {
+	if s.Reason == enforce.NoRule || s.Reason == enforce.Unmatched {
+		a.metrics.countUnmatched(req, d)
 		a.unmatched.saw(req.Domain, req.Descriptors[i].Entries, d.UnknownDomain)
 	}
 	if a.denials != nil && (s.Over || s.Shadowed) {

@@ -125,7 +125,7 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 		Region: a.cfg.Region, Domain: domain, Version: ad.Version, Reason: enforce.NoRule,
 		Considered: considered, Sync: a.uplink.Status(),
 	}
-	if a.explainBlock(ctx, &x, d) || rule == nil {
+	if a.explainBlock(ctx, &x, d) || a.explainUnmatched(ctx, &x, ad.Set, entries) || rule == nil {
 		return x, nil
 	}
 	x.Rule, x.Reason = rule.ID, enforce.Unlimited

@@ -50,5 +50,6 @@ func (u *unmatchedLog) saw(domain string, entries []rules.Entry, unknownDomain b
 		u.log.Warn("no rule document has this domain; its requests are admitted", "domain", domain)
 		return
 	}
-	u.log.Warn("no rule matches descriptors with these keys; they are admitted. `quoratectl explain` says why", "domain_and_keys", shape)
+	u.log.Warn("no rule matches descriptors with these keys; they are admitted, unless the domain is strict. "+
+		"`quoratectl explain` says why", "domain_and_keys", shape)
 }

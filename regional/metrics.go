@@ -29,6 +29,7 @@ type metrics struct {
 	prefetched prometheus.Counter
 	waited     prometheus.Counter
 	unknown    prometheus.Counter
+	unmatched  *prometheus.CounterVec
 	config     prometheus.Gauge
 	first      prometheus.Gauge
 	deadline   prometheus.Gauge
@@ -135,6 +136,7 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 			Name: "quorate_clock_timestamp_seconds",
 			Help: "The clock of this agent, as a Unix time. It selects the fixed windows. Compare it with timestamp() of the same metric, which is the clock of Prometheus.",
 		}, func() float64 { return wall().Duration().Seconds() }))
+	m.unmatched = newUnmatchedCounter(reg)
 	m.admissions.Store(new(map[*rules.Rule]*admissionCounters))
 	m.ok, m.over, m.failed = m.requests.WithLabelValues("ok"), m.requests.WithLabelValues("over"), m.requests.WithLabelValues("error")
 	for _, r := range []string{"charged", "refunded", "lost", "none"} {
@@ -232,24 +234,32 @@ func (m *metrics) counter(s *enforce.Status, entries []rules.Entry) prometheus.C
 	return c.(prometheus.Counter)
 }
 
-// settle counts one settlement.
+// settle counts one settlement. If its descriptors differ, the first one that changes something names the difference.
 func (m *metrics) settle(req *enforce.Request, d *enforce.Decision) {
 	difference := "none"
-	switch first := &req.Descriptors[0]; { // all have the same
-	case first.Hits == nil || *first.Hits == 0:
-	case first.Refund && d.Statuses[0].Uncharged > 0:
-		difference = "lost"
-	case first.Refund:
-		difference = "refunded"
-	default:
-		difference = "charged"
-	}
-	m.settled.WithLabelValues(difference).Inc()
 	for i := range d.Statuses {
-		if difference == "charged" {
+		own := differenceOf(&req.Descriptors[i], &d.Statuses[i])
+		if own == "charged" {
 			m.uncharged.Add(float64(d.Statuses[i].Uncharged) / float64(quota.Token))
 		}
+		if difference == "none" {
+			difference = own
+		}
 	}
+	m.settled.WithLabelValues(difference).Inc()
+}
+
+// differenceOf says what a settlement has done to one descriptor.
+func differenceOf(d *enforce.Descriptor, s *enforce.Status) string {
+	switch {
+	case d.Hits == nil || *d.Hits == 0:
+		return "none"
+	case d.Refund && s.Uncharged > 0:
+		return "lost"
+	case d.Refund:
+		return "refunded"
+	}
+	return "charged"
 }
 
 // region publishes the region's state.
@@ -269,6 +279,7 @@ func (m *metrics) region(s bucket.State) {
 // adopted publishes the limits in force and removes the series of rules that are gone.
 func (m *metrics) adopted(a *lease.Adoption) {
 	m.config.Set(float64(a.Version))
+	m.publishDomains(a.Set.Domains())
 	m.adopt(a, m.values.adopted(a.Set.Rules()))
 	counters := make(map[*rules.Rule]*admissionCounters)
 	for _, r := range a.Set.Rules() {

@@ -3,6 +3,7 @@ package regional
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -33,10 +34,7 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 		return d, full
 	}
 	defer leave()
-	w := waiter{agent: a, name: string(name), cost: 1, ask: ask}
-	if hits := req.Descriptors[0].Hits; hits != nil { // all have the same
-		w.cost = *hits
-	}
+	w := waiter{agent: a, name: string(name), cost: leastCost(req.Descriptors), ask: ask}
 	d, err := w.admission(within)
 	denied := new(DeniedError)
 	switch {
@@ -52,4 +50,18 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 		d.Delay = 0 // else the answer has the delay
 	}
 	return d, ctx.Err()
+}
+
+// leastCost is what a waiting request counts as. Any of its limits may be the one that it waits for, and a higher
+// cost could make it give up although its turn would come in time.
+func leastCost(descriptors []enforce.Descriptor) uint64 {
+	least := uint64(math.MaxUint64)
+	for _, d := range descriptors {
+		cost := uint64(1)
+		if d.Hits != nil {
+			cost = *d.Hits
+		}
+		least = min(least, cost)
+	}
+	return least
 }

@@ -45,6 +45,7 @@ var versionChanges = [...][]string{
 		"Rules may use `starts`, `prepaid`, `notify_at`, `range`, `merge`, and units spelt like `minutes` or `1d`.",
 	},
 	InvoiceVersion: {
+		"Rules may use `strict`, with which a domain denies the descriptors that no rule matches.",
 		"A new anchor, `starts` or `time_zone` keeps the start and the use of a customer's running period.",
 	},
 }

@@ -112,10 +112,15 @@ func (b *Blocks) Rule(domain string) *Rule {
 	if b != nil && b.domains[domain] != nil {
 		return b.domains[domain].rule
 	}
+	return standIn(domain, "#block")
+}
+
+// standIn returns a rule that no document has, for a denial that no limit causes. Its limit is 0.
+func standIn(domain, suffix string) *Rule {
 	none := Limit{Unit: UnitMinute, Multiplier: 1}
 	none.Rate.Per = none.Unit.Period()
 	return &Rule{
-		ID: escapeLabel(domain, "/") + "#block", Domain: domain, Limits: []Limit{none},
+		ID: escapeLabel(domain, "/") + suffix, Domain: domain, Limits: []Limit{none},
 		node: &node{}, encodings: slices.Repeat([]encoding{{hash: true}}, MaxDepth),
 	}
 }

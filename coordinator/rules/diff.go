@@ -115,6 +115,9 @@ func (s *Set) facts() map[string]facts {
 				all[n.id(domain)] = only("no limit, so what it matches is not limited")
 			}
 		})
+		if refusal := s.strict[domain]; refusal != nil {
+			all[refusal.ID] = only("descriptors that no rule matches are denied")
+		}
 		if root.unmatched.NoOverride {
 			all[root.unmatched.ID] = only("the limits of requests that no rule matches are ignored")
 		}

@@ -32,6 +32,7 @@ func (s *Set) Explain(domain string, entries []Entry) (*Rule, []string) {
 		if next == nil {
 			t.miss(n, e, shown[i], i)
 			t.backtrack(root, entries, shown, i)
+			t.refusal(s, domain)
 			return nil, t
 		}
 		t.hit(n, next, e, shown[i])
@@ -40,6 +41,7 @@ func (s *Set) Explain(domain string, entries []Entry) (*Rule, []string) {
 	switch {
 	case n.rule == nil && len(n.children) > 0:
 		t.say("%s has no limit of its own; its rules need another entry with %s", quoted(n.label()), keysOf(n))
+		t.refusal(s, domain)
 	case n.rule == nil:
 		t.say("%s has no limit, so what it matches is not limited", quoted(n.label()))
 	default:

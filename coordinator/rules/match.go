@@ -22,6 +22,8 @@ type Set struct {
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
 	// EntriesOf. It is nil if there are none.
 	single map[*Rule]map[string]*Rule
+	// strict has the result of Refusal for each domain with `strict: true`.
+	strict map[string]*Rule
 }
 
 // node is one descriptor of a document, or the domain itself (the root). The tree has the

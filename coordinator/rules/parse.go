@@ -182,7 +182,7 @@ func (b *builder) source(src quota.Source) {
 }
 
 // documentKeys are the keys of a document. The name has no meaning; Envoy Gateway writes it.
-var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "descriptors"}
+var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "strict", "descriptors"}
 
 // document reads one domain.
 func (b *builder) document(doc field) {
@@ -208,6 +208,7 @@ func (b *builder) document(doc field) {
 		b.imply(quota.DialectVersion, doc, "dialect", b.outer.String())
 	}
 	fields.Get("name").Text()
+	b.strict(fields.Get("strict"), domain)
 	root := b.root(&node{key: domain, file: b.file, line: at.Line}, named, b.merges(doc, fields))
 	if descriptors := fields.Get("descriptors"); descriptors.Exists() {
 		b.descriptors(descriptors, domain, root, 1)

@@ -26,6 +26,7 @@ func answer(t *task, into *Decision) {
 	for i := range d.Statuses {
 		d.Statuses[i] = statusOf(t, &t.plan.descriptors[i], settles)
 	}
+	d.Limits = appendLimits(into.Limits[:0], t)
 	spare(t, d.Statuses)
 	passes := !d.Over || t.e.cfg.ShadowMode
 	for i := range d.Statuses {

@@ -44,7 +44,7 @@ func (e *Enforcer) begin(ctx context.Context, now time.Duration, req *Request, i
 		*into = Decision{}
 		return nil, err
 	}
-	if denyBlocked(e, s, req, into) || decideRepeat(e, now, s, req, into) {
+	if denyBlocked(e, s, req, into) || decideRepeat(e, now, s, req, into) || denyUnmatched(e, s, req, into) {
 		return nil, nil
 	}
 	t := e.newTask(now, s, req)

@@ -74,6 +74,9 @@ const (
 	Shadow Reason = "shadow"
 	// NoRule: no rule matches the descriptor.
 	NoRule Reason = "no_rule"
+	// Unmatched: no rule matches the descriptor, and its domain is strict. The status has a stand-in for Rule and
+	// Limit: see rules.Set.Refusal.
+	Unmatched Reason = "unmatched"
 	// Unlimited: the rule says unlimited.
 	Unlimited Reason = "unlimited"
 	// ZeroLimit: the limit is zero and denies everything.
@@ -95,7 +98,7 @@ func (r Reason) Scope() string {
 		return "world"
 	case LeaseEmpty, CoordinatorUnreachable, UnknownRegion, StoreDegraded, DelayTooLong:
 		return "region"
-	case BurstExceeded, ZeroLimit, Blocked:
+	case BurstExceeded, ZeroLimit, Blocked, Unmatched:
 		return "limit"
 	}
 	return ""
@@ -183,6 +186,9 @@ type Decision struct {
 	Over bool
 	// Statuses has one element per descriptor, in the order of the request.
 	Statuses []Status
+	// Limits has a status for each limit of the enforced rules that have several, in the order of each rule. Statuses
+	// has only the one that decides. A rate that was not asked is Partial, and such a budget is left out.
+	Limits []Status
 	// Retry is the longest Retry of the statuses that deny, zero when not Over.
 	Retry time.Duration
 	// Delay is how long to hold an admitted request back, counted from the decision, so that

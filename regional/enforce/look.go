@@ -21,7 +21,7 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 		return Decision{}, err
 	}
 	var d Decision
-	if denyBlocked(e, s, &req, &d) {
+	if denyBlocked(e, s, &req, &d) || denyUnmatched(e, s, &req, &d) {
 		return d, nil
 	}
 	t := e.newTask(now, s, &req)

@@ -85,6 +85,9 @@ func codeOf(over bool) uint64 {
 // periodOf returns the period of a limit as Envoy's unit, whose numbers are those of rules.Unit, and a multiplier. A period
 // that is one unit has none, because older Envoys do not read it.
 func periodOf(l *rules.Limit) (unit rls.RateLimitResponse_RateLimit_Unit, multiplier uint32) {
+	if l.Prepaid() { // a balance has no period
+		return rls.RateLimitResponse_RateLimit_UNKNOWN, 1
+	}
 	if unit = unitOf(l.Rate.Per.Duration()); unit != rls.RateLimitResponse_RateLimit_UNKNOWN {
 		return unit, 1
 	}

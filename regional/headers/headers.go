@@ -6,8 +6,8 @@
 //   - X-RateLimit-Limit, -Remaining, -Reset (and -Retry-After on a denial) describe the one limit that
 //     binds. If the request is denied, that is the one with the longest wait, otherwise the one with
 //     the fewest requests left. Reset is in seconds from now, or a Unix time (Style.Epoch).
-//   - RateLimit-Policy and RateLimit, of the IETF draft "RateLimit header fields for HTTP", describe
-//     every limit that counted the request.
+//   - RateLimit-Policy and RateLimit, of draft-ietf-httpapi-ratelimit-headers-11, describe
+//     every limit that counted the request, each under a name of its own.
 //   - Retry-After (RFC 9110, section 10.2.3) appears on denials only.
 //
 // Two fields are our own. X-RateLimit-Delay-Ms says for how many milliseconds to hold back a request
@@ -22,7 +22,6 @@
 package headers
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -107,12 +106,12 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		}
 	}
 	if style.IETF {
-		limits, policies := structured(d)
+		limits, terms := structured(d)
 		if limits != "" {
 			out = append(out, Header{RateLimit, limits})
 		}
-		if policies != "" {
-			out = append(out, Header{Policy, policies})
+		if terms != "" {
+			out = append(out, Header{Policy, terms})
 		}
 	}
 	if style.Delay && d.Delay > 0 && !d.Over {
@@ -235,51 +234,6 @@ func PolicyName(r *rules.Rule, l *rules.Limit) string {
 		return r.Name
 	}
 	return r.ID
-}
-
-// structured renders the values of RateLimit and RateLimit-Policy: one item for each limit that
-// counted the request. If one limit counted several descriptors, the item is the one with the least
-// left.
-func structured(d enforce.Decision) (limits, policies string) {
-	type item struct {
-		name   string
-		status *enforce.Status
-	}
-	var items []item
-next:
-	for i := range d.Statuses {
-		s := &d.Statuses[i]
-		if s.Limit == nil || s.Shadowed {
-			continue
-		}
-		name := PolicyName(s.Rule, s.Limit)
-		for j := range items {
-			if items[j].name == name && same(items[j].status.Limit, s.Limit) {
-				if s.Remaining < items[j].status.Remaining {
-					items[j].status = s
-				}
-				continue next
-			}
-		}
-		items = append(items, item{name, s})
-	}
-	var r, p []string
-	for _, it := range items {
-		name := quoted(it.name)
-		if !it.status.Partial {
-			r = append(r, name+";r="+strconv.FormatUint(uint64(it.status.Remaining), 10)+
-				";t="+strconv.FormatInt(Seconds(until(*it.status)), 10))
-		}
-		p = append(p, name+";q="+strconv.FormatUint(uint64(it.status.Limit.RequestsPerUnit), 10)+
-			";w="+strconv.FormatInt(cmp.Or(int64(it.status.WindowSeconds), max(1, Seconds(it.status.Limit.Rate.Per.Duration()))), 10))
-	}
-	return strings.Join(r, ", "), strings.Join(p, ", ")
-}
-
-// same reports whether two statuses of one rule are about one limit. Each descriptor has its own
-// copy of an override, so overrides are compared by value.
-func same(a, b *rules.Limit) bool {
-	return a == b || a.Override && b.Override && a.Capacity == b.Capacity
 }
 
 var escapeQuotes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)

@@ -36,6 +36,8 @@ type Problem struct {
 	RetryAfterS int64 `json:"retry_after_s,omitempty"`
 	// Never says that the cost can never fit the limit, so that waiting does not help.
 	Never bool `json:"never,omitempty"`
+	// Unmatched has the positions of the descriptors that no rule matches, from 0. Only /v1/check sets it.
+	Unmatched []int `json:"unmatched,omitempty"`
 }
 
 // Denied returns the problem of a decision that denies.
@@ -47,12 +49,9 @@ func Denied(d enforce.Decision) Problem {
 	}
 	for i := range d.Statuses {
 		s := &d.Statuses[i]
-		if !s.Denies() || s.Rule == nil {
-			continue
-		}
-		p.ViolatedPolicies = append(p.ViolatedPolicies, headers.PolicyName(s.Rule, s.Limit))
-		p.Never = p.Never || s.Never
+		p.Never = p.Never || s.Denies() && s.Never
 	}
+	p.ViolatedPolicies = headers.Violated(d)
 	bind := headers.Binding(d)
 	if bind == nil {
 		return p
@@ -85,6 +84,8 @@ func detail(reason enforce.Reason, retry int64) string {
 		return "the request costs more than the limit ever holds; it is never served"
 	case enforce.Blocked:
 		return "the caller is blocked"
+	case enforce.Unmatched:
+		return "no rule matches the request; it is never served"
 	case enforce.ZeroLimit:
 		return "the limit is zero; it is never served"
 	}
