@@ -51,7 +51,8 @@ var (
 func parseCheckBody(body []byte) (query, error) {
 	o := readObject(body, checkFields)
 	q := query{Request: o.request(), body: true}
-	hits := o.number("hits", math.MaxUint64)
+	hits := o.costs("hits")
+	o.failWith(hits.check("hits", len(q.Descriptors)))
 	if wait := o.number("wait_ms", uint64(maxWait/time.Millisecond)); wait != nil {
 		q.wait = time.Duration(*wait) * time.Millisecond
 	}
@@ -59,10 +60,14 @@ func parseCheckBody(body []byte) (query, error) {
 	if o.err != nil {
 		return query{}, o.err
 	}
+	q.priced = hits.isPriced()
 	for i := range q.Descriptors {
-		q.Descriptors[i].Hits = hits
+		d := &q.Descriptors[i]
+		if hits.given() {
+			d.Hits = new(hits.of(i))
+		}
+		q.priced = q.priced || !d.Override.IsZero()
 	}
-	q.priced = hits != nil || !q.Descriptors[0].Override.IsZero()
 	return q, nil
 }
 
@@ -92,8 +97,14 @@ func readObject(body []byte, known []string) *object {
 }
 
 func (o *object) fail(format string, args ...any) {
-	if o.err == nil {
-		o.err, o.fields = fmt.Errorf("%w: %w", ErrBadRequest, fmt.Errorf(format, args...)), nil
+	o.failWith(fmt.Errorf("%w: %w", ErrBadRequest, fmt.Errorf(format, args...)))
+}
+
+// failWith notes an error that is ErrBadRequest, or nil.
+func (o *object) failWith(err error) {
+	if o.err == nil && err != nil {
+		o.err = err
+		o.fields = nil
 	}
 }
 
@@ -153,14 +164,19 @@ func (o *object) number(name string, most uint64) *uint64 {
 	if raw == nil {
 		return nil
 	}
+	return new(o.whole(name, raw, most))
+}
+
+// whole returns raw as a whole number.
+func (o *object) whole(where string, raw json.RawMessage, most uint64) uint64 {
 	n, err := strconv.ParseUint(string(raw), 10, 64)
 	if f, notFloat := strconv.ParseFloat(string(raw), 64); err != nil && notFloat == nil && f >= 0 && f < 1<<64 && f == math.Trunc(f) {
 		n, err = uint64(f), nil // like 500.0, which many languages write
 	}
 	if err != nil || n > most {
-		o.fail("%s: give a whole number from 0 to %d", name, most)
+		o.fail("%s: give a whole number from 0 to %d", where, most)
 	}
-	return &n
+	return n
 }
 
 func (o *object) flag(name string) bool {
@@ -177,20 +193,14 @@ func (o *object) request() enforce.Request {
 	if req.Domain == "" {
 		o.fail(`domain is missing, give "domain": "DOMAIN"`)
 	}
-	var limit rules.Override
-	if raw := o.fields["override"]; raw != nil {
-		var err error
-		if limit, err = rules.ParseOverride(o.text("override", raw)); err != nil {
-			o.fail("override: %w", err)
-		}
-	}
 	var list []json.RawMessage
 	if json.Unmarshal(o.fields["descriptors"], &list) != nil || len(list) == 0 {
 		o.fail(`descriptors: give a list of at least one object, like [{"user": "42"}]`)
 	}
 	entries := 0
+	overrides := o.overrides(len(list))
 	for i, raw := range list {
-		d := enforce.Descriptor{Entries: o.entries(fmt.Sprintf("descriptors[%d]", i), raw), Override: limit}
+		d := enforce.Descriptor{Entries: o.entries(fmt.Sprintf("descriptors[%d]", i), raw), Override: overrides[i]}
 		req.Descriptors, entries = append(req.Descriptors, d), entries+len(d.Entries)
 	}
 	if entries > maxEntries {

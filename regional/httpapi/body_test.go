@@ -135,6 +135,11 @@ func TestABodySaysWhatIsWrong(t *testing.T) {
 		with(`"hits":null`):           "hits: give a whole number",
 		with(`"wait_ms":30001`):       "wait_ms: give a whole number from 0 to 30000",
 		with(`"override":"fast"`):     "REQUESTS/UNIT",
+		with(`"hits":[1,2]`):          "hits is a list of 2, and descriptors is a list of 1",
+		with(`"hits":[]`):             "hits is a list of 0",
+		with(`"hits":[null]`):         "hits[0]: give a whole number",
+		with(`"override":[]`):         "override is a list of 0",
+		with(`"override":[7]`):        "override[0] is a number",
 		with(`"reserve":1`):           "give true or false",
 
 		of(`[` + strings.Repeat(`{"a":"1"},`, maxEntries) + `{"a":"1"}]`):           "65 entries, at most 64",
@@ -151,7 +156,8 @@ func TestABodySaysWhatIsWrong(t *testing.T) {
 	}
 	stranger := newRecorder()
 	stranger.trusted = false
-	for more, want := range map[string]int{`"hits":0`: 400, `"override":"9/day"`: 400, `"wait_ms":5`: 200} {
+	for more, want := range map[string]int{`"hits":0`: 400, `"override":"9/day"`: 400, `"wait_ms":5`: 200,
+		`"hits":1`: 200, `"hits":[1]`: 200, `"hits":[2]`: 400, `"override":["9/day"]`: 400, `"override":[null]`: 200} {
 		if w := post(stranger, "/v1/check", with(more)); w.Code != want {
 			t.Errorf("%s without the token: have %d %s", more, w.Code, w.Body)
 		}
@@ -184,6 +190,7 @@ func TestAnEscapedSourceGetsAWarning(t *testing.T) {
 func FuzzBodies(f *testing.F) {
 	f.Add(`{"domain":"d","descriptors":[{"a":"1","b":"\u00e9"}],"hits":3,"override":"1/day","wait_ms":9,"reserve":true}`)
 	f.Add(`{"domain":"d","descriptors":[{"a":"1"}],"estimate":3,"actual":1e2}`)
+	f.Add(`{"domain":"d","descriptors":[{"a":"1"},{"b":"2"}],"estimate":[1,9],"actual":[1,4],"override":[null,"1/day"]}`)
 	f.Add(`{"reservation":"` + firstReservation + `","actual":0}`)
 	f.Fuzz(func(t *testing.T, body string) {
 		q, checkErr := parseCheckBody([]byte(body))

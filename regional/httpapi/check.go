@@ -35,6 +35,9 @@ type Allowed struct {
 	DelayMS int64 `json:"delay_ms,omitempty"`
 	// Reservation is the id that /v1/settle takes, if the request has asked for one.
 	Reservation string `json:"reservation,omitempty"`
+	// Unmatched has the positions of the descriptors that no rule matches, from 0, and is nil if there are none. The
+	// pointer keeps the type comparable.
+	Unmatched *[]int `json:"unmatched,omitempty"`
 }
 
 func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
@@ -58,6 +61,7 @@ func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
 	case d.Over:
 		p := problem.Denied(d)
 		p.Detail += notHeld
+		p.Unmatched = unmatchedOf(d)
 		problem.Write(w, p)
 	case q.body:
 		a := allowed(d)
@@ -125,10 +129,16 @@ func (cfg *Config) setHeaders(w http.ResponseWriter, r *http.Request, d enforce.
 	for _, h := range headers.Render(d, style, time.Now()) {
 		w.Header().Set(h.Name, h.Value)
 	}
+	if style.Reason {
+		nameUnmatched(w.Header(), d)
+	}
 }
 
 func allowed(d enforce.Decision) Allowed {
 	a := Allowed{Allowed: true, Reason: enforce.NoRule, DelayMS: headers.Milliseconds(d.Delay)}
+	if positions := unmatchedOf(d); positions != nil {
+		a.Unmatched = &positions
+	}
 	if bind := headers.Binding(d); bind != nil {
 		if a.Rule, a.Reason = bind.Rule.ID, bind.Reason; !bind.Partial {
 			a.Remaining = &bind.Remaining

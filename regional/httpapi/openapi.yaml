@@ -28,6 +28,7 @@ paths:
             examples:
               plain: {value: {domain: shop, descriptors: [{api_key: k1}]}}
               reserve: {value: {domain: shop, descriptors: [{team: a}, {api_key: k1}], hits: 500, reserve: true}}
+              costs: {value: {domain: shop, descriptors: [{api_key: k1}, {team: a}], hits: [1, 2000]}}
       responses:
         "200":
           description: Admitted, and charged.
@@ -41,14 +42,10 @@ paths:
             X-RateLimit-Delay-Ms: {$ref: "#/components/headers/Delay"}
             X-RateLimit-Explain: {$ref: "#/components/headers/Explain"}
             X-RateLimit-Warning: {$ref: "#/components/headers/Warning"}
+            X-RateLimit-Unmatched: {$ref: "#/components/headers/Unmatched"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Allowed"}
-          links:
-            settle:
-              operationId: settle
-              requestBody: {reservation: "$response.body#/reservation", actual: 0}
-              description: Gives a reservation back.
         "429": {$ref: "#/components/responses/Denied"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -72,7 +69,7 @@ paths:
           in: query
           description: A further descriptor, as a query that is encoded once more. In it, the names of these parameters are ordinary keys.
           schema: {type: array, items: {type: string, minLength: 1}}
-        - {name: hits, in: query, schema: {$ref: "#/components/schemas/Hits"}}
+        - {name: hits, in: query, description: "It needs the client token, or trust_query.", schema: {$ref: "#/components/schemas/Hits"}}
         - {name: override, in: query, schema: {$ref: "#/components/schemas/Override"}}
         - {name: wait, in: query, description: "As wait_ms, but with a unit.", schema: {type: string, examples: [2s]}}
         - {name: body, in: query, description: Answer a 200 with a body., schema: {type: string, enum: ["true"]}}
@@ -208,17 +205,18 @@ components:
       schema: {type: string}
 
   headers:
-    Limit: {description: requests_per_unit of the limit that binds., schema: &count {type: integer, minimum: 0}}
+    Limit: {description: requests_per_unit of the limit that binds., schema: &count {type: integer, format: int64, minimum: 0}}
     Remaining: {description: What is left of it in all regions. Absent if this region cannot know., schema: *count}
     Reset: {description: "The seconds until more is left, or a Unix time if the agent is set up so.", schema: *count}
-    RateLimit: {description: "What is left of every limit, as in the IETF's draft.", schema: &string {type: string}}
-    Policy: {description: "Every limit, as in the IETF's draft.", schema: *string}
-    RetryAfter: {description: The seconds until the request may pass., required: true, schema: {type: integer, minimum: 1}}
+    RateLimit: {description: "What is left of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
+    Policy: {description: "Every limit, as in the same draft.", schema: *string}
+    RetryAfter: {description: The seconds until the request may pass., required: true, schema: {type: integer, format: int64, minimum: 1}}
     XRetryAfter: {description: As Retry-After., schema: *count}
     Rule: {description: The rule that denies., schema: *string}
     Reason: {description: "Why it denies. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
     Delay: {description: As delay_ms., schema: *count}
     Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
+    Unmatched: {description: "As unmatched, separated by commas.", schema: *string}
     Warning: {description: "What looks like a mistake in the query: escaped_source, and the key.", schema: *string}
 
   responses:
@@ -236,6 +234,7 @@ components:
         X-RateLimit-Reason: {$ref: "#/components/headers/Reason"}
         X-RateLimit-Explain: {$ref: "#/components/headers/Explain"}
         X-RateLimit-Warning: {$ref: "#/components/headers/Warning"}
+        X-RateLimit-Unmatched: {$ref: "#/components/headers/Unmatched"}
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Denial"}
@@ -261,15 +260,24 @@ components:
       items: {$ref: "#/components/schemas/Descriptor"}
     Hits:
       type: integer
+      format: int64
       minimum: 0
-      maximum: &most 18446744073709551615
-      default: 1
-      description: The cost for each descriptor. 0 only probes. It needs the client token, or trust_query.
+      description: A cost. 0 only probes.
     Override:
       type: string
-      description: The request's own limit for each descriptor, in place of those of the rules. It needs the client token, or trust_query.
-      pattern: ^(0|[1-9][0-9]{0,8})/(second|minute|hour|day|week|month|year)$
+      description: The request's own limit, in place of the rule's. It needs the client token, or trust_query.
+      pattern: &override ^(0|[1-9][0-9]{0,8})/(second|minute|hour|day|week|month|year)$
       examples: [10/minute]
+    Costs:
+      description: One cost for all descriptors, or a list with one for each.
+      oneOf:
+        - {$ref: "#/components/schemas/Hits"}
+        - {type: array, minItems: 1, maxItems: 64, items: {$ref: "#/components/schemas/Hits"}}
+    Overrides:
+      description: One override for all descriptors, or a list with one for each, in which null stands for none.
+      oneOf:
+        - {$ref: "#/components/schemas/Override"}
+        - {type: array, minItems: 1, maxItems: 64, items: {type: [string, "null"], pattern: *override}}
 
     Check:
       type: object
@@ -278,8 +286,10 @@ components:
       properties:
         domain: {$ref: "#/components/schemas/Domain"}
         descriptors: {$ref: "#/components/schemas/Descriptors"}
-        hits: {$ref: "#/components/schemas/Hits"}
-        override: {$ref: "#/components/schemas/Override"}
+        hits:
+          $ref: "#/components/schemas/Costs"
+          description: The cost, 1 if it is absent. Any other needs the client token, or trust_query.
+        override: {$ref: "#/components/schemas/Overrides"}
         wait_ms:
           type: integer
           minimum: 0
@@ -294,7 +304,9 @@ components:
       additionalProperties: false
       properties:
         reservation: {$ref: "#/components/schemas/Reservation"}
-        actual: &actual {type: integer, minimum: 0, maximum: *most, description: The real cost. 0 gives everything back.}
+        actual: &actual
+          $ref: "#/components/schemas/Costs"
+          description: The real cost. 0 gives everything back. If the estimates differ, any other must be a list.
     SettleEstimate:
       type: object
       required: [domain, descriptors, estimate, actual]
@@ -302,8 +314,8 @@ components:
       properties:
         domain: {$ref: "#/components/schemas/Domain"}
         descriptors: {$ref: "#/components/schemas/Descriptors"}
-        override: {$ref: "#/components/schemas/Override"}
-        estimate: {type: integer, minimum: 0, maximum: *most, description: The hits of the check.}
+        override: {$ref: "#/components/schemas/Overrides"}
+        estimate: {$ref: "#/components/schemas/Costs", description: The hits of the check.}
         actual: *actual
     Reservation:
       type: string
@@ -317,11 +329,15 @@ components:
       type: object
       required: [allowed, reason]
       properties:
-        allowed: {type: boolean, const: true, description: Always true.}
+        allowed: {type: boolean, description: Always true.}
         rule: &rule {type: string, description: The rule that binds.}
         reason: {$ref: "#/components/schemas/Reason"}
-        remaining: &remaining {type: integer, minimum: 0, description: What is left of its limit in all regions. Absent if this region cannot know.}
-        delay_ms: {type: integer, minimum: 1, description: "How long the caller must hold the work back, for a shaped limit."}
+        remaining: &remaining {type: integer, format: int64, minimum: 0, description: What is left of its limit in all regions. Absent if this region cannot know.}
+        delay_ms: {type: integer, format: int64, minimum: 1, description: "How long the caller must hold the work back, for a shaped limit."}
+        unmatched: &unmatched
+          type: array
+          items: {type: integer}
+          description: The positions of the descriptors that no rule matches, from 0. Absent if there are none.
         reservation: {$ref: "#/components/schemas/Reservation"}
     Settled:
       type: object
@@ -329,14 +345,15 @@ components:
       properties:
         outcome:
           type: string
-          enum: [settled, repeated, deferred]
+          examples: [settled, repeated, deferred]
           description: Only settled has changed anything now. Otherwise the numbers are 0, and the other fields are absent.
-        charged: {type: integer, minimum: 0, description: The hits that were charged beyond the estimate.}
-        refunded: {type: integer, minimum: 0, description: The hits that were given back of it.}
-        uncharged: {type: integer, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
+        charged: {type: integer, format: int64, minimum: 0, description: The hits that were charged beyond the estimate.}
+        refunded: {type: integer, format: int64, minimum: 0, description: The hits that were given back of it.}
+        uncharged: {type: integer, format: int64, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
         rule: *rule
         reason: {$ref: "#/components/schemas/Reason"}
         remaining: *remaining
+        unmatched: *unmatched
     Denial:
       type: object
       description: RFC 9457.
@@ -345,25 +362,26 @@ components:
         type:
           type: string
           description: The second if a failure causes the denial.
-          enum:
+          examples:
             - https://iana.org/assignments/http-problem-types#quota-exceeded
             - https://iana.org/assignments/http-problem-types#temporary-reduced-capacity
         title: {type: string, description: A summary.}
-        status: {type: integer, const: 429, description: Always 429.}
+        status: {type: integer, description: Always 429.}
         detail: {type: string, description: The reason as a sentence.}
         violated-policies: {type: array, items: {type: string}, description: "The limits that deny, named as in RateLimit-Policy."}
         rule: {type: string, description: The rule with the longest wait.}
         reason: {$ref: "#/components/schemas/Reason"}
         source:
           type: string
-          enum: [lease, standing_share, held_lease, fallback, policy, none]
+          examples: [lease, standing_share, held_lease, fallback, policy, none]
           description: Whose tokens fell short.
         scope:
           type: string
-          enum: [world, region, limit]
+          examples: [world, region, limit]
           description: Who has none left. limit means that the limit itself is too small.
-        retry_after_s: {type: integer, minimum: 1, description: As Retry-After.}
+        retry_after_s: {type: integer, format: int64, minimum: 1, description: As Retry-After.}
         never: {type: boolean, description: True if waiting cannot help.}
+        unmatched: *unmatched
     Error:
       type: object
       description: RFC 9457.
@@ -374,8 +392,8 @@ components:
         detail: {type: string, description: "What is wrong, and what to do."}
     Reason:
       type: string
-      description: Why the answer is what it is. The reference in the manual explains each.
-      enum:
+      description: Why the answer is what it is. The reference in the manual explains each, and later releases add more.
+      examples:
         - within_lease
         - standing_share
         - cold_start
@@ -388,6 +406,7 @@ components:
         - delay_too_long
         - shadow
         - no_rule
+        - unmatched
         - unlimited
         - zero_limit
         - blocked
@@ -409,7 +428,7 @@ components:
                 type: object
                 description: The limit that binds.
                 properties: {name: *string, requestsPerUnit: *count, unit: *string}
-              limitRemaining: {type: integer, minimum: 1, description: What is left of it. Absent for 0.}
+              limitRemaining: {type: integer, format: int64, minimum: 1, description: What is left of it. Absent for 0.}
               durationUntilReset: {type: string, description: "When to come back, like 3s."}
         responseHeadersToAdd:
           type: array

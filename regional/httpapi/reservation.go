@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/binary"
@@ -9,6 +10,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -23,6 +25,8 @@ type reservation struct {
 	Nonce    string `json:"n"`
 	Region   string `json:"r"`
 	Estimate uint64 `json:"e"`
+	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
+	Estimates []uint64 `json:"es,omitempty"`
 	// Waived has bit i set if descriptor i was admitted without a charge. There are at most maxEntries descriptors.
 	Waived uint64 `json:"w,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
@@ -32,6 +36,8 @@ type reservation struct {
 const (
 	// reservationHead begins an id, and names its format.
 	reservationHead = "r1."
+	// listsHead begins an id with Estimates, so that an agent which would overlook them refuses it.
+	listsHead = "r2."
 	// maxReservation bounds an id, so that it fits into a body or a URL.
 	maxReservation = 32 << 10
 )
@@ -41,7 +47,7 @@ var errOtherRegion = errors.New("the reservation is of another region")
 
 // newReservation returns the reservation for a check that is yet to be decided.
 func newReservation(region string, req *enforce.Request) (*reservation, error) {
-	first := req.Descriptors[0] // all have the same cost and override
+	estimates := costs{isList: true}
 	var descriptors []map[string]string
 	for _, d := range req.Descriptors {
 		values := map[string]string{}
@@ -49,21 +55,36 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 			values[e.Key] = e.Value
 		}
 		descriptors = append(descriptors, values)
+		estimates.values = append(estimates.values, *cmp.Or(d.Hits, new(uint64(1))))
 	}
 	fields := map[string]any{"domain": req.Domain, "descriptors": descriptors}
-	if !first.Override.IsZero() {
-		fields["override"] = first.Override.String()
+	if override := overrideField(req.Descriptors); override != nil {
+		fields["override"] = override
 	}
-	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: 1, Waived: math.MaxUint64}
+	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0), Waived: math.MaxUint64}
 	r.Request, _ = json.Marshal(fields) // it has only text
-	if first.Hits != nil {
-		r.Estimate = *first.Hits
+	if estimates.differ() {
+		r.Estimates = estimates.values
 	}
 	if n := len(r.id()); n > maxReservation {
 		return nil, fmt.Errorf("%w: the reservation would have %d bytes, at most %d are allowed: send shorter values, or settle with an Idempotency-Key",
 			ErrBadRequest, n, maxReservation)
 	}
 	return r, nil
+}
+
+// overrideField returns the overrides as a body has them: nil for none, one text if all are equal, or else a list.
+func overrideField(descriptors []enforce.Descriptor) any {
+	list := make([]any, len(descriptors))
+	for i, d := range descriptors {
+		if !d.Override.IsZero() {
+			list[i] = d.Override.String()
+		}
+	}
+	if slices.ContainsFunc(list, func(text any) bool { return text != list[0] }) {
+		return list
+	}
+	return list[0]
 }
 
 // admitted notes which descriptors d has not charged.
@@ -78,11 +99,18 @@ func (r *reservation) admitted(d enforce.Decision) {
 
 func (r *reservation) id() string {
 	b, _ := json.Marshal(r) // it has only text, numbers and valid JSON
-	return reservationHead + base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
+	head := reservationHead
+	if len(r.Estimates) > 0 {
+		head = listsHead
+	}
+	return head + base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
 }
 
 func parseReservation(id string) (*reservation, error) {
 	text, ok := strings.CutPrefix(id, reservationHead)
+	if !ok {
+		text, ok = strings.CutPrefix(id, listsHead)
+	}
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	r, n := new(reservation), len(b)-crc32.Size
 	if !ok || err != nil || n < 0 || crc32.ChecksumIEEE(b[:n]) != binary.BigEndian.Uint32(b[n:]) || json.Unmarshal(b[:n], r) != nil {
@@ -92,13 +120,17 @@ func parseReservation(id string) (*reservation, error) {
 }
 
 // settlement returns the request that corrects the reservation to the actual cost. It only looks at what was not charged.
-func (r *reservation) settlement(actual uint64) (enforce.Request, error) {
+func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	o := readObject(r.Request, checkFields)
 	req := o.request()
 	if o.err != nil {
 		return req, fmt.Errorf("reservation: %w", o.err)
 	}
-	req, err := enforce.Settlement(req, r.Estimate, actual)
+	estimate := oneCost(r.Estimate)
+	if len(r.Estimates) > 0 {
+		estimate = costs{values: r.Estimates, isList: true}
+	}
+	req, err := settlementOf(req, estimate, actual)
 	for i := range req.Descriptors {
 		if r.Waived&(1<<i) != 0 {
 			req.Descriptors[i].Hits, req.Descriptors[i].Refund = new(uint64), false

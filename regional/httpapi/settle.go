@@ -17,7 +17,8 @@ const (
 	outcomeDeferred = "deferred"
 )
 
-// Settled is the body of a 200 or 202 of /v1/settle, in hits for each descriptor.
+// Settled is the body of a 200 or 202 of /v1/settle, in hits for each descriptor. If the descriptors have
+// different costs, each number is that of the descriptor with the largest.
 type Settled struct {
 	// Charged is what was charged beyond the estimate. Refunded is what was given back of it, up to a
 	// full bucket; while Redis is away, nothing can be given back. Uncharged could not be charged, because
@@ -31,6 +32,8 @@ type Settled struct {
 	// Outcome is "settled"; or "repeated" if it was settled before; or, in a 202, "deferred" until Redis is back. The last two change
 	// nothing now, and have no rule and no reason.
 	Outcome string `json:"outcome"`
+	// Unmatched is as in Allowed.
+	Unmatched *[]int `json:"unmatched,omitempty"`
 }
 
 func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
@@ -68,26 +71,31 @@ func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
 
 func settled(req enforce.Request, d enforce.Decision) Settled {
 	a := allowed(d)
-	s := Settled{Outcome: outcomeSettled, Rule: a.Rule, Reason: a.Reason, Remaining: a.Remaining}
-	first := req.Descriptors[0]
-	for _, other := range req.Descriptors {
-		if *other.Hits > 0 { // all have this cost, or none
-			first = other
-		}
-	}
-	for i := range d.Statuses {
-		if st := &d.Statuses[i]; st.Limit != nil && st.Uncharged > 0 && !st.Rule.Shadow {
-			// Rounded up, so that Charged is never too much.
-			one := st.Limit.Cost(quota.Token)
-			s.Uncharged = max(s.Uncharged, uint64((st.Uncharged+one-1)/one))
-		}
-	}
-	s.Uncharged = min(s.Uncharged, *first.Hits)
-	done := *first.Hits - s.Uncharged
-	if first.Refund {
-		s.Refunded, s.Uncharged = done, 0
-	} else {
-		s.Charged = done
-	}
+	s := Settled{Outcome: outcomeSettled, Rule: a.Rule, Reason: a.Reason, Remaining: a.Remaining, Unmatched: a.Unmatched}
+	charge, uncharged := correction(req, d, false)
+	s.Charged = charge - uncharged
+	s.Uncharged = uncharged
+	refund, kept := correction(req, d, true)
+	s.Refunded = refund - kept
 	return s
+}
+
+// correction returns the most hits that a settlement asks of a descriptor, and the most that were left undone, which
+// is no more. It looks either at the refunds or at the charges.
+func correction(req enforce.Request, d enforce.Decision, refunds bool) (asked, undone uint64) {
+	for _, each := range req.Descriptors {
+		if each.Refund == refunds {
+			asked = max(asked, *each.Hits)
+		}
+	}
+	for i := range min(len(d.Statuses), len(req.Descriptors)) {
+		s := &d.Statuses[i]
+		if req.Descriptors[i].Refund != refunds || s.Limit == nil || s.Rule.Shadow {
+			continue
+		}
+		// Rounded up, so that Charged is never too much.
+		one := s.Limit.Cost(quota.Token)
+		undone = max(undone, uint64((s.Uncharged+one-1)/one))
+	}
+	return asked, min(undone, asked)
 }

@@ -3,7 +3,6 @@ package httpapi
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -59,8 +58,8 @@ func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
 // parseSettleBody reads a reservation and the actual cost, or all that a reservation would have.
 func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 	o := readObject(body, settleFields)
-	actual := o.number("actual", math.MaxUint64)
-	if actual == nil {
+	actual := o.costs("actual")
+	if !actual.given() {
 		o.fail("actual is missing, give what the request has cost")
 	}
 	if raw := o.fields["reservation"]; raw != nil {
@@ -71,18 +70,40 @@ func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 		if o.err != nil {
 			return s, o.err
 		}
-		return cfg.reserved(id, *actual)
+		return cfg.reserved(id, actual)
 	}
-	estimate := o.number("estimate", math.MaxUint64)
-	if estimate == nil {
+	estimate := o.costs("estimate")
+	if !estimate.given() {
 		o.fail("give reservation, or domain, descriptors and estimate, the hits that were asked for")
 	}
 	req := o.request()
 	if o.err != nil {
 		return s, o.err
 	}
-	s.Request, err = enforce.Settlement(req, *estimate, *actual)
+	s.Request, err = settlementOf(req, estimate, actual)
 	return s, err
+}
+
+// settlementOf is enforce.Settlement with a cost for each descriptor.
+func settlementOf(req enforce.Request, estimate, actual costs) (enforce.Request, error) {
+	n := len(req.Descriptors)
+	if err := cmp.Or(estimate.check("estimate", n), actual.check("actual", n)); err != nil {
+		return req, err
+	}
+	// One number would charge the tokens of an answer to the limit of requests, too. Only 0 is the same in all units.
+	if !actual.isList && actual.of(0) > 0 && estimate.differ() {
+		return req, fmt.Errorf("%w: the descriptors have different estimates: give actual as a list of %d in JSON, "+
+			"or 0 to give everything back", ErrBadRequest, n)
+	}
+	all := enforce.Request{Domain: req.Domain, AnyOrder: req.AnyOrder, Settle: true}
+	for i := range n {
+		one, err := enforce.Settlement(enforce.Request{Descriptors: req.Descriptors[i : i+1]}, estimate.of(i), actual.of(i))
+		if err != nil {
+			return req, err
+		}
+		all.Descriptors = append(all.Descriptors, one.Descriptors...)
+	}
+	return all, nil
 }
 
 // parseSettleQuery reads reservation=ID&actual=N, or the parameters of parseSettle. Beside a domain, reservation is the key of an entry.
@@ -97,11 +118,11 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 	if err != nil || len(values) != 2 || len(values["reservation"])+len(values["actual"]) != 2 {
 		return s, fmt.Errorf("%w: give reservation=ID&actual=N, with a whole number from 0 to 2^64-1, and nothing else", ErrBadRequest)
 	}
-	return cfg.reserved(values.Get("reservation"), actual)
+	return cfg.reserved(values.Get("reservation"), oneCost(actual))
 }
 
 // reserved returns the settlement of a reservation.
-func (cfg *Config) reserved(id string, actual uint64) (s settlement, err error) {
+func (cfg *Config) reserved(id string, actual costs) (s settlement, err error) {
 	r, err := parseReservation(id)
 	if err != nil {
 		return s, err

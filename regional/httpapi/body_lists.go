@@ -1,0 +1,108 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// The fields hits, estimate, actual and override have one value for all descriptors, or a list with one for each.
+
+// costs is such a field of numbers. The zero value is one that is absent.
+type costs struct {
+	values []uint64 // exactly one, unless it is a list
+	isList bool
+}
+
+func oneCost(n uint64) costs { return costs{values: []uint64{n}} }
+
+func (c costs) given() bool { return c.isList || len(c.values) > 0 }
+
+// of returns the cost of descriptor i.
+func (c costs) of(i int) uint64 {
+	if c.isList {
+		return c.values[i]
+	}
+	return c.values[0]
+}
+
+// differ reports whether two descriptors have different costs.
+func (c costs) differ() bool { return slices.Min(c.values) != slices.Max(c.values) }
+
+// isPriced reports whether some cost is not the one that every caller may ask for.
+func (c costs) isPriced() bool {
+	return slices.ContainsFunc(c.values, func(n uint64) bool { return n != 1 })
+}
+
+// check returns an error unless the field suits so many descriptors.
+func (c costs) check(name string, descriptors int) error {
+	if c.isList && len(c.values) != descriptors {
+		return wrongLength(name, len(c.values), descriptors)
+	}
+	return nil
+}
+
+func wrongLength(name string, length, descriptors int) error {
+	return fmt.Errorf("%w: %s is a list of %d, and descriptors is a list of %d: give one for each descriptor",
+		ErrBadRequest, name, length, descriptors)
+}
+
+// elements returns those of a field, if it is a list.
+func (o *object) elements(name string) (list []json.RawMessage, isList bool) {
+	raw := o.fields[name]
+	if raw == nil || raw[0] != '[' {
+		return nil, false
+	}
+	err := json.Unmarshal(raw, &list)
+	return list, err == nil
+}
+
+// costs reads a field with a whole number, or with a list of those.
+func (o *object) costs(name string) costs {
+	list, isList := o.elements(name)
+	if !isList {
+		if n := o.number(name, math.MaxUint64); n != nil {
+			return oneCost(*n)
+		}
+		return costs{}
+	}
+	c := costs{isList: true}
+	for i, raw := range list {
+		c.values = append(c.values, o.whole(fmt.Sprintf("%s[%d]", name, i), raw, math.MaxUint64))
+	}
+	return c
+}
+
+// overrides returns the override of each of so many descriptors. In a list, null stands for none.
+func (o *object) overrides(descriptors int) []rules.Override {
+	list, isList := o.elements("override")
+	if !isList {
+		return slices.Repeat([]rules.Override{o.override("override", o.fields["override"])}, descriptors)
+	}
+	all := make([]rules.Override, descriptors)
+	if len(list) != descriptors {
+		o.failWith(wrongLength("override", len(list), descriptors))
+		return all
+	}
+	for i, raw := range list {
+		if string(raw) != "null" {
+			all[i] = o.override(fmt.Sprintf("override[%d]", i), raw)
+		}
+	}
+	return all
+}
+
+// override reads one override, which is zero if raw is absent.
+func (o *object) override(where string, raw json.RawMessage) rules.Override {
+	if raw == nil {
+		return rules.Override{}
+	}
+	limit, err := rules.ParseOverride(o.text(where, raw))
+	if err != nil {
+		o.fail("%s: %w", where, err)
+	}
+	return limit
+}
