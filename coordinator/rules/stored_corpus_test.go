@@ -15,7 +15,8 @@ import (
 // key and every odd form that the release accepts. Its file `meaning` is what the code of that release made of them.
 // Nothing in a folder ever changes: a later release gets a folder of its own.
 var releases = map[string]string{
-	"2816024": "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
+	"2816024":  "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
+	"1369d76a": "e1d3508e160a9ad203a098d728e8ca055c85bdb6f144eb41de46b69aeda784c7",
 }
 
 // corpus returns the documents of a release, and their meaning.
@@ -66,6 +67,32 @@ func meaningOf(set *Set) string {
 	return b.String()
 }
 
+// budgetsOf writes what release 1369d76a has added to the meaning of rules.
+func budgetsOf(set *Set) string {
+	const newYear2027 = 1798761600 * quota.Second
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		var entries []Entry
+		for _, n := range r.node.path() {
+			entries = append(entries, Entry{n.key, n.value})
+		}
+		for i := range r.Limits {
+			l := &r.Limits[i]
+			fmt.Fprintf(&b, "%q limit %d: counts denied %v", r.ID, i, l.CountsDenied)
+			if l.IsBudget() {
+				fmt.Fprintf(&b, ", budget %s of class %q, calendar %q, prepaid %v, events at %v",
+					r.AppendBudgetKey(nil, r.Domain, entries, i), l.Class(), l.calendar, l.prepaid, l.notifyAt)
+			}
+			if l.InFixedWindows() {
+				w, err := l.WindowHere(newYear2027)
+				fmt.Fprintf(&b, ", window %d to %d, %v", w.Start, w.End, err)
+			}
+			b.WriteString("\n")
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -73,8 +100,9 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		if err != nil {
 			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
 		}
-		have := strings.Split(meaningOf(set), "\n")
-		for i, line := range strings.Split(want, "\n") {
+		// The meaning of 2816024 ends before that of budgets.
+		have := strings.Split(meaningOf(set)+budgetsOf(set), "\n")
+		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
 				t.Fatalf("rules of %s mean something else:\nhave %s\nwant %s", release, have[min(i, len(have)-1)], line)
 			}
