@@ -71,6 +71,7 @@ func lose(t *testing.T, m *member) {
 }
 
 func TestFirstStartWaitsForTheLastNode(t *testing.T) {
+	t.Parallel()
 	c := plan(t, 3)
 	first, second, late := c.members[0], c.members[1], c.members[2]
 	calls := watch(first)
@@ -90,6 +91,7 @@ func TestFirstStartWaitsForTheLastNode(t *testing.T) {
 
 // Nothing is lost by emptying a directory while the first start still waits.
 func TestDirectoriesMayBeEmptiedBeforeTheFirstStartIsOver(t *testing.T) {
+	t.Parallel()
 	c := plan(t, 3)
 	first, second, late := c.members[0], c.members[1], c.members[2]
 	opened := opening(t.Context(), first)
@@ -111,6 +113,7 @@ func TestDirectoriesMayBeEmptiedBeforeTheFirstStartIsOver(t *testing.T) {
 }
 
 func TestFirstStartGoesOnAfterACrash(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		reason string
 		change func(*testing.T, Config)
@@ -156,6 +159,7 @@ func TestFirstStartGoesOnAfterACrash(t *testing.T) {
 
 // Two empty nodes do not begin a new cluster while the third one may have data, and they do not elect it.
 func TestTwoLostDirectoriesDoNotBegin(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	keeps := c.members[2]

@@ -14,6 +14,7 @@ import (
 )
 
 func TestParseCluster(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		reason, list string
 		want         string
@@ -50,6 +51,7 @@ func TestTimeoutsNameTheirProblems(t *testing.T) {
 }
 
 func TestContradictionsAreRefusedAtStart(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	for _, tt := range []struct {
@@ -76,6 +78,7 @@ func TestContradictionsAreRefusedAtStart(t *testing.T) {
 }
 
 func TestNodesOfAnotherClusterAndOtherDirectoriesAreRefused(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.propose("a")
 	c.id = "c-1"
@@ -116,6 +119,7 @@ func TestNodesOfAnotherClusterAndOtherDirectoriesAreRefused(t *testing.T) {
 }
 
 func TestMutualTLS(t *testing.T) {
+	t.Parallel()
 	ca := identitytest.New(t)
 	secure := func(cfg *Config, ca *identitytest.CA, path string) {
 		cfg.ServerTLS, cfg.ClientTLS = ca.Server(path), ca.Client(path)

@@ -51,6 +51,7 @@ func (c *cluster) ids(node string) (out []string) {
 }
 
 func TestThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	for _, m := range c.members {
 		m.cfg.Advertise = m.cfg.Bind
@@ -84,6 +85,7 @@ func TestThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
 }
 
 func TestARemovedNodeEnds(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()
@@ -119,6 +121,7 @@ func TestARemovedNodeEnds(t *testing.T) {
 
 // Each of two operators sees that the others can go on without the node that he removes. Without both they could not.
 func TestTwoNodesAreRemovedAtOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	fourth := c.newcomer(4)
@@ -142,6 +145,7 @@ func TestTwoNodesAreRemovedAtOnce(t *testing.T) {
 // A node with an empty directory under its old name and address has no vote, so what was acknowledged
 // stays. It gets the vote when somebody admits it.
 func TestALostDirectoryIsReplaced(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	leader := c.leader()
@@ -181,6 +185,7 @@ func TestALostDirectoryIsReplaced(t *testing.T) {
 }
 
 func TestStepDown(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	l := c.leader()
 	if err := c.followers(l)[0].node.StepDown(); !errors.Is(err, ErrNotLeader) {
@@ -199,6 +204,7 @@ func TestStepDown(t *testing.T) {
 }
 
 func TestTheLastNodeGoesOnAlone(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	c.agree("[a]")
@@ -236,6 +242,7 @@ func TestTheLastNodeGoesOnAlone(t *testing.T) {
 
 // If somebody answers at the address of a member and cannot be asked, the member may run.
 func TestNobodyGoesOnAloneBesideAStranger(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 2)
 	c.propose("a")
 	keeps, other := c.members[0], c.members[1]

@@ -12,6 +12,7 @@ import (
 )
 
 func TestANodeMovesToAnotherAddress(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	m := c.followers(c.leader())[0]
@@ -28,6 +29,7 @@ func TestANodeMovesToAnotherAddress(t *testing.T) {
 // All machines get new addresses while they are off, and the operator writes these into the settings. No leader can tell the
 // nodes, because there is none before they find each other.
 func TestAllNodesMoveAtOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	var servers []Server

@@ -15,6 +15,7 @@ import (
 )
 
 func TestEntriesReachAllNodes(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	l := c.leader()
 	res, err := l.node.Propose(context.Background(), []byte("a"))
@@ -41,6 +42,7 @@ func TestEntriesReachAllNodes(t *testing.T) {
 
 // K80: restarts, with and without snapshots, lead to the same state.
 func TestK80RestartsLeadToTheSameState(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	var all []string
 	for i := range 60 { // three times the snapshot threshold
@@ -62,6 +64,7 @@ func TestK80RestartsLeadToTheSameState(t *testing.T) {
 }
 
 func TestAnotherNodeLeadsWhenTheLeaderDies(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	old := c.leader()
@@ -87,6 +90,7 @@ func (l listener) Write(line []byte) (int, error) {
 
 // A stopped leader hands over, so that nobody waits for an election timeout.
 func TestStoppedLeaderHandsOver(t *testing.T) {
+	t.Parallel()
 	var silences atomic.Int64 // of a leader that a follower noticed by itself
 	c := newCluster(t, 3, func(cfg *Config) {
 		cfg.Timeouts.Heartbeat, cfg.Timeouts.Apply, cfg.Timeouts.Transfer = 3*time.Second, 5*time.Second, time.Minute
@@ -107,6 +111,7 @@ func TestStoppedLeaderHandsOver(t *testing.T) {
 }
 
 func TestMajorityLossStopsAndReturnResumes(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()
@@ -131,6 +136,7 @@ func TestMajorityLossStopsAndReturnResumes(t *testing.T) {
 // K79: a leader that is cut off cannot prove that it leads, from the first
 // question on, though it may not have noticed.
 func TestK79IsolatedLeaderCannotVerify(t *testing.T) {
+	t.Parallel()
 	// A lease so long that raft itself goes on believing.
 	c := newCluster(t, 3, func(cfg *Config) {
 		cfg.Timeouts.Heartbeat, cfg.Timeouts.LeaderLease = time.Second, time.Second
@@ -150,6 +156,7 @@ func TestK79IsolatedLeaderCannotVerify(t *testing.T) {
 }
 
 func TestVerifyStartsAfterTheCall(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	l := c.leader()
 	term := l.node.Status().Term
@@ -202,6 +209,7 @@ func TestOnlyAnswersToLaterMessagesCount(t *testing.T) {
 }
 
 func TestSingleNodeLeads(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.propose("a")
 	c.agree("[a]")
@@ -209,6 +217,7 @@ func TestSingleNodeLeads(t *testing.T) {
 
 // A leader whose log cannot be written ends instead of leading on.
 func TestWriteErrorEndsTheNode(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()

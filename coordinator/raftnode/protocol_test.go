@@ -9,6 +9,7 @@ import (
 )
 
 func TestANodeThatIsTooOldTakesNoPart(t *testing.T) {
+	t.Parallel()
 	var version atomic.Uint32
 	version.Store(1)
 	c := plan(t, 3, func(cfg *Config) { cfg.Protocol, cfg.Version = 2, version.Load })

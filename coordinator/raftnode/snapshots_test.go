@@ -15,6 +15,7 @@ import (
 )
 
 func TestDamagedSnapshotSaysWhatToDo(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1, func(cfg *Config) { cfg.SnapshotInterval = time.Hour })
 	m := c.members[0]
 	for i := range 60 {
@@ -53,6 +54,7 @@ func (*otherVersion) Restore(r io.ReadCloser) error {
 }
 
 func TestASnapshotOfAnotherVersionSaysWhatToDo(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	m := c.members[0]
 	c.propose("a")
@@ -74,6 +76,7 @@ func TestASnapshotOfAnotherVersionSaysWhatToDo(t *testing.T) {
 }
 
 func TestPartialSnapshotsAreDeleted(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	m := c.members[0]
 	c.stop(m)

@@ -38,6 +38,7 @@ func (s *silence) configure(cfg *Config) {
 }
 
 func TestStepDownPassesOverASilentFollower(t *testing.T) {
+	t.Parallel()
 	var s silence
 	c := newCluster(t, 3, s.configure)
 	c.propose("a")
@@ -64,6 +65,7 @@ func TestStepDownPassesOverASilentFollower(t *testing.T) {
 }
 
 func TestStepDownWithoutAnAnswerChangesNothing(t *testing.T) {
+	t.Parallel()
 	var s silence
 	c := newCluster(t, 2, s.configure)
 	old := c.leader()

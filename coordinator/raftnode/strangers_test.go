@@ -11,6 +11,7 @@ import (
 
 // Strangers who connect and say nothing must not keep the nodes from electing a leader.
 func TestStrangersDoNotDelayAnElection(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	c.propose("a")
 	ctx, cancel := context.WithCancel(context.Background())
