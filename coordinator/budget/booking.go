@@ -28,6 +28,8 @@ type Posting struct {
 	Amendment *Amendment
 	// Delivered moves Queue.Delivered.
 	Delivered uint64
+	// Done is added to Queue.Done. It is sorted.
+	Done []Span
 	// Bookings are batches of Region, at most one for each line.
 	Region   string
 	Bookings []Booking
@@ -35,6 +37,9 @@ type Posting struct {
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
 func (p *Posting) Needs() quota.ClusterVersion {
+	if len(p.Done) > 0 {
+		return quota.InvoiceVersion
+	}
 	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 ||
 		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil }) {
 		return quota.CustomerVersion
@@ -63,6 +68,9 @@ var ErrPosting = errors.New("invalid posting")
 func (b *Books) Post(p Posting) error {
 	r := b.region(p.Region)
 	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return r == nil || !bk.valid() }) || slices.ContainsFunc(p.Accounts, Account.invalid) {
+		return ErrPosting
+	}
+	if !b.queue.canFinish(p.Done) {
 		return ErrPosting
 	}
 	if p.Amendment != nil {
@@ -97,7 +105,7 @@ func (b *Books) Post(p Posting) error {
 	if p.Amendment != nil {
 		b.amend(p.Amendment)
 	}
-	b.queue.Delivered = max(b.queue.Delivered, p.Delivered)
+	b.deliver(p.Delivered, p.Done)
 	for i := range p.Bookings {
 		b.book(r, &p.Bookings[i])
 	}

@@ -34,8 +34,10 @@ type Queue struct {
 	Events []Event
 	// Gone is the id of the last event that is not kept any more.
 	Gone uint64
-	// Delivered is the id of the last event that the webhook is done with, and 0 if there never was a webhook.
+	// Delivered is the id up to which the webhook is done with all events, and 0 if there never was a webhook.
 	Delivered uint64
+	// Done has the later events that it is done with. The spans are sorted and apart, and the list never changes.
+	Done []Span
 	// Dropped counts the events that were gone before that.
 	Dropped uint64
 }
@@ -84,7 +86,7 @@ func (b *Books) publish() {
 	b.noted = nil
 	for len(q.Events) > MaxEvents || len(q.Events) > 0 && quota.Micros(q.Events[0].ID) < b.now-KeepEvents {
 		e := q.Events[0]
-		if q.Events, q.Gone, b.sum = q.Events[1:], e.ID, b.sum-e.digest(); q.Delivered > 0 && e.ID > q.Delivered {
+		if q.Events, q.Gone, b.sum = q.Events[1:], e.ID, b.sum-e.digest(); q.Delivered > 0 && q.Awaits(e.ID) {
 			q.Dropped++
 		}
 	}

@@ -104,6 +104,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	for _, e := range s.Queue.Events {
 		b.sum += e.digest()
 	}
+	b.sum += digestSpans(s.Queue.Done)
 	b.index()
 	b.followRegions()
 	for _, w := range s.Windows {

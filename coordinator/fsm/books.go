@@ -33,6 +33,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		w.makeRoom(len(e.Key) + 2*numberBytes)
 		w.part.Events = append(w.part.Events, fromEvent(e))
 	}
+	w.done(s.Queue.Done)
 	w.flush()
 	return w.err
 }
@@ -96,6 +97,7 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 	}
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
 	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)
+	s.Queue.Done = append(s.Queue.Done, each(part.GetDone(), toSpan)...)
 	s.Windows = append(s.Windows, each(part.GetWindows(), toWindow)...)
 	s.Accounts = append(s.Accounts, each(part.GetAccounts(), toBudgetAccount)...)
 	for _, m := range part.GetLines() {

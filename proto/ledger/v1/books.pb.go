@@ -48,8 +48,10 @@ type Post struct {
 	// delivered is the last event that the webhook is done with.
 	Delivered uint64 `protobuf:"varint,11,opt,name=delivered,proto3" json:"delivered,omitempty"`
 	// From cluster version 5 on: turn has a bit for each shard whose ended periods are closed, and restored says that accounts come from a backup.
-	Turn          uint64 `protobuf:"fixed64,12,opt,name=turn,proto3" json:"turn,omitempty"`
-	Restored      bool   `protobuf:"varint,13,opt,name=restored,proto3" json:"restored,omitempty"`
+	Turn     uint64 `protobuf:"fixed64,12,opt,name=turn,proto3" json:"turn,omitempty"`
+	Restored bool   `protobuf:"varint,13,opt,name=restored,proto3" json:"restored,omitempty"`
+	// done are events after delivered that the webhook is done with.
+	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -175,6 +177,66 @@ func (x *Post) GetRestored() bool {
 	return false
 }
 
+func (x *Post) GetDone() []*EventSpan {
+	if x != nil {
+		return x.Done
+	}
+	return nil
+}
+
+// EventSpan is the events with the ids from first to last.
+type EventSpan struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         uint64                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Last          uint64                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EventSpan) Reset() {
+	*x = EventSpan{}
+	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventSpan) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventSpan) ProtoMessage() {}
+
+func (x *EventSpan) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EventSpan.ProtoReflect.Descriptor instead.
+func (*EventSpan) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *EventSpan) GetFirst() uint64 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *EventSpan) GetLast() uint64 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
 // CalendarWindow is the present fixed window of a calendar.
 type CalendarWindow struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -189,7 +251,7 @@ type CalendarWindow struct {
 
 func (x *CalendarWindow) Reset() {
 	*x = CalendarWindow{}
-	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	mi := &file_ledger_v1_books_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -201,7 +263,7 @@ func (x *CalendarWindow) String() string {
 func (*CalendarWindow) ProtoMessage() {}
 
 func (x *CalendarWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	mi := &file_ledger_v1_books_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -214,7 +276,7 @@ func (x *CalendarWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CalendarWindow.ProtoReflect.Descriptor instead.
 func (*CalendarWindow) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{1}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *CalendarWindow) GetCalendar() string {
@@ -265,7 +327,7 @@ type BudgetAccount struct {
 
 func (x *BudgetAccount) Reset() {
 	*x = BudgetAccount{}
-	mi := &file_ledger_v1_books_proto_msgTypes[2]
+	mi := &file_ledger_v1_books_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -277,7 +339,7 @@ func (x *BudgetAccount) String() string {
 func (*BudgetAccount) ProtoMessage() {}
 
 func (x *BudgetAccount) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[2]
+	mi := &file_ledger_v1_books_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -290,7 +352,7 @@ func (x *BudgetAccount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BudgetAccount.ProtoReflect.Descriptor instead.
 func (*BudgetAccount) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{2}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *BudgetAccount) GetKey() []byte {
@@ -360,7 +422,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_ledger_v1_books_proto_msgTypes[3]
+	mi := &file_ledger_v1_books_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -372,7 +434,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[3]
+	mi := &file_ledger_v1_books_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -385,7 +447,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Slot) GetAfterUs() int64 {
@@ -419,7 +481,7 @@ type Booking struct {
 
 func (x *Booking) Reset() {
 	*x = Booking{}
-	mi := &file_ledger_v1_books_proto_msgTypes[4]
+	mi := &file_ledger_v1_books_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -431,7 +493,7 @@ func (x *Booking) String() string {
 func (*Booking) ProtoMessage() {}
 
 func (x *Booking) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[4]
+	mi := &file_ledger_v1_books_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -444,7 +506,7 @@ func (x *Booking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Booking.ProtoReflect.Descriptor instead.
 func (*Booking) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Booking) GetShard() uint32 {
@@ -508,7 +570,7 @@ type Charge struct {
 
 func (x *Charge) Reset() {
 	*x = Charge{}
-	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	mi := &file_ledger_v1_books_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -520,7 +582,7 @@ func (x *Charge) String() string {
 func (*Charge) ProtoMessage() {}
 
 func (x *Charge) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	mi := &file_ledger_v1_books_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -533,7 +595,7 @@ func (x *Charge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Charge.ProtoReflect.Descriptor instead.
 func (*Charge) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Charge) GetKey() []byte {
@@ -568,7 +630,7 @@ type Allowance struct {
 
 func (x *Allowance) Reset() {
 	*x = Allowance{}
-	mi := &file_ledger_v1_books_proto_msgTypes[6]
+	mi := &file_ledger_v1_books_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -580,7 +642,7 @@ func (x *Allowance) String() string {
 func (*Allowance) ProtoMessage() {}
 
 func (x *Allowance) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[6]
+	mi := &file_ledger_v1_books_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -593,7 +655,7 @@ func (x *Allowance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allowance.ProtoReflect.Descriptor instead.
 func (*Allowance) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Allowance) GetName() []byte {
@@ -627,17 +689,19 @@ type Books struct {
 	Dropped   uint64 `protobuf:"varint,9,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	// The rest is from cluster version 5 on, and only in the first part. edited_us is the time of the last edit of the rules. The books
 	// lack what was used from lost_from_us until lost_until_us, because they were restored.
-	EditedUs      int64   `protobuf:"varint,10,opt,name=edited_us,json=editedUs,proto3" json:"edited_us,omitempty"`
-	LostFromUs    int64   `protobuf:"varint,11,opt,name=lost_from_us,json=lostFromUs,proto3" json:"lost_from_us,omitempty"`
-	LostUntilUs   int64   `protobuf:"varint,12,opt,name=lost_until_us,json=lostUntilUs,proto3" json:"lost_until_us,omitempty"`
-	Moves         []*Move `protobuf:"bytes,13,rep,name=moves,proto3" json:"moves,omitempty"`
+	EditedUs    int64   `protobuf:"varint,10,opt,name=edited_us,json=editedUs,proto3" json:"edited_us,omitempty"`
+	LostFromUs  int64   `protobuf:"varint,11,opt,name=lost_from_us,json=lostFromUs,proto3" json:"lost_from_us,omitempty"`
+	LostUntilUs int64   `protobuf:"varint,12,opt,name=lost_until_us,json=lostUntilUs,proto3" json:"lost_until_us,omitempty"`
+	Moves       []*Move `protobuf:"bytes,13,rep,name=moves,proto3" json:"moves,omitempty"`
+	// done are the events after delivered that the webhook is done with. Any part can have some.
+	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Books) Reset() {
 	*x = Books{}
-	mi := &file_ledger_v1_books_proto_msgTypes[7]
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +713,7 @@ func (x *Books) String() string {
 func (*Books) ProtoMessage() {}
 
 func (x *Books) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[7]
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +726,7 @@ func (x *Books) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Books.ProtoReflect.Descriptor instead.
 func (*Books) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Books) GetNowUs() int64 {
@@ -756,6 +820,13 @@ func (x *Books) GetMoves() []*Move {
 	return nil
 }
 
+func (x *Books) GetDone() []*EventSpan {
+	if x != nil {
+		return x.Done
+	}
+	return nil
+}
+
 // Move says that the accounts of one class of budgets have become those of another.
 type Move struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -767,7 +838,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -779,7 +850,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -792,7 +863,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Move) GetFrom() []byte {
@@ -829,7 +900,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -841,7 +912,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -854,7 +925,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Line) GetRegion() string {
@@ -924,7 +995,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xca\x03\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xf4\x03\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -939,7 +1010,11 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	" \x01(\v2\x14.ledger.v1.AmendmentR\tamendment\x12\x1c\n" +
 	"\tdelivered\x18\v \x01(\x04R\tdelivered\x12\x12\n" +
 	"\x04turn\x18\f \x01(\x06R\x04turn\x12\x1a\n" +
-	"\brestored\x18\r \x01(\bR\brestored\"}\n" +
+	"\brestored\x18\r \x01(\bR\brestored\x12(\n" +
+	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"5\n" +
+	"\tEventSpan\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"}\n" +
 	"\x0eCalendarWindow\x12\x1a\n" +
 	"\bcalendar\x18\x01 \x01(\tR\bcalendar\x12\x19\n" +
 	"\bstart_us\x18\x02 \x01(\x03R\astartUs\x12\x15\n" +
@@ -974,7 +1049,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xe0\x03\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\x8a\x04\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -990,7 +1065,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\flost_from_us\x18\v \x01(\x03R\n" +
 	"lostFromUs\x12\"\n" +
 	"\rlost_until_us\x18\f \x01(\x03R\vlostUntilUs\x12%\n" +
-	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\"*\n" +
+	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\x12(\n" +
+	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"*\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\"\xdd\x02\n" +
@@ -1019,52 +1095,55 @@ func file_ledger_v1_books_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_books_proto_rawDescData
 }
 
-var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_ledger_v1_books_proto_goTypes = []any{
 	(*Post)(nil),           // 0: ledger.v1.Post
-	(*CalendarWindow)(nil), // 1: ledger.v1.CalendarWindow
-	(*BudgetAccount)(nil),  // 2: ledger.v1.BudgetAccount
-	(*Slot)(nil),           // 3: ledger.v1.Slot
-	(*Booking)(nil),        // 4: ledger.v1.Booking
-	(*Charge)(nil),         // 5: ledger.v1.Charge
-	(*Allowance)(nil),      // 6: ledger.v1.Allowance
-	(*Books)(nil),          // 7: ledger.v1.Books
-	(*Move)(nil),           // 8: ledger.v1.Move
-	(*Line)(nil),           // 9: ledger.v1.Line
-	(*Absence)(nil),        // 10: ledger.v1.Absence
-	(*Amendment)(nil),      // 11: ledger.v1.Amendment
-	(*Customer)(nil),       // 12: ledger.v1.Customer
-	(*Period)(nil),         // 13: ledger.v1.Period
-	(*Event)(nil),          // 14: ledger.v1.Event
+	(*EventSpan)(nil),      // 1: ledger.v1.EventSpan
+	(*CalendarWindow)(nil), // 2: ledger.v1.CalendarWindow
+	(*BudgetAccount)(nil),  // 3: ledger.v1.BudgetAccount
+	(*Slot)(nil),           // 4: ledger.v1.Slot
+	(*Booking)(nil),        // 5: ledger.v1.Booking
+	(*Charge)(nil),         // 6: ledger.v1.Charge
+	(*Allowance)(nil),      // 7: ledger.v1.Allowance
+	(*Books)(nil),          // 8: ledger.v1.Books
+	(*Move)(nil),           // 9: ledger.v1.Move
+	(*Line)(nil),           // 10: ledger.v1.Line
+	(*Absence)(nil),        // 11: ledger.v1.Absence
+	(*Amendment)(nil),      // 12: ledger.v1.Amendment
+	(*Customer)(nil),       // 13: ledger.v1.Customer
+	(*Period)(nil),         // 14: ledger.v1.Period
+	(*Event)(nil),          // 15: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
-	1,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
-	2,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
-	4,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	10, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
-	11, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
-	3,  // 5: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	12, // 6: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	13, // 7: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
-	5,  // 8: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	6,  // 9: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	6,  // 10: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	5,  // 11: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
-	1,  // 12: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	2,  // 13: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	9,  // 14: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	10, // 15: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	14, // 16: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	8,  // 17: ledger.v1.Books.moves:type_name -> ledger.v1.Move
-	6,  // 18: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	6,  // 19: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 20: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	6,  // 21: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	22, // [22:22] is the sub-list for method output_type
-	22, // [22:22] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	2,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
+	3,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
+	5,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
+	11, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	12, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	1,  // 5: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
+	4,  // 6: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	13, // 7: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	14, // 8: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	6,  // 9: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	7,  // 10: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	7,  // 11: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	6,  // 12: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	2,  // 13: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	3,  // 14: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	10, // 15: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	11, // 16: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	15, // 17: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	9,  // 18: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	1,  // 19: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
+	7,  // 20: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	7,  // 21: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	7,  // 22: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	7,  // 23: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	24, // [24:24] is the sub-list for method output_type
+	24, // [24:24] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -1079,7 +1158,7 @@ func file_ledger_v1_books_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_books_proto_rawDesc), len(file_ledger_v1_books_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,122 @@
+package budget
+
+import (
+	"sort"
+)
+
+// Span is the events with the ids from First to Last.
+type Span struct{ First, Last uint64 }
+
+// Awaits reports whether the webhook is not yet done with an event.
+func (q Queue) Awaits(id uint64) bool {
+	if id <= q.Delivered {
+		return false
+	}
+	later := spansAfter(q.Done, id-1)
+	return len(later) == 0 || later[0].First > id
+}
+
+// Finish returns the queue after the webhook is done with some more events. The spans must be sorted by First. Spans
+// with no event between them become one, so Done has at most one for each event that waits.
+func (q Queue) Finish(more []Span) Queue {
+	q.Done = spansAfter(q.join(more), q.Delivered)
+	for len(q.Done) > 0 && q.nothingBetween(q.Delivered, q.Done[0].First) {
+		q.Delivered = q.Done[0].Last
+		q.Done = q.Done[1:]
+	}
+	if len(q.Done) == 0 {
+		q.Done = nil
+	}
+	return q
+}
+
+// Lacks returns the first spans of a sorted list that the queue does not have whole, but no more than most.
+func (q Queue) Lacks(spans []Span, most int) (missing []Span) {
+	done := q.Done
+	for _, s := range spansAfter(spans, q.Delivered) {
+		if len(missing) == most {
+			break
+		}
+		for len(done) > 0 && done[0].Last < s.Last {
+			done = done[1:]
+		}
+		if len(done) == 0 || done[0].First > s.First {
+			missing = append(missing, s)
+		}
+	}
+	return missing
+}
+
+// join returns Done with more spans. It looks for events only beside the new ones, because there can be a great many
+// old ones.
+func (q Queue) join(more []Span) []Span {
+	if len(more) == 0 {
+		return q.Done
+	}
+	old := q.Done
+	all := make([]Span, 0, len(old)+len(more))
+	add := func(s Span) {
+		n := len(all)
+		if n > 0 && q.nothingBetween(all[n-1].Last, s.First) {
+			all[n-1].Last = max(all[n-1].Last, s.Last)
+			return
+		}
+		all = append(all, s)
+	}
+	addOld := func(n int) {
+		for ; n > 0 && len(all) > 0 && q.nothingBetween(all[len(all)-1].Last, old[0].First); n-- {
+			add(old[0])
+			old = old[1:]
+		}
+		all = append(all, old[:n]...)
+		old = old[n:]
+	}
+	for _, s := range more {
+		addOld(sort.Search(len(old), func(i int) bool { return old[i].First > s.First }))
+		add(s)
+	}
+	addOld(len(old))
+	return all
+}
+
+// nothingBetween reports whether no event has an id above one number and below another.
+func (q Queue) nothingBetween(above, below uint64) bool {
+	next := q.After(above)
+	return len(next) == 0 || next[0].ID >= below
+}
+
+// spansAfter returns the spans that end after an id.
+func spansAfter(spans []Span, id uint64) []Span {
+	return spans[sort.Search(len(spans), func(i int) bool { return spans[i].Last > id }):]
+}
+
+// canFinish reports whether spans are sorted, apart from each other, and of events that have happened.
+func (q Queue) canFinish(spans []Span) bool {
+	var before uint64
+	for _, s := range spans {
+		if s.First <= before || s.Last < s.First {
+			return false
+		}
+		before = s.Last
+	}
+	return before <= q.Last()
+}
+
+// deliver notes that the webhook is done with all events up to an id, and with some later ones.
+func (b *Books) deliver(upTo uint64, done []Span) {
+	if upTo == 0 && len(done) == 0 {
+		return
+	}
+	b.sum -= digestSpans(b.queue.Done)
+	b.queue.Delivered = max(b.queue.Delivered, upTo)
+	b.queue = b.queue.Finish(done)
+	b.sum += digestSpans(b.queue.Done)
+}
+
+// digestSpans is 0 for none, so the hash of books before quota.InvoiceVersion has no part of it.
+func digestSpans(spans []Span) (h uint64) {
+	for _, s := range spans {
+		h = mix(mix(h, int64(s.First)), int64(s.Last))
+	}
+	return h
+}
