@@ -42,6 +42,8 @@ type Config struct {
 	// WebhookURL, when set, gets the events of customers while this node leads, so all nodes should have it. WebhookSecret signs them
 	// as Standard Webhooks has it: whsec_ and base64, or several of these with spaces between.
 	WebhookURL, WebhookSecret string
+	// WebhookEvents are the types of events that the webhook gets, like "threshold.reached". Empty means all.
+	WebhookEvents []string
 	// RaftAdvertise is the address that other nodes dial. The default is Node's address in
 	// InitialCluster, or RaftAddr if the node is not in that list.
 	RaftAdvertise string

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/activity"
 	"github.com/quorate/quorate/coordinator/fsm"
+	"github.com/quorate/quorate/coordinator/internal/webhook"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -26,6 +28,8 @@ type term struct {
 	editing chan struct{} // has room for one edit
 	// activity is for people. It has its own lock.
 	activity *activity.Log
+	// sender is nil without a webhook.
+	sender atomic.Pointer[webhook.Sender]
 
 	mu       sync.Mutex // guards the rest; taken before the FSM's lock
 	planner  *planner.Term

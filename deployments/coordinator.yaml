@@ -55,6 +55,8 @@ tls_ca: /etc/quorate/ca.crt
 # api_addr: ":7690"
 # webhook_url: https://billing.example.com/quorate
 # webhook_secret_file: /etc/quorate/webhook.secret
+# The types of events that the webhook gets. Without it, it gets all.
+# webhook_events: [threshold.reached]
 
 # A cluster within one region finds a dead leader in about this time. Nodes in
 # several regions want 5s.

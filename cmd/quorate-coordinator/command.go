@@ -56,6 +56,8 @@ type options struct {
 	WebhookURL    string `key:"webhook_url" secret:"url" usage:"address that gets the events of customers; the same on all nodes"`
 	WebhookSecret string `key:"webhook_secret" secret:"true" usage:"secret that signs these events, as whsec_ and base64 (Standard Webhooks); give two with a space between while it changes"`
 
+	WebhookEvents []string `key:"webhook_events" usage:"types of events that the webhook gets; without it, all"`
+
 	Cert string `key:"tls_cert" usage:"PEM file with this node's certificate, made by quoratectl certs issue; turns TLS on, for nodes, agents and quoratectl"`
 	Key  string `key:"tls_key" usage:"PEM file with the key of that certificate"`
 	CA   string `key:"tls_ca" usage:"PEM file with the CA that has signed the certificates of all nodes, agents and operators"`
@@ -155,6 +157,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
 		APIAddr:      o.APIAddr, WebhookURL: o.WebhookURL, WebhookSecret: o.WebhookSecret,
+		WebhookEvents: o.WebhookEvents,
 	}
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
 		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown, give one from %d to %d", o.ClusterVersion, quota.FirstVersion, quota.NewestVersion))

@@ -31,6 +31,7 @@ type options struct {
 	consolePort     uint16
 	apiPort         uint16
 	webhookURL      string
+	webhookEvents   []string
 	readyFile       string
 	logLevel        string
 }
@@ -85,6 +86,7 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f.Uint16Var(&o.consolePort, "console-port", 7680, "`PORT` of the web page; if it is in use, the page gets a free one")
 	f.Uint16Var(&o.apiPort, "api-port", defaultAPIPort, "`PORT` of the HTTP API for billing systems, on 127.0.0.1; if it is in use, or only --coordinator-port is changed,\nthe API gets a free one")
 	f.StringVar(&o.webhookURL, "webhook-url", "", "send the events of customers to this `URL`, signed with the secret "+webhookSecret)
+	f.StringSliceVar(&o.webhookEvents, "webhook-events", nil, "send only events of these `TYPES`, like period.ended")
 	f.StringVar(&o.host, "host", "127.0.0.1", "`ADDRESS` to listen on; 0.0.0.0 also accepts other machines and containers")
 	f.StringVar(&o.readyFile, "ready-file", "", "write the addresses as JSON to this `FILE` when the regions are ready, and remove it at the end")
 	f.StringVar(&o.logLevel, "log-level", "warn", "least severe `LEVEL` to log: debug, info, warn or error")
@@ -168,6 +170,7 @@ func (o options) config() (cfg quoratetest.Config, err error) {
 	cfg.CoordinatorAddr = address(int(o.coordinatorPort))
 	if cfg.APIAddr = o.apiAddress(); o.webhookURL != "" {
 		cfg.WebhookURL, cfg.WebhookSecret = o.webhookURL, webhookSecret
+		cfg.WebhookEvents = o.webhookEvents
 	}
 	if len(o.regions) == 0 {
 		return cfg, errors.New("--regions: give at least one name, as us,eu")

@@ -62,8 +62,9 @@ type node struct {
 	// TimeZoneData says where the node's time zones come from. Releases up to 0.2.0 do not say.
 	TimeZoneData string `json:"time_zone_data,omitempty"`
 
-	zones        map[string]string   // digests of the zones in the rules
-	certificates []*x509.Certificate // that the node has shown
+	zones        map[string]string        // digests of the zones in the rules
+	certificates []*x509.Certificate      // that the node has shown
+	webhook      *quoratev1.WebhookStatus // nil unless the node leads, and has a webhook
 }
 
 // member is a node with its data directory.
@@ -174,6 +175,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) node {
 	if secure, ok := from.AuthInfo.(credentials.TLSInfo); ok {
 		n.certificates = secure.State.PeerCertificates
 	}
+	n.webhook = a.GetWebhook()
 	n.Reachable, n.Ready, n.RulesProblem = true, a.GetReady(), a.GetRulesProblem()
 	n.TimeZoneData = a.GetTimeZoneData()
 	n.zones = a.GetTimeZones()

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Node is what the services need from the node. All methods are called concurrently. Sync, Report,
@@ -85,6 +86,8 @@ type Status struct {
 	// TimeZoneData says where the node's time zones come from. TimeZones has a digest of each zone that the rules name.
 	TimeZoneData string
 	TimeZones    map[string]string
+	// Webhook is nil unless the node leads, and has a webhook.
+	Webhook *quoratev1.WebhookStatus
 }
 
 // Member is one member of the cluster: a node with its data directory. Answers is set at a leader that the

@@ -3459,7 +3459,9 @@ type NodeStatusResponse struct {
 	// time_zone_data says where the node's time zones come from, like "2026f in /usr/share/zoneinfo".
 	TimeZoneData string `protobuf:"bytes,31,opt,name=time_zone_data,json=timeZoneData,proto3" json:"time_zone_data,omitempty"`
 	// time_zones has a digest for each zone that the rules name. It differs between nodes that disagree about its clocks.
-	TimeZones     map[string]string `protobuf:"bytes,32,rep,name=time_zones,json=timeZones,proto3" json:"time_zones,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	TimeZones map[string]string `protobuf:"bytes,32,rep,name=time_zones,json=timeZones,proto3" json:"time_zones,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// webhook is set if the node leads, and has a webhook.
+	Webhook       *WebhookStatus `protobuf:"bytes,30,opt,name=webhook,proto3" json:"webhook,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3641,6 +3643,85 @@ func (x *NodeStatusResponse) GetTimeZones() map[string]string {
 	return nil
 }
 
+func (x *NodeStatusResponse) GetWebhook() *WebhookStatus {
+	if x != nil {
+		return x.Webhook
+	}
+	return nil
+}
+
+// WebhookStatus says how far the leader is with sending events.
+type WebhookStatus struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// waiting is the number of events that are not delivered yet, and oldest_age_us the age of the oldest of them.
+	Waiting     int64 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	OldestAgeUs int64 `protobuf:"varint,2,opt,name=oldest_age_us,json=oldestAgeUs,proto3" json:"oldest_age_us,omitempty"`
+	// problem is the last failure. It is empty once no event waits.
+	Problem string `protobuf:"bytes,3,opt,name=problem,proto3" json:"problem,omitempty"`
+	// paused_us is how much longer nothing is sent, because of the receiver's answers.
+	PausedUs      int64 `protobuf:"varint,4,opt,name=paused_us,json=pausedUs,proto3" json:"paused_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookStatus) Reset() {
+	*x = WebhookStatus{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookStatus) ProtoMessage() {}
+
+func (x *WebhookStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookStatus.ProtoReflect.Descriptor instead.
+func (*WebhookStatus) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *WebhookStatus) GetWaiting() int64 {
+	if x != nil {
+		return x.Waiting
+	}
+	return 0
+}
+
+func (x *WebhookStatus) GetOldestAgeUs() int64 {
+	if x != nil {
+		return x.OldestAgeUs
+	}
+	return 0
+}
+
+func (x *WebhookStatus) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
+func (x *WebhookStatus) GetPausedUs() int64 {
+	if x != nil {
+		return x.PausedUs
+	}
+	return 0
+}
+
 type ActivityRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// key is the key to show in detail. If it is empty, the leader chooses the busiest one.
@@ -3658,7 +3739,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3670,7 +3751,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3683,7 +3764,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ActivityRequest) GetKey() []byte {
@@ -3747,7 +3828,7 @@ type KeyActivity struct {
 
 func (x *KeyActivity) Reset() {
 	*x = KeyActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3840,7 @@ func (x *KeyActivity) String() string {
 func (*KeyActivity) ProtoMessage() {}
 
 func (x *KeyActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +3853,7 @@ func (x *KeyActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyActivity.ProtoReflect.Descriptor instead.
 func (*KeyActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *KeyActivity) GetKey() []byte {
@@ -3887,7 +3968,7 @@ type Chart struct {
 
 func (x *Chart) Reset() {
 	*x = Chart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3899,7 +3980,7 @@ func (x *Chart) String() string {
 func (*Chart) ProtoMessage() {}
 
 func (x *Chart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3912,7 +3993,7 @@ func (x *Chart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chart.ProtoReflect.Descriptor instead.
 func (*Chart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Chart) GetKey() *KeyActivity {
@@ -3963,7 +4044,7 @@ type ChartRegion struct {
 
 func (x *ChartRegion) Reset() {
 	*x = ChartRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3975,7 +4056,7 @@ func (x *ChartRegion) String() string {
 func (*ChartRegion) ProtoMessage() {}
 
 func (x *ChartRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3988,7 +4069,7 @@ func (x *ChartRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChartRegion.ProtoReflect.Descriptor instead.
 func (*ChartRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ChartRegion) GetRegion() string {
@@ -4060,7 +4141,7 @@ type RegionActivity struct {
 
 func (x *RegionActivity) Reset() {
 	*x = RegionActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4072,7 +4153,7 @@ func (x *RegionActivity) String() string {
 func (*RegionActivity) ProtoMessage() {}
 
 func (x *RegionActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4085,7 +4166,7 @@ func (x *RegionActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionActivity.ProtoReflect.Descriptor instead.
 func (*RegionActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RegionActivity) GetRegion() string {
@@ -4177,7 +4258,7 @@ type RuleTotal struct {
 
 func (x *RuleTotal) Reset() {
 	*x = RuleTotal{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4189,7 +4270,7 @@ func (x *RuleTotal) String() string {
 func (*RuleTotal) ProtoMessage() {}
 
 func (x *RuleTotal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4202,7 +4283,7 @@ func (x *RuleTotal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleTotal.ProtoReflect.Descriptor instead.
 func (*RuleTotal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RuleTotal) GetRule() string {
@@ -4242,7 +4323,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4254,7 +4335,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4267,7 +4348,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ActivityResponse) GetLeader() *NodeStatusResponse {
@@ -4320,7 +4401,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4332,7 +4413,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4345,7 +4426,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
 }
 
 type BackupResponse struct {
@@ -4358,7 +4439,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4370,7 +4451,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4383,7 +4464,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -4674,7 +4755,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xd5\x06\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\x8a\a\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -4699,11 +4780,17 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\rrules_problem\x18\x13 \x01(\tR\frulesProblem\x12$\n" +
 	"\x0etime_zone_data\x18\x1f \x01(\tR\ftimeZoneData\x12L\n" +
 	"\n" +
-	"time_zones\x18  \x03(\v2-.quorate.v1.NodeStatusResponse.TimeZonesEntryR\ttimeZones\x1a<\n" +
+	"time_zones\x18  \x03(\v2-.quorate.v1.NodeStatusResponse.TimeZonesEntryR\ttimeZones\x123\n" +
+	"\awebhook\x18\x1e \x01(\v2\x19.quorate.v1.WebhookStatusR\awebhook\x1a<\n" +
 	"\x0eTimeZonesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x1d\n" +
-	"\x1b_worst_headroom_microtokens\"a\n" +
+	"\x1b_worst_headroom_microtokens\"\x84\x01\n" +
+	"\rWebhookStatus\x12\x18\n" +
+	"\awaiting\x18\x01 \x01(\x03R\awaiting\x12\"\n" +
+	"\roldest_age_us\x18\x02 \x01(\x03R\voldestAgeUs\x12\x18\n" +
+	"\aproblem\x18\x03 \x01(\tR\aproblem\x12\x1b\n" +
+	"\tpaused_us\x18\x04 \x01(\x03R\bpausedUs\"a\n" +
 	"\x0fActivityRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04sort\x18\x02 \x01(\tR\x04sort\x12\x12\n" +
@@ -4811,7 +4898,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -4861,29 +4948,30 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*Member)(nil),              // 45: quorate.v1.Member
 	(*WaitingNode)(nil),         // 46: quorate.v1.WaitingNode
 	(*NodeStatusResponse)(nil),  // 47: quorate.v1.NodeStatusResponse
-	(*ActivityRequest)(nil),     // 48: quorate.v1.ActivityRequest
-	(*KeyActivity)(nil),         // 49: quorate.v1.KeyActivity
-	(*Chart)(nil),               // 50: quorate.v1.Chart
-	(*ChartRegion)(nil),         // 51: quorate.v1.ChartRegion
-	(*RegionActivity)(nil),      // 52: quorate.v1.RegionActivity
-	(*RuleTotal)(nil),           // 53: quorate.v1.RuleTotal
-	(*ActivityResponse)(nil),    // 54: quorate.v1.ActivityResponse
-	(*BackupRequest)(nil),       // 55: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 56: quorate.v1.BackupResponse
-	nil,                         // 57: quorate.v1.BudgetUsage.KeysEntry
-	nil,                         // 58: quorate.v1.NodeStatusResponse.TimeZonesEntry
-	(*Source)(nil),              // 59: quorate.v1.Source
-	(*KeyLimit)(nil),            // 60: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 61: quorate.v1.Capacity
-	(*Assignment)(nil),          // 62: quorate.v1.Assignment
+	(*WebhookStatus)(nil),       // 48: quorate.v1.WebhookStatus
+	(*ActivityRequest)(nil),     // 49: quorate.v1.ActivityRequest
+	(*KeyActivity)(nil),         // 50: quorate.v1.KeyActivity
+	(*Chart)(nil),               // 51: quorate.v1.Chart
+	(*ChartRegion)(nil),         // 52: quorate.v1.ChartRegion
+	(*RegionActivity)(nil),      // 53: quorate.v1.RegionActivity
+	(*RuleTotal)(nil),           // 54: quorate.v1.RuleTotal
+	(*ActivityResponse)(nil),    // 55: quorate.v1.ActivityResponse
+	(*BackupRequest)(nil),       // 56: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 57: quorate.v1.BackupResponse
+	nil,                         // 58: quorate.v1.BudgetUsage.KeysEntry
+	nil,                         // 59: quorate.v1.NodeStatusResponse.TimeZonesEntry
+	(*Source)(nil),              // 60: quorate.v1.Source
+	(*KeyLimit)(nil),            // 61: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 62: quorate.v1.Capacity
+	(*Assignment)(nil),          // 63: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	59, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	60, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
 	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	59, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	59, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	60, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	60, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
@@ -4893,17 +4981,17 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	60, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	61, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	20, // 17: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	22, // 18: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	21, // 19: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	61, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	62, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	61, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	61, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	61, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	61, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	62, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	63, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	62, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	62, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	62, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	62, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	29, // 26: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	30, // 27: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	32, // 28: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -4912,65 +5000,66 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	16, // 31: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
 	36, // 32: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
 	38, // 33: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	57, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	58, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
 	37, // 35: quorate.v1.BudgetUsage.corrections:type_name -> quorate.v1.BudgetCorrection
 	35, // 36: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
 	45, // 37: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
 	46, // 38: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	58, // 39: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
-	36, // 40: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	49, // 41: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	51, // 42: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	47, // 43: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	50, // 44: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	49, // 45: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	53, // 46: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	52, // 47: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 48: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	3,  // 49: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	6,  // 50: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	7,  // 51: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	12, // 52: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	13, // 53: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	14, // 54: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	17, // 55: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	19, // 56: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	24, // 57: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	25, // 58: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	26, // 59: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	28, // 60: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	33, // 61: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	40, // 62: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	48, // 63: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	55, // 64: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	41, // 65: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	42, // 66: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	43, // 67: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 68: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	5,  // 69: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	8,  // 70: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	8,  // 71: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	15, // 72: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	15, // 73: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	15, // 74: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	18, // 75: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	23, // 76: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	27, // 77: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	27, // 78: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	27, // 79: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	31, // 80: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	39, // 81: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	47, // 82: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	54, // 83: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	56, // 84: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	44, // 85: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	44, // 86: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	44, // 87: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	68, // [68:88] is the sub-list for method output_type
-	48, // [48:68] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	59, // 39: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
+	48, // 40: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
+	36, // 41: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	50, // 42: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	52, // 43: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	47, // 44: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	51, // 45: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	50, // 46: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	54, // 47: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	53, // 48: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 49: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 50: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 51: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 52: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 53: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 54: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 55: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 56: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 57: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 58: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 59: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 60: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 61: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 62: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	40, // 63: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	49, // 64: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	56, // 65: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	41, // 66: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	42, // 67: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	43, // 68: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 69: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 70: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 71: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 72: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 73: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 74: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 75: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 76: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 77: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 78: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 79: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 80: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 81: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 82: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	47, // 83: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	55, // 84: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	57, // 85: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	44, // 86: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	44, // 87: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	44, // 88: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	69, // [69:89] is the sub-list for method output_type
+	49, // [49:69] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -4988,7 +5077,7 @@ func file_quorate_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   59,
+			NumMessages:   60,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
