@@ -5,11 +5,15 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/webapi"
 	"github.com/quorate/quorate/coordinator/internal/webhook"
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // warnEvery is how often the log says that the webhook fails.
@@ -25,7 +29,8 @@ func (t *term) sendEvents(ctx context.Context) {
 	defer endpoint.Close()
 	tries, dropped := n.metrics.books.webhooks, t.events().Dropped
 	var warned time.Time
-	sender := webhook.Sender{
+	sender := &webhook.Sender{
+		Types: n.cfg.WebhookEvents,
 		Queue: func() budget.Queue {
 			q := t.events()
 			tries.WithLabelValues(string(webhook.Dropped)).Add(float64(q.Dropped - dropped))
@@ -40,7 +45,7 @@ func (t *term) sendEvents(ctx context.Context) {
 			}
 			return endpoint.Post(ctx, m.GetId(), body)
 		},
-		Mark: func(ctx context.Context, id uint64) error { return t.post(ctx, budget.Posting{Delivered: id}) },
+		Mark: t.markDelivered,
 		Tried: func(o webhook.Outcome, err error) {
 			if tries.WithLabelValues(string(o)).Inc(); err != nil && time.Since(warned) >= warnEvery {
 				warned = time.Now()
@@ -48,7 +53,58 @@ func (t *term) sendEvents(ctx context.Context) {
 			}
 		},
 	}
+	t.sender.Store(sender)
 	sender.Run(ctx)
+}
+
+// markDelivered commits which events the webhook is done with. Before quota.InvoiceVersion the log can only say up to
+// which one it is done with all.
+func (t *term) markDelivered(ctx context.Context, upTo uint64, done []budget.Span) error {
+	p := budget.Posting{Delivered: upTo}
+	t.with(func(_ quota.Micros, l *ledger.Ledger) {
+		if l.Version() >= quota.InvoiceVersion {
+			p.Done = done
+		}
+	})
+	if len(p.Done) == 0 && upTo <= t.events().Delivered {
+		return nil
+	}
+	return t.post(ctx, p)
+}
+
+// webhookStatus returns nil without a webhook.
+func (t *term) webhookStatus() *quoratev1.WebhookStatus {
+	sender := t.sender.Load()
+	if sender == nil {
+		return nil
+	}
+	s := sender.Status()
+	return &quoratev1.WebhookStatus{
+		Waiting:     int64(s.Waiting),
+		OldestAgeUs: s.OldestAge.Microseconds(),
+		Problem:     s.Problem,
+		PausedUs:    s.Paused.Microseconds(),
+	}
+}
+
+func registerWebhookGauges(reg prometheus.Registerer, n *Node) {
+	status := func() webhook.Status {
+		t := n.serving.Load()
+		if t == nil || t.sender.Load() == nil {
+			return webhook.Status{}
+		}
+		return t.sender.Load().Status()
+	}
+	waiting := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "quorate_webhook_events_waiting",
+		Help: "Events that the webhook has not taken yet. It is 0 unless this node leads.",
+	}, func() float64 { return float64(status().Waiting) })
+	oldest := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "quorate_webhook_oldest_event_age_seconds",
+		Help: "Age of the oldest event that the webhook has not taken yet. It is 0 if none waits, or another node leads. " +
+			"An event that still fails after three days is dropped.",
+	}, func() float64 { return status().OldestAge.Seconds() })
+	reg.MustRegister(waiting, oldest)
 }
 
 func (t *term) events() (q budget.Queue) {

@@ -58,7 +58,7 @@ func NewEndpoint(address, secrets string) (*Endpoint, error) {
 	return e, nil
 }
 
-// Post sends one event. It fails unless the receiver answers with a status of 2xx.
+// Post sends one event. An answer without a status of 2xx is a *Refusal.
 func (e *Endpoint) Post(ctx context.Context, id string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.url, bytes.NewReader(body))
 	if err != nil {
@@ -82,7 +82,7 @@ func (e *Endpoint) Post(ctx context.Context, id string, body []byte) error {
 	defer resp.Body.Close()
 	_, _ = io.CopyN(io.Discard, resp.Body, 64<<10) // so that the connection is used again
 	if resp.StatusCode/100 != 2 {
-		return fmt.Errorf("the receiver has answered %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))
+		return &Refusal{Status: resp.StatusCode, RetryAfter: retryAfter(resp.Header, time.Now())}
 	}
 	return nil
 }

@@ -1,25 +1,32 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 )
 
 const (
-	// atOnce is how many events are on their way at a time.
+	// atOnce is how many events are on their way at a time. Repeats take at most half of these lanes, because the
+	// receiver may hang on them.
 	atOnce = 16
-	// maxOpen bounds the events that are being tried. So a receiver that is down gets few requests, and some events that it refuses
-	// hold up no others.
-	maxOpen = 1024
 	// The pause between two tries of an event doubles from leastPause to mostPause.
-	leastPause, mostPause = time.Second, time.Minute
+	leastPause, mostPause = time.Second, 5 * time.Minute
+	// repeatCost is how long all repeats wait for each one that fails. So a receiver gets ten such requests a second,
+	// however many events it refuses.
+	repeatCost = 100 * time.Millisecond
 	// GiveUpAfter is the age from which an event that fails is dropped.
 	GiveUpAfter = 72 * time.Hour
-	// lookEvery is how often the queue is read while nothing else happens, and markEvery how often the progress is committed.
-	lookEvery, markEvery = 250 * time.Millisecond, time.Second
+	// lookEvery is how often the queue is read, and the progress is committed.
+	lookEvery = 250 * time.Millisecond
+	// markSpans bounds the spans of one mark.
+	markSpans = 10_000
 )
 
 // Outcome is what has become of one try.
@@ -32,51 +39,85 @@ const (
 	Dropped   Outcome = "dropped"
 )
 
-// Sender sends the events of one leader's term. The next leader begins after the last mark, so it may repeat some.
+// Status says how far a sender is.
+type Status struct {
+	// Waiting counts the events that are not delivered yet. OldestAge is 0 without any.
+	Waiting   int
+	OldestAge time.Duration
+	// Problem is the last failure, and empty once no event waits.
+	Problem string
+	// Paused is how much longer nothing is sent.
+	Paused time.Duration
+}
+
+// CheckTypes returns an error unless all names are types of events.
+func CheckTypes(names []string) error {
+	all := budget.EventTypes()
+	for _, name := range names {
+		if !slices.Contains(all, name) {
+			return fmt.Errorf("webhook-events: %q is none of %s", name, strings.Join(all, ", "))
+		}
+	}
+	return nil
+}
+
+// Sender sends the events of one leader's term. The next leader repeats those that were delivered after the last mark.
 type Sender struct {
+	// Types are those of the events to send, and empty for all. The others count as done.
+	Types []string
 	// Queue returns the events of the books.
 	Queue func() budget.Queue
 	// Post sends an event. It is called concurrently.
 	Post func(context.Context, budget.Event) error
-	// Mark commits that all events up to an id are done with.
-	Mark func(ctx context.Context, id uint64) error
+	// Mark commits that all events up to an id are done with, and some later ones.
+	Mark func(ctx context.Context, upTo uint64, done []budget.Span) error
 	// Tried is told the outcome of each try.
 	Tried func(Outcome, error)
 
-	open    []*parcel // in the order of their ids
-	taken   uint64    // the last event that has been in open
-	flying  int
-	results chan *parcel
+	// queue has the events of the last look, and this sender's progress, which is never behind that of the books.
+	queue    budget.Queue
+	finished []budget.Span // since the last look
+	backlog  backlog
+	brake    brake
+	// repeatsFrom is when the failed repeats have been waited for.
+	repeatsFrom time.Time
+	// flying counts the tries that are on their way, and repeating those of them that are repeats.
+	flying, repeating int
+	results           chan result
+	problem           string
+	status            atomic.Pointer[Status]
 }
 
-// parcel is an event that is being tried.
-type parcel struct {
-	budget.Event
-	due   time.Time // zero while it is on its way
-	pause time.Duration
-	err   error
+// result is the end of a try.
+type result struct {
+	parcel *parcel
+	event  budget.Event
+	err    error
+}
+
+// Status returns the status at the last look. It is safe for concurrent use.
+func (s *Sender) Status() Status {
+	return *cmp.Or(s.status.Load(), &Status{})
 }
 
 // Run sends until ctx ends.
 func (s *Sender) Run(ctx context.Context) {
-	s.results = make(chan *parcel, atOnce)
-	q := s.Queue()
-	s.taken = max(1, q.Delivered) // a mark tells the books that somebody waits for their events
-	look, mark := time.NewTicker(lookEvery), time.NewTicker(markEvery)
-	defer look.Stop()
-	defer mark.Stop()
+	s.results = make(chan result, atOnce)
+	s.backlog = newBacklog()
+	s.queue = s.Queue()
+	s.queue.Delivered = max(1, s.queue.Delivered) // a mark tells the books that somebody waits for their events
+	s.admit(s.queue.After(s.queue.Delivered))
+	s.look(ctx)
+	ticker := time.NewTicker(lookEvery)
+	defer ticker.Stop()
 	for ctx.Err() == nil {
-		s.send(ctx, q)
+		s.send(ctx)
 		select {
 		case <-ctx.Done():
-		case p := <-s.results:
-			s.landed(p)
-		case <-look.C:
-			q = s.Queue()
-		case <-mark.C:
-			if done := s.done(); done > q.Delivered && q.Last() > 0 {
-				_ = s.Mark(ctx, done) // the next one makes up for it
-			}
+		case r := <-s.results:
+			s.landed(r)
+		case <-ticker.C:
+			s.look(ctx)
 		}
 	}
 	for ; s.flying > 0; s.flying-- {
@@ -84,48 +125,112 @@ func (s *Sender) Run(ctx context.Context) {
 	}
 }
 
-// send takes new events, and sends those that are due.
-func (s *Sender) send(ctx context.Context, q budget.Queue) {
-	now, news := time.Now(), q.After(s.taken)
-	for _, e := range news[:min(len(news), maxOpen-len(s.open))] {
-		s.open, s.taken = append(s.open, &parcel{Event: e, due: now}), e.ID
+// look takes the new events of the books, and tells them what is done.
+func (s *Sender) look(ctx context.Context) {
+	books := s.Queue()
+	s.admit(books.After(s.queue.Last()))
+	if books.Gone > s.queue.Gone && s.awaitsUpTo(books.Gone) {
+		s.backlog.forget(books.Gone)
 	}
-	for _, p := range s.open {
-		if s.flying == atOnce {
+	s.queue.Events = books.Events
+	s.queue.Gone = books.Gone
+	slices.SortFunc(s.finished, func(a, b budget.Span) int { return cmp.Compare(a.First, b.First) })
+	s.queue = s.queue.Finish(s.finished)
+	s.finished = nil
+	s.report()
+
+	done := books.Lacks(s.queue.Done, markSpans)
+	isBehind := s.queue.Delivered > books.Delivered || len(done) > 0
+	if isBehind && books.Last() > 0 {
+		_ = s.Mark(ctx, s.queue.Delivered, done) // the next one makes up for it
+	}
+}
+
+// awaitsUpTo reports whether an event that waits has an id up to this one.
+func (s *Sender) awaitsUpTo(id uint64) bool {
+	waiting := s.queue.After(s.queue.Delivered)
+	return len(waiting) > 0 && waiting[0].ID <= id
+}
+
+// admit adds events to the backlog, unless they are done or of a type that is not wanted.
+func (s *Sender) admit(events []budget.Event) {
+	for _, e := range events {
+		switch {
+		case !s.queue.Awaits(e.ID):
+		case len(s.Types) == 0 || slices.Contains(s.Types, e.Type()):
+			s.backlog.add(&parcel{id: e.ID})
+		default:
+			s.finish(e.ID)
+		}
+	}
+}
+
+func (s *Sender) finish(id uint64) { s.finished = append(s.finished, budget.Span{First: id, Last: id}) }
+
+func (s *Sender) report() {
+	status := Status{Waiting: s.backlog.len() + s.flying, Paused: max(0, time.Until(s.brake.until))}
+	if waiting := s.queue.After(s.queue.Delivered); len(waiting) > 0 {
+		status.OldestAge = max(0, age(waiting[0]))
+	} else {
+		s.problem = ""
+	}
+	status.Problem = s.problem
+	s.status.Store(&status)
+}
+
+func age(e budget.Event) time.Duration { return time.Since(time.UnixMicro(int64(e.ID))) }
+
+// send starts as many tries as it may.
+func (s *Sender) send(ctx context.Context) {
+	now := time.Now()
+	for s.flying < s.brake.lanes(now) {
+		mayRepeat := s.repeating < atOnce/2 && !now.Before(s.repeatsFrom)
+		p := s.backlog.take(now, mayRepeat)
+		if p == nil {
 			return
 		}
-		if p.due.IsZero() || p.due.After(now) {
-			continue
+		if p.id <= s.queue.Gone {
+			continue // it was on its way when the books dropped it
 		}
-		p.due, s.flying = time.Time{}, s.flying+1
-		go func() {
-			p.err = s.Post(ctx, p.Event)
-			s.results <- p
-		}()
+		e := s.queue.After(p.id - 1)[0]
+		s.flying++
+		if p.failures > 0 {
+			s.repeating++
+		}
+		go func() { s.results <- result{p, e, s.Post(ctx, e)} }()
 	}
 }
 
 // landed takes the result of a try.
-func (s *Sender) landed(p *parcel) {
-	outcome := Delivered
-	switch s.flying--; {
-	case p.err == nil:
-	case time.Since(time.UnixMicro(int64(p.ID))) < GiveUpAfter:
-		p.pause = min(max(2*p.pause, leastPause), mostPause)
-		p.due = time.Now().Add(p.pause)
-		s.Tried(Failed, p.err)
-		return
-	default:
-		outcome = Dropped
+func (s *Sender) landed(r result) {
+	now, p := time.Now(), r.parcel
+	s.flying--
+	if p.failures > 0 {
+		s.repeating--
 	}
-	s.Tried(outcome, p.err)
-	s.open = slices.DeleteFunc(s.open, func(o *parcel) bool { return o == p })
+	s.brake.heed(now, r.event.Key, r.err)
+	switch {
+	case r.err == nil:
+		s.finish(p.id)
+		s.Tried(Delivered, nil)
+	case age(r.event) >= GiveUpAfter:
+		s.finish(p.id)
+		s.Tried(Dropped, r.err)
+	default:
+		s.putBack(now, p, r.err)
+		s.Tried(Failed, r.err)
+	}
 }
 
-// done returns the id up to which all events are done with.
-func (s *Sender) done() uint64 {
-	if len(s.open) > 0 {
-		return s.open[0].ID - 1
+// putBack lets an event that has failed wait for its next try.
+func (s *Sender) putBack(now time.Time, p *parcel, err error) {
+	if p.failures > 0 {
+		s.repeatsFrom = now.Add(max(0, s.repeatsFrom.Sub(now)) + repeatCost)
 	}
-	return s.taken
+	const doublings = 16 // more than mostPause needs, and too few to overflow
+	pause := min(leastPause<<min(p.failures, doublings), mostPause)
+	p.failures++
+	p.due = now.Add(jittered(max(pause, refusalIn(err).RetryAfter)))
+	s.backlog.add(p)
+	s.problem = err.Error()
 }

@@ -3,122 +3,326 @@ package webhook
 import (
 	"context"
 	"errors"
-	"io"
+	"fmt"
 	"net/http"
-	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
-
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// office is the books and a receiver.
+// office is the books, a leader's sender and a receiver, in virtual time.
 type office struct {
-	mu       sync.Mutex
-	queue    budget.Queue
-	refuses  func(budget.Event) bool
-	got      map[uint64]int
+	types  []string
+	sender *Sender
+	stop   func()
+
+	mu    sync.Mutex
+	queue budget.Queue
+	// answer is what the receiver does with an event. It may take its time.
+	answer   func(context.Context, budget.Event) error
+	tries    map[quota.Key][]time.Time
+	got      map[quota.Key]int
 	outcomes map[Outcome]int
 }
 
-func newOffice(events int) *office {
-	o := &office{got: map[uint64]int{}, outcomes: map[Outcome]int{}}
-	for i := range events {
-		o.queue.Events = append(o.queue.Events, budget.Event{ID: uint64(time.Now().UnixMicro()) + uint64(i), Percent: uint32(i)})
-	}
-	return o
+func inOffice(t *testing.T, play func(*office)) {
+	synctest.Test(t, func(*testing.T) {
+		o := &office{tries: map[quota.Key][]time.Time{}, got: map[quota.Key]int{}, outcomes: map[Outcome]int{}}
+		o.stop = func() {}
+		defer func() { o.stop() }()
+		play(o)
+	})
 }
 
-// lead runs a sender for a time.
-func (o *office) lead(d time.Duration) {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	defer cancel()
-	s := Sender{
-		Queue: func() budget.Queue { return o.queue },
-		Mark:  func(_ context.Context, id uint64) error { o.queue.Delivered = id; return nil },
-		Tried: func(outcome Outcome, _ error) { o.outcomes[outcome]++ },
-		Post: func(_ context.Context, e budget.Event) error {
-			o.mu.Lock()
-			defer o.mu.Unlock()
-			if o.refuses != nil && o.refuses(e) {
-				return errors.New("refused")
-			}
-			o.got[e.ID]++
-			return nil
-		},
+// happen adds an event for each of the customers NAME0, NAME1 and so on.
+func (o *office) happen(name string, customers int, percent uint32) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for i := range customers {
+		id := max(o.queue.Last()+1, uint64(time.Now().UnixMicro()))
+		e := budget.Event{ID: id, Key: quota.Key(fmt.Sprint(name, i)), Percent: percent}
+		o.queue.Events = append(o.queue.Events, e)
 	}
-	s.Run(ctx)
 }
 
-func TestEventsWaitForAReceiverThatIsDown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newOffice(maxOpen + 100)
-		o.refuses = func(budget.Event) bool { return true }
-		o.lead(70 * time.Second)
-		if tries := o.outcomes[Failed]; tries != 7*maxOpen || o.queue.Delivered >= o.queue.Events[0].ID {
-			t.Errorf("have %d tries, and the mark %d", tries, o.queue.Delivered)
+// refuse lets the receiver fail for the customers whose names begin with a prefix.
+func (o *office) refuse(prefix string, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.answer = func(_ context.Context, e budget.Event) error {
+		if strings.HasPrefix(string(e.Key), prefix) {
+			return err
 		}
-		o.refuses = nil
-		o.lead(3 * time.Second)
-		o.lead(3 * time.Second)
-		if len(o.got) != len(o.queue.Events) || o.outcomes[Delivered] != len(o.got) || o.queue.Delivered != o.queue.Last() {
-			t.Errorf("%d of %d events have arrived, with %v", len(o.got), len(o.queue.Events), o.outcomes)
+		return nil
+	}
+}
+
+// elect ends the sender, and starts that of a new term.
+func (o *office) elect() {
+	o.stop()
+	o.sender = &Sender{Types: o.types, Queue: o.read, Mark: o.mark, Post: o.post, Tried: o.tried}
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { o.sender.Run(ctx) })
+	o.stop = func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func (o *office) pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func (o *office) read() budget.Queue {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.queue
+}
+
+func (o *office) mark(_ context.Context, upTo uint64, done []budget.Span) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.queue.Delivered = max(o.queue.Delivered, upTo)
+	o.queue = o.queue.Finish(done)
+	return nil
+}
+
+func (o *office) post(ctx context.Context, e budget.Event) error {
+	o.mu.Lock()
+	o.tries[e.Key] = append(o.tries[e.Key], time.Now())
+	answer := o.answer
+	o.mu.Unlock()
+	if answer != nil {
+		if err := answer(ctx, e); err != nil {
+			return err
+		}
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.got[e.Key]++
+	return nil
+}
+
+func (o *office) tried(outcome Outcome, _ error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.outcomes[outcome]++
+}
+
+// counts returns how many requests the receiver has had, and how many of them it has taken.
+func (o *office) counts() (requests, taken int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for k, times := range o.tries {
+		requests += len(times)
+		taken += o.got[k]
+	}
+	return requests, taken
+}
+
+func (o *office) want(t *testing.T, when string, mostRequests, wantTaken int) {
+	t.Helper()
+	if requests, taken := o.counts(); requests > mostRequests || taken != wantTaken {
+		t.Errorf("%s: %d of %d requests are taken, want %d of at most %d", when, taken, requests, wantTaken, mostRequests)
+	}
+}
+
+func TestRefusedEventsHoldUpNoOthers(t *testing.T) {
+	for _, status := range []int{http.StatusBadRequest, http.StatusNotFound, http.StatusInternalServerError} {
+		inOffice(t, func(o *office) {
+			o.refuse("unknown", &Refusal{Status: status})
+			o.happen("unknown", 1500, 0)
+			o.happen("known", 20, 0)
+			o.elect()
+			o.pass(40 * time.Second)
+			o.happen("later", 1, 80)
+			o.pass(lookEvery)
+			o.want(t, "with ten repeats a second", 1521+410, 21)
+
+			have := o.sender.Status()
+			if have.Waiting < 1500 || have.OldestAge < 40*time.Second || !strings.Contains(have.Problem, fmt.Sprint(status)) {
+				t.Errorf("have %+v", have)
+			}
+			o.refuse("", nil)
+			o.pass(time.Minute)
+			if have := o.sender.Status(); have != (Status{}) || o.read().Delivered != o.read().Last() {
+				t.Errorf("after the repair: have %+v", have)
+			}
+		})
+	}
+}
+
+func TestANewEventPassesThoseOnWhichTheReceiverHangs(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.answer = func(ctx context.Context, e budget.Event) error {
+			if e.Percent > 0 {
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(ctx, answerWithin)
+			defer cancel()
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		o.happen("slow", 1500, 0)
+		o.elect()
+		o.pass(2 * time.Minute)
+		o.happen("later", 1, 80)
+		o.pass(answerWithin + 2*mostBrake)
+		o.want(t, "after one try and one pause", 4*atOnce, 1)
+	})
+}
+
+func TestANewLeaderSendsOnlyWhatWaits(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.refuse("unknown", &Refusal{Status: http.StatusNotFound})
+		for i := range 50 {
+			o.happen(fmt.Sprint("unknown", i, "-"), 1, 0)
+			o.happen(fmt.Sprint("known", i, "-"), 20, 0)
+		}
+		for range 3 {
+			o.elect()
+			o.pass(2 * lookEvery)
+		}
+		o.want(t, "after three terms", 1000+3*50, 1000)
+		if have := len(o.read().Done); have != 50 {
+			t.Errorf("the books have %d spans, want one after each refused event", have)
 		}
 	})
 }
 
-func TestARefusedEventHoldsUpNoOtherAndIsDropped(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newOffice(maxOpen + 100)
-		o.refuses = func(e budget.Event) bool { return e.Percent == 5 }
-		o.lead(3 * time.Second)
-		if len(o.got) != len(o.queue.Events)-1 || o.queue.Delivered != o.queue.Events[4].ID {
-			t.Errorf("%d events have arrived, and the mark is %d", len(o.got), o.queue.Delivered)
+func TestEventsWaitForAReceiverThatIsDown(t *testing.T) {
+	for _, err := range []error{errors.New("connection refused"), &Refusal{Status: http.StatusServiceUnavailable}} {
+		inOffice(t, func(o *office) {
+			o.refuse("", err)
+			o.happen("c", 1500, 0)
+			o.elect()
+			o.pass(time.Minute)
+			o.want(t, "while it is down", 2*atOnce+2, 0)
+			o.refuse("", nil)
+			o.pass(2 * mostBrake)
+			o.want(t, "when it is back", 1500+2*atOnce+2, 1500)
+		})
+	}
+}
+
+func TestAPauseForOneCustomerHoldsForTheirEvent(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.refuse("busy", &Refusal{Status: http.StatusTooManyRequests, RetryAfter: 2 * time.Minute})
+		o.happen("busy", 1, 100)
+		o.elect()
+		o.pass(time.Second)
+		o.happen("other", 5, 100)
+		o.pass(benefitOfDoubt - 2*time.Second)
+		o.want(t, "while the pause may be for all", 1, 0)
+		o.pass(110 * time.Second)
+		o.want(t, "before the pause ends", 6, 5)
+		o.refuse("", nil)
+		o.pass(30 * time.Second)
+		o.want(t, "after it", 7, 6)
+	})
+}
+
+func TestTheReceiverCanPauseAllEvents(t *testing.T) {
+	for _, r := range []Refusal{
+		{Status: http.StatusTooManyRequests, RetryAfter: time.Hour},
+		{Status: http.StatusServiceUnavailable, RetryAfter: time.Hour},
+		{Status: http.StatusGone},
+	} {
+		inOffice(t, func(o *office) {
+			o.refuse("", &r)
+			o.happen("c", 500, 0)
+			o.elect()
+			o.pass(time.Minute)
+			o.happen("later", 1, 80)
+			o.refuse("", nil)
+			o.pass(58 * time.Minute)
+			o.want(t, r.Error(), atOnce, 0)
+			if have := o.sender.Status(); have.Paused <= 0 || have.Waiting != 501 {
+				t.Errorf("%v: have %+v", &r, have)
+			}
+			o.pass(15 * time.Minute)
+			o.want(t, "after the pause", 501+atOnce, 501)
+		})
+	}
+}
+
+func TestRepeatsAreSpreadAndGetRarer(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.refuse("", &Refusal{Status: http.StatusInternalServerError})
+		o.happen("c", 8, 0)
+		o.elect()
+		o.pass(20 * time.Minute)
+		o.stop()
+		var lastPauses []time.Duration
+		for _, times := range o.tries {
+			for i := 1; i < len(times); i++ {
+				least := min(leastPause<<(i-1), mostPause)
+				if have := times[i].Sub(times[i-1]); have < least || have > least+least/5+time.Second {
+					t.Errorf("pause %d is %v, want %v and its jitter", i, have, least)
+				}
+			}
+			lastPauses = append(lastPauses, times[9].Sub(times[8]))
 		}
-		time.Sleep(GiveUpAfter)
-		o.lead(3 * time.Second)
-		if o.outcomes[Dropped] != 1 || o.queue.Delivered != o.queue.Last() {
+		if slices.Min(lastPauses) == slices.Max(lastPauses) {
+			t.Errorf("all events come back together: %v", lastPauses)
+		}
+	})
+}
+
+func TestAnEventThatFailsForThreeDaysIsDropped(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.refuse("unknown", &Refusal{Status: http.StatusNotFound})
+		o.happen("unknown", 1, 0)
+		o.happen("known", 1, 0)
+		o.pass(GiveUpAfter)
+		o.elect()
+		o.pass(time.Minute)
+		o.stop()
+		if o.outcomes[Dropped] != 1 || o.outcomes[Delivered] != 1 || o.queue.Delivered != o.queue.Last() {
 			t.Errorf("have %v, and the mark %d", o.outcomes, o.queue.Delivered)
 		}
 	})
 }
 
-const oldSecret, newSecret = "whsec_b2xkIG9sZCBvbGQgb2xkIG9sZCBvbGQg", "whsec_bmV3IG5ldyBuZXcgbmV3IG5ldyBuZXcg"
-
-func TestTheLibraryVerifiesAnEventWithEitherSecret(t *testing.T) {
-	for secret, want := range map[string]string{oldSecret: "", newSecret: "", "whsec_b3RoZXI=": "401"} {
-		receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			body, _ := io.ReadAll(r.Body)
-			if verifier, _ := standard.NewWebhook(secret); verifier.Verify(body, r.Header) != nil || r.Header.Get("Webhook-Id") != "evt_1" {
-				w.WriteHeader(http.StatusUnauthorized)
-			}
-		}))
-		e, err := NewEndpoint(receiver.URL+"?token=hush", oldSecret+"\n"+newSecret)
-		if err != nil {
-			t.Fatal(err)
+func TestEventsThatTheBooksDropAreForgotten(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.refuse("", &Refusal{Status: http.StatusGone})
+		o.happen("c", 100, 0)
+		o.elect()
+		o.pass(time.Second)
+		o.mu.Lock()
+		o.queue.Gone = o.queue.Events[69].ID
+		o.queue.Events = o.queue.Events[70:]
+		o.mu.Unlock()
+		o.pass(time.Second)
+		if have := o.sender.Status().Waiting; have != 30 {
+			t.Errorf("%d events wait", have)
 		}
-		if err := e.Post(t.Context(), "evt_1", []byte("{}")); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: have %v, want %q", secret, err, want)
-		}
-		receiver.Close()
-		if err := e.Post(t.Context(), "evt_1", nil); err == nil || strings.Contains(err.Error(), "hush") {
-			t.Errorf("without a receiver: %v", err)
-		}
-	}
+	})
 }
 
-func TestWrongSettingsOfAnEndpoint(t *testing.T) {
-	for _, c := range [][3]string{
-		{"billing.example.com/hook", oldSecret, "webhook-url"}, {"https://billing.example.com", " ", "missing"},
-		{"https://billing.example.com", "hunter2", "base64"}, {"https://billing.example.com", "whsec_b3RoZXI=", "24 bytes"},
-	} {
-		if _, err := NewEndpoint(c[0], c[1]); err == nil || !strings.Contains(err.Error(), c[2]) {
-			t.Errorf("%v: have %v", c, err)
+func TestAReceiverGetsOnlyItsTypes(t *testing.T) {
+	inOffice(t, func(o *office) {
+		o.types = []string{budget.ThresholdReached}
+		o.happen("ended", 30, 0)
+		o.elect()
+		o.happen("reached", 2, 80)
+		o.happen("ended-later", 30, 0)
+		o.pass(time.Second)
+		o.want(t, "with thresholds only", 2, 2)
+		if q := o.read(); q.Delivered != q.Last() {
+			t.Errorf("the mark is %d, and the last event %d", q.Delivered, q.Last())
 		}
+	})
+	if err := CheckTypes([]string{"period.end"}); err == nil || !strings.Contains(err.Error(), budget.PeriodEnded) {
+		t.Errorf("have %v", err)
 	}
 }

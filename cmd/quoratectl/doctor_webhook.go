@@ -1,0 +1,49 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const (
+	// failingFor is how long an event may wait while tries fail: a receiver's restart is nothing wrong.
+	failingFor = 30 * time.Second
+	// lateAfter is how long it may wait behind others, as in the alerts.
+	lateAfter = 15 * time.Minute
+)
+
+// checkWebhook returns a check if the leader has a webhook.
+func checkWebhook(nodes []node) []check {
+	for _, n := range nodes {
+		if n.webhook != nil {
+			return []check{judgeWebhook(n.webhook)}
+		}
+	}
+	return nil
+}
+
+func judgeWebhook(s *quoratev1.WebhookStatus) check {
+	const name = "webhook"
+	if s.GetWaiting() == 0 {
+		return result(name, "no event waits", nil, "")
+	}
+	age := time.Duration(s.GetOldestAgeUs()) * time.Microsecond
+	paused := time.Duration(s.GetPausedUs()) * time.Microsecond
+	found := fmt.Sprintf("%s not delivered, the oldest for %v", plural(int(s.GetWaiting()), "event"), age.Round(time.Second))
+	failing := s.GetProblem() != ""
+	if failing {
+		found += "; " + s.GetProblem()
+	}
+	if paused >= time.Second {
+		found += fmt.Sprintf("; nothing is sent for %v", paused.Round(time.Second))
+	}
+	switch {
+	case failing && age+paused > failingFor:
+		return result(name, "", []string{found}, "Repair the receiver: it must answer 2xx, also to events that it ignores")
+	case age > lateAfter:
+		return result(name, "", []string{found}, "Let the receiver answer faster, or choose fewer webhook_events")
+	}
+	return result(name, found, nil, "")
+}
