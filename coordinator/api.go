@@ -32,6 +32,9 @@ func (c Config) validateBilling(bad func(string, ...any)) {
 			bad("%w", err)
 		}
 	}
+	if err := webhook.CheckTypes(c.WebhookEvents); err != nil {
+		bad("%w", err)
+	}
 }
 
 // startAPI serves APIAddr until stop is called.

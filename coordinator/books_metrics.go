@@ -72,6 +72,7 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 		Name: "quorate_customer_records",
 		Help: "Customers that have a record. A cluster may have 1,048,576.",
 	}, (*budget.Books).Records))
+	registerWebhookGauges(reg, n)
 	return m
 }
 

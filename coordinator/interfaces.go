@@ -193,6 +193,7 @@ func (n *Node) Status() rpc.Status {
 		t.mu.Lock()
 		s.Headroom, s.HeadroomOK = t.headroom.worst, t.headroom.seen
 		t.mu.Unlock()
+		s.Webhook = t.webhookStatus()
 	}
 	return s
 }

@@ -45,6 +45,7 @@ quorate_budget_accounts_forgotten_total{instance="c1"}         9x480
 quorate_budget_crowded_total{instance="us-1"}                  9x480
 quorate_webhook_events_total{instance="c1",outcome="dropped"}  9x480
 quorate_webhook_events_total{instance="c1",outcome="failed"}   0+1x480
+quorate_webhook_oldest_event_age_seconds{instance="c1"}        120x480
 quorate_settlements_once_total{instance="us-1",outcome="dropped"}  9x480
 quorate_settlements_once_total{instance="us-1",outcome="deferred"} 0+1x480
 quorate_store_unreadable_records_total{instance="us-1"}        9x480
@@ -85,6 +86,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateTooManyKeys", `quorate_accounts_used_ratio{instance="c1"}`, "0.95x480"},
 		{"QuorateBudgetAccountsForgotten", `quorate_budget_accounts_forgotten_total{instance="c1"}`, "0x300 2048x179"},
 		{"QuorateBudgetsCrowded", `quorate_budget_crowded_total{instance="us-1"}`, "0+1x480"},
+		{"QuorateEventsLate", `quorate_webhook_oldest_event_age_seconds{instance="c1"}`, "0+15x480"},
 		{"QuorateEventsDropped", `quorate_webhook_events_total{instance="c1",outcome="dropped"}`, "0x300 1x179"},
 		{"QuorateSettlementsDropped", `quorate_settlements_once_total{instance="us-1",outcome="dropped"}`, "0x300 1x179"},
 		{"QuorateUnreadableRecords", `quorate_store_unreadable_records_total{instance="us-1"}`, "0x300 1x179"},

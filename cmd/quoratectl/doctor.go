@@ -89,6 +89,7 @@ func (t *tool) examine(ctx context.Context) []check {
 		})
 		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(s.Nodes, regions))
 	}
+	all = append(all, checkWebhook(s.Nodes)...)
 	return append(all, t.checkTLS(s.Nodes), checkCertificates(time.Now(), t.expiry, s.Nodes, regions.GetCertificates()))
 }
 

@@ -115,6 +115,12 @@ groups:
         annotations:
           summary: "The region of agent {{ $labels.instance }} has too many keys whose use of a budget is not booked yet. New users are denied."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetscrowded
+      - alert: QuorateEventsLate
+        expr: max(quorate_webhook_oldest_event_age_seconds) > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "An event has waited {{ $value | humanizeDuration }} for the webhook, so your billing system does not know of it. An event that fails for three days is dropped."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateeventslate
       - alert: QuorateEventsDropped
         expr: sum(increase(quorate_webhook_events_total{outcome="dropped"}[1h])) > 0
         labels: {severity: warning}
