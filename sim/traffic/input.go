@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/sim/traffic/accesslog"
 )
 
@@ -81,6 +82,7 @@ type merged struct {
 	stdin   io.Reader
 	time    string // the field with the time, or empty
 	dates   accesslog.DateOrder
+	proxies *caller.Addresses // nil if none is trusted
 	fields  []accesslog.Field
 	waiting []*source // sorted by their first request
 	open    []*source
@@ -92,6 +94,13 @@ type merged struct {
 // merge finds the first request of each log.
 func merge(o *Options, shapes *shapes) (*merged, error) {
 	m := &merged{stdin: o.Stdin, time: shapes.time, dates: o.DateOrder, fields: shapes.fields}
+	if len(o.TrustedProxies) > 0 {
+		proxies, err := caller.NewAddresses(caller.AddressConfig{Trusted: o.TrustedProxies})
+		if err != nil {
+			return nil, fmt.Errorf("trusted-proxies: %w", err)
+		}
+		m.proxies = proxies
+	}
 	regions := regionsOf(o.Inputs)
 	sized := true
 	for _, in := range o.Inputs {
@@ -137,6 +146,7 @@ func (m *merged) start(s *source) (err error) {
 		return err
 	}
 	s.log.DateOrder = m.dates
+	s.log.Proxies = m.proxies
 	return m.advance(s)
 }
 

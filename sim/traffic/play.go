@@ -38,6 +38,9 @@ type Options struct {
 	// as from the sources of /v1/check, with IPv6Bits of an IPv6 address. The default is 64.
 	AsWritten bool
 	IPv6Bits  int
+	// TrustedProxies are addresses and networks, as in the agents. A client is the last address of X-Forwarded-For and
+	// the connection that is none of them.
+	TrustedProxies []string
 	// DateOrder is for dates like 3/4/2026.
 	DateOrder accesslog.DateOrder
 	// Progress is called from time to time. It may be nil.

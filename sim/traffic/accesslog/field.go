@@ -47,7 +47,7 @@ var (
 				"downstream_remote_address", "downstream_direct_remote_address", "ip_address", "client_address", "source_ip", "client.ip", "httprequest.remoteip",
 				"clienthost", "clientaddr", "c_ip", "client:port", "x_forwarded_for",
 			},
-			clean: address, form: normal.Address,
+			form: normal.Address,
 		},
 		{keys: []string{"path", "uri", "url"}, names: paths, clean: path, form: normal.Path},
 		{keys: []string{"method"}, names: methods},

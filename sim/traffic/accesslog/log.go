@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/caller"
 )
 
 // Request is what one line of a log says.
@@ -25,6 +26,8 @@ type Request struct {
 type Log struct {
 	// DateOrder can be set before the first Next.
 	DateOrder DateOrder
+	// Proxies can be set then, too. With it, an address is the last one of a line that is no trusted proxy.
+	Proxies *caller.Addresses
 	Notes
 
 	name   string
@@ -84,7 +87,7 @@ func New(name string, r io.Reader, time string, fields []Field) (*Log, error) {
 	}
 	w := wanted{}
 	w.add("request", "method", "uri", "date", hostInURL)
-	for _, names := range [][]string{l.times, status, methods, paths, forwarded} {
+	for _, names := range [][]string{l.times, status, methods, paths, forwarded, edgeClient} {
 		w.add(names...)
 	}
 	for _, f := range fields {

@@ -36,6 +36,9 @@ func (l *Log) parse(line unwrapped) (Request, error) {
 	if l.table == nil && l.taken.requests == 0 && cloudFrontLine.MatchString(line.text) {
 		l.table = &table{format: formatW3C, names: cloudFrontColumns}
 	}
+	if l.table == nil && l.taken.requests == 0 {
+		l.table = realTimeTable(line.text)
+	}
 	format, err := l.read(line.text)
 	if err == nil {
 		var r Request
@@ -136,11 +139,13 @@ func (l *Log) valueOf(f Field, from *origin) string {
 		return f.constant
 	}
 	note(&from.names, name)
-	if f.clean != nil {
+	switch {
+	case f.Form == normal.Address:
+		client := l.client(value)
+		l.noteSigns(&from.clientSigns, value, client)
+		value = client
+	case f.clean != nil:
 		value = f.clean(value)
-	}
-	if f.Form == normal.Address {
-		from.checkAddress(value, l.record)
 	}
 	return l.shared(value)
 }

@@ -15,26 +15,13 @@ type taken struct {
 }
 
 type origin struct {
-	names []string // plain
-	// Of an address: how many values were none, and how many differed from what the field forwarder has.
-	noAddress, forwarded int
-	forwarder            string
+	names       []string // plain
+	clientSigns          // of an address
 }
 
 func note(names *[]string, name string) {
 	if !slices.Contains(*names, name) {
 		*names = append(*names, name)
-	}
-}
-
-// checkAddress notes what speaks against a value being the address of the client.
-func (o *origin) checkAddress(value string, r *record) {
-	if !isAddress(value) {
-		o.noAddress++
-	}
-	if name, list := r.first(forwarded); list != "" && address(list) != value {
-		o.forwarded++
-		o.forwarder = name
 	}
 }
 
@@ -70,9 +57,8 @@ func (l *Log) Doubts() (all []string) {
 		if o.noAddress > l.taken.requests/2 {
 			all = append(all, fmt.Sprintf("Most values of %s are no addresses. If %s is in another field, name it with --map %s=FIELD.", from, key, key))
 		}
-		if o.forwarded > l.taken.requests/2 {
-			all = append(all, fmt.Sprintf("%s is from %s, which may be a load balancer: most lines have another address in %s. To count that, add --map %s=%[3]s.",
-				key, from, l.record.spelled(o.forwarder), key))
+		if doubt := l.proxyDoubt(o.clientSigns, key, from); doubt != "" {
+			all = append(all, doubt)
 		}
 	}
 	if l.clock.minutes {
