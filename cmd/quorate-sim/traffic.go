@@ -29,6 +29,7 @@ type trafficOptions struct {
 	fields    []string
 	asWritten bool
 	ipv6Bits  int
+	proxies   []string
 	dates     string
 	maxDenied percentage
 	chart     string
@@ -83,7 +84,8 @@ The keys remote_address, path, method, host and user are found in each format, a
 keys in a field or header with the same name. --map names another field, or a constant
 for all requests in double quotes. --map time=FIELD names the field with the time.
 Paths, hosts and addresses count in the normal form that the sources of /v1/check give
-them. If Envoy asks the agents, add --as-written.
+them. If Envoy asks the agents, add --as-written. Behind load balancers, name them with
+--trusted-proxies: the client is then the last address of X-Forwarded-For that is none.
 
 Ctrl-C ends it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
@@ -100,6 +102,8 @@ would be denied than --max-denied allows.`,
 	f.StringArrayVar(&o.fields, "map", nil, "take a key of a descriptor from a field of the log, as `KEY=FIELD`; may be repeated")
 	f.BoolVar(&o.asWritten, "as-written", false, "count paths, hosts and addresses as the log has them, as the agents do for Envoy")
 	f.IntVar(&o.ipv6Bits, "ipv6-prefix-length", normal.IPv6Bits, "how many `BITS` of an IPv6 address count, as in the agents")
+	f.StringSliceVar(&o.proxies, "trusted-proxies", nil,
+		"addresses or `NETWORKS` of the proxies before the gateway, like 10.0.0.0/8, as in the agents")
 	f.StringVar(&o.dates, "date-order", "", "how to read a date like 3/4/2026: dmy or mdy")
 	f.Var(&o.maxDenied, "max-denied", "exit with code 1 if a larger share would be denied, for example 0.5%")
 	f.StringVar(&o.chart, "chart", "", "also draw the result into `FILE`, as HTML")
@@ -129,7 +133,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	p := progress{out: c.ErrOrStderr(), terminal: logging.Terminal(c.ErrOrStderr()), began: began}
 	r, err := traffic.Play(c.Context(), traffic.Options{
 		Rules: found.Sources, Dialect: o.dialect, Domain: o.domain, Inputs: inputs, Stdin: c.InOrStdin(), Map: o.fields,
-		AsWritten: o.asWritten, IPv6Bits: o.ipv6Bits, DateOrder: dates,
+		AsWritten: o.asWritten, IPv6Bits: o.ipv6Bits, DateOrder: dates, TrustedProxies: o.proxies,
 		Progress: func(at traffic.Progress) {
 			if at.Requests == 0 {
 				began = time.Now() // the estimate is for the second reading, which takes most of the time
