@@ -9,7 +9,6 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Node is what the services need from the node. All methods are called concurrently. Sync, Report,
@@ -87,7 +86,7 @@ type Status struct {
 	TimeZoneData string
 	TimeZones    map[string]string
 	// Webhook is nil unless the node leads, and has a webhook.
-	Webhook *quoratev1.WebhookStatus
+	Webhook *WebhookStatus
 }
 
 // Member is one member of the cluster: a node with its data directory. Answers is set at a leader that the

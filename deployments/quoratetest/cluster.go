@@ -59,6 +59,8 @@ type Config struct {
 	APIAddr string
 	// WebhookURL and WebhookSecret are those of coordinator.Config.
 	WebhookURL, WebhookSecret string
+	// WebhookEvents is that of coordinator.Config, too.
+	WebhookEvents []string
 	// TrustedProxies is the trusted_proxies of all agents: the load balancers before the gateways.
 	TrustedProxies []string
 	// Logger gets the log of coordinator and agents. Default: there is no log.
@@ -197,7 +199,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: grpc, Regions: weights, Listen: p.listen,
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Stall: time.Minute, Transfer: drain},
 		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version, WhyNoRules: cfg.WhyNoRules,
-		APIAddr: api, WebhookURL: cfg.WebhookURL, WebhookSecret: cfg.WebhookSecret,
+		APIAddr: api, WebhookURL: cfg.WebhookURL, WebhookSecret: cfg.WebhookSecret, WebhookEvents: cfg.WebhookEvents,
 	}); err != nil {
 		return err
 	}
