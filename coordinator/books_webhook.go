@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"time"
@@ -13,7 +14,6 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // warnEvery is how often the log says that the webhook fails.
@@ -73,27 +73,21 @@ func (t *term) markDelivered(ctx context.Context, upTo uint64, done []budget.Spa
 }
 
 // webhookStatus returns nil without a webhook.
-func (t *term) webhookStatus() *quoratev1.WebhookStatus {
+func (t *term) webhookStatus() *rpc.WebhookStatus {
 	sender := t.sender.Load()
 	if sender == nil {
 		return nil
 	}
-	s := sender.Status()
-	return &quoratev1.WebhookStatus{
-		Waiting:     int64(s.Waiting),
-		OldestAgeUs: s.OldestAge.Microseconds(),
-		Problem:     s.Problem,
-		PausedUs:    s.Paused.Microseconds(),
-	}
+	return new(rpc.WebhookStatus(sender.Status()))
 }
 
 func registerWebhookGauges(reg prometheus.Registerer, n *Node) {
-	status := func() webhook.Status {
-		t := n.serving.Load()
-		if t == nil || t.sender.Load() == nil {
-			return webhook.Status{}
+	status := func() *rpc.WebhookStatus {
+		none := &rpc.WebhookStatus{}
+		if t := n.serving.Load(); t != nil {
+			return cmp.Or(t.webhookStatus(), none)
 		}
-		return t.sender.Load().Status()
+		return none
 	}
 	waiting := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quorate_webhook_events_waiting",
