@@ -106,7 +106,8 @@ func TestInitSetsUpACluster(t *testing.T) {
 				t.Skip(err)
 			}
 			body := fmt.Sprintf(`{"domain": "shop", "keys": {"customer": %q}, "amount": 7, "id": "1"}`, program)
-			out, err := shell("cluster/billing", script, "URL=https://"+host(node)+":7690/v1/customers/top-up", "BODY="+body)
+			url := "https://" + host(node) + ":7690/v1/customers/top-up"
+			out, err := shell("cluster/billing", script, "URL="+url, "BODY="+body)
 			var answer struct{ Customer struct{ Balance float64 } }
 			if err != nil || json.Unmarshal([]byte(out), &answer) != nil || answer.Customer.Balance != 7 {
 				t.Errorf("have %s, %v", out, err)
@@ -116,7 +117,8 @@ func TestInitSetsUpACluster(t *testing.T) {
 
 	// A cost needs the client token, and this one makes an event.
 	await(t, "a request costs 60", func() error {
-		_, err := shell("cluster/clients", `curl -sSf --noproxy '*' -H "Authorization: Bearer $(cat client-token)" "$URL"`,
+		_, err := shell("cluster/clients",
+			`curl -sSf --noproxy '*' -H "Authorization: Bearer $(cat client-token)" "$URL"`,
 			"URL=http://"+host(4)+":8080/v1/check?domain=shop&customer=ann&hits=60")
 		return err
 	})
@@ -148,7 +150,9 @@ func receiveWebhooks(t *testing.T, secretFile string) (url string, signed <-chan
 		}
 		return hook.Verify(body, r.Header)
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { results <- verify(r) }))
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		results <- verify(r)
+	}))
 	t.Cleanup(server.Close)
 	return server.URL, results
 }

@@ -36,7 +36,7 @@ func receiveCommand(o *options, s *settings.Settings) *cobra.Command {
 				return cli.Fail(cli.Usage, errors.New("the setting `restore` names no file"), help)
 			}
 			if o.startedBefore() {
-				return cli.Fail(cli.No, fmt.Errorf("the node in %s has started, and takes no backup any more", o.DataDir),
+				return cli.Fail(cli.No, fmt.Errorf("the node in %s has started, and takes no backup", o.DataDir),
 					"To restore another one, begin again with empty data directories on all nodes.")
 			}
 			b, err := o.receive(c.InOrStdin(), log)

@@ -54,7 +54,8 @@ func (o options) backup(log *slog.Logger) (*backup.Backup, error) {
 	b, err := o.openBackup(log)
 	switch {
 	case o.startedBefore() && err == nil:
-		log.Info("the data directory is not empty. If it has a cluster, the backup in the setting `restore` is not used")
+		log.Info("the data directory is not empty. " +
+			"If it has a cluster, the backup in the setting `restore` is not used")
 	case o.startedBefore():
 		log.Warn("the backup in the setting `restore` cannot be read. Only a new cluster needs it: "+
 			"otherwise remove the setting", slog.Any("error", err))

@@ -30,7 +30,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 			path := args[0]
 			inFolder := path != "-" && isFolder(path)
 			if c.Flags().Changed("keep") && (keep < 1 || !inFolder) {
-				return cli.Fail(cli.Usage, errors.New("--keep needs a number from 1 on, and a folder that exists as FILE"),
+				return cli.Fail(cli.Usage, errors.New("--keep needs a number above 0, and a folder that exists"),
 					"See "+c.CommandPath()+" --help.")
 			}
 			if err := t.load(); err != nil {

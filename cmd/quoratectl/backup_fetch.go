@@ -91,7 +91,7 @@ func joinParts(
 	}
 	whole := &fetched{}
 	if whole.head, whole.unreadable = backup.Read(first.GetJson()); whole.unreadable != nil {
-		return whole, nil
+		return whole, nil //nolint:nilerr // no other node is asked for this
 	}
 	var broken error // of the stream, with its status
 	accounts := func(yield func(string, error) bool) {

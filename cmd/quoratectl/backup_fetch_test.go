@@ -44,7 +44,8 @@ func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*fetched, er
 	quoratev1.RegisterBackupsServer(server, s)
 	go server.Serve(l) //nolint:errcheck // ends with Stop
 	defer server.Stop()
-	return (&tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}).fetchBackup(t.Context(), io.Discard)
+	ctl := &tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}
+	return ctl.fetchBackup(t.Context(), io.Discard)
 }
 
 func TestABackupInPartsBecomesOneFile(t *testing.T) {
@@ -60,7 +61,9 @@ func TestABackupInPartsBecomesOneFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if b, err := backup.Read(text); err != nil || len(b.Accounts) != 2 || b.Accounts[1].Used != 3 || !strings.Contains(string(text), `"release": "test"`) {
+	b, err := backup.Read(text)
+	named := strings.Contains(string(text), `"release": "test"`)
+	if err != nil || len(b.Accounts) != 2 || b.Accounts[1].Used != 3 || !named {
 		t.Errorf("have %v:\n%s", err, text)
 	}
 }

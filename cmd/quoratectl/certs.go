@@ -150,7 +150,7 @@ func (t *tool) certsIssue() *cobra.Command {
 	}
 	o.flags(c, 365)
 	c.Flags().StringSliceVar(&hosts, "host", nil,
-		"host name or IP address, which HTTPS clients check: for coordinators with api_addr, and for agents with TLS ports")
+		"host name or IP address that HTTPS clients check: for coordinators with api_addr, and agents with TLS ports")
 	return c
 }
 

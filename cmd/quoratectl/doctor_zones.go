@@ -7,7 +7,7 @@ import (
 )
 
 // checkZones says which time zone data the nodes have. Different data is wrong if it gives a zone of the rules other
-// clocks, because periods would then end as the leader of the day thinks. There is no check if no node says what it has.
+// clocks, because periods would then end as the leader of the day thinks. Releases up to 0.2.0 get no check.
 func checkZones(nodes []node) []check {
 	by := map[string][]string{}
 	digests := map[string]string{}

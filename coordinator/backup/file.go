@@ -56,7 +56,8 @@ func Decode(r io.Reader) (*Backup, error) {
 	s, err := split(r)
 	var f file
 	if err == nil {
-		// This reads the versions even if another field has a wrong type. Accounts of a later version may be unreadable.
+		// This reads the versions even if another field has a wrong type. A later version explains an
+		// unreadable account, so that is reported last.
 		err = cmp.Or(json.Unmarshal(s.head, &f), s.unreadable)
 	}
 	switch {

@@ -92,7 +92,9 @@ var listens = map[string]map[string]string{
 		"QUORATE_RAFT_ADDR": ":7601", "QUORATE_GRPC_ADDR": ":7600", "QUORATE_ADMIN_ADDR": "127.0.0.1:7680",
 		"QUORATE_API_ADDR": "",
 	},
-	"quorate-agent": {"QUORATE_HTTP_ADDR": ":8080", "QUORATE_GRPC_ADDR": ":8081", "QUORATE_ADMIN_ADDR": "127.0.0.1:6070"},
+	"quorate-agent": {
+		"QUORATE_HTTP_ADDR": ":8080", "QUORATE_GRPC_ADDR": ":8081", "QUORATE_ADMIN_ADDR": "127.0.0.1:6070",
+	},
 }
 
 // command returns a command that runs in a container, and does not start it. mounts are folders of this machine

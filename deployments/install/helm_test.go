@@ -27,7 +27,7 @@ func TestCharts(t *testing.T) {
 		{"coordinator", "regions.us=1,certificates="},
 		{"coordinator", "regions.us=1,envoyGateway=true"},
 		{"coordinator", manyServers},
-		{"coordinator", selling + ",domain=example.com,restore=true,backup.schedule=@hourly,backup.upload.image=uploader"},
+		{"coordinator", selling + ",domain=example.com,restore=true,backup.schedule=@hourly,backup.upload.image=up"},
 		{"coordinator", "regions.us=1,certificates=,backup.schedule=@hourly,backup.claim=backups"},
 		{"coordinator", "regions.us=1,replicas=1,nodes={us-0,eu-0,ap-0},domain=example.com,loadBalancerAnnotations.a=b,storageClass=s"},
 		{"agent", "region=us,coordinators={a:7600,b:7600},redis=built-in,certificates="},

@@ -51,7 +51,9 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		"imagePullSecrets: - name: registry", "serviceAccountName: limiter", "priorityClassName: high", "pool: core",
 		"tolerations: - key: core", "key: spot", `prometheus.io/scrape: "true"`, "team: platform",
 	}
-	extras := []string{"OTEL_SERVICE_NAME", "QUORATE_LOG_FORMAT value: text", "mountPath: /zones", "configMap: name: zones"}
+	extras := []string{
+		"OTEL_SERVICE_NAME", "QUORATE_LOG_FORMAT value: text", "mountPath: /zones", "configMap: name: zones",
+	}
 	for _, tt := range []struct {
 		object string
 		want   []string
@@ -65,7 +67,8 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		{coordinator["Service/q-0"], []string{"port: 7690"}},
 		{coordinator["CronJob/q-backup"], placed},
 		{coordinator["CronJob/q-backup"], []string{
-			"claimName: safe", "containers: - image: uploader", "initContainers: - command: - quoratectl", "suspend: false",
+			"claimName: safe", "containers: - image: uploader", "initContainers: - command: - quoratectl",
+			"suspend: false",
 		}},
 		{agent["Deployment/q"], placed},
 		{agent["Deployment/q"], extras},
@@ -100,7 +103,8 @@ func TestValuesThatCannotWorkAreRefused(t *testing.T) {
 		{"coordinator", "regions.us=1,settings.webhook_secret.name=hook", "key"},
 		{"agent", "region=us,coordinators={a:7600}", "name the URL"},
 	} {
-		out, err := exec.Command("helm", "template", released(t, tt.chart+"_chart.tgz"), "--set", tt.values).CombinedOutput()
+		chart := released(t, tt.chart+"_chart.tgz")
+		out, err := exec.Command("helm", "template", chart, "--set", tt.values).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), tt.want) {
 			t.Errorf("%s: have %v, %s", tt.values, err, out)
 		}

@@ -13,7 +13,8 @@ func TestTheImageGetsZonesAndTheirVersion(t *testing.T) {
 		t.Error("an empty folder is accepted")
 	}
 	if err := os.CopyFS(folder, fstest.MapFS{
-		"Europe/London": {Data: []byte("TZif2")}, "Europe/__init__.py": {}, "tzdata.zi": {Data: []byte("# version 2026f")},
+		"Europe/London": {Data: []byte("TZif2")}, "Europe/__init__.py": {},
+		"tzdata.zi": {Data: []byte("# version 2026f")},
 	}); err != nil {
 		t.Fatal(err)
 	}

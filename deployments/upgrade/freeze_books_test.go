@@ -66,7 +66,8 @@ func (s *story) firstPayers(t *testing.T) {
 	s.pay(t, "us", "customer=ann", 1200) // 300 of them from the balance
 	s.setRecord(t, "customer=unused", 50_000, "2024-01-31")
 	s.topUp(t, "credit=bob", "order-1", 900)
-	for _, who := range []string{"customer=plain", "berlin=ann", "drip=ann", "rolling=ann", "secret=key", "credit=bob"} {
+	others := []string{"customer=plain", "berlin=ann", "drip=ann", "rolling=ann", "secret=key", "credit=bob"}
+	for _, who := range others {
 		s.pay(t, "eu", who, 300)
 		s.pay(t, "us", who, 7)
 	}
@@ -132,7 +133,8 @@ func (s *story) topUp(t *testing.T, who, id string, amount int64) {
 func (s *story) block(t *testing.T, who string, until *timestamppb.Timestamp) {
 	t.Helper()
 	operate(t, quoratev1.NewBlocksClient(s.conn).AddBlocks, &quoratev1.AddBlocksRequest{
-		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: keyName(who).GetEntries()}}, Until: until, Reason: "abuse",
+		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: keyName(who).GetEntries()}},
+		Until: until, Reason: "abuse",
 	})
 }
 

@@ -213,7 +213,9 @@ func keyName(who string) *quoratev1.KeyName {
 // setLimit gives a new customer another limit of the rule window for three days.
 func (s *story) setLimit(t *testing.T, who string, requests int64) {
 	t.Helper()
-	operate(t, s.admin().SetLimit, &quoratev1.SetLimitRequest{Key: keyName(who), Limit: fmt.Sprint(requests, "/12hours"), ForS: 3 * 86400, Reason: "a campaign"})
+	operate(t, s.admin().SetLimit, &quoratev1.SetLimitRequest{
+		Key: keyName(who), Limit: fmt.Sprint(requests, "/12hours"), ForS: 3 * 86400, Reason: "a campaign",
+	})
 	s.left[who] = requests
 }
 

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -35,7 +36,7 @@ func TestTheSourceIsTheFirstThatHasZones(t *testing.T) {
 		{"package time cannot read this archive", packed, system, "2025b in " + system, "zip -0"},
 	} {
 		have, err := source(tt.chosen, []string{tt.system})
-		saysWhy := err == nil && tt.unused == "" || err != nil && tt.unused != "" && strings.Contains(err.Error(), tt.unused)
+		saysWhy := (err == nil) == (tt.unused == "") && strings.Contains(fmt.Sprint(err), tt.unused)
 		if !strings.HasPrefix(have, tt.want) || !saysWhy {
 			t.Errorf("%s: have %q, %v", tt.reason, have, err)
 		}

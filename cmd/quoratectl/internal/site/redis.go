@@ -54,7 +54,8 @@ func (s *Site) checkRedis(a, b Agent) error {
 	shared := a.Redis == b.Redis && a.Redis != "embedded" && (neighbours || !onOwnMachine.MatchString(a.Redis))
 	switch {
 	case a.Region == b.Region && !shared:
-		return fmt.Errorf("the agents of %s need one Redis that all of them reach; name it with --redis %[1]s=URL", a.Region)
+		return fmt.Errorf("the agents of %s need one Redis that all of them reach; name it with --redis %[1]s=URL",
+			a.Region)
 	case a.Region != b.Region && shared:
 		return fmt.Errorf("%s and %s would share %s, and each region needs its own; name it with --redis %[2]s=URL",
 			a.Region, b.Region, a.Redis)

@@ -162,7 +162,7 @@ func (s *Site) checkBilling() error {
 	u, err := url.Parse(s.WebhookURL)
 	isWeb := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 	if s.WebhookURL != "" && !isWeb {
-		problems = append(problems, errors.New("--webhook-url: write an address like https://billing.example.com/quorate"))
+		problems = append(problems, errors.New("--webhook-url: write an address like https://example.com/quorate"))
 	}
 	return errors.Join(problems...)
 }
