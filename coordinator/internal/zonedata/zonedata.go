@@ -87,7 +87,7 @@ func Digest(zone *time.Location, now time.Time) string {
 		local := at.In(zone)
 		// A file may also have bounds at which only a name changes, or nothing.
 		if _, offset := local.Zone(); offset != last {
-			fmt.Fprintln(sum, at.Unix(), offset)
+			fmt.Fprintln(sum, at.Sub(from), offset)
 			last = offset
 		}
 		_, end := local.ZoneBounds()
