@@ -33,7 +33,8 @@ type Budget struct {
 // budgets is what a Set knows of its budgets.
 type budgets struct {
 	all       []Budget
-	counters  map[Entry]int // in all, by domain and name
+	counters  map[Entry]int  // in all, by domain and name
+	classes   map[string]int // in all
 	calendars []Calendar
 }
 
@@ -239,6 +240,10 @@ func (b *builder) indexBudgets() {
 			}
 		}
 	}
+	index.classes = make(map[string]int, len(index.all))
+	for i, c := range index.all {
+		index.classes[c.Limit.class] = i
+	}
 	delete(calendars, "")
 	index.calendars = slices.Sorted(maps.Keys(calendars))
 }
@@ -254,10 +259,10 @@ func (bs *budgets) add(r *Rule, limit int) {
 		c.Only = quota.Key(r.AppendBudgetKey(nil, r.Domain, entries, limit))
 	}
 	if l.Counter == "" {
-		l.class, bs.all = r.ID+"#"+escapeLabel(l.Name, "#"), append(bs.all, c)
+		l.class, bs.all = limitClass(r, l.Name), append(bs.all, c)
 		return
 	}
-	l.class = escapeLabel(r.Domain, "/") + counterSpan + escapeLabel(l.Counter, "/")
+	l.class = counterClass(r.Domain, l.Counter)
 	switch i, ok := bs.counters[Entry{r.Domain, l.Counter}]; {
 	case !ok:
 		bs.counters[Entry{r.Domain, l.Counter}], bs.all = len(bs.all), append(bs.all, c)

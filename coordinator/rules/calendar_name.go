@@ -9,7 +9,7 @@ import (
 )
 
 // Calendar says where the fixed windows of a budget begin, as "1 month Europe/Berlin" or as "86400 second epoch". It is empty for other
-// algorithms. A phase follows as " month/day/second", and a customer's anchor as " @month/day". The log has these names, so they never
+// algorithms. A phase follows as " month/day/second", and a customer's anchor as " @month/day[/second]". The log has these names, so they never
 // change.
 type Calendar string
 
@@ -47,8 +47,8 @@ func (c Calendar) At(unix quota.Micros) (Window, error) {
 	l, unit := Limit{Algorithm: FixedWindow}, ""
 	name, anchor, anchored := strings.Cut(string(c), anchorMark)
 	n, _ := fmt.Sscanf(name, "%d %s %s %d/%d/%d", &l.Multiplier, &unit, &l.TimeZone, &l.phase.month, &l.phase.day, &l.phase.second)
-	_, err := fmt.Sscanf(anchor, "%d/%d", &l.phase.month, &l.phase.day)
-	if n != 3 && n != 6 || anchored && err != nil || l.Multiplier == 0 || !slices.Contains(unitsByLength, unit) {
+	own, _ := fmt.Sscanf(anchor, "%d/%d/%d", &l.phase.month, &l.phase.day, &l.phase.second)
+	if n != 3 && n != 6 || anchored && own < 2 || l.Multiplier == 0 || !slices.Contains(unitsByLength, unit) {
 		return Window{}, fmt.Errorf("%q is no calendar", c)
 	}
 	l.Unit = Unit(slices.Index(unitNames, unit))

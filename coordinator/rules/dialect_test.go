@@ -90,7 +90,7 @@ func TestDiffShowsTheDialect(t *testing.T) {
 	for unit, want := range map[string]string{
 		"hour": "dialect none → envoyproxy",
 		"day": "dialect none → envoyproxy; standing_share 0.9 → 0.1; algorithm token_bucket → fixed_window; align none → epoch; time_zone none → UTC; " +
-			"what was used does not count any more",
+			"what was used still counts",
 	} {
 		sources := oneRule("", "rate_limit: {requests_per_unit: 5, unit: "+unit+"}")
 		old, _ := Parse(sources)

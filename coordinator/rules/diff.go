@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // ChangeKind says what happened to a rule.
@@ -33,14 +35,18 @@ type Change struct {
 // Diff returns the differences between two sets, sorted by rule. It compares rules, not
 // documents. Moving a rule is a change only if two patterns overlap and the other one is now
 // found first.
-func Diff(old, new *Set) []Change {
+func Diff(old, new *Set) []Change { return DiffAt(old, new, quota.NewestVersion) }
+
+// DiffAt is Diff in a cluster of some version, which decides what becomes of counts.
+func DiffAt(old, new *Set, cluster quota.ClusterVersion) []Change {
 	was, is := old.facts(), new.facts()
+	fates := newFates(old, new, cluster)
 	var changes []Change
 	for id, b := range is {
 		if a, ok := was[id]; !ok {
 			changes = append(changes, Change{RuleID: id, Kind: Added, Detail: b.summary()})
 		} else {
-			changes = append(changes, a.difference(b, id)...)
+			changes = append(changes, a.difference(b, id, fates)...)
 		}
 	}
 	for id, a := range was {
@@ -213,6 +219,9 @@ func (l Limit) facts() []fact {
 	if l.Counter != "" {
 		f = append(f, fact{"counter", l.Counter})
 	}
+	if l.renamed {
+		f = append(f, fact{"was", strconv.Quote(l.was)})
+	}
 	if l.InFixedWindows() {
 		f = append(f, fact{"align", l.Align.String()}, fact{"time_zone", l.TimeZone})
 	}
@@ -285,7 +294,7 @@ func (f facts) summary() string {
 
 // difference lists the facts that differ, as "name old → new". There is one change for the rule with its only limit, and
 // one for each limit with a name.
-func (f facts) difference(g facts, id string) (changes []Change) {
+func (f facts) difference(g facts, id string, fates fates) (changes []Change) {
 	names := map[string]bool{"": true}
 	for _, limits := range []map[string][]fact{f.limits, g.limits} {
 		for name := range limits {
@@ -302,17 +311,15 @@ func (f facts) difference(g facts, id string) (changes []Change) {
 			all = append(compare(f.rule, g.rule), all...)
 		}
 		var details, rates []string
-		again := false
 		for _, d := range all {
-			again = again || beginsAnew(d)
 			change := show(d.old) + " → " + show(d.now)
 			details = append(details, strings.TrimSpace(d.name+" "+change))
 			if d.name == "limit" {
 				rates = append(rates, prefixOf(name)+change)
 			}
 		}
-		if again {
-			details = append(details, "what was used does not count any more")
+		if fate := fates.of(id, name, all); fate != "" {
+			details = append(details, fate)
 		}
 		if len(all) > 0 {
 			changes = append(changes, Change{RuleID: id, Kind: Changed, Detail: prefixOf(name) + strings.Join(details, "; "), Rates: strings.Join(rates, "; ")})

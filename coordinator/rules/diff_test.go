@@ -56,7 +56,7 @@ func TestDiff(t *testing.T) {
 			[]string{"added d#override: the limits of requests that no rule matches are ignored"}},
 		{"another time zone, and another algorithm", doc("- {key: a, rate_limit: {unit: day, requests_per_unit: 10, quota: {algorithm: fixed_window}}}", "- {key: b, "+limit+"}"),
 			doc("- {key: a, rate_limit: {unit: day, requests_per_unit: 10, quota: {algorithm: fixed_window, time_zone: Europe/Berlin}}}", "- {key: b, rate_limit: {unit: minute, requests_per_unit: 10, quota: {algorithm: sliding_window_log}}}"),
-			[]string{"changed d/a: time_zone UTC → Europe/Berlin; what was used does not count any more", "changed d/b: standing_share 0.9 → 0.1; algorithm token_bucket → sliding_window_log; what was used does not count any more"}},
+			[]string{"changed d/a: time_zone UTC → Europe/Berlin; what was used still counts", "changed d/b: standing_share 0.9 → 0.1; algorithm token_bucket → sliding_window_log; what was used does not count any more"}},
 		{"an unlimited rule", doc("- {key: a, " + limit + "}"), doc("- {key: a, rate_limit: {unlimited: true}}"),
 			[]string{"changed d/a: unlimited none → true; limit 10 per minute → none"}},
 	} {

@@ -124,10 +124,12 @@ var ErrUnits = errors.New("hits_per_request of a limit has changed")
 
 // SameUnits returns ErrUnits if a limit has another hits_per_request than before.
 func SameUnits(old, new *Set) error {
-	now := new.limitsByID()
+	now, moves := new.limitsByID(), MovesOf(old, new)
 	for id, was := range old.limitsByID() {
 		is := now[id]
-		if is == nil || is.InFixedWindows() != was.InFixedWindows() || is.Window != was.Window {
+		if to := moves.To(was.class); to != "" {
+			is = new.budgets.all[new.budgets.classes[to]].Limit
+		} else if is == nil || is.InFixedWindows() != was.InFixedWindows() || is.Window != was.Window {
 			continue // it begins anew
 		}
 		if max(1, was.HitsPerRequest) != max(1, is.HitsPerRequest) {

@@ -36,7 +36,7 @@ const (
 
 var (
 	limitKeys = []string{"unit", "requests_per_unit", "unlimited", "name", "replaces", "unit_multiplier", "quota"}
-	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts", "prepaid", "notify_at"}
+	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts", "prepaid", "notify_at", "was"}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
 	replacesKeys    = []string{"name"}
@@ -96,6 +96,7 @@ func (b *builder) listedLimits(rule *Rule, f field) {
 		rule.Limits = append(rule.Limits, l.limit)
 	}
 	rule.replace(all)
+	checkFormerNames(rule, f)
 }
 
 // replace collects what the limits of a rule replace. It reports limits of the rule itself.
@@ -147,6 +148,7 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {
 		l.prepay(q, unit, requests, multiplier)
 		b.notify(q.Get("notify_at"), l)
+		b.was(q.Get("was"), l)
 		return parsed, true
 	}
 	if !unit.Exists() {
@@ -180,6 +182,7 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	b.starts(q.Get("starts"), l)
 	b.notify(q.Get("notify_at"), l)
 	b.counter(rule, l, q)
+	b.was(q.Get("was"), l)
 	return parsed, true
 }
 

@@ -110,6 +110,9 @@ type Limit struct {
 	notifyAt []uint32
 	// temporary says that the number is that of a single key: see Set.With.
 	prepaid, temporary bool
+	// renamed says that the budget takes the accounts of the limit or the counter that was called was.
+	renamed bool
+	was     string
 
 	windows *windows // nil without windows
 	// reset renames a key, see quota.KeyLimit. If the limit has fixed windows, it renames that of

@@ -120,6 +120,7 @@ descriptors:
         counter: quarter        # limits with this name share one count for each account
         starts: February 1 06:00 # also sunday, 17 or "06:00"; default: midnight, Monday, 1 January
         notify_at: [80%, 100%]  # an event when a customer has used so much
+        was: season             # takes the accounts of the limit or counter that had this name
 
   # No period: each wallet spends what `quoratectl customers top-up` has given it.
   - key: wallet

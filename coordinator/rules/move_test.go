@@ -1,0 +1,109 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func shopWith(t *testing.T, descriptors string) *Set {
+	t.Helper()
+	set, err := Parse([]quota.Source{{Name: "shop.yaml", Text: "{domain: shop, descriptors: [" + descriptors + "]}"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+// perOrg returns a descriptor with limits that are written NAME/UNIT/QUOTA. A single one may lack its name.
+func perOrg(limits ...string) string {
+	var items []string
+	for _, l := range limits {
+		f := strings.Split(l, "/")
+		item := fmt.Sprintf("unit: %s, requests_per_unit: 90, quota: {%s}", f[1], f[2])
+		if f[0] == "" {
+			return "{key: org, rate_limit: {" + item + "}}"
+		}
+		items = append(items, "{name: "+f[0]+", "+item+"}")
+	}
+	return "{key: org, rate_limits: [" + strings.Join(items, ", ") + "]}"
+}
+
+func TestWhereAnEditTakesAnAccount(t *testing.T) {
+	inPlan := func(rule string) string { return "{key: plan, value: pro, descriptors: [" + rule + "]}" }
+	hashed := func(rule string) string { return strings.Replace(rule, "key: org", "key: org, hash_value: true", 1) }
+	plain, counted := perOrg("/month/"), perOrg("/month/counter: calls")
+	digest := "==" + Digest("acme")
+	for name, c := range map[string]struct{ old, new, key, heir, says string }{
+		"a rate beside it":   {plain, perOrg("fast/second/", "plan/month/"), "org=acme", "org=acme#plan", countMoved},
+		"a day beside it":    {plain, perOrg("daily/day/", "plan/month/"), "org=acme", "org=acme#plan", countMoved},
+		"another name":       {perOrg("a/month/"), perOrg("b/month/"), "org=acme#a", "org=acme#b", countMoved},
+		"no name":            {perOrg("a/month/"), plain, "org=acme#a", "org=acme", countMoved},
+		"a counter":          {plain, counted, "org=acme", "org=acme##counter+calls", countMoved},
+		"a counter of plans": {inPlan(plain), inPlan(counted), "plan=pro|org=acme", "org=acme##counter+calls", countMoved},
+		"no counter":         {inPlan(counted), inPlan(plain), "org=acme##counter+calls", "plan=pro|org=acme", countMoved},
+		"a hidden value":     {hashed(plain), hashed(counted), "org" + digest, "org" + digest + "##counter+calls", countMoved},
+		"another counter": {
+			counted, perOrg("/month/counter: hits"), "org=acme##counter+calls", "org=acme##counter+hits", countMoved,
+		},
+		"two heirs, one named": {plain, perOrg("a/month/", `b/month/was: ""`), "org=acme", "org=acme#b", countMoved},
+		"another time zone": {
+			perOrg("/month/algorithm: fixed_window"), perOrg("/month/algorithm: fixed_window, time_zone: Asia.Tokyo"),
+			"org=acme", "org=acme", countKept,
+		},
+		"two heirs":           {plain, perOrg("a/month/", "b/month/"), "org=acme", "", ""},
+		"one of two removed":  {perOrg("a/day/", "b/month/"), perOrg("b/month/"), "org=acme#a", "", ""},
+		"another unit":        {plain, perOrg("/hour/"), "org=acme", "", countLost},
+		"other hits":          {plain, perOrg("a/month/hits_per_request: 100"), "org=acme", "", ""},
+		"hashed":              {plain, hashed(plain), "org=acme", "", countLost},
+		"no longer hashed":    {hashed(plain), plain, "org" + digest, "", countLost},
+		"a counter is hashed": {counted, hashed(counted), "org=acme##counter+calls", "", countLost},
+	} {
+		old, new := shopWith(t, c.old), shopWith(t, strings.ReplaceAll(c.new, "Asia.", "Asia/"))
+		_, was := old.BudgetOf(quota.Key("shop|" + c.key))
+		if was == nil {
+			t.Fatalf("%s: no budget counts %s", name, c.key)
+		}
+		heir, l := NewEdit(old, new, quota.InvoiceVersion).Keeps(quota.Key("shop|"+c.key), was)
+		if (l != nil) != (c.heir != "") || l != nil && string(heir) != "shop|"+c.heir {
+			t.Errorf("%s: have %q with the limit %v, want %q", name, heir, l, c.heir)
+		}
+		if diff := fmt.Sprint(Diff(old, new)); !strings.Contains(diff, c.says) {
+			t.Errorf("%s: the diff %s does not say %q", name, diff, c.says)
+		}
+		if KeepsClasses(old, new) != (c.heir == c.key) {
+			t.Errorf("%s: KeepsClasses is %v", name, c.heir != c.key)
+		}
+	}
+}
+
+func TestAnAmbiguousEditNamesTheLineThatKeepsAccounts(t *testing.T) {
+	old, new := shopWith(t, perOrg("plan/month/")), shopWith(t, perOrg("a/month/", "b/month/"))
+	advice := NewEdit(old, new, quota.InvoiceVersion).Advice()
+	if len(advice) != 1 || !strings.HasSuffix(advice[0], `"a" or "b":  was: "plan"`) {
+		t.Errorf("have %q", advice)
+	}
+}
+
+func TestMovesFollowLaterEdits(t *testing.T) {
+	a, b, c := shopWith(t, perOrg("a/month/")), shopWith(t, perOrg("b/month/")), shopWith(t, perOrg("c/month/"))
+	twice := MovesOf(a, b).Then(b, c)
+	if want := (Moves{{"shop/org#a", "shop/org#c"}, {"shop/org#b", "shop/org#c"}}); !slices.Equal(twice, want) {
+		t.Errorf("after two edits: have %v, want %v", twice, want)
+	}
+	if back, want := MovesOf(a, b).Then(b, a), (Moves{{"shop/org#b", "shop/org#a"}}); !slices.Equal(back, want) {
+		t.Errorf("after a rollback: have %v, want %v", back, want)
+	}
+}
+
+func TestOnlyARivalDescriptorTakesKeysFromAClass(t *testing.T) {
+	plain := perOrg("/month/")
+	for other, want := range map[string]bool{"{key: ip}": true, "{key: org, value: acme}": false} {
+		if have := KeepsClasses(shopWith(t, plain), shopWith(t, plain+", "+other)); have != want {
+			t.Errorf("beside %s: have %v", other, have)
+		}
+	}
+}
