@@ -15,11 +15,15 @@ import (
 
 // Account is what a customer has used of a budget. A file can have millions, so each is one short text:
 //
-//	USED AT CHOSEN[ AT:TOKENS]... KEY[<tab>CUSTOMER]
+//	USED AT CHOSEN[ AT:TOKENS]...[ PERIOD] KEY[<tab>CUSTOMER]
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds. The pairs are the slots of a sliding window. The
-// key is in single quotes, with the escapes of a Go string: it need not be UTF-8. The customer is JSON.
+// key is in single quotes, with the escapes of a Go string: it need not be UTF-8. The customer is JSON. The running
+// period, from cluster version 5 on, is periodForm.
 type Account budget.Account
+
+// periodForm has START, END, LIMIT, CHARGED, PAID, and the digest of the period's calendar.
+const periodForm = "period=%d,%d,%d,%d,%d,%x"
 
 // MarshalText implements encoding.TextMarshaler.
 func (a Account) MarshalText() ([]byte, error) {
@@ -29,6 +33,10 @@ func (a Account) MarshalText() ([]byte, error) {
 	}
 	for _, s := range a.Slots {
 		text = fmt.Appendf(text, "%d:%d ", s.At, s.Tokens)
+	}
+	if p := a.Running; p != (budget.Running{}) {
+		text = fmt.Appendf(text, periodForm+" ", int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged),
+			int64(p.Paid), p.Calendar)
 	}
 	open := len(text)
 	text = strconv.AppendQuote(text, string(a.Key))
@@ -55,6 +63,10 @@ func (a *Account) UnmarshalText(text []byte) error {
 	if f := strings.Fields(numbers); len(f) >= 3 {
 		*a = Account{Key: quota.Key(strings.Clone(key)), Used: quota.Tokens(number(f[0])), At: quota.Micros(number(f[1])), Chosen: quota.Tokens(number(f[2]))}
 		for _, slot := range f[3:] {
+			if strings.HasPrefix(slot, "period=") {
+				ok = ok && a.readPeriod(slot)
+				continue
+			}
 			at, tokens, _ := strings.Cut(slot, ":")
 			a.Slots = append(a.Slots, budget.Slot{At: quota.Micros(number(at)), Tokens: quota.Tokens(number(tokens))})
 		}
@@ -67,6 +79,12 @@ func (a *Account) UnmarshalText(text []byte) error {
 	return fmt.Errorf("the account %.200q is not USED AT CHOSEN 'KEY'", text)
 }
 
+func (a *Account) readPeriod(text string) bool {
+	p := &a.Running
+	_, err := fmt.Sscanf(text+"\n", periodForm+"\n", &p.Start, &p.End, &p.Limit, &p.Charged, &p.Paid, &p.Calendar)
+	return err == nil
+}
+
 func (a *Account) readCustomer(text []byte) error {
 	strict := json.NewDecoder(bytes.NewReader(text))
 	strict.DisallowUnknownFields()
@@ -77,7 +95,7 @@ func (a *Account) readCustomer(text []byte) error {
 }
 
 // Bytes returns about how large the account is in a file or a log entry.
-func (a Account) Bytes() int { return len(a.Key) + 40*(1+len(a.Slots)) + a.Customer.Bytes() }
+func (a Account) Bytes() int { return len(a.Key) + 40*(3+len(a.Slots)) + a.Customer.Bytes() }
 
 // partBytes is about the size of the accounts of one posting.
 const partBytes = 1 << 20
@@ -86,6 +104,7 @@ const partBytes = 1 << 20
 func (b *Backup) Postings() iter.Seq[budget.Posting] {
 	return func(yield func(budget.Posting) bool) {
 		part, size := budget.Posting{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences}, 0
+		part.Restored = b.Version >= quota.InvoiceVersion
 		for i, a := range b.Accounts {
 			part.Accounts = append(part.Accounts, budget.Account(a))
 			if size += a.Bytes(); size < partBytes && i < len(b.Accounts)-1 {

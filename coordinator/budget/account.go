@@ -20,6 +20,8 @@ type account struct {
 	slots  []Slot // of a sliding window, the oldest first; their sum is used
 	// customer is nil for most accounts. What its balance pays is not in used.
 	customer *Customer
+	// period has what is charged since the last one has closed. It is zero before quota.InvoiceVersion.
+	period Running
 }
 
 // Slot is what was booked of a sliding window, at the time of its last booking.
@@ -54,10 +56,17 @@ func (a *account) capacity() quota.Capacity {
 // used returns what an account has used now.
 func (b *Books) used(a *account) quota.Tokens {
 	switch {
-	case a.limit == nil || a.used == 0:
+	case a.used == 0:
+		return 0
+	case a.hasPeriod() && (a.limit == nil || a.limit.InFixedWindows()):
+		if b.hasEnded(a) {
+			return 0
+		}
+		return a.used
+	case a.limit == nil:
 		return a.used
 	case a.limit.Algorithm == rules.FixedWindow:
-		if a.at < b.windows[a.limit.Calendar()].Start {
+		if a.at < b.calendars.present(a.limit).Start {
 			return 0
 		}
 		return a.used
@@ -85,30 +94,51 @@ func (b *Books) left(a *account) quota.Tokens {
 	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)
 }
 
-// settle moves an account to the present.
+// settle moves an account that is rolled to the present.
 func (b *Books) settle(a *account) {
-	if a.used, a.at = b.used(a), b.now; a.limit != nil && len(a.slots) > 0 {
+	a.used = b.used(a)
+	a.at = b.now
+	if a.limit != nil && len(a.slots) > 0 {
 		a.slots = slices.Delete(a.slots, 0, b.expired(a))
 	}
 }
 
 // charge books an entry.
-func (b *Books) charge(a *account, e Entry) {
+func (b *Books) charge(a *account, e Entry, from origin) {
+	b.roll(e.Key, a)
 	b.settle(a)
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen
 	}
 	b.notify(e.Key, a)
-	defer b.notify(e.Key, a)
-	net := a.pay(e.Net)
-	used := max(0, add(a.used, net))
-	change := used - a.used
+	net := e.Net
+	if net < 0 && a.hasPeriod() {
+		net = -b.refundable(a, -net, from)
+	}
+	paid := a.pay(net)
+	counted := b.use(a, net-paid)
+	b.waive(a, net-paid-counted)
+	if a.hasPeriod() {
+		a.period.add(net, paid)
+	}
+	b.notify(e.Key, a)
+}
+
+// use counts an amount against the limit of a settled account. It returns by how much that has changed what is used,
+// which never falls below 0.
+func (b *Books) use(a *account, amount quota.Tokens) (change quota.Tokens) {
+	used := max(0, add(a.used, amount))
+	change = used - a.used
 	a.used = used
-	b.waive(a, net-change)
 	if a.limit == nil || a.limit.Window == 0 {
 		a.slots = nil
-		return
+	} else {
+		b.useSlots(a, change)
 	}
+	return change
+}
+
+func (b *Books) useSlots(a *account, change quota.Tokens) {
 	part := a.limit.Window / slotsPerWindow
 	if last := len(a.slots) - 1; change > 0 && last >= 0 && a.slots[last].At/part == b.now/part {
 		a.slots[last] = Slot{b.now, a.slots[last].Tokens + change}
@@ -144,7 +174,8 @@ func (b *Books) hint(k quota.Key, a *account) Hint {
 	if a == nil || a.limit == nil {
 		return Hint{Key: k}
 	}
-	h := Hint{Key: k, Terms: a.terms()}
+	a = b.rolled(a)
+	h := Hint{Key: k, Terms: b.terms(a)}
 	if h.Used = h.Terms.Total(a.capacity().Burst) - b.left(a); h.Used <= 0 {
 		return Hint{Key: k, Terms: h.Terms}
 	}
@@ -154,7 +185,7 @@ func (b *Books) hint(k quota.Key, a *account) Hint {
 	}
 	switch a.limit.Algorithm {
 	case rules.FixedWindow:
-		h.Lasts = max(quota.Second, b.windows[a.limit.Calendar()].End-b.now)
+		h.Lasts = max(quota.Second, b.windowOf(a).End-b.now)
 		h.Next = h.Lasts
 	case rules.SlidingWindow:
 		h.Next = a.slots[b.expired(a)].At + a.limit.Window - b.now

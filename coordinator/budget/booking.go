@@ -16,6 +16,10 @@ type Posting struct {
 	Windows []Window
 	// Absences are added to those that the books know.
 	Absences []Absence
+	// Turn has the shards in which all periods that have ended are closed.
+	Turn Set
+	// Restored says that Now is the time of a backup, and that what was used since then is lost.
+	Restored bool
 	// Accounts are opened as they are, from a backup. Those that have used something, or have a record, stay as they are.
 	Accounts []Account
 	// Forgive sets what these keys have used to 0.
@@ -37,7 +41,7 @@ type Posting struct {
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
 func (p *Posting) Needs() quota.ClusterVersion {
-	if len(p.Done) > 0 {
+	if p.needsInvoices() {
 		return quota.InvoiceVersion
 	}
 	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 ||
@@ -47,10 +51,15 @@ func (p *Posting) Needs() quota.ClusterVersion {
 	return quota.BudgetVersion
 }
 
-// Window is the present window of a calendar.
-type Window struct {
-	Calendar rules.Calendar `json:"calendar"`
-	rules.Window
+func (p *Posting) needsInvoices() bool {
+	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
+		return true
+	}
+	return p.Turn != 0 || p.Restored || len(p.Done) > 0 ||
+		slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
+		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
+		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
+		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
 }
 
 // Booking is a batch with the allowances that the planner wishes for its line. A wish of None is for the default.
@@ -59,6 +68,8 @@ type Booking struct {
 	ID, Prev uint64
 	Entries  []Entry
 	Wishes   Table
+	// Denied has, as Net, what requests needed that the region has denied.
+	Denied []Entry
 }
 
 // ErrPosting means that a posting is not what a planner makes. Nothing is changed.
@@ -79,13 +90,18 @@ func (b *Books) Post(p Posting) error {
 		}
 	}
 	defer b.publish()
-	b.advance(p.Now, p.Windows)
+	b.advance(p.Now, p.Restored)
+	b.nameWindows(p.Windows)
 	for _, x := range p.Absences {
-		b.noteAbsence(x)
+		b.absences = b.absences.with(x)
+	}
+	for shard := range p.Turn.Each() {
+		b.turn(shard)
 	}
 	for _, a := range p.Accounts {
-		if had := b.account(a.Key); had == nil || had.used == 0 && !had.of().matters() {
-			b.put(a)
+		if had := b.account(a.Key); had == nil || had.used == 0 && !had.matters() {
+			b.remove(a.Key)
+			b.insert(a.Key, a.opened())
 			b.recount(a.Key, b.account(a.Key))
 			b.shards[ShardOf(a.Key)].edits++
 		}
@@ -94,10 +110,7 @@ func (b *Books) Post(p Posting) error {
 		b.forgive(k)
 	}
 	for _, k := range p.Forget {
-		if a := b.account(k); a != nil && a.of().Record == nil {
-			b.forgive(k)
-			b.change(k, a, func() { a.customer = nil })
-		}
+		b.forget(k)
 	}
 	for _, k := range p.Close {
 		b.close(k)
@@ -118,17 +131,40 @@ func (b *Books) forgive(k quota.Key) {
 		return
 	}
 	b.change(k, a, func() {
+		b.roll(k, a)
 		b.waive(a, b.used(a))
-		if a.used, a.at, a.slots = 0, b.now, nil; a.customer != nil {
-			a.customer.Told = 0
+		a.used = 0
+		a.slots = nil
+		a.at = b.now
+		if a.customer != nil {
+			b.tell(a.customer, 0)
 		}
 	})
 	b.shards[ShardOf(k)].edits++
 }
 
+// forget drops all that an account without a record has used. What has to do with top-ups stays.
+func (b *Books) forget(k quota.Key) {
+	a := b.account(k)
+	if a == nil || a.of().Record != nil {
+		return
+	}
+	b.forgive(k)
+	b.change(k, a, func() {
+		bought := Customer{Balance: a.of().Balance, Former: a.of().Former}
+		a.customer = nil
+		a.period = Running{}
+		if bought.Balance != 0 || len(bought.Former) > 0 {
+			a.customer = &bought
+		}
+		b.roll(k, a)
+	})
+}
+
 func (bk *Booking) valid() bool {
 	amount := func(n, least quota.Tokens) bool { return least <= n && n <= quota.MaxTokens }
 	return 0 <= bk.Shard && bk.Shard < Shards && bk.ID != 0 &&
+		!slices.ContainsFunc(bk.Denied, func(e Entry) bool { return !amount(e.Net, 1) || !amount(e.Chosen, 0) }) &&
 		!slices.ContainsFunc(bk.Entries, func(e Entry) bool {
 			return ShardOf(e.Key) != bk.Shard || !amount(e.Net, -quota.MaxTokens) || !amount(e.Chosen, 0)
 		}) &&
@@ -138,20 +174,39 @@ func (bk *Booking) valid() bool {
 		})
 }
 
-// advance is R10.
-func (b *Books) advance(now quota.Micros, windows []Window) {
+// advance is R10. restored says that now is the time of a backup.
+func (b *Books) advance(now quota.Micros, restored bool) {
+	switch {
+	case restored:
+		b.lost = gap{Start: now}
+	case b.lost.Start != 0 && b.lost.End == 0 && now > b.now:
+		b.lost.End = now
+	case b.hasInvoices():
+		b.noteLeaderless(now)
+	}
 	if b.now == 0 && now > 0 {
 		b.begin(now)
 	}
 	b.now = max(b.now, now)
+}
+
+// nameWindows takes those of some windows that have begun, and are newer than the ones that the books have.
+func (b *Books) nameWindows(windows []Window) {
 	ended := map[rules.Calendar]rules.Window{}
 	for _, w := range windows {
-		if old, ok := b.windows[w.Calendar]; w.Start <= b.now && (!ok || w.Start > old.Start) && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar.OfRule()) {
-			b.windows[w.Calendar], ended[w.Calendar] = w.Window, old
-			for i := range b.shards {
-				b.shards[i].edits++
-			}
+		old, had := b.calendars.windows[w.Calendar]
+		isNext := w.Start <= b.now && (!had || w.Start > old.Start)
+		if isNext && slices.Contains(b.cfg.Rules.Calendars(), w.Calendar.OfRule()) {
+			b.calendars.name(w)
+			ended[w.Calendar] = old.Window
 		}
+	}
+	if len(ended) == 0 {
+		return
+	}
+	b.calendars.review()
+	for i := range b.shards {
+		b.shards[i].edits++
 	}
 	b.closeWindows(ended)
 }
@@ -169,17 +224,8 @@ func (b *Books) begin(now quota.Micros) {
 
 func (b *Books) close(k quota.Key) {
 	if a := b.account(k); a != nil && b.isSpare(a) && !b.own[k] && !b.excepted(k) {
-		b.sum -= a.digest(k)
-		delete(b.shards[ShardOf(k)].accounts, k)
+		b.remove(k)
 	}
-}
-
-// isSpare reports whether an account has nothing that must be kept.
-func (b *Books) isSpare(a *account) bool {
-	if a.limit == nil {
-		return !a.of().matters() || a.of().Record == nil && b.now-a.at >= keepUninvoiced
-	}
-	return b.used(a) == 0 && !a.of().matters()
 }
 
 // excepted reports whether some region holds an exception for a key.
@@ -197,21 +243,23 @@ func (b *Books) book(r *region, bk *Booking) {
 	if bk.Prev != p.last {
 		return
 	}
+	charged := b.chargeAll(bk.Entries, origin{region: r.name, after: p.at})
+	for _, e := range bk.Denied {
+		b.refuse(e)
+	}
 	p.last, p.at = bk.ID, b.now
 	p.defaults.turn()
 	p.exceptions.turn()
-	for _, e := range bk.Entries {
-		a := b.open(e.Key)
-		b.change(e.Key, a, func() { b.charge(a, e) })
-	}
 	grows := b.setDefaults(r, bk)
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
 		b.allow(r, k, b.open(k), w.Tokens)
 	}
 	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, p.exceptions.get(string(k), present)) }
-	for _, e := range bk.Entries {
-		recheck(e.Key, b.account(e.Key))
+	for _, k := range charged {
+		if ShardOf(k) == bk.Shard {
+			recheck(k, b.account(k))
+		}
 	}
 	if grows || p.stale {
 		for k, a := range b.shards[bk.Shard].accounts {
@@ -219,6 +267,41 @@ func (b *Books) book(r *region, bk *Booking) {
 		}
 	}
 	p.stale = false
+}
+
+// chargeAll books the entries of a batch, and returns the keys whose allowances must be checked.
+func (b *Books) chargeAll(entries []Entry, from origin) []quota.Key {
+	charged := make([]quota.Key, 0, len(entries))
+	var late []Entry
+	for _, e := range entries {
+		if b.hasInvoices() && IsLate(e.Key) {
+			late = append(late, e)
+		} else {
+			charged = b.chargeOne(charged, e, from)
+		}
+	}
+	for _, e := range late { // after the others, among which their reservations can be
+		e.Key, from.reserved = SplitLate(e.Key)
+		charged = b.chargeOne(charged, e, from)
+		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+	}
+	return charged
+}
+
+// chargeOne books an entry into the account of its key, or into the heir of that. It appends both keys to charged.
+func (b *Books) chargeOne(charged []quota.Key, e Entry, from origin) []quota.Key {
+	a := b.open(e.Key)
+	charged = append(charged, e.Key)
+	heir := b.heirOf(e.Key)
+	if heir == "" {
+		b.change(e.Key, a, func() { b.charge(a, e, from) })
+		return charged
+	}
+	a = b.open(heir)
+	b.change(heir, a, func() { b.charge(a, Entry{Key: heir, Net: e.Net}, from) })
+	b.checkRoom(heir, a)
+	b.shards[ShardOf(heir)].edits++
+	return append(charged, heir)
 }
 
 // setDefaults gives a line the defaults that are wished, as far as keys without an account have room for them. It also cuts those that
@@ -256,8 +339,8 @@ func (b *Books) allow(r *region, k quota.Key, a *account, wish quota.Tokens) {
 // grant returns the exception that R7 makes of a wish, None if the default will do.
 func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
 	p := &r.pages[ShardOf(k)]
-	if a.limit == nil { // a region with older rules goes on with what it has
-		return min(wish, p.exceptions.get(string(k), present))
+	if a.limit == nil {
+		return b.grantUncounted(p, k, a, wish)
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual, most := max(0, p.defaults.get(classes[0], present)), quota.Tokens(0)

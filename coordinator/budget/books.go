@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -11,38 +10,38 @@ import (
 // Books is the replicated half of the kernel: what each customer has used, and what each region may spend. The same calls of Follow
 // and Post give the same state on every node. It is not safe for concurrent use.
 type Books struct {
-	now     quota.Micros                    // Unix time
-	windows map[rules.Calendar]rules.Window // the present ones, as the leader has named them
-	shards  [Shards]shard
-	regions []*region // sorted by name
-	sum     uint64    // of the digests of all accounts and events
+	now       quota.Micros // Unix time
+	calendars calendars
+	shards    [Shards]shard
+	regions   []*region // sorted by name
+	sum       uint64    // of the digests of all accounts and events
 
-	absences []Absence // sorted; the list never changes
+	absences Absences
 	queue    Queue
 	noted    []Event // by the present operation
-	records  int
 
-	// The rest follows from the configuration.
+	// These three are zero before quota.InvoiceVersion.
+	edited quota.Micros // when the rules last changed
+	moves  rules.Moves  // from classes that the rules do not have to classes that they have
+	lost   gap          // of the last restore
+
+	// The rest follows from the accounts and the configuration.
+	tally   tally
 	cfg     Config
 	classes map[string]rules.Budget
-	// overrides has a limit for each class of overrides, which its accounts share.
-	overrides map[string]*rules.Limit
-	// anchored has the limits of records with anchors, which their accounts share, and calendars has theirs.
-	anchored  map[anchoring]*rules.Limit
-	calendars map[rules.Calendar]bool
+	cells   cells
 	// own has the keys with limits of their own. They always have accounts.
 	own map[quota.Key]bool
-}
-
-type anchoring struct {
-	limit  *rules.Limit
-	anchor rules.Date
+	// copies are those that are being taken.
+	copies []*Copy
 }
 
 type shard struct {
 	accounts map[quota.Key]*account
 	// edits counts the edits and new windows that concern the shard, for the planner.
 	edits uint64
+	// due is a time before which roll changes no account of the shard. Nodes may differ in how early it is.
+	due quota.Micros
 }
 
 type region struct {
@@ -67,66 +66,15 @@ type Config struct {
 
 func (b *Books) hasCustomers() bool { return b.cfg.Cluster >= quota.CustomerVersion }
 
+func (b *Books) hasInvoices() bool { return b.cfg.Cluster >= quota.InvoiceVersion }
+
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{
-		windows: map[rules.Calendar]rules.Window{}, overrides: map[string]*rules.Limit{},
-		anchored: map[anchoring]*rules.Limit{}, calendars: map[rules.Calendar]bool{},
-	}
+	b := &Books{calendars: calendars{windows: map[rules.Calendar]Window{}}, cells: newCells()}
 	for i := range b.shards {
-		b.shards[i].accounts = map[quota.Key]*account{}
+		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}
 	}
 	return b
-}
-
-// Follow takes the configuration. Call it after each change of it. A change of the documents costs time in the number of accounts.
-func (b *Books) Follow(cfg Config) {
-	was := b.cfg
-	b.cfg = cfg
-	b.followRegions()
-	if cfg.Version == was.Version {
-		return
-	}
-	defer b.publish()
-	if clear(b.anchored); cfg.RulesVersion != was.RulesVersion {
-		clear(b.calendars)
-	}
-	ownBefore := b.own
-	b.index()
-	for k := range b.own {
-		b.open(k)
-	}
-	for _, keys := range []map[quota.Key]bool{ownBefore, b.own} {
-		for k := range keys {
-			b.recount(k, b.account(k))
-			b.shards[ShardOf(k)].edits++
-		}
-	}
-	if cfg.RulesVersion == was.RulesVersion && slices.Equal(cfg.Shares, was.Shares) {
-		return
-	}
-	for i := range b.shards {
-		if b.shards[i].edits++; cfg.RulesVersion != was.RulesVersion {
-			b.recountShard(i)
-		}
-	}
-	maps.DeleteFunc(b.windows, func(c rules.Calendar, _ rules.Window) bool {
-		return !slices.Contains(cfg.Rules.Calendars(), c.OfRule())
-	})
-}
-
-// recountShard is recount for all keys of a shard, also those without an account.
-func (b *Books) recountShard(shard int) {
-	for k, a := range b.shards[shard].accounts {
-		b.recount(k, a)
-	}
-	for _, r := range b.regions {
-		for class := range r.pages[shard].defaults.now {
-			if room, ok := b.defaultRoom(nil, shard, class); ok && room < 0 {
-				r.pages[shard].stale = true
-			}
-		}
-	}
 }
 
 // defaultRoom is room for the keys of a class that have no account. ok is false if the present rules do not have the class.
@@ -147,7 +95,6 @@ func (b *Books) defaultRoom(but *region, shard int, class string) (room quota.To
 // index computes what follows from the rules.
 func (b *Books) index() {
 	b.classes, b.own = map[string]rules.Budget{}, map[quota.Key]bool{}
-	clear(b.overrides)
 	for _, c := range b.cfg.Rules.Budgets() {
 		b.classes[c.Limit.Class()] = c
 	}
@@ -176,49 +123,6 @@ func (b *Books) followRegions() {
 	for i := range b.shards {
 		b.shards[i].edits++
 	}
-}
-
-// recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard (R8).
-func (b *Books) recount(k quota.Key, a *account) {
-	was, l := a.limit, b.limitFor(k, a)
-	if was != nil && l != nil && was.RenewsLike(l) { // as after most edits, which must be quick for millions of accounts
-		a.limit = l
-	} else {
-		b.change(k, a, func() {
-			if b.count(a, l); l != nil && b.hasCustomers() {
-				b.closePeriod(k, a, rules.Window{})
-			}
-		})
-	}
-	if l != nil && (l.Class() != was.Class() || l.Burst < was.Burst) && b.room(nil, k, a) < 0 {
-		for _, r := range b.regions {
-			r.pages[ShardOf(k)].stale = true
-		}
-	}
-}
-
-// limitFor is limitOf with the anchor of an account.
-func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
-	x := anchoring{b.limitOf(k), a.anchor()}
-	if x.limit == nil || x.anchor == 0 || !x.limit.TakesAnchor() {
-		return x.limit
-	}
-	if b.anchored[x] == nil {
-		b.anchored[x] = x.limit.AnchoredAt(x.anchor)
-		b.calendars[b.anchored[x].Calendar()] = true
-	}
-	return b.anchored[x]
-}
-
-func (b *Books) limitOf(k quota.Key) *rules.Limit {
-	_, l := b.cfg.Rules.BudgetOf(k)
-	if l == nil || !l.Override {
-		return l
-	}
-	if b.overrides[l.Class()] == nil {
-		b.overrides[l.Class()] = l
-	}
-	return b.overrides[l.Class()]
 }
 
 // classesOf appends the classes that regions may take a key for. The first is that of the present rules, "" for none.
@@ -253,54 +157,15 @@ func (b *Books) region(name string) *region {
 	return nil
 }
 
-// account returns the account of a key, nil if there is none.
-func (b *Books) account(k quota.Key) *account { return b.shards[ShardOf(k)].accounts[k] }
-
-// peek returns a copy of the account of a key, or what a new one would be. Its slots and its customer must not be changed.
-func (b *Books) peek(k quota.Key) account {
-	if a := b.account(k); a != nil {
-		return *a
-	}
-	return account{limit: b.limitOf(k), at: b.now}
-}
-
-// open returns the account of a key, and opens it if there is none.
-func (b *Books) open(k quota.Key) *account {
-	a := b.account(k)
-	if a == nil {
-		a = &account{limit: b.limitOf(k), at: b.now}
-		b.shards[ShardOf(k)].accounts[k] = a
-		b.sum += a.digest(k)
-	}
-	return a
-}
-
-// change keeps the hash right while f changes an account.
-func (b *Books) change(k quota.Key, a *account, f func()) {
-	b.sum -= a.digest(k)
-	f()
-	b.sum += a.digest(k)
-}
-
-func (a *account) digest(k quota.Key) uint64 {
-	h := digest(k, int64(a.chosen), int64(a.used), int64(a.at))
-	for _, s := range a.slots {
-		h = mix(mix(h, int64(s.At)), int64(s.Tokens))
-	}
-	if a.customer != nil {
-		h = a.customer.digest(h)
-	}
-	return h
-}
-
 // Hash returns a hash of the state. It costs no time in the number of accounts.
 func (b *Books) Hash() uint64 {
-	h := mix(b.sum, int64(b.now))
-	for c, w := range b.windows {
-		h += digest(c, int64(w.Start), int64(w.End))
-	}
+	h := mix(b.sum, int64(b.now)) + b.calendars.sum
 	for _, x := range b.absences {
-		h += digest(x.Region, int64(x.At))
+		h += later(digest(x.Region, int64(x.At)), int64(x.Until))
+	}
+	h = later(h, int64(b.edited), int64(b.lost.Start), int64(b.lost.End))
+	for _, m := range b.moves {
+		h += digest(m.From, int64(digest(m.To)))
 	}
 	if q := b.queue; q.Gone+q.Delivered > 0 {
 		h += digest("queue", int64(q.Gone), int64(q.Delivered), int64(q.Dropped))

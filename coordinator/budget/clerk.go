@@ -108,7 +108,7 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	case charged && a.Cost != 0:
 		c.need(soon, line)
 	case !v.Fits && (a.Need <= v.Terms.Total(a.Limit)-v.Used || v.Next < 0) && !c.refused(now, a):
-		return c.want(atOnce, Want{a.Key, a.Need, max(a.Need, a.Cost), a.Chosen})
+		return c.want(atOnce, Want{Key: a.Key, Least: a.Need, Total: max(a.Need, a.Cost), Chosen: a.Chosen})
 	case v.Age >= hintAge:
 		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})
 	}

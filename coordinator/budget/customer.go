@@ -18,13 +18,26 @@ type Customer struct {
 	// had room. Refunds go to the balance up to this amount.
 	Paid quota.Tokens `json:"paid,omitempty"`
 	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the refunds of more
-	// than was used.
+	// than was used. It is 0 if the account has its own period.
 	Waived quota.Tokens `json:"waived,omitempty"`
 	// Told is the highest threshold that has had its event, in percent of ToldOf.
 	Told   uint32       `json:"told,omitempty"`
 	ToldOf quota.Tokens `json:"told_of,omitempty"`
-	// Closed are the last fixed windows, the oldest first.
+	// Closed are the last periods, the oldest first.
 	Closed []Period `json:"closed,omitempty"`
+
+	// The rest is zero before quota.InvoiceVersion.
+
+	// Corrections are those that came in the running period, or in one of Closed.
+	Corrections []Correction `json:"corrections,omitempty"`
+	// Former are the TopUps of a record that was removed. It is empty while there is a record.
+	Former []TopUp `json:"former_top_ups,omitempty"`
+	// Funding is the ID of the last top-up that has added something.
+	Funding uint64 `json:"funding,omitempty"`
+	// Round is how often Told has fallen in the running period.
+	Round uint32 `json:"round,omitempty"`
+	// Refused is the occasion of the last event that the customer is refused, in the running period.
+	Refused uint64 `json:"refused,omitempty"`
 }
 
 // Record is what a billing system says about a customer.
@@ -34,6 +47,8 @@ type Record struct {
 	// Limit takes the place of the limit's number of requests, unless it is None.
 	Limit  quota.Tokens `json:"limit"`
 	Anchor rules.Date   `json:"anchor,omitempty"`
+	// AnchorTime is 0 if Anchor is.
+	AnchorTime rules.TimeOfDay `json:"anchor_time,omitempty"`
 	// Funded is the balance after the last top-up.
 	Funded quota.Tokens `json:"funded,omitempty"`
 	// Edits and TopUps are the last ones, the oldest first.
@@ -41,7 +56,8 @@ type Record struct {
 	TopUps []TopUp `json:"top_ups,omitempty"`
 }
 
-// Edit says who has changed a record, with the limit and the anchor that it had afterwards. Only a top-up has an ID.
+// Edit says who has changed a record, with the limit and the anchor that it had afterwards. Only a top-up has an ID, and
+// TopUp is by how much it has changed the balance.
 type Edit struct {
 	At     quota.Micros `json:"at_us,omitempty"`
 	Who    string       `json:"who,omitempty"`
@@ -50,12 +66,18 @@ type Edit struct {
 	Anchor rules.Date   `json:"anchor,omitempty"`
 	ID     string       `json:"id,omitempty"`
 	TopUp  quota.Tokens `json:"top_up,omitempty"`
+
+	AnchorTime rules.TimeOfDay `json:"anchor_time,omitempty"`
+	// Renewal is the id of a renewal.
+	Renewal string `json:"renewal,omitempty"`
 }
 
-// TopUp is the digest of a top-up's id, and its amount.
+// TopUp is the digest of a top-up's id, and its amount. Renewals and imports are remembered in the same way.
 type TopUp struct {
 	ID     uint64       `json:"id,omitempty"`
 	Tokens quota.Tokens `json:"tokens,omitempty"`
+	// Missing is the part of an amount below 0 that the balance did not have.
+	Missing quota.Tokens `json:"missing,omitempty"`
 }
 
 // Terms is what regions know of a record. Like all hints it admits nothing. The zero value changes nothing of a rule.
@@ -65,6 +87,9 @@ type Terms struct {
 	Limit, Burst quota.Tokens
 	Balance      quota.Tokens // never below 0
 	Anchor       rules.Date
+	// Period is the running one, if that is not the window that follows from the rule and Anchor. It says nothing once
+	// it has ended.
+	Period rules.Window
 }
 
 // Total returns what a customer may use, under a rule with this burst.
@@ -102,12 +127,15 @@ func (a *account) ownLimit() quota.Tokens {
 	return None
 }
 
-func (a *account) anchor() rules.Date {
+func (a *account) anchor() rules.Anchor {
 	if r := a.of().Record; r != nil {
-		return r.Anchor
+		return r.Anchored()
 	}
-	return 0
+	return rules.Anchor{}
 }
+
+// Anchored returns the record's anchor with its time of day.
+func (r *Record) Anchored() rules.Anchor { return rules.Anchor{Date: r.Anchor, Time: r.AnchorTime} }
 
 // funded returns what the regions' shares are parts of. It changes less often than what is left.
 func (a *account) funded() quota.Tokens {
@@ -131,16 +159,20 @@ func (a *account) split(used, net quota.Tokens) quota.Tokens {
 	return 0
 }
 
-// pay takes from the balance its part of a net charge, and returns the rest. The account is settled.
+// pay takes from the balance its part of a net charge, and returns that part. The account is settled.
 func (a *account) pay(net quota.Tokens) quota.Tokens {
-	if a.customer == nil {
-		return net
+	c := a.customer
+	if c == nil {
+		return 0
 	}
-	c, part := a.customer, a.split(a.used, net)
-	if c.Balance, c.Paid = add(c.Balance, -part), add(c.Paid, part); part == 0 && net > 0 && a.limit != nil && !a.limit.InFixedWindows() {
+	part := a.split(a.used, net)
+	c.Balance = add(c.Balance, -part)
+	c.Paid = add(c.Paid, part)
+	limitHasRoom := part == 0 && net > 0
+	if limitHasRoom && a.limit != nil && !a.limit.InFixedWindows() {
 		c.Paid = 0
 	}
-	return net - part
+	return part
 }
 
 // leftOf returns what is left of a limit and a balance together. Use above the limit does not count against a balance.
@@ -158,20 +190,57 @@ func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
 	return used, leftOf(a.capacity().Burst, used, add(a.of().Balance, -part))
 }
 
-// terms returns what regions should know of the account's record.
-func (a *account) terms() (t Terms) {
-	if t.Balance = max(0, a.of().Balance); a.limit.TakesAnchor() {
-		t.Anchor = a.anchor()
+// terms returns what regions should know of the record of an account that is rolled.
+func (b *Books) terms(a *account) (t Terms) {
+	t.Balance = max(0, a.of().Balance)
+	if a.limit.TakesAnchor() {
+		t.Anchor = a.anchor().Date
 	}
 	if n := a.ownLimit(); n != None {
-		t.Own, t.Limit, t.Burst = true, n, a.capacity().Burst
+		t.Own = true
+		t.Limit = n
+		t.Burst = a.capacity().Burst
+	}
+	if a.of().Record == nil || !a.inFixedWindows() || a.period.End == 0 {
+		return t
+	}
+	if a.anchor().Time != 0 || a.period.Window != b.calendars.present(a.limit) {
+		t.Period = a.period.Window
 	}
 	return t
 }
 
 // matters reports whether the account has something that a new one would lack, besides its count.
 func (c *Customer) matters() bool {
-	return c.Record != nil || len(c.Closed) > 0 || c.Waived != 0 || c.Paid != 0
+	return c.Record != nil || len(c.Closed) > 0 || c.Waived != 0 || c.Paid != 0 || c.Balance != 0
+}
+
+// hasInvoice reports whether a period that is kept has an amount.
+func (c *Customer) hasInvoice() bool {
+	return len(c.Corrections) > 0 || slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 })
+}
+
+// closedUntil returns the end of the last closed period, 0 if there is none.
+func (c *Customer) closedUntil() quota.Micros {
+	if len(c.Closed) == 0 {
+		return 0
+	}
+	return c.Closed[len(c.Closed)-1].End
+}
+
+// keep adds a closed period, and forgets what held only while it ran.
+func (c *Customer) keep(p Period) {
+	c.Closed = appendLast(c.Closed, p, KeptPeriods)
+	if len(c.Corrections) > 0 {
+		tooOld := func(x Correction) bool { return x.In < c.Closed[0].Start }
+		c.Corrections = slices.DeleteFunc(slices.Clone(c.Corrections), tooOld)
+	}
+	c.Paid = 0
+	c.Waived = 0
+	c.Told = 0
+	c.ToldOf = 0
+	c.Round = 0
+	c.Refused = 0
 }
 
 // digest has enough of a record to tell it from its other versions.
@@ -179,11 +248,15 @@ func (c *Customer) digest(h uint64) uint64 {
 	h = digest("", int64(h), int64(c.Balance), int64(c.Paid), int64(c.Waived), int64(c.Told), int64(c.ToldOf))
 	if r := c.Record; r != nil {
 		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded), int64(len(r.Edits)), int64(len(r.TopUps)))
+		h = later(h, int64(r.AnchorTime))
 	}
 	for _, p := range c.Closed {
-		h = digest("", int64(h), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged), int64(p.Paid))
+		h = p.digest(h)
 	}
-	return h
+	for _, x := range c.Corrections {
+		h = digest("correction", int64(h), int64(x.Of.Start), int64(x.In), int64(x.Refunded), int64(x.ToBalance))
+	}
+	return later(h, int64(len(c.Former)), int64(c.Funding), int64(c.Round), int64(c.Refused))
 }
 
 // invalid reports whether no books have such a customer.
@@ -192,6 +265,12 @@ func (c *Customer) invalid() bool {
 		return slices.Min(all) < least || slices.Max(all) > quota.MaxTokens
 	}
 	if r := c.Record; r != nil && (r.Version == 0 || !validLimit(r.Limit) || r.Anchor != 0 && !r.Anchor.Valid() || outside(-quota.MaxTokens, r.Funded)) {
+		return true
+	}
+	if c.Record != nil && !c.Record.AnchorTime.Valid() {
+		return true
+	}
+	if slices.ContainsFunc(c.Corrections, func(x Correction) bool { return outside(0, x.Refunded, x.ToBalance) }) {
 		return true
 	}
 	return outside(0, c.Paid, c.ToldOf) || outside(-quota.MaxTokens, c.Balance, c.Waived) || slices.ContainsFunc(c.Closed, func(p Period) bool {
@@ -211,7 +290,7 @@ func (c *Customer) Bytes() (n int) {
 			n += numbers + len(e.Who) + len(e.Reason) + len(e.ID)
 		}
 	}
-	return n + numbers*(1+len(c.Closed))
+	return n + numbers*(1+len(c.Closed)+len(c.Corrections)) + numbers/2*len(c.Former)
 }
 
 func (c *Customer) clone() *Customer {

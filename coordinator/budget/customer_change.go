@@ -35,11 +35,64 @@ type Change struct {
 	// Limit is None, and Anchor 0, to go by the rule again.
 	Limit  *quota.Tokens
 	Anchor *rules.Date
-	// TopUp is added to the balance, if there is an ID. It can be below 0.
+	// TopUp is added to the balance, if there is an ID. Below 0 it takes as much as is left; before
+	// quota.InvoiceVersion, the books refuse it if that is too little.
 	ID    string
 	TopUp quota.Tokens
 	// Remove removes the record, with its balance.
 	Remove bool
+
+	// The rest needs quota.InvoiceVersion.
+
+	// AnchorTime belongs to Anchor.
+	AnchorTime rules.TimeOfDay
+	// Renewal is an id. The running period is closed with the limit that it has had, once for each id.
+	Renewal string
+	// Chosen is as in Entry.
+	Chosen quota.Tokens
+	// Brought is added if the account has not had it yet.
+	Brought Brought
+}
+
+// Brought is what a customer brings from another account or system. An account takes each of the two once.
+type Brought struct {
+	Balance quota.Tokens
+	// Used counts against the limit. It is not charged, because it has been where it comes from.
+	Used quota.Tokens
+}
+
+// The ids under which an account remembers what is no top-up. The ids of callers do not begin with a space.
+const (
+	BroughtBalance = " balance"
+	BroughtUsed    = " used"
+	renewalPrefix  = " renewal "
+)
+
+func (c *Change) needsInvoices() bool {
+	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{}
+}
+
+// topUps returns the last ones of the account, with or without a record.
+func (c *Customer) topUps() []TopUp {
+	if c.Record != nil {
+		return c.Record.TopUps
+	}
+	return c.Former
+}
+
+// HasTopUps reports whether the account remembers one that has changed its balance.
+func (c *Customer) HasTopUps() bool {
+	used := digest(BroughtUsed)
+	return slices.ContainsFunc(c.topUps(), func(t TopUp) bool { return t.Tokens != 0 && t.ID != used })
+}
+
+// TopUp returns the one with an id, if the account remembers it.
+func (c *Customer) TopUp(id string) (t TopUp, had bool) {
+	all, want := c.topUps(), digest(id)
+	if i := slices.IndexFunc(all, func(t TopUp) bool { return t.ID == want }); i >= 0 {
+		return all[i], true
+	}
+	return t, false
 }
 
 // Why the books refuse an amendment. Nothing is changed.
@@ -47,7 +100,7 @@ var (
 	ErrRecordVersion = errors.New("the record has another version")
 	ErrNoRecord      = errors.New("the customer has no record")
 	ErrRecords       = errors.New("too many records")
-	// ErrRepeated means that the record has had this top-up, and ErrOtherTopUp that it has had its id with another amount.
+	// ErrRepeated means that the account has had this top-up or renewal, and ErrOtherTopUp that it has had its id with another amount.
 	ErrRepeated   = errors.New("the top-up is counted already")
 	ErrOtherTopUp = errors.New("the id belongs to another top-up")
 	ErrBalance    = errors.New("the balance would be out of range")
@@ -56,13 +109,21 @@ var (
 func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
 
 func (c *Change) invalid() bool {
+	outside := func(n, least quota.Tokens) bool { return n < least || n > quota.MaxTokens }
+	if outside(c.Chosen, 0) || outside(c.Brought.Used, 0) || outside(c.Brought.Balance, -quota.MaxTokens) {
+		return true
+	}
+	hasDate := c.Anchor != nil && *c.Anchor != 0
+	if !c.AnchorTime.Valid() || c.AnchorTime != 0 && !hasDate || c.Remove && c.needsInvoices() {
+		return true
+	}
 	return c.Key == "" || c.Limit != nil && !validLimit(*c.Limit) || c.Anchor != nil && *c.Anchor != 0 && !c.Anchor.Valid() ||
 		c.TopUp < -quota.MaxTokens || c.TopUp > quota.MaxTokens || (c.ID == "") != (c.TopUp == 0)
 }
 
 // Check returns why the books would refuse changes now.
 func (b *Books) Check(changes []Change) error {
-	records, seen := b.records, make(keys, len(changes))
+	records, seen := b.Records(), make(keys, len(changes))
 	for i := range changes {
 		c := &changes[i]
 		if _, twice := seen[c.Key]; twice || c.invalid() {
@@ -73,91 +134,39 @@ func (b *Books) Check(changes []Change) error {
 		if a := b.account(c.Key); a != nil {
 			has = a.of()
 		}
-		if err := c.check(has); err != nil {
+		if err := c.check(has, b.hasInvoices()); err != nil {
 			return err
 		}
 		if has.Record == nil {
 			records++
 		}
 	}
-	if records > MaxRecords && records > b.records {
-		return fmt.Errorf("%w: the cluster has %d, and may have %d", ErrRecords, b.records, MaxRecords)
+	if records > MaxRecords && records > b.Records() {
+		return fmt.Errorf("%w: the cluster has %d, and may have %d", ErrRecords, b.Records(), MaxRecords)
 	}
 	return nil
 }
 
-func (c *Change) check(has *Customer) error {
-	var r Record
+// check returns why a customer does not take the change. takesWhatIsLeft allows taking back more than the balance.
+func (c *Change) check(has *Customer, takesWhatIsLeft bool) error {
+	var version uint64
 	if has.Record != nil {
-		r = *has.Record
+		version = has.Record.Version
 	}
-	id := digest(c.ID)
-	switch i := slices.IndexFunc(r.TopUps, func(t TopUp) bool { return t.ID == id }); {
-	case i >= 0 && r.TopUps[i].Tokens == c.TopUp:
+	earlier, repeated := has.TopUp(c.ID)
+	_, renewed := has.TopUp(renewalPrefix + c.Renewal)
+	overdraws := c.TopUp < 0 && has.Balance+c.TopUp < 0
+	switch {
+	case repeated && earlier.Tokens == c.TopUp, renewed:
 		return ErrRepeated
-	case i >= 0:
-		return fmt.Errorf("%w, of %s", ErrOtherTopUp, r.TopUps[i].Tokens)
-	case c.Version != nil && *c.Version != r.Version:
-		return fmt.Errorf("%w: it is %d, not %d", ErrRecordVersion, r.Version, *c.Version)
+	case repeated:
+		return fmt.Errorf("%w, of %s", ErrOtherTopUp, earlier.Tokens)
+	case c.Version != nil && *c.Version != version:
+		return fmt.Errorf("%w: it is %d, not %d", ErrRecordVersion, version, *c.Version)
 	case c.Remove && has.Record == nil:
 		return ErrNoRecord
-	case c.TopUp < 0 && has.Balance+c.TopUp < 0, has.Balance+c.TopUp > quota.MaxTokens:
+	case overdraws && !takesWhatIsLeft, has.Balance+c.TopUp > quota.MaxTokens:
 		return fmt.Errorf("%w: it is %s, and may be from 0 to %d", ErrBalance, has.Balance, quota.MaxWhole)
 	}
 	return nil
 }
-
-// amend applies an amendment that Check has passed. No page becomes stale: with thousands of changes a second every batch would check
-// its whole shard. The planner names the keys instead.
-func (b *Books) amend(m *Amendment) {
-	for i := range m.Changes {
-		c := &m.Changes[i]
-		a := b.open(c.Key)
-		was, next := a.of().Record, m.record(c, a.of())
-		if next == was {
-			continue
-		}
-		b.change(c.Key, a, func() {
-			b.settle(a)
-			own := a.own()
-			if own.Record, own.Balance = next, own.Balance+c.TopUp; next == nil {
-				own.Balance, own.Paid = 0, a.paidInWindow()
-			}
-			b.count(a, b.limitFor(c.Key, a))
-			b.notify(c.Key, a)
-		})
-		if was == nil {
-			b.records++
-		} else if next == nil {
-			b.records--
-		}
-	}
-}
-
-// record returns a customer's record after a change: the same one if nothing differs, and nil if it is removed.
-func (m *Amendment) record(c *Change, has *Customer) *Record {
-	if c.Remove {
-		return nil
-	}
-	r := Record{Limit: None}
-	if has.Record != nil {
-		r = *has.Record
-	}
-	if c.Limit != nil {
-		r.Limit = *c.Limit
-	}
-	if c.Anchor != nil {
-		r.Anchor = *c.Anchor
-	}
-	if c.ID != "" {
-		r.Funded, r.TopUps = has.Balance+c.TopUp, appendLast(r.TopUps, TopUp{digest(c.ID), c.TopUp}, KeptTopUps)
-	} else if was := has.Record; was != nil && was.Limit == r.Limit && was.Anchor == r.Anchor {
-		return was
-	}
-	r.Version++
-	r.Edits = appendLast(r.Edits, Edit{m.At, m.Who, m.Reason, r.Limit, r.Anchor, c.ID, c.TopUp}, KeptEdits)
-	return &r
-}
-
-// Records returns the number of records.
-func (b *Books) Records() int { return b.records }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,16 +16,26 @@ import (
 // sell plays the commands of TestStories that are about records.
 func (p *play) sell(verb string, args []string) bool {
 	w, c := p.w, Change{}
-	if verb == "set" || verb == "topup" || verb == "rm" || verb == "periods" {
+	if slices.Contains([]string{"set", "topup", "rm", "periods", "renew", "bring"}, verb) {
 		c.Key = w.ask(0, customer(args[0])...).Key
 	}
 	switch verb {
 	case "set":
 		limit := max(None, tokens(p.number(args[1])))
 		if c.Limit = &limit; len(args) > 2 {
-			anchor := rules.Date(p.number(strings.ReplaceAll(args[2], "-", "")))
-			c.Anchor = &anchor
+			date, clock, timed := strings.Cut(args[2], "T")
+			c.Anchor = new(rules.Date(p.number(strings.ReplaceAll(date, "-", ""))))
+			if at, _ := time.Parse(time.TimeOnly, clock); timed {
+				c.AnchorTime = rules.TimeOfDayOf(at)
+			}
 		}
+	case "renew":
+		now := time.UnixMicro(int64(began + w.now)).UTC()
+		c.Renewal = args[1]
+		c.Anchor = new(rules.DateOf(now))
+		c.AnchorTime = rules.TimeOfDayOf(now)
+	case "bring":
+		c.Brought = Brought{Balance: tokens(p.number(args[1])), Used: tokens(p.number(args[2]))}
 	case "topup":
 		c.TopUp, c.ID = tokens(p.number(args[1])), args[2]
 	case "rm":
@@ -33,11 +44,20 @@ func (p *play) sell(verb string, args []string) bool {
 		u := w.books.Usage(c.Key)
 		for _, period := range append(u.Customer.clone().Closed, u.Period()) {
 			p.Say("%s", strings.Join(append([]string{describe(period)}, w.books.AbsentAt(period.End)...), "; away: "))
+			for _, x := range u.Customer.CorrectionsIn(period) {
+				p.Say("  corrects %s by %s, %s to the balance", dateOf(x.Of.Start), x.Refunded, x.ToBalance)
+			}
+		}
+		if u.Customer.Balance != 0 && w.books.hasInvoices() {
+			p.Say("balance %s", u.Customer.Balance)
 		}
 		return true
 	case "events":
 		for _, e := range w.books.Queue().After(p.cursor) {
 			what := map[bool]string{true: "ended", false: fmt.Sprint(e.Percent, "%")}[e.Percent == 0]
+			if e.Needed > 0 {
+				what = "refused " + e.Needed.String()
+			}
 			p.Say("%s %s: %s, balance %s", e.Key, what, describe(e.Period), e.Balance)
 			p.cursor = e.ID
 		}
@@ -53,11 +73,20 @@ func (p *play) sell(verb string, args []string) bool {
 
 func describe(p Period) string {
 	text := fmt.Sprintf("%s of %s, %s paid", p.Charged, p.Limit, p.Paid)
-	date := func(at quota.Micros) string { return time.UnixMicro(int64(at)).UTC().Format("Jan 2") }
+	if p.Shortened {
+		text += ", shortened"
+	}
 	if p.IsZero() {
 		return text
 	}
-	return date(p.Start) + " to " + date(p.End) + ": " + text
+	return dateOf(p.Start) + " to " + dateOf(p.End) + ": " + text
+}
+
+func dateOf(at quota.Micros) string {
+	if at == 0 {
+		return "no end"
+	}
+	return strings.TrimSuffix(time.UnixMicro(int64(at)).UTC().Format("Jan 2 15:04"), " 00:00")
 }
 
 // company is a random world of customers whose records change. Its checker sees only requests, changes and events.
@@ -80,6 +109,9 @@ func TestRandomCompanies(t *testing.T) {
 			amounts := func() map[quota.Key]quota.Tokens { return map[quota.Key]quota.Tokens{} }
 			c := &company{highest: amounts(), toppedUp: amounts(), charged: amounts(), admitted: amounts(), invoiced: map[quota.Key]Period{}, told: map[string]bool{}}
 			c.world = newWorld(t, seed, limit([]int{0, 100}[seed%2], "day", "algorithm: fixed_window, notify_at: [50%, 100%]"), "ap", "eu", "us")
+			if seed%4 >= 2 {
+				c.upgrade()
+			}
 			c.pass(quota.Second)
 			c.tamper = c.follow
 			for _, name := range customers {
@@ -120,6 +152,9 @@ func (c *company) step() {
 	case what < 45:
 		c.request(s, a)
 	case what < 50:
+		if c.books.hasInvoices() { // which refund no more than was charged; the simulator's auditor knows that
+			return
+		}
 		if a.Cost, a.Need = -a.Cost, 0; s.take(a).Fits {
 			c.charged[a.Key], c.admitted[a.Key] = c.charged[a.Key]+a.Cost, c.admitted[a.Key]+a.Cost
 		}
@@ -165,6 +200,9 @@ func (c *company) request(s *site, a Ask) {
 func (c *company) readEvents() {
 	for _, e := range c.books.Queue().After(c.cursor) {
 		c.cursor = e.ID
+		if e.Type() == CustomerRefused {
+			continue
+		}
 		if name := fmt.Sprint(e.Key, e.Period.Start); e.Percent == 0 && c.told[name] {
 			c.t.Fatalf("the period %s has ended twice", name)
 		} else if e.Percent == 0 {
@@ -220,7 +258,7 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 
 func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", ""), "eu")
-	w.books.records = MaxRecords - 1
+	w.books.tally.records = MaxRecords - 1
 	err := w.books.Post(Posting{Amendment: &Amendment{Changes: []Change{{Key: "shop|user=a"}, {Key: "shop|user=b"}}}})
 	if !errors.Is(err, ErrRecords) || w.books.Len() != 0 {
 		t.Fatalf("have %v and %d accounts, want a refusal", err, w.books.Len())

@@ -41,8 +41,17 @@
 // hold, and by R7 that is at most what is left. A recall needs no message of its own: the next batch confirms the smaller
 // allowance, and brings all that was spent under the larger one.
 //
-// A customer's record changes only what is left: it has a limit, an anchor for the windows, and a balance (customer*.go). Closed periods
-// (period.go) and events (event.go) are found when time passes or a batch is booked.
+// # Invoices
+//
+// A customer's record changes only what is left: it has a limit, an anchor for the periods, and a balance. From
+// quota.InvoiceVersion on, the books keep these rules:
+//
+//	V1 Tile    An account's next period begins where the last one ends. A new calendar moves only that end (period.go).
+//	V2 Bill    Each charge is in exactly one period, whatever becomes of its rule or record.
+//	V3 Close   A closed period never changes. A refund for it is a correction, which makes no room (refund.go).
+//	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once (customer*.go).
+//	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
+//	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.

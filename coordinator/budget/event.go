@@ -15,17 +15,27 @@ const (
 	KeepEvents = 7 * 24 * 3600 * quota.Second
 )
 
-// Event says that a customer's use has reached a threshold, or that a period has ended.
+// Event says that a customer's use has reached a threshold, that they are refused, or that a period has ended.
 type Event struct {
-	// ID is the time of the books, or the next number that is free. So a restored cluster repeats none.
+	// ID is the event's place in the queue: the time of the books, or the next number that is free.
 	ID  uint64
 	Key quota.Key
-	// Percent is the threshold, and 0 for the end of a period.
+	// Percent is the threshold, and 0 for the other types.
 	Percent uint32
 	// Period has a window only if the limit has fixed ones. For a prepaid budget, its Limit is the balance after the last top-up, and
 	// Charged what is gone of that.
 	Period  Period
 	Balance quota.Tokens
+
+	// The rest is zero before quota.InvoiceVersion.
+
+	// Occasion tells the event from all others of its key. It follows from the period and the type, so it is the same if
+	// the event happens again after a restore.
+	Occasion uint64
+	// Needed is what a refused request needed, and 0 for the other types.
+	Needed quota.Tokens
+	// Corrected and CorrectedToBalance are the sums of the corrections that came in a period that has ended.
+	Corrected, CorrectedToBalance quota.Tokens
 }
 
 // Queue is the events that the books keep. It shares nothing that changes with them.
@@ -78,7 +88,9 @@ func (b *Books) publish() {
 	slices.SortFunc(b.noted, func(x, y Event) int {
 		return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID))
 	})
-	q.Events = slices.Grow(q.Events, len(b.noted))
+	if cap(q.Events)-len(q.Events) < len(b.noted) { // so the queue is copied once while all periods end
+		q.Events = slices.Grow(q.Events, len(b.noted)+b.Records())
+	}
 	for _, e := range b.noted {
 		e.ID = max(q.Last()+1, uint64(b.now))
 		q.Events, b.sum = append(q.Events, e), b.sum+e.digest()
@@ -97,40 +109,6 @@ func (b *Books) publish() {
 
 func (e Event) digest() uint64 {
 	p := e.Period
-	return digest(e.Key, int64(e.ID), int64(e.Percent), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged), int64(p.Paid), int64(e.Balance))
-}
-
-// gauge returns the account's period as thresholds see it, and how much of its Limit counts.
-func (b *Books) gauge(a *account) (p Period, used quota.Tokens) {
-	switch c := a.of(); {
-	case a.limit.InFixedWindows():
-		return a.period(b.windows[a.limit.Calendar()], a.used), add(a.used, c.Paid)
-	case a.limit.Prepaid() && c.Record != nil:
-		used = add(c.Record.Funded, -c.Balance)
-		return Period{Limit: max(0, c.Record.Funded), Charged: used}, used
-	}
-	return Period{Limit: a.capacity().Burst, Charged: a.used}, a.used
-}
-
-// notify notes the thresholds that a settled account has reached. Each has one event in a fixed window, however refunds move the use
-// around it. It can have another one after a change of the limit or a reset, and without such windows when the use has halved.
-func (b *Books) notify(k quota.Key, a *account) {
-	if a.limit == nil || len(a.limit.NotifyAt()) == 0 {
-		return
-	}
-	p, used := b.gauge(a)
-	c := a.of()
-	anew := p.Limit != c.ToldOf || !a.limit.InFixedWindows() && used < p.Limit/200*quota.Tokens(c.Told)
-	var reached uint32
-	for _, percent := range a.limit.NotifyAt() {
-		if p.Limit == 0 || used < p.Limit/100*quota.Tokens(percent) {
-			break
-		}
-		if reached = percent; percent > c.Told {
-			b.note(Event{Key: k, Percent: percent, Period: p, Balance: c.Balance})
-		}
-	}
-	if reached > c.Told || anew && c.Told > 0 {
-		a.own().Told, a.own().ToldOf = reached, p.Limit
-	}
+	h := digest(e.Key, int64(e.ID), int64(e.Percent), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged), int64(p.Paid), int64(e.Balance))
+	return later(h, int64(e.Occasion), int64(e.Needed), int64(e.Corrected), int64(e.CorrectedToBalance))
 }

@@ -1,124 +1,288 @@
 package budget
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A fixed window is closed when the next one is named, for all its accounts at once. So each charge is in exactly one period: the one in
-// which it was booked.
+// From quota.InvoiceVersion on, an account has its own running period, and the next one begins where it ends:
+//
+//	|── closed ──|── closed ──|── running ───────|
+//	                          Start     now      End: the next boundary of the account's calendar
+//
+// Another calendar moves only the end. A period that has ended is closed when its account is next changed, or when the
+// leader turns its shard. Until then readers see it as closed all the same.
 
-const (
-	// KeptPeriods is how many closed periods an account keeps.
-	KeptPeriods = 3
-	// keptAbsences bounds the absences that the books remember.
-	keptAbsences = 4096
-)
+// KeptPeriods is how many closed periods an account keeps.
+const KeptPeriods = 3
 
-// Period is a customer's fixed window.
+// Period is the time for which a customer gets one invoice. A running one has no End while no calendar gives it one.
 type Period struct {
 	rules.Window
 	// Limit is the one at its end.
 	Limit quota.Tokens `json:"limit"`
-	// Charged is all costs less all refunds, also what a reset has forgiven. Paid is the part of it that the balance has paid.
+	// Charged is all costs less their refunds, also what a reset has forgiven. Paid is the part of it that the balance
+	// has paid.
 	Charged quota.Tokens `json:"charged"`
 	Paid    quota.Tokens `json:"paid,omitempty"`
+	// Shortened says that a restore has lost what was used in a part of the period.
+	Shortened bool `json:"shortened,omitempty"`
 }
 
-// Absence says that a region was away when periods ended. What it had spent in them is booked into later ones.
-type Absence struct {
-	At     quota.Micros `json:"at_us"`
-	Region string       `json:"region"`
+// Running is the period into which an account's charges go. Its Limit counts only while no rule counts the account.
+type Running struct {
+	Period
+	// Calendar is the digest of the calendar that End is a boundary of, or one of noPeriod and noCalendar.
+	Calendar uint64
 }
 
-func (x Absence) compare(y Absence) int {
-	return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.Region, y.Region))
+const (
+	// noPeriod marks an account that has no period: it has never had fixed windows or been prepaid.
+	noPeriod = iota
+	// noCalendar marks a period that no calendar has given an end yet.
+	noCalendar
+	// firstDigest is or-ed into the digest of a calendar, to tell it from these two.
+	firstDigest
+)
+
+func (a *account) hasPeriod() bool { return a.period.Calendar != noPeriod }
+
+func (a *account) inFixedWindows() bool { return a.limit != nil && a.limit.InFixedWindows() }
+
+// calendar returns the digest of the calendar that an account in fixed windows follows.
+func (a *account) calendar() uint64 {
+	return digest(a.limit.Calendar(), int64(a.pastHour())) | firstDigest
 }
 
-// Absences returns those that the books remember, the oldest first. Read only.
-func (b *Books) Absences() []Absence { return b.absences }
-
-// AbsentAt returns the regions that were away at the end of a period.
-func (b *Books) AbsentAt(end quota.Micros) (regions []string) {
-	i, _ := slices.BinarySearchFunc(b.absences, Absence{At: end}, Absence.compare)
-	for ; i < len(b.absences) && b.absences[i].At == end; i++ {
-		regions = append(regions, b.absences[i].Region)
+// pastHour returns how long after the windows of its limit the periods of an account begin.
+func (a *account) pastHour() quota.Micros {
+	if anchor := a.anchor(); anchor.Time != 0 && a.limit.TakesAnchor() {
+		return anchor.Time.PastHour()
 	}
-	return regions
+	return 0
 }
 
-func (b *Books) noteAbsence(x Absence) {
-	if i, has := slices.BinarySearchFunc(b.absences, x, Absence.compare); !has {
-		all := slices.Insert(slices.Clone(b.absences), i, x)
-		b.absences = all[max(0, len(all)-keptAbsences):]
+// needsEnd reports whether the end of the running period is not yet a boundary of the account's calendar.
+func (a *account) needsEnd() bool { return a.inFixedWindows() && a.period.Calendar != a.calendar() }
+
+// isUnused reports whether an account may take any window as its period, because no invoice would change.
+func (a *account) isUnused() bool {
+	return a.used == 0 && a.period.Charged == 0 && len(a.of().Closed) == 0
+}
+
+// needsPeriod reports whether an account lacks the period that it should have.
+func (b *Books) needsPeriod(a *account) bool {
+	return !a.hasPeriod() && b.hasInvoices() && a.limit != nil && (a.limit.InFixedWindows() || a.limit.Prepaid())
+}
+
+// dueAt returns the time from which roll may change an account.
+func (b *Books) dueAt(a *account) quota.Micros {
+	switch {
+	case b.needsPeriod(a), a.hasPeriod() && a.needsEnd():
+		return 0
+	case a.period.End == 0:
+		return never
 	}
+	return a.period.End
 }
 
-// closeWindows closes the periods of some calendars, which had these windows until now. A calendar that is new had the zero Window.
-func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
-	if len(ended) == 0 || !b.hasCustomers() {
+// window returns the times of the running period, by the account's present calendar if the leader has named its window.
+func (b *Books) window(a *account) (w rules.Window, byCalendar bool) {
+	w = a.period.Window
+	if !a.needsEnd() {
+		return w, false
+	}
+	// Each change of the account and each edit has rolled it first. So the calendar holds since the later of the two.
+	since := max(b.edited, a.at, w.Start)
+	if a.isUnused() {
+		since = b.now
+	}
+	next, named := b.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
+	switch {
+	case !named:
+		return w, false
+	case a.isUnused() || w.Start == 0:
+		return next, true
+	}
+	return rules.Window{Start: w.Start, End: next.End}, true
+}
+
+// hasEnded reports whether the running period is over, and waits to be closed.
+func (b *Books) hasEnded(a *account) bool {
+	w, _ := b.window(a)
+	return w.End != 0 && w.End <= b.now
+}
+
+// running returns the running period of an account that is rolled.
+func (b *Books) running(a *account) Period {
+	p := a.period.Period
+	if a.limit != nil {
+		p.Limit = a.capacity().Burst
+	}
+	p.Shortened = b.lost.touches(p.Window)
+	return p
+}
+
+// roll gives an account the period that has the present time, and notes the events of those that end. It must be
+// called within change, before anything else of the account changes.
+func (b *Books) roll(k quota.Key, a *account) {
+	if b.dueAt(a) > b.now {
 		return
 	}
-	for _, w := range ended {
-		for i := 0; !w.IsZero() && b.now-w.End > silentAfter && i < len(b.regions); i++ { // there was no leader to book anything
-			b.noteAbsence(Absence{w.End, b.regions[i].name})
-		}
-	}
-	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
-			if a.limit == nil || a.used == 0 && a.customer == nil {
-				continue
-			}
-			if w, ok := ended[a.limit.Calendar()]; ok {
-				b.change(k, a, func() { b.closePeriod(k, a, w) })
-			}
-		}
-		b.publish() // a shard's events are sorted while they are in the processor's cache
+	for b.align(a) {
+		b.endPeriod(k, a, b.running(a))
 	}
 }
 
-// closePeriod closes the period of an account that has not changed in the present window. If that period is not known, because no
-// rule has counted the account meanwhile, it is taken to last from the last change until the next window that is.
-func (b *Books) closePeriod(k quota.Key, a *account, w rules.Window) {
-	present := b.windows[a.limit.Calendar()]
-	p := a.period(w, a.used)
-	if a.at >= present.Start || w.IsZero() && p.Charged == 0 && a.used == 0 {
-		return
+// rolled returns an account as roll would leave it. It must not be changed.
+func (b *Books) rolled(a *account) *account {
+	if b.dueAt(a) > b.now {
+		return a
 	}
-	if w.IsZero() || a.used > 0 && a.at < w.Start {
-		p.Window = rules.Window{Start: a.at - a.at%quota.Second, End: cmp.Or(w.Start, present.Start)}
+	copied := *a
+	copied.customer = a.customer.clone()
+	for b.align(&copied) {
+		copied.closePeriod(b.running(&copied))
+	}
+	return &copied
+}
+
+// align gives an account a period if it needs one, and that period its end. It reports whether the end has passed.
+func (b *Books) align(a *account) (ended bool) {
+	if b.needsPeriod(a) {
+		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
+	}
+	if !a.hasPeriod() {
+		return false
+	}
+	if w, byCalendar := b.window(a); byCalendar {
+		regionsMustKnow := a.period.End != 0 || a.anchor().Time != 0
+		a.period.Window = w
+		a.period.Calendar = a.calendar()
+		if regionsMustKnow && w.End > b.now {
+			a.at = b.now // which makes the account news
+		}
+	}
+	return a.period.End != 0 && a.period.End <= b.now
+}
+
+// beginPeriods gives an account its first period, with all that it has been charged until now.
+func (a *account) beginPeriods(w rules.Window) {
+	a.period = Running{Period: a.sharedPeriod(w, a.used), Calendar: noCalendar}
+	if a.customer != nil {
+		a.customer.Waived = 0
+	}
+}
+
+// endPeriod closes the running period as p, and notes its event.
+func (b *Books) endPeriod(k quota.Key, a *account, p Period) {
+	c := a.of()
+	e := Event{Key: k, Period: p, Balance: c.Balance, Occasion: occasion("ended", int64(p.Start))}
+	for _, x := range c.CorrectionsIn(p) {
+		e.Corrected = add(e.Corrected, x.Refunded)
+		e.CorrectedToBalance = add(e.CorrectedToBalance, x.ToBalance)
+	}
+	hasAmounts := p.Charged != 0 || e.Corrected != 0
+	if c.Record != nil || hasAmounts && a.notifies() {
+		b.note(e)
+	}
+	a.closePeriod(p)
+	if a.limit == nil {
+		a.at = b.now // its invoice is kept from now on
+	}
+	b.shards[ShardOf(k)].edits++
+}
+
+// closePeriod keeps p as a closed period, and begins the next one at its end.
+func (a *account) closePeriod(p Period) {
+	if a.limit == nil || a.limit.InFixedWindows() { // the other algorithms free what is used by themselves
+		a.used = 0
+		a.slots = nil
 	}
 	c := a.own()
-	a.used, c.Paid, c.Waived, c.Told, c.ToldOf = 0, 0, 0, 0, 0
-	c.Closed = appendLast(c.Closed, p, KeptPeriods)
-	if c.Record != nil || p.Charged != 0 && len(a.limit.NotifyAt()) > 0 {
-		b.note(Event{Key: k, Period: p, Balance: c.Balance})
+	c.keep(p)
+	a.period = Running{Period: Period{Window: rules.Window{Start: p.End}, Limit: p.Limit}, Calendar: noCalendar}
+	if c.Record != nil || c.hasInvoice() {
+		return
 	}
-	if c.Record == nil && !slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 }) {
+	a.period = Running{}
+	c.Closed = nil
+	if !c.matters() && len(c.Former) == 0 {
 		a.customer = nil
 	}
 }
 
-// period returns the account's present period, of which so much counts against the limit.
-func (a *account) period(w rules.Window, used quota.Tokens) Period {
-	c := a.of()
-	return Period{Window: w, Limit: a.capacity().Burst, Charged: add(add(used, c.Paid), c.Waived), Paid: c.Paid}
+// renew ends the running period now. limit is the one that it has had.
+func (b *Books) renew(k quota.Key, a *account, limit quota.Tokens) {
+	if a.period.Start == 0 || a.period.Start >= b.now { // no time has passed in it
+		return
+	}
+	a.period.End = b.now
+	p := b.running(a)
+	p.Limit = limit
+	b.endPeriod(k, a, p)
 }
 
-// waive keeps an amount for the invoice that does not count against the limit.
-func (b *Books) waive(a *account, n quota.Tokens) {
-	if n != 0 && b.hasCustomers() && a.limit != nil && a.limit.InFixedWindows() {
-		a.own().Waived = add(a.own().Waived, n)
+// turn rolls all accounts of a shard.
+func (b *Books) turn(i int) {
+	s := &b.shards[i]
+	s.due = never
+	for k, a := range s.accounts {
+		due := b.dueAt(a)
+		if due > b.now {
+			s.due = min(s.due, due)
+			continue
+		}
+		was := a.period
+		b.change(k, a, func() { b.roll(k, a) })
+		if a.period != was {
+			s.edits++
+		}
+	}
+	b.publish() // a shard's events are sorted while they are in the processor's cache
+}
+
+// turnAllDue closes all periods that have ended. A shard that is not due would not change, so it does not matter that
+// nodes may differ in which ones they visit.
+func (b *Books) turnAllDue() {
+	for i := range b.shards {
+		if b.shards[i].due <= b.now {
+			b.turn(i)
+		}
 	}
 }
 
-// paidInWindow returns what the balance has paid in the present fixed window.
-func (a *account) paidInWindow() quota.Tokens {
-	if a.limit == nil || !a.limit.InFixedWindows() {
-		return 0
+// gap is the time between a backup and its restore. End is 0 until the books' time has moved after the restore.
+type gap rules.Window
+
+// touches reports whether a period has a part of the gap.
+func (g gap) touches(w rules.Window) bool {
+	endsBefore := w.End != 0 && w.End <= g.Start
+	beginsAfter := g.End != 0 && w.Start >= g.End
+	return g.Start != 0 && !endsBefore && !beginsAfter
+}
+
+// add books a net charge, of which the balance has paid a part. Refunds take neither sum below 0.
+func (p *Period) add(net, paid quota.Tokens) {
+	p.Charged = max(min(0, p.Charged), add(p.Charged, net)) // one from before the upgrade can be below 0
+	p.Paid = max(0, add(p.Paid, paid))
+}
+
+// windowOf returns the times of the present period of an account that is rolled.
+func (b *Books) windowOf(a *account) rules.Window {
+	switch {
+	case a.hasPeriod():
+		return a.period.Window
+	case a.limit != nil:
+		return b.calendars.present(a.limit)
 	}
-	return a.of().Paid
+	return rules.Window{}
+}
+
+func (p Period) digest(h uint64) uint64 {
+	h = digest("", int64(h), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged), int64(p.Paid))
+	if p.Shortened {
+		h = mix(h, 1)
+	}
+	return h
 }

@@ -136,6 +136,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 			p.sweepIfDue(now, b, batch.Shard)
 			bk.Prev = batch.Prev
 			p.plan(now, b, r, &bk, batch.Entries, wants[batch.Shard])
+			bk.Denied = b.denials(batch.Entries, wants[batch.Shard])
 		}
 		post.Bookings = append(post.Bookings, bk)
 	}

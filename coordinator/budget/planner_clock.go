@@ -59,12 +59,30 @@ func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar
 		c.offset = post.Now - now
 	}
 	at := max(post.Now, b.now)
-	for _, calendar := range append(b.Calendars(), more...) {
-		if at > 0 && at >= b.windows[calendar].End && !slices.ContainsFunc(post.Windows, func(w Window) bool { return w.Calendar == calendar }) {
-			if w, err := calendar.At(at); err == nil { // without its time zone, a leader lets the window go on
-				post.Windows = append(post.Windows, Window{calendar, w})
-			}
-		}
+	if at > 0 {
+		post.Windows = b.windowsAt(at, more)
 	}
 	return post, !sure && wall-latest > clockSlack
+}
+
+// windowsAt returns the windows of a time that the books lack, also those of some more calendars.
+func (b *Books) windowsAt(at quota.Micros, more []rules.Calendar) (all []Window) {
+	calendars := append(b.calendars.unnamed(at), more...)
+	slices.Sort(calendars)
+	for _, c := range slices.Compact(calendars) {
+		if at < b.calendars.windows[c].End {
+			continue
+		}
+		w, err := c.At(at)
+		if err != nil { // without its time zone, a leader lets the window go on
+			continue
+		}
+		named := Window{Calendar: c, Window: w}
+		if b.hasInvoices() {
+			before, _ := c.At(w.Start - 1) // the time zone is there
+			named.Earlier = before.Start
+		}
+		all = append(all, named)
+	}
+	return all
 }

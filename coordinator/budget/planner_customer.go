@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -11,13 +10,18 @@ import (
 // Amend returns the posting for an amendment. Call Amended when it is applied.
 func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting {
 	var calendars []rules.Calendar
-	anchored := map[anchoring]bool{}
+	seen := map[cellKey]bool{}
 	for _, c := range m.Changes {
 		if c.Anchor == nil {
 			continue
 		}
-		if x := (anchoring{b.limitOf(c.Key), *c.Anchor}); x.limit != nil && x.limit.TakesAnchor() && !anchored[x] {
-			anchored[x], calendars = true, append(calendars, x.limit.AnchoredAt(x.anchor).Calendar())
+		l, anchor := b.limitOf(c.Key), rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
+		if l == nil || !l.TakesAnchor() {
+			continue
+		}
+		if cell := (cellKey{l.Class(), l.Cycle(anchor)}); !seen[cell] {
+			seen[cell] = true
+			calendars = append(calendars, l.AnchoredAtHour(anchor).Calendar())
 		}
 	}
 	post, _ := p.clock.posting(now, wall, b, calendars...)
@@ -37,7 +41,8 @@ func (p *Planner) Amended(now quota.Micros, b *Books, m *Amendment) {
 	}
 }
 
-// absences returns the regions that have been silent since before a present window began, and of which the books do not know that.
+// absences returns the regions that are silent. Before quota.InvoiceVersion, it returns only those that have been since
+// before a present window began, and of which the books do not know that.
 func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
@@ -51,9 +56,15 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 		if pr.heard > 0 {
 			heard = wall - (now - pr.heard)
 		}
-		for w := range maps.Values(b.windows) {
+		if b.hasInvoices() {
+			if 0 < heard && heard < wall {
+				all = append(all, Absence{At: heard, Region: r.name, Until: wall})
+			}
+			continue
+		}
+		for _, w := range b.calendars.windows {
 			if heard < w.Start && !slices.Contains(b.AbsentAt(w.Start), r.name) {
-				all = append(all, Absence{w.Start, r.name})
+				all = append(all, Absence{At: w.Start, Region: r.name})
 			}
 		}
 	}
@@ -69,4 +80,24 @@ func (b *Books) keepsShare(k quota.Key, a *account) bool {
 // outgrowsDefault reports whether the regions' shares of a key may differ from the defaults of its class.
 func (b *Books) outgrowsDefault(k quota.Key, a *account) bool {
 	return a.chosen != 0 || b.keepsShare(k, a) || a.of().Record != nil && a.used+a.of().Paid > 0
+}
+
+// turn returns the next shards in which periods have ended by some time: one, or as many as have sweepAccounts.
+func (s *sweeper) turn(b *Books, at quota.Micros) (due Set) {
+	if !b.hasInvoices() {
+		return 0
+	}
+	accounts := 0
+	for range Shards {
+		shard := &b.shards[s.nextTurn]
+		if shard.due <= at {
+			accounts += len(shard.accounts)
+			if due != 0 && accounts > sweepAccounts {
+				break
+			}
+			due |= Only(s.nextTurn)
+		}
+		s.nextTurn = (s.nextTurn + 1) % Shards
+	}
+	return due
 }

@@ -13,7 +13,8 @@ type sweeper struct {
 	due   Set            // shards that must be swept before their next batch
 	edits [Shards]uint64 // shard.edits at the last sweep
 	at    [Shards]quota.Micros
-	next  int
+	// next is the shard that a Tick sweeps first, and nextTurn the one that it turns first.
+	next, nextTurn int
 	// close and forget are for the next Tick.
 	close, forget []quota.Key
 	forgotten     int
@@ -51,6 +52,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 		s.next = (s.next + 1) % Shards
 	}
 	post, _ = p.clock.posting(now, wall, b)
+	post.Turn = s.turn(b, max(post.Now, b.now))
 	if post.Absences, post.Close = p.absences(now, max(post.Now, b.now), b), slices.Concat(s.close, s.forget); b.hasCustomers() {
 		post.Forget = s.forget
 	} else {
@@ -126,7 +128,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 			if !b.own[k] && !b.excepted(k) {
 				idle = append(idle, k)
 			}
-		case a.of().Record == nil && (b.used(a) > 0 || a.of().matters()):
+		case a.of().Record == nil && (b.used(a) > 0 || a.matters()):
 			counts[a.limit.Class()]++
 		}
 	}
@@ -153,7 +155,7 @@ func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]
 func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
 	var all []Usage
 	for u := range b.Usages(shard) {
-		if u.Counted.Class() == class && u.Customer.Record == nil && (u.Used > 0 || u.Customer.matters()) {
+		if u.Counted.Class() == class && u.Customer.Record == nil && (u.Used > 0 || u.Running.Charged != 0 || u.Customer.matters()) {
 			for _, p := range u.Customer.Closed {
 				u.Used = add(u.Used, p.Charged)
 			}

@@ -1,11 +1,11 @@
 package budget
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // State is the books as plain values, for snapshots. It shares nothing that changes with the books that it was taken from.
@@ -16,6 +16,11 @@ type State struct {
 	Lines    []Line
 	Absences []Absence
 	Queue    Queue
+	// Edited is when the rules last changed, and Moves says where that has taken accounts. Lost is the time between the
+	// last backup that was restored and its restore.
+	Edited quota.Micros
+	Moves  rules.Moves
+	Lost   rules.Window
 }
 
 // Account is what a customer had used at a time.
@@ -27,11 +32,16 @@ type Account struct {
 	Slots  []Slot // of a sliding window
 	// Customer is nil for most accounts.
 	Customer *Customer
+	// Running is zero for an account without a period of its own.
+	Running Running
 }
 
 // invalid reports whether no books have such an account.
 func (a Account) invalid() bool {
 	if a.Customer != nil && a.Customer.invalid() {
+		return true
+	}
+	if a.Running.invalid() {
 		return true
 	}
 	sum := quota.Tokens(0)
@@ -41,6 +51,15 @@ func (a Account) invalid() bool {
 		}
 	}
 	return a.Used < 0 || a.Used > quota.MaxTokens || a.Chosen < 0 || a.Chosen > quota.MaxTokens || a.At < 0 || len(a.Slots) > 0 && sum != a.Used
+}
+
+func (r Running) invalid() bool {
+	if r.Calendar == noPeriod {
+		return r != Running{}
+	}
+	backwards := r.Start < 0 || r.End != 0 && r.End <= r.Start
+	tooLarge := max(r.Limit, r.Paid, r.Charged, -r.Charged) > quota.MaxTokens
+	return backwards || tooLarge || min(r.Limit, r.Paid) < 0
 }
 
 // Line is a line as the books have it.
@@ -58,25 +77,32 @@ type Line struct {
 func (b *Books) Accounts() []Account {
 	all := make([]Account, 0, b.Len())
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
-			all = append(all, Account{k, a.chosen, a.used, a.at, slices.Clone(a.slots), a.customer.clone()})
-		}
+		all = b.AppendAccounts(all, i)
 	}
 	return all
 }
 
-// Windows returns the present windows, sorted by calendar.
-func (b *Books) Windows() (all []Window) {
-	for c, w := range b.windows {
-		all = append(all, Window{c, w})
+// AppendAccounts appends the accounts of a shard, in no particular order.
+func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
+	for k, a := range b.shards[shard].accounts {
+		dst = append(dst, a.stored(k))
 	}
-	slices.SortFunc(all, func(x, y Window) int { return cmp.Compare(x.Calendar, y.Calendar) })
-	return all
+	return dst
 }
 
-// Snapshot returns a copy of the state. It sorts only what is small, so that it may run between two entries.
+// Snapshot returns a copy of the state. BeginCopy takes the same in steps.
 func (b *Books) Snapshot() State {
-	s := State{Now: b.now, Windows: b.Windows(), Accounts: b.Accounts(), Absences: b.absences, Queue: b.Queue()}
+	s := b.withoutAccounts()
+	s.Accounts = b.Accounts()
+	return s
+}
+
+// withoutAccounts returns the rest of the state. It sorts only what is small, so that it may run between two entries.
+func (b *Books) withoutAccounts() State {
+	s := State{
+		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Queue(),
+		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost),
+	}
 	list := func(m map[string]quota.Tokens) (all []Allowance) {
 		for name, n := range m {
 			all = append(all, Allowance{name, n})
@@ -105,17 +131,23 @@ func Restore(s State, cfg Config) (*Books, error) {
 		b.sum += e.digest()
 	}
 	b.sum += digestSpans(s.Queue.Done)
+	b.edited = s.Edited
+	b.moves = s.Moves
+	b.lost = gap(s.Lost)
 	b.index()
 	b.followRegions()
 	for _, w := range s.Windows {
-		b.windows[w.Calendar] = w.Window
+		b.calendars.name(w)
 	}
+	b.calendars.needOnly(cfg.Rules)
 	for _, a := range s.Accounts {
 		if a.invalid() {
 			return nil, fmt.Errorf("restore books: the account of %q is invalid", a.Key)
 		}
-		b.put(a)
-		b.account(a.Key).limit = b.limitFor(a.Key, b.account(a.Key))
+		opened := a.opened()
+		opened.limit = b.limitFor(a.Key, opened)
+		b.remove(a.Key)
+		b.insert(a.Key, opened)
 	}
 	for _, l := range s.Lines {
 		r := b.region(l.Region)
@@ -130,17 +162,19 @@ func Restore(s State, cfg Config) (*Books, error) {
 	return b, nil
 }
 
-// put stores an account that has no limit yet.
-func (b *Books) put(s Account) {
-	if old := b.account(s.Key); old != nil {
-		b.sum -= old.digest(s.Key)
+// opened returns an account that has no limit yet.
+func (a Account) opened() *account {
+	return &account{
+		chosen: a.Chosen, used: a.Used, at: a.At, slots: slices.Clone(a.Slots),
+		customer: a.Customer.clone(), period: a.Running,
 	}
-	a := &account{chosen: s.Chosen, used: s.Used, at: s.At, slots: slices.Clone(s.Slots), customer: s.Customer.clone()}
-	if a.of().Record != nil {
-		b.records++
+}
+
+func (a *account) stored(k quota.Key) Account {
+	return Account{
+		Key: k, Chosen: a.chosen, Used: a.used, At: a.at, Slots: slices.Clone(a.slots),
+		Customer: a.customer.clone(), Running: a.period,
 	}
-	b.shards[ShardOf(s.Key)].accounts[s.Key] = a
-	b.sum += a.digest(s.Key)
 }
 
 func (as *allowances) restore(now, before []Allowance) {

@@ -27,6 +27,10 @@ import (
 //	topup CUSTOMER 5 ID      a top-up; rm CUSTOMER removes the record
 //	periods CUSTOMER         the closed periods and the present one
 //	events                   those since the last such command
+//	upgrade                  to quota.InvoiceVersion; then an anchor can be like 2027-01-17T09:30:00
+//	renew CUSTOMER ID        closes the period now
+//	bring CUSTOMER 50 20     an import with a balance and a use
+//	reserve                  notes the time; refund us CUSTOMER 5 is for a reservation of that time
 //	pass 2s, skip 12h        time passes, with rounds or without
 //	cross 2027-02-01         time passes, with rounds around the begin of that day
 //	cut us, heal us, away us, back us, wipe us, weigh us 2, elect, ahead 48h, forgive CUSTOMER, backup, restore
@@ -46,6 +50,7 @@ type play struct {
 	w      *world
 	backup Posting
 	cursor uint64
+	reserved quota.Micros
 }
 
 func (p *play) number(word string) int {
@@ -86,6 +91,10 @@ func (p *play) change(verb string, args []string) bool {
 			w.limits = []quota.KeyLimit{{Key: quota.Key("shop|user=" + args[0]), Requests: int64(p.number(args[1])), Per: per}}
 		}
 		w.follow()
+	case "upgrade":
+		w.upgrade()
+	case "reserve":
+		p.reserved = began + w.now
 	case "weigh":
 		w.weigh(args[0], int64(p.number(args[1])))
 	case "forgive":
@@ -139,6 +148,11 @@ func (p *play) request(verb string, args []string) {
 		o := w.site(args[0]).take(a)
 		answer := map[bool]string{true: "admitted", false: "denied"}[o.Fits]
 		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (o.Terms.Total(a.Limit) - o.Used).Floor())
+	case "refund":
+		a := w.ask(-p.number(args[2]), customer(args[1])...)
+		a.Key = LateKey(a.Key, p.reserved)
+		a.Need = 0
+		w.site(args[0]).take(a)
 	case "spend":
 		p.Say("%d spent", w.site(args[0]).spend(p.number(append(args, "1000000")[2]), 64, customer(args[1])...))
 	case "books":

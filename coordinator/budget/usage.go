@@ -2,8 +2,6 @@ package budget
 
 import (
 	"iter"
-	"maps"
-	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -16,16 +14,25 @@ type Usage struct {
 	Counted *rules.Limit
 	// Limit is its number for this key. It is 0 if requests choose it, and none has.
 	Limit, Used quota.Tokens
-	// Window is the present fixed window, zero for other algorithms, and before a leader has named it.
+	// Window has the times of the present period. It is zero without fixed windows, and before a leader has named one.
 	Window rules.Window
 	// Changed is when the account has last changed, in Unix time.
 	Changed quota.Micros
 	// Customer has the record, the balance and the closed periods. Used is without what the balance has paid.
 	Customer Customer
+	// Running is the account's own period, if it has one.
+	Running Running
 }
 
 // Period returns the present period.
 func (u Usage) Period() Period {
+	if u.Running.Calendar != noPeriod {
+		p := u.Running.Period
+		if u.Counted != nil {
+			p.Limit = u.Limit
+		}
+		return p
+	}
 	c := &u.Customer
 	return Period{Window: u.Window, Limit: u.Limit, Charged: add(add(u.Used, c.Paid), c.Waived), Paid: c.Paid}
 }
@@ -40,13 +47,6 @@ func (u Usage) Left() quota.Tokens { return max(0, leftOf(u.Limit, u.Used, u.Cus
 
 // Now returns the time of the books, in Unix time. It is 0 until a region has confirmed the leader's clock.
 func (b *Books) Now() quota.Micros { return b.now }
-
-// Calendars returns those whose windows the leader must name, sorted.
-func (b *Books) Calendars() []rules.Calendar {
-	all := slices.AppendSeq(slices.Clone(b.cfg.Rules.Calendars()), maps.Keys(b.calendars))
-	slices.Sort(all)
-	return slices.Compact(all)
-}
 
 // Len returns the number of accounts.
 func (b *Books) Len() (n int) {
@@ -74,9 +74,13 @@ func (b *Books) Usages(shard int) iter.Seq[Usage] {
 }
 
 func (b *Books) usage(k quota.Key, a *account) Usage {
-	u := Usage{Key: k, Counted: a.limit, Limit: a.capacity().Burst, Used: b.used(a), Changed: a.at, Customer: *a.of()}
-	if a.limit != nil {
-		u.Window = b.windows[a.limit.Calendar()]
+	a = b.rolled(a)
+	u := Usage{
+		Key: k, Counted: b.cells.lasting(a.limit), Limit: a.capacity().Burst, Used: b.used(a), Window: b.windowOf(a),
+		Changed: a.at, Customer: *a.of(),
+	}
+	if a.hasPeriod() {
+		u.Running = Running{b.running(a), a.period.Calendar}
 	}
 	return u
 }

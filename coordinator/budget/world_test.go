@@ -87,6 +87,11 @@ func (w *world) edit(document string) {
 	w.follow()
 }
 
+func (w *world) upgrade() {
+	w.cfg.Cluster = quota.InvoiceVersion
+	w.follow()
+}
+
 func (w *world) follow() {
 	w.cfg.Version++
 	w.cfg.Rules, w.cfg.Regions = w.cfg.Rules.With(w.limits), nil
@@ -129,7 +134,10 @@ func (w *world) restore(backup Posting) {
 }
 
 func (w *world) backup() Posting {
-	return Posting{Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts()}
+	return Posting{
+Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts(),
+Restored: w.books.hasInvoices(),
+}
 }
 
 // amend changes a record as the leader does.

@@ -3,6 +3,7 @@ package fsm
 import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
@@ -21,6 +22,8 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 	w := booksWriter{out: out, part: &ledgerv1.Books{
 		NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow), Absences: each(s.Absences, fromAbsence),
 		Gone: s.Queue.Gone, Delivered: s.Queue.Delivered, Dropped: s.Queue.Dropped,
+		EditedUs: int64(s.Edited), LostFromUs: int64(s.Lost.Start), LostUntilUs: int64(s.Lost.End),
+		Moves: each(s.Moves, fromMove),
 	}}
 	for _, a := range s.Accounts {
 		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
@@ -94,6 +97,9 @@ func storedLists(m *ledgerv1.Line) [4]*[]*ledgerv1.Allowance {
 func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 	if s == nil {
 		s = &budget.State{Now: quota.Micros(part.GetNowUs()), Queue: budget.Queue{Gone: part.GetGone(), Delivered: part.GetDelivered(), Dropped: part.GetDropped()}}
+		s.Edited = quota.Micros(part.GetEditedUs())
+		s.Lost = rules.Window{Start: quota.Micros(part.GetLostFromUs()), End: quota.Micros(part.GetLostUntilUs())}
+		s.Moves = each(part.GetMoves(), toMove)
 	}
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
 	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)

@@ -26,6 +26,8 @@ func fromAmendment(a *budget.Amendment) *ledgerv1.Amendment {
 		return &ledgerv1.RecordChange{
 			Key: []byte(c.Key), Version: c.Version, Limit: optional[int64](c.Limit), Anchor: optional[uint32](c.Anchor),
 			Id: c.ID, TopUp: int64(c.TopUp), Remove: c.Remove,
+			AnchorTime: uint32(c.AnchorTime), Renewal: c.Renewal, Chosen: int64(c.Chosen),
+			BroughtBalance: int64(c.Brought.Balance), BroughtUsed: int64(c.Brought.Used),
 		}
 	})}
 }
@@ -38,6 +40,8 @@ func toAmendment(m *ledgerv1.Amendment) *budget.Amendment {
 		return budget.Change{
 			Key: quota.Key(c.GetKey()), Version: c.Version, Limit: optional[quota.Tokens](c.Limit), Anchor: optional[rules.Date](c.Anchor),
 			ID: c.GetId(), TopUp: quota.Tokens(c.GetTopUp()), Remove: c.GetRemove(),
+			AnchorTime: rules.TimeOfDay(c.GetAnchorTime()), Renewal: c.GetRenewal(), Chosen: quota.Tokens(c.GetChosen()),
+			Brought: budget.Brought{Balance: quota.Tokens(c.GetBroughtBalance()), Used: quota.Tokens(c.GetBroughtUsed())},
 		}
 	})}
 }
@@ -48,11 +52,13 @@ func fromCustomer(c *budget.Customer) *ledgerv1.Customer {
 	}
 	m := &ledgerv1.Customer{
 		Balance: int64(c.Balance), Paid: int64(c.Paid), Waived: int64(c.Waived), Told: c.Told, ToldOf: int64(c.ToldOf), Closed: each(c.Closed, fromPeriod),
+		Corrections: each(c.Corrections, fromCorrection), FormerTopUps: each(c.Former, fromTopUp),
+		Funding: c.Funding, Round: c.Round, Refused: c.Refused,
 	}
 	if r := c.Record; r != nil {
 		m.Record = &ledgerv1.CustomerRecord{
 			Version: r.Version, Limit: int64(r.Limit), Anchor: uint32(r.Anchor), Funded: int64(r.Funded), Edits: each(r.Edits, fromRecordEdit),
-			TopUps: each(r.TopUps, func(t budget.TopUp) *ledgerv1.TopUp { return &ledgerv1.TopUp{Id: t.ID, Tokens: int64(t.Tokens)} }),
+			TopUps: each(r.TopUps, fromTopUp), AnchorTime: uint32(r.AnchorTime),
 		}
 	}
 	return m
@@ -65,21 +71,24 @@ func toCustomer(m *ledgerv1.Customer) *budget.Customer {
 	c := &budget.Customer{
 		Balance: quota.Tokens(m.GetBalance()), Paid: quota.Tokens(m.GetPaid()), Waived: quota.Tokens(m.GetWaived()),
 		Told: m.GetTold(), ToldOf: quota.Tokens(m.GetToldOf()), Closed: each(m.GetClosed(), toPeriod),
+		Corrections: each(m.GetCorrections(), toCorrection), Former: each(m.GetFormerTopUps(), toTopUp),
+		Funding: m.GetFunding(), Round: m.GetRound(), Refused: m.GetRefused(),
 	}
 	if r := m.GetRecord(); r != nil {
 		c.Record = &budget.Record{
 			Version: r.GetVersion(), Limit: quota.Tokens(r.GetLimit()), Anchor: rules.Date(r.GetAnchor()), Funded: quota.Tokens(r.GetFunded()),
-			Edits: each(r.GetEdits(), toRecordEdit),
-			TopUps: each(r.GetTopUps(), func(t *ledgerv1.TopUp) budget.TopUp {
-				return budget.TopUp{ID: t.GetId(), Tokens: quota.Tokens(t.GetTokens())}
-			}),
+			Edits:  each(r.GetEdits(), toRecordEdit),
+			TopUps: each(r.GetTopUps(), toTopUp), AnchorTime: rules.TimeOfDay(r.GetAnchorTime()),
 		}
 	}
 	return c
 }
 
 func fromRecordEdit(e budget.Edit) *ledgerv1.RecordEdit {
-	return &ledgerv1.RecordEdit{AtUs: int64(e.At), Who: e.Who, Reason: e.Reason, Limit: int64(e.Limit), Anchor: uint32(e.Anchor), Id: e.ID, TopUp: int64(e.TopUp)}
+	return &ledgerv1.RecordEdit{
+		AtUs: int64(e.At), Who: e.Who, Reason: e.Reason, Limit: int64(e.Limit), Anchor: uint32(e.Anchor),
+		Id: e.ID, TopUp: int64(e.TopUp), AnchorTime: uint32(e.AnchorTime), Renewal: e.Renewal,
+	}
 }
 
 // toRecordEdit lets the records of one import share their texts again.
@@ -87,32 +96,76 @@ func toRecordEdit(m *ledgerv1.RecordEdit) budget.Edit {
 	return budget.Edit{
 		At: quota.Micros(m.GetAtUs()), Who: unique.Make(m.GetWho()).Value(), Reason: unique.Make(m.GetReason()).Value(),
 		Limit: quota.Tokens(m.GetLimit()), Anchor: rules.Date(m.GetAnchor()), ID: m.GetId(), TopUp: quota.Tokens(m.GetTopUp()),
+		AnchorTime: rules.TimeOfDay(m.GetAnchorTime()), Renewal: m.GetRenewal(),
 	}
 }
 
 func fromPeriod(p budget.Period) *ledgerv1.Period {
-	return &ledgerv1.Period{StartUs: int64(p.Start), EndUs: int64(p.End), Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid)}
+	return &ledgerv1.Period{
+		StartUs: int64(p.Start), EndUs: int64(p.End),
+		Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid), Shortened: p.Shortened,
+	}
 }
 
 func toPeriod(m *ledgerv1.Period) budget.Period {
 	return budget.Period{
 		Window: rules.Window{Start: quota.Micros(m.GetStartUs()), End: quota.Micros(m.GetEndUs())},
 		Limit:  quota.Tokens(m.GetLimit()), Charged: quota.Tokens(m.GetCharged()), Paid: quota.Tokens(m.GetPaid()),
+		Shortened: m.GetShortened(),
 	}
 }
 
 func fromAbsence(x budget.Absence) *ledgerv1.Absence {
-	return &ledgerv1.Absence{AtUs: int64(x.At), Region: x.Region}
+	return &ledgerv1.Absence{AtUs: int64(x.At), Region: x.Region, UntilUs: int64(x.Until)}
 }
 
 func toAbsence(m *ledgerv1.Absence) budget.Absence {
-	return budget.Absence{At: quota.Micros(m.GetAtUs()), Region: m.GetRegion()}
+	return budget.Absence{At: quota.Micros(m.GetAtUs()), Region: m.GetRegion(), Until: quota.Micros(m.GetUntilUs())}
 }
 
 func fromEvent(e budget.Event) *ledgerv1.Event {
-	return &ledgerv1.Event{Id: e.ID, Key: []byte(e.Key), Percent: e.Percent, Period: fromPeriod(e.Period), Balance: int64(e.Balance)}
+	return &ledgerv1.Event{
+		Id: e.ID, Key: []byte(e.Key), Percent: e.Percent, Period: fromPeriod(e.Period), Balance: int64(e.Balance),
+		Occasion: e.Occasion, Needed: int64(e.Needed),
+		Corrected: int64(e.Corrected), CorrectedToBalance: int64(e.CorrectedToBalance),
+	}
 }
 
 func toEvent(m *ledgerv1.Event) budget.Event {
-	return budget.Event{ID: m.GetId(), Key: quota.Key(m.GetKey()), Percent: m.GetPercent(), Period: toPeriod(m.GetPeriod()), Balance: quota.Tokens(m.GetBalance())}
+	return budget.Event{
+		ID: m.GetId(), Key: quota.Key(m.GetKey()), Percent: m.GetPercent(), Period: toPeriod(m.GetPeriod()),
+		Balance: quota.Tokens(m.GetBalance()), Occasion: m.GetOccasion(), Needed: quota.Tokens(m.GetNeeded()),
+		Corrected: quota.Tokens(m.GetCorrected()), CorrectedToBalance: quota.Tokens(m.GetCorrectedToBalance()),
+	}
+}
+
+func fromTopUp(t budget.TopUp) *ledgerv1.TopUp {
+	return &ledgerv1.TopUp{Id: t.ID, Tokens: int64(t.Tokens), Missing: int64(t.Missing)}
+}
+
+func toTopUp(m *ledgerv1.TopUp) budget.TopUp {
+	return budget.TopUp{ID: m.GetId(), Tokens: quota.Tokens(m.GetTokens()), Missing: quota.Tokens(m.GetMissing())}
+}
+
+func fromCorrection(x budget.Correction) *ledgerv1.Correction {
+	return &ledgerv1.Correction{
+		OfStartUs: int64(x.Of.Start), OfEndUs: int64(x.Of.End), InUs: int64(x.In),
+		Refunded: int64(x.Refunded), ToBalance: int64(x.ToBalance),
+	}
+}
+
+func toCorrection(m *ledgerv1.Correction) budget.Correction {
+	return budget.Correction{
+		Of:       rules.Window{Start: quota.Micros(m.GetOfStartUs()), End: quota.Micros(m.GetOfEndUs())},
+		In:       quota.Micros(m.GetInUs()),
+		Refunded: quota.Tokens(m.GetRefunded()), ToBalance: quota.Tokens(m.GetToBalance()),
+	}
+}
+
+func fromMove(m rules.Move) *ledgerv1.Move {
+	return &ledgerv1.Move{From: []byte(m.From), To: []byte(m.To)}
+}
+
+func toMove(m *ledgerv1.Move) rules.Move {
+	return rules.Move{From: string(m.GetFrom()), To: string(m.GetTo())}
 }

@@ -118,14 +118,19 @@ func (f *FSM) Hash(index uint64) (hash [32]byte, ok bool) {
 	return s.Hash, s.Index == index && index != 0
 }
 
-// Snapshot copies the state. It is encoded later, so that entries wait as little as possible.
+// Snapshot copies the state. The accounts of budgets are copied later, and all is encoded later, so that entries wait
+// as little as possible.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if f.err != nil { // raft would delete the entry
 		return nil, f.err
 	}
-	return &snapshot{state: f.ledger.Snapshot()}, nil
+	s := &snapshot{state: f.ledger.WithoutBooks(), mu: &f.mu}
+	if books := f.ledger.Books(); books != nil {
+		s.books = books.BeginCopy()
+	}
+	return s, nil
 }
 
 // Restore replaces the state by a snapshot. If anything in the snapshot is wrong, the state stays

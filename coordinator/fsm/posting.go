@@ -10,6 +10,7 @@ import (
 func fromPosting(p budget.Posting) *ledgerv1.Post {
 	key := func(k quota.Key) []byte { return []byte(k) }
 	return &ledgerv1.Post{
+		Turn: uint64(p.Turn), Restored: p.Restored,
 		NowUs: int64(p.Now), Windows: each(p.Windows, fromWindow), Accounts: each(p.Accounts, fromBudgetAccount),
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
@@ -21,6 +22,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 func toPosting(m *ledgerv1.Post) budget.Posting {
 	key := func(k []byte) quota.Key { return quota.Key(k) }
 	return budget.Posting{
+		Turn: budget.Set(m.GetTurn()), Restored: m.GetRestored(),
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
@@ -31,9 +33,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 func fromBooking(b budget.Booking) *ledgerv1.Booking {
 	return &ledgerv1.Booking{
 		Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev,
-		Entries: each(b.Entries, func(e budget.Entry) *ledgerv1.Charge {
-			return &ledgerv1.Charge{Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen)}
-		}),
+		Entries: each(b.Entries, fromCharge), Denied: each(b.Denied, fromCharge),
 		Defaults: each(b.Wishes.Defaults, fromAllowance), Exceptions: each(b.Wishes.Exceptions, fromAllowance),
 	}
 }
@@ -41,11 +41,17 @@ func fromBooking(b budget.Booking) *ledgerv1.Booking {
 func toBooking(m *ledgerv1.Booking) budget.Booking {
 	return budget.Booking{
 		Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(),
-		Entries: each(m.GetEntries(), func(e *ledgerv1.Charge) budget.Entry {
-			return budget.Entry{Key: quota.Key(e.GetKey()), Net: quota.Tokens(e.GetNet()), Chosen: quota.Tokens(e.GetChosen())}
-		}),
+		Entries: each(m.GetEntries(), toCharge), Denied: each(m.GetDenied(), toCharge),
 		Wishes: budget.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
 	}
+}
+
+func fromCharge(e budget.Entry) *ledgerv1.Charge {
+	return &ledgerv1.Charge{Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen)}
+}
+
+func toCharge(m *ledgerv1.Charge) budget.Entry {
+	return budget.Entry{Key: quota.Key(m.GetKey()), Net: quota.Tokens(m.GetNet()), Chosen: quota.Tokens(m.GetChosen())}
 }
 
 func fromAllowance(a budget.Allowance) *ledgerv1.Allowance {
@@ -57,18 +63,25 @@ func toAllowance(m *ledgerv1.Allowance) budget.Allowance {
 }
 
 func fromWindow(w budget.Window) *ledgerv1.CalendarWindow {
-	return &ledgerv1.CalendarWindow{Calendar: string(w.Calendar), StartUs: int64(w.Start), EndUs: int64(w.End)}
+	return &ledgerv1.CalendarWindow{
+		Calendar: string(w.Calendar), StartUs: int64(w.Start), EndUs: int64(w.End), EarlierUs: int64(w.Earlier),
+	}
 }
 
 func toWindow(m *ledgerv1.CalendarWindow) budget.Window {
 	return budget.Window{
 		Calendar: rules.Calendar(m.GetCalendar()),
 		Window:   rules.Window{Start: quota.Micros(m.GetStartUs()), End: quota.Micros(m.GetEndUs())},
+		Earlier:  quota.Micros(m.GetEarlierUs()),
 	}
 }
 
 func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 	m := &ledgerv1.BudgetAccount{Key: []byte(a.Key), Chosen: int64(a.Chosen), Used: int64(a.Used), AtUs: int64(a.At), Customer: fromCustomer(a.Customer)}
+	if a.Running != (budget.Running{}) {
+		m.Running = fromPeriod(a.Running.Period)
+		m.Calendar = a.Running.Calendar
+	}
 	var at quota.Micros
 	for _, s := range a.Slots {
 		m.Slots, at = append(m.Slots, &ledgerv1.Slot{AfterUs: int64(s.At - at), Tokens: int64(s.Tokens)}), s.At
@@ -79,6 +92,7 @@ func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
 	a := budget.Account{Key: quota.Key(m.GetKey()), Chosen: quota.Tokens(m.GetChosen()), Used: quota.Tokens(m.GetUsed()), At: quota.Micros(m.GetAtUs())}
 	a.Customer = toCustomer(m.GetCustomer())
+	a.Running = budget.Running{Period: toPeriod(m.GetRunning()), Calendar: m.GetCalendar()}
 	var at quota.Micros
 	for _, s := range m.GetSlots() {
 		at += quota.Micros(s.GetAfterUs())

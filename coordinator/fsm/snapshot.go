@@ -9,20 +9,43 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"sync"
 
 	"github.com/hashicorp/raft"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
 // snapshot is an immutable copy of a ledger's state. Raft writes it while more entries are
 // applied.
-type snapshot struct{ state ledger.State }
+type snapshot struct {
+	// state lacks the books until Persist has copied them.
+	state ledger.State
+	// books is nil if the ledger has none. mu is the lock of the FSM, which guards it.
+	books *budget.Copy
+	mu    *sync.RWMutex
+}
+
+// copyBooks completes the state. It holds the lock for one shard at a time.
+func (s *snapshot) copyBooks() {
+	if s.books == nil {
+		return
+	}
+	for more := true; more; {
+		s.mu.RLock()
+		more = s.books.Step()
+		s.mu.RUnlock()
+	}
+	s.state.Books = new(s.books.State())
+	s.Release()
+}
 
 // Persist writes the snapshot. After an error, raft keeps using the older ones.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
+	s.copyBooks()
 	if err := WriteSnapshot(sink, s.state); err != nil {
 		return fmt.Errorf("persist snapshot: %w", errors.Join(err, sink.Cancel()))
 	}
@@ -32,8 +55,16 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	return nil
 }
 
-// Release does nothing: the garbage collector frees the copy.
-func (s *snapshot) Release() {}
+// Release ends the copy of the books. The garbage collector frees the rest.
+func (s *snapshot) Release() {
+	if s.books == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.books.End()
+	s.books = nil
+}
 
 // WriteSnapshot writes a state as a stream of records, each with its length. The last record has
 // their number and their hash.

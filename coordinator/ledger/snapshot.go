@@ -69,6 +69,15 @@ func (l *Ledger) Hash() [32]byte { return sha256.Sum256(appendLedger(nil, l)) }
 // Snapshot returns a copy of the state. It costs time in the number of accounts
 // and does no encoding, so that it may run between two entries.
 func (l *Ledger) Snapshot() State {
+	s := l.WithoutBooks()
+	if l.books != nil {
+		s.Books = new(l.books.Snapshot())
+	}
+	return s
+}
+
+// WithoutBooks is Snapshot for a caller who copies the books in steps.
+func (l *Ledger) WithoutBooks() State {
 	s := State{
 		Index: l.index, Term: l.term, At: l.at, Clock: l.clock, Stood: l.stood, Idle: l.idle,
 		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits, Version: l.version,
@@ -86,10 +95,6 @@ func (l *Ledger) Snapshot() State {
 		s.Accounts = append(s.Accounts, AccountState{
 			a.Key, a.split.Limit, a.level, a.at, held, a.returns, m.base, m.oldFill, a.unseen, a.owner, a.Memory, m.overflow, m.doubtUntil,
 		})
-	}
-	if l.books != nil {
-		books := l.books.Snapshot()
-		s.Books = &books
 	}
 	return s
 }

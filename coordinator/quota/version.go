@@ -47,6 +47,13 @@ var versionChanges = [...][]string{
 	InvoiceVersion: {
 		"Rules may use `strict`, with which a domain denies the descriptors that no rule matches.",
 		"A new anchor, `starts` or `time_zone` keeps the start and the use of a customer's running period.",
+		"An anchor keeps its time of day, and `quoratectl customers renew` begins a new period at once.",
+		"A refund for a closed period is a correction of it, and makes no room. No period is charged less than 0.",
+		"A budget in shadow mode counts all that it serves, also above the limit.",
+		"Taking back more than a balance has takes what is left. The id of a top-up outlasts `customers rm`.",
+		"Accounts follow a limit that gets another name or counter, and rules may use `was`.",
+		"An edit of the rules that leaves records or balances without a rule needs --strand-accounts.",
+		"New events have ids of 32 letters and digits. With `notify_at` there is a new type, `customer.refused`.",
 	},
 }
 

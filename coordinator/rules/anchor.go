@@ -69,3 +69,6 @@ func (l *Limit) AnchoredAtHour(a Anchor) *Limit {
 	}
 	return &own
 }
+
+// StartsAt returns the time of day at which the limit's windows begin.
+func (l *Limit) StartsAt() TimeOfDay { return TimeOfDay(1 + l.phase.second) }

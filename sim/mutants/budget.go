@@ -149,16 +149,16 @@ var budgetMutants = []Mutant{
 		Breaks: "R8: the allowances of the keys of a batch are not checked.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "		recheck(e.Key, b.account(e.Key))\n",
-			New:  "		_ = e\n",
+			Old:  "			recheck(k, b.account(k))\n",
+			New:  "			_ = k\n",
 		}},
 	}, {
 		Name:   "edit-leaves-allowances",
 		Breaks: "R8: after an edit nobody checks the accounts that it has left too little.",
 		Edits: []Edit{{
-			File: "coordinator/budget/books.go",
-			Old:  "			r.pages[ShardOf(k)].stale = true\n",
-			New:  "			_ = r\n",
+			File: "coordinator/budget/follow.go",
+			Old:  "		r.pages[ShardOf(k)].stale = true\n",
+			New:  "		_ = r\n",
 		}},
 		Test: Test{"coordinator/budget", "TestALoweredLimitNeedsNoPlanner"},
 	}, {

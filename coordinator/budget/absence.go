@@ -1,0 +1,82 @@
+package budget
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// keptAbsences bounds the absences that the books remember.
+const keptAbsences = 4096
+
+// Absence says that a region was away when periods ended. What it had spent in them is booked into later ones.
+type Absence struct {
+	At     quota.Micros `json:"at_us"`
+	Region string       `json:"region"`
+	// Until is set from quota.InvoiceVersion on, where periods end at any time. Then the absence concerns all ends after
+	// At, up to Until. Otherwise it concerns the end At.
+	Until quota.Micros `json:"until_us,omitempty"`
+}
+
+func (x Absence) compare(y Absence) int {
+	return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.Region, y.Region))
+}
+
+func (x Absence) concerns(end quota.Micros) bool {
+	if x.Until == 0 {
+		return end == x.At
+	}
+	return x.At < end && end <= x.Until
+}
+
+// Absences are sorted by At and Region. A list never changes.
+type Absences []Absence
+
+// At returns the regions that were away at the end of a period, sorted.
+func (all Absences) At(end quota.Micros) (regions []string) {
+	for _, x := range all {
+		if x.At > end {
+			break
+		}
+		if x.concerns(end) {
+			regions = append(regions, x.Region)
+		}
+	}
+	slices.Sort(regions)
+	return slices.Compact(regions)
+}
+
+// with returns the list with one more absence. If that continues another one, the other one is made longer.
+func (all Absences) with(x Absence) Absences {
+	continued := slices.IndexFunc(all, func(o Absence) bool {
+		return x.Until != 0 && o.Region == x.Region && o.At <= x.At && x.At <= o.Until
+	})
+	if continued >= 0 {
+		all = slices.Clone(all)
+		all[continued].Until = max(all[continued].Until, x.Until)
+		return all
+	}
+	i, has := slices.BinarySearchFunc(all, x, Absence.compare)
+	if has {
+		return all
+	}
+	all = slices.Insert(slices.Clone(all), i, x)
+	return all[max(0, len(all)-keptAbsences):]
+}
+
+// Absences returns those that the books remember, the oldest first. Read only.
+func (b *Books) Absences() []Absence { return b.absences }
+
+// AbsentAt returns the regions that were away at the end of a period.
+func (b *Books) AbsentAt(end quota.Micros) (regions []string) { return b.absences.At(end) }
+
+// noteLeaderless notes that no region could book anything if the time of the books jumps to now.
+func (b *Books) noteLeaderless(now quota.Micros) {
+	if b.now == 0 || now-b.now <= silentAfter || b.Len() == 0 { // books without accounts get no ticks
+		return
+	}
+	for _, r := range b.regions {
+		b.absences = b.absences.with(Absence{At: b.now, Region: r.name, Until: now - silentAfter})
+	}
+}

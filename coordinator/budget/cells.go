@@ -1,0 +1,65 @@
+package budget
+
+import (
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// cells has one copy of a limit for all accounts of a class whose periods begin alike. An edit that concerns no single
+// account overwrites these copies, and visits no account.
+type cells struct {
+	byKey map[cellKey]*cell
+	// byLimit finds the cell of an account's limit.
+	byLimit map[*rules.Limit]*cell
+}
+
+type cellKey struct {
+	class string
+	cycle uint32 // see rules.Limit.Cycle
+}
+
+type cell struct {
+	// limit is what accounts point to. It is equal to source, and must not leave the books.
+	limit rules.Limit
+	// source never changes, so readers may keep it.
+	source *rules.Limit
+	// anchor is one of those that have the cell's cycle.
+	anchor rules.Anchor
+}
+
+func newCells() cells { return cells{map[cellKey]*cell{}, map[*rules.Limit]*cell{}} }
+
+// of returns the limit that the accounts of a budget with some anchor share. isNew says that none has had it.
+func (cs cells) of(l *rules.Limit, anchor rules.Anchor) (shared *rules.Limit, isNew bool) {
+	k := cellKey{l.Class(), l.Cycle(anchor)}
+	if c := cs.byKey[k]; c != nil {
+		return &c.limit, false
+	}
+	c := &cell{anchor: anchor}
+	c.fill(l)
+	cs.byKey[k] = c
+	cs.byLimit[&c.limit] = c
+	return &c.limit, true
+}
+
+func (c *cell) fill(l *rules.Limit) {
+	c.source = l.AnchoredAtHour(c.anchor)
+	c.limit = *c.source
+}
+
+// lasting returns an account's limit as no edit will change it.
+func (cs cells) lasting(l *rules.Limit) *rules.Limit {
+	if c := cs.byLimit[l]; c != nil {
+		return c.source
+	}
+	return l
+}
+
+// HasOverrides reports whether there may be accounts whose limits requests bring.
+func (b *Books) HasOverrides() bool {
+	for _, c := range b.cells.byKey {
+		if c.limit.Override {
+			return true
+		}
+	}
+	return false
+}

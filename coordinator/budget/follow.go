@@ -1,0 +1,234 @@
+package budget
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Follow takes the configuration. Call it after each change of it. An edit costs time in the number of accounts if it
+// lowers a budget, changes how one refills, or gives keys another class.
+func (b *Books) Follow(cfg Config) {
+	was := b.cfg
+	edited := cfg.Version != was.Version && cfg.RulesVersion != was.RulesVersion
+	if edited && b.hasInvoices() {
+		b.turnAllDue() // periods that have ended keep the limit that they had
+	}
+	b.cfg = cfg
+	b.followRegions()
+	if b.hasInvoices() && was.Cluster < quota.InvoiceVersion {
+		b.givePeriods()
+		edited = true // counters are stricter about their keys from now on
+	}
+	if cfg.Version == was.Version {
+		return
+	}
+	defer b.publish()
+	single := b.followSingles()
+	if edited {
+		b.followRules(was, single)
+	} else {
+		b.recountSingles(single)
+	}
+	if !edited && slices.Equal(cfg.Shares, was.Shares) {
+		return
+	}
+	for i := range b.shards {
+		b.shards[i].edits++
+	}
+}
+
+// followSingles indexes the new rules. It returns the keys that have a limit of their own, or had one. Their accounts
+// leave their cells, so that recount finds the limit that they had.
+func (b *Books) followSingles() map[quota.Key]bool {
+	single := b.own
+	b.index()
+	if single == nil {
+		single = map[quota.Key]bool{}
+	}
+	maps.Copy(single, b.own)
+	for k := range single {
+		if a := b.account(k); a != nil {
+			b.change(k, a, func() { b.roll(k, a) })
+			a.limit = b.cells.lasting(a.limit)
+		}
+	}
+	return single
+}
+
+func (b *Books) recountSingles(single map[quota.Key]bool) {
+	for k := range single {
+		if b.own[k] {
+			b.open(k)
+		}
+		if a := b.account(k); a != nil {
+			b.recount(k, a)
+		}
+		b.shards[ShardOf(k)].edits++
+	}
+}
+
+// followRules follows an edit of the documents. Overwriting the cells gives the same state as visiting all accounts.
+func (b *Books) followRules(was Config, single map[quota.Key]bool) {
+	earlierMoves := b.moves
+	if b.hasInvoices() {
+		b.edited = b.now
+		b.moves = b.moves.Then(was.Rules, b.cfg.Rules)
+	}
+	moved := !slices.Equal(b.moves, earlierMoves)
+	b.calendars.needOnly(b.cfg.Rules)
+	if !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules) {
+		b.refillCells()
+		b.recountSingles(single)
+	} else {
+		b.cells = newCells()
+		if moved {
+			b.moveAccounts()
+		}
+		b.recountSingles(single)
+		b.recountAll()
+	}
+	b.checkDefaults()
+	b.calendars.keepThoseOf(b.cfg.Rules)
+}
+
+// cellsSuffice reports whether recount would only give each account the new limit of its class.
+func (b *Books) cellsSuffice(old *rules.Set) bool {
+	if !rules.KeepsClasses(old, b.cfg.Rules) {
+		return false
+	}
+	if b.tally.uncounted > 0 && !rules.KeepsClasses(b.cfg.Rules, old) { // a new budget may count them
+		return false
+	}
+	for k, c := range b.cells.byKey {
+		next, ok := b.classes[k.class] // which has no overrides
+		if !ok || next.Limit.Burst < c.limit.Burst || next.Limit.Cycle(c.anchor) != k.cycle {
+			return false
+		}
+		sameCycles := next.Limit.Unit == c.limit.Unit && next.Limit.Multiplier == c.limit.Multiplier &&
+			next.Limit.TakesAnchor() == c.limit.TakesAnchor()
+		if !sameCycles || !b.renewsAlike(&c.limit, next.Limit.AnchoredAtHour(c.anchor)) {
+			return false
+		}
+	}
+	return true
+}
+
+func (b *Books) refillCells() {
+	for k, c := range b.cells.byKey {
+		was := c.limit.Calendar()
+		c.fill(b.classes[k.class].Limit)
+		b.calendars.need(c.limit.Calendar())
+		if c.limit.Calendar() != was {
+			b.makeAllDue()
+		}
+	}
+}
+
+func (b *Books) makeAllDue() {
+	for i := range b.shards {
+		b.shards[i].due = 0
+	}
+}
+
+func (b *Books) recountAll() {
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts {
+			b.recount(k, a)
+		}
+	}
+}
+
+// checkDefaults is the check of recount for the keys without an account.
+func (b *Books) checkDefaults() {
+	for _, r := range b.regions {
+		for shard := range r.pages {
+			for class := range r.pages[shard].defaults.now {
+				if room, ok := b.defaultRoom(nil, shard, class); ok && room < 0 {
+					r.pages[shard].stale = true
+				}
+			}
+		}
+	}
+}
+
+// renewsAlike reports whether an account can change from one limit to another without being settled. An account with
+// its own period finds the new end when it is next rolled.
+func (b *Books) renewsAlike(was, l *rules.Limit) bool {
+	if was == nil || l == nil {
+		return false
+	}
+	if b.hasInvoices() && was.Prepaid() != l.Prepaid() {
+		return false
+	}
+	return was.RenewsLike(l) || b.hasInvoices() && was.InFixedWindows() && l.InFixedWindows()
+}
+
+// recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard
+// (R8).
+func (b *Books) recount(k quota.Key, a *account) {
+	was, l := a.limit, b.limitFor(k, a)
+	if b.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
+		a.limit = l
+		if was.Calendar() != l.Calendar() {
+			b.shards[ShardOf(k)].due = 0
+		}
+	} else {
+		b.change(k, a, func() { b.switchLimit(k, a, l) })
+	}
+	if l != nil && (l.Class() != was.Class() || l.Burst < was.Burst) {
+		b.checkRoom(k, a)
+	}
+}
+
+// switchLimit gives an account a limit that renews in another way, or none.
+func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
+	if a.hasPeriod() && a.limit != nil {
+		a.period.Limit = a.capacity().Burst
+	}
+	b.count(a, l)
+	if l != nil && b.hasCustomers() && !a.hasPeriod() {
+		b.closeShared(k, a, rules.Window{})
+	}
+	b.roll(k, a)
+}
+
+// checkRoom has the next batches check the shard of a key, if the regions hold too much of it.
+func (b *Books) checkRoom(k quota.Key, a *account) {
+	if b.room(nil, k, a) >= 0 {
+		return
+	}
+	for _, r := range b.regions {
+		r.pages[ShardOf(k)].stale = true
+	}
+}
+
+// limitFor returns the limit for an account: limitOf with its anchor, and in a cell unless it is the key's own.
+func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
+	l := b.limitOf(k)
+	if l == nil {
+		return nil
+	}
+	isNew := true
+	if b.own[k] {
+		l = l.AnchoredAtHour(a.anchor())
+	} else {
+		l, isNew = b.cells.of(l, a.anchor())
+	}
+	if isNew {
+		b.calendars.need(l.Calendar())
+	}
+	return l
+}
+
+// limitOf returns the limit of the rules that counts a key, or nil.
+func (b *Books) limitOf(k quota.Key) (l *rules.Limit) {
+	if b.hasInvoices() {
+		_, l = b.cfg.Rules.Counting(k)
+	} else {
+		_, l = b.cfg.Rules.BudgetOf(k)
+	}
+	return l
+}
