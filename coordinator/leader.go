@@ -88,6 +88,12 @@ func (n *Node) begin(ctx context.Context, number uint64) (*term, error) {
 		if err == nil || n.fsm.Err() != nil { // watchLog says why the node stops
 			return t, nil
 		}
+		if n.raft.Progresses() {
+			n.log.Info("the new leader is still applying its log", slog.Uint64("applied", n.fsm.Last().Index))
+			patience = time.Now().Add(n.cfg.RaftTimeouts.Stall)
+			pause(ctx, retryDelay)
+			continue
+		}
 		n.log.Warn("the new leader cannot write to the log yet; if this goes on, the node stops", slog.Uint64("term", number), slog.Any("error", err))
 		if time.Now().After(patience) && n.raft.Leads(number) {
 			return nil, err

@@ -35,6 +35,7 @@ type Node struct {
 	callers    callers
 	leadership leadership
 	verifier   verifier
+	progress   progress
 }
 
 // Open opens the stores and starts raft. If DataDir is empty and this node belongs to a new cluster, it
@@ -108,7 +109,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 			}
 		}
 	}
-	state := &restoreGuard{FSM: cfg.FSM, fail: n.fail}
+	n.progress.FSM = cfg.FSM
+	state := &restoreGuard{FSM: &n.progress, fail: n.fail}
 	err = restore(cfg.DataDir, func() (err error) {
 		n.raft, err = raft.NewRaft(conf, state, logs, stable, snaps, n.trans)
 		return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -36,12 +35,12 @@ func (n *Node) Propose(ctx context.Context, entry []byte) (any, error) {
 	go func() {
 		// Stop a leader that hears its followers but cannot write. Raft does not notice this, and
 		// would elect the node again and again.
-		watchdog := time.AfterFunc(n.cfg.Timeouts.Stall, func() {
+		stopWatching := n.watch(func() {
 			if n.Leads(term) {
 				n.fail(fmt.Errorf("%w: an entry has not been committed for %s though a quorum answers", ErrStalled, n.cfg.Timeouts.Stall))
 			}
 		})
-		defer watchdog.Stop()
+		defer stopWatching()
 		f := n.raft.Apply(entry, n.cfg.Timeouts.Apply)
 		if err := f.Error(); err != nil {
 			done <- outcome{err: err}
