@@ -71,7 +71,14 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 	}, (*budget.Books).Len), gauge(prometheus.GaugeOpts{
 		Name: "quorate_customer_records",
 		Help: "Customers that have a record. A cluster may have 1,048,576.",
-	}, (*budget.Books).Records))
+	}, (*budget.Books).Records), gauge(prometheus.GaugeOpts{
+		Name: "quorate_customer_records_stranded",
+		Help: "Records and balances that no rule counts, after an edit of the rules. These customers lack what they have " +
+			"bought: alert above 0.",
+	}, func(b *budget.Books) int {
+		accounts, _ := b.Stranded()
+		return accounts
+	}))
 	registerWebhookGauges(reg, n)
 	return m
 }

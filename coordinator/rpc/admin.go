@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/quorate/quorate/coordinator/activity"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -51,6 +52,7 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 		resp = &quoratev1.GetRulesResponse{
 			RulesVersion: c.RulesVersion, ConfigVersion: c.Version,
 			Sources: quoratev1.FromSources(c.Sources), Outstanding: outstanding(v), Budgets: v.Ledger.Books() != nil,
+			ClusterVersion: uint32(v.Ledger.Version()), Stranded: billing.StrandedIn(v.Ledger.Books()),
 		}
 	})
 	return resp, err
@@ -110,6 +112,7 @@ func (a adminService) PreviewRules(ctx context.Context, req *quoratev1.PreviewRu
 	if err != nil {
 		return nil, err
 	}
+	e.mayStrand = true // the answer says so
 	resp, old, err := a.compare(ctx, e)
 	if err != nil || !resp.GetChanged() {
 		return resp, err
@@ -134,6 +137,8 @@ type rulesEdit struct {
 	sources   []quota.Source
 	set       *rules.Set
 	ifVersion *uint64
+	// mayStrand accepts that no rule counts some records or balances afterwards.
+	mayStrand bool
 }
 
 // newRulesEdit sorts the documents by name, so that their order in the request does not matter.
@@ -145,7 +150,7 @@ func (a adminService) newRulesEdit(ctx context.Context, documents []*quoratev1.S
 		return rulesEdit{}, err
 	}
 	set, _, err := input.Parse(sources)
-	return rulesEdit{sources, set, ifVersion}, a.toStatus(err)
+	return rulesEdit{sources: sources, set: set, ifVersion: ifVersion}, a.toStatus(err)
 }
 
 // compare returns what an edit would change, and the configuration in force.
@@ -153,10 +158,10 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	resp := &quoratev1.ApplyRulesResponse{}
 	var old ledger.Config
 	var tooNew error
-	var budgets bool
+	var cluster quota.ClusterVersion
 	if err := a.read(ctx, func(v View) {
 		old, tooNew = *v.Ledger.Current(), v.Ledger.Allows(e.set.Needs())
-		budgets = v.Ledger.Books() != nil
+		cluster = v.Ledger.Version()
 		resp.RulesVersion, resp.ConfigVersion, resp.Outstanding = old.RulesVersion, old.Version, outstanding(v)
 		if resp.Changed = !slices.Equal(e.sources, old.Sources); resp.Changed {
 			resp.LostKeys, resp.ChangedKeys = changedKeys(v.Ledger, e.set.With(old.KeyLimits()))
@@ -173,12 +178,17 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	if e.ifVersion != nil && *e.ifVersion != old.RulesVersion {
 		return nil, old, a.toStatus(fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ledger.ErrVersion, old.RulesVersion, *e.ifVersion))
 	}
-	if budgets && resp.GetChanged() {
-		lost, changed, err := a.billing.ChangedBudgets(ctx, e.set.With(old.KeyLimits()))
-		resp.LostKeys, resp.ChangedKeys = resp.GetLostKeys()+lost, resp.GetChangedKeys()+changed
-		return resp, old, a.toStatus(err)
+	if cluster < quota.BudgetVersion || !resp.GetChanged() {
+		return resp, old, nil
 	}
-	return resp, old, nil
+	effect, err := a.billing.EffectOf(ctx, old.Rules(), e.set.With(old.KeyLimits()), cluster)
+	resp.LostKeys += effect.Lost
+	resp.ChangedKeys += effect.Changed
+	resp.Stranded = effect.Stranded
+	if err == nil && !e.mayStrand && cluster >= quota.InvoiceVersion {
+		err = effect.Refusal()
+	}
+	return resp, old, a.toStatus(err)
 }
 
 // changedKeys counts the keys with an account that would have no limit any more, and those that would have
@@ -213,6 +223,7 @@ func (a adminService) applyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 	if err != nil {
 		return nil, change, err
 	}
+	e.mayStrand = req.GetStrandAccounts()
 	done, err := a.node.Turn(ctx)
 	defer done()
 	if err != nil {
@@ -223,7 +234,7 @@ func (a adminService) applyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 		if err != nil || !resp.GetChanged() {
 			return resp, change, err
 		}
-		change = rules.Summary(rules.Diff(old.Rules(), e.set))
+		change = rules.Summary(rules.DiffAt(old.Rules(), e.set, a.version()))
 		origin, err := a.origin(ctx, change, req.GetMessage())
 		if err != nil {
 			return nil, change, a.toStatus(err)

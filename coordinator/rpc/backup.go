@@ -77,26 +77,62 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 	if err := s.flush(ctx, budget.All); err != nil {
 		return nil, err
 	}
-	b := &backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
+	for {
+		b, whole, err := s.tryBackup(ctx)
+		if whole || err != nil {
+			return b, s.toStatus(err)
+		}
+	}
+}
+
+// tryBackup reads the state. Accounts that have their own periods are read shard by shard, so that entries do not wait
+// for all of them. whole is false if the rules have changed meanwhile, because that can move accounts.
+func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, err error) {
+	b = &backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
+	var rulesVersion uint64
+	var inSteps bool
+	err = s.node.Read(ctx, func(v View) {
+		rulesVersion = v.Ledger.Current().RulesVersion
+		inSteps = v.Ledger.Version() >= quota.InvoiceVersion && s.cfg.Books != nil
+	})
 	var accounts []budget.Account
+	for shard := 0; err == nil && inSteps && shard < budget.Shards; shard++ {
+		err = s.cfg.Books.Peek(func(v View) { accounts = v.Ledger.Books().AppendAccounts(accounts[:0], shard) })
+		b.Accounts = appendAccounts(b.Accounts, accounts)
+	}
+	if err != nil {
+		return nil, false, err
+	}
 	var blocks ledger.Blocks
-	err := s.node.Read(ctx, func(v View) {
+	err = s.node.Read(ctx, func(v View) {
 		describe(b, v)
 		blocks = v.Ledger.Blocks()
-		if books := v.Ledger.Books(); books != nil {
-			b.BookedAt, accounts = books.Now(), books.Accounts()
-			if b.Version >= quota.CustomerVersion {
-				b.Windows, b.Absences = books.Windows(), books.Absences()
-			}
+		whole = !inSteps || v.Ledger.Current().RulesVersion == rulesVersion
+		books := v.Ledger.Books()
+		if books == nil {
+			return
+		}
+		b.BookedAt = books.Now()
+		if !inSteps {
+			b.Accounts = appendAccounts(nil, books.Accounts())
+		}
+		if b.Version >= quota.CustomerVersion {
+			b.Windows = books.Windows()
+			b.Absences = books.Absences()
 		}
 	})
 	b.Blocks = backup.Grouped(blocks.At(UnixTime()))
-	for _, a := range accounts {
-		if a.Used > 0 || a.Chosen > 0 || a.Customer != nil { // a new account would differ
-			b.Accounts = append(b.Accounts, backup.Account(a))
+	return b, whole, err
+}
+
+// appendAccounts appends those accounts from which a new one would differ.
+func appendAccounts(dst []backup.Account, all []budget.Account) []backup.Account {
+	for _, a := range all {
+		if a.Used > 0 || a.Chosen > 0 || a.Customer != nil || a.Running.Charged != 0 {
+			dst = append(dst, backup.Account(a))
 		}
 	}
-	return b, s.toStatus(err)
+	return dst
 }
 
 // describe puts all but the accounts into a backup.

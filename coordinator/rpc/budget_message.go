@@ -45,7 +45,14 @@ func toRound(m *quoratev1.BookRequest) (budget.Request, error) {
 		if err = cmp.Or(err, within("least_microtokens", least, 0), within("total_microtokens", total, 0), within("chosen_microtokens", chosen, 0)); err != nil {
 			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
 		}
-		req.Wants = append(req.Wants, budget.Want{Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen)})
+		denied := w.GetDeniedMicrotokens()
+		if err := within("denied_microtokens", denied, 0); err != nil {
+			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
+		}
+		req.Wants = append(req.Wants, budget.Want{
+			Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen),
+			Denied: quota.Tokens(denied),
+		})
 	}
 	return req, nil
 }
@@ -133,6 +140,7 @@ func fromTerms(t budget.Terms) *quoratev1.HintTerms {
 	}
 	return &quoratev1.HintTerms{
 		Own: t.Own, LimitMicrotokens: int64(t.Limit), BurstMicrotokens: int64(t.Burst), BalanceMicrotokens: int64(t.Balance), Anchor: uint32(t.Anchor),
+		PeriodStartUs: int64(t.Period.Start), PeriodEndUs: int64(t.Period.End),
 	}
 }
 

@@ -71,6 +71,10 @@ func (s customersService) ListUsage(ctx context.Context, q *v1.ListUsageRequest)
 	return translate(ctx, s, s.billing.ListUsage, q)
 }
 
+func (s customersService) RenewCustomer(ctx context.Context, q *v1.RenewCustomerRequest) (*v1.CustomerChange, error) {
+	return translate(ctx, s, s.billing.RenewCustomer, q)
+}
+
 // billingLeader implements billing.Leader.
 type billingLeader struct{ *Server }
 

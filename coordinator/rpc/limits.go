@@ -62,18 +62,27 @@ func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitR
 
 func (a adminService) resetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (resp *quoratev1.LimitChange, err error) {
 	var budgets budgetReset
-	if err := a.read(ctx, func(v View) { budgets = findBudgetReset(v.Ledger, req.GetKey()) }); err != nil {
+	var names []string
+	if err := a.read(ctx, func(v View) {
+		budgets = findBudgetReset(v.Ledger, req.GetKey())
+		names = resetNames(v.Ledger, req.GetKey(), budgets)
+	}); err != nil {
 		return nil, err
 	}
 	if budgets.whole {
-		return a.forgive(ctx, budgets, req.GetReason())
+		resp, err = a.forgive(ctx, budgets, req.GetReason())
+	} else {
+		both := len(budgets.keys) > 0
+		resp, err = a.resetRates(ctx, req, both) // first, because there may be no place for it
+		if err == nil && both {
+			_, err = a.forgive(ctx, budgets, req.GetReason())
+		}
 	}
-	both := len(budgets.keys) > 0
-	resp, err = a.resetRates(ctx, req, both) // first, because there may be no place for it
-	if err == nil && both {
-		_, err = a.forgive(ctx, budgets, req.GetReason())
+	if err != nil {
+		return nil, err
 	}
-	return resp, err
+	resp.ResetLimits = names
+	return resp, nil
 }
 
 // resetRates resets limits that are on leases. butBudgets leaves out those that the books count.

@@ -89,3 +89,31 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 	_ = a.flush(ctx, lines) // the regions get their allowances back; the reset is made even if this fails
 	return resp, nil
 }
+
+// resetNames returns for people the limits that a reset concerns.
+func resetNames(l *ledger.Ledger, name *quoratev1.KeyName, r budgetReset) (all []string) {
+	if k, err := findKey(*l.Current(), name); err == nil {
+		for _, limit := range k.rule.Limits {
+			if wanted := name.GetLimitName(); wanted == "" || wanted == limit.Name {
+				all = append(all, resetName(&limit, l.Books() != nil))
+			}
+		}
+	}
+	for _, key := range r.keys {
+		if u := l.Books().Usage(key); u.Counted != nil && u.Counted.Override && u.Used > 0 {
+			all = append(all, "the override by the "+u.Counted.Unit.String())
+		}
+	}
+	return all
+}
+
+func resetName(l *rules.Limit, hasBooks bool) string {
+	text := l.String()
+	if l.Name != "" {
+		text = l.Name + ", " + text
+	}
+	if hasBooks && l.IsBudget() && l.InFixedWindows() {
+		text += " (for good; the export still has its charges)"
+	}
+	return text
+}

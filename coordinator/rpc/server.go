@@ -97,6 +97,7 @@ func New(cfg Config, node Node) *Server {
 	s.metrics = newMetrics(cfg.Registerer, func() float64 { return float64(s.streams.count()) })
 	options := []grpc.ServerOption{
 		grpc.MaxRecvMsgSize(maxRecvBytes),
+		grpc.ForceServerCodecV2(newCountingCodec()),
 		grpc.MaxHeaderListSize(maxHeaderBytes),
 		grpc.MaxConcurrentStreams(128),
 		grpc.ConnectionTimeout(connectionTimeout),
@@ -116,7 +117,7 @@ func New(cfg Config, node Node) *Server {
 	} else if cfg.AnonymousTLS != nil {
 		options = append(options, grpc.Creds(credentials.NewTLS(cfg.AnonymousTLS)))
 	}
-	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive))...)
+	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive, refuseOversized))...)
 	quoratev1.RegisterLeaseServer(s.grpc, leaseService{Server: s})
 	quoratev1.RegisterAdminServer(s.grpc, adminService{Server: s})
 	quoratev1.RegisterClusterServer(s.grpc, clusterService{Server: s})

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// maxReason bounds the characters of a reason, and maxTopUpID the bytes of an id. Each of a million records keeps some.
-	maxReason, maxTopUpID = 200, 128
+	// maxReason bounds the characters of a reason. Each of a million records keeps some.
+	maxReason = 200
 
 	needsAnchorRule = "it needs a limit by the week, the month or the year with `quota: {algorithm: fixed_window, align: calendar}`"
 )
@@ -32,9 +32,13 @@ type customerTerms struct {
 	anchor     *string
 }
 
-// change returns the change of a customer's record.
-func (t customerTerms) change(found foundCustomer) (budget.Change, error) {
+// change returns the change of a customer's record. It adds to the warnings of found.
+func (t customerTerms) change(found *foundCustomer) (budget.Change, error) {
 	c := budget.Change{Key: found.Key}
+	namesPlan := found.Limit != nil && found.Limit.Counter != ""
+	if namesPlan && found.cluster >= quota.InvoiceVersion { // or the counter's smallest limit shows until a request comes
+		c.Chosen = found.Limit.Burst
+	}
 	switch {
 	case t.limit != nil && t.clearLimit:
 		return c, wrongf("give `limit` or `clear_limit`, not both")
@@ -49,35 +53,51 @@ func (t customerTerms) change(found foundCustomer) (budget.Change, error) {
 		return c, nil
 	}
 	anchor, err := parseAnchor(*t.anchor, found.terms)
-	c.Anchor = &anchor
+	c.Anchor = &anchor.Date
+	if found.cluster >= quota.InvoiceVersion {
+		c.AnchorTime = anchor.Time
+	} else if anchor.Time != 0 {
+		found.warnings = append(found.warnings, "the anchor's time of day counts only from cluster version 5 on")
+	}
 	return c, err
 }
 
-func parseAnchor(text string, l *rules.Limit) (rules.Date, error) {
+// parseAnchor reads a date or a time. The anchor has a time of day only if that differs from the rule's.
+func parseAnchor(text string, l *rules.Limit) (anchor rules.Anchor, err error) {
 	if text == "" {
-		return 0, nil
+		return anchor, nil
 	}
 	if !l.TakesAnchor() {
-		return 0, wrongf("this budget (%s, %s) takes no anchor: %s. Change the rule, or leave the anchor out", per(l), l.Algorithm, needsAnchorRule)
+		return anchor, wrongf("this budget (%s, %s) takes no anchor: %s. Change the rule, or leave the anchor out",
+			per(l), l.Algorithm, needsAnchorRule)
 	}
 	zone, err := zoneOf(l)
 	if err != nil {
-		return 0, err
+		return anchor, err
 	}
 	at, err := typed.Time(text, zone)
 	if err != nil {
-		return 0, wrongf("the anchor %w", err)
+		return anchor, wrongf("the anchor %w", err)
 	}
-	date := rules.DateOf(at.In(zone))
-	if !date.Valid() {
-		return 0, wrongf("the anchor %.40q is not in the years from 1970 to 9999", text)
+	at = at.In(zone)
+	anchor.Date = rules.DateOf(at)
+	if !anchor.Date.Valid() {
+		return anchor, wrongf("the anchor %.40q is not in the years from 1970 to 9999", text)
 	}
-	return date, nil
+	if clock := rules.TimeOfDayOf(at); strings.Contains(text, ":") && clock != l.StartsAt() {
+		anchor.Time = clock
+	}
+	return anchor, nil
 }
 
 // alters reports whether a change of limit and anchor makes a record, or another version of it.
 func alters(c budget.Change, r *budget.Record) bool {
-	return r == nil || c.Limit != nil && *c.Limit != r.Limit || c.Anchor != nil && *c.Anchor != r.Anchor
+	if r == nil {
+		return true
+	}
+	otherLimit := c.Limit != nil && *c.Limit != r.Limit
+	otherAnchor := c.Anchor != nil && r.Anchored() != rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
+	return otherLimit || otherAnchor
 }
 
 // SetCustomer is that of quoratev1.CustomersServer.
@@ -85,35 +105,13 @@ func (s *Service) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerReq
 	found, err := s.find(req.GetDomain(), req)
 	var c budget.Change
 	if err == nil {
-		c, err = customerTerms{req.Limit, req.GetClearLimit(), req.Anchor}.change(found)
+		c, err = customerTerms{req.Limit, req.GetClearLimit(), req.Anchor}.change(&found)
 	}
 	if err != nil {
 		return nil, s.refuse(ctx, req.GetDomain(), "set a customer", err)
 	}
 	c.Version = req.IfVersion
 	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) { return c, alters(c, has.Record), nil })
-}
-
-// TopUpCustomer is that of quoratev1.CustomersServer.
-func (s *Service) TopUpCustomer(ctx context.Context, req *quoratev1.TopUpCustomerRequest) (*quoratev1.CustomerChange, error) {
-	found, err := s.find(req.GetDomain(), req)
-	switch id, n := req.GetId(), req.GetAmount(); {
-	case err != nil:
-	case id == "" || len(id) > maxTopUpID || id != OneLine(id):
-		err = wrongf("a top-up needs an id of 1 to %d bytes that print, without space around them, like order-17; with it the top-up counts once", maxTopUpID)
-	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
-		err = wrongf("the amount is %d; give 1 to %d requests, or as many below 0 to take some back", n, quota.MaxWhole)
-	}
-	if err != nil {
-		return nil, s.refuse(ctx, req.GetDomain(), "top up a customer", err)
-	}
-	c := budget.Change{Key: found.Key, Version: req.IfVersion, ID: req.GetId(), TopUp: quota.Tokens(req.GetAmount()) * quota.Token}
-	if c.TopUp < 0 { // what the regions have spent is no longer there to be taken back
-		if err := s.leader.Flush(ctx, budget.Only(budget.ShardOf(c.Key))); err != nil {
-			return nil, err
-		}
-	}
-	return s.changeOne(ctx, found, req.GetReason(), func(budget.Customer) (budget.Change, bool, error) { return c, true, nil })
 }
 
 // RemoveCustomer is that of quoratev1.CustomersServer.
@@ -144,7 +142,7 @@ func (s *Service) findToRemove(req *quoratev1.RemoveCustomerRequest) (foundCusto
 	if id, err := rules.DecodeBudgetKey(key); err != nil || id.Domain != req.GetDomain() || len(key) > maxRowBytes || len(req.GetKeys()) > 0 {
 		return foundCustomer{}, wrongf("give either keys, or the id of a customer of this domain as the list shows it")
 	}
-	_, err := s.config()
+	_, _, err := s.config()
 	return foundCustomer{Budget: Budget{Key: key, Single: key}}, err
 }
 
@@ -166,6 +164,24 @@ func (s *Service) amendment(ctx context.Context, reason string) (*budget.Amendme
 // recordEdit returns the change for a customer as they are now, and whether it would change anything.
 type recordEdit func(has budget.Customer) (c budget.Change, changes bool, err error)
 
+// always returns the edit for a change that the books count once.
+func always(c budget.Change) recordEdit {
+	return func(budget.Customer) (budget.Change, bool, error) { return c, true, nil }
+}
+
+// isDone reports whether the books have refused a change only because it was made before.
+func (s *Service) isDone(found foundCustomer, c budget.Change, refusal error) (done bool) {
+	if errors.Is(refusal, budget.ErrRepeated) || errors.Is(refusal, budget.ErrNoRecord) {
+		return true
+	}
+	setsTerms := !c.Remove && c.ID == "" && c.Renewal == ""
+	if !setsTerms || !errors.Is(refusal, budget.ErrRecordVersion) {
+		return false
+	}
+	err := s.leader.Peek(func(v View) { done = !alters(c, found.Usage(v).Customer.Record) })
+	return done && err == nil
+}
+
 // changeOne changes a record, and logs it. The commit is its only leadership check.
 func (s *Service) changeOne(ctx context.Context, found foundCustomer, reason string, edit recordEdit) (*quoratev1.CustomerChange, error) {
 	var has budget.Customer
@@ -182,8 +198,10 @@ func (s *Service) changeOne(ctx context.Context, found foundCustomer, reason str
 		return nil, s.refuse(ctx, string(found.Key), "change a customer", err)
 	}
 	m.Changes = []budget.Change{c}
-	if err = s.leader.Amend(ctx, m); errors.Is(err, budget.ErrRepeated) || errors.Is(err, budget.ErrNoRecord) {
-		resp.Changed, err = false, nil
+	err = s.leader.Amend(ctx, m)
+	if s.isDone(found, c, err) {
+		resp.Changed = false
+		err = nil
 	}
 	if resp.GetChanged() || err != nil {
 		s.leader.Log(ctx, string(found.Key)+": "+Because(describeChange(c), reason), "done", err)
@@ -191,16 +209,17 @@ func (s *Service) changeOne(ctx context.Context, found foundCustomer, reason str
 	if err != nil {
 		return nil, err
 	}
-	if err := s.leader.Peek(func(v View) { found.showIn(v, resp) }); err != nil {
+	if err := s.leader.Peek(func(v View) { found.showIn(v, resp, c) }); err != nil {
 		resp.Warnings = append(resp.Warnings, "the change is made, but the leader has changed since; get the customer to see it")
 	}
 	return resp, nil
 }
 
 // showIn adds the customer to the answer to a change.
-func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange) {
+func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange, c budget.Change) {
 	u := f.Usage(v)
-	resp.Customer = customerMessage(u, absencesFor(v.Ledger.Books(), u))
+	resp.Customer = customerMessage(u, v.Ledger.Books().Absences())
+	showMissing(resp, &u.Customer, c)
 	if why := resp.GetCustomer().GetNoEffect(); why != "" {
 		resp.Warnings = append(resp.Warnings, why)
 	} else if u.HasOwnLimit() && f.Rule != nil && f.Rule.Only != "" && hasTemporaryLimit(v.Ledger.Current(), f.Single) {
@@ -226,6 +245,9 @@ func describeChange(c budget.Change) string {
 		return fmt.Sprintf("top up %s as %s", c.TopUp, c.ID)
 	}
 	parts := []string{"set the record"}
+	if c.Renewal != "" {
+		parts = []string{"renew as " + c.Renewal}
+	}
 	if c.Limit != nil && *c.Limit == budget.None {
 		parts = append(parts, "no own limit")
 	} else if c.Limit != nil {
@@ -234,7 +256,7 @@ func describeChange(c budget.Change) string {
 	if c.Anchor != nil && *c.Anchor == 0 {
 		parts = append(parts, "no anchor")
 	} else if c.Anchor != nil {
-		parts = append(parts, "anchor "+c.Anchor.String())
+		parts = append(parts, "anchor "+rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}.String())
 	}
 	return strings.Join(parts, ", ")
 }

@@ -1,8 +1,10 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -41,7 +43,7 @@ func (s *Service) ImportCustomers(ctx context.Context, req *quoratev1.ImportCust
 
 // prepareImport fills the answer, and returns the amendment for the rows that change something.
 func (s *Service) prepareImport(ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse) (*budget.Amendment, error) {
-	c, err := s.config()
+	c, cluster, err := s.config()
 	if err != nil {
 		return nil, err
 	}
@@ -52,59 +54,99 @@ func (s *Service) prepareImport(ctx context.Context, req *quoratev1.ImportCustom
 	if err != nil {
 		return nil, err
 	}
-	changes, err := readRows(c, req, resp)
+	rows, err := readRows(c, cluster, req, resp)
 	if err != nil {
 		return nil, err
 	}
 	resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
-	return m, s.leader.Peek(func(v View) {
+	err = s.leader.Peek(func(v View) {
 		books := v.Ledger.Books()
 		resp.Room = uint32(max(0, budget.MaxRecords-books.Records()))
-		for _, change := range changes {
-			switch r := books.Usage(change.Key).Customer.Record; {
-			case !alters(change, r):
-				resp.Unchanged++
-				continue
-			case r == nil:
-				resp.Created++
-			default:
-				resp.Updated++
+		for _, r := range rows {
+			if r.compare(books.Usage(r.change.Key), cluster, resp) {
+				m.Changes = append(m.Changes, r.change)
 			}
-			m.Changes = append(m.Changes, change)
 		}
 	})
+	slices.SortStableFunc(resp.Problems, func(x, y *quoratev1.RowProblem) int { return cmp.Compare(x.GetRow(), y.GetRow()) })
+	return m, err
 }
 
-// readRows returns the changes of the rows that are right, and notes the others in the answer.
-func readRows(c ledger.Config, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse) (changes []budget.Change, err error) {
+// importRow is a row that names a customer, and has valid values.
+type importRow struct {
+	index   int
+	change  budget.Change
+	luggage luggage
+}
+
+// compare completes the change for the account as it is, and counts the row in the answer. It reports whether the row
+// changes something.
+func (r *importRow) compare(u budget.Usage, cluster quota.ClusterVersion, resp *quoratev1.ImportCustomersResponse) bool {
+	brought, warnings, err := r.luggage.brought(u, cluster)
+	if err != nil {
+		resp.Problems = append(resp.Problems, rowProblem(r.index, err.Error()))
+		return false
+	}
+	for _, text := range warnings {
+		resp.Warnings = append(resp.Warnings, rowProblem(r.index, text))
+	}
+	r.change.Brought = brought
+	switch record := u.Customer.Record; {
+	case record == nil:
+		resp.Created++
+	case alters(r.change, record) || brought != budget.Brought{}:
+		resp.Updated++
+	default:
+		resp.Unchanged++
+		return false
+	}
+	return true
+}
+
+func rowProblem(index int, text string) *quoratev1.RowProblem {
+	return &quoratev1.RowProblem{Row: uint32(index), Message: strings.TrimPrefix(text, ErrRequest.Error()+": ")}
+}
+
+// readRows returns the rows that are right, and notes the others in the answer.
+func readRows(
+	c ledger.Config, cluster quota.ClusterVersion,
+	req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse,
+) (rows []importRow, err error) {
 	if n := len(req.GetRows()); n > maxRows {
 		return nil, wrongf("the import has %d rows; send at most %d at a time", n, maxRows)
 	}
-	seen, bytes := make(map[quota.Key]bool, len(req.GetRows())), 0
+	seen := make(map[quota.Key]bool, len(req.GetRows()))
+	bytes := 0
 	resp.Ids = make([]string, len(req.GetRows()))
 	for i, row := range req.GetRows() {
+		r := importRow{index: i}
 		found, err := findCustomer(c, req.GetDomain(), row)
-		var change budget.Change
+		found.cluster = cluster
 		if err == nil {
 			resp.Ids[i] = string(found.Key)
-			change, err = customerTerms{row.Limit, row.GetClearLimit(), row.Anchor}.change(found)
+			r.change, err = customerTerms{row.Limit, row.GetClearLimit(), row.Anchor}.change(&found)
+		}
+		if err == nil {
+			r.luggage, err = luggageOf(row, found)
 		}
 		if err == nil && seen[found.Key] {
 			err = wrongf("an earlier row has the same customer; keep one of them")
 		}
-		if bytes += len(found.Key); bytes > maxRowBytes {
+		seen[found.Key] = true
+		bytes += len(found.Key)
+		if bytes > maxRowBytes {
 			return nil, wrongf("the keys of the import have more than %d bytes; send fewer rows at a time", maxRowBytes)
 		}
-		if seen[found.Key] = true; err != nil {
-			resp.Problems = append(resp.Problems, &quoratev1.RowProblem{Row: uint32(i), Message: strings.TrimPrefix(err.Error(), ErrRequest.Error()+": ")})
+		if err != nil {
+			resp.Problems = append(resp.Problems, rowProblem(i, err.Error()))
 			continue
 		}
 		for _, warning := range found.warnings {
-			resp.Warnings = append(resp.Warnings, &quoratev1.RowProblem{Row: uint32(i), Message: warning})
+			resp.Warnings = append(resp.Warnings, rowProblem(i, warning))
 		}
-		changes = append(changes, change)
+		rows = append(rows, r)
 	}
-	return changes, nil
+	return rows, nil
 }
 
 func wrongRows(all []*quoratev1.RowProblem) error {

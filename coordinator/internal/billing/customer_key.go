@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -34,7 +35,11 @@ type foundCustomer struct {
 	// terms is the limit that says what a record can have.
 	terms    *rules.Limit
 	warnings []string
+	cluster  quota.ClusterVersion
 }
+
+// line returns the shard of the customer's account.
+func (f foundCustomer) line() budget.Set { return budget.Only(budget.ShardOf(f.Key)) }
 
 // findCustomer returns the one budget that a request names: a limit of the rule that matches, or a counter.
 func findCustomer(c ledger.Config, domain string, name customerName) (foundCustomer, error) {

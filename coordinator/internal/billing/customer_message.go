@@ -31,34 +31,27 @@ func ownLimit(n quota.Tokens) *uint32 {
 	return new(uint32(n / quota.Token))
 }
 
-// absences has the regions that were away at the ends of periods.
-type absences map[quota.Micros][]string
-
-func absencesOf(all []budget.Absence) absences {
-	at := absences{}
-	for _, x := range all {
-		at[x.At] = append(at[x.At], x.Region)
+// customerPeriod returns the message for a period of a customer.
+func customerPeriod(p budget.Period, c *budget.Customer, away budget.Absences) *quoratev1.CustomerPeriod {
+	m := &quoratev1.CustomerPeriod{
+		Start: Timestamp(p.Start), End: Timestamp(p.End),
+		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
+		AwayAtStart: away.At(p.Start), AwayAtEnd: away.At(p.End), Shortened: p.Shortened,
 	}
-	return at
+	for _, x := range c.CorrectionsIn(p) {
+		m.Corrections = append(m.Corrections, correction(x))
+	}
+	return m
 }
 
-// absencesFor returns the absences that concern one account.
-func absencesFor(b *budget.Books, u budget.Usage) absences {
-	at := absences{u.Window.Start: b.AbsentAt(u.Window.Start)}
-	for _, p := range u.Customer.Closed {
-		at[p.Start], at[p.End] = b.AbsentAt(p.Start), b.AbsentAt(p.End)
-	}
-	return at
-}
-
-func customerPeriod(p budget.Period, away absences) *quoratev1.CustomerPeriod {
-	return &quoratev1.CustomerPeriod{
-		Start: Timestamp(p.Start), End: Timestamp(p.End), Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
-		AwayAtStart: away[p.Start], AwayAtEnd: away[p.End],
+func correction(x budget.Correction) *quoratev1.Correction {
+	return &quoratev1.Correction{
+		PeriodStart: Timestamp(x.Of.Start), PeriodEnd: Timestamp(x.Of.End),
+		Refunded: requests(x.Refunded), ToBalance: requests(x.ToBalance),
 	}
 }
 
-func customerMessage(u budget.Usage, away absences) *quoratev1.Customer {
+func customerMessage(u budget.Usage, away budget.Absences) *quoratev1.Customer {
 	o := whose(u.Key)
 	limit, left := inForce(u)
 	m := &quoratev1.Customer{
@@ -66,10 +59,13 @@ func customerMessage(u budget.Usage, away absences) *quoratev1.Customer {
 		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: requests(u.Used), Left: requests(left),
 	}
 	if !u.Window.IsZero() {
-		m.Period = customerPeriod(u.Period(), away)
+		m.Period = customerPeriod(u.Period(), &u.Customer, away)
 	}
 	if r := u.Customer.Record; r != nil {
-		m.Version, m.OwnLimit, m.Anchor, m.NoEffect = r.Version, ownLimit(r.Limit), r.Anchor.String(), noEffect(u.Counted, r)
+		m.Version = r.Version
+		m.OwnLimit = ownLimit(r.Limit)
+		m.Anchor = r.Anchored().String()
+		m.NoEffect = noEffect(u.Counted, r)
 	}
 	return m
 }
@@ -91,7 +87,9 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 
 func customerEdit(e budget.Edit) *quoratev1.CustomerEdit {
 	return &quoratev1.CustomerEdit{
-		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: ownLimit(e.Limit), Anchor: e.Anchor.String(), TopUpId: e.ID, TopUp: requests(e.TopUp),
+		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: ownLimit(e.Limit),
+		Anchor:  rules.Anchor{Date: e.Anchor, Time: e.AnchorTime}.String(),
+		TopUpId: e.ID, TopUp: requests(e.TopUp), RenewalId: e.Renewal,
 	}
 }
 

@@ -2,29 +2,45 @@ package billing
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// config returns the configuration of a cluster that has records, without a leadership check.
-func (s *Service) config() (c ledger.Config, err error) {
-	var tooOld error
-	if err := s.leader.Peek(func(v View) { c, tooOld = *v.Ledger.Current(), v.Ledger.Allows(quota.CustomerVersion) }); err != nil {
-		return c, err
+// config returns the configuration and the version of a cluster that has records, without a leadership check.
+func (s *Service) config() (c ledger.Config, cluster quota.ClusterVersion, err error) {
+	if err := s.allows(quota.CustomerVersion); err != nil {
+		return c, 0, err
 	}
-	return c, tooOld
+	err = s.leader.Peek(func(v View) {
+		c = *v.Ledger.Current()
+		cluster = v.Ledger.Version()
+	})
+	return c, cluster, err
+}
+
+// allows returns ledger.ErrNeedsUpgrade if the cluster is older than a version, without a leadership check.
+func (s *Service) allows(version quota.ClusterVersion) (tooOld error) {
+	if err := s.leader.Peek(func(v View) { tooOld = v.Ledger.Allows(version) }); err != nil {
+		return err
+	}
+	return tooOld
 }
 
 // find returns the customer that a request names, without a leadership check.
 func (s *Service) find(domain string, name customerName) (foundCustomer, error) {
-	c, err := s.config()
+	c, cluster, err := s.config()
 	if err != nil {
 		return foundCustomer{}, err
 	}
-	return findCustomer(c, domain, name)
+	found, err := findCustomer(c, domain, name)
+	found.cluster = cluster
+	return found, err
 }
 
 // confirm is for an outcome that no commit has confirmed. A leader that was deposed may have old rules and records, so it must not answer.
@@ -41,17 +57,17 @@ func (s *Service) GetCustomer(ctx context.Context, req *quoratev1.GetCustomerReq
 	if err != nil {
 		return nil, s.confirm(ctx, err)
 	}
-	fresh, err := s.Freshen(ctx, budget.Only(budget.ShardOf(found.Key)))
+	fresh, err := s.Freshen(ctx, found.line())
 	if err != nil {
 		return nil, err
 	}
 	resp := &quoratev1.GetCustomerResponse{AsOf: Timestamp(fresh.asOf)}
 	err = s.leader.Read(ctx, func(v View) {
 		u := found.Usage(v)
-		away := absencesFor(v.Ledger.Books(), u)
+		away := budget.Absences(v.Ledger.Books().Absences())
 		resp.Customer, resp.Regions = customerMessage(u, away), customerRegions(v, u.Key, fresh)
 		for _, p := range u.Customer.Closed {
-			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, away))
+			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, &u.Customer, away))
 		}
 		if r := u.Customer.Record; r != nil {
 			for _, e := range r.Edits {
@@ -76,7 +92,7 @@ func customerRegions(v View, k quota.Key, fresh Freshness) (all []*quoratev1.Cus
 
 // ListCustomers is that of quoratev1.CustomersServer. It does not wait for the regions.
 func (s *Service) ListCustomers(ctx context.Context, req *quoratev1.ListCustomersRequest) (*quoratev1.ListCustomersResponse, error) {
-	c, err := s.config()
+	c, _, err := s.config()
 	var from bookmark
 	if err == nil {
 		from, err = parsePageText(req.GetPage())
@@ -94,15 +110,45 @@ func (s *Service) ListCustomers(ctx context.Context, req *quoratev1.ListCustomer
 		return nil, err
 	}
 	page, next := cutPage(from, shards, pageSize(req.GetPageSize()), 1)
-	resp, at := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}, absencesOf(away)
+	resp := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}
 	for _, u := range page {
-		resp.Customers = append(resp.Customers, customerMessage(u, at))
+		resp.Customers = append(resp.Customers, customerMessage(u, away))
 	}
 	if req.GetPage() == "" {
-		resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
-		if len(page) == 0 && resp.GetNextPage() == "" { // records outlive their domain
-			return resp, knowsDomain(c.Rules(), req.GetDomain())
+		resp.KeyNames, err = s.keyNames(ctx, c.Rules(), req.GetDomain())
+	}
+	return resp, err
+}
+
+// keyNames returns the keys that the accounts of a domain have: those of its budgets, and then those of accounts that
+// have outlived their rules. The error is ErrNoBudget if the domain has neither rules nor accounts.
+func (s *Service) keyNames(ctx context.Context, set *rules.Set, domain string) ([]string, error) {
+	names := keyNames(set, domain)
+	former := map[string]bool{}
+	hasAccounts := false
+	ours := inDomain(domain)
+	for shard := range budget.Shards {
+		var keys []quota.Key
+		if err := s.leader.Peek(func(v View) { keys = v.Ledger.Books().Uncounted(shard) }); err != nil {
+			return nil, err
+		}
+		for _, k := range keys {
+			if !ours(budget.Usage{Key: k}) {
+				continue
+			}
+			hasAccounts = true
+			for name := range whose(k).keys {
+				former[name] = !slices.Contains(names, name)
+			}
 		}
 	}
-	return resp, nil
+	for _, name := range slices.Sorted(maps.Keys(former)) {
+		if former[name] {
+			names = append(names, name)
+		}
+	}
+	if hasAccounts {
+		return names, ctx.Err()
+	}
+	return names, knowsDomain(set, domain)
 }

@@ -2,32 +2,136 @@ package billing
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// ChangedBudgets counts the accounts that other rules would not count, or count otherwise. There can be millions, so it reads them a few shards at a time, and looks
-// them up without the lock.
-func (s *Service) ChangedBudgets(ctx context.Context, next *rules.Set) (lost, changed int64, err error) {
-	inUse := func(u budget.Usage) bool { return u.Counted != nil && (u.Used > 0 || u.Customer.Record != nil) }
+// ErrStrands means that an edit of the rules is refused, because no rule would count some records or balances.
+var ErrStrands = errors.New("nothing has changed, because the edit would strand accounts")
+
+// Effect is what an edit of the rules does to the accounts of budgets.
+type Effect struct {
+	// Lost are the accounts in use whose requests no limit counts any more. Changed are those that have another limit,
+	// or none.
+	Lost, Changed int64
+	// Stranded is nil if all records and balances are still counted.
+	Stranded *quoratev1.Stranded
+}
+
+// Refusal returns ErrStrands with all that its reader must know, or nil if the edit strands nothing.
+func (e Effect) Refusal() error {
+	s := e.Stranded
+	if s == nil {
+		return nil
+	}
+	what := fmt.Sprintf("no rule would count %d of the customers' records, with balances of %s in all",
+		s.GetAccounts(), quota.Tokens(s.GetBalanceMicrotokens()))
+	const accept = "To apply it anyway, add --strand-accounts. The records are kept: " +
+		"`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` brings them to other keys"
+	lines := append([]string{what}, s.GetAdvice()...)
+	return fmt.Errorf("%w: %s\n%s", ErrStrands, strings.Join(lines, "\n"), accept)
+}
+
+// EffectOf returns the effect of an edit. There can be millions of accounts, so it reads them a few shards at a time,
+// and looks them up without the lock.
+func (s *Service) EffectOf(ctx context.Context, old, next *rules.Set, cluster quota.ClusterVersion) (Effect, error) {
+	if sameBudgets(old, next) && !s.hasOverrides() {
+		return Effect{}, nil
+	}
+	t := tally{edit: rules.NewEdit(old, next, cluster), next: next}
+	if len(rules.MovesOf(old, next)) > 0 {
+		t.records = map[quota.Key]bool{}
+	}
+	inUse := func(u budget.Usage) bool { return u.Counted != nil && (u.Used > 0 || hasBought(u)) }
 	for shard := 0; shard < budget.Shards; {
 		var shards [][]budget.Usage
 		if err := s.leader.Read(ctx, func(v View) { shards = copyAccounts(v.Ledger.Books(), shard, inUse) }); err != nil {
-			return 0, 0, err
+			return Effect{}, err
 		}
 		for _, all := range shards {
 			for _, u := range all {
-				_, is := next.BudgetOf(u.Key)
-				if is == nil || is.Capacity != u.Counted.Capacity || is.Algorithm != u.Counted.Algorithm {
-					changed++
-				}
-				if is == nil && !next.StillLimits(u.Key) {
-					lost++
-				}
+				t.add(u)
 			}
 		}
 		shard += len(shards)
 	}
-	return lost, changed, nil
+	if t.Stranded != nil {
+		t.Stranded.Advice = t.edit.Advice()
+	}
+	return t.Effect, nil
+}
+
+// hasOverrides reports whether the books may have accounts whose limits requests bring.
+func (s *Service) hasOverrides() (has bool) {
+	err := s.leader.Peek(func(v View) { has = v.Ledger.Books().HasOverrides() })
+	return has || err != nil
+}
+
+// sameBudgets reports whether each key of a budget of old has the same limit in next.
+func sameBudgets(old, next *rules.Set) bool {
+	limits := map[string]*rules.Limit{}
+	for _, b := range next.Budgets() {
+		limits[b.Limit.Class()] = b.Limit
+	}
+	for _, b := range old.Budgets() {
+		if !sameLimit(b.Limit, limits[b.Limit.Class()]) {
+			return false
+		}
+	}
+	return rules.KeepsClasses(old, next)
+}
+
+func sameLimit(was, is *rules.Limit) bool {
+	return is != nil && is.Capacity == was.Capacity && is.Algorithm == was.Algorithm
+}
+
+func hasBought(u budget.Usage) bool { return u.Customer.Record != nil || u.Customer.Balance != 0 }
+
+// tally adds up an Effect.
+type tally struct {
+	Effect
+	edit *rules.Edit
+	next *rules.Set
+	// records has the keys that records have after the edit. It is nil if no accounts move.
+	records map[quota.Key]bool
+}
+
+func (t *tally) add(u budget.Usage) {
+	key, is := t.edit.Keeps(u.Key, u.Counted)
+	if !sameLimit(u.Counted, is) {
+		t.Changed++
+	}
+	if is == nil && !t.next.StillLimits(u.Key) {
+		t.Lost++
+	}
+	displaced := false // an account can have only one record
+	if is != nil && t.records != nil && u.Customer.Record != nil {
+		displaced = t.records[key]
+		t.records[key] = true
+	}
+	if hasBought(u) && (is == nil || displaced) {
+		if t.Stranded == nil {
+			t.Stranded = &quoratev1.Stranded{}
+		}
+		t.Stranded.Accounts++
+		t.Stranded.BalanceMicrotokens += int64(u.Customer.Balance)
+	}
+}
+
+// StrandedIn returns the records and balances that no rule counts, nil if there are none. The books may be nil.
+func StrandedIn(b *budget.Books) *quoratev1.Stranded {
+	if b == nil {
+		return nil
+	}
+	accounts, balance := b.Stranded()
+	if accounts == 0 {
+		return nil
+	}
+	return &quoratev1.Stranded{Accounts: int64(accounts), BalanceMicrotokens: int64(balance)}
 }

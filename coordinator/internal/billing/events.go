@@ -2,6 +2,10 @@ package billing
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,25 +16,36 @@ import (
 
 const eventPrefix = "evt_"
 
-func eventID(id uint64) string { return eventPrefix + strconv.FormatUint(id, 10) }
+// nameBytes is how much of a hash names an event. A cursor has fewer digits.
+const nameBytes = 16
+
+// cursorOf returns a place in the queue.
+func cursorOf(id uint64) string { return eventPrefix + strconv.FormatUint(id, 10) }
+
+// eventID returns the name of an event. One from before quota.InvoiceVersion is called as its place.
+func eventID(e budget.Event) string {
+	if e.Occasion == 0 {
+		return cursorOf(e.ID)
+	}
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64([]byte(e.Key), e.Occasion))
+	return eventPrefix + hex.EncodeToString(sum[:nameBytes])
+}
 
 // EventMessage returns an event as ListEvents answers it, and as a webhook sends it. It depends on nothing but the event.
 func EventMessage(e budget.Event) *quoratev1.CustomerEvent {
 	o, p := whose(e.Key), e.Period
-	m := &quoratev1.CustomerEvent{
-		Type: "threshold.reached", Id: eventID(e.ID), Time: Timestamp(quota.Micros(e.ID)), Domain: o.domain, Keys: o.keys, Budget: o.budget,
+	return &quoratev1.CustomerEvent{
+		Type: e.Type(), Id: eventID(e), Time: Timestamp(quota.Micros(e.ID)), Domain: o.domain, Keys: o.keys, Budget: o.budget,
 		Threshold: e.Percent, PeriodStart: Timestamp(p.Start), PeriodEnd: Timestamp(p.End),
 		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid), Balance: requests(e.Balance),
+		Needed: requests(e.Needed), Shortened: p.Shortened,
+		Corrected: requests(e.Corrected), CorrectedToBalance: requests(e.CorrectedToBalance),
 	}
-	if e.Percent == 0 {
-		m.Type = "period.ended"
-	}
-	return m
 }
 
 // ListEvents is that of quoratev1.CustomersServer.
 func (s *Service) ListEvents(ctx context.Context, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
-	c, err := s.config()
+	c, _, err := s.config()
 	if err != nil {
 		return nil, s.confirm(ctx, err)
 	}
@@ -46,11 +61,11 @@ func (s *Service) ListEvents(ctx context.Context, req *quoratev1.ListEventsReque
 }
 
 func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
-	after, err := parseCursor(req.GetAfter(), q)
+	after, known, err := parseCursor(req.GetAfter(), q)
 	if err != nil {
 		return nil, err
 	}
-	resp := &quoratev1.ListEventsResponse{Missed: after < q.Gone}
+	resp := &quoratev1.ListEventsResponse{Missed: !known || after < q.Gone}
 	after = max(after, q.Gone)
 	ours, most, room := inDomain(req.GetDomain()), pageSize(req.GetPageSize()), pageBytes
 	for _, e := range q.After(after) {
@@ -61,23 +76,32 @@ func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.
 			resp.Events, room = append(resp.Events, EventMessage(e)), room-rowBytes(e.Key)
 		}
 	}
-	resp.NextCursor = eventID(after)
+	resp.NextCursor = cursorOf(after)
 	return resp, nil
 }
 
-// parseCursor returns the id after which events are wanted.
-func parseCursor(text string, q budget.Queue) (uint64, error) {
+// parseCursor returns the place after which events are wanted. known is false for the name of an event that the queue
+// does not have. Then all are wanted.
+func parseCursor(text string, q budget.Queue) (after uint64, known bool, err error) {
 	switch text {
 	case "":
-		return q.Gone, nil
+		return q.Gone, true, nil
 	case "now":
-		return q.Last(), nil
+		return q.Last(), true, nil
 	}
 	digits, prefixed := strings.CutPrefix(text, eventPrefix)
+	if name, err := hex.DecodeString(digits); prefixed && err == nil && len(name) == nameBytes {
+		for _, e := range slices.Backward(q.Events) {
+			if eventID(e) == text {
+				return e.ID, true, nil
+			}
+		}
+		return q.Gone, false, nil
+	}
 	id, err := strconv.ParseUint(digits, 10, 64)
 	const tomorrow = 24 * 3600 * quota.Second // an id is a time, and a cursor of the future would hide all events
 	if !prefixed || err != nil || id > max(q.Last(), uint64(unixTime()+tomorrow)) {
-		return 0, wrongf("%.40q is no cursor: give the next_cursor of an answer, the id of an event, `now`, or none for the oldest event", text)
+		return 0, false, wrongf("%.40q is no cursor: give the next_cursor of an answer, the id of an event, `now`, or none for the oldest event", text)
 	}
-	return id, nil
+	return id, true, nil
 }

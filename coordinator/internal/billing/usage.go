@@ -141,7 +141,7 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	}
 	m.Counter, m.Override, m.Algorithm, m.Prepaid, m.OwnLimit = l.Counter, l.Override, l.Algorithm.String(), l.Prepaid(), u.HasOwnLimit() && !IsBan(l)
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
-		m.Anchor = r.Anchor.String()
+		m.Anchor = r.Anchored().String()
 	}
 	if rule != nil {
 		m.Rule, m.LimitName = rule.ID, l.Name

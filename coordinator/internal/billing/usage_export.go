@@ -3,6 +3,8 @@ package billing
 import (
 	"context"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -26,13 +28,25 @@ func (s *Service) ExportUsage(ctx context.Context, req *quoratev1.ExportUsageReq
 	for _, a := range list.GetAway() {
 		resp.AwayRegions = append(resp.AwayRegions, a.GetRegion())
 	}
-	amount := func(microtokens int64) float64 { return requests(quota.Tokens(microtokens)) }
 	for _, m := range list.GetBudgets() {
-		resp.Rows = append(resp.Rows, &quoratev1.UsageRow{Id: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), Closed: m.GetClosed(), Period: &quoratev1.CustomerPeriod{
-			Start: Timestamp(quota.Micros(m.GetWindowStartUs())), End: Timestamp(quota.Micros(m.GetWindowEndUs())),
-			Limit: amount(m.GetLimitMicrotokens()), Charged: amount(m.GetChargedMicrotokens()), FromBalance: amount(m.GetFromBalanceMicrotokens()),
-			AwayAtStart: m.GetAwayAtStart(), AwayAtEnd: m.GetAwayAtEnd(),
-		}})
+		resp.Rows = append(resp.Rows, usageRow(m))
 	}
 	return resp, nil
+}
+
+func usageRow(m *quoratev1.BudgetUsage) *quoratev1.UsageRow {
+	amount := func(microtokens int64) float64 { return requests(quota.Tokens(microtokens)) }
+	at := func(us int64) *timestamppb.Timestamp { return Timestamp(quota.Micros(us)) }
+	p := &quoratev1.CustomerPeriod{
+		Start: at(m.GetWindowStartUs()), End: at(m.GetWindowEndUs()), Limit: amount(m.GetLimitMicrotokens()),
+		Charged: amount(m.GetChargedMicrotokens()), FromBalance: amount(m.GetFromBalanceMicrotokens()),
+		AwayAtStart: m.GetAwayAtStart(), AwayAtEnd: m.GetAwayAtEnd(), Shortened: m.GetShortened(),
+	}
+	for _, x := range m.GetCorrections() {
+		p.Corrections = append(p.Corrections, &quoratev1.Correction{
+			PeriodStart: at(x.GetWindowStartUs()), PeriodEnd: at(x.GetWindowEndUs()),
+			Refunded: amount(x.GetRefundedMicrotokens()), ToBalance: amount(x.GetToBalanceMicrotokens()),
+		})
+	}
+	return &quoratev1.UsageRow{Id: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), Closed: m.GetClosed(), Period: p}
 }

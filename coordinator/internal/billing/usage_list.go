@@ -53,18 +53,22 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 	if tooOld != nil {
 		return nil, tooOld
 	}
-	if err := knowsDomain(c.Rules(), q.domain); err != nil {
+	resp := &quoratev1.ListUsageResponse{Period: chosen.text}
+	if len(q.entries) > 0 {
+		resp.KeyNames = keyNames(c.Rules(), q.domain)
+		err = knowsDomain(c.Rules(), q.domain)
+	} else if q.first {
+		resp.KeyNames, err = s.keyNames(ctx, c.Rules(), q.domain)
+	}
+	if err != nil {
 		return nil, err
 	}
-	resp := &quoratev1.ListUsageResponse{Period: chosen.text}
 	if len(q.entries) == 0 {
 		err = s.usageOfDomain(ctx, c.Rules(), q, chosen, resp)
 	} else {
 		err = s.usageOfCustomer(ctx, c, q, chosen, resp)
 	}
-	if resp.Warnings = chosen.warnings; q.first {
-		resp.KeyNames = keyNames(c.Rules(), q.domain)
-	}
+	resp.Warnings = chosen.warnings
 	return resp, err
 }
 
@@ -86,7 +90,7 @@ func (s *Service) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQ
 		for _, b := range all {
 			if u := b.Usage(v); u.Counted != nil && (!u.Counted.Override || u.Limit > 0 || u.Used > 0) {
 				counted = append(counted, rules.Budget{Limit: u.Counted})
-				resp.Budgets = appendPeriods(resp.Budgets, b.Rule, u, chosen, absencesFor(v.Ledger.Books(), u))
+				resp.Budgets = appendPeriods(resp.Budgets, b.Rule, u, chosen, v.Ledger.Books().Absences())
 			}
 		}
 	})
@@ -130,20 +134,31 @@ func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQues
 		rows += budget.KeptPeriods
 	}
 	page, next := cutPage(q.from, shards, q.most, rows)
-	at := absencesOf(away)
 	for _, u := range page {
-		resp.Budgets = appendPeriods(resp.Budgets, ruleOf(set, u.Key), u, chosen, at)
+		resp.Budgets = appendPeriods(resp.Budgets, ruleOf(set, u.Key), u, chosen, away)
 	}
 	resp.NextPage = next.bytes()
 	return nil
 }
 
 // appendPeriods appends a message for each of the account's periods that are asked for.
-func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away absences) []*quoratev1.BudgetUsage {
+func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away budget.Absences) []*quoratev1.BudgetUsage {
 	for _, p := range chosen.of(u) {
 		m := BudgetUsage(rule, u)
-		m.AwayAtStart, m.AwayAtEnd = away[p.Start], away[p.End]
-		if m.Closed = p.closed; p.closed {
+		m.AwayAtStart = away.At(p.Start)
+		m.AwayAtEnd = away.At(p.End)
+		m.Shortened = p.Shortened
+		m.Closed = p.closed
+		for _, x := range u.Customer.CorrectionsIn(p.Period) {
+			m.Corrections = append(m.Corrections, &quoratev1.BudgetCorrection{
+				WindowStartUs: int64(x.Of.Start), WindowEndUs: int64(x.Of.End),
+				RefundedMicrotokens: int64(x.Refunded), ToBalanceMicrotokens: int64(x.ToBalance),
+			})
+		}
+		if u.Counted == nil && u.Running.Limit > 0 {
+			m.LimitMicrotokens = int64(p.Limit)
+		}
+		if p.closed {
 			m.WindowStartUs, m.WindowEndUs, m.OwnLimit = int64(p.Start), int64(p.End), false
 			m.LimitMicrotokens, m.UsedMicrotokens, m.LeftMicrotokens, m.BalanceMicrotokens = int64(p.Limit), int64(p.Charged-p.Paid), 0, 0
 			m.ChargedMicrotokens, m.FromBalanceMicrotokens = int64(p.Charged), int64(p.Paid)

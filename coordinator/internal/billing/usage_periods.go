@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -133,7 +134,9 @@ type chosenPeriod struct {
 
 // of returns the periods of an account that are asked for, the oldest first.
 func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
-	closed, open := u.Customer.Closed, u.Counted != nil
+	hasAmounts := func(p budget.Period) bool { return p.Charged != 0 || len(u.Customer.CorrectionsIn(p)) > 0 }
+	closed := u.Customer.Closed
+	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period())
 	chosen := func(rules.Window) bool { return true }
 	switch p.kind {
 	case currentPeriod:
@@ -147,16 +150,20 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		open = open || u.Period().Charged != 0
 	default:
 		chosen, _ = p.test(u.Counted)
-		if len(closed) == budget.KeptPeriods && open && u.Counted.InFixedWindows() && p.reachesBefore(u.Counted, closed[0].Start) {
+		if len(closed) == budget.KeptPeriods && u.Counted != nil && u.Counted.InFixedWindows() && p.reachesBefore(u.Counted, closed[0].Start) {
 			p.warn("some customers' periods of %s are not kept any more: each keeps the last %d", p.text, budget.KeptPeriods)
 		}
 	}
 	for _, c := range closed {
-		if chosen(c.Window) && (c.Charged != 0 || u.Customer.Record != nil) {
+		if chosen(c.Window) && (hasAmounts(c) || u.Customer.Record != nil) {
 			all = append(all, chosenPeriod{c, true})
 		}
 	}
-	if open && chosen(u.Window) {
+	running := u.Window
+	if running.Start != 0 && running.End == 0 { // no calendar ends it
+		running.End = math.MaxInt64
+	}
+	if open && chosen(running) {
 		all = append(all, chosenPeriod{u.Period(), false})
 	}
 	return all

@@ -83,7 +83,7 @@ func TestClosedPeriodsOutliveTheirRule(t *testing.T) {
 		{Window: rules.Window{Start: 1, End: 2}, Limit: 50, Charged: 80, Paid: 30}, {Window: rules.Window{Start: 2, End: 3}},
 	}}}
 	var have []string
-	for _, m := range appendPeriods(nil, nil, u, &periods{kind: allPeriods}, absencesOf([]budget.Absence{{At: 2, Region: "eu"}})) {
+	for _, m := range appendPeriods(nil, nil, u, &periods{kind: allPeriods}, budget.Absences{{At: 2, Region: "eu"}}) {
 		have = append(have, fmt.Sprint(m.GetKeys(), m.GetName(), m.GetClosed(), m.GetChargedMicrotokens(), m.GetFromBalanceMicrotokens(), m.GetAwayAtEnd()))
 	}
 	if want := `map[user:ann user#2:\xff]plantrue 80 30 [eu], map[user:ann user#2:\xff]planfalse 7 0 []`; strings.Join(have, ", ") != want {

@@ -81,7 +81,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		runtime.HTTPError(r.Context(), h.routes, &runtime.JSONPb{MarshalOptions: JSON}, w, r, err)
 		return
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+	r.Body = http.MaxBytesReader(w, countParts(r), maxBody)
 	h.routes.ServeHTTP(w, r)
 }
 

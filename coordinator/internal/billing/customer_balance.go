@@ -1,0 +1,88 @@
+package billing
+
+import (
+	"context"
+	"math"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// maxID bounds the bytes of the id of a top-up or a renewal. Each of a million records keeps some.
+const maxID = 128
+
+// checkID returns why a text is no id of a top-up or a renewal.
+func checkID(what, id string) error {
+	if id == "" || len(id) > maxID || id != OneLine(id) {
+		return wrongf("a %s needs an id of 1 to %d bytes that print, without space around them, like order-17; "+
+			"with it the %[1]s counts once", what, maxID)
+	}
+	return nil
+}
+
+// amountOf converts a number of requests. It can have decimals down to one hit of the limit.
+func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
+	if !(math.Abs(n) <= float64(quota.MaxWhole)) { // also if it is no number
+		return 0, wrongf("the %s is %v, and may be at most %d", what, n, quota.MaxWhole)
+	}
+	exact := n * float64(quota.Token)
+	amount := quota.Tokens(math.Round(exact))
+	hit := l.Cost(quota.Token)
+	switch {
+	case amount%hit == 0 && requests(amount) == n:
+		return amount, nil
+	case hit == quota.Token:
+		return 0, wrongf("the %s is %v, but the budget counts whole requests; decimals need `hits_per_request` in its rule",
+			what, n)
+	}
+	return 0, wrongf("the %s is %v, but the budget counts in steps of %s, by its `hits_per_request`", what, n, hit)
+}
+
+// TopUpCustomer is that of quoratev1.CustomersServer.
+func (s *Service) TopUpCustomer(
+	ctx context.Context, req *quoratev1.TopUpCustomerRequest,
+) (*quoratev1.CustomerChange, error) {
+	found, err := s.find(req.GetDomain(), req)
+	c := budget.Change{Key: found.Key, Version: req.IfVersion, ID: req.GetId()}
+	if err == nil {
+		c.TopUp, err = topUpOf(req, found.terms)
+	}
+	if err != nil {
+		return nil, s.refuse(ctx, req.GetDomain(), "top up a customer", err)
+	}
+	if c.TopUp < 0 { // what the regions have spent is no longer there to be taken back
+		if err := s.leader.Flush(ctx, found.line()); err != nil {
+			return nil, err
+		}
+	}
+	return s.changeOne(ctx, found, req.GetReason(), always(c))
+}
+
+func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens, error) {
+	if err := checkID("top-up", req.GetId()); err != nil {
+		return 0, err
+	}
+	switch n := req.GetAmount(); {
+	case req.GetDecimalAmount() != 0 && n != 0:
+		return 0, wrongf("give `amount` or `decimal_amount`, not both")
+	case req.GetDecimalAmount() != 0:
+		return amountOf("amount", req.GetDecimalAmount(), l)
+	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
+		return 0, wrongf("the amount is %d; give 1 to %d requests, or as many below 0 to take some back", n, quota.MaxWhole)
+	}
+	return quota.Tokens(req.GetAmount()) * quota.Token, nil
+}
+
+// showMissing adds to the answer to a top-up what it could not take back. A repeated one gets the same.
+func showMissing(resp *quoratev1.CustomerChange, has *budget.Customer, c budget.Change) {
+	t, had := has.TopUp(c.ID)
+	if !had || t.Missing == 0 {
+		return
+	}
+	resp.Missing = requests(t.Missing)
+	taken := -t.Tokens - t.Missing
+	resp.Warnings = append(resp.Warnings,
+		"the balance had only "+taken.String()+" to take back, so "+t.Missing.String()+" are missing")
+}

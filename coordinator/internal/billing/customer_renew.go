@@ -1,0 +1,59 @@
+package billing
+
+import (
+	"context"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// RenewCustomer is that of quoratev1.PeriodsServer.
+func (s *Service) RenewCustomer(
+	ctx context.Context, req *quoratev1.RenewCustomerRequest,
+) (*quoratev1.CustomerChange, error) {
+	found, c, err := s.renewal(req)
+	if err != nil {
+		return nil, s.refuse(ctx, req.GetDomain(), "renew a customer", err)
+	}
+	if err := s.leader.Flush(ctx, found.line()); err != nil { // what was spent until now belongs to the old period
+		return nil, err
+	}
+	if found.terms.TakesAnchor() {
+		zone, err := zoneOf(found.terms)
+		if err != nil {
+			return nil, err
+		}
+		now := time.Now().In(zone)
+		c.Anchor = new(rules.DateOf(now))
+		c.AnchorTime = rules.TimeOfDayOf(now)
+	}
+	resp, err := s.changeOne(ctx, found, req.GetReason(), always(c))
+	if resp.GetChanged() {
+		_ = s.leader.Flush(ctx, found.line()) // the regions learn of the new period, which has begun even if this fails
+	}
+	return resp, err
+}
+
+// renewal checks a request, and returns its change without the anchor.
+func (s *Service) renewal(req *quoratev1.RenewCustomerRequest) (found foundCustomer, c budget.Change, err error) {
+	if err := s.allows(quota.InvoiceVersion); err != nil {
+		return found, c, err
+	}
+	if found, err = s.find(req.GetDomain(), req); err != nil {
+		return found, c, err
+	}
+	if err := checkID("renewal", req.GetId()); err != nil {
+		return found, c, err
+	}
+	if !found.terms.InFixedWindows() {
+		return found, c, wrongf("this budget (%s) has no periods: they need `algorithm: fixed_window`. "+
+			"quoratectl limits reset forgives what was used", per(found.terms))
+	}
+	c, err = customerTerms{limit: req.Limit}.change(&found)
+	c.Renewal = req.GetId()
+	c.Version = req.IfVersion
+	return found, c, err
+}
