@@ -21,7 +21,8 @@ import (
 
 func (t *tool) customersCommand() *cobra.Command {
 	c := cli.Group("customers", "Give customers their own limit, their own month and a balance",
-		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp())
+		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp(),
+		t.customersRenew())
 	c.Long = "Keeps a record for each customer of a budget (a limit by the day or longer), apart from the rules: an own limit,\n" +
 		"the day on which their periods begin, and a balance. See docs/selling.md."
 	return c
@@ -108,8 +109,9 @@ func (t *tool) customersSet() *cobra.Command {
 	c := &cobra.Command{
 		Use: "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE]", Short: "Give a customer their own limit, or their own month",
 		Long: "Makes or changes a customer's record. What you leave out stays, and so does what was used. Connected regions\n" +
-			"follow within two seconds. The limit is for the period of the rule. The anchor is a day on which one of the\n" +
-			"customer's periods begins: with 31 January the next ones begin on 28 February and 31 March.",
+			"follow within two seconds. The limit is for the period of the rule. The anchor is a day or a time at which one\n" +
+			"of the customer's periods begins: with 31 January the next ones begin on 28 February and 31 March. The running\n" +
+			"period keeps its start and its use, and ends when the next one begins. customers renew ends it now.",
 		Example: "  quoratectl customers set --domain shop customer=ann --limit 20000 --anchor 2026-01-17\n" +
 			"  quoratectl customers set --domain shop customer=ann --limit rule --if-version 3",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -139,7 +141,8 @@ func (t *tool) customersSet() *cobra.Command {
 	}
 	f.add(c, changes)
 	c.Flags().String(limitColumn, "", "the customer's requests in a period, or \"rule\" for those of the rule")
-	c.Flags().String(anchorColumn, "", "a date like 2026-01-17 on which a period begins, or \"rule\" for the rule's periods")
+	c.Flags().String(anchorColumn, "",
+		"a date like 2026-01-17 or a time like 2026-01-17T09:30:00Z at which a period begins, or \"rule\"")
 	return c
 }
 
@@ -152,8 +155,9 @@ func (t *tool) customersTopUp() *cobra.Command {
 	c := &cobra.Command{
 		Use: "top-up --domain DOMAIN key=value... REQUESTS --id ID", Short: "Add to a customer's balance, once for each id",
 		Long: "Adds requests to a customer's balance. The plan's amount is used first, and the balance carries over.\n" +
-			"A top-up counts once, however often it is sent: a record remembers its last 1,000 ids.\n" +
-			"An amount below 0 takes back what is left; write it last, after --.",
+			"A top-up counts once, however often it is sent: an account remembers its last 1,000 ids.\n" +
+			"The amount can have decimals if the rule has `hits_per_request`.\n" +
+			"An amount below 0 takes back as much as is left, and says what was missing; write it last, after --.",
 		Example: "  quoratectl customers top-up --domain shop customer=ann 5000 --id order-17\n" +
 			"  quoratectl customers top-up --domain shop customer=ann --id refund-17 -- -5000",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -164,14 +168,11 @@ func (t *tool) customersTopUp() *cobra.Command {
 			if err := f.read(t, c, args[:len(args)-1]); err != nil {
 				return err
 			}
-			text, back := strings.CutPrefix(args[len(args)-1], "-")
-			n, err := sheet.Typed(text).Number(math.MaxUint32)
-			if err != nil {
-				return cli.Usagef("the amount: %w", err)
+			q := &quoratev1.TopUpCustomerRequest{
+				Domain: f.domain, Keys: f.keys, Budget: f.budget, Id: id, IfVersion: f.ifVersion(c), Reason: f.reason,
 			}
-			q := &quoratev1.TopUpCustomerRequest{Domain: f.domain, Keys: f.keys, Budget: f.budget, Amount: int64(n), Id: id, IfVersion: f.ifVersion(c), Reason: f.reason}
-			if back {
-				q.Amount = -q.GetAmount()
+			if err := setAmount(q, args[len(args)-1]); err != nil {
+				return cli.Usagef("the amount: %w", err)
 			}
 			a, err := askCustomers(c.Context(), t, reads, quoratev1.CustomersClient.TopUpCustomer, q) // it may be sent again, as a read may
 			if err != nil {
@@ -191,12 +192,34 @@ func (t *tool) customersTopUp() *cobra.Command {
 	return c
 }
 
+// decimal is a number whose point cannot be one between thousands.
+var decimal = regexp.MustCompile(`^(0\.\d+|\d+\.(\d\d?|\d{4,}))$`)
+
+// setAmount gives a top-up a typed amount. A whole one goes where every release reads it.
+func setAmount(q *quoratev1.TopUpCustomerRequest, typed string) error {
+	text, back := strings.CutPrefix(typed, "-")
+	whole, err := sheet.Typed(text).Number(math.MaxUint32)
+	n := float64(whole)
+	if err != nil && decimal.MatchString(text) {
+		n, err = strconv.ParseFloat(text, 64)
+	}
+	if back {
+		n = -n
+	}
+	if n == math.Trunc(n) {
+		q.Amount = int64(n)
+	} else {
+		q.DecimalAmount = n
+	}
+	return err
+}
+
 func (t *tool) customersRm() *cobra.Command {
 	var f customerFlags
 	q := &quoratev1.RemoveCustomerRequest{}
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule counts again",
-		Long: "Removes a customer's record, with its balance and the ids of its top-ups. Use and closed periods stay.\n" +
+		Long: "Removes a customer's record, with its balance. Use, closed periods and the ids of top-ups stay.\n" +
 			"The customer then has what the rule allows; quoratectl block denies their requests.",
 		Example: "  quoratectl customers rm --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -227,10 +250,14 @@ type customerChange struct {
 	Changed  bool     `json:"changed"`
 	Customer customer `json:"customer"`
 	Warnings []string `json:"warnings"`
+	// Missing is the part of a top-up below 0 that the balance did not have.
+	Missing tokens `json:"missing"`
 }
 
 func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, changed, unchanged string) error {
-	result := customerChange{a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings())}
+	result := customerChange{
+		a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings()), fromRequests(a.GetMissing()),
+	}
 	for _, text := range result.Warnings {
 		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
 	}

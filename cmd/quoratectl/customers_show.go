@@ -52,6 +52,9 @@ type customerPeriod struct {
 	FromBalance tokens     `json:"from_balance"`
 	AwayAtStart []string   `json:"away_at_start"`
 	AwayAtEnd   []string   `json:"away_at_end"`
+	// Shortened says that a restore has lost a part of the period's use.
+	Shortened   bool        `json:"shortened"`
+	Corrections corrections `json:"corrections"`
 }
 
 // customerDetails is the answer of `customers get`.
@@ -70,13 +73,14 @@ type customerRegion struct {
 }
 
 type customerEdit struct {
-	Time     *time.Time `json:"time"`
-	Who      string     `json:"who"`
-	Reason   string     `json:"reason"`
-	OwnLimit *uint32    `json:"own_limit"`
-	Anchor   string     `json:"anchor"`
-	TopUpID  string     `json:"top_up_id"`
-	TopUp    tokens     `json:"top_up"`
+	Time      *time.Time `json:"time"`
+	Who       string     `json:"who"`
+	Reason    string     `json:"reason"`
+	OwnLimit  *uint32    `json:"own_limit"`
+	Anchor    string     `json:"anchor"`
+	TopUpID   string     `json:"top_up_id"`
+	TopUp     tokens     `json:"top_up"`
+	RenewalID string     `json:"renewal_id"`
 }
 
 // fromRequests returns an amount of the service Customers.
@@ -111,7 +115,7 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 	}
 	return &customerPeriod{
 		toTime(m.GetStart()), toTime(m.GetEnd()), fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()),
-		notNull(m.GetAwayAtStart()), notNull(m.GetAwayAtEnd()),
+		notNull(m.GetAwayAtStart()), notNull(m.GetAwayAtEnd()), m.GetShortened(), toCorrections(m.GetCorrections()),
 	}
 }
 
@@ -203,7 +207,10 @@ func toCustomerDetails(a *quoratev1.GetCustomerResponse) customerDetails {
 		d.ClosedPeriods = append(d.ClosedPeriods, toCustomerPeriod(m))
 	}
 	for _, m := range a.GetEdits() {
-		d.Edits = append(d.Edits, customerEdit{toTime(m.GetTime()), m.GetWho(), m.GetReason(), m.OwnLimit, m.GetAnchor(), m.GetTopUpId(), fromRequests(m.GetTopUp())})
+		d.Edits = append(d.Edits, customerEdit{
+			toTime(m.GetTime()), m.GetWho(), m.GetReason(), m.OwnLimit, m.GetAnchor(),
+			m.GetTopUpId(), fromRequests(m.GetTopUp()), m.GetRenewalId(),
+		})
 	}
 	return d
 }
@@ -215,7 +222,9 @@ func (d customerDetails) draw(w io.Writer) error {
 	}
 	used, period := d.Used.String(), ""
 	if p := d.Period; p != nil {
-		used, period = withPaid(d.Used, p.FromBalance), timeText(p.Start)+" to "+timeText(p.End)
+		used = withPaid(d.Used, p.FromBalance)
+		span := timeText(p.Start) + " to " + cmp.Or(timeText(p.End), "no end")
+		period = strings.Join(withRemarks([]string{span}, p.Shortened, p.Corrections), "; ")
 	}
 	var allowances []string
 	for _, r := range d.Regions {
@@ -227,13 +236,19 @@ func (d customerDetails) draw(w io.Writer) error {
 	}, func(line []string) bool { return line[1] == "" })
 	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "AWAY AT ITS END"}}
 	for _, p := range d.ClosedPeriods {
-		periods = append(periods, []string{timeText(p.Start) + " to " + timeText(p.End), p.Limit.String(), p.Charged.String(), p.FromBalance.String(), strings.Join(p.AwayAtEnd, ", ")})
+		periods = append(periods, withRemarks([]string{
+			timeText(p.Start) + " to " + timeText(p.End),
+			p.Limit.String(), p.Charged.String(), p.FromBalance.String(), strings.Join(p.AwayAtEnd, ", "),
+		}, p.Shortened, p.Corrections))
 	}
 	edits := [][]string{{"CHANGED", "BY", "LIMIT", "ANCHOR", "TOP-UP", "REASON"}}
 	for _, e := range d.Edits {
 		topUp := ""
 		if e.TopUpID != "" {
 			topUp = fmt.Sprintf("%s (%s)", e.TopUp, e.TopUpID)
+		}
+		if e.RenewalID != "" {
+			e.Reason = strings.TrimSuffix("renewal "+e.RenewalID+": "+e.Reason, ": ")
 		}
 		edits = append(edits, []string{timeText(e.Time), e.Who, limitText(e.OwnLimit), e.Anchor, topUp, e.Reason})
 	}

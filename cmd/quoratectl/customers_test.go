@@ -69,11 +69,11 @@ func (s shop) admits(region, query string) {
 func TestACustomerFromSignupToRemoval(t *testing.T) {
 	t.Parallel()
 	s := startShopWith(t, planRules)
-	s.expect(cli.OK, "customers set customer=ann --limit 2,000 --anchor 2024-02-28T20:00:00Z --if-version 0 --reason signup", "2000 per year, anchor 2024-02-29, version 1")
+	s.expect(cli.OK, "customers set customer=ann --limit 2,000 --anchor 2024-02-28T20:00:00Z --if-version 0 --reason signup", "2000 per year, anchor 2024-02-29T05:00:00, version 1")
 	s.expect(cli.OK, "customers set customer=ann --limit 2000", "had this already")
 	s.expect(cli.Conflict, "customers set customer=ann --limit 5 --if-version 0", "it is 1, not 0")
 	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 is counted")
-	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was counted already; 2000 per year, anchor 2024-02-29, balance 500, version 2")
+	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was counted already; 2000 per year, anchor 2024-02-29T05:00:00, balance 500, version 2")
 	s.expect(cli.Usage, "customers top-up customer=ann 50 --id order-1", "the id belongs to another top-up, of 500")
 	s.admits("us", "customer=ann&hits=2100")
 
@@ -167,13 +167,18 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	s.expect(cli.OK, "customers set host=Shop.Example --limit 9", "they are host=shop.example, which has a record of its own")
 	s.expect(cli.OK, "customers top-up wallet=w 100 --id a", "prepaid, balance 100")
 	s.admits("us", "wallet=w&hits=30")
-	if code, out, problems := s.run("customers", "top-up", "--domain", "shop", "wallet=w", "--id", "b", "--", "-100"); code != cli.No {
-		t.Errorf("taking back more than is left: have the exit code %d\n%s%s", code, out, problems)
+	_, out, problems := s.run("customers", "top-up", "--domain", "shop", "wallet=w", "--id", "b", "--", "-100")
+	if !strings.Contains(out, "balance 0") || !strings.Contains(problems, "30 are missing") {
+		t.Errorf("taking back more than is left: have\n%s%s", out, problems)
 	}
 	s.expect(cli.OK, "explain wallet=w", "the customer spends their balance")
 
-	if err := s.SetRules(t.Context(), strings.Replace(planRules, "name: daily", "name: day", 1)); err != nil {
+	otherKey := filepath.Join(t.TempDir(), "shop.yaml")
+	if err := os.WriteFile(otherKey, []byte(strings.Replace(planRules, "key: team", "key: crew", 1)), 0o600); err != nil {
 		t.Fatal(err)
+	}
+	if code, out, problems := s.run("rules", "apply", "--yes", "--strand-accounts", otherKey); code != cli.OK {
+		t.Fatalf("have the exit code %d\n%s%s", code, out, problems)
 	}
 	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept for a rule that comes back (account shop|team=a#daily)")
 	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record is removed")

@@ -88,6 +88,7 @@ func (t *tool) examine(ctx context.Context) []check {
 			return slices.ContainsFunc(s.Nodes, func(n node) bool { return n.RulesProblem == a.GetReason() })
 		})
 		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(s.Nodes, regions))
+		all = append(all, t.checkStranded(ctx)...)
 	}
 	all = append(all, checkWebhook(s.Nodes)...)
 	return append(all, t.checkTLS(s.Nodes), checkCertificates(time.Now(), t.expiry, s.Nodes, regions.GetCertificates()))

@@ -15,6 +15,8 @@ type keysEffect struct {
 	ChangedKeys int64 `json:"changed_keys"` // how many have another limit then, or none
 	// Estimate is null after an edit, and if nothing can be said.
 	Estimate *estimate `json:"estimate"`
+	// Stranded is null if all records and balances are still counted.
+	Stranded *stranded `json:"stranded"`
 }
 
 // estimate is how many requests of the last 2 minutes the edit would have denied, or admitted, and were not. It knows
@@ -26,7 +28,7 @@ type estimate struct {
 }
 
 func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
-	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys()}
+	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys(), Stranded: toStranded(a.GetStranded())}
 	if e := a.GetEstimate(); e != nil {
 		out.Estimate = &estimate{e.GetKeys(), math.Round(e.GetDenied()), math.Round(e.GetAdmitted())}
 	}
@@ -37,6 +39,9 @@ func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
 func (e keysEffect) draw(w io.Writer) {
 	if e.ChangedKeys > 0 {
 		fmt.Fprintf(w, "keys with an account whose limit changes: %d\n", e.ChangedKeys)
+	}
+	if e.Stranded != nil {
+		fmt.Fprintln(w, e.Stranded)
 	}
 	if one := e.Estimate; one != nil {
 		var more []string

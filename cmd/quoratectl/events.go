@@ -14,7 +14,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// event is a threshold that a customer has reached, or the end of a period. Scripts depend on the JSON names.
+// event is a threshold that a customer has reached, their refusal, or the end of a period. Scripts depend on the JSON names.
 type event struct {
 	Type   string            `json:"type"`
 	ID     string            `json:"id"`
@@ -22,7 +22,7 @@ type event struct {
 	Domain string            `json:"domain"`
 	Keys   map[string]string `json:"keys"`
 	Budget string            `json:"budget"`
-	// Threshold is in percent, and 0 for the end of a period.
+	// Threshold is in percent, and 0 for the other types.
 	Threshold   uint32     `json:"threshold"`
 	PeriodStart *time.Time `json:"period_start"`
 	PeriodEnd   *time.Time `json:"period_end"`
@@ -30,21 +30,33 @@ type event struct {
 	Charged     tokens     `json:"charged"`
 	FromBalance tokens     `json:"from_balance"`
 	Balance     tokens     `json:"balance"`
+	// Needed is what a refused request needed.
+	Needed tokens `json:"needed"`
+	// These three are for the end of a period, as in the export.
+	Shortened          bool   `json:"shortened"`
+	Corrected          tokens `json:"corrected"`
+	CorrectedToBalance tokens `json:"corrected_to_balance"`
 }
 
 func toEvent(m *quoratev1.CustomerEvent) event {
 	return event{
 		m.GetType(), m.GetId(), toTime(m.GetTime()), m.GetDomain(), m.GetKeys(), m.GetBudget(), m.GetThreshold(), toTime(m.GetPeriodStart()), toTime(m.GetPeriodEnd()),
 		fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()), fromRequests(m.GetBalance()),
+		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()), fromRequests(m.GetCorrectedToBalance()),
 	}
 }
 
 var eventHeader = []string{"ID", "TIME", "DOMAIN", "KEY", "EVENT", "CHARGED", "LIMIT", "BALANCE"}
 
 func (e event) cells() []string {
-	what := fmt.Sprintf("reached %d %%", e.Threshold)
-	if e.Threshold == 0 {
-		what = "period ended"
+	what := "period ended"
+	switch {
+	case e.Threshold > 0:
+		what = fmt.Sprintf("reached %d %%", e.Threshold)
+	case e.Needed > 0:
+		what = "refused " + e.Needed.String()
+	case e.Shortened:
+		what += ", shortened"
 	}
 	return []string{e.ID, timeText(e.Time), e.Domain, customer{Keys: e.Keys, Budget: e.Budget}.name(), what, e.Charged.String(), e.Limit.String(), e.Balance.String()}
 }
@@ -66,7 +78,7 @@ func (t *tool) eventsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "events", Short: "List the thresholds that customers have reached, and the periods that have ended", Args: cobra.NoArgs,
 		Long: "Lists the events of the last 7 days, the oldest first: a customer has reached a threshold of the rule's `notify_at`,\n" +
-			"or their period has ended. An event keeps its id. Give the last id that you have handled as --after.\n" +
+			"is refused, or their period has ended. An event keeps its id. Give the last id that you have handled as --after.\n" +
 			"With --follow, JSON has one event a line, and the command outlasts a change of the leader.",
 		Example: "  quoratectl events --domain shop\n  quoratectl events --after evt_1768642200000000 -o json\n  quoratectl events --after now --follow",
 		RunE: func(c *cobra.Command, _ []string) error {

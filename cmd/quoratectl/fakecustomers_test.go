@@ -12,6 +12,11 @@ import (
 // fakeCustomers has what a real cluster does not show at will: little room, a failure halfway, and events that are gone.
 type fakeCustomers struct {
 	quoratev1.UnimplementedCustomersServer
+	quoratev1.UnimplementedPeriodsServer
+}
+
+func (fakeCustomers) RenewCustomer(context.Context, *quoratev1.RenewCustomerRequest) (*quoratev1.CustomerChange, error) {
+	return &quoratev1.CustomerChange{}, nil
 }
 
 func (fakeCustomers) SetCustomer(context.Context, *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {

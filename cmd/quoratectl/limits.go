@@ -205,7 +205,8 @@ func (t *tool) limitsReset() *cobra.Command {
 	c := &cobra.Command{
 		Use: "reset --domain DOMAIN key=value...", Short: "Forgive what one customer has spent",
 		Long: "Forgives what one customer has spent: the next requests find a full bucket. If the rule has several\n" +
-			"limits, this is so for all of them, or for the one that --limit names.",
+			"limits, this is so for all of them, or for the one that --limit names. The answer lists them.\n" +
+			"The reset of a budget cannot be undone, and the export still has what was charged.",
 		Example: "  quoratectl limits reset --domain shop user=bob --reason 'our client looped'",
 		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
 			return changeLimit(t, c, quoratev1.AdminClient.ResetLimit, &quoratev1.ResetLimitRequest{Key: name, Reason: k.reason})
@@ -277,17 +278,25 @@ func changeLimit[Q any](t *tool, c *cobra.Command, call adminCall[Q, *quoratev1.
 		Removed       bool           `json:"removed"`
 		ConfigVersion uint64         `json:"config_version"`
 		Outstanding   outstanding    `json:"outstanding"`
-	}{toTemporaryLimit(a.GetLimit()), c.Name() == "rm", a.GetConfigVersion(), t.awaitRegions(c.Context(), toOutstanding(a.GetOutstanding()))}
+		// ResetLimits names each limit that a reset has reset.
+		ResetLimits []string `json:"reset_limits,omitempty"`
+	}{
+		toTemporaryLimit(a.GetLimit()), c.Name() == "rm", a.GetConfigVersion(),
+		t.awaitRegions(c.Context(), toOutstanding(a.GetOutstanding())), a.GetResetLimits(),
+	}
 	return t.print(c, result, func(w io.Writer) error {
 		l := result.Limit
 		what := l.what()
 		if result.Removed {
 			what = "the rule counts again"
 		}
-		if l.RuleLimit != "" {
+		if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
 			what += " (the rule allows " + l.RuleLimit + ")"
 		}
 		_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what, result.Outstanding.where())
+		for _, name := range result.ResetLimits {
+			fmt.Fprintln(w, "  reset:", output.Line(name))
+		}
 		if err == nil && l.MoreFrom != nil && !result.Removed {
 			_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` gives them now.\n", *l.MoreFrom)
 		}

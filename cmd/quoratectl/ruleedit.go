@@ -30,6 +30,8 @@ type ruleEdit struct {
 	lowered []string // buckets on leases that are lowered, and take long to fill
 	budgets bool     // the cluster has budgets, so these are not among them
 	kept    []string // domains that the edit does not change
+	// mayStrand says that keys change their budget, in a cluster that refuses to strand accounts.
+	mayStrand bool
 }
 
 func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, old, new *rules.Set) ruleEdit {
@@ -37,9 +39,14 @@ func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, ol
 	if current.GetBudgets() {
 		lowered = rules.LoweredOnLeases
 	}
+	cluster := quota.ClusterVersion(current.GetClusterVersion()).OrFirst()
+	if current.GetBudgets() { // a leader of release 0.2.0 says only that
+		cluster = max(cluster, quota.BudgetVersion)
+	}
 	return ruleEdit{
 		version: current.GetRulesVersion(), sources: sources, budgets: current.GetBudgets(),
-		changes: rules.Diff(old, new), gone: rules.Gone(old, new), lowered: lowered(old, new),
+		changes: rules.DiffAt(old, new, cluster), gone: rules.NewEdit(old, new, cluster).Gone(), lowered: lowered(old, new),
+		mayStrand: cluster >= quota.InvoiceVersion && !rules.KeepsClasses(old, new),
 	}
 }
 
@@ -174,7 +181,11 @@ func some(names []string) string {
 	return list
 }
 
+// accountsTimeouts is how many times --timeout an edit gets for a million accounts.
+const accountsTimeouts = 5
+
 // patientWith returns t with the timeout once more for each half MiB of an edit, which the leader has to parse and compare.
+// It has more if the leader may have to look at every account.
 func (t *tool) patientWith(e ruleEdit) *tool {
 	size := 0
 	for _, src := range e.sources {
@@ -182,6 +193,9 @@ func (t *tool) patientWith(e ruleEdit) *tool {
 	}
 	patient := *t
 	patient.Timeout *= time.Duration(1 + size/(512<<10))
+	if e.budgets {
+		patient.Timeout += accountsTimeouts * t.Timeout
+	}
 	return &patient
 }
 
@@ -194,12 +208,19 @@ func (t *tool) preview(ctx context.Context, e ruleEdit) (*quoratev1.ApplyRulesRe
 // confirm asks before something is lost. Without a terminal it refuses. It returns the preview of a dry run.
 func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1.ApplyRulesResponse, error) {
 	asks := e.loses() && !o.yes
-	if !o.dryRun && !asks {
+	guarded := e.mayStrand && !o.strand
+	if !o.dryRun && !asks && !guarded {
 		return nil, nil
 	}
 	a, err := t.preview(c.Context(), e)
 	if err != nil || o.dryRun {
 		return a, err
+	}
+	if s := toStranded(a.GetStranded()); guarded && s != nil {
+		return nil, s.refusal()
+	}
+	if !asks {
+		return nil, nil
 	}
 	if !logging.Terminal(c.InOrStdin()) {
 		return nil, cli.Fail(cli.No, fmt.Errorf("nothing has changed; %s", e.loss(a.GetLostKeys())), "If that is what you want, add --yes.")

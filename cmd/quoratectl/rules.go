@@ -76,7 +76,8 @@ func (t *tool) rulesApply() *cobra.Command {
 			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
 			"bucket on leases is lowered that takes a day or more to fill. Without a terminal, say --yes.\n" +
 			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used through every edit\n" +
-			"of its number, so apply does not ask about that.\n\n" +
+			"of its number, so apply does not ask about that. From version 5 on, accounts also follow a limit that gets\n" +
+			"another name or counter. An edit that would leave records or balances without a rule needs --strand-accounts.\n\n" +
 			"If the coordinators were started with --rules, they take all rules from a folder or from servers, and\n" +
 			"refuse apply. diff --prune DIR shows what a folder would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
@@ -105,6 +106,7 @@ type applyOptions struct {
 	version uint64
 	dryRun  bool
 	yes     bool
+	strand  bool
 	message string
 }
 
@@ -112,6 +114,8 @@ func (o *applyOptions) addFlags(c *cobra.Command) {
 	c.Flags().Uint64Var(&o.version, "if-version", 0, "apply only if the rules are still at this version (see rules get)")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "let the cluster check the documents and print the changes, but change nothing")
 	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before a limit disappears or a slow bucket on leases is lowered")
+	c.Flags().BoolVar(&o.strand, "strand-accounts", false,
+		"apply although no rule counts some records or balances of customers afterwards")
 	messageFlag(c, &o.message)
 }
 
@@ -129,7 +133,9 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 		}
 		if a, err = t.confirm(c, o, e); err == nil && !o.dryRun {
 			a, err = ask(c.Context(), t.patientWith(e), changes, quoratev1.AdminClient.ApplyRules,
-				&quoratev1.ApplyRulesRequest{Sources: quoratev1.FromSources(e.sources), IfVersion: &e.version, Message: o.message})
+				&quoratev1.ApplyRulesRequest{
+					Sources: quoratev1.FromSources(e.sources), IfVersion: &e.version, Message: o.message, StrandAccounts: o.strand,
+				})
 		}
 		if cli.CodeOf(err) != cli.Conflict {
 			break

@@ -51,6 +51,10 @@ type budgetUse struct {
 	// AwayAtStart and AwayAtEnd are the regions that were cut off then. What they had spent before is charged after that time.
 	AwayAtStart []string `json:"away_at_start"`
 	AwayAtEnd   []string `json:"away_at_end"`
+	// Shortened says that a restore has lost a part of the period's use.
+	Shortened bool `json:"shortened"`
+	// Corrections came in this period, for closed ones. They are not part of Charged.
+	Corrections corrections `json:"corrections"`
 }
 
 // awayRegion is a region whose use since some time is not counted yet.
@@ -68,13 +72,16 @@ func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
 		Override: m.GetOverride(), Key: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), OwnLimit: m.GetOwnLimit(), Anchor: m.GetAnchor(),
 		Balance: tokens(m.GetBalanceMicrotokens()), Charged: tokens(m.GetChargedMicrotokens()), FromBalance: tokens(m.GetFromBalanceMicrotokens()),
 		Closed: m.GetClosed(), AwayAtStart: notNull(m.GetAwayAtStart()), AwayAtEnd: notNull(m.GetAwayAtEnd()),
+		Shortened: m.GetShortened(), Corrections: toBudgetCorrections(m.GetCorrections()),
 	}
 	if u.Keys == nil { // a leader of an earlier release has no records
 		u.Keys, u.Charged = map[string]string{}, u.Used
 	}
 	if m.GetWindowEndUs() > 0 {
-		start, end := toSecond(m.GetWindowStartUs()), toSecond(m.GetWindowEndUs())
-		u.Start, u.End = &start, &end
+		u.End = new(toSecond(m.GetWindowEndUs()))
+	}
+	if u.End != nil || m.GetWindowStartUs() > 0 {
+		u.Start = new(toSecond(m.GetWindowStartUs()))
 	}
 	return u
 }
