@@ -85,6 +85,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateLimitBroken", `quorate_worst_headroom_tokens{instance="c1"}`, "0x300 -5x5 0x173"},
 		{"QuorateTooManyKeys", `quorate_accounts_used_ratio{instance="c1"}`, "0.95x480"},
 		{"QuorateBudgetAccountsForgotten", `quorate_budget_accounts_forgotten_total{instance="c1"}`, "0x300 2048x179"},
+		{"QuorateCustomersStranded", `quorate_customer_records_stranded{instance="c1"}`, "3x480"},
 		{"QuorateBudgetsCrowded", `quorate_budget_crowded_total{instance="us-1"}`, "0+1x480"},
 		{"QuorateEventsLate", `quorate_webhook_oldest_event_age_seconds{instance="c1"}`, "0+15x480"},
 		{"QuorateEventsDropped", `quorate_webhook_events_total{instance="c1",outcome="dropped"}`, "0x300 1x179"},

@@ -109,6 +109,13 @@ groups:
         annotations:
           summary: "A budget has more keys than the coordinators keep, so they have forgotten the {{ $value | humanize }} that had used least. These users begin again at 0."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetaccountsforgotten
+      - alert: QuorateCustomersStranded
+        expr: max(quorate_customer_records_stranded) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "After an edit of the rules, no rule counts the records of {{ $value | humanize }} customers. They lack their plans and balances."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratecustomersstranded
       - alert: QuorateBudgetsCrowded
         expr: increase(quorate_budget_crowded_total[5m]) > 0
         labels: {severity: critical}
