@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,66 +15,126 @@ import (
 )
 
 // The columns of an import besides the keys.
-const limitColumn, anchorColumn, budgetColumn = "limit", "anchor", "budget"
+const (
+	limitColumn   = "limit"
+	anchorColumn  = "anchor"
+	budgetColumn  = "budget"
+	balanceColumn = "balance"
+	usedColumn    = "used"
+	accountColumn = "account"
+	// ownLimitColumn is the limit in the JSON of customers ls, whose `limit` may be that of the rule.
+	ownLimitColumn = "own_limit"
+)
 
-var termColumns = []string{limitColumn, anchorColumn, budgetColumn}
+var (
+	// termColumns have their meaning even if a key has their name. broughtColumns then leave it to the key.
+	termColumns    = []string{limitColumn, anchorColumn, budgetColumn}
+	broughtColumns = []string{balanceColumn, usedColumn, accountColumn}
+	// settingColumns are those of which a file needs one.
+	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn}
+)
 
 // maxIgnored bounds the names that are kept of the columns that an import ignores: each line of JSON can have others.
 const maxIgnored = 50
 
-// columns says what the columns of an import mean: one of termColumns, or a key with sheet.KeyPrefix.
+// columns says what the columns of an import mean: one of the constants above, or a key with sheet.KeyPrefix.
 type columns struct {
 	keys []string
 	// given has the meanings that flags give, by plainName. That of a column to ignore is "".
 	given map[string]string
+	// unseen has the flags that name a column which the file has not shown yet, by the column's plainName.
+	unseen map[string]columnFlag
 	// meanings has those of the columns that the file has shown, and ignored the names of the others.
 	meanings map[string]string
 	ignored  []string
+	// last is the answer of bind for the names that it was asked for last, which most rows share.
+	last binding
+}
+
+// columnFlag is a flag that names a column.
+type columnFlag struct{ name, header string }
+
+type binding struct {
+	names, meanings []string
+	problem         error
 }
 
 // newColumns takes the keys of the domain, and the flags --column and --ignore.
 func newColumns(keys, renamed, ignore []string) (*columns, error) {
-	cs := &columns{keys: keys, given: map[string]string{}, meanings: map[string]string{}, ignored: []string{}}
+	cs := &columns{keys: keys, unseen: map[string]columnFlag{}, meanings: map[string]string{}, ignored: []string{}}
 	given := map[string]string{}
 	for _, text := range renamed {
 		name, header, _ := strings.Cut(text, "=")
-		if header == "" || cs.lookUp(name) == "" {
-			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text, strings.Join(slices.Concat(keys, termColumns), ", "))
+		meaning := cs.byName(strings.TrimSpace(name), nil)
+		if header == "" || meaning == "" {
+			names := slices.Concat(keys, termColumns, []string{balanceColumn, usedColumn})
+			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text, strings.Join(names, ", "))
 		}
-		given[plainName(header)] = cs.lookUp(name)
+		if other, twice := given[plainName(header)]; twice && other != meaning {
+			return nil, cli.Usagef("--column %s: another --column reads that column already", text)
+		}
+		given[plainName(header)] = meaning
+		cs.expect("--column", header)
 	}
 	for _, header := range ignore {
 		given[plainName(header)] = ""
+		cs.expect("--ignore", header)
 	}
 	cs.given = given
 	return cs, nil
 }
 
+// expect notes that a flag names a column.
+func (cs *columns) expect(flag, header string) {
+	cs.unseen[plainName(header)] = columnFlag{flag, header}
+}
+
+// paths returns the headers of flags that lead into objects, if the file is JSON.
+func (cs *columns) paths() (all []string) {
+	for _, f := range cs.unseen {
+		if strings.Contains(f.header, ".") {
+			all = append(all, f.header)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
 // plainName returns the name of a column without case, space and punctuation: "Customer ID" and customer_id are the same.
 func plainName(name string) string {
-	return strings.Map(func(r rune) rune {
+	plain := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
 	}, name)
+	if plain == "" {
+		return strings.TrimSpace(name) // like #
+	}
+	return plain
 }
 
-// lookUp returns the meaning of a column, "" for none.
-func (cs *columns) lookUp(name string) string {
-	if meaning, ok := cs.given[plainName(name)]; ok {
+// flagName returns the plainName by which flags know a column. They may leave out the prefix of a key.
+func flagName(name string, flags func(plain string) bool) string {
+	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
+	isOwnName := slices.Contains(termColumns, key) || slices.Contains(broughtColumns, key)
+	if prefixed && !isOwnName && !flags(plainName(name)) {
+		return plainName(key)
+	}
+	return plainName(name)
+}
+
+func (cs *columns) isGiven(plain string) bool {
+	_, ok := cs.given[plain]
+	return ok
+}
+
+// lookUp returns the meaning of a column among others, "" for none.
+func (cs *columns) lookUp(name string, others []string) string {
+	if meaning, ok := cs.given[flagName(name, cs.isGiven)]; ok {
 		return meaning
 	}
-	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
-	meaning, plain := "", plainName(key)
-	switch i := slices.IndexFunc(cs.keys, func(k string) bool { return plainName(k) == plain }); {
-	case prefixed, slices.Contains(cs.keys, key) && !slices.Contains(termColumns, plain):
-		meaning = sheet.KeyPrefix + key
-	case slices.Contains(termColumns, plain):
-		meaning = plain
-	case i >= 0 && plain != "":
-		meaning = sheet.KeyPrefix + cs.keys[i]
-	}
+	meaning := cs.byName(name, others)
 	for _, taken := range cs.given {
 		if taken == meaning { // --column has given it to another one
 			return ""
@@ -82,39 +143,140 @@ func (cs *columns) lookUp(name string) string {
 	return meaning
 }
 
-func (cs *columns) known(name string) bool { return cs.lookUp(name) != "" }
-
-// meaning is lookUp for a column that the file has.
-func (cs *columns) meaning(name string) string {
-	meaning, seen := cs.meanings[name]
-	if seen {
-		return meaning
+// byName is lookUp without the flags.
+func (cs *columns) byName(name string, others []string) string {
+	if strings.HasPrefix(name, sheet.KeyPrefix) {
+		return name
 	}
-	if meaning = cs.lookUp(name); meaning != "" || len(cs.ignored) < maxIgnored {
-		if cs.meanings[name] = meaning; meaning == "" && name != "" {
-			cs.ignored = append(cs.ignored, name)
-		}
-	}
-	return meaning
-}
-
-// check returns why a header, or an object, cannot be that of an import.
-func (cs *columns) check(cells []sheet.Cell) error {
-	var has, names []string
-	for _, c := range cells {
-		meaning := cs.meaning(c.Name)
-		if meaning != "" && slices.Contains(has, meaning) {
-			return fmt.Errorf("two columns mean %s; remove or rename one", strings.TrimPrefix(meaning, sheet.KeyPrefix))
-		}
-		has, names = append(has, meaning), append(names, c.Name)
+	plain := plainName(name)
+	key := slices.Index(cs.keys, name)
+	if key < 0 {
+		key = slices.IndexFunc(cs.keys, func(k string) bool { return plainName(k) == plain })
 	}
 	switch {
-	case !slices.ContainsFunc(has, func(meaning string) bool { return strings.HasPrefix(meaning, sheet.KeyPrefix) }):
-		return missingColumn(cs.keys, names)
-	case !slices.Contains(has, limitColumn) && !slices.Contains(has, anchorColumn):
-		return missingColumn([]string{limitColumn, anchorColumn}, names)
+	case name == limitColumn && slices.Contains(others, ownLimitColumn):
+		return ""
+	case slices.Contains(termColumns, plain):
+		return plain
+	case key >= 0 && !slices.Contains(others, sheet.KeyPrefix+cs.keys[key]):
+		return sheet.KeyPrefix + cs.keys[key]
+	case slices.Contains(broughtColumns, plain):
+		return plain
+	case name == ownLimitColumn:
+		return limitColumn
+	case isAnchorWithZone(name):
+		return anchorColumn
+	}
+	return ""
+}
+
+// isAnchorWithZone reports whether a name is like "Anchor (Europe/Rome)" or anchor_utc.
+func isAnchorWithZone(name string) bool {
+	before, _, _ := strings.Cut(name, "(")
+	return strings.TrimSuffix(plainName(before), "utc") == anchorColumn && sheet.NamesZone(name)
+}
+
+func (cs *columns) known(name string) bool { return cs.lookUp(name, nil) != "" }
+
+// bind returns the meaning of each cell of a header or an object, and why it cannot be that of an import.
+func (cs *columns) bind(cells []sheet.Cell) (meanings []string, problem error) {
+	isSame := slices.EqualFunc(cells, cs.last.names, func(c sheet.Cell, name string) bool { return c.Name == name })
+	if isSame && len(cells) > 0 {
+		return cs.last.meanings, cs.last.problem
+	}
+	var b binding
+	var special []string // the names that change the meaning of others
+	for _, c := range cells {
+		b.names = append(b.names, c.Name)
+		if c.Name == ownLimitColumn || cs.isPrefixedKey(c.Name) && !slices.Contains(special, c.Name) {
+			special = append(special, c.Name)
+		}
+	}
+	for _, name := range b.names {
+		meaning := cs.lookUp(name, special)
+		b.meanings = append(b.meanings, meaning)
+		cs.note(name, meaning)
+	}
+	b.problem = cs.check(b)
+	cs.last = b
+	return b.meanings, b.problem
+}
+
+func (cs *columns) isPrefixedKey(name string) bool {
+	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
+	return prefixed && slices.Contains(cs.keys, key)
+}
+
+// note remembers a column that the file has.
+func (cs *columns) note(name, meaning string) {
+	delete(cs.unseen, flagName(name, func(plain string) bool { return cs.unseen[plain] != columnFlag{} }))
+	switch {
+	case meaning != "":
+		cs.meanings[name] = meaning
+	case name != "" && len(cs.ignored) < maxIgnored && !slices.Contains(cs.ignored, name):
+		cs.ignored = append(cs.ignored, name)
+	}
+}
+
+func (cs *columns) check(b binding) error {
+	has := map[string]bool{}
+	hasKey := false
+	for _, meaning := range b.meanings {
+		key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix)
+		if meaning != "" && has[meaning] {
+			return fmt.Errorf("two columns mean %s; remove or rename one", key)
+		}
+		has[meaning] = true
+		hasKey = hasKey || isKey
+	}
+	switch {
+	case !hasKey:
+		return missingColumn(cs.keys, b.names)
+	case !slices.ContainsFunc(settingColumns, func(meaning string) bool { return has[meaning] }):
+		return missingColumn(settingColumns, b.names)
 	}
 	return nil
+}
+
+// checkFlags returns an error if the file has not shown a column that --column or --where names.
+func (cs *columns) checkFlags() error {
+	names := slices.Concat(slices.Sorted(maps.Keys(cs.meanings)), cs.ignored)
+	for _, plain := range slices.Sorted(maps.Keys(cs.unseen)) {
+		f := cs.unseen[plain]
+		if f.name == "--ignore" {
+			continue
+		}
+		text := fmt.Sprintf("%s names the column %q, which the file does not have; ", f.name, f.header)
+		if near := nearestColumn(f.header, names); near != "" {
+			return fmt.Errorf("%sdid you mean %q?", text, near)
+		}
+		return errors.New(text + listColumns(names))
+	}
+	return nil
+}
+
+// warnings says where the columns may not be read as they were meant.
+func (cs *columns) warnings() (all []string) {
+	for _, plain := range slices.Sorted(maps.Keys(cs.unseen)) {
+		all = append(all, fmt.Sprintf("--ignore names the column %q, which the file does not have", cs.unseen[plain].header))
+	}
+	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), func(name string) bool { return cs.isGiven(plainName(name)) })
+	for _, meaning := range []string{limitColumn, anchorColumn} {
+		if near := nearestColumn(meaning, unflagged); near != "" && cs.nameOf(meaning) == "" {
+			all = append(all, fmt.Sprintf("no column is read as %s; if %q is it, give --column '%[1]s=%[2]s'", meaning, near))
+		}
+	}
+	return all
+}
+
+// nameOf returns the name of a column with a meaning, "" if the file has shown none.
+func (cs *columns) nameOf(meaning string) string {
+	for name, has := range cs.meanings {
+		if has == meaning {
+			return name
+		}
+	}
+	return ""
 }
 
 // hint says what to do if the rows are wrong because a column has the name of a key by chance.
@@ -131,41 +293,30 @@ func (cs *columns) hint() string {
 	return fmt.Sprintf("The columns %.200q are read as keys; --ignore HEADER leaves one out.", keys)
 }
 
-func missingColumn(wanted, names []string) error {
-	like := "HEADER"
-	if near := rules.Nearest(wanted[0], names); near != "" {
-		like = near
+// nearestColumn returns the name that is most like a wanted one, or else the first that contains it, or "".
+func nearestColumn(wanted string, names []string) string {
+	if near := rules.Nearest(wanted, names); near != "" {
+		return near
 	}
-	return fmt.Errorf("no column is called %s; there are %.200q. Rename one, or give --column '%s=%s'", strings.Join(wanted, " or "), names[:min(len(names), 12)], wanted[0], like)
+	for _, name := range names {
+		if strings.Contains(plainName(name), plainName(wanted)) {
+			return name
+		}
+	}
+	return ""
 }
 
-// row returns the record in some cells. An empty cell leaves the record as it is.
-func (cs *columns) row(cells []sheet.Cell) (*quoratev1.CustomerRow, error) {
-	if err := cs.check(cells); err != nil {
-		return nil, err
+func listColumns(names []string) string {
+	return fmt.Sprintf("there are %.200q", names[:min(len(names), 12)])
+}
+
+func missingColumn(wanted, names []string) error {
+	like := "HEADER"
+	if near := nearestColumn(wanted[0], names); near != "" {
+		like = near
 	}
-	row := &quoratev1.CustomerRow{Keys: map[string]string{}}
-	var problems []string
-	for _, c := range cells {
-		var err error
-		meaning := cs.meaning(c.Name)
-		switch key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix); {
-		case isKey && !c.Blank():
-			row.Keys[key], err = c.Value()
-		case !isKey && meaning != "" && !c.Missing():
-			err = setTerm(row, meaning, c)
-		}
-		if err != nil {
-			problems = append(problems, c.Name+": "+err.Error())
-		}
-	}
-	if len(row.GetKeys()) == 0 {
-		problems = append(problems, "the row names no customer")
-	}
-	if len(problems) > 0 {
-		return nil, errors.New(strings.Join(problems, ". "))
-	}
-	return row, nil
+	return fmt.Errorf("no column is called %s; %s. Rename one, or give --column '%s=%.200s'",
+		strings.Join(wanted, " or "), listColumns(names), wanted[0], like)
 }
 
 // setTerm gives a row the value of a cell in one of termColumns.

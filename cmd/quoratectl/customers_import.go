@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,8 +18,8 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -32,13 +34,14 @@ const (
 
 func (t *tool) customersImport() *cobra.Command {
 	im := &importer{t: t}
-	var renamed, ignore []string
 	c := &cobra.Command{
-		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON lines",
-		Long: "Sets a record for each row of a file, or of standard input for -. The columns are the keys of the descriptor, and\n" +
-			"limit, anchor or both; budget names one of several budgets. Other columns are named and ignored. An empty cell\n" +
-			"leaves the record as it is, and \"rule\" goes back to the rule. Customers that the file lacks stay as they are.\n" +
-			"All rows are checked first, and nothing is changed if one is wrong. After a failure, run the same command again.",
+		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON",
+		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table of psql or mysql.\n" +
+			"The columns are the keys of the descriptor, and at least one of limit, anchor, balance and used; budget names one\n" +
+			"of several budgets. Other columns are named and ignored. An empty cell leaves the record as it is, and \"rule\"\n" +
+			"goes back to the rule. Balance and used are added once. Customers that the file lacks stay as they are.\n" +
+			"All rows are checked first, and nothing is changed if one is wrong. After a failure, run the same command again.\n" +
+			"See docs/import.md.",
 		Example: "  quoratectl customers import --domain shop customers.csv --dry-run\n" +
 			"  quoratectl customers import --domain shop stripe.csv --column customer='Customer ID' --column anchor='Start Date (UTC)'",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -58,18 +61,29 @@ func (t *tool) customersImport() *cobra.Command {
 				file, im.name = f, args[0]
 			}
 			im.stderr, im.said = c.ErrOrStderr(), time.Now()
-			if err := im.run(c.Context(), file, renamed, ignore); err != nil {
+			if err := im.run(c.Context(), file); err != nil {
 				return err
 			}
 			return t.print(c, im.result, im.result.draw)
 		},
 	}
-	c.Flags().StringVar(&im.domain, "domain", "", "domain of the budgets")
-	c.Flags().StringVar(&im.budget, "budget", "", "name of the limit or the counter, for the rows that name none")
-	c.Flags().StringVar(&im.reason, "reason", "", "why, for customers get and the log of the coordinators")
-	c.Flags().BoolVar(&im.result.DryRun, "dry-run", false, "only check the file, and say what would change")
-	c.Flags().StringArrayVar(&renamed, "column", nil, "NAME=HEADER reads the column HEADER as a key, limit, anchor or budget; can be repeated")
-	c.Flags().StringArrayVar(&ignore, "ignore", nil, "header of a column that must not be read although it has the name of a key; can be repeated")
+	f := c.Flags()
+	f.StringVar(&im.domain, "domain", "", "domain of the budgets")
+	f.StringVar(&im.flags.budget, "budget", "", "name of the limit or the counter, for the rows that name none")
+	f.StringVar(&im.reason, "reason", "", "why, for customers get and the log of the coordinators")
+	f.BoolVar(&im.result.DryRun, "dry-run", false, "only check the file, and say what would change")
+	f.StringArrayVar(&im.flags.renamed, "column", nil,
+		"NAME=HEADER reads the column HEADER as a key, limit, anchor, budget, balance or used; can be repeated")
+	f.StringArrayVar(&im.flags.ignore, "ignore", nil,
+		"header of a column that must not be read although its name has a meaning; can be repeated")
+	f.StringArrayVar(&im.flags.where, "where", nil,
+		"HEADER=A,B takes only the rows with one of these values, and HEADER!=A,B only the others; can be repeated")
+	f.StringArrayVar(&im.flags.plans, "plan", nil,
+		"NAME=LIMIT gives the limit for the name of a plan in the column limit; can be repeated")
+	f.StringVar(&im.flags.dateOrder, "date-order", "", "how to read a date like 3/4/26: dmy, mdy or ymd")
+	f.StringVar(&im.flags.decimalMark, "decimal-mark", "", "how to read a number like 20.000: the sign before decimals, . or ,")
+	f.StringVar(&im.flags.timeZone, "time-zone", "", "zone of the times that name none, like UTC (default that of the rule)")
+	f.StringVar(&im.flags.encoding, "encoding", "", "encoding of the file, unless it is UTF-8, UTF-16 or Windows-1252")
 	return c
 }
 
@@ -81,6 +95,9 @@ type importResult struct {
 	Updated        int      `json:"updated"`
 	Unchanged      int      `json:"unchanged"`
 	IgnoredColumns []string `json:"ignored_columns"`
+	// Filtered rows are left out by --where, and Repeated ones equal an earlier row. Rows counts neither.
+	Filtered int `json:"filtered"`
+	Repeated int `json:"repeated"`
 }
 
 func (r *importResult) count(a *quoratev1.ImportCustomersResponse) {
@@ -129,23 +146,27 @@ func (n *lineNotes) text(file string) string {
 // importer checks a file chunk by chunk, and then applies the chunks. It keeps them encoded meanwhile, about 40 bytes a row: a
 // second reading could find another file, and standard input has none.
 type importer struct {
-	t                            *tool
-	domain, budget, reason, name string
-	stderr                       io.Writer
-	said                         time.Time
+	t                    *tool
+	domain, reason, name string
+	flags                importFlags
+	stderr               io.Writer
+	said                 time.Time
+	file                 *customerFile
 
 	rows  []*quoratev1.CustomerRow // of the next chunk
 	lines []int
 	bytes int
 
-	checked            [][]byte
-	lineOf             map[string]int // by the ids of customers
-	withLimit          int
-	problems, warnings lineNotes
-	result             importResult
+	checked   [][]byte
+	lineOf    map[string]int // by the ids of customers
+	withLimit int
+	// brought counts the rows with a balance or use, and foreignBalance sums the balances that quoratectl has not listed.
+	brought        int
+	foreignBalance float64
+	result         importResult
 }
 
-func (im *importer) run(ctx context.Context, file io.Reader, renamed, ignore []string) error {
+func (im *importer) run(ctx context.Context, file io.Reader) error {
 	start, err := im.send(ctx, &quoratev1.ImportCustomersRequest{DryRun: true})
 	if err != nil {
 		return err
@@ -153,23 +174,22 @@ func (im *importer) run(ctx context.Context, file io.Reader, renamed, ignore []s
 	if len(start.GetKeyNames()) == 0 {
 		return cli.Usagef("the domain %s has no budget for each customer: a limit by the day or longer, on a key without a fixed value", im.domain)
 	}
-	cs, err := newColumns(start.GetKeyNames(), renamed, ignore)
-	if err != nil {
+	if im.file, err = newCustomerFile(im.flags, start.GetKeyNames()); err != nil {
 		return err
 	}
-	if err := im.check(ctx, file, cs); err != nil {
+	if err := im.check(ctx, file); err != nil {
 		return err
 	}
-	if im.result.IgnoredColumns = cs.ignored; len(cs.ignored) > 0 {
-		fmt.Fprintln(im.stderr, "columns that are ignored:", output.Line(strings.Join(cs.ignored, ", ")))
-	}
-	if n := im.result.Rows - im.withLimit; im.withLimit > 0 && n > 0 && im.problems.count == 0 {
-		fmt.Fprintf(im.stderr, "rows without a limit, which leave it as it is: %d\n", n)
-	}
-	fmt.Fprint(im.stderr, im.warnings.text("warning: "+im.name))
-	switch room := int(start.GetRoom()); {
-	case im.problems.count > 0:
-		return cli.Fail(cli.Usage, fmt.Errorf("nothing is changed, because of %s:\n%s", plural(im.problems.count, "wrong row"), im.problems.text(im.name)), cs.hint())
+	im.report()
+	switch room, problems := int(start.GetRoom()), im.file.problems; {
+	case problems.count > 0:
+		err := fmt.Errorf("nothing is changed, because of %s:\n%s", plural(problems.count, "wrong row"), problems.text(im.name))
+		return cli.Fail(cli.Usage, err, im.file.hint())
+	case im.result.Rows == 0 && im.result.Filtered > 0:
+		return cli.Usagef("nothing is changed, because --where leaves out all rows")
+	case im.brought > 0 && im.leaderDropsBalances(ctx):
+		err := errors.New("nothing is changed: the leader is of a release that cannot import balance and used")
+		return cli.Fail(cli.No, err, upgradeHint+" Or leave these columns out with --ignore.")
 	case im.result.Created > room:
 		return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has %d new customers, and the cluster has room for %d more of its %d records", im.result.Created, room, budget.MaxRecords),
 			"Leave out those who have the rule's limit and periods, or remove records with quoratectl customers rm.")
@@ -192,49 +212,77 @@ func (im *importer) progress(format string, args ...any) {
 	}
 }
 
+// leaderDropsBalances reports whether the leader is of a release that would skip these fields without a word.
+func (im *importer) leaderDropsBalances(ctx context.Context) bool {
+	s := im.t.askAll(ctx)
+	return slices.ContainsFunc(s.Nodes, func(n node) bool {
+		return n.Reachable && n.Node == s.Leader && n.Protocol < uint32(quota.InvoiceVersion)
+	})
+}
+
+// report says what of the file is left out, and what may not be read as it was meant.
+func (im *importer) report() {
+	f, r := im.file, &im.result
+	r.IgnoredColumns = f.columns.ignored
+	r.Filtered = f.filtered
+	r.Repeated = f.repeated
+	say := func(when bool, format string, args ...any) {
+		if when {
+			fmt.Fprintln(im.stderr, output.Line(fmt.Sprintf(format, args...)))
+		}
+	}
+	withoutLimit := r.Rows - im.withLimit
+	say(len(r.IgnoredColumns) > 0, "columns that are ignored: %s", strings.Join(r.IgnoredColumns, ", "))
+	say(r.Filtered > 0, "rows that --where leaves out: %d", r.Filtered)
+	say(r.Repeated > 0, "rows that repeat an earlier one: %d", r.Repeated)
+	say(im.withLimit > 0 && withoutLimit > 0 && f.problems.count == 0,
+		"rows without a limit, which leave it as it is: %d", withoutLimit)
+	say(im.foreignBalance != 0, "the column %s brings balances of %s requests in all; if it is money, give --ignore '%[1]s'",
+		f.columns.nameOf(balanceColumn), strconv.FormatFloat(math.Round(im.foreignBalance*1e6)/1e6, 'f', -1, 64))
+	for _, text := range slices.Concat(f.columns.warnings(), f.filter.warnings()) {
+		say(true, "warning: %s", text)
+	}
+	fmt.Fprint(im.stderr, f.warnings.text("warning: "+im.name))
+}
+
 // check reads the whole file, and notes its wrong rows.
-func (im *importer) check(ctx context.Context, file io.Reader, cs *columns) error {
+func (im *importer) check(ctx context.Context, file io.Reader) error {
+	if err := im.file.load(file); err != nil {
+		return cli.Usagef("%s: %s", im.name, output.Line(err.Error()))
+	}
 	im.lineOf = map[string]int{}
-	for row, err := range sheet.Rows(file, cs.known) {
-		if err == nil && row.Header {
-			if err = cs.check(row.Cells); err != nil {
-				err = fmt.Errorf("line %d: %w", row.Line, err)
-			}
+	err := im.file.records(func(line int, m *quoratev1.CustomerRow) error {
+		if im.result.Rows == budget.MaxRecords {
+			return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has more than %d rows, "+
+				"and a cluster has at most so many records", budget.MaxRecords), "")
 		}
-		if err != nil {
-			return cli.Usagef("%s: %s", im.name, output.Line(err.Error()))
+		im.take(line, m)
+		if len(im.rows) < chunkRows && im.bytes <= chunkBytes {
+			return nil
 		}
-		if row.Header {
-			continue
-		}
-		if im.result.Rows++; im.result.Rows > budget.MaxRecords {
-			return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has more than %d rows, and a cluster has at most so many records", budget.MaxRecords), "")
-		}
-		if im.take(row, cs); len(im.rows) == chunkRows || im.bytes > chunkBytes {
-			if err := im.checkChunk(ctx); err != nil {
-				return err
-			}
-		}
+		return im.checkChunk(ctx)
+	})
+	if err != nil {
+		return err
 	}
 	return im.checkChunk(ctx)
 }
 
-// take adds a row to the next chunk, or notes what is wrong with it.
-func (im *importer) take(row sheet.Row, cs *columns) {
-	var m *quoratev1.CustomerRow
-	err := row.Problem
-	if err == nil {
-		m, err = cs.row(row.Cells)
-	}
-	if err != nil {
-		im.problems.add(row.Line, err.Error())
-		return
-	}
+// take adds a row to the next chunk.
+func (im *importer) take(line int, m *quoratev1.CustomerRow) {
+	im.result.Rows++
 	if m.Limit != nil || m.GetClearLimit() {
 		im.withLimit++
 	}
-	m.Budget = cmp.Or(m.GetBudget(), im.budget)
-	im.rows, im.lines, im.bytes = append(im.rows, m), append(im.lines, row.Line), im.bytes+proto.Size(m)+len(im.domain)
+	if m.Balance != nil || m.Used != nil {
+		im.brought++
+	}
+	if m.GetAccount() == "" {
+		im.foreignBalance += m.GetBalance()
+	}
+	im.rows = append(im.rows, m)
+	im.lines = append(im.lines, line)
+	im.bytes += proto.Size(m) + len(im.domain)
 }
 
 func (im *importer) checkChunk(ctx context.Context) error {
@@ -257,16 +305,16 @@ func (im *importer) checkChunk(ctx context.Context) error {
 	}
 	for i, id := range a.GetIds() {
 		if first, twice := im.lineOf[id]; twice {
-			wrong[i] = fmt.Sprintf("line %d has the same customer; keep one of them", first)
+			wrong[i] = fmt.Sprintf("line %d has the same customer, with other values; keep one of them", first)
 		} else if id != "" {
 			im.lineOf[id] = im.lines[i]
 		}
 	}
 	for i, text := range wrong {
-		im.problems.add(im.lines[i], text)
+		im.file.problems.add(im.lines[i], text)
 	}
 	for _, p := range a.GetWarnings() {
-		im.warnings.add(im.lines[p.GetRow()], p.GetMessage())
+		im.file.warnings.add(im.lines[p.GetRow()], p.GetMessage())
 	}
 	im.result.count(a)
 	im.checked, im.rows, im.lines, im.bytes = append(im.checked, encoded), nil, nil, 0

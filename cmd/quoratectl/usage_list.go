@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -34,7 +33,7 @@ func (t *tool) usageCommand() *cobra.Command {
 			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
 			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.\n" +
 			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start, period_end and more.\n" +
-			"In CSV, a value that a spreadsheet would take for a formula gets a leading ', which customers import removes.",
+			"In CSV, a key that a spreadsheet would take for a formula gets a leading ', unless you give --for program.",
 		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api --period previous -o csv > invoices.csv",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if err := t.load(); err != nil {
@@ -140,10 +139,10 @@ func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys [
 	list := &listing[budgetUse]{w: w, format: t.format, head: head}
 	switch {
 	case t.format == csvFormat:
-		list.header, list.cells = csvHeader(keys, usageColumns), func(u budgetUse) []string {
-			return append(keyCells(keys, u.Keys), sheet.Text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
+		list.header, list.cells = t.csv.header(keys, usageColumns), func(u budgetUse) []string {
+			return append(t.csv.keyCells(keys, u.Keys), t.csv.Text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
 				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
-				sheet.Text(strings.Join(u.AwayAtStart, " ")), sheet.Text(strings.Join(u.AwayAtEnd, " ")), sheet.Text(u.Key))
+				t.csv.Text(strings.Join(u.AwayAtStart, " ")), t.csv.Text(strings.Join(u.AwayAtEnd, " ")), t.csv.Text(u.Key))
 		}
 	case period == currentPeriod:
 		list.header, list.cells = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}, func(u budgetUse) []string {
@@ -155,26 +154,6 @@ func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys [
 		}
 	}
 	return list
-}
-
-// csvHeader returns a column for each key, and then the others. A key that could be taken for one of these, or for one that an import
-// reads, gets a prefix.
-func csvHeader(keys, others []string) (header []string) {
-	for _, key := range keys {
-		if name := plainName(key); slices.Contains(others, name) || slices.Contains(termColumns, name) {
-			key = sheet.KeyPrefix + key
-		}
-		header = append(header, sheet.Text(key))
-	}
-	return append(header, others...)
-}
-
-func keyCells(names []string, keys map[string]string) []string {
-	cells := make([]string, len(names), len(names)+len(usageColumns))
-	for i, name := range names {
-		cells[i] = sheet.Text(keys[name])
-	}
-	return cells
 }
 
 // timeText returns a time, "" for nil.

@@ -1,106 +1,217 @@
 package sheet
 
 import (
-	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // maxTitle is how many lines can be above the header.
 const maxTitle = 30
 
+var separators = []string{",", ";", "\t", "|", "│"}
+
 // layout says where the header of a file is, and what separates the cells.
 type layout struct {
 	lines, bytes int // above the header
-	separator    rune
+	separator    string
 }
 
-func (l layout) reader(text io.Reader) *csv.Reader {
-	r := csv.NewReader(text)
-	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = l.separator, -1, l.separator != '\t'
-	return r
-}
-
-// findLayout returns the first line and separator that give the most known names. If none is known, it is the first line.
-func findLayout(head []byte, known func(string) bool) layout {
-	best, bestKnown, bestCells := layout{separator: ','}, 0, 0
+// findLayout returns the first line and separator that give the most known names. If none is known, it is the first
+// line that is no rule.
+func findLayout(head string, known func(string) bool) layout {
+	best := layout{separator: ","}
+	bestKnown, bestCells := -1, 0
 	var at layout
-	for line := range bytes.Lines(head) {
-		for _, at.separator = range ",;\t|" {
-			names, _ := at.reader(bytes.NewReader(head[at.bytes:])).Read() // a title need not be CSV
-			cells := len(names)
-			n := len(slices.DeleteFunc(names, func(name string) bool { return !known(strings.TrimSpace(name)) }))
-			if n > bestKnown || n == bestKnown && at.lines == best.lines && cells > bestCells {
+	for ; at.lines <= maxTitle && at.bytes < len(head); at.lines++ {
+		line, bytes := firstLine(head[at.bytes:])
+		for _, at.separator = range separators {
+			r, _ := nextRecord(head[at.bytes:], at.separator, 0) // a title need not be CSV
+			cells := len(r.texts)
+			n := len(slices.DeleteFunc(r.texts, func(text string) bool { return !known(nameOf(text)) }))
+			isBetter := n > bestKnown || n == bestKnown && at.lines == best.lines && cells > bestCells
+			if isBetter && !rule.MatchString(line) {
 				best, bestKnown, bestCells = at, n, cells
 			}
 		}
-		if at.lines, at.bytes = at.lines+1, at.bytes+len(line); at.lines > maxTitle {
-			break
-		}
+		at.bytes += bytes
 	}
 	return best
 }
 
-func csvRows(text io.Reader, head []byte, known func(string) bool, yield func(Row) bool) error {
+// nameOf returns the name in a cell of the header. In files that were joined, a byte order mark can come before it.
+func nameOf(text string) string {
+	return strings.TrimSpace(toUTF8(strings.TrimPrefix(text, "\ufeff")))
+}
+
+// window is the next part of a file. It has more than maxRow bytes, unless the file ends before.
+type window struct {
+	file  io.Reader
+	text  string
+	ended bool
+}
+
+func (w *window) fill() error {
+	if w.ended || len(w.text) > maxRow {
+		return nil
+	}
+	var b strings.Builder
+	b.WriteString(w.text)
+	_, err := io.CopyN(&b, w.file, 2*maxRow)
+	w.text = b.String()
+	w.ended = errors.Is(err, io.EOF)
+	if err != nil && !w.ended {
+		return fmt.Errorf("read it: %w", err)
+	}
+	return nil
+}
+
+// table reads the rows below a layout's title.
+type table struct {
+	window
+	separator string
+	line      int      // the number of the next one
+	names     []string // nil before the header
+	// drawnHeader is the line of the header if it has bars and a rule below it, and otherwise empty.
+	drawnHeader string
+	// rows counts those since the header, or since the last footer.
+	rows int
+}
+
+func csvRows(text io.Reader, head string, known func(string) bool, yield func(Row) bool) error {
+	if vertical.MatchString(head) {
+		return errVertical
+	}
 	l := findLayout(head, known)
 	_, _ = io.CopyN(io.Discard, text, int64(l.bytes)) // the head has them
-	r := l.reader(text)
-	var names []string
+	t := table{window: window{file: text}, separator: l.separator, line: 1 + l.lines}
 	for {
-		texts, err := r.Read()
-		var row Row
-		var syntax *csv.ParseError
-		switch {
-		case errors.Is(err, io.EOF):
-			return nil
-		case errors.As(err, &syntax):
-			row = Row{Line: l.lines + syntax.StartLine, Problem: errors.New(`a quote is out of place or not closed; put a cell that has quotes into quotes, and double them: "5"" disk"`)}
-		case err != nil:
-			return fmt.Errorf("read it: %w", err)
-		case isBlank(texts), slices.Equal(texts, names): // files that were joined repeat their header
-			continue
-		default:
-			if row.Header = names == nil; row.Header {
-				names = texts
-			}
-			row.Line, _ = r.FieldPos(0)
-			row.Line += l.lines
-			row.Cells, row.Problem = l.cells(names, texts)
+		if err := t.fill(); err != nil || t.text == "" {
+			return err
 		}
-		if !yield(row) {
-			return nil
+		row, ok, err := t.next()
+		if err != nil || ok && !yield(row) {
+			return err
 		}
 	}
+}
+
+// next reads the next lines. ok is false if they are no row.
+func (t *table) next() (row Row, ok bool, err error) {
+	line, bytes := firstLine(t.text)
+	if bytes > maxRow {
+		return row, false, tooLong(t.line)
+	}
+	if isDecoration, err := t.decoration(line); isDecoration {
+		t.pass(record{bytes: bytes, lines: 1})
+		return row, false, err
+	}
+	r, problem := t.record(line, t.text[bytes:])
+	if r.bytes > maxRow {
+		return row, false, tooLong(t.line)
+	}
+	row = Row{Line: t.line, Header: t.names == nil, Problem: problem}
+	t.pass(r)
+	isName := func(text, name string) bool { return nameOf(text) == name }
+	switch {
+	case slices.EqualFunc(r.texts, t.names, isName): // files that were joined repeat their header
+		return row, false, nil
+	case row.Header && problem != nil:
+		return row, false, fmt.Errorf("line %d: %w", row.Line, problem)
+	case row.Header && isBlank(r.texts):
+		return row, false, nil
+	case row.Header:
+		for _, text := range r.texts {
+			t.names = append(t.names, nameOf(text))
+		}
+	default:
+		t.rows++
+	}
+	if problem == nil {
+		row.Cells, row.Problem = t.cells(r)
+	}
+	return row, !isBlank(r.texts), nil
+}
+
+func (t *table) pass(r record) {
+	t.text = t.text[r.bytes:]
+	t.line += r.lines
+}
+
+// record returns the record that begins with a line, before the rest of the window.
+func (t *table) record(line, rest string) (record, error) {
+	if t.names == nil && strings.ContainsAny(t.separator, "|│") {
+		if below, _ := firstLine(rest); rule.MatchString(below) {
+			t.drawnHeader = line
+		}
+	}
+	if t.drawnHeader != "" {
+		return splitDrawn(t.text, t.drawnHeader, t.separator)
+	}
+	return nextRecord(t.text, t.separator, len(t.names))
+}
+
+// decoration reports whether a line is empty, or one that a database prints around its rows. The error says that a
+// footer counts other rows than there are.
+func (t *table) decoration(line string) (bool, error) {
+	line = strings.Trim(line, " \x1a") // the last byte of a file of DOS
+	if line == "" || rule.MatchString(line) {
+		return true, nil
+	}
+	if strings.Contains(line, t.separator) && t.separator != "," {
+		return false, nil
+	}
+	m := footer.FindStringSubmatch(line)
+	if m == nil {
+		return chatter.MatchString(line), nil
+	}
+	have := t.rows
+	t.rows = 0
+	if said, _ := strconv.Atoi(m[1] + m[2]); said > have {
+		return true, fmt.Errorf("line %d: the table says that it has %d rows, but it has %d; "+
+			"export it again, or remove this line", t.line, said, have)
+	}
+	return true, nil
 }
 
 func isBlank(texts []string) bool {
 	return !slices.ContainsFunc(texts, func(text string) bool { return strings.TrimSpace(text) != "" })
 }
 
-// cells gives the texts of a row their names. A row that is too short may be the end of a file that was cut off, and one that is too
-// long has a separator in a cell.
-func (l layout) cells(names, texts []string) ([]Cell, error) {
+// cells gives the texts of a row their names. A row that is too short may be the end of a file that was cut off, and
+// one that is too long has a separator in a cell.
+func (t *table) cells(r record) ([]Cell, error) {
+	names, texts := t.names, r.texts
 	if n := len(texts); n < len(names) && !isBlank(names[n:]) {
-		return nil, fmt.Errorf("the row has %d of the header's %d cells; is it cut off? An empty cell needs its separator, too", n, len(names))
+		return nil, fmt.Errorf("the row has %d of the header's %d cells; is it cut off? "+
+			"An empty cell needs its separator, too", n, len(names))
 	}
 	named := len(names)
-	for named > 0 && strings.TrimSpace(names[named-1]) == "" {
+	for named > 0 && names[named-1] == "" {
 		named--
 	}
-	if len(texts) > len(names) && (!isBlank(texts[named:]) || l.separator == ',' && hasSplitNumber(texts)) {
-		return nil, fmt.Errorf(`the row has %d cells, and the header %d; put a cell with %q into quotes, like "20%c000"`, len(texts), len(names), l.separator, l.separator)
+	if len(texts) > len(names) && (!isBlank(texts[named:]) || t.separator == "," && hasSplitNumber(texts)) {
+		return nil, fmt.Errorf(`the row has %d cells, and the header %d; put a cell with %q into quotes, like "20%[3]s000"`,
+			len(texts), len(names), t.separator)
 	}
-	kind := typedText
-	if l.separator == ';' {
+	kind := betweenTabs
+	switch t.separator {
+	case ",":
+		kind = typedText
+	case ";":
 		kind = decimalComma
 	}
 	cells := make([]Cell, min(len(names), len(texts)))
 	for i := range cells {
-		cells[i] = Cell{Name: strings.TrimSpace(names[i]), text: texts[i], kind: kind}
+		cells[i] = newCell(names[i], texts[i], kind)
+	}
+	for _, i := range r.misquoted {
+		if i < len(cells) {
+			cells[i].flaw = misquoted
+		}
 	}
 	return cells, nil
 }

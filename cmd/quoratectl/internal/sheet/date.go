@@ -3,28 +3,120 @@ package sheet
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/quorate/quorate/coordinator/rules/typed"
 )
+
+// Order is that of day, month and year in a date like 3/4/26.
+type Order string
+
+// The orders.
+const (
+	DayFirst   Order = "dmy"
+	MonthFirst Order = "mdy"
+	YearFirst  Order = "ymd"
+)
+
+var orders = []Order{MonthFirst, DayFirst, YearFirst}
 
 var (
-	// timeOfDay ends a text with a time that has no zone, so the date is all that counts.
-	timeOfDay = regexp.MustCompile(`(?i)(?:T|,? +)\d?\d:\d\d(?::\d\d(?:[.,]\d+)?)?(?:[ \x{202f}]?[AP]M)?$`)
-	yearFirst = regexp.MustCompile(`^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$`)
-	yearLast  = regexp.MustCompile(`^(\d\d?)([-/.]) ?(\d\d?)[-/.] ?(\d{4})$`)
-	unixTime  = regexp.MustCompile(`^(\d{9,10}|\d{12,13})(?:[.,]\d+)?$`)
-	// namedMonths are the layouts with the name of a month, after commas and dots are gone and dashes are spaces.
-	namedMonths = []string{"2 Jan 2006", "2 January 2006", "Jan 2 2006", "January 2 2006", "Monday January 2 2006", "Monday 2 January 2006"}
-	punctuation = strings.NewReplacer(",", " ", ".", " ", "-", " ")
+	yearFirst = regexp.MustCompile(`^(\d{4}) ?[-/.年년] ?(\d\d?) ?[-/.月월] ?(\d\d?)[.日일]?$`)
+	// numeric is a date whose order its form does not tell.
+	numeric  = regexp.MustCompile(`^(\d\d?)([-/.]) ?(\d\d?)[-/.] ?(\d{4}|\d\d)\.?$`)
+	unixTime = regexp.MustCompile(`^(\d{9,10}|\d{12,13})(?:[.,]\d+)?$`)
 )
 
-// Date returns the cell as a date like 2026-01-17. A time with a zone, or a Unix time in seconds or milliseconds, has no date of its
-// own; for these it returns a time like 2026-01-17T09:30:00Z.
-func (c Cell) Date() (string, error) {
-	text := strings.TrimSpace(c.text)
+// Dates judges a column of dates as a whole: 1/17/2026 says that 3/4/2026 is in March. Observe all its cells before you
+// read any. The zero value judges each alone.
+type Dates struct {
+	// Order is empty if the cells decide.
+	Order Order
+	// Zone is that of the times for which neither the cell nor the header names one. With nil they stay without.
+	Zone *time.Location
+
+	// possible has the orders that fit all numeric dates of a form, by its separator and the length of its last part.
+	possible map[string][]Order
+	// headers has what the name of each column says about the zone.
+	headers map[string]headerZone
+}
+
+// numericDate is a match of numeric.
+type numericDate struct{ first, separator, second, third string }
+
+func toNumeric(text string) (numericDate, bool) {
+	m := numeric.FindStringSubmatch(text)
+	if m == nil {
+		return numericDate{}, false
+	}
+	return numericDate{m[1], m[2], m[3], m[4]}, true
+}
+
+func (n numericDate) form() string { return n.separator + strconv.Itoa(len(n.third)) }
+
+// in returns the date in an order, "" if the calendar does not have it.
+func (n numericDate) in(o Order) string {
+	switch {
+	case o == DayFirst:
+		return calendarDate(n.third, n.second, n.first)
+	case o == MonthFirst:
+		return calendarDate(n.third, n.first, n.second)
+	case len(n.first) == 2 && len(n.third) == 2:
+		return calendarDate(n.first, n.second, n.third)
+	}
+	return ""
+}
+
+// fitting returns those of some orders in which the date exists. A day is not taken for a year that is far ahead.
+func (n numericDate) fitting(some []Order) []Order {
+	return slices.DeleteFunc(slices.Clone(some), func(o Order) bool {
+		date := n.in(o)
+		return date == "" || o == YearFirst && date > strconv.Itoa(time.Now().Year()+2)
+	})
+}
+
+// calendarDate returns a date like 2026-01-17, "" if there is none. Years of two digits are from 1969 to 2068.
+func calendarDate(year, month, day string) string {
+	layout := "2006 1 2"
+	if len(year) == 2 {
+		layout = "06 1 2"
+	}
+	date, err := time.Parse(layout, year+" "+month+" "+day)
+	if err != nil {
+		return ""
+	}
+	return date.Format(time.DateOnly)
+}
+
+// Observe takes note of a cell.
+func (d *Dates) Observe(c Cell) {
+	if d.possible == nil {
+		d.possible = map[string][]Order{}
+		d.headers = map[string]headerZone{}
+	}
+	if _, seen := d.headers[c.Name]; !seen {
+		d.headers[c.Name] = zoneInHeader(c.Name)
+	}
+	day, _ := cutClock(c.Plain())
+	n, ok := toNumeric(day)
+	if !ok || len(n.fitting(orders)) == 0 {
+		return
+	}
+	before, seen := d.possible[n.form()]
+	if !seen {
+		before = orders
+	}
+	d.possible[n.form()] = n.fitting(before)
+}
+
+// Date is Dates.Date for a cell by itself.
+func (c Cell) Date() (string, error) { return new(Dates).Date(c) }
+
+// Date returns a cell as a date like 2026-01-17, or as a time like 2026-01-17T09:30:00. A time whose zone is known, or a
+// Unix time in seconds or milliseconds, is in UTC and ends in Z.
+func (d *Dates) Date(c Cell) (string, error) {
+	text := c.Plain()
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		n, _ := strconv.ParseInt(m[1], 10, 64) // the pattern has digits only
 		if len(m[1]) > 10 {
@@ -32,48 +124,87 @@ func (c Cell) Date() (string, error) {
 		}
 		return time.Unix(n, 0).UTC().Format(time.RFC3339), nil
 	}
-	text = timeOfDay.ReplaceAllString(text, "")
-	if len(text) == 8 && isDigits(text) {
-		return c.date(text[:4], text[4:6], text[6:])
+	day, at := cutClock(text)
+	date, err := d.day(c, day)
+	if err != nil || at == (clock{}) {
+		return date, err
 	}
-	if m := yearFirst.FindStringSubmatch(text); m != nil {
-		return c.date(m[1], m[2], m[3])
-	}
-	if m := yearLast.FindStringSubmatch(text); m != nil {
-		return c.dayAndMonth(m[1], m[2], m[3], m[4])
-	}
-	if at, err := typed.Time(text, time.UTC); err == nil {
-		return at.UTC().Format(time.RFC3339), nil
-	}
-	words := strings.Join(strings.Fields(punctuation.Replace(text)), " ")
-	for _, layout := range namedMonths {
-		if day, err := time.Parse(layout, words); err == nil {
-			return day.Format(time.DateOnly), nil
-		}
-	}
-	if days, _, _ := strings.Cut(text, "."); len(days) == 5 && isDigits(days) {
-		return "", fmt.Errorf("%s is a spreadsheet's number for a date; format the column as dates like 2026-01-17", c)
-	}
-	return "", fmt.Errorf("%s is no date; write it like 2026-01-17, 2026-01-17T09:30:00Z or as a Unix time", c)
+	return d.moment(c, date, at)
 }
 
-// dayAndMonth returns a date that ends with the year. With dots the day is first; otherwise only one order may be in the calendar.
-func (c Cell) dayAndMonth(first, mark, second, year string) (string, error) {
-	dayFirst, err := c.date(year, second, first)
-	monthFirst, otherErr := c.date(year, first, second)
+// day returns the date of a cell's text without its time.
+func (d *Dates) day(c Cell, text string) (string, error) {
+	if n, ok := toNumeric(text); ok {
+		return d.settle(c, n)
+	}
+	var date string
+	m := yearFirst.FindStringSubmatch(text)
+	year, month, day, hasName := namedDate(text, d.Order)
+	serial, _, _ := strings.Cut(strings.ReplaceAll(text, ",", "."), ".")
 	switch {
-	case mark == "." || otherErr != nil || dayFirst == monthFirst:
-		return dayFirst, err
-	case err == nil:
-		return "", fmt.Errorf("%s can be %s or %s; write the column in that form", c, monthFirst, dayFirst)
+	case m != nil:
+		date = calendarDate(m[1], m[2], m[3])
+	case len(text) == 8 && isDigits(text):
+		date = calendarDate(text[:4], text[4:6], text[6:])
+	case hasName:
+		date = calendarDate(year, month, day)
+	case len(serial) == 5 && isDigits(serial):
+		return "", fmt.Errorf("%s is a spreadsheet's number for a date; format the column as dates like 2026-01-17", c)
+	default:
+		return "", fmt.Errorf("%s is no date; write it like 2026-01-17, 2026-01-17T09:30:00Z or as a Unix time", c)
 	}
-	return monthFirst, otherErr
-}
-
-func (c Cell) date(year, month, day string) (string, error) {
-	date, err := time.Parse("2006 1 2", year+" "+month+" "+day)
-	if err != nil {
+	if date == "" {
 		return "", fmt.Errorf("%s is not in the calendar", c)
 	}
-	return date.Format(time.DateOnly), nil
+	return date, nil
+}
+
+// settle returns the one meaning that a numeric date has in its column. With dots the day is first, if it can be.
+func (d *Dates) settle(c Cell, n numericDate) (string, error) {
+	if d.Order != "" {
+		if date := n.in(d.Order); date != "" {
+			return date, nil
+		}
+		return "", fmt.Errorf("%s is not in the calendar in the order %s", c, d.Order)
+	}
+	possible, observed := d.possible[n.form()]
+	isMixed := observed && len(possible) == 0
+	if len(possible) == 0 {
+		possible = orders
+	}
+	possible = n.fitting(possible)
+	if n.separator == "." && !isMixed && slices.Contains(possible, DayFirst) {
+		return n.in(DayFirst), nil
+	}
+	var meanings []string
+	for _, o := range possible {
+		if date := n.in(o); !slices.Contains(meanings, date) {
+			meanings = append(meanings, date)
+		}
+	}
+	switch len(meanings) {
+	case 0:
+		return "", fmt.Errorf("%s is not in the calendar", c)
+	case 1:
+		return meanings[0], nil
+	}
+	return "", &OrderError{cell: c, meanings: meanings, isMixed: isMixed, shortYear: len(n.third) == 2}
+}
+
+// OrderError means that a date has several meanings, of which an Order would choose one.
+type OrderError struct {
+	cell               Cell
+	meanings           []string
+	isMixed, shortYear bool
+}
+
+func (e *OrderError) Error() string {
+	why := ""
+	switch {
+	case e.isMixed:
+		why = ", because the column has dates in several orders"
+	case e.shortYear:
+		why = ", because its year has two digits"
+	}
+	return fmt.Sprintf("%s can be %s%s; write it in that form", e.cell, strings.Join(e.meanings, " or "), why)
 }

@@ -1,19 +1,17 @@
-// Package sheet reads tables as billing systems and spreadsheets save them, as CSV or JSON lines, and marks cells so that a
-// spreadsheet takes them as text.
+// Package sheet reads tables as billing systems, databases and spreadsheets save them: CSV, the tables that psql and
+// mysql draw, and JSON. It also writes CSV whose cells a spreadsheet takes as text.
 //
-// It never guesses at a value that has two meanings. An error names the text and says how to write it.
+// It never guesses at a value that has two meanings. Dates, Numbers and Keys judge a column as a whole, so that one
+// cell can settle the others. An error names the text and says how to write it.
 package sheet
 
 import (
-	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"golang.org/x/text/encoding"
 )
 
 // Row is one row of a table, or one object.
@@ -27,21 +25,38 @@ type Row struct {
 	Problem error
 }
 
-// headBytes is how much of a file decides its format.
-const headBytes = 64 << 10
+// Options say how to read a file.
+type Options struct {
+	// Known reports whether the caller looks for a column of some name. The line that has most of them is the header.
+	Known func(name string) bool
+	// Paths like metadata.limit lead into the objects of JSON. Each that is there becomes a cell of that name.
+	Paths []string
+	// Encoding is nil for UTF-8, UTF-16 or Windows-1252, which are told apart by their bytes.
+	Encoding encoding.Encoding
+}
 
-// Rows returns the rows of a file, without the empty ones. known reports whether the caller looks for a column of some name: the
-// line that has most of them is the header. An error ends the rows.
-func Rows(file io.Reader, known func(name string) bool) iter.Seq2[Row, error] {
+const (
+	// headBytes is how much of a file decides its format.
+	headBytes = 64 << 10
+	// maxRow bounds the bytes of a row, and with that the memory for reading a file.
+	maxRow = 1 << 20
+)
+
+func tooLong(line int) error {
+	return fmt.Errorf("line %d: the row has more than %d MiB; is it a list of customers, with one in each line?", line, maxRow>>20)
+}
+
+// Rows returns the rows of a file, without the empty ones. An error ends them.
+func Rows(file io.Reader, o Options) iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
-		text, head, err := decode(file)
-		if err == nil {
-			each := func(r Row) bool { return yield(r, nil) }
-			if isJSON(head) {
-				err = jsonRows(text, head[skipSpace(head)] == '[', each)
-			} else {
-				err = csvRows(text, head, known, each)
-			}
+		each := func(r Row) bool { return yield(r, nil) }
+		text, head, err := decode(file, o.Encoding)
+		switch {
+		case err != nil:
+		case isJSON(head):
+			err = jsonRows(text, head, o.Paths, each)
+		default:
+			err = csvRows(text, string(head), o.Known, each)
 		}
 		if err != nil {
 			yield(Row{}, err)
@@ -55,50 +70,4 @@ func isJSON(head []byte) bool {
 	rest, list := bytes.CutPrefix(head[skipSpace(head):], []byte("["))
 	rest = rest[skipSpace(rest):]
 	return len(rest) > 0 && (rest[0] == '{' || list && rest[0] == ']')
-}
-
-// decode returns a file in UTF-8 with line feeds, and its beginning. Bytes of other encodings stay as they are.
-func decode(file io.Reader) (text io.Reader, head []byte, err error) {
-	raw := bufio.NewReader(file)
-	first, _ := raw.Peek(4) // the next read has the error
-	begins := func(prefix string) bool { return bytes.HasPrefix(first, []byte(prefix)) }
-	switch text = raw; {
-	case begins("PK\x03\x04"), begins("\xd0\xcf\x11\xe0"):
-		return nil, nil, errors.New("it is a workbook or an archive; save the sheet as CSV UTF-8")
-	case begins("\x1f\x8b"):
-		return nil, nil, errors.New("it is compressed; unpack it, for example with zcat")
-	case begins("\xef\xbb\xbf"):
-		_, _ = raw.Discard(3) // they are there
-	case begins("\xff\xfe"), len(first) == 4 && first[1] == 0 && first[3] == 0:
-		text = transform.NewReader(raw, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder())
-	case begins("\xfe\xff"), len(first) == 4 && first[0] == 0 && first[2] == 0:
-		text = transform.NewReader(raw, unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder())
-	}
-	head = make([]byte, headBytes)
-	n, err := io.ReadFull(text, head)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, nil, fmt.Errorf("read it: %w", err)
-	}
-	switch head = head[:n]; {
-	case skipSpace(head) == n:
-		return nil, nil, errors.New("it is empty")
-	case bytes.IndexByte(head, 0) >= 0:
-		return nil, nil, errors.New("it is no text in UTF-8 or UTF-16; save it as CSV UTF-8")
-	case bytes.Count(head, []byte("\r")) > 2*bytes.Count(head, []byte("\n"))+1 || bytes.IndexByte(head, '\n') < 0:
-		head, text = bytes.ReplaceAll(head, []byte("\r"), []byte("\n")), lineFeeds{text}
-	}
-	return io.MultiReader(bytes.NewReader(head), text), head, nil
-}
-
-// lineFeeds reads a text whose lines end with a carriage return.
-type lineFeeds struct{ io.Reader }
-
-func (r lineFeeds) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	for i, c := range p[:n] {
-		if c == '\r' {
-			p[i] = '\n'
-		}
-	}
-	return n, err //nolint:wrapcheck // io.EOF must stay as it is
 }

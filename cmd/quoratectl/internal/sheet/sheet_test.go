@@ -16,10 +16,12 @@ func isKnown(name string) bool {
 	return slices.Contains([]string{"org", "limit"}, strings.ToLower(name))
 }
 
+var options = Options{Known: isKnown, Paths: []string{"plan.limit"}}
+
 // read returns the rows of a file as text.
 func read(file string) string {
 	var all []string
-	for row, err := range Rows(strings.NewReader(file), isKnown) {
+	for row, err := range Rows(strings.NewReader(file), options) {
 		switch {
 		case err != nil:
 			all = append(all, err.Error())
@@ -54,7 +56,7 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		{"a file that is cut off", "org,limit,note\na,10", "2: the row has 2 of the header's 3 cells"},
 		{"thousands without quotes", "org,limit\na,20,000\n", "2: the row has 3 cells"},
 		{"the same before an empty cell", "org,limit,note\na,20,000,\n", "2: the row has 4 cells"},
-		{"an open quote", "org,limit\n\"a,1\nb,2\n", "2: a quote is out of place"},
+		{"an open quote", "org,limit\nb,2\n\"a,1\n", "2: org=b limit=2 / 3: a quote is not closed"},
 		{"JSON lines", "{\"org\":\"a\",\"limit\":5}\r\n\r\n{\"keys\":{\"org\":7},\"limit\":null}\n3", "1: org=a limit=5 / 3: key:org=7 limit= / 4: want an object"},
 		{"a JSON list", "[\n {\n  \"org\": \"a\"\n },\n {\"org\": \"b\"}\n]\n", "2: org=a / 5: org=b"},
 		{"a list that is cut off", "[{\"org\":\"a\"}\n", "1: org=a / line 2: it is no JSON"},
@@ -81,7 +83,7 @@ func outcome[T any](v T, err error) string {
 func checkCells(t *testing.T, k kind, parse func(Cell) string, cases map[string]string) {
 	t.Helper()
 	for text, want := range cases {
-		have := parse(Cell{text: text, kind: k})
+		have := parse(newCell("", text, k))
 		if part, fails := strings.CutPrefix(want, "! "); have != want && !(fails && have[0] == '!' && strings.Contains(have, part)) {
 			t.Errorf("%q: have %q, want %q", text, have, want)
 		}
@@ -103,12 +105,12 @@ func TestNumbers(t *testing.T) {
 func TestDates(t *testing.T) {
 	const day = "2027-03-25"
 	checkCells(t, typedText, func(c Cell) string { return outcome(c.Date()) }, map[string]string{
-		day: day, "2027/3/25": day, "20270325": day, "2027-03-25 23:59:59.5": day, "25/03/2027": day, "3/25/2027 4:05 PM": day, "25.3.2027": day,
+		day: day, "2027/3/25": day, "20270325": day, "2027-03-25 23:59:59.5": day + "T23:59:59", "25/03/2027": day, "3/25/2027 4:05 PM": day + "T16:05:00", "25.3.2027": day,
 		"Mar 25, 2027": day, "25-MAR-2027": day, "25 March 2027": day, "05.06.2027": "2027-06-05", "5/5/2027": "2027-05-05",
 		"2027-03-25T01:00:00+09:00": "2027-03-24T16:00:00Z", "2027-03-25 01:00:00+00": "2027-03-25T01:00:00Z", "2027-03-25 01:00:00 UTC": "2027-03-25T01:00:00Z",
 		"1800000000": "2027-01-15T08:00:00Z", "1800000000123": "2027-01-15T08:00:00Z",
 		"05/06/2027": "! can be 2027-05-06 or 2027-06-05", "2027-02-29": "! not in the calendar", "31/31/2027": "! not in the calendar",
-		"46471": "! spreadsheet's number", "25/03/27": "! no date", "17": "! no date", "1.8E+09": "! no date",
+		"46471": "! spreadsheet's number", "25/03/21": "! its year has two digits", "17": "! no date", "1.8E+09": "! no date",
 	})
 }
 
@@ -116,7 +118,7 @@ func TestValues(t *testing.T) {
 	value := func(c Cell) string { return outcome(c.Value()) }
 	checkCells(t, typedText, value, map[string]string{
 		" org-1 ": "org-1", "007": "007", "12e45": "12e45", "'=A1": "=A1", "'twas": "'twas", "'Total": "Total", "'4.1E+12": "4.1E+12",
-		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum", "4711.0": "! rewritten", "m\xfcller": "! CSV UTF-8",
+		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum", "4711.0": "! rewritten", "m\xfcller": "müller",
 	})
 	checkCells(t, exactText, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
 	checkCells(t, jsonNumber, value, map[string]string{"12345678901234567890": "12345678901234567890", "1.5": "! in quotes"})
@@ -124,14 +126,25 @@ func TestValues(t *testing.T) {
 
 func TestTextIsNoFormulaAndComesBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		value := strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{"=", "+", "-", "@", "\t", " ", "'", "\"", ",", "\n", "a", "1E+5"}), 1, 5).Draw(t, "pieces"), "")
+		value := strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{"=", "+", "-", "@", "\t", " ", "'", "\"", ",", "\n", "a", "1E+5", ";", "07"}), 1, 5).Draw(t, "pieces"), "")
+		audience := rapid.SampledFrom([]Audience{Anybody, Spreadsheet}).Draw(t, "audience")
 		var file bytes.Buffer
-		if err := csv.NewWriter(&file).WriteAll([][]string{{"org", "limit"}, {Text(value), "1"}}); err != nil || strings.IndexAny(Text(value), "=+-@\t") == 0 {
-			t.Fatalf("have %q; %v", Text(value), err)
+		if err := Write(&file, [][]string{{"limit", "org"}, {"1", audience.Text(value)}}); err != nil {
+			t.Fatal(err)
+		}
+		for _, separator := range ",;\t" {
+			r := csv.NewReader(bytes.NewReader(file.Bytes()))
+			r.Comma, r.FieldsPerRecord, r.LazyQuotes = separator, -1, true
+			rows, _ := r.ReadAll()
+			for _, cell := range slices.Concat(rows...) {
+				if strings.IndexAny(strings.TrimLeft(cell, " "), "=+-@") == 0 {
+					t.Fatalf("between %q, a spreadsheet finds the formula %q in %q", separator, cell, &file)
+				}
+			}
 		}
 		var have []string
-		for row := range Rows(&file, isKnown) {
-			have = append(have, outcome(row.Cells[0].Value()))
+		for row := range Rows(&file, options) {
+			have = append(have, outcome(row.Cells[1].Value()))
 		}
 		if !slices.Equal(have, []string{"org", value}) {
 			t.Fatalf("have %q, want %q", have, value)
@@ -140,12 +153,13 @@ func TestTextIsNoFormulaAndComesBack(t *testing.T) {
 }
 
 func FuzzRows(f *testing.F) {
-	for _, seed := range []string{"org;limit\r\na;1.000,0\r\n", "[{\"keys\":{\"org\":1}}]", "\xff\xfeo\x00r\x00g\x00", "x\n\"org\",limit\n1/2/2027,\""} {
+	for _, seed := range []string{"org;limit\r\na;1.000,0\r\n", "[{\"keys\":{\"org\":1}}]", "\xff\xfeo\x00r\x00g\x00", "x\n\"org\",limit\n1/2/2027,\"",
+		"| org | limit |\n|--|--|\n| a|b | 1 |\n(1 row)", "org\tlimit\n\"a\\\"\t17-Jan-26 9:30 PM +02"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, file string) {
 		last := 0
-		for row, err := range Rows(strings.NewReader(file), isKnown) {
+		for row, err := range Rows(strings.NewReader(file), options) {
 			if err == nil && row.Line < max(1, last) {
 				t.Fatalf("line %d follows line %d", row.Line, last)
 			}

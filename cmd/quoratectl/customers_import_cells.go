@@ -1,0 +1,209 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// cellReader makes records of the cells of a file. It observes all rows before it reads the first, because a column is
+// judged as a whole.
+type cellReader struct {
+	// meanings is that of columns.
+	meanings map[string]string
+	// plans has the limits for the words in the column limit, by the word in lower case.
+	plans   map[string]sheet.Cell
+	keys    map[string]*sheet.Keys // by meaning
+	numbers sheet.Numbers
+	dates   sheet.Dates
+	// hints name the flags that would settle cells which were ambiguous.
+	hints map[string]bool
+}
+
+func newCellReader(f importFlags, meanings map[string]string) (*cellReader, error) {
+	r := &cellReader{
+		meanings: meanings, plans: map[string]sheet.Cell{}, keys: map[string]*sheet.Keys{}, hints: map[string]bool{},
+		numbers: sheet.Numbers{Mark: f.decimalMark}, dates: sheet.Dates{Order: sheet.Order(strings.ToLower(f.dateOrder))},
+	}
+	if !slices.Contains([]string{"", ".", ","}, f.decimalMark) {
+		return nil, cli.Usagef("--decimal-mark %q: write . for numbers like 1,234.5, or , for 1.234,5", f.decimalMark)
+	}
+	if !slices.Contains([]sheet.Order{"", sheet.DayFirst, sheet.MonthFirst, sheet.YearFirst}, r.dates.Order) {
+		return nil, cli.Usagef("--date-order %q: write dmy if the day is first, mdy for the month, ymd for the year", f.dateOrder)
+	}
+	var err error
+	if r.dates.Zone, err = sheet.Zone(f.timeZone); err != nil {
+		return nil, cli.Usagef("--time-zone: %w", err)
+	}
+	for _, text := range f.plans {
+		i := strings.LastIndexByte(text, '=')
+		if i < 1 {
+			return nil, cli.Usagef("--plan %s: write NAME=LIMIT, like pro=50000", text)
+		}
+		limit := sheet.Typed(text[i+1:])
+		if err := setLimit(&quoratev1.CustomerRow{}, limit); err != nil {
+			return nil, cli.Usagef("--plan %s: %w", text, err)
+		}
+		r.plans[strings.ToLower(strings.TrimSpace(text[:i]))] = limit
+	}
+	return r, nil
+}
+
+func (r *cellReader) observe(meaning string, c sheet.Cell) {
+	switch {
+	case meaning == anchorColumn:
+		r.dates.Observe(c)
+	case meaning == limitColumn, meaning == balanceColumn, meaning == usedColumn:
+		r.numbers.Observe(c, meaning == limitColumn)
+	case strings.HasPrefix(meaning, sheet.KeyPrefix):
+		if r.keys[meaning] == nil {
+			r.keys[meaning] = &sheet.Keys{}
+		}
+		r.keys[meaning].Observe(c)
+	}
+}
+
+// row returns the record in some cells, as far as they are right. An empty cell leaves the record as it is.
+func (r *cellReader) row(cells []sheet.Cell) (*quoratev1.CustomerRow, error) {
+	row := &quoratev1.CustomerRow{Keys: map[string]string{}, Account: r.account(cells)}
+	var problems []string
+	for _, c := range cells {
+		var err error
+		meaning := r.meanings[c.Name]
+		switch key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix); {
+		case isKey && !c.Blank():
+			row.Keys[key], err = r.key(meaning, c, row.GetAccount())
+		case !isKey && !c.Missing():
+			err = r.set(row, meaning, c)
+		}
+		if err != nil {
+			problems = append(problems, c.Name+": "+err.Error())
+		}
+	}
+	if len(row.GetKeys()) == 0 {
+		problems = append(problems, "the row names no customer")
+	}
+	if len(problems) > 0 {
+		return row, errors.New(strings.Join(problems, ". "))
+	}
+	return row, nil
+}
+
+// account returns the account of a row that quoratectl has written, and otherwise "". Other systems have columns of
+// that name, too.
+func (r *cellReader) account(cells []sheet.Cell) string {
+	for _, c := range cells {
+		if r.meanings[c.Name] != accountColumn {
+			continue
+		}
+		if id, _ := c.Value(); strings.Contains(id, "|") && strings.Contains(id, "=") {
+			return id
+		}
+	}
+	return ""
+}
+
+// key returns the value of a key. One that the row's account has just so is beyond doubt, even if it is "Total".
+func (r *cellReader) key(meaning string, c sheet.Cell, account string) (string, error) {
+	if account != "" && strings.Contains(account, "="+c.Raw()) {
+		return c.Raw(), nil
+	}
+	return r.keys[meaning].Value(c)
+}
+
+func (r *cellReader) set(row *quoratev1.CustomerRow, meaning string, c sheet.Cell) (err error) {
+	switch meaning {
+	case limitColumn:
+		return r.setLimit(row, c)
+	case anchorColumn:
+		return r.setAnchor(row, c)
+	case budgetColumn:
+		row.Budget, err = c.Value()
+	case balanceColumn:
+		row.Balance, err = r.amount(c, row.GetAccount())
+	case usedColumn:
+		row.Used, err = r.amount(c, row.GetAccount())
+	}
+	return err
+}
+
+func (r *cellReader) setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
+	if limit, isPlan := r.plans[strings.ToLower(c.Plain())]; isPlan {
+		return setLimit(row, limit)
+	}
+	if len(r.plans) > 0 && !c.Is(byRule) { // a number may be the name of a plan, too
+		return fmt.Errorf("%s is no plan; give --plan '%.60s=LIMIT'", c, c.Plain())
+	}
+	if c.Is("-1") || !strings.ContainsAny(c.Plain(), "0123456789") {
+		err := setLimit(row, c)
+		if err != nil {
+			r.hints["If the column has the names of plans, give --plan NAME=LIMIT for each."] = true
+		}
+		return err
+	}
+	n, err := r.numbers.Whole(c, math.MaxUint32)
+	if err != nil {
+		r.hintAtMark(c, true)
+		return err
+	}
+	row.Limit = new(uint32(n))
+	return nil
+}
+
+func (r *cellReader) setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) error {
+	if c.Is(byRule) {
+		return setAnchor(row, c)
+	}
+	date, err := r.dates.Date(c)
+	if _, ok := errors.AsType[*sheet.OrderError](err); ok {
+		r.hints["Say how to read the dates: --date-order dmy if the day is first, or mdy if the month is."] = true
+	}
+	if _, ok := errors.AsType[*sheet.ZoneError](err); ok {
+		r.hints["Name the zone of the times, like --time-zone America/Chicago."] = true
+	}
+	row.Anchor = &date
+	return err
+}
+
+// amount returns nil for 0, which adds nothing. In a row with an account a point is the decimal mark, as quoratectl
+// writes it.
+func (r *cellReader) amount(c sheet.Cell, account string) (*float64, error) {
+	numbers := r.numbers
+	if account != "" && numbers.Mark == "" && !strings.Contains(c.Raw(), ",") {
+		numbers.Mark = "."
+	}
+	n, err := numbers.Amount(c, quota.MaxWhole)
+	if err != nil {
+		r.hintAtMark(c, false)
+	}
+	if n == 0 {
+		return nil, err
+	}
+	return &n, nil
+}
+
+func (r *cellReader) hintAtMark(c sheet.Cell, whole bool) {
+	if r.numbers.Ambiguous(c, whole) {
+		r.hints["Say how to read the numbers: --decimal-mark , if 20.000 is twenty thousand, or . if 20,000 is."] = true
+	}
+}
+
+func (r *cellReader) sortedHints() []string { return slices.Sorted(maps.Keys(r.hints)) }
+
+// firstKey returns the first cell that names the customer.
+func (r *cellReader) firstKey(cells []sheet.Cell) sheet.Cell {
+	for _, c := range cells {
+		if strings.HasPrefix(r.meanings[c.Name], sheet.KeyPrefix) && !c.Blank() {
+			return c
+		}
+	}
+	return sheet.Cell{}
+}

@@ -1,0 +1,205 @@
+package main
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// importFlags say how to read the file of an import.
+type importFlags struct {
+	renamed, ignore, where, plans    []string
+	dateOrder, decimalMark, timeZone string
+	encoding, budget                 string
+}
+
+// customerFile turns the file of an import into records, in two passes: load judges the columns and keeps their cells,
+// and records reads these.
+type customerFile struct {
+	budget  string
+	options sheet.Options
+	columns *columns
+	filter  rowFilter
+	cells   *cellReader
+	spool   sheet.Spool
+	// deciding has the answers of decidesOnRow.
+	deciding map[string]bool
+
+	sums sheet.Sums
+	// digests are those of the records so far.
+	digests map[[16]byte]bool
+	// saidEncoding says that a warning has named Windows-1252.
+	saidEncoding bool
+
+	// filtered counts the rows that --where has left out, and repeated those that equal an earlier one.
+	filtered, repeated int
+	problems, warnings lineNotes
+}
+
+// newCustomerFile takes the flags, and the keys of the domain.
+func newCustomerFile(flags importFlags, keys []string) (f *customerFile, err error) {
+	f = &customerFile{budget: flags.budget, deciding: map[string]bool{}, digests: map[[16]byte]bool{}}
+	if f.columns, err = newColumns(keys, flags.renamed, flags.ignore); err != nil {
+		return nil, err
+	}
+	if f.filter, err = newRowFilter(flags.where); err != nil {
+		return nil, err
+	}
+	for _, c := range f.filter {
+		f.columns.expect("--where", c.header)
+	}
+	if f.cells, err = newCellReader(flags, f.columns.meanings); err != nil {
+		return nil, err
+	}
+	f.options = sheet.Options{Known: f.columns.known, Paths: f.columns.paths()}
+	if f.options.Encoding, err = sheet.Encoding(flags.encoding); err != nil {
+		return nil, cli.Usagef("--encoding: %w", err)
+	}
+	return f, nil
+}
+
+// load reads the whole file. An error is about the file, not about some of its rows.
+func (f *customerFile) load(file io.Reader) error {
+	for row, err := range sheet.Rows(file, f.options) {
+		switch {
+		case err != nil:
+		case row.Problem != nil:
+			f.problems.add(row.Line, row.Problem.Error())
+		case row.Header:
+			err = f.checkHeader(row)
+		default:
+			err = f.keep(row)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return f.columns.checkFlags()
+}
+
+func (f *customerFile) checkHeader(row sheet.Row) error {
+	_, problem := f.columns.bind(row.Cells)
+	if err := cmp.Or(f.columns.checkFlags(), problem); err != nil {
+		return fmt.Errorf("line %d: %w", row.Line, err)
+	}
+	return nil
+}
+
+// keep puts the cells of a row that the second pass needs into the spool.
+func (f *customerFile) keep(row sheet.Row) error {
+	meanings, problem := f.columns.bind(row.Cells)
+	if problem != nil {
+		if f.filter.passes(row.Cells) {
+			f.problems.add(row.Line, problem.Error())
+		} else {
+			f.filtered++
+		}
+		return nil
+	}
+	needed := row.Cells[:0]
+	for i, c := range row.Cells {
+		f.cells.observe(meanings[i], c)
+		if meanings[i] != "" || f.decidesOnRow(c.Name) {
+			needed = append(needed, c)
+		}
+	}
+	return f.spool.Add(sheet.Row{Line: row.Line, Cells: needed})
+}
+
+// decidesOnRow reports whether a column without a meaning says if a row belongs into the import.
+func (f *customerFile) decidesOnRow(name string) bool {
+	decides, known := f.deciding[name]
+	if known {
+		return decides
+	}
+	const mostNames = 10_000 // each line of JSON can have others
+	if len(f.deciding) == mostNames {
+		clear(f.deciding)
+	}
+	f.deciding[name] = f.filter.reads(name) || tellsEnd(name) && !f.columns.isGiven(plainName(name))
+	return f.deciding[name]
+}
+
+// records passes each record that is wanted and right to take, once. It notes the wrong rows.
+func (f *customerFile) records(take func(line int, m *quoratev1.CustomerRow) error) error {
+	for row := range f.spool.Drain() {
+		m, problem := f.cells.row(row.Cells)
+		wanted := f.filter.passes(row.Cells)
+		m.Budget = cmp.Or(m.GetBudget(), f.budget)
+		f.sums.Add(sheet.Entry{
+			Line: row.Line, Key: f.cells.firstKey(row.Cells),
+			Amounts: []float64{float64(m.GetLimit()), m.GetBalance(), m.GetUsed()},
+			Empty:   !setsSomething(m),
+			Exempt:  !wanted || problem != nil || m.GetAccount() != "",
+		})
+		switch {
+		case !wanted:
+			f.filtered++
+		case problem != nil:
+			f.problems.add(row.Line, problem.Error())
+		case f.isRepeated(m):
+			f.repeated++
+		default:
+			f.warnOf(row)
+			if err := take(row.Line, m); err != nil {
+				return err
+			}
+		}
+	}
+	for _, e := range f.sums.Found() {
+		f.problems.add(e.Line, fmt.Sprintf("%s: %s looks like a sum of the other rows; remove the row, "+
+			"or write %s if it is a customer", e.Key.Name, e.Key, e.Key.Exactly()))
+	}
+	f.digests = nil
+	return nil
+}
+
+func setsSomething(m *quoratev1.CustomerRow) bool {
+	return m.Limit != nil || m.GetClearLimit() || m.Anchor != nil || m.Balance != nil || m.Used != nil
+}
+
+// isRepeated reports whether an earlier row has said the same, as an export with a row for each item does.
+func (f *customerFile) isRepeated(m *quoratev1.CustomerRow) bool {
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err != nil {
+		return false // it fails again when it is sent
+	}
+	sum := sha256.Sum256(encoded)
+	digest := [16]byte(sum[:])
+	seen := f.digests[digest]
+	f.digests[digest] = true
+	return seen
+}
+
+// warnOf notes why a row that is imported may not be what was meant.
+func (f *customerFile) warnOf(row sheet.Row) {
+	key := f.cells.firstKey(row.Cells)
+	if key.InWindows1252() && !f.saidEncoding {
+		f.saidEncoding = true
+		f.warnings.add(row.Line, fmt.Sprintf("the file is read as Windows-1252; if %s is misspelt, name its --encoding", key))
+	}
+	for _, c := range row.Cells {
+		if f.columns.meanings[c.Name] != "" {
+			continue
+		}
+		if flag := endedBy(c); flag != "" && !f.filter.asksFor(c) {
+			f.warnings.add(row.Line, fmt.Sprintf("%s is imported although its %s is %s; %s leaves such rows out", key, c.Name, c, flag))
+			return
+		}
+	}
+}
+
+// hint says what may mend the wrong rows.
+func (f *customerFile) hint() string {
+	hints := slices.Concat(f.cells.sortedHints(), []string{f.columns.hint()})
+	return strings.TrimSpace(strings.Join(hints, " "))
+}

@@ -1,0 +1,117 @@
+package main
+
+import (
+	"encoding/csv"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+)
+
+// recordsOf returns the rows of customers ls for a program, by the column of each name, with spaces between.
+func (s shop) recordsOf(domain string, names ...string) string {
+	s.t.Helper()
+	_, out, problems := s.run("customers", "ls", "--domain", domain, "-o", "csv", "--for", "program")
+	rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
+	if err != nil || len(rows) == 0 {
+		s.t.Fatalf("%v\n%s", err, problems)
+	}
+	var all []string
+	for _, row := range rows[1:] {
+		var cells []string
+		for _, name := range names {
+			cells = append(cells, row[slices.Index(rows[0], name)])
+		}
+		all = append(all, strings.TrimSpace(strings.Join(cells, " ")))
+	}
+	return strings.Join(all, " / ")
+}
+
+// monthlyIn returns the rules of a domain with a monthly budget for a key, in the time of Tokyo.
+func monthlyIn(domain, key string) string {
+	return fmt.Sprintf("domain: %s\ndescriptors:\n- key: %s\n  rate_limit: {unit: month, requests_per_unit: 100, "+
+		"quota: {algorithm: fixed_window, time_zone: Asia/Tokyo, cold_start_wait: 5s}}\n", domain, key)
+}
+
+func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
+	t.Parallel()
+	const billing = "Org ID,State,Plan,Since (UTC)\no1,active,Team,2025-03-31 15:00\no2,Cancelled,Free,2025-01-01 15:00\n"
+	mapped := "--column org=org_id --column limit=plan --plan team=9000 --plan free=rule "
+	cases := []struct{ reason, file, flags, says, stored string }{
+		{"a column that the file lacks", billing, mapped + "--column anchor=Since", `did you mean "Since (UTC)"?`, ""},
+		{
+			"a header in UTC, and a cancelled subscription", billing, mapped + "--column anchor=since_utc",
+			":3: `o2` is imported although its State is `Cancelled`; --where 'State!=Cancelled'",
+			"o1 9000 2025-04-01 / o2  2025-01-02",
+		},
+		{"a filter", billing, mapped + "--where state!=cancelled,unpaid", `no row has "unpaid"`, "o1 9000"},
+		{"a filter on no column", billing, mapped + "--where status=active", `--where names the column "status"`, ""},
+		{"a filter that leaves nothing", billing, mapped + "--where state=aktiv", "leaves out all rows", ""},
+		{"an unknown plan", billing, "--column org=org_id --column limit=plan --plan team=9", "--plan 'Free=LIMIT'", ""},
+		{"Windows-1252", "org;limit;D\xe9but\nb\xe4r;7\xa0500;02.03.25\n", "--column anchor=Début", "`bär`", "bär 7500 2025-03-02"},
+		{"another encoding", "org,limit\n\xa3\xf3d\x9f,5\n", "--encoding windows-1250", "1 new", "Łódź 5"},
+		{"an object in JSON", `{"org":"o1","meta":{"quota":"70"}}`, "--column limit=meta.quota", "1 new", "o1 70"},
+		{"a path that JSON lacks", `{"org":"o1","anchor":1740000000}`, "--column limit=meta.quota", "does not have", ""},
+		{"a column that is nearly one", "org,anchor,Monthly Limit\no1,rule,5\n", "", "--column 'limit=Monthly Limit'", "o1"},
+		{"a sum", "org;limit\no1;10\no2;15\nYhteensä;25\n", "", ":4: org: `Yhteensä` looks like a sum", ""},
+		{"text guards", "org,limit\n\"=\"\"0042\"\"\",1\n'0043,2\n", "", "2 new", "0042 1 / 0043 2"},
+		{"a later date settles", "org,anchor\no1,5/6/2025\no2,8/30/2025\n", "", "2 new", "o1  2025-05-06 / o2  2025-08-30"},
+		{"no date settles", "org,anchor\no1,5/6/2025\n", "", "--date-order dmy", ""},
+		{"the order of dates", "org,anchor\no1,5/6/2025\n", "--date-order dmy", "1 new", "o1  2025-06-05"},
+		{"a later number settles", "org;limit\no1;35.000\no2;2.000.000\n", "", "2 new", "o1 35000 / o2 2000000"},
+		{"no number settles", "org;limit\no1;35.000\n", "", "--decimal-mark ,", ""},
+		{"the decimal mark", "org;limit\no1;35.000\n", "--decimal-mark ,", "1 new", "o1 35000"},
+		{"equal rows", "org,limit,item\no1,4000,a\no1,\"4,000\",b\n", "", "repeat an earlier one: 1", "o1 4000"},
+		{"rows that differ", "org,limit\no1,4\no1,5\n", "", "line 2 has the same customer, with other values", ""},
+		{"mysql", "+-----+-------+\n| org | limit |\n+-----+-------+\n| o1  |  NULL |\n| o2  |     8 |\n+-----+-------+\n", "", "2 new", "o1 / o2 8"},
+	}
+	var rules []string
+	for i := range cases {
+		rules = append(rules, monthlyIn(fmt.Sprint("d", i), "org"))
+	}
+	s := startShopWith(t, strings.Join(rules, "---\n"))
+	for i, tt := range cases {
+		domain := fmt.Sprint("d", i)
+		code, out, problems := s.run(append(strings.Fields(tt.flags), "customers", "import", "--domain", domain, s.file(tt.file))...)
+		stored := s.recordsOf(domain, "org", "limit", "anchor")
+		if stored != tt.stored || (code == cli.OK) != (stored != "") || !strings.Contains(out+problems, tt.says) {
+			t.Errorf("%s: have %q, the exit code %d and\n%s%s\nwant %q and %q", tt.reason, stored, code, out, problems, tt.stored, tt.says)
+		}
+	}
+}
+
+func TestEachAudienceGetsItsKeys(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, monthlyIn("shop", "account"))
+	keys := []string{"'07", "+4930123", "007", "Total", "a;=2*3;", "zoë"}
+	for _, key := range keys {
+		s.expect(cli.OK, "customers set --limit 5", "version 1", "account="+key)
+	}
+	for audience, want := range map[string][]string{
+		"":            {"key:account", "''07", "'+4930123", "007", "Total", "a;'=2*3;", "zoë"},
+		"program":     append([]string{"key:account"}, keys...),
+		"spreadsheet": {"\ufeffkey:account", "''07", "'+4930123", "'007", "'Total", "a;'=2*3;", "zoë"},
+	} {
+		for _, command := range []string{"usage", "customers ls"} {
+			line := command + " --domain shop -o csv"
+			if audience != "" {
+				line += " --for " + audience
+			}
+			_, out, problems := s.run(strings.Fields(line)...)
+			rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
+			var have []string
+			for _, row := range rows {
+				have = append(have, row[0])
+			}
+			slices.Sort(have)
+			warns := strings.Contains(problems, "3 keys got a '")
+			if err != nil || !slices.Equal(have, slices.Sorted(slices.Values(want))) || warns != (audience == "") {
+				t.Errorf("%s: have %q, %v\n%s", line, have, err, problems)
+			}
+			s.expect(cli.OK, "customers import", "0 new, 0 changed, 6 as before", s.file(out))
+		}
+	}
+	s.expect(cli.Usage, "usage --for program", "--for needs -o csv")
+}

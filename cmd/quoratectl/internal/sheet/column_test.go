@@ -1,0 +1,254 @@
+package sheet
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/text/encoding/charmap"
+)
+
+func TestTablesOfDatabases(t *testing.T) {
+	const rows = "3: org=a limit=5 / 4: org=b|c limit="
+	for _, tt := range []struct{ reason, file, want string }{
+		{"psql", " org | limit \n-----+-------\n a   |     5\n b|c |      \n(2 rows)\n\nTime: 0,4 ms\n", rows},
+		{"psql in German, with lines of Unicode", " org │ limit\n─────┼──────\n a   │ 5\n b|c │\n(2 Zeilen)\n", rows},
+		{"psql -A", "org|limit\na|5\n(1 row)\n", "2: org=a limit=5"},
+		{"a table that has lost a row", " org | limit\n-----+------\n a   | 5\n(2 rows)\n", "3: org=a limit=5 / line 4: the table says"},
+		{"a cell of two lines", " org | limit\n-----+------\n a  +| 5\n b   |\n", "3: a cell goes on / 4: org=b"},
+		{"psql -x", "-[ RECORD 1 ]\norg   | a\nlimit | 5\n", "it has a line for each cell"},
+		{
+			"mysql",
+			"mysql> select org, `limit` from plans;\n+-----+-------+\n| org | limit |\n+-----+-------+\n| \"a  |     5 |\n" +
+				"+-----+-------+\n1 row in set (0.01 sec)\n\nmysql> ",
+			`5: = org="a limit=5 =`,
+		},
+		{"a quote in a cell", "org,limit,note\na,5,3\" disk\nb,6,\"Big\" One\n", `2: org=a limit=5 note=3" disk / 3: org=b limit=6 note="Big" One`},
+		{"quotes that would swallow a row", "org\tlimit\tnote\na\t5\t\"so\nb\t6\t3\"\n", `2: org=a limit=5 note="so / 3: org=b limit=6 note=3"`},
+		{"two lines between tabs", "org\tlimit\tnote\na\t5\t\"x\ny\"\n", "2: org=a limit=5 note=x\ny"},
+		{"INTO OUTFILE", `"org","note","limit"` + "\n" + `"a","the \"big\", 3\"","5"`, `2: org=a note=the "big", 3" limit=5`},
+		{"a backslash before the closing quote", `org,note,limit` + "\n" + `a,"C:\",5`, `2: org=a note=C:\ limit=5`},
+		{"Windows-1252", "org;limit;gr\xf6\xdfe\nk\xf6ln;5;\x80\n", "2: org=köln limit=5 größe=€"},
+		{"a path", `{"org":"a","plan":{"limit":"5"}}`, `1: org=a plan={"limit":"5"} plan.limit=5`},
+		{"a listing", "{\"customers\": [\n{\"keys\": {\"org\": \"a\"}}\n], \"count\": 1}", "2: key:org=a"},
+		{"a listing that is cut off", "{\"customers\": [\n{\"org\": \"a\"}\n]", "2: org=a / line 3: it is no JSON"},
+	} {
+		want := strings.Split(tt.want, " / ")
+		have := strings.Split(read(tt.file), " / ")
+		for i := range have {
+			if len(have) != len(want) || !strings.HasPrefix(have[i], want[i]) {
+				t.Errorf("%s: have %q, want %q", tt.reason, have, want)
+				break
+			}
+		}
+	}
+}
+
+func TestRowsCrossTheWindow(t *testing.T) {
+	const rows = 5000
+	note := strings.Repeat("x", 500)
+	file := "org,note,limit\r\n" + strings.Repeat(`a,"`+note+"\r\n"+note+"\",5\r\n", rows)
+	have := 0
+	for row, err := range Rows(strings.NewReader(file), options) {
+		if err != nil || row.Problem != nil || !row.Header && (row.Line != 2*have || !row.Cells[2].Is("5")) {
+			t.Fatalf("row %d: have %v, %v in line %d", have, err, row.Problem, row.Line)
+		}
+		have++
+	}
+	if have != 1+rows {
+		t.Errorf("have %d rows", have)
+	}
+}
+
+// endless repeats a byte, and counts how often.
+type endless struct {
+	b    byte
+	read int
+}
+
+func (e *endless) Read(p []byte) (int, error) {
+	for i := range p {
+		p[i] = e.b
+	}
+	e.read += len(p)
+	return len(p), nil
+}
+
+func TestALongRowIsRefusedBeforeItsEnd(t *testing.T) {
+	for start, b := range map[string]byte{
+		"": 'x', "org,limit\n": ',', "org,limit\na,\"": 'x', `{"org": "`: 'x', `[{"org": "a"},`: ' ', `{"org": `: '1',
+	} {
+		rest := &endless{b: b}
+		var last error
+		for _, err := range Rows(io.MultiReader(strings.NewReader(start), io.LimitReader(rest, 1<<30)), options) {
+			last = err
+		}
+		if last == nil || !strings.Contains(last.Error(), "more than 1 MiB") || rest.read > 4*maxRow {
+			t.Errorf("%q: have %v after %d bytes", start, last, rest.read)
+		}
+	}
+}
+
+// checkColumns has columns as cells with " | " between, and wants their results likewise. "! text" is an error.
+func checkColumns(t *testing.T, cases map[string]string, judge func(texts []string) []string) {
+	t.Helper()
+	for column, results := range cases {
+		have := judge(strings.Split(column, " | "))
+		for i, want := range strings.Split(results, " | ") {
+			part, fails := strings.CutPrefix(want, "! ")
+			if have[i] != want && !(fails && strings.HasPrefix(have[i], "!") && strings.Contains(have[i], part)) {
+				t.Errorf("%s: have %q, want %q", column, have[i], want)
+			}
+		}
+	}
+}
+
+// judged observes all cells of a column, and then reads them.
+func judged(name string, k kind, texts []string, observe func(Cell), read func(Cell) string) (results []string) {
+	for _, text := range texts {
+		observe(newCell(name, text, k))
+	}
+	for _, text := range texts {
+		results = append(results, read(newCell(name, text, k)))
+	}
+	return results
+}
+
+func dateColumn(name string, flags Dates) func([]string) []string {
+	return func(texts []string) []string {
+		d := flags
+		return judged(name, typedText, texts, d.Observe, func(c Cell) string { return outcome(d.Date(c)) })
+	}
+}
+
+func TestAColumnOfDatesIsJudgedAsAWhole(t *testing.T) {
+	checkColumns(t, map[string]string{
+		"5/6/2025 | 2/28/2025":               "2025-05-06 | 2025-02-28",
+		"05/06/2025 08:00 | 28/02/2025":      "2025-06-05T08:00:00 | 2025-02-28",
+		"5/6/25 | 2/28/25":                   "2025-05-06 | 2025-02-28",
+		"05/06/25 | 28/2/25 | 3/11/25":       "2025-06-05",
+		"05.06.25 | 28.02.25":                "2025-06-05 | 2025-02-28",
+		"5.6.2025 | 2.28.2025":               "2025-05-06 | 2025-02-28",
+		"5/6/2025 | 7/8/2025":                "! 2025-05-06 or 2025-06-05",
+		"5/6/2025 | 28.02.2025":              "! can be",
+		"5/6/2025 | 2/28/2025 | 28/2/2025":   "! several orders | 2025-02-28 | 2025-02-28",
+		"5/6/2025 | 2/28/2025 | 31/31/2025":  "2025-05-06 | 2025-02-28 | ! not in the calendar",
+		"28-Feb-25 | 28. März 2025":          "2025-02-28 | 2025-03-28",
+		"3-févr.-25 | 3 de enero de 2025":    "2025-02-03 | 2025-01-03",
+		"June 3rd, 2025 | 2025年6月3日":         "2025-06-03 | 2025-06-03",
+		`="2025-06-03" | '2025-06-03 00:00`:  "2025-06-03 | 2025-06-03",
+		"Tue, 03 Jun 2025 09:30:00 GMT":      "2025-06-03T09:30:00Z",
+		"6/30/2025 12:30 AM -0700":           "2025-06-30T07:30:00Z",
+		"2025-06-03 09:30:00 +0200 CEST":     "2025-06-03T07:30:00Z",
+		"2025-06-03 09:30 CST":               "! no sure meaning",
+		"2025-06-03 25:00 | Jun 2025 | soon": "! no clock | ! no date | ! no date",
+	}, dateColumn("anchor", Dates{}))
+	checkColumns(t, map[string]string{
+		"5/6/2025 | 2/28/2025 | 2025-02-03 | 05/06/25": "2025-06-05 | ! in the order dmy | 2025-02-03 | 2025-06-05",
+	}, dateColumn("anchor", Dates{Order: DayFirst}))
+}
+
+func TestAHeaderNamesTheZone(t *testing.T) {
+	for header, want := range map[string]string{
+		"Start (UTC)": "2025-06-30T23:30:00Z", "start_utc": "2025-06-30T23:30:00Z", "StartUtc": "2025-06-30T23:30:00Z",
+		"Start [GMT+2]": "2025-06-30T21:30:00Z", "Start (UTC-03:30)": "2025-07-01T03:00:00Z",
+		"Start (Asia/Tokyo)": "2025-06-30T14:30:00Z", "Start (PST)": "! zone PST",
+		"Date/Time": "2025-06-30T23:30:00", "Outcome": "2025-06-30T23:30:00",
+	} {
+		checkColumns(t, map[string]string{
+			"2025-06-30 23:30 | 2025-06-30 | 2025-06-30T23:30+01:00": want + " | 2025-06-30 | 2025-06-30T22:30:00Z",
+		}, dateColumn(header, Dates{}))
+	}
+	checkColumns(t, map[string]string{"2025-06-30 23:30": "2025-07-01T07:30:00Z"},
+		dateColumn("Start (PST)", Dates{Zone: time.FixedZone("", -8*3600)}))
+}
+
+func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
+	column := func(k kind, whole bool, mark string) func([]string) []string {
+		return func(texts []string) []string {
+			n := Numbers{Mark: mark}
+			return judged("", k, texts, func(c Cell) { n.Observe(c, whole) }, func(c Cell) string {
+				if whole {
+					return outcome(n.Whole(c, 1<<32))
+				}
+				return outcome(n.Amount(c, 1<<32))
+			})
+		}
+	}
+	checkColumns(t, map[string]string{
+		"35.000 | 2.000.000": "35000 | 2000000", "35,000 | 2,000,000": "35000", "35.000 | 750": "35000 | 750",
+		"35.000 | 7000.000": "35 | 7000", "35,000 | 7,00": "35 | 7", "35.000 | 7000": "! can be 35000, or 35",
+		"35.000 | 2.000.000 | 2,000,000": "! can be | 2000000", "35\xa0000 | =\"70\"": "35000 | 70",
+	}, column(decimalComma, true, ""))
+	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! no whole"}, column(typedText, true, ","))
+	checkColumns(t, map[string]string{
+		"1.125 | 12.5 | -0.25": "1.125 | 12.5 | -0.25", "1.125 | 12,5": "1125 | 12.5", "1,125 | 750": "! can be 1125, or 1.125",
+		"$5 | 1e3 | 99999999999": "! no number | ! no number | ! too large",
+	}, column(betweenTabs, false, ""))
+}
+
+func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
+	checkColumns(t, map[string]string{
+		`="0042" | ="a""b" | ="Total" | '0042 | x`: `0042 | a"b | Total | 0042`,
+		"'ada | 'bo":                    "ada | bo",
+		"'tis | bo":                     "'tis | bo",
+		"'ada":                          "! mark for text",
+		"'ada' | 'bo'":                  "! single quotes",
+		"j\xf6rg | o\x92neil | mÃ¼ller": "jörg | o’neil | ! garbled",
+		"\xe8\xe2\xe0\xed | k\x9aln":    "! --encoding | ! --encoding",
+	}, func(texts []string) []string {
+		var k Keys
+		return judged("", typedText, texts, k.Observe, func(c Cell) string { return outcome(k.Value(c)) })
+	})
+	named := Options{Known: isKnown, Encoding: charmap.Windows1251}
+	for row := range Rows(strings.NewReader("org,limit\n\xe8\xe2\xe0\xed,5"), named) {
+		if have := outcome(row.Cells[0].Value()); !row.Header && have != "иван" {
+			t.Errorf("have %s", have)
+		}
+	}
+}
+
+func TestSumsInAnyLanguage(t *testing.T) {
+	for rows, want := range map[string]string{
+		"k1=10 k2=30 Gesamt:=99":               "[Gesamt:]",
+		"k1=10 Zwischensumme=10 k2=30 合計=40":   "[Zwischensumme 合計]",
+		"k1=10 razem=10":                       "[razem]",
+		"k1=10 k2=30 Iomlán=40":                "[Iomlán]",
+		"Jumla=40 ada=10 bo=30":                "[Jumla]",
+		"k1=10 k2=30 Cyfanswm=":                "[Cyfanswm]",
+		"Ada=1 Bo=2 Cy=4 Di=9 Ed=5 Guztira=21": "[Guztira]",
+		"ada=10 bo=10 cy=20":                   "[]",
+		"k1=1 k2=1 k3=2 k4=4 k5=8 k6=16":       "[]",
+		"soma=10 suma=20 k1=10 Acme=7":         "[]",
+		`k1=10 k2=30 ="Summe"=40`:              "[]",
+	} {
+		var s Sums
+		for i, row := range strings.Fields(rows) {
+			cut := strings.LastIndexByte(row, '=')
+			amount, _ := Typed(row[cut+1:]).Amount(100)
+			s.Add(Entry{Line: i, Key: Typed(row[:cut]), Amounts: []float64{amount}, Empty: amount == 0})
+		}
+		var found []string
+		for _, e := range s.Found() {
+			found = append(found, e.Key.Raw())
+		}
+		if have := fmt.Sprint(found); have != want {
+			t.Errorf("%s: have %s, want %s", rows, have, want)
+		}
+	}
+}
+
+func TestASpreadsheetGetsKeysAsText(t *testing.T) {
+	for _, value := range []string{"007", "1234567890123456789", "12e3", "1-2", "10.100.100.100", "MAR1", "3 Jan", "true", "#N/A"} {
+		if Spreadsheet.Text(value) != "'"+value || Anybody.Text(value) != value {
+			t.Errorf("have %s for a spreadsheet, and otherwise %s", Spreadsheet.Text(value), Anybody.Text(value))
+		}
+	}
+	for _, value := range []string{"ada", "cus_17", "7f3c-a1", "mark"} {
+		if have := Spreadsheet.Text(value); have != value {
+			t.Errorf("have %s", have)
+		}
+	}
+}
