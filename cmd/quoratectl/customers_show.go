@@ -17,7 +17,6 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -324,8 +323,9 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 		},
 	}
 	if t.format == csvFormat {
-		list.header, list.cells = csvHeader(keys, []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account"}), func(c customer) []string {
-			return append(keyCells(keys, c.Keys), sheet.Text(c.Budget), limitText(c.OwnLimit), c.Anchor, c.Balance.String(), strconv.FormatUint(c.Version, 10), sheet.Text(c.Account))
+		list.header, list.cells = t.csv.header(keys, []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used"}), func(c customer) []string {
+			return append(t.csv.keyCells(keys, c.Keys), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor, c.Balance.String(), strconv.FormatUint(c.Version, 10), t.csv.Text(c.Account),
+				c.Used.String())
 		}
 	}
 	return list

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 )
 
 // csvFormat is the format of the commands that list customers for other systems.
@@ -35,6 +36,15 @@ func (formatOrCSV) Type() string { return "table|csv|json|yaml" }
 // allowCSV lets a command take -o csv.
 func (t *tool) allowCSV(c *cobra.Command) {
 	c.Flags().VarP(formatOrCSV{&t.format}, "output", "o", "output format")
+	c.Flags().Var(&t.csv.audience, "for",
+		"who reads the CSV: a program gets all keys unchanged, and a spreadsheet gets keys like 007 marked as text")
+	c.PreRunE = func(*cobra.Command, []string) error {
+		if t.csv.audience != sheet.Anybody && t.format != csvFormat {
+			return cli.Usagef("--for needs -o csv")
+		}
+		return nil
+	}
+	c.PostRun = func(c *cobra.Command, _ []string) { t.csv.warn(c.ErrOrStderr()) }
 	// It fails only if the flag has a completion already, but the flag is new.
 	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]cobra.Completion{"table", "csv", "json", "yaml"}, cobra.ShellCompDirectiveNoFileComp))
 }
@@ -103,7 +113,7 @@ func (l *listing[T]) print(part []T) error {
 		rows = append(rows, l.cells(item))
 	}
 	if l.format == csvFormat {
-		return csv.NewWriter(l.w).WriteAll(rows) //nolint:wrapcheck // the callers wrap it
+		return sheet.Write(l.w, rows) //nolint:wrapcheck // the callers wrap it
 	}
 	return output.Columns(l.w, nil, rows)
 }

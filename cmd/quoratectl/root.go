@@ -20,6 +20,7 @@ type tool struct {
 	TLS       tlsFiles
 
 	format   output.Format
+	csv      csvGuard
 	settings *settings.Settings
 	creds    credentials.TransportCredentials
 	expiry   map[string]time.Time // of the certificates in the files of TLS
