@@ -115,3 +115,32 @@ func TestEachAudienceGetsItsKeys(t *testing.T) {
 	}
 	s.expect(cli.Usage, "usage --for program", "--for needs -o csv")
 }
+
+func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
+	t.Parallel()
+	inCents := func(domain, key string) string {
+		return strings.Replace(monthlyIn(domain, key), "cold_start_wait", "hits_per_request: 1000, cold_start_wait", 1)
+	}
+	s := startShopWith(t, strings.Join([]string{inCents("shop", "user"), inCents("csv", "org"), inCents("json", "org")}, "---\n"))
+	all := []string{"limit", "anchor", "used", "balance"}
+	const brought = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
+	s.expect(cli.OK, "customers import", "balances of 1002.25 requests", s.file(brought))
+	s.admits("us", "user=ada&hits=30000")
+	s.expect(cli.OK, "usage user=ada", "150")
+	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 as before", s.file(brought))
+	const want = "900 2025-01-31T15:30:00 150 1000.125 / 0 2.125"
+	if have := s.recordsOf("shop", all...); have != want {
+		t.Fatalf("have %s, want %s", have, want)
+	}
+	for _, format := range []string{"csv", "json"} {
+		_, out, _ := s.run("customers", "ls", "--domain", "shop", "-o", format)
+		list := s.file(out)
+		s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 as before", list)
+		for _, result := range []string{"2 new, 0 changed", "0 new, 0 changed"} {
+			_, out, problems := s.run("customers", "import", "--domain", format, "--column", "org=user", list)
+			if have := s.recordsOf(format, all...); have != want || !strings.Contains(out, result) {
+				t.Errorf("%s: have %s and\n%s%s\nwant %s", format, have, out, problems, want)
+			}
+		}
+	}
+}

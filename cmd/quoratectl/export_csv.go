@@ -33,8 +33,9 @@ func (g *csvGuard) keyCells(names []string, keys map[string]string) []string {
 // header returns a column for each key, and then the others. A key that could be taken for one of these, or for one that
 // an import reads, gets a prefix.
 func (g *csvGuard) header(keys, others []string) (header []string) {
+	taken := slices.Concat(others, termColumns)
 	for _, key := range keys {
-		if name := plainName(key); slices.Contains(others, name) || slices.Contains(termColumns, name) {
+		if name := plainName(key); slices.Contains(taken, name) || slices.Contains(taken, key) {
 			key = sheet.KeyPrefix + key
 		}
 		header = append(header, g.Text(key))

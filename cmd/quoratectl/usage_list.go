@@ -133,24 +133,39 @@ func addUsage(stderr io.Writer, list *listing[budgetUse], end *usageEnd, a *quor
 }
 
 // usageColumns follow the keys in the CSV.
-var usageColumns = []string{"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start", "away_at_end", "account"}
+var usageColumns = append([]string{
+	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start", "away_at_end",
+	"account", "shortened",
+}, correctionColumns...)
 
 func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys []string) *listing[budgetUse] {
 	list := &listing[budgetUse]{w: w, format: t.format, head: head}
 	switch {
 	case t.format == csvFormat:
-		list.header, list.cells = t.csv.header(keys, usageColumns), func(u budgetUse) []string {
-			return append(t.csv.keyCells(keys, u.Keys), t.csv.Text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
+		text := t.csv.Text
+		list.header = t.csv.header(keys, usageColumns)
+		list.cells = func(u budgetUse) []string {
+			cells := append(t.csv.keyCells(keys, u.Keys),
+				text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
 				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
-				t.csv.Text(strings.Join(u.AwayAtStart, " ")), t.csv.Text(strings.Join(u.AwayAtEnd, " ")), t.csv.Text(u.Key))
+				text(strings.Join(u.AwayAtStart, " ")), text(strings.Join(u.AwayAtEnd, " ")),
+				text(u.Key), strconv.FormatBool(u.Shortened))
+			return append(cells, u.Corrections.cells()...)
 		}
 	case period == currentPeriod:
-		list.header, list.cells = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}, func(u budgetUse) []string {
-			return []string{u.Descriptor, u.name(), u.limit(), u.used(), u.left(), u.span()}
+		list.header = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}
+		list.cells = func(u budgetUse) []string {
+			cells := []string{u.Descriptor, u.name(), u.limit(), u.used(), u.left(), u.span()}
+			return withRemarks(cells, u.Shortened, u.Corrections)
 		}
 	default:
-		list.header, list.cells = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}, func(u budgetUse) []string {
-			return []string{u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.span(), strings.Join(u.AwayAtEnd, ", ")}
+		list.header = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}
+		list.cells = func(u budgetUse) []string {
+			cells := []string{
+				u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.span(),
+				strings.Join(u.AwayAtEnd, ", "),
+			}
+			return withRemarks(cells, u.Shortened, u.Corrections)
 		}
 	}
 	return list

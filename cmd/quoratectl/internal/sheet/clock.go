@@ -93,7 +93,8 @@ func zoneInHeader(header string) headerZone {
 // NamesZone reports whether a header says in which zone its times are.
 func NamesZone(header string) bool { return zoneInHeader(header).name != "" }
 
-// moment returns a date with a time of day. Midnight without a zone is how programs write a plain date.
+// moment returns a date with a time of day. Midnight without a zone is how databases and spreadsheets write a plain
+// date, so it counts only in the form of ISO 8601.
 func (d *Dates) moment(c Cell, date string, at clock) (string, error) {
 	named, seen := d.headers[c.Name]
 	if !seen {
@@ -116,8 +117,10 @@ func (d *Dates) moment(c Cell, date string, at clock) (string, error) {
 		return "", fmt.Errorf("%s has a time of day that no clock shows", c)
 	case zone != nil:
 		return t.UTC().Format(time.RFC3339), nil
+	case t.Format(time.TimeOnly) == "00:00:00" && !strings.Contains(c.text, "T00:00"):
+		return date, nil
 	}
-	return strings.TrimSuffix(t.Format("2006-01-02T15:04:05"), "T00:00:00"), nil
+	return t.Format("2006-01-02T15:04:05"), nil
 }
 
 // ZoneError means that the zone of a time has a name with several meanings, like CST.
