@@ -1,12 +1,12 @@
 // Package webapi serves the services for billing systems as HTTP and JSON. It decides nothing: each call goes to the leader's gRPC
 // service, in the name of the certificate that the caller has shown.
 //
-// `make proto` generates the folder quorate and the OpenAPI file from proto/http.yaml.
+// `make proto` generates the folder quorate and a Swagger file from proto/http.yaml. That file is served as OpenAPI 3.
 package webapi
 
 import (
+	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"mime"
@@ -31,9 +31,6 @@ const ForHeader = "quorate-for"
 
 // maxBody bounds a request.
 const maxBody = 8 << 20
-
-//go:embed openapi.swagger.json
-var openAPI []byte
 
 // JSON is the form of messages in answers and webhooks.
 var JSON = protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}
@@ -69,10 +66,7 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 		routes.RegisterCustomersHandlerClient(ctx, h.routes, quoratev1.NewCustomersClient(leader)),
 		routes.RegisterPeriodsHandlerClient(ctx, h.routes, quoratev1.NewPeriodsClient(leader)),
 		routes.RegisterBlocksHandlerClient(ctx, h.routes, quoratev1.NewBlocksClient(leader)),
-		h.routes.HandlePath(http.MethodGet, "/openapi.json", func(w http.ResponseWriter, _ *http.Request, _ map[string]string) {
-			w.Header().Set("Content-Type", "application/json")
-			_, _ = w.Write(openAPI) // the caller has left
-		}),
+		h.routes.HandlePath(http.MethodGet, "/openapi.json", serveOpenAPI),
 	)
 }
 
@@ -100,7 +94,7 @@ func (h *handler) admit(r *http.Request) error {
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
 	case r.Method != http.MethodPost:
-		return checkQuery(r.URL)
+		return cmp.Or(checkQuery(r.URL), expandPairs(r.URL))
 	case kind != "application/json":
 		return withStatus(http.StatusUnsupportedMediaType, "send a JSON body, with the header field `Content-Type: application/json`")
 	case r.URL.RawQuery != "":

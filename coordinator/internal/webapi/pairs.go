@@ -1,0 +1,39 @@
+package webapi
+
+import (
+	"net/url"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// expandPairs rewrites keys=NAME%3DVALUE, the spelling of a map in the OpenAPI file, to keys[NAME]=VALUE, which the
+// generated routes read.
+func expandPairs(u *url.URL) error {
+	request, ok := queries[u.Path]
+	if !ok {
+		return nil
+	}
+	query, err := url.ParseQuery(u.RawQuery)
+	if err != nil {
+		return status.Errorf(codes.InvalidArgument, "the query cannot be read: %v", err)
+	}
+	fields := request.ProtoReflect().Descriptor().Fields()
+	for i := range fields.Len() {
+		if !fields.Get(i).IsMap() {
+			continue
+		}
+		field := fields.Get(i).TextName()
+		for _, pair := range query[field] {
+			name, value, ok := strings.Cut(pair, "=")
+			if !ok || name == "" {
+				return status.Errorf(codes.InvalidArgument, "%s has %.100q: write NAME=VALUE", field, pair)
+			}
+			query.Add(field+"["+name+"]", value)
+		}
+		query.Del(field)
+	}
+	u.RawQuery = query.Encode()
+	return nil
+}
