@@ -183,7 +183,14 @@ func (t *tracer) http(h http.Handler) http.Handler {
 		default: // gateways pass on whatever method a client has sent
 			name, method = "HTTP "+route, "_OTHER"
 		}
-		ctx, span := t.start(r.Context(), propagation.HeaderCarrier(r.Header), name, attribute.String("http.request.method", method), attribute.String("http.route", route))
+		scheme := "http"
+		if r.TLS != nil {
+			scheme = "https"
+		}
+		// There is no url.query, because a query has the values of descriptors.
+		ctx, span := t.start(r.Context(), propagation.HeaderCarrier(r.Header), name,
+			attribute.String("http.request.method", method), attribute.String("http.route", route),
+			attribute.String("url.path", route), attribute.String("url.scheme", scheme))
 		defer span.End()
 		answer := &statusWriter{ResponseWriter: w, status: http.StatusOK}
 		h.ServeHTTP(answer, r.WithContext(ctx))

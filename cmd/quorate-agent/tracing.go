@@ -38,7 +38,7 @@ func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
 	seldom := &rate.Sometimes{First: 3, Interval: time.Minute}
 	failed := func(err error) { seldom.Do(func() { log.Warn("traces may be lost; decisions go on", "err", err) }) }
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(failed))
-	otel.SetLogger(logr.FromSlogHandler(log.Handler()))
+	otel.SetLogger(logr.FromSlogHandler(withoutValues{log.Handler()}))
 
 	exporter, err := otlptrace.New(ctx, env.client())
 	if err != nil {
