@@ -23,6 +23,10 @@ type Request struct {
 	Hits *uint64
 	// Override is a limit in place of the rules', like "10/minute".
 	Override string
+	// HitsEach and OverrideEach have one element for each descriptor, and replace Hits and Override. An empty
+	// override is none.
+	HitsEach     []uint64
+	OverrideEach []string
 }
 
 // Decision is the answer to a request.
@@ -44,6 +48,8 @@ type Decision struct {
 	Reservation string
 	// Failure is ErrNoAgent with its cause if Config.OnFailure has decided, and otherwise nil.
 	Failure error
+	// Unmatched has the positions of the descriptors that no rule matches, from 0.
+	Unmatched []int
 
 	problem []byte // the agent's body of a denial
 }
@@ -72,9 +78,20 @@ func (c *Client) Wait(ctx context.Context, r Request, most time.Duration) (Decis
 	}
 }
 
-// Reserve is Check for an estimated cost, which replaces r.Hits. Settle corrects it later.
+// Reserve is Check for an estimated cost, which replaces the hits of r. Settle corrects it later.
 func (c *Client) Reserve(ctx context.Context, r Request, estimate uint64) (Decision, error) {
 	r.Hits = &estimate
+	r.HitsEach = nil
+	return c.reserve(ctx, r)
+}
+
+// ReserveEach is Reserve with one estimate for each descriptor. SettleEach corrects them later.
+func (c *Client) ReserveEach(ctx context.Context, r Request, estimates ...uint64) (Decision, error) {
+	r.HitsEach = append([]uint64{}, estimates...) // not nil, so that the agent refuses an empty list
+	return c.reserve(ctx, r)
+}
+
+func (c *Client) reserve(ctx context.Context, r Request) (Decision, error) {
 	question := c.question(r)
 	question["reserve"] = true
 	return c.decide(ctx, question, 0)
@@ -88,7 +105,23 @@ func (c *Client) question(r Request) map[string]any {
 	if r.Override != "" {
 		question["override"] = r.Override
 	}
+	if r.HitsEach != nil {
+		question["hits"] = r.HitsEach
+	}
+	if r.OverrideEach != nil {
+		question["override"] = nullIfEmpty(r.OverrideEach)
+	}
 	return question
+}
+
+func nullIfEmpty(texts []string) []any {
+	list := make([]any, len(texts))
+	for i, text := range texts {
+		if text != "" {
+			list[i] = text
+		}
+	}
+	return list
 }
 
 func (c *Client) decide(ctx context.Context, question map[string]any, hold time.Duration) (Decision, error) {
@@ -112,6 +145,7 @@ func (r reply) decision() (Decision, error) {
 		Allowed, Never            bool
 		Reason, Rule, Reservation string
 		Remaining                 *uint64
+		Unmatched                 []int
 		DelayMS                   int64 `json:"delay_ms"`
 		RetryAfterS               int64 `json:"retry_after_s"`
 	}
@@ -123,13 +157,14 @@ func (r reply) decision() (Decision, error) {
 	d := Decision{
 		Allowed: allowed, Reason: a.Reason, Rule: a.Rule, Remaining: a.Remaining, Never: a.Never, Reservation: a.Reservation,
 		Delay: time.Duration(a.DelayMS) * time.Millisecond, RetryAfter: time.Duration(a.RetryAfterS) * time.Second,
-		Header: http.Header{},
+		Header: http.Header{}, Unmatched: a.Unmatched,
 	}
 	if denied {
 		d.problem = r.body
 	}
 	for name, values := range r.header {
-		if name == "Retry-After" || strings.Contains(name, "Ratelimit") && name != "X-Ratelimit-Delay-Ms" {
+		forTheCaller := name == "X-Ratelimit-Delay-Ms" || name == "X-Ratelimit-Unmatched"
+		if name == "Retry-After" || strings.Contains(name, "Ratelimit") && !forTheCaller {
 			d.Header[name] = values
 		}
 	}

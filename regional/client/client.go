@@ -1,4 +1,4 @@
-// Package client asks a running agent over HTTP. It imports only the standard library; package
+// Package client asks a running agent over HTTP. It needs no other module; package
 // regional runs an agent inside the process instead.
 //
 // Check, Wait and Reserve return a Decision, also if no agent answers: then Config.OnFailure decides.

@@ -3,15 +3,18 @@ package client
 import (
 	"encoding/json"
 	"errors"
-	"maps"
+	"fmt"
 	"net/http"
+
+	"github.com/quorate/quorate/regional/internal/webgate"
 )
 
 // Middleware checks what describe returns for each request, and adds the rate limit fields to the
-// response. A request without descriptors passes uncounted. These do not reach the handler:
+// response; of several limiters, those of the tightest. A request without descriptors passes uncounted.
+// The handshake of a WebSocket is a request like any other. These do not reach the handler:
 //
 //	429  denied, with Retry-After and the agent's problem body
-//	400  a value is empty, so that leaving out a header escapes no limit
+//	400  a value is empty, so that leaving out a header escapes no limit; a browser's preflight passes then
 //	503  no agent answers, and OnFailure is Deny
 //	500  the agent refuses the call as invalid; the log says why
 func (c *Client) Middleware(describe func(*http.Request) Request) func(http.Handler) http.Handler {
@@ -24,10 +27,28 @@ func (c *Client) Middleware(describe func(*http.Request) Request) func(http.Hand
 	}
 }
 
+// Exclude returns a describe for Middleware that lets some paths pass uncounted: one like "/healthz", or everything
+// below a folder, like "/static/*". It panics if a path is neither, as http.ServeMux does.
+func Exclude(describe func(*http.Request) Request, paths ...string) func(*http.Request) Request {
+	excluded := webgate.Paths(paths)
+	if err := excluded.Check(); err != nil {
+		panic(fmt.Errorf("%w: %w", ErrInvalid, err))
+	}
+	return func(r *http.Request) Request {
+		if excluded.Has(r) {
+			return Request{}
+		}
+		return describe(r)
+	}
+}
+
 // admit reports whether a request may go on. If not, it has been answered.
 func (c *Client) admit(w http.ResponseWriter, r *http.Request, request Request) bool {
 	for _, descriptor := range request.Descriptors {
 		for key, value := range descriptor {
+			if value == "" && webgate.IsPreflight(r) {
+				return true
+			}
 			if value == "" {
 				refuse(w, http.StatusBadRequest, "the request has no value for "+key)
 				return false
@@ -35,7 +56,7 @@ func (c *Client) admit(w http.ResponseWriter, r *http.Request, request Request) 
 		}
 	}
 	d, err := c.Wait(r.Context(), request, 0)
-	maps.Copy(w.Header(), d.Header)
+	webgate.AddFields(w.Header(), d.Header)
 	switch {
 	case errors.Is(err, ErrInvalid):
 		c.cfg.Log.Print(err)

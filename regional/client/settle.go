@@ -24,6 +24,15 @@ type Settlement struct {
 // agent of the region. In a handler, pass context.WithoutCancel: the cost is spent even if the
 // customer has left.
 func (c *Client) Settle(ctx context.Context, reservation string, actual uint64) (Settlement, error) {
+	return c.settle(ctx, reservation, actual)
+}
+
+// SettleEach is Settle with one cost for each descriptor. The Settlement has the largest charge and the largest refund.
+func (c *Client) SettleEach(ctx context.Context, reservation string, actual ...uint64) (Settlement, error) {
+	return c.settle(ctx, reservation, actual)
+}
+
+func (c *Client) settle(ctx context.Context, reservation string, actual any) (Settlement, error) {
 	if reservation == "" {
 		return Settlement{Outcome: "skipped"}, nil
 	}

@@ -10,7 +10,8 @@
 // It answers like an agent's /v1/check: every reply has the X-RateLimit fields and the IETF pair,
 // and a denied request gets 429 with Retry-After and a problem body. It also answers 400 if a
 // request lacks a value by which it is counted (see caller.Missing), and 503 if nothing was decided
-// (see caller.OnFailure).
+// (see caller.OnFailure). A browser's preflight that lacks a value passes uncounted. Behind several
+// limiters, a reply has the fields of the tightest.
 //
 // If a shaped limit admits a request, the middleware holds it back until its turn has come, and then
 // passes it on. If the client goes away before that, the request is charged but not served.
@@ -19,6 +20,7 @@ package httplimit
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"time"
@@ -26,6 +28,7 @@ import (
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
+	"github.com/quorate/quorate/regional/internal/webgate"
 	"github.com/quorate/quorate/regional/problem"
 )
 
@@ -38,6 +41,8 @@ type Config struct {
 	// Descriptors are the descriptors of a request: all of them are charged, or none. Each is a list
 	// of keys in the order of the rules.
 	Descriptors [][]Key
+	// Exclude has paths that pass uncounted, like "/healthz", or "/static/*" for everything below a folder.
+	Exclude []string
 	// Cost returns the cost of a request; 0 charges nothing. Nil means 1.
 	Cost func(r *http.Request) uint64
 	// OnFailure says what to do with a request if nothing was decided. There is no default.
@@ -63,6 +68,10 @@ func New(cfg Config) (func(http.Handler) http.Handler, error) {
 		Decide: cfg.Decide, Domain: cfg.Domain, Descriptors: cfg.Descriptors, Cost: cfg.Cost,
 		OnFailure: cfg.OnFailure, MaxDelay: cfg.MaxDelay, Logger: cfg.Logger,
 	})
+	excluded := webgate.Paths(cfg.Exclude)
+	if bad := excluded.Check(); bad != nil {
+		err = errors.Join(err, fmt.Errorf("%w: %w", caller.ErrConfig, bad))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -72,6 +81,10 @@ func New(cfg Config) (func(http.Handler) http.Handler, error) {
 	}
 	return func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if excluded.Has(r) {
+				next.ServeHTTP(w, r)
+				return
+			}
 			prolonged := make(chan struct{})
 			held := time.AfterFunc(noticeable, func() {
 				prolong(w, r, cfg.MaxDelay)
@@ -82,15 +95,21 @@ func New(cfg Config) (func(http.Handler) http.Handler, error) {
 				<-prolonged
 				prolong(w, r, 0)
 			}
+			if errors.Is(err, caller.ErrMissing) && webgate.IsPreflight(r) {
+				next.ServeHTTP(w, r)
+				return
+			}
 			if err != nil {
 				fail(w, err)
 				return
 			}
 			style := cfg.Headers
 			style.Explain = style.Explain || cfg.Explain && headers.Asked(r.Header.Get(headers.Explain))
+			fields := http.Header{}
 			for _, h := range headers.Render(d, style, time.Now()) {
-				w.Header().Set(h.Name, h.Value)
+				fields.Set(h.Name, h.Value)
 			}
+			webgate.AddFields(w.Header(), fields)
 			if d.Over {
 				problem.Write(w, problem.Denied(d))
 				return

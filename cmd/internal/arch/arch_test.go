@@ -281,8 +281,12 @@ func TestTheClientImportsOnlyTheStandardLibrary(t *testing.T) {
 	if len(imports) == 0 {
 		t.Fatal("regional/client is missing")
 	}
+	shared := []string{"coordinator/rules/normal", "regional/internal/webgate"} // with the middleware of agents
+	for _, name := range shared {
+		imports = slices.Concat(imports, all[name].Imports)
+	}
 	for _, i := range imports {
-		if !all[i].Standard {
+		if !all[i].Standard && !slices.Contains(shared, strings.TrimPrefix(i, module)) {
 			t.Errorf("regional/client imports %s", i)
 		}
 	}
