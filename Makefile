@@ -321,11 +321,19 @@ test-clients: redis ## lint, build and install the three clients, and test them 
 	@$(MAKE) --no-print-directory -j 2 $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed
 	CLIENT_TOOLS=$(CURDIR)/$(CLIENT_TOOLS) $(GO) test -tags clients -count=1 -timeout 9m ./deployments/clients
 
+.PHONY: client-packages
+client-packages: ## build the release files of the Python and Node clients into bin/clients (needs pip and npm)
+	rm -rf bin/clients && mkdir -p bin/clients
+	python3 -m pip wheel -q --no-deps --wheel-dir bin/clients ./deployments/clients/python
+	cp -R deployments/clients/node bin/clients/node
+	cd bin/clients/node && npm pack --silent --pack-destination ..
+	rm -rf bin/clients/node
+
 # The tests install into empty projects from these wheels, and from this cache of npm.
 $(CLIENT_TOOLS)/python/installed: deployments/clients/python/requirements-dev.txt
 	rm -rf $(@D)
 	$(call venv,$(@D),--no-compile -r $<)
-	$(@D)/bin/pip download -q --disable-pip-version-check -d $(@D)/wheels -c $< fastapi httpx uvicorn
+	$(@D)/bin/pip download -q --disable-pip-version-check -d $(@D)/wheels -c $< aiohttp fastapi httpx urllib3 uvicorn websockets
 	@touch $@
 
 $(CLIENT_TOOLS)/node/installed: deployments/clients/node/package.json
