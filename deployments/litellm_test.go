@@ -24,7 +24,7 @@ var litellm = sample{
 		" LITELLM_MASTER_KEY=sk-" + strings.Repeat("0123456789abcdef", 3) + " LITELLM_LOCAL_MODEL_COST_MAP=True" +
 		" OPENAI_API_BASE=http://127.0.0.1:9000 OPENAI_API_KEY=none litellm --config config.yaml --host 127.0.0.1 --port 10080 --telemetry False",
 	edit: []string{
-		"Timeout(5, connect=2)", "Timeout(60)",
+		"TIMEOUT = 5", "TIMEOUT = 60",
 		"litellm_settings:", "router_settings: {num_retries: 0, disable_cooldowns: true}\n" +
 			"litellm_settings:\n  cache: true\n  cache_params: {type: local, mode: default_off}",
 		"api_key: os.environ/OPENAI_API_KEY}", "api_key: none, mock_response: one two three four five}",

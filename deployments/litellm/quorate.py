@@ -10,13 +10,14 @@ import hashlib
 import json
 import os
 import re
+import time
 import uuid
 from collections.abc import AsyncIterator, Mapping
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
-import httpx
+import aiohttp
 import litellm
 from litellm._logging import verbose_proxy_logger as log
 from litellm.integrations.custom_logger import CustomLogger
@@ -28,6 +29,9 @@ ATTACHMENT = 250  # tokens to reserve for an image, a sound or a file
 HOLD = 600  # seconds after which an estimate is given back if LiteLLM has booked nothing
 GRACE = 2  # seconds that LiteLLM gets for booking a stream that has ended
 JOBS = 100_000  # how many finished batches and background responses are remembered as paid
+TIMEOUT = 5  # seconds for an answer of the agent
+IN_FLIGHT = 512  # checks that await their answers; further calls get 503, so that a flood does not pass uncounted
+LEVELS = ("organisation", "team", "user")
 
 # These kinds of calls reserve their prompt, and an answer unless they are embeddings.
 ESTIMATED = re.compile(r"a?((text_)?completion|(compact_)?responses|embeddings?|anthropic_messages|generate_content.*)")
@@ -43,8 +47,7 @@ Who = list[dict[str, str]]
 
 
 def descriptors(organisation: str | None, team: str | None, user: str | None) -> Who:
-    levels = {"organisation": organisation, "team": team, "user": user}
-    return [{level: str(name)} for level, name in levels.items() if name]
+    return [{level: str(name)} for level, name in zip(LEVELS, (organisation, team, user), strict=True) if name]
 
 
 def prompt_tokens(request: Fields) -> int:
@@ -122,15 +125,96 @@ class Refusal(ProxyException):
         self.status_code = status
 
 
+@dataclass(frozen=True)
+class Reply:
+    status: int
+    body: Fields
+
+
+class Agent:
+    """The region's agent. A mistake in its settings stops the proxy, because every call would pass."""
+
+    def __init__(self, url: str, token: str) -> None:
+        self.url = url.strip().rstrip("/")
+        token = token.strip()  # it often comes from a file
+        if not re.fullmatch(r"https?://(\[[\da-fA-F:.]+\]|[\w.-]+)(:\d+)?(/\S*)?", self.url):
+            raise ValueError("quorate: QUORATE_URL must be like http://127.0.0.1:8080, without a user or password")
+        if not (token and token.isascii() and token.isprintable()):
+            raise ValueError("quorate: QUORATE_CLIENT_TOKEN must be the agent's client_token: one line of ASCII")
+        self.headers = {"Authorization": "Bearer " + token}
+        self.session: aiohttp.ClientSession | None = None
+        self.opener = self.open()
+        self.checks = 0  # in flight
+        self.answered_at = 0.0
+        self.away = False  # a call has failed, and no other was answered since it began
+
+    async def open(self) -> AsyncIterator[aiohttp.ClientSession]:
+        """Yields the session. The event loop closes its generators before it ends, and so the session."""
+        # It ignores HTTP_PROXY. It has no bound on connections, because calls that queue for one would time out.
+        async with aiohttp.ClientSession(
+            connector=aiohttp.TCPConnector(limit=0), headers=self.headers, timeout=aiohttp.ClientTimeout(total=TIMEOUT)
+        ) as session:
+            yield session
+
+    async def check(self, question: Fields) -> Reply | None:
+        if self.checks >= IN_FLIGHT:
+            if self.away:  # an agent that hangs fills all places, too
+                return None
+            raise Refusal(503, "service_unavailable", "quorate: too many calls at once", {"Retry-After": "1"})
+        self.checks += 1
+        try:
+            return await self.ask("/v1/check", question)
+        finally:
+            self.checks -= 1
+
+    async def ask(self, path: str, body: Fields, headers: dict[str, str] | None = None) -> Reply | None:
+        """Returns the agent's answer, or None if no agent answers."""
+        self.session = self.session or await anext(self.opener)
+        began = time.monotonic()
+        try:
+            async with self.session.post(self.url + path, json=body, headers=headers, allow_redirects=False) as answer:
+                text = await answer.text(errors="replace")
+        except (aiohttp.ClientError, asyncio.TimeoutError) as error:
+            # Not repr(): that of some errors has the header fields of the request, and so the token.
+            log.warning("quorate: no answer to %s: %s: %s", path, type(error).__name__, str(error))
+            self.away = self.answered_at < began
+            return None
+        self.away = False
+        self.answered_at = time.monotonic()
+        if answer.status >= 300 and answer.status != 429:
+            log.error("quorate: status %d: %.500s", answer.status, text)
+        return None if answer.status >= 500 else Reply(answer.status, fields_of(text))
+
+
+def fields_of(text: str) -> Fields:
+    with contextlib.suppress(ValueError):
+        if isinstance(body := json.loads(text), dict):
+            return body
+    return {}
+
+
+def counted_levels(text: str) -> list[str]:
+    """Reads QUORATE_COUNT_CALLS, like "team,user"."""
+    levels = text.replace(",", " ").split()
+    if unknown := [level for level in levels if level not in LEVELS]:
+        raise ValueError(f"quorate: QUORATE_COUNT_CALLS has {unknown[0]!r}; it can have {', '.join(LEVELS)}")
+    return levels
+
+
 @dataclass
 class Call:
     who: Who
+    counters: Who = field(default_factory=list)  # descriptors of the check that cost 1, whatever the tokens
     prompt: int = 0
     reservation: str | None = None  # the agent's id of the estimate, until that is settled
     expiry: asyncio.TimerHandle | None = None
     events: int | None = None  # of its stream, once that is open
     guessed: int = 0  # what was charged in place of a booking; the first booking replaces it
     booked: bool = False
+
+    def costs(self, tokens: int) -> int | list[int]:
+        """Returns the hits of the check, or of its settlement."""
+        return [tokens] * len(self.who) + [1] * len(self.counters) if self.counters else tokens
 
 
 # The calls of this context by their ids. LiteLLM keeps the context until the request is logged.
@@ -140,27 +224,11 @@ calls: ContextVar[Mapping[str | None, Call]] = ContextVar("quorate_calls")
 class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot switch it off (no-log)
     def __init__(self) -> None:
         super().__init__()
-        self.agent = httpx.AsyncClient(
-            base_url=os.environ["QUORATE_URL"],
-            headers={"Authorization": "Bearer " + os.environ["QUORATE_CLIENT_TOKEN"]},
-            timeout=httpx.Timeout(5, connect=2),
-            # By default, only 100 calls can ask at a time, and others would pass when they have waited too long.
-            limits=httpx.Limits(max_connections=None, max_keepalive_connections=100),
-        )
+        self.agent = Agent(os.environ.get("QUORATE_URL", ""), os.environ.get("QUORATE_CLIENT_TOKEN", ""))
+        self.counted = counted_levels(os.environ.get("QUORATE_COUNT_CALLS", ""))
         self.running: dict[str, Call] = {}  # background responses that hold their estimates
         self.paid: dict[str, None] = {}  # jobs, the oldest first
         self.tasks: set[asyncio.Task[None]] = set()
-
-    async def ask(self, path: str, body: Fields, headers: dict[str, str] | None = None) -> httpx.Response | None:
-        """Returns the agent's answer, or None if no agent answers."""
-        try:
-            answer = await self.agent.post(path, json=body, headers=headers)
-        except httpx.TransportError as error:
-            log.warning("quorate: no answer to %s: %r", path, error)
-            return None
-        if answer.is_error and answer.status_code != 429:
-            log.error("quorate: %s", answer.text)
-        return None if answer.is_server_error else answer
 
     async def settle(self, call: Call, actual: int, key: str | None = None) -> bool:
         """Replaces what the call was charged so far. It counts once, however often it is sent."""
@@ -168,7 +236,7 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         call.reservation, call.guessed = None, 0 if call.booked else actual
         body: Fields
         if reservation:
-            body = {"reservation": reservation, "actual": actual}
+            body = {"reservation": reservation, "actual": call.costs(actual)}
         elif call.who and actual != estimate:
             body = {"domain": DOMAIN, "descriptors": call.who, "estimate": estimate, "actual": actual}
         else:
@@ -176,7 +244,7 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         headers = {"Idempotency-Key": key or uuid.uuid4().hex}
         for pause in (0, 0.2, 2):
             await asyncio.sleep(pause)
-            if await self.ask("/v1/settle", body, headers) is not None:
+            if await self.agent.ask("/v1/settle", body, headers) is not None:
                 return True
         log.error("quorate: a call of %d tokens is not settled", actual)
         return False
@@ -229,15 +297,18 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         if call_id and ESTIMATED.fullmatch(call_type):
             call.prompt = await asyncio.to_thread(prompt_tokens, data)
             estimate = min(call.prompt + (0 if "embedding" in call_type else answer_tokens(data)), 2**53)
-        question = {"domain": DOMAIN, "descriptors": call.who, "hits": estimate, "reserve": estimate > 0}
-        reply = await self.ask("/v1/check", question)
+        names = {level: name for each in call.who for level, name in each.items()}
+        call.counters = [{level + "_calls": names[level]} for level in self.counted if level in names]
+        question = {"domain": DOMAIN, "descriptors": call.who + call.counters, "hits": call.costs(estimate)}
+        reply = await self.agent.check(question | {"reserve": estimate > 0})
         if reply is not None:
-            if reply.status_code == 429:
-                denial = reply.json()
-                raise Refusal(429, "rate_limit_error", denial["detail"], {"Retry-After": str(denial["retry_after_s"])})
-            if reply.is_error:
-                raise Refusal(500, "internal_server_error", "quorate: " + reply.text)
-            call.reservation = reply.json().get("reservation")
+            if reply.status == 429:
+                retry = {"Retry-After": str(reply.body.get("retry_after_s", 1))}
+                raise Refusal(429, "rate_limit_error", reply.body.get("detail", "denied"), retry)
+            if reply.body.get("allowed") is not True:
+                detail = reply.body.get("detail", "this is no answer of an agent; check QUORATE_URL")
+                raise Refusal(500, "internal_server_error", "quorate: " + detail)
+            call.reservation = reply.body.get("reservation")
         if call.reservation:
             self.guess_after(HOLD, call)
         calls.set({**calls.get({}), call_id: call})

@@ -1,0 +1,61 @@
+"""Drives the hook without a proxy, for what needs other settings. It ends with an exception if something is wrong."""
+
+import asyncio
+import os
+
+import quorate
+from litellm.proxy._types import UserAPIKeyAuth
+
+QUESTION = {"litellm_call_id": "1", "max_tokens": 600, "messages": [{"role": "user", "content": "hello"}]}
+
+
+async def status(hook: quorate._PROXY_Quorate, user: str, tokens: int | None = None) -> int:
+    """Makes a call, which the model answers with so many tokens."""
+    try:
+        await hook.async_pre_call_hook(UserAPIKeyAuth(user_id=user), None, QUESTION, "acompletion")
+    except quorate.Refusal as refusal:
+        return refusal.status_code
+    if tokens is not None:
+        await hook.book(quorate.calls.get()["1"], tokens)
+    return 200
+
+
+def hook_with(**variables: str) -> quorate._PROXY_Quorate:
+    before = dict(os.environ)
+    os.environ.update(variables)
+    try:
+        return quorate._PROXY_Quorate()
+    finally:
+        os.environ.update(before)
+
+
+async def main() -> None:
+    # Three estimates would not fit into the user's 1,000 tokens, and a fourth call not into the three calls.
+    have = [await status(quorate.hook, "ann", 10) for _ in range(4)]
+    assert have == [200, 200, 200, 429], have
+    have = [await status(quorate.hook, "bob") for _ in range(2)]
+    assert have == [200, 429], have
+
+    question = {"domain": quorate.DOMAIN, "descriptors": [{"user": "eve"}], "hits": 5000}
+    flood = await asyncio.gather(*(quorate.hook.agent.check(question) for _ in range(600)), return_exceptions=True)
+    have = [reply.status if isinstance(reply, quorate.Reply) else getattr(reply, "status_code", 0) for reply in flood]
+    assert (have.count(429), have.count(503)) == (512, 88), set(have)
+
+    assert await status(hook_with(QUORATE_URL=os.environ["QUORATE_URL"] + "/v1"), "joe") == 500
+    for name, value in [
+        ("QUORATE_CLIENT_TOKEN", "hush\nhush"),
+        ("QUORATE_CLIENT_TOKEN", ""),
+        ("QUORATE_URL", "127.0.0.1:8080"),
+        ("QUORATE_URL", "http://ann:hush@127.0.0.1"),
+        ("QUORATE_COUNT_CALLS", "users"),
+    ]:
+        try:
+            hook_with(**{name: value})
+        except ValueError as error:
+            assert name in str(error) and "hush" not in str(error), error
+        else:
+            raise AssertionError(f"{name}={value!r} is accepted")
+
+
+quorate.TIMEOUT = 60  # for a busy machine
+asyncio.run(main())
