@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -31,6 +32,9 @@ type call struct {
 	Override    string              `json:"override,omitempty"`
 	MostMS      int                 `json:"most_ms"`
 	Reservation string              `json:"reservation"`
+	// Each and Overrides replace Hits and Override.
+	Each      []int     `json:"each,omitempty"`
+	Overrides []*string `json:"overrides,omitempty"`
 }
 
 // result is a decision, a settlement, or the error for a mistake.
@@ -42,6 +46,7 @@ type result struct {
 	Headers                            map[string]string
 	Outcome, Invalid                   string
 	Charged, Refunded                  int
+	Unmatched                          []int
 }
 
 // caller has the URLs of a program, of an agent, and of a port where nobody listens.
@@ -79,6 +84,8 @@ func testCalls(t *testing.T, c caller) {
 	t.Run("check", c.check)
 	t.Run("wait", c.wait)
 	t.Run("settle", c.settle)
+	t.Run("lists", c.lists)
+	t.Run("secrets", c.secrets)
 	t.Run("no agent", c.noAgent)
 	t.Run("mistakes", c.mistakes)
 }
@@ -169,6 +176,36 @@ func (c caller) settle(t *testing.T) {
 	})
 	r = c.do(t, call{Word: "check", Descriptors: tokens, Hits: 1})
 	expect(t, "nothing is left", r, !r.Allowed)
+}
+
+func (c caller) lists(t *testing.T) {
+	both := append(mine(t, "few"), mine(t, "tokens")...)
+	r := c.do(t, call{Word: "reserve", Descriptors: both, Each: []int{1, 900}})
+	expect(t, "reserve", r, r.Allowed && r.Reservation != "" && len(r.Unmatched) == 0)
+	r = c.do(t, call{Word: "settle", Reservation: r.Reservation, Each: []int{1, 200}})
+	expect(t, "settle", r, r.Refunded == 700 && r.Charged == 0)
+	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{4, 5}, Overrides: []*string{new("70/hour"), nil}})
+	policies := r.Headers["ratelimit-policy"]
+	expect(t, "one override", r, r.Allowed && strings.Contains(policies, "q=70;") && strings.Contains(policies, "q=1000;"))
+	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{1}})
+	expect(t, "too few costs", r, strings.Contains(r.Invalid, "one for each descriptor"))
+	r = c.do(t, call{Word: "check", Descriptors: append(both, mine(t, "misspelt")...), Hits: 1})
+	expect(t, "a typo", r, slices.Equal(r.Unmatched, []int{2}) && r.Headers["x-ratelimit-unmatched"] == "")
+}
+
+// secrets wants the cause of a failure, which is also logged, to have neither the token nor a password.
+func (c caller) secrets(t *testing.T) {
+	garbled := c.before(t, func(_ int32, w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			fmt.Fprint(conn, "this is not HTTP\r\n\r\n")
+			conn.Close()
+		}
+	})
+	for _, url := range []string{garbled, strings.Replace(garbled, "//", "//ann:"+token+"@", 1)} {
+		r := c.do(t, call{URL: url, Word: "check", Descriptors: mine(t, "few"), Hits: 1})
+		said := r.Failure + r.Invalid
+		expect(t, url, r, said != "" && !strings.Contains(said, token))
+	}
 }
 
 func (c caller) noAgent(t *testing.T) {

@@ -12,6 +12,7 @@ const testRules = `domain: tests
 descriptors:
   - {key: few, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
   - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - {key: closed, rate_limit: {unit: minute, requests_per_unit: 0}}
   - {key: paced, rate_limit: {unit: second, requests_per_unit: 1, quota: {standing_share: 1}}}
   - {key: shaped, rate_limit: {unit: second, requests_per_unit: 10, quota: {algorithm: leaky_bucket, shape: true, burst: 100, standing_share: 1}}}
 `
@@ -19,11 +20,12 @@ descriptors:
 // TestClients has all tests, because they share the installations and the regions.
 func TestClients(t *testing.T) {
 	projects := installAll(t)
-	us, eu := startRegions(t, testRules, rulesOfTheManual(t))
+	us, eu, api := startRegions(t, testRules, rulesOfTheManual(t))
 	nobody := "http://" + address(t)
 	programs := map[string]string{}
 	for language, p := range projects {
-		programs[language] = p.start(t, "program", "AGENT="+us, "NOBODY="+nobody, "TOKEN="+token)
+		programs[language] = p.start(t, "program", "AGENT="+us, "NOBODY="+nobody, "TOKEN="+token,
+			"HTTP_PROXY="+nobody, "http_proxy="+nobody)
 	}
 	each := func(kind string, test func(t *testing.T, url string), routes ...string) {
 		for _, route := range routes {
@@ -36,7 +38,24 @@ func TestClients(t *testing.T) {
 	}
 	each("calls", func(t *testing.T, url string) { testCalls(t, caller{url, us, nobody}) },
 		"python/sync", "python/async", "node/call", "go/call")
-	each("middleware", testMiddleware, "python/asgi", "python/fastapi", "node/express", "node/hono", "node/fetch", "go/http")
+	middleware := []string{"python/asgi", "python/fastapi", "node/express", "node/hono", "node/fetch", "go/http"}
+	each("middleware", testMiddleware, middleware...)
+	each("application", testApplication, middleware...)
+	each("websockets", testWebSockets, "python/asgi", "python/fastapi", "node/express", "go/http")
+	each("normal", testNormalForms, "python/normal", "node/normal", "go/normal")
+	python, node := projects["python"], projects["node"]
+	for name, test := range map[string]func(*testing.T){
+		"scenes/python": func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "scenes.py") },
+		"scenes/node":   func(t *testing.T) { run(t, node.dir, "env", "AGENT="+us, "node", "scenes.cjs") },
+		"stream/python": func(t *testing.T) { testStreamOfTheManual(t, python, us, "python", "chat.py", pythonChat) },
+		"stream/node":   func(t *testing.T) { testStreamOfTheManual(t, node, us, "js", "chat.js", nodeChat) },
+		"generated":     func(t *testing.T) { testGeneratedClients(t, us, api) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t)
+		})
+	}
 	t.Run("manual", func(t *testing.T) {
 		t.Parallel()
 		testServicesOfTheManual(t, projects["python"], projects["node"], us, eu)

@@ -79,7 +79,9 @@ func installPython(t *testing.T, dir string) project {
 	run(t, ".", append(pip, "wheel", "--no-deps", "--no-build-isolation", "--wheel-dir", filepath.Join(dir, "built"), "./python")...)
 	run(t, dir, tool(t, "python/bin/python"), "-m", "venv", "--without-pip", "venv")
 	run(t, dir, append(pip, "--python", "venv/bin/python", "install", "--no-compile", "--no-index",
-		"--find-links", "built", "--find-links", tool(t, "python/wheels"), "quorate-client", "fastapi", "uvicorn")...)
+		"--find-links", "built", "--find-links", tool(t, "python/wheels"), "quorate-client", "fastapi", "uvicorn",
+		"httpx", "websockets")...)
+	write(t, dir, "scenes.py", read(t, "testdata/scenes.py"))
 	write(t, dir, "program.py", read(t, "testdata/program.py"))
 	run(t, dir, append(mypy, "--python-executable", "venv/bin/python", "program.py")...) // the wheel brings its types
 	return project{dir, func(program, port string) []string {
@@ -91,7 +93,7 @@ func installPython(t *testing.T, dir string) project {
 func installNode(t *testing.T, dir string) project {
 	t.Helper()
 	source := t.TempDir()
-	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "eslint.config.js", source)
+	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "tsconfig.cjs.json", "README.md", "eslint.config.js", source)
 	must(t, os.Symlink(tool(t, "node/node_modules"), filepath.Join(source, "node_modules")))
 	run(t, source, "npm", "run", "lint")
 	run(t, source, "npm", "pack", "--pack-destination", dir)
@@ -111,7 +113,9 @@ func installNode(t *testing.T, dir string) project {
 	write(t, dir, "package.json", `{"type": "module"}`)
 	run(t, dir, install...)
 	write(t, dir, "program.ts", read(t, "testdata/program.ts"))
-	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node", "program.ts")
+	write(t, dir, "scenes.cts", read(t, "testdata/scenes.cts"))
+	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node",
+		"program.ts", "scenes.cts")
 	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
 }
 
@@ -122,8 +126,12 @@ func installGo(t *testing.T, dir string) project {
 	const module, version = "github.com/quorate/quorate", "v0.1.0"
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
-	files, err := filepath.Glob("../../regional/client/*.go")
-	must(t, err)
+	var files []string
+	for _, folder := range []string{"regional/client", "regional/internal/webgate", "coordinator/rules/normal"} {
+		found, err := filepath.Glob("../../" + folder + "/*.go")
+		must(t, err)
+		files = append(files, found...)
+	}
 	for _, file := range append(files, "../../go.mod") {
 		f, err := w.Create(module + "@" + version + strings.TrimPrefix(file, "../.."))
 		must(t, err)

@@ -13,15 +13,27 @@ import (
 // The limit and the budget in place of the manual's.
 const limit, budget = 10, 25
 
-// manual returns the block of docs/clients.md that is in a language.
+// manual returns the first block of docs/clients.md that is in a language.
 func manual(t *testing.T, language string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(read(t, "../../docs/clients.md"), "```"+language+"\n")
-	if !found {
-		t.Fatalf("docs/clients.md has no block of %s", language)
+	return manualAt(t, language, 0)
+}
+
+// manualAt returns a later one, counted from 0.
+func manualAt(t *testing.T, language string, n int) string {
+	t.Helper()
+	parts := strings.Split(read(t, "../../docs/clients.md"), "```"+language+"\n")
+	if len(parts) <= n+1 {
+		t.Fatalf("docs/clients.md has no block %d of %s", n, language)
 	}
-	block, _, _ := strings.Cut(rest, "```")
+	block, _, _ := strings.Cut(parts[n+1], "```")
 	return block
+}
+
+// patient gives the manual's clients the address of an agent, and a timeout for a busy machine.
+func patient(agent string) *strings.Replacer {
+	return strings.NewReplacer(
+		"http://127.0.0.1:8080", agent, "timeout=1", "timeout=60", "timeoutMs: 1000", "timeoutMs: 60000")
 }
 
 // rulesOfTheManual returns them with numbers that a test can use up. The limit stays a rate, which
@@ -40,7 +52,7 @@ func service(t *testing.T, p *project, agent, language, file, application string
 	if n := strings.Count(lines, "\n"); n > 5 {
 		t.Errorf("the manual needs %d lines of %s, want at most 5", n, language)
 	}
-	lines = strings.NewReplacer("http://127.0.0.1:8080", agent, "timeout=1)", "timeout=60)", "timeoutMs: 1000", "timeoutMs: 60000").Replace(lines)
+	lines = patient(agent).Replace(lines)
 	write(t, p.dir, file, strings.Replace(application, "MANUAL", lines, 1))
 	return p.start(t, "service")
 }

@@ -18,8 +18,9 @@ import (
 
 const token = "the-token-of-these-tests"
 
-// startRegions starts a coordinator, and an agent with a Redis in each of two regions. It returns the agents' URLs.
-func startRegions(t *testing.T, documents ...string) (us, eu string) {
+// startRegions starts a coordinator, and an agent with a Redis in each of two regions. It returns the URLs of the
+// agents, and of the billing API.
+func startRegions(t *testing.T, documents ...string) (us, eu, api string) {
 	t.Helper()
 	dir := t.TempDir()
 	run(t, "../..", "go", "build", "-buildvcs=false", "-o", dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent")
@@ -28,8 +29,10 @@ func startRegions(t *testing.T, documents ...string) (us, eu string) {
 		write(t, dir, fmt.Sprintf("rules/%d.yaml", i), document)
 	}
 	raft, coordinator := address(t), address(t)
+	api = address(t)
 	launch(t, dir, nil, "./quorate-coordinator", "--node", "n1", "--data-dir", "data", "--initial-cluster", "n1="+raft, "--rules", "rules",
-		"--regions", "eu=1,us=1", "--raft-addr", raft, "--grpc-addr", coordinator, "--admin-addr", address(t), "--raft-stall", "1m")
+		"--regions", "eu=1,us=1", "--raft-addr", raft, "--grpc-addr", coordinator, "--admin-addr", address(t), "--raft-stall", "1m",
+		"--api-addr", api)
 	agent := func(region string) string {
 		addr := address(t)
 		launch(t, dir, nil, "./quorate-agent", "--region", region, "--coordinators", coordinator, "--redis", redistest.Run(t).URL(),
@@ -39,7 +42,7 @@ func startRegions(t *testing.T, documents ...string) (us, eu string) {
 	us, eu = agent("us"), agent("eu")
 	awaitReady(t, us)
 	awaitReady(t, eu)
-	return us, eu
+	return us, eu, "http://" + api
 }
 
 // run runs a command in a folder to its end.
@@ -112,7 +115,12 @@ type response struct {
 // get asks with header fields, each a name and a value.
 func get(t *testing.T, url string, fields ...string) response {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+	return send(t, http.MethodGet, url, fields...)
+}
+
+func send(t *testing.T, method, url string, fields ...string) response {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	must(t, err)
 	for i := 0; i < len(fields); i += 2 {
 		req.Header.Set(fields[i], fields[i+1])
@@ -120,6 +128,9 @@ func get(t *testing.T, url string, fields ...string) response {
 	resp, err := http.DefaultClient.Do(req)
 	must(t, err)
 	defer resp.Body.Close()
+	if resp.StatusCode == http.StatusSwitchingProtocols {
+		return response{status: resp.StatusCode, header: resp.Header}
+	}
 	body, err := io.ReadAll(resp.Body)
 	must(t, err)
 	return response{resp.StatusCode, resp.Header, string(body)}

@@ -24,6 +24,8 @@ type call struct {
 	MostMS      int64  `json:"most_ms"`
 	Descriptors []client.Descriptor
 	Hits        uint64
+	Each        []uint64
+	Overrides   []string
 }
 
 func ask(ctx context.Context, q call) (any, error) {
@@ -35,6 +37,14 @@ func ask(ctx context.Context, q call) (any, error) {
 		return nil, err
 	}
 	r := client.Request{Descriptors: q.Descriptors, Hits: &q.Hits, Override: q.Override}
+	r.HitsEach = q.Each
+	r.OverrideEach = q.Overrides
+	if q.Each != nil && q.Word == "reserve" {
+		return answer(c.ReserveEach(ctx, r, q.Each...))
+	}
+	if q.Each != nil && q.Word == "settle" {
+		return c.SettleEach(ctx, q.Reservation, q.Each...)
+	}
 	switch q.Word {
 	case "check":
 		return answer(c.Check(ctx, r))
@@ -54,6 +64,7 @@ func answer(d client.Decision, err error) (any, error) {
 	a := map[string]any{
 		"allowed": d.Allowed, "reason": d.Reason, "rule": d.Rule, "remaining": d.Remaining, "never": d.Never, "headers": headers,
 		"delayMs": d.Delay.Milliseconds(), "retryAfterMs": d.RetryAfter.Milliseconds(), "reservation": d.Reservation,
+		"unmatched": d.Unmatched,
 	}
 	if d.Failure != nil {
 		a["failure"] = d.Failure.Error()
@@ -71,7 +82,32 @@ func describe(r *http.Request) (request client.Request) {
 	return request
 }
 
+func describeOuter(r *http.Request) (request client.Request) {
+	if key := r.Header.Get("X-Outer"); key != "" {
+		request.Descriptors = []client.Descriptor{{key: r.Header.Get("X-Value")}}
+	}
+	return request
+}
+
+func serve(w http.ResponseWriter, r *http.Request) {
+	if r.Header.Get("Upgrade") == "" {
+		fmt.Fprint(w, "served")
+	} else if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+		fmt.Fprint(conn, "HTTP/1.1 101 Switching\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+		conn.Close()
+	}
+}
+
+func normal(w http.ResponseWriter, r *http.Request) {
+	value := client.NormalPath(r.FormValue("path"))
+	if address := r.FormValue("address"); address != "" {
+		value = client.NormalAddress(address)
+	}
+	_ = json.NewEncoder(w).Encode(value)
+}
+
 func main() {
+	http.HandleFunc("/normal", normal)
 	http.HandleFunc("POST /call", func(w http.ResponseWriter, r *http.Request) {
 		var q call
 		if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
@@ -88,7 +124,6 @@ func main() {
 		}
 		_ = json.NewEncoder(w).Encode(a)
 	})
-	serve := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "served") })
 	agent, nobody := os.Getenv("AGENT"), os.Getenv("NOBODY")
 	for name, cfg := range map[string]client.Config{
 		"agent":     {URL: agent, Domain: "tests", OnFailure: client.Deny, Timeout: time.Minute, Token: os.Getenv("TOKEN")},
@@ -100,7 +135,9 @@ func main() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		http.Handle("/http/"+name+"/", c.Middleware(describe)(serve))
+		route := "/http/" + name + "/"
+		inner := c.Middleware(client.Exclude(describe, route+"healthz", route+"static/*"))
+		http.Handle(route, c.Middleware(describeOuter)(inner(http.HandlerFunc(serve))))
 	}
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))
 }

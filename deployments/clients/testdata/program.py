@@ -6,7 +6,7 @@ from dataclasses import asdict
 from typing import Any
 
 import quorate
-from fastapi import Depends, FastAPI, Request
+from fastapi import Depends, FastAPI, Request, WebSocket
 from quorate.fastapi import limit
 
 Fields = dict[str, Any]
@@ -21,7 +21,8 @@ def settings(call: Fields) -> Fields:
 
 
 def ask(client: quorate.Client | quorate.AsyncClient, call: Fields) -> Any:  # noqa: ANN401
-    override = call.get("override")
+    override = call.get("overrides") or call.get("override")
+    call["hits"] = call.get("each") or call["hits"]
     match call["word"]:
         case "check":
             return client.check(call["descriptors"], hits=call["hits"], override=override)
@@ -56,8 +57,13 @@ async def asynchronous(call: Fields) -> Fields:
         return {"invalid": str(error)}
 
 
-def describe(request: Request | quorate.Request) -> Mapping[str, str | None] | None:
+async def describe(request: Request | quorate.Request) -> Mapping[str, str | None] | None:
     key = request.headers.get("X-Key")
+    return {key: request.headers.get("X-Value")} if key else None
+
+
+def describe_outer(request: Request | quorate.Request) -> Mapping[str, str | None] | None:
+    key = request.headers.get("X-Outer")
     return {key: request.headers.get("X-Value")} if key else None
 
 
@@ -69,6 +75,16 @@ def serve() -> str:
     return "served"
 
 
+async def greet(socket: WebSocket) -> None:
+    await socket.accept()
+    await socket.close()
+
+
+@app.get("/normal")
+def normal(address: str = "", path: str = "") -> str | None:
+    return quorate.normal_address(address) if address else quorate.normal_path(path)
+
+
 agent, nobody, token = os.environ["AGENT"], os.environ["NOBODY"], os.environ["TOKEN"]
 for name, client in {
     "agent": quorate.AsyncClient(agent, domain="tests", on_failure="deny", timeout=60, token=token),
@@ -76,8 +92,13 @@ for name, client in {
     "allow": quorate.AsyncClient(nobody, domain="tests", on_failure="allow"),
     "deny": quorate.AsyncClient(nobody, domain="tests", on_failure="deny"),
 }.items():
-    app.get(f"/fastapi/{name}/", dependencies=[Depends(limit(client, describe, hits))])(serve)
+    exclude = [f"/{kind}/{name}/{path}" for kind in ("asgi", "fastapi") for path in ("healthz", "static/*")]
+    both = [Depends(limit(client, describe_outer)), Depends(limit(client, describe, hits, exclude))]
+    app.api_route(f"/fastapi/{name}/{{path:path}}", methods=["GET", "OPTIONS"], dependencies=both)(serve)
+    app.websocket(f"/fastapi/{name}/socket", dependencies=both)(greet)
     limited = FastAPI()
-    limited.add_middleware(quorate.Middleware, client=client, describe=describe, hits=hits)
-    limited.get("/")(serve)
+    limited.add_middleware(quorate.Middleware, client=client, describe=describe, hits=hits, exclude=exclude)
+    limited.add_middleware(quorate.Middleware, client=client, describe=describe_outer)
+    limited.api_route("/{path:path}", methods=["GET", "OPTIONS"])(serve)
+    limited.websocket("/socket")(greet)
     app.mount(f"/asgi/{name}", limited)

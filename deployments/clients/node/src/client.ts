@@ -1,5 +1,7 @@
+import { Flight, patiently, silence, type Silence } from "./flight.js";
 import * as wire from "./wire.js";
-import { InvalidError, type Decision, type Descriptors, type Reply, type Settlement } from "./wire.js";
+import { InvalidError } from "./wire.js";
+import type { Costs, Decision, Descriptors, Override, Reply, Settlement } from "./wire.js";
 
 const MAX_HOLD_MS = 30_000; // the longest that an agent holds one request
 const MAX_TIMER_MS = 2 ** 31 - 1 - MAX_HOLD_MS; // a longer timer fires at once
@@ -16,6 +18,11 @@ export interface Config {
   token?: string;
   /** Bounds each exchange with the agent, not counting what wait() waits. Default 1000. */
   timeoutMs?: number;
+  /**
+   * While so many checks await their answers, further ones are denied as "overloaded", whatever onFailure says: a
+   * flood must not switch the limit off. Settlements, and calls of wait() that may wait, do not count. Default 512.
+   */
+  maxInFlight?: number;
   /** For certificates or tracing. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /** Gets a line when the agent stops answering or answers again, and for each lost settlement. Default console.warn. */
@@ -24,29 +31,33 @@ export interface Config {
 
 export interface Options {
   /** The cost, by default 1. A cost of 0 only asks whether something is left. */
-  hits?: number;
+  hits?: Costs;
   /** A limit in place of the rules', like "10/minute". */
-  override?: string;
+  override?: Override;
 }
 
 export class Client {
   readonly #config: Required<Config>;
-  #away = false;
+  readonly #flight: Flight;
 
   /** Checks the settings, and does not connect. */
   constructor(config: Config) {
     const { url, domain, onFailure, timeoutMs = 1000, fetch = (...call) => globalThis.fetch(...call) } = config;
+    const { maxInFlight = 512 } = config;
     const token = (config.token ?? "").trim(); // it often comes from a file
     const problems = Object.entries({
       "url must be like http://127.0.0.1:8080": /^https?:\/\/[^/]/.test(url) && URL.canParse(url),
+      "url must have no user or password": !/^\w+:\/\/[^/]*@/.test(url), // fetch refuses it, and prints it
       "domain is empty": domain,
       'onFailure must be "allow" or "deny"': ["allow", "deny"].includes(onFailure),
       "timeoutMs must be a positive number": Number.isFinite(timeoutMs) && timeoutMs > 0 && timeoutMs <= MAX_TIMER_MS,
       "token must be printable ASCII": /^[ -~]*$/.test(token),
+      "maxInFlight must be at least 1": maxInFlight >= 1,
     }).flatMap(([problem, kept]) => (kept ? [] : [problem]));
     if (problems.length > 0) throw new InvalidError(`quorate: ${problems.join("; ")}`);
     const log = config.log ?? console.warn;
-    this.#config = { url: url.replace(/\/+$/, ""), domain, onFailure, token, timeoutMs, fetch, log };
+    this.#config = { url: url.replace(/\/+$/, ""), domain, onFailure, token, timeoutMs, maxInFlight, fetch, log };
+    this.#flight = new Flight(maxInFlight, log);
   }
 
   /** Decides a request now. It is sent once, because a second try could count twice. */
@@ -68,42 +79,44 @@ export class Client {
   }
 
   /** Checks an estimated cost, which settle() corrects later. */
-  async reserve(descriptors: Descriptors, estimate: number, { override }: Omit<Options, "hits"> = {}): Promise<Decision> {
-    const question = wire.question(this.#config.domain, descriptors, wire.amount("estimate", estimate), override);
+  async reserve(descriptors: Descriptors, estimate: Costs, { override }: Omit<Options, "hits"> = {}): Promise<Decision> {
+    const question = wire.question(this.#config.domain, descriptors, wire.amounts("estimate", estimate), override);
     return this.#decide({ ...question, reserve: true });
   }
 
   /** Replaces the estimate by the actual cost, in up to three tries. Calls within 10 minutes count once. */
-  async settle(reservation: string | undefined, actual: number): Promise<Settlement> {
+  async settle(reservation: string | undefined, actual: Costs): Promise<Settlement> {
     const nothing = { charged: 0, refunded: 0, uncharged: 0 };
     if (!reservation) return { outcome: "skipped", ...nothing };
     let failure = "";
     for (const pause of SETTLE_PAUSES_MS) {
       await sleep(pause);
-      const reply = await this.#post("/v1/settle", { reservation, actual: wire.amount("actual", actual) }, 0);
-      if (typeof reply !== "string") return wire.settlement(reply);
-      failure = reply;
+      const reply = await this.#post("/v1/settle", { reservation, actual: wire.amounts("actual", actual) }, 0);
+      if (!("cause" in reply)) return wire.settlement(reply);
+      failure = reply.cause;
     }
     this.#config.log(`quorate: a reservation is not settled: ${failure}`);
     return { outcome: "no_agent", ...nothing, failure };
   }
 
   async #decide(question: object, holdMs = 0): Promise<Decision> {
-    const reply = await this.#post("/v1/check", { ...question, wait_ms: holdMs || undefined }, holdMs);
-    return typeof reply === "string" ? wire.undecided(this.#config.onFailure === "allow", reply) : wire.decision(reply);
+    const check = () => this.#post("/v1/check", { ...question, wait_ms: holdMs || undefined }, holdMs);
+    const reply = await (holdMs > 0 ? check() : this.#flight.bounded(check)); // the agent bounds what it holds
+    if (!("cause" in reply)) return wire.decision(reply);
+    if (reply.ours) return wire.undecided(false, "overloaded", reply.cause);
+    return wire.undecided(this.#config.onFailure === "allow", "no_agent", reply.cause);
   }
 
-  /** Returns the answer, or why there is none. It logs the beginning and the end of an outage. */
-  async #post(path: string, question: object, holdMs: number): Promise<Reply | string> {
+  /** Returns the answer, or why there is none. */
+  async #post(path: string, question: object, holdMs: number): Promise<Reply | Silence> {
     const body = JSON.stringify(question);
-    const reply = await this.#exchange(path, body, Math.ceil(this.#config.timeoutMs + holdMs)).catch(explain);
-    const away = typeof reply === "string";
-    if (away !== this.#away) this.#config.log(away ? `quorate: no agent answers: ${reply}` : "quorate: the agent answers again");
-    this.#away = away;
-    return reply;
+    const timeoutMs = Math.ceil(this.#config.timeoutMs + holdMs);
+    const began = performance.now();
+    const reply = await patiently(timeoutMs, (signal) => this.#exchange(path, body, timeoutMs, signal)).catch(silence);
+    return this.#flight.heard(reply, began);
   }
 
-  async #exchange(path: string, body: string, timeoutMs: number): Promise<Reply | string> {
+  async #exchange(path: string, body: string, timeoutMs: number, signal: AbortSignal): Promise<Reply | Silence> {
     const { url, token, fetch } = this.#config;
     const response = await fetch(url + path, {
       method: "POST",
@@ -114,17 +127,12 @@ export class Client {
       },
       body,
       redirect: "manual",
-      signal: AbortSignal.timeout(timeoutMs),
+      signal,
     });
     const { status, headers } = response;
     const text = await response.text();
-    return status < 500 ? { status, headers, text } : `status ${status}: ${text.trim().slice(0, 200)}`;
+    return status < 500 ? { status, headers, text } : { cause: `status ${status}: ${text.trim().slice(0, 200)}` };
   }
-}
-
-/** fetch says only "fetch failed", and has the reason in its cause. */
-function explain(error: unknown): string {
-  return String(error instanceof Error && error.cause instanceof Error ? error.cause : error);
 }
 
 async function sleep(ms: number): Promise<void> {

@@ -5,5 +5,8 @@
  * A mistake of the caller throws an InvalidError, and never admits a request.
  */
 export { Client, type Config, type Options } from "./client.js";
-export { limitExpress, limitFetch, limitHono, type Describe, type Hits } from "./middleware.js";
-export { InvalidError, type Decision, type Descriptors, type Problem, type Settlement } from "./wire.js";
+export type { Describe, Hits, Limiting } from "./gate.js";
+export { limitExpress, limitFetch, limitHono, limitUpgrade } from "./middleware.js";
+export { normalAddress, normalPath } from "./normal.js";
+export { InvalidError } from "./wire.js";
+export type { Costs, Decision, Descriptors, Override, Problem, Settlement } from "./wire.js";

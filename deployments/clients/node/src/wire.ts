@@ -8,6 +8,14 @@ type Descriptor = Readonly<Record<string, string | number | null | undefined>>;
  */
 export type Descriptors = Descriptor | Descriptor[];
 
+/** One cost for all descriptors, or a list with one for each. */
+export type Costs = number | readonly number[];
+
+/** A limit in place of the rule's, like "10/minute": one for all descriptors, or a list with one or null for each. */
+export type Override = string | readonly (string | null | undefined)[];
+
+const FOR_THE_CALLER = ["x-ratelimit-delay-ms", "x-ratelimit-unmatched"]; // and not for its customer
+
 /** A setting or a call is wrong, so that trying again does not help. */
 export class InvalidError extends Error {
   override name = "InvalidError";
@@ -22,7 +30,7 @@ export interface Problem {
 
 export interface Decision {
   allowed: boolean;
-  /** The agent's, like "no_rule" if nothing matched, or "no_agent". */
+  /** The agent's, like "no_rule" if nothing matched, or else "no_agent" or "overloaded". */
   reason: string;
   rule?: string;
   remaining?: number;
@@ -37,11 +45,13 @@ export interface Decision {
   problem?: Problem;
   /** What settle() takes. It contains the request's values: keep it from logs and customers. */
   reservation?: string;
-  /** Why no agent answered, if onFailure has decided. */
+  /** Why no agent answered, if onFailure has decided, or why none was asked. */
   failure?: string;
+  /** The positions of the descriptors that no rule matches, from 0. Absent if there are none. */
+  unmatched?: number[];
 }
 
-/** What settle() has changed, in hits. */
+/** What settle() has changed, in hits. Of a list of costs it has the largest charge and the largest refund. */
 export interface Settlement {
   /** The agent settles a "deferred" one when its Redis is back. A "skipped" one had no reservation. */
   outcome: "settled" | "repeated" | "deferred" | "skipped" | "no_agent";
@@ -65,11 +75,11 @@ export function listed(descriptors: Descriptors): Descriptor[] {
   return Array.isArray(descriptors) ? descriptors : [descriptors];
 }
 
-export function question(domain: string, descriptors: Descriptors, hits = 1, override?: string): object {
+export function question(domain: string, descriptors: Descriptors, hits: Costs = 1, override?: Override): object {
   return {
     domain,
     descriptors: listed(descriptors).map((each) => Object.fromEntries(Object.entries(each).map(entry))),
-    hits: hits === 1 ? undefined : amount("hits", hits), // the field needs the token
+    hits: hits === 1 ? undefined : amounts("hits", hits), // the field needs the token
     override,
   };
 }
@@ -81,8 +91,12 @@ function entry([key, value]: [string, unknown]): [string, string] {
   return [key, String(value)];
 }
 
+export function amounts(name: string, costs: Costs): Costs {
+  return Array.isArray(costs) ? costs.map((cost: number) => amount(name, cost)) : amount(name, costs as number);
+}
+
 /** JSON would drop undefined, and turn NaN into null. */
-export function amount(name: string, value: number): number {
+function amount(name: string, value: number): number {
   if (!Number.isSafeInteger(value) || value < 0) {
     throw new InvalidError(`quorate: ${name} must be a whole number from 0, not ${value}`);
   }
@@ -95,7 +109,8 @@ export function decision(reply: Reply): Decision {
   if (!allowed && !(reply.status === 429 && body.retry_after_s)) throw invalid(reply);
   const headers: Record<string, string> = {};
   reply.headers.forEach((value, name) => {
-    if (name === "retry-after" || (name.includes("ratelimit") && name !== "x-ratelimit-delay-ms")) headers[name] = value;
+    if (FOR_THE_CALLER.includes(name)) return;
+    if (name === "retry-after" || name.includes("ratelimit")) headers[name] = value;
   });
   return {
     allowed,
@@ -108,11 +123,12 @@ export function decision(reply: Reply): Decision {
     headers,
     problem: allowed ? undefined : (body as Problem),
     reservation: body.reservation,
+    unmatched: body.unmatched,
   };
 }
 
-export function undecided(allowed: boolean, failure: string): Decision {
-  const open = { allowed, reason: "no_agent", delayMs: 0, retryAfterMs: 0, never: false, headers: {}, failure };
+export function undecided(allowed: boolean, reason: string, failure: string): Decision {
+  const open = { allowed, reason, delayMs: 0, retryAfterMs: 0, never: false, headers: {}, failure };
   const problem = { title: "Service Unavailable", status: 503, detail: "the rate limit cannot be checked now" };
   return allowed ? open : { ...open, retryAfterMs: 1000, headers: { "retry-after": "1" }, problem };
 }

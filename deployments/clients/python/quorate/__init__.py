@@ -6,6 +6,20 @@ A mistake of the caller raises InvalidError, and never admits a request.
 
 from ._asgi import Middleware, Request
 from ._client import AsyncClient, Client
-from ._wire import Decision, Descriptors, InvalidError, Settlement
+from ._normal import normal_address, normal_path
+from ._wire import Decision, Descriptors, Hits, InvalidError, Override, Settlement
 
-__all__ = ["AsyncClient", "Client", "Decision", "Descriptors", "InvalidError", "Middleware", "Request", "Settlement"]
+__all__ = [
+    "AsyncClient",
+    "Client",
+    "Decision",
+    "Descriptors",
+    "Hits",
+    "InvalidError",
+    "Middleware",
+    "Override",
+    "Request",
+    "Settlement",
+    "normal_address",
+    "normal_path",
+]

@@ -1,25 +1,30 @@
 """Middleware for any ASGI application."""
 
 import json
-from collections.abc import Awaitable, Callable, Mapping, MutableMapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping, MutableMapping
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
-import httpx
+from multidict import CIMultiDict
 
 from ._client import AsyncClient
-from ._wire import Decision, Descriptors, InvalidError, listed
+from ._fields import is_limit_field, replaces
+from ._gate import Cost, Describe, Gate
+from ._wire import Decision
 
 Message = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
 Application = Callable[[Message, Receive, Send], Awaitable[None]]
-R = TypeVar("R")
+RawFields = list[tuple[bytes, bytes]]
+
+WITH_FIELDS = ("http.response.start", "websocket.accept", "websocket.http.response.start")
+POLICY_VIOLATION = 1008  # a code for closing a WebSocket
 
 
 @dataclass(frozen=True)
 class Request:
-    """What middleware knows of a request."""
+    """What middleware knows of a request. The handshake of a WebSocket has the method GET."""
 
     method: str
     path: str
@@ -27,57 +32,74 @@ class Request:
     """Names have any case. A repeated field has its first value, as in Starlette."""
     scope: Mapping[str, Any]
 
-
-def gate(
-    client: AsyncClient, describe: Callable[[R], Descriptors | None], hits: int | Callable[[R], int]
-) -> Callable[[R], Awaitable[Decision]]:
-    """Returns the function that decides requests, and holds back those of shaped limits."""
-    if not isinstance(client, AsyncClient):
-        raise InvalidError("quorate: middleware needs an AsyncClient")
-
-    async def admit(request: R) -> Decision:
-        described = describe(request)
-        descriptors = [] if described is None else listed(described)
-        if not descriptors:
-            return Decision(True, "no_rule")
-        if missing := [key for each in descriptors for key, value in each.items() if value in (None, "")]:
-            problem = {"title": "Bad Request", "status": 400, "detail": f"the request has no value for {missing[0]}"}
-            return Decision(False, "no_value", problem=problem)
-        return await client.wait(descriptors, 0, hits=hits(request) if callable(hits) else hits)
-
-    return admit
+    @property
+    def address(self) -> str | None:
+        """The client's address, as the server has it. Count normal_address() of it."""
+        client = self.scope.get("client")
+        return client[0] if client else None
 
 
 class Middleware:
-    """Checks what describe returns for each HTTP request, and adds the rate limit fields to the response.
+    """Checks what describe returns for each request and WebSocket handshake, and adds the rate limit fields.
 
-    A request without descriptors passes uncounted, and so do WebSockets. A denied one gets 429. It gets 400 if a value
-    is missing, so that leaving out a header escapes no limit, and 503 if no agent answers and on_failure is "deny".
+    describe and hits can be async. A request passes uncounted if it has no descriptors, or its path is in exclude,
+    like "/healthz" or "/static/*". A denied one gets 429. It gets 400 if a value is missing, so that leaving out a
+    header escapes no limit; only a browser's preflight passes then. It gets 503 if this process is overloaded, or if
+    no agent answers and on_failure is "deny".
     """
 
     def __init__(
         self,
         app: Application,
         client: AsyncClient,
-        describe: Callable[[Request], Descriptors | None],
-        hits: int | Callable[[Request], int] = 1,
+        describe: Describe[Request],
+        hits: Cost[Request] = 1,
+        exclude: Iterable[str] = (),
     ) -> None:
-        self._app, self._admit = app, gate(client, describe, hits)
+        self._app = app
+        self._gate = Gate(client, describe, hits, exclude)
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
-        if scope["type"] != "http":
+        if scope["type"] not in ("http", "websocket"):
             return await self._app(scope, receive, send)
-        headers = httpx.Headers(list(dict(reversed(list(scope["headers"]))).items()), encoding="latin-1")
-        decision = await self._admit(Request(scope["method"], scope["path"], headers, scope))
-        fields = [(name.encode(), value.encode()) for name, value in decision.headers.items()]
+        request = Request(scope.get("method", "GET"), scope["path"], CIMultiDict(_decoded(scope["headers"])), scope)
+        decision = await self._gate.admit(request, scope)
+        if not decision.allowed:
+            return await _refuse(decision, scope, receive, send)
 
         async def send_with_fields(message: Message) -> None:
-            if message["type"] == "http.response.start":
-                message = {**message, "headers": [*message.get("headers", ()), *fields]}
+            if message["type"] in WITH_FIELDS:
+                message = {**message, "headers": _with_fields(list(message.get("headers") or ()), decision)}
             await send(message)
 
-        if decision.allowed:
-            return await self._app(scope, receive, send_with_fields)
-        fields += [(b"content-type", b"application/problem+json"), (b"cache-control", b"no-store")]
-        await send_with_fields({"type": "http.response.start", "status": decision.problem["status"]})
-        await send({"type": "http.response.body", "body": json.dumps(decision.problem).encode()})
+        await self._app(scope, receive, send_with_fields)
+
+
+async def _refuse(decision: Decision, scope: Message, receive: Receive, send: Send) -> None:
+    kind = "http.response"
+    if scope["type"] == "websocket":
+        await receive()  # websocket.connect
+        kind = "websocket.http.response"
+        if kind not in (scope.get("extensions") or {}):  # the server answers 403
+            return await send({"type": "websocket.close", "code": POLICY_VIOLATION})
+    fields = {**decision.headers, "content-type": "application/problem+json", "cache-control": "no-store"}
+    await send({"type": kind + ".start", "status": decision.problem["status"], "headers": _encoded(fields)})
+    await send({"type": kind + ".body", "body": json.dumps(decision.problem).encode()})
+
+
+def _with_fields(fields: RawFields, decision: Decision) -> RawFields:
+    if not replaces(decision.headers, _decoded(fields)):
+        return fields
+    others = [(name, value) for name, value in fields if not is_limit_field(name.decode("latin-1").lower())]
+    return others + _encoded(decision.headers)
+
+
+def _decoded(fields: Iterable[tuple[bytes, bytes]]) -> dict[str, str]:
+    first: dict[str, str] = {}
+    for name, value in fields:
+        first.setdefault(name.decode("latin-1").lower(), value.decode("latin-1"))
+    return first
+
+
+def _encoded(fields: Mapping[str, str]) -> RawFields:
+    return [(name.encode(), value.encode()) for name, value in fields.items()]

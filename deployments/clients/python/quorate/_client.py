@@ -1,27 +1,35 @@
 """The two clients. They differ only in how they send and sleep."""
 
+import base64
 import json
-import logging
 import math
-import re
 import ssl
 import time
 from abc import ABC, abstractmethod
 from typing import Literal
+from urllib.parse import unquote
 
 import anyio
-import httpx
+from urllib3.exceptions import LocationParseError
+from urllib3.util import Url, parse_url
 
 from . import _wire
-from ._wire import Decision, Descriptors, Fields, InvalidError, Settlement
-
-log = logging.getLogger("quorate")
+from ._flight import Flight, log
+from ._transport import Awaited, Blocking, Silence
+from ._wire import Answer, Decision, Descriptors, Fields, Hits, InvalidError, Override, Settlement
 
 MAX_HOLD = 30  # the most seconds that an agent holds one request
 SETTLE_PAUSES = (0, 0.1, 0.5)  # seconds before each try
-NO_AUTHORITY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # plain HTTP needs none, and loading them takes long
 
-Reply = httpx.Response | str  # an answer with a status below 500, or why there is none
+Reply = Answer | Silence
+
+
+def _parsed(url: str) -> Url:
+    """Returns an empty Url for a bad one. The parser's error would repeat it, with its password."""
+    try:
+        return parse_url(url or "")
+    except LocationParseError:
+        return Url()
 
 
 class _Base(ABC):
@@ -34,64 +42,57 @@ class _Base(ABC):
         token: str | None = None,
         timeout: float = 1,
         tls: ssl.SSLContext | None = None,
+        max_in_flight: int = 512,
     ) -> None:
         """Checks the settings, and does not connect.
 
         url is the HTTP address of the region's agent, and domain that of the rules. on_failure decides if no agent
         answers within timeout seconds. token is the agent's client_token: settle, hits and override need it.
+        While max_in_flight checks await their answers, further ones are denied as "overloaded", whatever on_failure
+        says: a flood must not switch the limit off. Settlements, and calls of wait() that may wait, do not count.
         """
         token = (token or "").strip()  # it often comes from a file
+        address = _parsed(url)
         rules = {
-            "url must be like http://127.0.0.1:8080": re.match(r"https?://[^/]", url or ""),
+            "url must be like http://127.0.0.1:8080": address.scheme in ("http", "https") and address.host,
             "domain is empty": domain,
             'on_failure must be "allow" or "deny"': on_failure in ("allow", "deny"),
             "timeout must be a positive number of seconds": 0 < timeout < math.inf,
             "token must be printable ASCII": token.isascii() and token.isprintable(),
+            "max_in_flight must be at least 1": max_in_flight >= 1,
         }
         if problems := [problem for problem, kept in rules.items() if not kept]:
             raise InvalidError("quorate: " + "; ".join(problems))
-        self._domain, self._allow, self._timeout = domain, on_failure == "allow", timeout
-        self._away = False
-        self._open(
-            {
-                "base_url": url,
-                "headers": {"Content-Type": "application/json"}
-                | ({"Authorization": f"Bearer {token}"} if token else {}),
-                "verify": tls or (ssl.create_default_context() if url.startswith("https") else NO_AUTHORITY),
-                "trust_env": False,  # a proxy for the internet does not reach the agent
-                # Requests that queue for a connection would time out, and pass uncounted.
-                "limits": httpx.Limits(max_connections=None, max_keepalive_connections=100),
-            }
-        )
+        self._domain = domain
+        self._allow = on_failure == "allow"
+        self._timeout = timeout
+        self._flight = Flight(max_in_flight)
+        self._url = address._replace(auth=None).url.rstrip("/")  # errors show it
+        self._headers = {"Content-Type": "application/json"}
+        if address.auth:
+            user, _, password = address.auth.partition(":")
+            login = f"{unquote(user)}:{unquote(password)}"
+            self._headers["Authorization"] = "Basic " + base64.b64encode(login.encode()).decode()
+        elif token:
+            self._headers["Authorization"] = "Bearer " + token
+        self._open(tls)
 
     @abstractmethod
-    def _open(self, settings: Fields) -> None: ...
+    def _open(self, tls: ssl.SSLContext | None) -> None: ...
 
-    def _request(self, body: Fields, left: float) -> Fields:
+    def _request(self, path: str, body: Fields, left: float) -> tuple[str, dict[str, str], bytes, float]:
         """Returns the arguments of a post by a caller who waits for so many more seconds."""
         hold_ms = int(min(max(left, 0), MAX_HOLD) * 1000)
         timeout = self._timeout + hold_ms / 1000
-        return {
-            "content": json.dumps(body | {"wait_ms": hold_ms} if hold_ms else body),
-            "headers": {"X-Envoy-Expected-Rq-Timeout-Ms": str(int(timeout * 1000))},
-            "timeout": timeout,
-        }
-
-    def _heard(self, result: httpx.Response | Exception) -> Reply:
-        """Logs the beginning and the end of an outage."""
-        if isinstance(result, httpx.Response) and not result.is_server_error:
-            if self._away:
-                log.warning("quorate: the agent answers again")
-            self._away = False
-            return result
-        failure = repr(result) if isinstance(result, Exception) else f"status {result.status_code}: {result.text:.200}"
-        if not self._away:
-            log.warning("quorate: no agent answers: %s", failure.strip())
-        self._away = True
-        return failure
+        headers = self._headers | {"X-Envoy-Expected-Rq-Timeout-Ms": str(int(timeout * 1000))}
+        return self._url + path, headers, json.dumps(body | {"wait_ms": hold_ms} if hold_ms else body).encode(), timeout
 
     def _decision(self, reply: Reply) -> Decision:
-        return _wire.undecided(self._allow, reply) if isinstance(reply, str) else _wire.decision(reply)
+        if isinstance(reply, Answer):
+            return _wire.decision(reply)
+        if reply.ours:
+            return _wire.undecided(False, "overloaded", reply.cause)
+        return _wire.undecided(self._allow, "no_agent", reply.cause)
 
 
 def _hopeless(decision: Decision, deadline: float) -> bool:
@@ -101,44 +102,44 @@ def _hopeless(decision: Decision, deadline: float) -> bool:
 
 
 def _settlement(reply: Reply) -> Settlement:
-    if isinstance(reply, str):
-        log.error("quorate: a reservation is not settled: %s", reply.strip())
-        return Settlement("no_agent", failure=reply)
+    if isinstance(reply, Silence):
+        log.error("quorate: a reservation is not settled: %s", reply.cause)
+        return Settlement("no_agent", failure=reply.cause)
     return _wire.settlement(reply)
 
 
 class Client(_Base):
     """Asks an agent. Threads can share one client. Its timeout holds for connecting, and for the answer."""
 
-    def _open(self, settings: Fields) -> None:
-        self._http = httpx.Client(**settings)
+    def _open(self, tls: ssl.SSLContext | None) -> None:
+        self._http = Blocking(tls)
 
-    def check(self, descriptors: Descriptors, *, hits: int = 1, override: str | None = None) -> Decision:
+    def check(self, descriptors: Descriptors, *, hits: Hits = 1, override: Override = None) -> Decision:
         """Decides a request now. With 0 hits it only asks. override, like "10/minute", replaces the rules' limit."""
-        return self._decision(self._post("/v1/check", _wire.question(self._domain, descriptors, hits, override)))
+        return self._decide(_wire.question(self._domain, descriptors, hits, override))
 
-    def wait(self, descriptors: Descriptors, most: float, *, hits: int = 1, override: str | None = None) -> Decision:
+    def wait(self, descriptors: Descriptors, most: float, *, hits: Hits = 1, override: Override = None) -> Decision:
         """Returns when the request may go, or denies it as soon as that would take more than most seconds."""
         body, deadline = _wire.question(self._domain, descriptors, hits, override), time.monotonic() + most
-        while not _hopeless(d := self._decision(self._post("/v1/check", body, deadline - time.monotonic())), deadline):
+        while not _hopeless(d := self._decide(body, deadline - time.monotonic()), deadline):
             time.sleep(d.delay or d.retry_after)
             if d.allowed:
                 break
         return d
 
-    def reserve(self, descriptors: Descriptors, estimate: int, *, override: str | None = None) -> Decision:
+    def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """Checks an estimated cost, which settle() corrects later."""
         body = _wire.question(self._domain, descriptors, estimate, override) | {"reserve": True}
-        return self._decision(self._post("/v1/check", body))
+        return self._decide(body)
 
-    def settle(self, reservation: str | None, actual: int) -> Settlement:
+    def settle(self, reservation: str | None, actual: Hits) -> Settlement:
         """Replaces the estimate by the actual cost, in up to three tries. Calls within 10 minutes count once."""
         if not reservation:
             return Settlement("skipped")
         for pause in SETTLE_PAUSES:
             time.sleep(pause)
-            reply = self._post("/v1/settle", {"reservation": reservation, "actual": actual})
-            if not isinstance(reply, str):
+            reply = self._post("/v1/settle", {"reservation": reservation, "actual": _wire.amounts(actual)})
+            if isinstance(reply, Answer):
                 break
         return _settlement(reply)
 
@@ -151,55 +152,61 @@ class Client(_Base):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _post(self, path: str, body: Fields, left: float = 0) -> Reply:
+    def _decide(self, body: Fields, left: float = 0) -> Decision:
+        if left > 0:  # the agent bounds the requests that it holds
+            return self._decision(self._post("/v1/check", body, left))
+        if refusal := self._flight.enter():
+            return self._decision(refusal)
         try:
-            return self._heard(self._http.post(path, **self._request(body, left)))
-        except httpx.TransportError as error:
-            return self._heard(error)
+            return self._decision(self._post("/v1/check", body))
+        finally:
+            self._flight.leave()
+
+    def _post(self, path: str, body: Fields, left: float = 0) -> Reply:
+        began = time.monotonic()
+        return self._flight.heard(self._http.post(*self._request(path, body, left)), began)
 
 
 class AsyncClient(_Base):
-    """Client, for one event loop."""
+    """Client, for async code. Event loops can share one."""
 
-    def _open(self, settings: Fields) -> None:
-        self._http = httpx.AsyncClient(**settings)
+    def _open(self, tls: ssl.SSLContext | None) -> None:
+        self._http = Awaited(tls)
 
-    async def check(self, descriptors: Descriptors, *, hits: int = 1, override: str | None = None) -> Decision:
+    async def check(self, descriptors: Descriptors, *, hits: Hits = 1, override: Override = None) -> Decision:
         """See Client.check."""
-        return self._decision(await self._post("/v1/check", _wire.question(self._domain, descriptors, hits, override)))
+        return await self._decide(_wire.question(self._domain, descriptors, hits, override))
 
     async def wait(
-        self, descriptors: Descriptors, most: float, *, hits: int = 1, override: str | None = None
+        self, descriptors: Descriptors, most: float, *, hits: Hits = 1, override: Override = None
     ) -> Decision:
         """See Client.wait."""
         body, deadline = _wire.question(self._domain, descriptors, hits, override), time.monotonic() + most
-        while not _hopeless(
-            d := self._decision(await self._post("/v1/check", body, deadline - time.monotonic())), deadline
-        ):
+        while not _hopeless(d := await self._decide(body, deadline - time.monotonic()), deadline):
             await anyio.sleep(d.delay or d.retry_after)
             if d.allowed:
                 break
         return d
 
-    async def reserve(self, descriptors: Descriptors, estimate: int, *, override: str | None = None) -> Decision:
+    async def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """See Client.reserve."""
         body = _wire.question(self._domain, descriptors, estimate, override) | {"reserve": True}
-        return self._decision(await self._post("/v1/check", body))
+        return await self._decide(body)
 
-    async def settle(self, reservation: str | None, actual: int) -> Settlement:
+    async def settle(self, reservation: str | None, actual: Hits) -> Settlement:
         """See Client.settle. It also works in the `finally` of a stream whose customer has left."""
         if not reservation:
             return Settlement("skipped")
         with anyio.CancelScope(shield=True):
             for pause in SETTLE_PAUSES:
                 await anyio.sleep(pause)
-                reply = await self._post("/v1/settle", {"reservation": reservation, "actual": actual})
-                if not isinstance(reply, str):
+                reply = await self._post("/v1/settle", {"reservation": reservation, "actual": _wire.amounts(actual)})
+                if isinstance(reply, Answer):
                     break
         return _settlement(reply)
 
     async def aclose(self) -> None:
-        await self._http.aclose()
+        await self._http.close()
 
     async def __aenter__(self) -> "AsyncClient":
         return self
@@ -207,10 +214,16 @@ class AsyncClient(_Base):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
-    async def _post(self, path: str, body: Fields, left: float = 0) -> Reply:
-        request = self._request(body, left)
+    async def _decide(self, body: Fields, left: float = 0) -> Decision:
+        if left > 0:  # the agent bounds the requests that it holds
+            return self._decision(await self._post("/v1/check", body, left))
+        if refusal := self._flight.enter():
+            return self._decision(refusal)
         try:
-            with anyio.fail_after(request["timeout"]):
-                return self._heard(await self._http.post(path, **request))
-        except (httpx.TransportError, TimeoutError) as error:
-            return self._heard(error)
+            return self._decision(await self._post("/v1/check", body))
+        finally:
+            self._flight.leave()
+
+    async def _post(self, path: str, body: Fields, left: float = 0) -> Reply:
+        began = time.monotonic()
+        return self._flight.heard(await self._http.post(*self._request(path, body, left)), began)

@@ -1,10 +1,9 @@
 """What is sent to an agent, and what its answers mean."""
 
+import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
-
-import httpx
 
 Descriptor = Mapping[str, str | int | None]
 Descriptors = Descriptor | Sequence[Descriptor]
@@ -13,7 +12,24 @@ Descriptors = Descriptor | Sequence[Descriptor]
 A value is never interpreted, so it can be a customer's text. None is refused.
 """
 
+Hits = int | Sequence[int]
+"""One cost for all descriptors, or a list with one for each."""
+
+Override = str | Sequence[str | None] | None
+"""A limit in place of the rule's, like "10/minute": one for all descriptors, or a list with one or None for each."""
+
 Fields = dict[str, Any]
+
+FOR_THE_CALLER = ("x-ratelimit-delay-ms", "x-ratelimit-unmatched")  # and not for its customer
+
+
+@dataclass(frozen=True)
+class Answer:
+    """A response with a status below 500."""
+
+    status: int
+    headers: Mapping[str, str]
+    body: bytes
 
 
 class InvalidError(ValueError):
@@ -26,7 +42,7 @@ class Decision:
 
     allowed: bool
     reason: str
-    """The agent's, like "no_rule" if nothing matched, or "no_agent"."""
+    """The agent's, like "no_rule" if nothing matched, or else "no_agent" or "overloaded"."""
     rule: str | None = None
     remaining: int | None = None
     delay: float = 0
@@ -41,7 +57,9 @@ class Decision:
     reservation: str | None = field(default=None, repr=False)
     """What settle() takes. It contains the request's values: keep it from logs and customers."""
     failure: str | None = None
-    """Why no agent answered, if on_failure has decided."""
+    """Why no agent answered, if on_failure has decided, or why none was asked."""
+    unmatched: tuple[int, ...] = ()
+    """The positions of the descriptors that no rule matches, from 0."""
 
     def __bool__(self) -> bool:
         return self.allowed
@@ -49,7 +67,7 @@ class Decision:
 
 @dataclass(frozen=True)
 class Settlement:
-    """What settle() has changed, in hits."""
+    """What settle() has changed, in hits. Of a list of costs it has the largest charge and the largest refund."""
 
     outcome: Literal["settled", "repeated", "deferred", "skipped", "no_agent"]
     """The agent settles a "deferred" one when its Redis is back. A "skipped" one had no reservation."""
@@ -64,16 +82,20 @@ def listed(descriptors: Descriptors) -> Sequence[Descriptor]:
     return [descriptors] if isinstance(descriptors, Mapping) else descriptors
 
 
-def question(domain: str, descriptors: Descriptors, hits: int, override: str | None) -> Fields:
+def question(domain: str, descriptors: Descriptors, hits: Hits, override: Override) -> Fields:
     body: Fields = {
         "domain": domain,
         "descriptors": [{key: _text(key, value) for key, value in each.items()} for each in listed(descriptors)],
     }
     if hits != 1:  # the field needs the token
-        body["hits"] = hits
+        body["hits"] = amounts(hits)
     if override is not None:
-        body["override"] = override
+        body["override"] = override if isinstance(override, str) else list(override)
     return body
+
+
+def amounts(hits: Hits) -> int | list[int]:
+    return list(hits) if isinstance(hits, Sequence) else hits
 
 
 def _text(key: str, value: object) -> str:
@@ -84,10 +106,10 @@ def _text(key: str, value: object) -> str:
     raise InvalidError(f"quorate: the value of {key} must be a str or an int, not {type(value).__name__}")
 
 
-def decision(reply: httpx.Response) -> Decision:
+def decision(reply: Answer) -> Decision:
     body = _fields(reply)
-    allowed = reply.status_code == 200 and body.get("allowed") is True
-    if not allowed and not (reply.status_code == 429 and body.get("retry_after_s")):
+    allowed = reply.status == 200 and body.get("allowed") is True
+    if not allowed and not (reply.status == 429 and body.get("retry_after_s")):
         raise _invalid(reply)
     return Decision(
         allowed=allowed,
@@ -97,38 +119,44 @@ def decision(reply: httpx.Response) -> Decision:
         delay=body.get("delay_ms", 0) / 1000,
         retry_after=body.get("retry_after_s", 0),
         never=body.get("never", False),
-        headers={
-            name: value
-            for name, value in reply.headers.items()
-            if name == "retry-after" or ("ratelimit" in name and name != "x-ratelimit-delay-ms")
-        },
+        headers=_for_the_customer(reply.headers),
         problem={} if allowed else body,
         reservation=body.get("reservation"),
+        unmatched=tuple(body.get("unmatched", ())),
     )
 
 
-def undecided(allow: bool, failure: str) -> Decision:
+def _for_the_customer(headers: Mapping[str, str]) -> dict[str, str]:
+    lowered = ((name.lower(), value) for name, value in headers.items())
+    return {
+        name: value
+        for name, value in lowered
+        if name == "retry-after" or ("ratelimit" in name and name not in FOR_THE_CALLER)
+    }
+
+
+def undecided(allow: bool, reason: str, failure: str) -> Decision:
     if allow:
-        return Decision(True, "no_agent", failure=failure)
+        return Decision(True, reason, failure=failure)
     problem = {"title": "Service Unavailable", "status": 503, "detail": "the rate limit cannot be checked now"}
-    return Decision(False, "no_agent", retry_after=1, headers={"retry-after": "1"}, problem=problem, failure=failure)
+    return Decision(False, reason, retry_after=1, headers={"retry-after": "1"}, problem=problem, failure=failure)
 
 
-def settlement(reply: httpx.Response) -> Settlement:
+def settlement(reply: Answer) -> Settlement:
     body = _fields(reply)
-    if not reply.is_success or "outcome" not in body:
+    if reply.status >= 300 or "outcome" not in body:
         raise _invalid(reply)
     return Settlement(body["outcome"], body["charged"], body["refunded"], body["uncharged"])
 
 
-def _fields(reply: httpx.Response) -> Fields:
+def _fields(reply: Answer) -> Fields:
     try:
-        body = reply.json()
+        body = json.loads(reply.body)
     except ValueError:
         return {}
     return body if isinstance(body, dict) else {}
 
 
-def _invalid(reply: httpx.Response) -> InvalidError:
+def _invalid(reply: Answer) -> InvalidError:
     detail = _fields(reply).get("detail", "this is no answer of an agent; check the URL")
-    return InvalidError(f"quorate: status {reply.status_code}: {detail}")
+    return InvalidError(f"quorate: status {reply.status}: {detail}")

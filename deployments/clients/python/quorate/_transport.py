@@ -1,0 +1,148 @@
+"""How a question reaches the agent: by urllib3 from threads, and by aiohttp from event loops.
+
+Neither obeys HTTP_PROXY, because a proxy for the internet does not reach the agent, and must not see the token.
+Neither bounds its connections, because a call that queued for one would time out and pass uncounted.
+"""
+
+import asyncio
+import errno
+import ssl
+from collections.abc import AsyncGenerator, Mapping
+from dataclasses import dataclass
+
+import aiohttp
+import anyio
+import urllib3
+
+from ._wire import Answer
+
+IDLE_CONNECTIONS = 100  # that threads keep open
+TICKS = 20  # into which a timeout is cut
+
+
+@dataclass(frozen=True)
+class Silence:
+    """Why there is no answer."""
+
+    cause: str
+    ours: bool = False
+    """This process has no room for the call, so the agent is not to blame."""
+
+
+def _silence(error: BaseException) -> Silence:
+    cause: BaseException | None = error
+    while cause and getattr(cause, "errno", None) not in (errno.EMFILE, errno.ENFILE):
+        cause = cause.__cause__
+    # Not repr(): that of some errors has the header fields of the request, and so the token.
+    return Silence(f"{type(error).__name__}: {error}", ours=cause is not None)
+
+
+def _answer(status: int, headers: Mapping[str, str], body: bytes) -> Answer | Silence:
+    if status >= 500:
+        return Silence(f"status {status}: {body[:200].decode(errors='replace').strip()}")
+    return Answer(status, headers, body)
+
+
+class Blocking:
+    """Threads can share it. The timeout holds for connecting, and for the answer."""
+
+    def __init__(self, tls: ssl.SSLContext | None) -> None:
+        self._pool = urllib3.PoolManager(maxsize=IDLE_CONNECTIONS, ssl_context=tls, retries=False)
+
+    def post(self, url: str, headers: dict[str, str], body: bytes, seconds: float) -> Answer | Silence:
+        try:
+            response = self._pool.urlopen("POST", url, redirect=False, body=body, headers=headers, timeout=seconds)
+        except urllib3.exceptions.HTTPError as error:
+            return _silence(error)
+        return _answer(response.status, response.headers, response.data)
+
+    def close(self) -> None:
+        self._pool.clear()
+
+
+class _Patience:
+    """Cancels a scope after a timeout, of which a stall of the event loop uses up only one tick.
+
+    A flood keeps the loop busy for seconds. The agent has long answered then, and a plain timeout would call it away.
+    """
+
+    def __init__(self, loop: asyncio.AbstractEventLoop, scope: anyio.CancelScope, seconds: float) -> None:
+        self._loop = loop
+        self._scope = scope
+        self._tick = seconds / TICKS
+        self._timer = loop.call_later(self._tick, self._count, TICKS - 1)
+
+    def _count(self, left: int) -> None:
+        if left:
+            self._timer = self._loop.call_later(self._tick, self._count, left - 1)
+        else:
+            self._scope.cancel()
+
+    def stop(self) -> None:
+        self._timer.cancel()
+
+
+Keeper = AsyncGenerator[None, None]
+
+
+async def _keep(session: aiohttp.ClientSession) -> Keeper:
+    """Closes a session with its event loop: before a loop ends, it closes the generators that it has started."""
+    try:
+        yield
+    finally:
+        await session.close()
+
+
+class Awaited:
+    """Each event loop gets its own connections. Starlette's TestClient makes a loop for each request."""
+
+    def __init__(self, tls: ssl.SSLContext | None) -> None:
+        self._tls = tls
+        self._sessions: dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, Keeper]] = {}
+        self._in_threads = Blocking(tls)  # for Trio, on which aiohttp does not run
+
+    async def post(self, url: str, headers: dict[str, str], body: bytes, seconds: float) -> Answer | Silence:
+        loop = _running_loop()
+        if loop is None:
+            return await anyio.to_thread.run_sync(self._in_threads.post, url, headers, body, seconds)
+        session = await self._session(loop)
+        with anyio.CancelScope() as scope:
+            patience = _Patience(loop, scope, seconds)
+            try:
+                async with session.post(url, data=body, headers=headers, allow_redirects=False) as response:
+                    return _answer(response.status, response.headers, await response.read())
+            except (aiohttp.ClientError, OSError) as error:
+                return _silence(error)
+            finally:
+                patience.stop()
+        return Silence(f"no answer within {seconds:g} s")
+
+    async def _session(self, loop: asyncio.AbstractEventLoop) -> aiohttp.ClientSession:
+        if known := self._sessions.get(loop):
+            return known[0]
+        for other in list(self._sessions):
+            if other.is_closed():
+                self._sessions.pop(other, None)
+        session = aiohttp.ClientSession(
+            connector=aiohttp.TCPConnector(limit=0, ssl=self._tls or True),
+            cookie_jar=aiohttp.DummyCookieJar(),
+            timeout=aiohttp.ClientTimeout(total=None),
+        )
+        keeper = _keep(session)
+        self._sessions[loop] = (session, keeper)
+        await anext(keeper)
+        return session
+
+    async def close(self) -> None:
+        """Closes the connections of this loop. Those of others end with them."""
+        self._in_threads.close()
+        loop = _running_loop()
+        if loop and (known := self._sessions.pop(loop, None)):
+            await known[1].aclose()
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
