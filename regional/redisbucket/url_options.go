@@ -24,13 +24,15 @@ type urlOptions struct {
 	refused []string
 }
 
+var errCutPassword = errors.New("has an @ after its ?: write a ? in the password as %3F")
+
 // parseOptions reads the query of a URL for a store at a.
 func (a *address) parseOptions(query string) error {
 	if query == "" {
 		return nil
 	}
 	if a.kind != single && strings.Contains(query, "@") {
-		return errors.New("has an @ after its ?: write a ? in the password as %3F")
+		return errCutPassword
 	}
 	q, _ := url.ParseQuery(query) // go-redis skips malformed pairs, too
 	if text := q.Get("sharded"); q.Has("sharded") {
@@ -48,6 +50,9 @@ func (a *address) parseOptions(query string) error {
 		scheme = "rediss"
 	}
 	o, err := redis.ParseURL(scheme + "://host?" + q.Encode())
+	if err != nil && strings.Contains(query, "@") { // err would show the rest of the password
+		return errCutPassword
+	}
 	if err != nil {
 		return fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
 	}

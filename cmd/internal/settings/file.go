@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -24,6 +25,8 @@ func (s *Settings) applyFile(path string) Problems {
 	switch err := d.Decode(&doc); {
 	case errors.Is(err, io.EOF): // empty, or comments only
 		return nil
+	case err != nil && strings.Contains(err.Error(), "unknown anchor"): // it would show the value, which may be a secret
+		return Problems{{path, "a value begins with *, which YAML reads as a reference: put it in quotes"}}
 	case err != nil:
 		return Problems{{path, err.Error()}}
 	}

@@ -1,0 +1,20 @@
+package settings
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestASecretThatLooksLikeAReferenceIsNotShown(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "agent.yaml")
+	if err := os.WriteFile(path, []byte("token: *hush\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	said := fmt.Sprint(new(Settings).applyFile(path))
+	if strings.Contains(said, "hush") || !strings.Contains(said, "quotes") {
+		t.Errorf("have %s", said)
+	}
+}
