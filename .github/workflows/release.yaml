@@ -15,6 +15,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version-file: go.mod}
       - run: make reproducible PLATFORMS="linux/amd64 linux/arm64 darwin/arm64"
+      - run: make client-packages
       - name: publish the images
         run: |
           go run github.com/google/go-containerregistry/cmd/crane@v0.22.1 auth login ghcr.io -u "$GITHUB_ACTOR" -p "$GH_TOKEN"
