@@ -3,11 +3,13 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
@@ -27,6 +29,8 @@ type agentBenchOptions struct {
 	time        time.Duration
 	peer        string
 	profile     string
+	binaries    string
+	jobs        jobOptions
 	format      output.Format
 }
 
@@ -35,7 +39,13 @@ func agentBenchCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bench-agent",
 		Short: "Measure what a decision of an agent costs on this machine",
-		Long: `bench-agent sends requests over gRPC and HTTP to a real agent with a real redis-server or
+		Long: `bench-agent first measures jobs, in which the CPU time of all processes counts. The "real job"
+has a rate and a monthly budget for each customer, in three regions with three coordinators.
+The others are "real job at 150 a second", "rate alone", "real job with records" and "rates on
+a cluster". A round with a denied request or a decision without Redis is marked NOT CLEAN.
+Give --binaries for figures that you publish: this program's own coordinators log more.
+
+Then it sends requests over gRPC and HTTP to one real agent with a real redis-server or
 Redis Cluster, with and without prefetched tokens, and with budgets that a real coordinator
 books. For comparison it also measures an RLS handler that decides nothing, an agent that
 makes one script call for each request, and with --peer another RLS server. It prints
@@ -48,24 +58,28 @@ median of --concurrency and fewer systems, and some only full load.
 
 The command of --peer gets its Redis in $REDIS (host:port, with commas for a cluster), single
 or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and that of /json in $HTTP_PORT.
-It is left out of the workloads that it does not serve.
+It is left out of the workloads that it does not serve. sim/agentbench/ratelimit.sh runs
+envoyproxy/ratelimit with its cheapest settings, and with the rules in $PEER_RULES.
 
 On a busy machine, use only the ratios.`,
 		Example: `  quorate-sim bench-agent
+  quorate-sim bench-agent --workload 'real job' --binaries bin --job-time 2s --warm-up 2s --profiles profiles
   quorate-sim bench-agent --workload 'hot key' --concurrency 50 --rounds 5 -o json
   quorate-sim bench-agent --workload '10k keys' --concurrency 200 --system quorate --full-load-only --cpuprofile cpu.pprof`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return runAgentBench(c, o) },
 	}
 	f := c.Flags()
-	f.StringArrayVar(&o.workloads, "workload", nil, "only the workload of this `NAME`; may be repeated")
+	f.StringArrayVar(&o.workloads, "workload", nil, "only the job or workload of this `NAME`; may be repeated")
 	f.StringArrayVar(&o.systems, "system", nil, "only the system of this `NAME`, and nothing in process; may be repeated")
 	f.BoolVar(&o.fullLoad, "full-load-only", false, "do not measure at half and at a tenth of the best rate")
 	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "how many callers ask at the same time")
 	f.IntVar(&o.rounds, "rounds", 3, "how often everything is measured")
-	f.DurationVar(&o.time, "time", time.Second, "how long one measurement takes")
+	f.DurationVar(&o.time, "time", time.Second, "how long one measurement of a workload takes")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server of this shell `COMMAND`; it gets its Redis in $REDIS and the port to open in $PORT")
-	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; with --system, of the agent that is last in the table")
+	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; with --system, of the agent that is last in the table; workloads then ignore --binaries")
+	f.StringVar(&o.binaries, "binaries", "", "run the quorate-agent and quorate-coordinator in this `DIR`")
+	o.jobs.addFlags(f)
 	output.AddFlag(c, f, &o.format)
 	// It fails only if the flag has a completion already.
 	_ = c.RegisterFlagCompletionFunc("workload", func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -78,13 +92,14 @@ On a busy machine, use only the ratios.`,
 func agentSystemNames() []string { return append(slices.Clone(agentbench.Systems), agentbench.Peer) }
 
 func agentWorkloadNames() (names []string) {
+	names = agentbench.Jobs()
 	for _, w := range agentbench.Workloads() {
 		names = append(names, w.Name)
 	}
 	return names
 }
 
-func (o agentBenchOptions) validate() error {
+func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 	usage := func(format string, args ...any) error {
 		return cli.Fail(cli.Usage, fmt.Errorf(format, args...), "See quorate-sim bench-agent --help.")
 	}
@@ -107,29 +122,61 @@ func (o agentBenchOptions) validate() error {
 		return usage("--time %s: at least 10ms are needed", o.time)
 	case len(o.concurrency) == 0 || slices.Min(o.concurrency) < 1:
 		return usage("--concurrency: give one or more numbers above 0")
+	case o.jobs.time < 10*time.Millisecond:
+		return usage("--job-time %s: at least 10ms are needed", o.jobs.time)
+	case o.jobs.customers < 1:
+		return usage("--customers %d: at least one is needed", o.jobs.customers)
+	case o.jobs.profiles != "" && len(o.jobNames()) == 0:
+		return usage("--profiles is for jobs; a workload takes --cpuprofile")
+	case o.profile != "" && o.onlyJobs():
+		return usage("--cpuprofile is for workloads; a job takes --profiles")
+	case flags.Changed("time") && o.onlyJobs():
+		return usage("--time is for workloads; a job takes --job-time")
+	case flags.Changed("concurrency") && o.onlyJobs():
+		return usage("--concurrency is for workloads; a job has its own number of callers")
+	}
+	if err := checkBinaries(o.binaries); err != nil {
+		return usage("--binaries %s: %w; make build puts the programs into bin", o.binaries, err)
 	}
 	return nil
 }
 
 func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
-	if err := o.validate(); err != nil {
+	if err := o.validate(c.Flags()); err != nil {
 		return err
+	}
+	if o.binaries != "" { // with "." the programs would be looked for in $PATH
+		o.binaries, _ = filepath.Abs(o.binaries) // validate has done the same
 	}
 	cfg := agentbench.Config{
 		Workloads: agentbench.Workloads(), Systems: o.systems, Concurrency: o.concurrency, FullLoadOnly: o.fullLoad, Abridged: len(o.workloads) == 0,
 		Rounds: o.rounds, Time: o.time, Profile: o.profile, Peer: o.peer,
+	}
+	if o.profile == "" { // only this program's own agent writes that profile
+		cfg.Binaries = o.binaries
 	}
 	if len(o.workloads) > 0 {
 		cfg.Workloads = slices.DeleteFunc(cfg.Workloads, func(w agentbench.Workload) bool { return !slices.Contains(o.workloads, w.Name) })
 	}
 	stderr := c.ErrOrStderr()
 	cfg.PeerLeftOut = func(workload, why string) { fmt.Fprintf(stderr, "The peer is left out of %q: %s.\n", workload, why) }
+	jobs := o.jobConfig()
+	jobs.PeerLeftOut = cfg.PeerLeftOut
 	if logging.Terminal(stderr) {
+		jobs.Progress = func(what string) { fmt.Fprintf(stderr, "\r\x1b[K%s", what) }
 		cfg.Progress = func(done, all int, what string) { fmt.Fprintf(stderr, "\r\x1b[K%d/%d %s", done, all, what) }
 		defer fmt.Fprint(stderr, "\r\x1b[K")
 	}
 	began := time.Now()
-	results, err := agentbench.Run(c.Context(), cfg)
+	jobResults, err := agentbench.RunJobs(c.Context(), jobs)
+	var results []agentbench.Result
+	switch {
+	case err != nil:
+	case !o.onlyJobs():
+		results, err = agentbench.Run(c.Context(), cfg)
+	case len(jobResults) == 0:
+		err = errors.New("none of the systems can run these jobs")
+	}
 	if err == nil {
 		err = c.Context().Err()
 	}
@@ -137,14 +184,14 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 		return cli.Fail(cli.Unavailable, errors.Join(errors.New("nothing was measured"), err), "")
 	}
 	var inProcess []agentbench.Process
-	if len(o.systems) == 0 {
+	if len(o.systems) == 0 && !o.onlyJobs() {
 		if inProcess, err = agentbench.InProcess(o.rounds, o.time/5); err != nil {
 			return err
 		}
 	}
 	all := agentbench.Report{
 		Origin: report.Here(version.String(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,
-		Results: results, InProcess: inProcess,
+		Jobs: jobResults, Results: results, InProcess: inProcess,
 	}
 	return output.Write(c.OutOrStdout(), o.format, all, all.WriteTable)
 }

@@ -75,6 +75,12 @@ func TestBenchAgentBadUsage(t *testing.T) {
 		{"no round", []string{"--rounds", "0"}, "--rounds 0"},
 		{"nobody asks", []string{"--concurrency", "0"}, "--concurrency"},
 		{"no time", []string{"--time", "1us"}, "--time 1µs"},
+		{"no time for a job", []string{"--job-time", "1us"}, "--job-time 1µs"},
+		{"no customer", []string{"--customers", "0"}, "--customers 0"},
+		{"no binaries", []string{"--binaries", t.TempDir()}, "quorate-agent"},
+		{"the time of workloads for a job", []string{"--workload", "real job", "--time", "1s"}, "--job-time"},
+		{"the profile of workloads for a job", []string{"--workload", "real job", "--cpuprofile", "f"}, "--profiles"},
+		{"the profiles of jobs for a workload", []string{"--workload", "hot key", "--profiles", "d"}, "--cpuprofile"},
 	} {
 		code, stdout, stderr := run(t.Context(), append([]string{"bench-agent"}, tt.args...)...)
 		if code != cli.Usage || !strings.Contains(stderr, tt.want) || stdout != "" {

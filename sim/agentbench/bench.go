@@ -26,6 +26,9 @@ type Config struct {
 	// Peer, if set, is the shell command of another RLS server that is measured, too: see
 	// startPeer. It must know the domain and the descriptors of Rules.
 	Peer string
+	// Binaries, if set, is a directory with quorate-agent and quorate-coordinator. They run in the place of this
+	// program's own, except in Empty and Each. Profile must then be empty.
+	Binaries string
 	// Profile, if set, is the file for a CPU profile of the agent that is last in the first
 	// workload's rows: Quorate, unless Systems leaves it out.
 	Profile string
@@ -68,6 +71,9 @@ func (r Result) PerCPUSecond() float64 { return 1e6 / (r.ServerUS + r.RedisUS) }
 
 // Run measures everything and returns the medians.
 func Run(ctx context.Context, cfg Config) (results []Result, err error) {
+	if cfg.Profile != "" && cfg.Binaries != "" {
+		return nil, errors.New("write profile: a workload has one only of this program's own agent, not of binaries")
+	}
 	var plan []rows
 	for _, w := range cfg.Workloads {
 		plan = append(plan, cfg.rows(w))
@@ -77,7 +83,7 @@ func Run(ctx context.Context, cfg Config) (results []Result, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, b.systems.stop()) }()
-	if err := b.systems.start(ctx, cfg.Peer); err != nil {
+	if err := b.systems.start(ctx, programs{peer: cfg.Peer, binaries: cfg.Binaries}); err != nil {
 		return nil, err
 	}
 	for i := range plan {
@@ -200,8 +206,7 @@ func median(runs []Result) Result {
 		for i := range runs {
 			v = append(v, *f(&runs[i]))
 		}
-		slices.Sort(v)
-		*f(&r) = (v[(len(v)-1)/2] + v[len(v)/2]) / 2
+		*f(&r) = middle(v)
 	}
 	of(func(r *Result) *float64 { return &r.PerSecond })
 	of(func(r *Result) *float64 { return &r.ServerUS })

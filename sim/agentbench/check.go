@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -79,22 +77,4 @@ func checkBooked(ctx context.Context, all systems) error {
 		}
 	}
 	return nil
-}
-
-// metrics returns the text of /metrics at an admin address.
-func metrics(ctx context.Context, admin string) (string, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+admin+"/metrics", nil)
-	if err != nil {
-		return "", fmt.Errorf("read metrics: %w", err)
-	}
-	answer, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return "", fmt.Errorf("read metrics: %w", err)
-	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		return "", fmt.Errorf("read metrics: %w", err)
-	}
-	return string(text), nil
 }

@@ -8,9 +8,10 @@ import (
 )
 
 // startCoordinator starts the cluster of the system onBudgets: one node, whose rules are Rules by the month.
-func startCoordinator(ctx context.Context) (*live.World, error) {
+func startCoordinator(ctx context.Context, binaries string) (*live.World, error) {
 	return live.Start(ctx, live.Options{
 		Coordinators: 1, Regions: []live.RegionSpec{{Name: "here", Store: live.StoreNone}},
-		Rules: strings.ReplaceAll(Rules, "unit: second", "unit: month"),
+		Binaries: binaries,
+		Rules:    strings.ReplaceAll(Rules, "unit: second", "unit: month"),
 	})
 }

@@ -12,6 +12,9 @@
 // turn, and the figures are medians over the rounds. On a shared machine only their ratios are
 // meaningful.
 //
-// A run fails unless every figure is of the decisions that its workload names: an error, an answer
+// A run of workloads fails unless every figure is of the decisions that its workload names: an error, an answer
 // without a limit, an unexpected denial or a decision by a fallback ends it.
+//
+// RunJobs measures a whole installation instead: three regions, each with an agent and a Redis, and three
+// coordinators. It counts the CPU time of all nine processes, and reports each round that had a denial or a fallback.
 package agentbench

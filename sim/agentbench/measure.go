@@ -11,8 +11,9 @@ import (
 
 // usage is what a system has used.
 type usage struct {
-	server time.Duration
-	redis  work
+	server       time.Duration
+	redis        work
+	coordinators time.Duration // in jobs only
 }
 
 // usage returns what the system has used so far.
@@ -25,9 +26,12 @@ func (s *system) usage() (u usage, err error) {
 }
 
 func (u usage) since(before usage) usage {
-	return usage{u.server - before.server, work{
-		cpu: u.redis.cpu - before.redis.cpu, calls: u.redis.calls - before.redis.calls, commands: u.redis.commands - before.redis.commands,
-	}}
+	u.server -= before.server
+	u.coordinators -= before.coordinators
+	u.redis.cpu -= before.redis.cpu
+	u.redis.calls -= before.redis.calls
+	u.redis.commands -= before.redis.commands
+	return u
 }
 
 // measure puts the load of a plan on the system, after a short warm-up with other draws.

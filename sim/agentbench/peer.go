@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -22,6 +23,7 @@ var errPeerSilent = errors.New("start peer: nothing listens")
 //	REDIS_TYPE  single or cluster
 //	PORT        the gRPC port, which it must open within ten seconds
 //	HTTP_PORT   the port of POST /json, which it may open within a second after that
+//	PEER_RULES  a directory whose ratelimit/config has the benchmark's rules, as envoyproxy/ratelimit reads them
 func startPeer(command string, redis nodes) (*process, error) {
 	grpcPort, err := redistest.HoldPort()
 	if err != nil {
@@ -41,19 +43,20 @@ func startPeer(command string, redis nodes) (*process, error) {
 	if len(redis) > 1 {
 		kind = "cluster"
 	}
-	// With exec the server replaces the shell, so that its CPU time can be read.
-	cmd := exec.Command("sh", "-c", "exec "+command)
-	cmd.Env = append(os.Environ(), "REDIS="+strings.Join(addrs, ","), "REDIS_TYPE="+kind,
-		"PORT="+strconv.Itoa(grpcPort.Number), "HTTP_PORT="+strconv.Itoa(httpPort.Number))
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	stdin, err := cmd.StdinPipe()
+	rules, err := writePeerRules()
 	if err != nil {
 		return nil, fmt.Errorf("start peer: %w", err)
 	}
-	if err := cmd.Start(); err != nil {
+	// With exec the server replaces the shell, so that its CPU time can be read.
+	cmd := exec.Command("sh", "-c", "exec "+command)
+	cmd.Env = append(os.Environ(), "REDIS="+strings.Join(addrs, ","), "REDIS_TYPE="+kind,
+		"PORT="+strconv.Itoa(grpcPort.Number), "HTTP_PORT="+strconv.Itoa(httpPort.Number), "PEER_RULES="+rules)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	p := &process{cmd: cmd, ports: ports{grpc: grpcPort.Addr()}}
+	p.held = append(p.held, func() { _ = os.RemoveAll(rules) })
+	if err := p.launch(); err != nil {
 		return nil, fmt.Errorf("start peer: %w", err)
 	}
-	p := &process{cmd: cmd, stdin: stdin, ports: ports{grpc: grpcPort.Addr()}}
 	if !opens(p.grpc, 10*time.Second) {
 		return nil, errors.Join(fmt.Errorf("%w at %s: does %q open $PORT?", errPeerSilent, p.grpc, command), p.stop())
 	}
@@ -61,6 +64,23 @@ func startPeer(command string, redis nodes) (*process, error) {
 		p.http = httpPort.Addr()
 	}
 	return p, nil
+}
+
+// writePeerRules returns a new directory for $PEER_RULES.
+func writePeerRules() (string, error) {
+	root, err := os.MkdirTemp("", "quorate-peer-")
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(root, "ratelimit", "config")
+	err = os.MkdirAll(dir, 0o755)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "bench.yaml"), []byte(peerRules), 0o644)
+	}
+	if err != nil {
+		return "", errors.Join(err, os.RemoveAll(root))
+	}
+	return root, nil
 }
 
 // opens reports whether something listens at addr within patience.

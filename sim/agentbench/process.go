@@ -17,7 +17,8 @@ type process struct {
 	cmd   *exec.Cmd
 	stdin io.Closer
 	ports
-	ends bool // the process ends when stdin is closed
+	ends bool     // the process ends when stdin is closed
+	held []func() // each frees something that the process needs until it has ended
 }
 
 // ports are the addresses of a server, "" for those that it does not have.
@@ -62,16 +63,35 @@ func start(r role) (*process, error) {
 	return p, nil
 }
 
+// launch starts the command. If that fails, nothing is held any more.
+func (p *process) launch() (err error) {
+	p.stdin, err = p.cmd.StdinPipe()
+	if err == nil {
+		err = p.cmd.Start()
+	}
+	if err != nil {
+		p.release()
+	}
+	return err
+}
+
+func (p *process) release() {
+	for _, free := range p.held {
+		free()
+	}
+}
+
 // stop ends the process.
 func (p *process) stop() error {
+	defer p.release()
+	force := time.AfterFunc(10*time.Second, func() { _ = p.cmd.Process.Kill() })
+	defer force.Stop()
 	_ = p.stdin.Close()
 	if !p.ends {
 		_ = p.cmd.Process.Signal(syscall.SIGTERM)
 		_ = p.cmd.Wait() // a peer may end with any exit code
 		return nil
 	}
-	force := time.AfterFunc(10*time.Second, func() { _ = p.cmd.Process.Kill() })
-	defer force.Stop()
 	if err := p.cmd.Wait(); err != nil {
 		return fmt.Errorf("stop a server: %w", err)
 	}

@@ -2,6 +2,7 @@ package agentbench
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -39,6 +40,23 @@ func (n nodes) stop() (err error) {
 		err = errors.Join(err, s.Stop())
 	}
 	return err
+}
+
+// memory returns the bytes that all nodes have allocated.
+func (n nodes) memory() (bytes int, err error) {
+	for _, s := range n {
+		info, err := s.Do("INFO", "memory")
+		if err != nil {
+			return 0, err
+		}
+		_, rest, _ := strings.Cut(info, "used_memory:")
+		var used int
+		if _, err := fmt.Sscan(rest, &used); err != nil {
+			return 0, fmt.Errorf("read used_memory of Redis: %w", err)
+		}
+		bytes += used
+	}
+	return bytes, nil
 }
 
 // work is what all nodes of a Redis have done so far.

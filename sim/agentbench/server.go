@@ -1,18 +1,16 @@
 package agentbench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"net/http"
 	"os"
 	"runtime/pprof"
+	"strings"
 	"time"
-
-	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
-	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional"
@@ -37,26 +35,33 @@ const (
 var Systems = []string{Empty, Each, Exact, onBudgets, Quorate}
 
 // Environment variables for a server of a benchmark: the system that it runs, the addresses of its
-// Redis and its coordinator, and the file for its CPU profile.
+// Redis and its coordinators, its region, and the file for its CPU profile.
 const (
 	roleVariable    = "QUORATE_BENCH_SERVER"
 	redisVariable   = "QUORATE_BENCH_REDIS"
 	leaderVariable  = "QUORATE_BENCH_COORDINATOR"
+	regionVariable  = "QUORATE_BENCH_REGION"
 	profileVariable = "QUORATE_BENCH_PROFILE"
 )
 
 // role is what a server is told in these variables.
-type role struct{ system, redis, coordinator, profile string }
+type role struct{ system, redis, coordinator, region, profile string }
 
 func (r role) environment() []string {
-	return []string{roleVariable + "=" + r.system, redisVariable + "=" + r.redis, leaderVariable + "=" + r.coordinator, profileVariable + "=" + r.profile}
+	return []string{
+		roleVariable + "=" + r.system, redisVariable + "=" + r.redis, leaderVariable + "=" + r.coordinator,
+		regionVariable + "=" + r.region, profileVariable + "=" + r.profile,
+	}
 }
 
 // Main runs a server and does not return if a benchmark has started this process as one. Otherwise
 // it does nothing.
 func Main() {
 	live.Main() // for the coordinator
-	r := role{system: os.Getenv(roleVariable), redis: os.Getenv(redisVariable), coordinator: os.Getenv(leaderVariable), profile: os.Getenv(profileVariable)}
+	r := role{
+		system: os.Getenv(roleVariable), redis: os.Getenv(redisVariable), coordinator: os.Getenv(leaderVariable),
+		region: os.Getenv(regionVariable), profile: os.Getenv(profileVariable),
+	}
 	if r.system == "" {
 		return
 	}
@@ -98,8 +103,10 @@ const redisTimeout = 5 * time.Second
 
 // agentConfig returns the configuration that quorate-agent has by default, but for redisTimeout and the log.
 func agentConfig(r role) regional.Config {
+	region := cmp.Or(r.region, "here")
 	cfg := regional.Config{
-		Region: "here", Agent: "bench", Coordinators: []string{r.coordinator}, Redis: r.redis, RedisTimeout: redisTimeout,
+		Region: region, Agent: "bench-" + region, Coordinators: strings.Split(r.coordinator, ","),
+		Redis: r.redis, RedisTimeout: redisTimeout,
 		GRPCAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", AdminAddr: "127.0.0.1:0", Reflection: true,
 		Exact: r.system == Each || r.system == Exact,
 	}
@@ -112,6 +119,7 @@ func agentConfig(r role) regional.Config {
 
 // serve runs a system until ctx ends. It prints its addresses when it is ready.
 func serve(ctx context.Context, r role, out io.Writer) (err error) {
+	regional.TuneProcess()
 	if r.system == Empty {
 		return serveEmpty(ctx, out)
 	}
@@ -127,7 +135,6 @@ func serve(ctx context.Context, r role, out io.Writer) (err error) {
 			return err
 		}
 	}
-	regional.TuneProcess()
 	a, err := regional.New(cfg)
 	if err != nil {
 		return err
@@ -179,33 +186,4 @@ func configuration() ([]byte, error) {
 		Version: 1, Sources: []quota.Source{{Name: "bench.yaml", Text: Rules}},
 		Shares: quota.Shares{{Region: "here", Weight: 1}},
 	}, "here", nil)
-}
-
-// empty is the handler that decides nothing.
-type empty struct {
-	rls.UnimplementedRateLimitServiceServer
-}
-
-func (empty) ShouldRateLimit(context.Context, *rls.RateLimitRequest) (*rls.RateLimitResponse, error) {
-	return &rls.RateLimitResponse{OverallCode: rls.RateLimitResponse_OK}, nil
-}
-
-func (empty) ServeHTTP(http.ResponseWriter, *http.Request) {}
-
-func serveEmpty(ctx context.Context, out io.Writer) error {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return fmt.Errorf("open port: %w", err)
-	}
-	web, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return errors.Join(fmt.Errorf("open port: %w", err), l.Close())
-	}
-	defer func() { _ = web.Close() }()
-	go func() { _ = http.Serve(web, empty{}) }() // until web is closed
-	s := grpc.NewServer()
-	rls.RegisterRateLimitServiceServer(s, empty{})
-	context.AfterFunc(ctx, s.Stop)
-	ports{grpc: l.Addr().String(), http: web.Addr().String()}.announce(out)
-	return s.Serve(l)
 }

@@ -16,6 +16,8 @@ type system struct {
 	name    string
 	layout  layout
 	profile string // the file for its CPU profile, "" for none
+	// An agent of a deployment has a region, and the addresses of the coordinators with commas between them.
+	region, coordinators string
 
 	server  *process
 	redis   nodes                 // none for Empty
@@ -62,11 +64,11 @@ func systemsOf(plan []rows, profile string) (all systems, err error) {
 }
 
 // start starts all at the same time, because a cluster takes seconds. After an error, stop ends what runs.
-func (all systems) start(ctx context.Context, peer string) error {
+func (all systems) start(ctx context.Context, p programs) error {
 	errs := make([]error, len(all))
 	var wg sync.WaitGroup
 	for i, s := range all {
-		wg.Go(func() { errs[i] = s.start(ctx, peer) })
+		wg.Go(func() { errs[i] = s.start(ctx, p) })
 	}
 	wg.Wait()
 	for i, s := range all {
@@ -85,22 +87,25 @@ func (all systems) stop() (err error) {
 	return err
 }
 
-func (s *system) start(ctx context.Context, peer string) (err error) {
-	role := role{system: s.name, profile: s.profile}
+func (s *system) start(ctx context.Context, p programs) (err error) {
+	role := role{system: s.name, profile: s.profile, region: s.region, coordinator: s.coordinators}
 	if s.name != Empty {
 		if s.redis, role.redis, err = startRedis(s.layout); err != nil {
 			return err
 		}
 	}
 	if s.name == onBudgets {
-		if s.world, err = startCoordinator(ctx); err != nil {
+		if s.world, err = startCoordinator(ctx, p.binaries); err != nil {
 			return err
 		}
 		role.coordinator = s.world.Coordinator(0).GRPCAddr()
 	}
-	if s.name == Peer {
-		s.server, err = startPeer(peer, s.redis)
-	} else {
+	switch {
+	case s.name == Peer:
+		s.server, err = startPeer(p.peer, s.redis)
+	case p.binaries != "" && s.name != Empty && s.name != Each:
+		s.server, err = startBinary(ctx, p.binaries, role)
+	default:
 		s.server, err = start(role)
 	}
 	if err != nil {

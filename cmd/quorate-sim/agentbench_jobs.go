@@ -1,0 +1,68 @@
+package main
+
+import (
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/quorate/quorate/sim/agentbench"
+)
+
+// jobOptions are the flags of `bench-agent` that only jobs have.
+type jobOptions struct {
+	customers int
+	time      time.Duration
+	warmUp    time.Duration
+	profiles  string
+}
+
+func (o *jobOptions) addFlags(f *pflag.FlagSet) {
+	f.IntVar(&o.customers, "customers", 100_000, "how many customers a job has")
+	f.DurationVar(&o.time, "job-time", 5*time.Second, "how long one measurement of a job takes")
+	f.DurationVar(&o.warmUp, "warm-up", time.Minute,
+		"before a job each customer makes one request; this is the longest time for that")
+	f.StringVar(&o.profiles, "profiles", "",
+		"write CPU profiles of an agent and of the leading coordinator into `DIR`, from one more round of each job")
+}
+
+// jobNames returns the jobs that --workload has chosen.
+func (o agentBenchOptions) jobNames() []string {
+	if len(o.workloads) == 0 {
+		return agentbench.Jobs()
+	}
+	return slices.DeleteFunc(agentbench.Jobs(), func(name string) bool { return !slices.Contains(o.workloads, name) })
+}
+
+// onlyJobs reports whether --workload names jobs and nothing else.
+func (o agentBenchOptions) onlyJobs() bool {
+	isWorkload := func(name string) bool { return !slices.Contains(agentbench.Jobs(), name) }
+	return len(o.workloads) > 0 && !slices.ContainsFunc(o.workloads, isWorkload)
+}
+
+func (o agentBenchOptions) jobConfig() agentbench.JobConfig {
+	return agentbench.JobConfig{
+		Jobs: o.jobNames(), Systems: o.systems, Customers: o.jobs.customers,
+		Rounds: o.rounds, Time: o.jobs.time, WarmUp: o.jobs.warmUp,
+		Peer: o.peer, Binaries: o.binaries, Profiles: o.jobs.profiles,
+	}
+}
+
+// checkBinaries returns an error if dir is set, and lacks one of the two programs.
+func checkBinaries(dir string) error {
+	if dir == "" {
+		return nil
+	}
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{"quorate-agent", "quorate-coordinator"} {
+		if _, err := exec.LookPath(filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/sim/agentbench"
+)
+
+// A short round on the nine real processes: each kind costs something, and the parts make the whole.
+func TestBenchAgentRealJob(t *testing.T) {
+	t.Parallel()
+	profiles := t.TempDir()
+	code, stdout, stderr := run(t.Context(), "bench-agent", "--workload", "real job", "--customers", "500",
+		"--rounds", "1", "--job-time", "50ms", "--profiles", profiles, "-o", "json")
+	var have agentbench.Report
+	if err := json.Unmarshal([]byte(stdout), &have); code != cli.OK || err != nil {
+		t.Fatalf("have code %d, stderr %q, %v", code, stderr, err)
+	}
+	if len(have.Jobs) != 1 || len(have.Results) != 0 || len(have.InProcess) != 0 {
+		t.Fatalf("want the one row, have %+v", have)
+	}
+	row := have.Jobs[0]
+	if row.WarmKeys != 500 || len(row.Rounds) != 1 || row.Rounds[0].Requests < row.Callers || row.Rounds[0].Unlimited > 0 {
+		t.Errorf("want a round after each customer has asked, have %+v", row)
+	}
+	parts := row.ServersUS + row.RedisUS + row.CoordinatorsUS
+	if min(row.ServersUS, row.RedisUS, row.CoordinatorsUS) <= 0 || parts < 0.999*row.AllUS || parts > 1.001*row.AllUS {
+		t.Errorf("want CPU time of agents, Redis and coordinators, and their sum, have %+v", row.JobFigures)
+	}
+	for _, name := range []string{"real-job.agent.pprof", "real-job.coordinator.pprof"} {
+		if info, err := os.Stat(filepath.Join(profiles, name)); err != nil || info.Size() == 0 {
+			t.Errorf("want the profile %s, have %v", name, err)
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package agentbench
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/quorate/quorate/sim/agentbench/internal/load"
+)
+
+// jobRules are the limits of a paid API: a rate and a monthly budget for each customer. A visitor has the rate alone.
+const jobRules = `
+domain: bench
+descriptors:
+- key: customer
+  rate_limits:
+  - {name: minute, unit: minute, requests_per_unit: 6000}
+  - {name: month, unit: month, requests_per_unit: 100000, quota: {algorithm: fixed_window, notify_at: [80%, 100%]}}
+- key: visitor
+  rate_limit: {unit: minute, requests_per_unit: 6000}
+`
+
+// peerRules are Rules and jobRules for envoyproxy/ratelimit. It has one limit for a descriptor, so a customer takes two.
+const peerRules = `
+domain: bench
+descriptors:
+- {key: user, rate_limit: {unit: second, requests_per_unit: 1000000000}}
+- {key: address, rate_limit: {unit: second, requests_per_unit: 1000000000}}
+- {key: path, rate_limit: {unit: second, requests_per_unit: 1000000000}}
+- {key: spent, rate_limit: {unit: day, requests_per_unit: 1}}
+- {key: customer_minute, rate_limit: {unit: minute, requests_per_unit: 6000}}
+- {key: customer_month, rate_limit: {unit: month, requests_per_unit: 100000}}
+- {key: visitor, rate_limit: {unit: minute, requests_per_unit: 6000}}
+`
+
+// setup is a way to run a rate limiter.
+type setup struct {
+	system  string // Quorate or Peer
+	layout  layout // of each Redis
+	regions bool   // three regions and three coordinators; otherwise one server without any
+	records bool   // each customer has a record
+}
+
+// The peer is one server with one Redis. Only so it keeps one limit, and so most requests share a round trip.
+var (
+	inRegions     = setup{system: Quorate, regions: true}
+	withRecords   = setup{system: Quorate, regions: true, records: true}
+	oneAgent      = setup{system: Quorate}
+	agentCluster  = setup{system: Quorate, layout: onCluster}
+	onePeer       = setup{system: Peer}
+	peerOnCluster = setup{system: Peer, layout: onCluster}
+)
+
+// entrant is a setup under the name that it has in the rows of a job.
+type entrant struct {
+	name string
+	setup
+}
+
+// limits is the key of a descriptor, which says what limits a request meets.
+type limits string
+
+const (
+	rateAndBudget limits = "customer"
+	rateAlone     limits = "visitor"
+	endlessRate   limits = "user"
+)
+
+// request returns the request of a customer to a system.
+func (l limits) request(system string, customer int) load.Request {
+	id := strconv.Itoa(customer)
+	if l == rateAndBudget && system == Peer {
+		return request("customer_minute", id, "customer_month", id)
+	}
+	return request(string(l), id)
+}
+
+// job is a load on several setups. The first is what the job is about, and is compared with each of the others.
+type job struct {
+	name     string
+	limits   limits
+	keys     int // 0 for JobConfig.Customers
+	callers  int
+	rate     float64 // requests a second, 0 for as many as are answered
+	entrants []entrant
+}
+
+// jobs returns all of them. Those that share a setup are neighbours, so that it need not run idle for long.
+func jobs() []job {
+	ours := entrant{Quorate, inRegions}
+	peer := entrant{Peer, onePeer}
+	return []job{
+		{name: "real job", limits: rateAndBudget, callers: 150, entrants: []entrant{ours, peer}},
+		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: []entrant{ours, peer}},
+		{name: "rate alone", limits: rateAlone, callers: 150, entrants: []entrant{ours, peer}},
+		{name: "real job with records", limits: rateAndBudget, callers: 150, entrants: []entrant{
+			{Quorate, withRecords}, {"quorate, no records", inRegions}, peer,
+		}},
+		{name: "rates on a cluster", limits: endlessRate, keys: population, callers: 50, entrants: []entrant{
+			{Quorate, agentCluster}, {"quorate, one Redis", oneAgent}, {Peer, peerOnCluster},
+		}},
+	}
+}
+
+// Jobs returns the names of the jobs that RunJobs knows, in the order in which it measures them.
+func Jobs() (names []string) {
+	for _, j := range jobs() {
+		names = append(names, j.name)
+	}
+	return names
+}
+
+// uses reports whether one of the job's entrants has this setup.
+func (j job) uses(s setup) bool {
+	return slices.ContainsFunc(j.entrants, func(e entrant) bool { return e.setup == s })
+}

@@ -1,0 +1,66 @@
+package agentbench
+
+import (
+	"fmt"
+	"io"
+)
+
+const jobLegend = `
+A job counts the CPU time of all processes for one request, in microseconds. Servers are the agents, or the peer.
+The real job is 6000 a minute and 100,000 a month, in three regions with three coordinators; a rate alone has the same
+processes. The peer is one server with one Redis. Rates on a cluster have one agent and no coordinator.
+`
+
+const jobColumns = "\trequests/s\tall us\tservers us\tredis us\tcoordinators us\tRaft entries/s" +
+	"\tcalls\tcommands\tp50 ms\tp99 ms\t\n"
+
+// writeJobs draws the rows of the jobs, their ratios, and the rounds that are not clean. w aligns the columns.
+func writeJobs(w io.Writer, rows []JobResult) {
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprint(w, jobLegend)
+	for i, x := range rows {
+		if i == 0 || x.Job != rows[i-1].Job {
+			fmt.Fprintf(w, "\n%s: %d keys, %d callers\n%s", x.Job, x.Keys, x.Callers, jobColumns)
+		}
+		fmt.Fprintf(w, "%s\t%.0f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f\t%.3f\t%.2f\t%.2f\t%.2f\t%s\n",
+			x.System, x.PerSecond, x.AllUS, x.ServersUS, x.RedisUS, x.CoordinatorsUS, x.RaftEntries,
+			x.Calls, x.Commands, x.P50MS, x.P99MS, mark(x.clean()))
+	}
+	head := "\nCPU for a request, as times that of another system in the same round\n\tmedian\tleast\tmost\t\n"
+	for _, x := range rows {
+		for _, r := range x.Ratios {
+			fmt.Fprintf(w, "%s%s, to %s\t%.2f\t%.2f\t%.2f\t%s\n", head, x.Job, r.To, r.Median, r.Least, r.Most, mark(r.Clean))
+			head = ""
+		}
+	}
+	head = "\n"
+	for _, x := range rows {
+		for _, remark := range x.remarks() {
+			fmt.Fprintf(w, "%s%s, %s: %s\n", head, x.Job, x.System, remark)
+			head = ""
+		}
+	}
+}
+
+func mark(clean bool) string {
+	if clean {
+		return ""
+	}
+	return "  NOT CLEAN"
+}
+
+// remarks returns what a reader must know before they trust the figures.
+func (r JobResult) remarks() (all []string) {
+	if r.WarmKeys < r.Keys {
+		all = append(all, fmt.Sprintf("the warm-up ended after %d of %d keys", r.WarmKeys, r.Keys))
+	}
+	for i, round := range r.Rounds {
+		if flaws := round.flaws(); flaws != "" {
+			const format = "round %d is NOT CLEAN: %s, in %d requests of %.1f us"
+			all = append(all, fmt.Sprintf(format, i+1, flaws, round.Requests, round.AllUS))
+		}
+	}
+	return all
+}
