@@ -256,9 +256,9 @@ soak: redis ## play all faults on real processes for SOAK=30m, and report their 
 bench: ## run the benchmarks (BENCH=regexp PKG=./path)
 	$(GO) test -run '^$$' -bench '$(BENCH)' -benchmem $(PKG)
 
-bench-agent: redis ## what a decision costs, over gRPC with a real Redis, beside other ways (BENCH_FLAGS; minutes)
-	@$(BUILD) ./cmd/quorate-sim
-	@./bin/quorate-sim bench-agent $(BENCH_FLAGS)
+bench-agent: redis ## what a request costs, in three regions and at one agent, beside other ways (BENCH_FLAGS; minutes)
+	@$(BUILD) ./cmd/quorate-sim ./cmd/quorate-agent ./cmd/quorate-coordinator
+	@./bin/quorate-sim bench-agent --binaries bin $(BENCH_FLAGS)
 
 bench-coordinator: ## what busy keys cost at the coordinators, with real Raft and disk writes (BENCH_FLAGS; a minute)
 	@$(BUILD) ./cmd/quorate-sim
