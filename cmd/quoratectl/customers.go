@@ -192,17 +192,10 @@ func (t *tool) customersTopUp() *cobra.Command {
 	return c
 }
 
-// decimal is a number whose point cannot be one between thousands.
-var decimal = regexp.MustCompile(`^(0\.\d+|\d+\.(\d\d?|\d{4,}))$`)
-
 // setAmount gives a top-up a typed amount. A whole one goes where every release reads it.
 func setAmount(q *quoratev1.TopUpCustomerRequest, typed string) error {
 	text, back := strings.CutPrefix(typed, "-")
-	whole, err := sheet.Typed(text).Number(math.MaxUint32)
-	n := float64(whole)
-	if err != nil && decimal.MatchString(text) {
-		n, err = strconv.ParseFloat(text, 64)
-	}
+	n, err := sheet.Typed(text).Amount(math.MaxUint32)
 	if back {
 		n = -n
 	}

@@ -22,8 +22,8 @@ import (
 // period, from cluster version 5 on, is periodForm.
 type Account budget.Account
 
-// periodForm has START, END, LIMIT, CHARGED, PAID, and the digest of the period's calendar.
-const periodForm = "period=%d,%d,%d,%d,%d,%x"
+// periodForm has START, END, LIMIT, CHARGED, PAID, whether it is shortened, and the digest of the period's calendar.
+const periodForm = "period=%d,%d,%d,%d,%d,%t,%x"
 
 // MarshalText implements encoding.TextMarshaler.
 func (a Account) MarshalText() ([]byte, error) {
@@ -36,7 +36,7 @@ func (a Account) MarshalText() ([]byte, error) {
 	}
 	if p := a.Running; p != (budget.Running{}) {
 		text = fmt.Appendf(text, periodForm+" ", int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged),
-			int64(p.Paid), p.Calendar)
+			int64(p.Paid), p.Shortened, p.Calendar)
 	}
 	open := len(text)
 	text = strconv.AppendQuote(text, string(a.Key))
@@ -81,7 +81,8 @@ func (a *Account) UnmarshalText(text []byte) error {
 
 func (a *Account) readPeriod(text string) bool {
 	p := &a.Running
-	_, err := fmt.Sscanf(text+"\n", periodForm+"\n", &p.Start, &p.End, &p.Limit, &p.Charged, &p.Paid, &p.Calendar)
+	_, err := fmt.Sscanf(text+"\n", periodForm+"\n",
+		&p.Start, &p.End, &p.Limit, &p.Charged, &p.Paid, &p.Shortened, &p.Calendar)
 	return err == nil
 }
 

@@ -50,3 +50,20 @@ func TestCustomersThatWouldBeLostAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestRunningPeriodsSurviveTheFile(t *testing.T) {
+	want := withCustomers()
+	want.Version = quota.InvoiceVersion
+	a := &want.Accounts[0]
+	a.Running = budget.Running{Calendar: 1<<63 + 2, Period: budget.Period{
+		Window: rules.Window{Start: 20, End: 40}, Limit: 9, Charged: 8, Paid: 2, Shortened: true,
+	}}
+	a.Customer.Corrections = []budget.Correction{{Of: rules.Window{Start: 10, End: 20}, In: 20, Refunded: 3, ToBalance: 1}}
+	text, err := want.Encode("test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if have := mustRead(t, string(text)); !reflect.DeepEqual(have, want) {
+		t.Errorf("have %+v\nwant %+v", have, want)
+	}
+}

@@ -106,6 +106,7 @@ func (b *Books) settle(a *account) {
 // charge books an entry.
 func (b *Books) charge(a *account, e Entry, from origin) {
 	b.roll(e.Key, a)
+	b.billUncounted(a)
 	b.settle(a)
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen

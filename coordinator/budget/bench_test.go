@@ -1,43 +1,79 @@
 package budget
 
 import (
+	"flag"
 	"fmt"
 	"testing"
-
-	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
+	"time"
 )
 
-const benchedRecords = 100_000
+var benchedRecords = flag.Int("records", 100_000, "the records in the benchmarks of the books")
 
-// manyRecords returns a world with customers who have a limit and an anchor of their own.
-func manyRecords(b *testing.B) *world {
-	w := newWorld(b, 1, limit(1000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
-	w.pass(quota.Second)
-	m := new(Amendment)
-	for i := range benchedRecords {
-		m.Changes = append(m.Changes, Change{Key: quota.Key(fmt.Sprintf("shop|user=%025d", i)), Limit: new(tokens(5000)), Anchor: new(rules.Date(20260101 + i%28))})
-	}
-	w.post(w.planner.Amend(w.now, began+w.now, w.books, m))
-	return w
+// longestStep finds the longest of the steps for which all entries of the log wait.
+type longestStep struct{ longest time.Duration }
+
+func (l *longestStep) of(step func()) {
+	began := time.Now()
+	step()
+	l.longest = max(l.longest, time.Since(began))
 }
 
-// An edit and the end of a period are one entry of the log each, for which all others wait.
+func (l *longestStep) report(b *testing.B) {
+	b.ReportMetric(l.longest.Seconds()*1000, "ms/longest-step")
+}
+
 func BenchmarkAnEditOfTheRules(b *testing.B) {
-	w := manyRecords(b)
-	w.cfg.Older = []*rules.Set{w.cfg.Rules}
-	for i := 0; b.Loop(); i++ {
-		w.edit(limit(1000+i%2, "month", fmt.Sprintf(`algorithm: fixed_window, starts: "0%d:00"`, i%2)))
+	for name, edit := range map[string]func(i int) string{
+		"raises":  func(i int) string { return limit(1001+i, "month", "algorithm: fixed_window") },
+		"lowers":  func(i int) string { return limit(999-i%900, "month", "algorithm: fixed_window") },
+		"renames": func(i int) string { return limit(1000, "month", fmt.Sprint("algorithm: fixed_window, counter: c", i)) },
+		"starts": func(i int) string {
+			return limit(1000, "month", fmt.Sprintf(`algorithm: fixed_window, starts: "0%d:00"`, 1+i%2))
+		},
+	} {
+		b.Run(name, func(b *testing.B) {
+			w := withRecords(b, *benchedRecords, 28)
+			var steps longestStep
+			for i := 0; b.Loop(); i++ {
+				steps.of(func() { w.edit(edit(i)) })
+				w.turnAll(&steps)
+			}
+			steps.report(b)
+		})
 	}
-	b.ReportMetric(float64(b.Elapsed())/float64(b.N*benchedRecords), "ns/record")
+}
+
+// turnAll posts the time and the turns of ticks, until no shard is due.
+func (w *world) turnAll(steps *longestStep) {
+	for now := began + w.now; ; {
+		post := Posting{Now: now, Windows: w.books.windowsAt(now, nil), Turn: w.planner.sweeper.turn(w.books, now)}
+		if post.Turn == 0 {
+			return
+		}
+		steps.of(func() { w.post(post) })
+	}
 }
 
 func BenchmarkTheEndOfAllPeriods(b *testing.B) {
-	w := manyRecords(b)
+	w := withRecords(b, *benchedRecords, 1)
+	var steps longestStep
 	for b.Loop() {
 		w.now += 31 * day
-		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
-		w.post(post)
+		w.turnAll(&steps)
 	}
-	b.ReportMetric(float64(b.Elapsed())/float64(b.N*benchedRecords), "ns/record")
+	steps.report(b)
+}
+
+func BenchmarkASnapshot(b *testing.B) {
+	w := withRecords(b, *benchedRecords, 28)
+	var steps longestStep
+	for b.Loop() {
+		var c *Copy
+		steps.of(func() { c = w.books.BeginCopy() })
+		for more := true; more; {
+			steps.of(func() { more = c.Step() })
+		}
+		c.End()
+	}
+	steps.report(b)
 }

@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -85,18 +86,20 @@ func (b *Books) Post(p Posting) error {
 		return ErrPosting
 	}
 	if p.Amendment != nil {
+		p.Amendment = b.forwarded(p.Amendment)
 		if err := b.Check(p.Amendment.Changes); err != nil {
 			return err
 		}
 	}
 	defer b.publish()
-	b.advance(p.Now, p.Restored)
+	b.advance(&p)
 	b.nameWindows(p.Windows)
 	for _, x := range p.Absences {
 		b.absences = b.absences.with(x)
 	}
 	for shard := range p.Turn.Each() {
 		b.turn(shard)
+		b.publish() // a shard's events are sorted while they are in the processor's cache
 	}
 	for _, a := range p.Accounts {
 		if had := b.account(a.Key); had == nil || had.used == 0 && !had.matters() {
@@ -107,7 +110,7 @@ func (b *Books) Post(p Posting) error {
 		}
 	}
 	for _, k := range p.Forgive {
-		b.forgive(k)
+		b.forgive(cmp.Or(b.heirOf(k), k))
 	}
 	for _, k := range p.Forget {
 		b.forget(k)
@@ -174,20 +177,26 @@ func (bk *Booking) valid() bool {
 		})
 }
 
-// advance is R10. restored says that now is the time of a backup.
-func (b *Books) advance(now quota.Micros, restored bool) {
+// longJump is a step of time after which a calendar may be more than one window further.
+const longJump = 3600 * quota.Second
+
+// advance is R10.
+func (b *Books) advance(p *Posting) {
+	if b.hasInvoices() && p.Now-b.now > longJump {
+		b.turnAllDue() // readers have seen these periods closed by the windows that are about to go
+	}
 	switch {
-	case restored:
-		b.lost = gap{Start: now}
-	case b.lost.Start != 0 && b.lost.End == 0 && now > b.now:
-		b.lost.End = now
-	case b.hasInvoices():
-		b.noteLeaderless(now)
+	case p.Restored:
+		b.lost = gap{Start: p.Now}
+	case b.lost.isOpen() && len(p.Bookings) > 0: // only now has a region confirmed the time
+		b.lost.End = max(b.now, p.Now)
+	case b.hasInvoices() && !b.lost.isOpen():
+		b.noteLeaderless(p.Now)
 	}
-	if b.now == 0 && now > 0 {
-		b.begin(now)
+	if b.now == 0 && p.Now > 0 {
+		b.begin(p.Now)
 	}
-	b.now = max(b.now, now)
+	b.now = max(b.now, p.Now)
 }
 
 // nameWindows takes those of some windows that have begun, and are newer than the ones that the books have.

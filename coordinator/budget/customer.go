@@ -145,6 +145,15 @@ func (a *account) funded() quota.Tokens {
 	return a.capacity().Burst
 }
 
+// plan returns how much an account may use before its balance pays. Charges that come after its rule has gone were
+// admitted under that rule.
+func (a *account) plan() quota.Tokens {
+	if a.limit == nil {
+		return a.period.Limit
+	}
+	return a.capacity().Burst
+}
+
 // split returns the part of a net charge that the balance pays, or gets back, when so much of the limit is used. The limit pays first
 // and gets a refund last. The limit in force decides, so a downgrade destroys no balance.
 func (a *account) split(used, net quota.Tokens) quota.Tokens {
@@ -154,7 +163,7 @@ func (a *account) split(used, net quota.Tokens) quota.Tokens {
 	case a.limit != nil && a.limit.Prepaid() && c.Record != nil:
 		return net
 	case c.Balance > 0:
-		return max(0, min(net-max(0, a.capacity().Burst-used), c.Balance))
+		return max(0, min(net-max(0, a.plan()-used), c.Balance))
 	}
 	return 0
 }

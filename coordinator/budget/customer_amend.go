@@ -25,6 +25,7 @@ func (b *Books) amend(m *Amendment) {
 			b.count(a, b.limitFor(c.Key, a))
 			b.roll(c.Key, a)
 			if r.used > 0 {
+				b.billUncounted(a)
 				b.use(a, r.used)
 			}
 			b.notify(c.Key, a)
@@ -33,7 +34,7 @@ func (b *Books) amend(m *Amendment) {
 }
 
 func (b *Books) setRecord(c *Change, a *account, r revision) {
-	limit := a.capacity().Burst
+	limit := a.plan()
 	own := a.own()
 	own.Record = r.record
 	own.Former = nil

@@ -189,6 +189,9 @@ func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
 		a.period.Limit = a.capacity().Burst
 	}
 	b.count(a, l)
+	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
+		a.period = Running{}
+	}
 	if l != nil && b.hasCustomers() && !a.hasPeriod() {
 		b.closeShared(k, a, rules.Window{})
 	}

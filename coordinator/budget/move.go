@@ -27,6 +27,23 @@ func (b *Books) heirByRules(k quota.Key) quota.Key {
 	return b.cfg.Rules.Heir(k, b.moves)
 }
 
+// forwarded returns an amendment with the present keys. It may have been made just before an edit moved its accounts. A
+// record that has stayed behind is still changed under its own key.
+func (b *Books) forwarded(m *Amendment) *Amendment {
+	if len(b.moves) == 0 {
+		return m
+	}
+	out := *m
+	out.Changes = slices.Clone(m.Changes)
+	for i, c := range out.Changes {
+		old := b.peek(c.Key)
+		if heir := b.heirOf(c.Key); heir != "" && old.of().Record == nil {
+			out.Changes[i].Key = heir
+		}
+	}
+	return &out
+}
+
 // moveAccounts moves the accounts that have an heir. They still have the limits from before the edit.
 func (b *Books) moveAccounts() {
 	for i := range b.shards {

@@ -94,14 +94,15 @@ func (b *Books) window(a *account) (w rules.Window, byCalendar bool) {
 	}
 	// Each change of the account and each edit has rolled it first. So the calendar holds since the later of the two.
 	since := max(b.edited, a.at, w.Start)
-	if a.isUnused() {
+	takesWindow := w.Start == 0 || a.isUnused() && a.period.Calendar != noCalendar
+	if a.isUnused() && takesWindow {
 		since = b.now
 	}
 	next, named := b.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
 	switch {
 	case !named:
 		return w, false
-	case a.isUnused() || w.Start == 0:
+	case takesWindow:
 		return next, true
 	}
 	return rules.Window{Start: w.Start, End: next.End}, true
@@ -109,7 +110,10 @@ func (b *Books) window(a *account) (w rules.Window, byCalendar bool) {
 
 // hasEnded reports whether the running period is over, and waits to be closed.
 func (b *Books) hasEnded(a *account) bool {
-	w, _ := b.window(a)
+	w, byCalendar := b.window(a)
+	if a.needsEnd() && !byCalendar { // the end of another calendar does not count
+		return false
+	}
 	return w.End != 0 && w.End <= b.now
 }
 
@@ -119,7 +123,7 @@ func (b *Books) running(a *account) Period {
 	if a.limit != nil {
 		p.Limit = a.capacity().Burst
 	}
-	p.Shortened = b.lost.touches(p.Window)
+	p.Shortened = p.Shortened || b.lost.touches(p.Window)
 	return p
 }
 
@@ -163,7 +167,15 @@ func (b *Books) align(a *account) (ended bool) {
 			a.at = b.now // which makes the account news
 		}
 	}
-	return a.period.End != 0 && a.period.End <= b.now
+	return b.hasEnded(a)
+}
+
+// billUncounted gives a period to an account that no rule counts, before it is charged. So the export has the charges
+// that regions report after their rule has gone.
+func (b *Books) billUncounted(a *account) {
+	if a.limit == nil && !a.hasPeriod() && a.used == 0 && b.hasInvoices() {
+		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
+	}
 }
 
 // beginPeriods gives an account its first period, with all that it has been charged until now.
@@ -205,7 +217,9 @@ func (a *account) closePeriod(p Period) {
 	if c.Record != nil || c.hasInvoice() {
 		return
 	}
-	a.period = Running{}
+	if !a.inFixedWindows() {
+		a.period = Running{}
+	}
 	c.Closed = nil
 	if !c.matters() && len(c.Former) == 0 {
 		a.customer = nil
@@ -239,7 +253,6 @@ func (b *Books) turn(i int) {
 			s.edits++
 		}
 	}
-	b.publish() // a shard's events are sorted while they are in the processor's cache
 }
 
 // turnAllDue closes all periods that have ended. A shard that is not due would not change, so it does not matter that
@@ -252,8 +265,10 @@ func (b *Books) turnAllDue() {
 	}
 }
 
-// gap is the time between a backup and its restore. End is 0 until the books' time has moved after the restore.
+// gap is the time between a backup and its restore. End is 0 until a region has reported after the restore.
 type gap rules.Window
+
+func (g gap) isOpen() bool { return g.Start != 0 && g.End == 0 }
 
 // touches reports whether a period has a part of the gap.
 func (g gap) touches(w rules.Window) bool {

@@ -77,15 +77,20 @@ type Line struct {
 func (b *Books) Accounts() []Account {
 	all := make([]Account, 0, b.Len())
 	for i := range b.shards {
-		all = b.AppendAccounts(all, i)
+		for k, a := range b.shards[i].accounts {
+			all = append(all, a.stored(k))
+		}
 	}
 	return all
 }
 
-// AppendAccounts appends the accounts of a shard, in no particular order.
+// AppendAccounts appends the accounts of a shard for a backup, in no particular order. They say themselves whether an
+// earlier restore has shortened their period.
 func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 	for k, a := range b.shards[shard].accounts {
-		dst = append(dst, a.stored(k))
+		stored := a.stored(k)
+		stored.Running.Shortened = a.hasPeriod() && b.running(a).Shortened
+		dst = append(dst, stored)
 	}
 	return dst
 }

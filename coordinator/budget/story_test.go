@@ -47,9 +47,9 @@ func TestStories(t *testing.T) {
 
 type play struct {
 	*transcript.Story
-	w      *world
-	backup Posting
-	cursor uint64
+	w        *world
+	backup   Posting
+	cursor   uint64
 	reserved quota.Micros
 }
 

@@ -135,9 +135,9 @@ func (w *world) restore(backup Posting) {
 
 func (w *world) backup() Posting {
 	return Posting{
-Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts(),
-Restored: w.books.hasInvoices(),
-}
+		Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts(),
+		Restored: w.books.hasInvoices(),
+	}
 }
 
 // amend changes a record as the leader does.

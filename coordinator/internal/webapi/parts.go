@@ -11,7 +11,7 @@ import (
 // fewer. A request takes memory for each part, however few bytes it has.
 const (
 	MostParts         = 250_000
-	MostPartsOfBlocks = 1_000_000
+	MostPartsOfBlocks = 400_000
 )
 
 // ErrParts means that a request has too many parts.
