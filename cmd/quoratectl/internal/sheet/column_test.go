@@ -31,6 +31,8 @@ func TestTablesOfDatabases(t *testing.T) {
 		{"INTO OUTFILE", `"org","note","limit"` + "\n" + `"a","the \"big\", 3\"","5"`, `2: org=a note=the "big", 3" limit=5`},
 		{"a backslash before the closing quote", `org,note,limit` + "\n" + `a,"C:\",5`, `2: org=a note=C:\ limit=5`},
 		{"Windows-1252", "org;limit;gr\xf6\xdfe\nk\xf6ln;5;\x80\n", "2: org=köln limit=5 größe=€"},
+		{"a block of Markdown", "```csv\norg,limit\na,5\n```\n", "3: org=a limit=5"},
+		{"a comment above JSON", "// plans\n{\"org\": \"a\"}\n", "it has other text above its JSON"},
 		{"a path", `{"org":"a","plan":{"limit":"5"}}`, `1: org=a plan={"limit":"5"} plan.limit=5`},
 		{"a listing", "{\"customers\": [\n{\"keys\": {\"org\": \"a\"}}\n], \"count\": 1}", "2: key:org=a"},
 		{"a listing that is cut off", "{\"customers\": [\n{\"org\": \"a\"}\n]", "2: org=a / line 3: it is no JSON"},

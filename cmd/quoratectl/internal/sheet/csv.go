@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,27 +15,31 @@ const maxTitle = 30
 
 var separators = []string{",", ";", "\t", "|", "│"}
 
+// objectLine is a line that begins an object of JSON.
+var objectLine = regexp.MustCompile(`(?m)^[\s\[]*\{\s*"`)
+
 // layout says where the header of a file is, and what separates the cells.
 type layout struct {
 	lines, bytes int // above the header
 	separator    string
+	known        int // names in the header
 }
 
 // findLayout returns the first line and separator that give the most known names. If none is known, it is the first
 // line that is no rule.
 func findLayout(head string, known func(string) bool) layout {
-	best := layout{separator: ","}
-	bestKnown, bestCells := -1, 0
+	best := layout{separator: ",", known: -1}
+	bestCells := 0
 	var at layout
 	for ; at.lines <= maxTitle && at.bytes < len(head); at.lines++ {
 		line, bytes := firstLine(head[at.bytes:])
 		for _, at.separator = range separators {
 			r, _ := nextRecord(head[at.bytes:], at.separator, 0) // a title need not be CSV
 			cells := len(r.texts)
-			n := len(slices.DeleteFunc(r.texts, func(text string) bool { return !known(nameOf(text)) }))
-			isBetter := n > bestKnown || n == bestKnown && at.lines == best.lines && cells > bestCells
+			at.known = len(slices.DeleteFunc(r.texts, func(text string) bool { return !known(nameOf(text)) }))
+			isBetter := at.known > best.known || at.known == best.known && at.lines == best.lines && cells > bestCells
 			if isBetter && !rule.MatchString(line) {
-				best, bestKnown, bestCells = at, n, cells
+				best, bestCells = at, cells
 			}
 		}
 		at.bytes += bytes
@@ -86,6 +91,9 @@ func csvRows(text io.Reader, head string, known func(string) bool, yield func(Ro
 		return errVertical
 	}
 	l := findLayout(head, known)
+	if l.known <= 0 && objectLine.MatchString(head) {
+		return errors.New("it has other text above its JSON, like a comment or ```; remove that")
+	}
 	_, _ = io.CopyN(io.Discard, text, int64(l.bytes)) // the head has them
 	t := table{window: window{file: text}, separator: l.separator, line: 1 + l.lines}
 	for {

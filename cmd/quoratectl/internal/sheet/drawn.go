@@ -12,8 +12,8 @@ var (
 	rule = regexp.MustCompile(`^[ \t+|:,;\x{2500}-\x{257f}]*[-=─═━]{2}[-= \t+|:,;\x{2500}-\x{257f}]*$`)
 	// footer ends the table of psql in any language, or of mysql. One of its groups has the number of rows.
 	footer = regexp.MustCompile(`^(?:\((\d+) ?[\pL ]+\)|(\d+) rows? in set.*)$`)
-	// chatter is what else these programs print after a table.
-	chatter = regexp.MustCompile(`^(?:Time: [\d.,]+ ms.*|Bye|\w+(?:=\*?[#>]| \[.*\]>|>) *)$`)
+	// chatter is what else these programs print after a table, or the end of a block of code in Markdown.
+	chatter = regexp.MustCompile(`^(?:Time: [\d.,]+ ms.*|Bye|` + "```" + `|\w+(?:=\*?[#>]| \[.*\]>|>) *)$`)
 	// vertical begins a record that has a line for each column.
 	vertical = regexp.MustCompile(`(?m)^(?:-\[ RECORD 1 \]|\*+ 1\. row \*+)`)
 )
