@@ -54,6 +54,7 @@ var versionChanges = [...][]string{
 		"Accounts follow a limit that gets another name or counter, and rules may use `was`.",
 		"An edit of the rules that leaves records or balances without a rule needs --strand-accounts.",
 		"New events have ids of 32 letters and digits. With `notify_at` there is a new type, `customer.refused`.",
+		"The log remembers each event that the webhook has taken, so that a new leader does not send it again.",
 	},
 }
 
