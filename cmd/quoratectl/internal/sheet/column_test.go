@@ -16,19 +16,31 @@ func TestTablesOfDatabases(t *testing.T) {
 		{"psql", " org | limit \n-----+-------\n a   |     5\n b|c |      \n(2 rows)\n\nTime: 0,4 ms\n", rows},
 		{"psql in German, with lines of Unicode", " org │ limit\n─────┼──────\n a   │ 5\n b|c │\n(2 Zeilen)\n", rows},
 		{"psql -A", "org|limit\na|5\n(1 row)\n", "2: org=a limit=5"},
-		{"a table that has lost a row", " org | limit\n-----+------\n a   | 5\n(2 rows)\n", "3: org=a limit=5 / line 4: the table says"},
+		{
+			"a table that has lost a row", " org | limit\n-----+------\n a   | 5\n(2 rows)\n",
+			"3: org=a limit=5 / line 4: the table says",
+		},
 		{"a cell of two lines", " org | limit\n-----+------\n a  +| 5\n b   |\n", "3: a cell goes on / 4: org=b"},
 		{"psql -x", "-[ RECORD 1 ]\norg   | a\nlimit | 5\n", "it has a line for each cell"},
 		{
 			"mysql",
-			"mysql> select org, `limit` from plans;\n+-----+-------+\n| org | limit |\n+-----+-------+\n| \"a  |     5 |\n" +
-				"+-----+-------+\n1 row in set (0.01 sec)\n\nmysql> ",
+			"mysql> select org, `limit` from plans;\n+-----+-------+\n| org | limit |\n+-----+-------+\n" +
+				"| \"a  |     5 |\n+-----+-------+\n1 row in set (0.01 sec)\n\nmysql> ",
 			`5: = org="a limit=5 =`,
 		},
-		{"a quote in a cell", "org,limit,note\na,5,3\" disk\nb,6,\"Big\" One\n", `2: org=a limit=5 note=3" disk / 3: org=b limit=6 note="Big" One`},
-		{"quotes that would swallow a row", "org\tlimit\tnote\na\t5\t\"so\nb\t6\t3\"\n", `2: org=a limit=5 note="so / 3: org=b limit=6 note=3"`},
+		{
+			"a quote in a cell", "org,limit,note\na,5,3\" disk\nb,6,\"Big\" One\n",
+			`2: org=a limit=5 note=3" disk / 3: org=b limit=6 note="Big" One`,
+		},
+		{
+			"quotes that would swallow a row", "org\tlimit\tnote\na\t5\t\"so\nb\t6\t3\"\n",
+			`2: org=a limit=5 note="so / 3: org=b limit=6 note=3"`,
+		},
 		{"two lines between tabs", "org\tlimit\tnote\na\t5\t\"x\ny\"\n", "2: org=a limit=5 note=x\ny"},
-		{"INTO OUTFILE", `"org","note","limit"` + "\n" + `"a","the \"big\", 3\"","5"`, `2: org=a note=the "big", 3" limit=5`},
+		{
+			"INTO OUTFILE", `"org","note","limit"` + "\n" + `"a","the \"big\", 3\"","5"`,
+			`2: org=a note=the "big", 3" limit=5`,
+		},
 		{"a backslash before the closing quote", `org,note,limit` + "\n" + `a,"C:\",5`, `2: org=a note=C:\ limit=5`},
 		{"Windows-1252", "org;limit;gr\xf6\xdfe\nk\xf6ln;5;\x80\n", "2: org=köln limit=5 größe=€"},
 		{"a block of Markdown", "```csv\norg,limit\na,5\n```\n", "3: org=a limit=5"},
@@ -185,9 +197,11 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 		"35.000 | 7000.000": "35 | 7000", "35,000 | 7,00": "35 | 7", "35.000 | 7000": "! can be 35000, or 35",
 		"35.000 | 2.000.000 | 2,000,000": "! can be | 2000000", "35\xa0000 | =\"70\"": "35000 | 70",
 	}, column(decimalComma, true, ""))
-	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! no whole"}, column(typedText, true, ","))
+	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! no whole"},
+		column(typedText, true, ","))
 	checkColumns(t, map[string]string{
-		"1.125 | 12.5 | -0.25": "1.125 | 12.5 | -0.25", "1.125 | 12,5": "1125 | 12.5", "1,125 | 750": "! can be 1125, or 1.125",
+		"1.125 | 12.5 | -0.25": "1.125 | 12.5 | -0.25", "1.125 | 12,5": "1125 | 12.5",
+		"1,125 | 750":            "! can be 1125, or 1.125",
 		"$5 | 1e3 | 99999999999": "! no number | ! no number | ! too large",
 	}, column(betweenTabs, false, ""))
 }
@@ -222,6 +236,8 @@ func TestSumsInAnyLanguage(t *testing.T) {
 		"Jumla=40 ada=10 bo=30":                "[Jumla]",
 		"k1=10 k2=30 Cyfanswm=":                "[Cyfanswm]",
 		"Ada=1 Bo=2 Cy=4 Di=9 Ed=5 Guztira=21": "[Guztira]",
+		"k1=10 k2=10 acme=20":                  "[]",
+		"ada=1 bo=1 cy=1 di=1 ed=1 fay=5":      "[]",
 		"ada=10 bo=10 cy=20":                   "[]",
 		"k1=1 k2=1 k3=2 k4=4 k5=8 k6=16":       "[]",
 		"soma=10 suma=20 k1=10 Acme=7":         "[]",
@@ -244,7 +260,8 @@ func TestSumsInAnyLanguage(t *testing.T) {
 }
 
 func TestASpreadsheetGetsKeysAsText(t *testing.T) {
-	for _, value := range []string{"007", "1234567890123456789", "12e3", "1-2", "10.100.100.100", "MAR1", "3 Jan", "true", "#N/A"} {
+	for _, value := range []string{"007", "1234567890123456789", "12e3", "1-2", "10.100.100.100", "MAR1", "3 Jan",
+		"true", "#N/A"} {
 		if Spreadsheet.Text(value) != "'"+value || Anybody.Text(value) != value {
 			t.Errorf("have %s for a spreadsheet, and otherwise %s", Spreadsheet.Text(value), Anybody.Text(value))
 		}

@@ -15,9 +15,9 @@ var sumLabels = func() map[string]bool {
 			"summe,gesamt,gesamtsumme,gesamtergebnis,zwischensumme,teilergebnis,ergebnis,insgesamt,"+
 			"somme,totaux,total général,sous-total,suma,suma total,totales,total general,soma,total geral,"+
 			"totale,somma,subtotale,totale complessivo,totale generale,totaal,subtotaal,eindtotaal,som,"+
-			"summa,totalt,totalsumma,delsumma,i alt,ialt,hovedtotal,samtals,yhteensä,kaikki yhteensä,kokku,kopā,iš viso,"+
-			"razem,ogółem,łącznie,suma końcowa,celkem,součet,celkový součet,spolu,súčet,összesen,összeg,végösszeg,"+
-			"ukupno,skupaj,toplam,genel toplam,ara toplam,jumlah,tổng,tổng cộng,"+
+			"summa,totalt,totalsumma,delsumma,i alt,ialt,hovedtotal,samtals,yhteensä,kaikki yhteensä,kokku,kopā,"+
+			"iš viso,razem,ogółem,łącznie,suma końcowa,celkem,součet,celkový součet,spolu,súčet,"+
+			"összesen,összeg,végösszeg,ukupno,skupaj,toplam,genel toplam,ara toplam,jumlah,tổng,tổng cộng,"+
 			"итого,итог,всего,сумма,общий итог,разом,всього,усього,общо,укупно,σύνολο,γενικό σύνολο,άθροισμα,"+
 			`合计,合計,总计,總計,総計,小计,小計,总和,汇总,합계,총계,총합계,소계,รวม,รวมทั้งหมด,कुल,المجموع,الإجمالي,مجموع,جمع کل,סה"כ,סה״כ,סך הכל`,
 		",") {
@@ -102,6 +102,8 @@ func (s *Sums) isSum(e Entry, isLast bool) bool {
 	// Among a few customers with round limits, one can have the sum of the others by chance.
 	const beyondChance = 6
 	switch {
+	case own&lowerFirst != 0: // like most names of users, and few labels
+		return standsOut && isWord && s.rows >= beyondChance && s.addsUp(e, 1)
 	case standsOut && isWord && isLast && e.Empty && s.empty == 1:
 		return true // the sum is in a column that is not read
 	case standsOut && (isLast || isWord):
