@@ -95,7 +95,8 @@ func registerWebhookGauges(reg prometheus.Registerer, n *Node) {
 	}, func() float64 { return float64(status().Waiting) })
 	oldest := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quorate_webhook_oldest_event_age_seconds",
-		Help: "Age of the oldest event that the webhook has not taken yet. It is 0 if none waits, or another node leads. " +
+		Help: "Age of the oldest event that the webhook has not taken yet. It is 0 if none waits, or another node " +
+			"leads. " +
 			"An event that still fails after three days is dropped.",
 	}, func() float64 { return status().OldestAge.Seconds() })
 	reg.MustRegister(waiting, oldest)

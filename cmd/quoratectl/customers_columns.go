@@ -68,7 +68,8 @@ func newColumns(keys, renamed, ignore []string) (*columns, error) {
 		meaning := cs.byName(strings.TrimSpace(name), nil)
 		if header == "" || meaning == "" {
 			names := slices.Concat(keys, termColumns, []string{balanceColumn, usedColumn})
-			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text, strings.Join(names, ", "))
+			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text,
+				strings.Join(names, ", "))
 		}
 		if other, twice := given[plainName(header)]; twice && other != meaning {
 			return nil, cli.Usagef("--column %s: another --column reads that column already", text)
@@ -258,12 +259,15 @@ func (cs *columns) checkFlags() error {
 // warnings says where the columns may not be read as they were meant.
 func (cs *columns) warnings() (all []string) {
 	for _, plain := range slices.Sorted(maps.Keys(cs.unseen)) {
-		all = append(all, fmt.Sprintf("--ignore names the column %q, which the file does not have", cs.unseen[plain].header))
+		header := cs.unseen[plain].header
+		all = append(all, fmt.Sprintf("--ignore names the column %q, which the file does not have", header))
 	}
-	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), func(name string) bool { return cs.isGiven(plainName(name)) })
+	isFlagged := func(name string) bool { return cs.isGiven(plainName(name)) }
+	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), isFlagged)
 	for _, meaning := range []string{limitColumn, anchorColumn} {
 		if near := nearestColumn(meaning, unflagged); near != "" && cs.nameOf(meaning) == "" {
-			all = append(all, fmt.Sprintf("no column is read as %s; if %q is it, give --column '%[1]s=%[2]s'", meaning, near))
+			const text = "no column is read as %s; if %q is it, give --column '%[1]s=%[2]s'"
+			all = append(all, fmt.Sprintf(text, meaning, near))
 		}
 	}
 	return all

@@ -36,12 +36,12 @@ func (t *tool) customersImport() *cobra.Command {
 	im := &importer{t: t}
 	c := &cobra.Command{
 		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON",
-		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table of psql or mysql.\n" +
-			"The columns are the keys of the descriptor, and at least one of limit, anchor, balance and used; budget names one\n" +
-			"of several budgets. Other columns are named and ignored. An empty cell leaves the record as it is, and \"rule\"\n" +
-			"goes back to the rule. Balance and used are added once. Customers that the file lacks stay as they are.\n" +
-			"All rows are checked first, and nothing is changed if one is wrong. After a failure, run the same command again.\n" +
-			"See docs/import.md.",
+		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table\n" +
+			"of psql or mysql. The columns are the keys of the descriptor, and at least one of limit, anchor,\n" +
+			"balance and used; budget names one of several budgets. Other columns are named and ignored.\n" +
+			"An empty cell leaves the record as it is, and \"rule\" goes back to the rule. Balance and used are\n" +
+			"added once. Customers that the file lacks stay as they are. All rows are checked first, and nothing\n" +
+			"is changed if one is wrong. After a failure, run the same command again. See docs/import.md.",
 		Example: "  quoratectl customers import --domain shop customers.csv --dry-run\n" +
 			"  quoratectl customers import --domain shop stripe.csv --column customer='Customer ID' --column anchor='Start Date (UTC)'",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -81,8 +81,10 @@ func (t *tool) customersImport() *cobra.Command {
 	f.StringArrayVar(&im.flags.plans, "plan", nil,
 		"NAME=LIMIT gives the limit for the name of a plan in the column limit; can be repeated")
 	f.StringVar(&im.flags.dateOrder, "date-order", "", "how to read a date like 3/4/26: dmy, mdy or ymd")
-	f.StringVar(&im.flags.decimalMark, "decimal-mark", "", "how to read a number like 20.000: the sign before decimals, . or ,")
-	f.StringVar(&im.flags.timeZone, "time-zone", "", "zone of the times that name none, like UTC (default that of the rule)")
+	f.StringVar(&im.flags.decimalMark, "decimal-mark", "",
+		"how to read a number like 20.000: the sign before decimals, . or ,")
+	f.StringVar(&im.flags.timeZone, "time-zone", "",
+		"zone of the times that name none, like UTC (default that of the rule)")
 	f.StringVar(&im.flags.encoding, "encoding", "", "encoding of the file, unless it is UTF-8, UTF-16 or Windows-1252")
 	return c
 }
@@ -160,7 +162,8 @@ type importer struct {
 	checked   [][]byte
 	lineOf    map[string]int // by the ids of customers
 	withLimit int
-	// brought counts the rows with a balance or use, and foreignBalance sums the balances that quoratectl has not listed.
+	// brought counts the rows with a balance or use, and foreignBalance sums the balances that quoratectl has not
+	// listed.
 	brought        int
 	foreignBalance float64
 	result         importResult
@@ -183,7 +186,8 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 	im.report()
 	switch room, problems := int(start.GetRoom()), im.file.problems; {
 	case problems.count > 0:
-		err := fmt.Errorf("nothing is changed, because of %s:\n%s", plural(problems.count, "wrong row"), problems.text(im.name))
+		err := fmt.Errorf("nothing is changed, because of %s:\n%s", plural(problems.count, "wrong row"),
+			problems.text(im.name))
 		return cli.Fail(cli.Usage, err, im.file.hint())
 	case im.result.Rows == 0 && im.result.Filtered > 0:
 		return cli.Usagef("nothing is changed, because --where leaves out all rows")
@@ -237,7 +241,8 @@ func (im *importer) report() {
 	say(r.Repeated > 0, "rows that repeat an earlier one: %d", r.Repeated)
 	say(im.withLimit > 0 && withoutLimit > 0 && f.problems.count == 0,
 		"rows without a limit, which leave it as it is: %d", withoutLimit)
-	say(im.foreignBalance != 0, "the column %s brings balances of %s requests in all; if it is money, give --ignore '%[1]s'",
+	say(im.foreignBalance != 0,
+		"the column %s brings balances of %s requests in all; if it is money, give --ignore '%[1]s'",
 		f.columns.nameOf(balanceColumn), strconv.FormatFloat(math.Round(im.foreignBalance*1e6)/1e6, 'f', -1, 64))
 	for _, text := range slices.Concat(f.columns.warnings(), f.filter.warnings()) {
 		say(true, "warning: %s", text)

@@ -31,13 +31,15 @@ type cellReader struct {
 func newCellReader(f importFlags, meanings map[string]string) (*cellReader, error) {
 	r := &cellReader{
 		meanings: meanings, plans: map[string]sheet.Cell{}, keys: map[string]*sheet.Keys{}, hints: map[string]bool{},
-		numbers: sheet.Numbers{Mark: f.decimalMark}, dates: sheet.Dates{Order: sheet.Order(strings.ToLower(f.dateOrder))},
+		numbers: sheet.Numbers{Mark: f.decimalMark},
+		dates:   sheet.Dates{Order: sheet.Order(strings.ToLower(f.dateOrder))},
 	}
 	if !slices.Contains([]string{"", ".", ","}, f.decimalMark) {
 		return nil, cli.Usagef("--decimal-mark %q: write . for numbers like 1,234.5, or , for 1.234,5", f.decimalMark)
 	}
 	if !slices.Contains([]sheet.Order{"", sheet.DayFirst, sheet.MonthFirst, sheet.YearFirst}, r.dates.Order) {
-		return nil, cli.Usagef("--date-order %q: write dmy if the day is first, mdy for the month, ymd for the year", f.dateOrder)
+		return nil, cli.Usagef("--date-order %q: write dmy if the day is first, mdy for the month, ymd for the "+
+			"year", f.dateOrder)
 	}
 	var err error
 	if r.dates.Zone, err = sheet.Zone(f.timeZone); err != nil {

@@ -185,14 +185,16 @@ func (f *customerFile) warnOf(row sheet.Row) {
 	key := f.cells.firstKey(row.Cells)
 	if key.InWindows1252() && !f.saidEncoding {
 		f.saidEncoding = true
-		f.warnings.add(row.Line, fmt.Sprintf("the file is read as Windows-1252; if %s is misspelt, name its --encoding", key))
+		f.warnings.add(row.Line, fmt.Sprintf("the file is read as Windows-1252; if %s is misspelt, name its "+
+			"--encoding", key))
 	}
 	for _, c := range row.Cells {
 		if f.columns.meanings[c.Name] != "" {
 			continue
 		}
 		if flag := endedBy(c); flag != "" && !f.filter.asksFor(c) {
-			f.warnings.add(row.Line, fmt.Sprintf("%s is imported although its %s is %s; %s leaves such rows out", key, c.Name, c, flag))
+			text := fmt.Sprintf("%s is imported although its %s is %s; %s leaves such rows out", key, c.Name, c, flag)
+			f.warnings.add(row.Line, text)
 			return
 		}
 	}

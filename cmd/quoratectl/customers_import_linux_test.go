@@ -32,7 +32,8 @@ func TestALineOfAGigabyteIsRefusedUnderACapOnMemory(t *testing.T) {
 	defer c.close()
 	for _, start := range []string{"", "user,limit\n", `{"user": "`} {
 		// TestMain has put quoratectl into the PATH. The cap is in kilobytes.
-		cmd := exec.Command("sh", "-c", "ulimit -d 400000 && exec quoratectl customers import --domain api --timeout 1m -")
+		cmd := exec.Command("sh", "-c", "ulimit -d 400000 && exec quoratectl customers import --domain api "+
+			"--timeout 1m -")
 		cmd.Env = append(os.Environ(), "QUORATE_ENDPOINTS="+strings.Join(c.endpoints(), ","))
 		cmd.Stdin = io.MultiReader(strings.NewReader(start), io.LimitReader(letters{}, 1<<30))
 		out, _ := cmd.CombinedOutput()

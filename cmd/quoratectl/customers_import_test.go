@@ -37,7 +37,8 @@ func monthlyIn(domain, key string) string {
 
 func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 	t.Parallel()
-	const billing = "Org ID,State,Plan,Since (UTC)\no1,active,Team,2025-03-31 15:00\no2,Cancelled,Free,2025-01-01 15:00\n"
+	const billing = "Org ID,State,Plan,Since (UTC)\no1,active,Team,2025-03-31 15:00\n" +
+		"o2,Cancelled,Free,2025-01-01 15:00\n"
 	mapped := "--column org=org_id --column limit=plan --plan team=9000 --plan free=rule "
 	cases := []struct{ reason, file, flags, says, stored string }{
 		{"a column that the file lacks", billing, mapped + "--column anchor=Since", `did you mean "Since (UTC)"?`, ""},
@@ -49,15 +50,30 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 		{"a filter", billing, mapped + "--where state!=cancelled,unpaid", `no row has "unpaid"`, "o1 9000"},
 		{"a filter on no column", billing, mapped + "--where status=active", `--where names the column "status"`, ""},
 		{"a filter that leaves nothing", billing, mapped + "--where state=aktiv", "leaves out all rows", ""},
-		{"an unknown plan", billing, "--column org=org_id --column limit=plan --plan team=9", "--plan 'Free=LIMIT'", ""},
-		{"Windows-1252", "org;limit;D\xe9but\nb\xe4r;7\xa0500;02.03.25\n", "--column anchor=Début", "`bär`", "bär 7500 2025-03-02"},
+		{
+			"an unknown plan", billing, "--column org=org_id --column limit=plan --plan team=9",
+			"--plan 'Free=LIMIT'", "",
+		},
+		{
+			"Windows-1252", "org;limit;D\xe9but\nb\xe4r;7\xa0500;02.03.25\n", "--column anchor=Début", "`bär`",
+			"bär 7500 2025-03-02",
+		},
 		{"another encoding", "org,limit\n\xa3\xf3d\x9f,5\n", "--encoding windows-1250", "1 new", "Łódź 5"},
 		{"an object in JSON", `{"org":"o1","meta":{"quota":"70"}}`, "--column limit=meta.quota", "1 new", "o1 70"},
-		{"a path that JSON lacks", `{"org":"o1","anchor":1740000000}`, "--column limit=meta.quota", "does not have", ""},
-		{"a column that is nearly one", "org,anchor,Monthly Limit\no1,rule,5\n", "", "--column 'limit=Monthly Limit'", "o1"},
+		{
+			"a path that JSON lacks", `{"org":"o1","anchor":1740000000}`, "--column limit=meta.quota",
+			"does not have", "",
+		},
+		{
+			"a column that is nearly one", "org,anchor,Monthly Limit\no1,rule,5\n", "",
+			"--column 'limit=Monthly Limit'", "o1",
+		},
 		{"a sum", "org;limit\no1;10\no2;15\nYhteensä;25\n", "", ":4: org: `Yhteensä` looks like a sum", ""},
 		{"text guards", "org,limit\n\"=\"\"0042\"\"\",1\n'0043,2\n", "", "2 new", "0042 1 / 0043 2"},
-		{"a later date settles", "org,anchor\no1,5/6/2025\no2,8/30/2025\n", "", "2 new", "o1  2025-05-06 / o2  2025-08-30"},
+		{
+			"a later date settles", "org,anchor\no1,5/6/2025\no2,8/30/2025\n", "", "2 new",
+			"o1  2025-05-06 / o2  2025-08-30",
+		},
 		{"no date settles", "org,anchor\no1,5/6/2025\n", "", "--date-order dmy", ""},
 		{"the order of dates", "org,anchor\no1,5/6/2025\n", "--date-order dmy", "1 new", "o1  2025-06-05"},
 		{"a later number settles", "org;limit\no1;35.000\no2;2.000.000\n", "", "2 new", "o1 35000 / o2 2000000"},
@@ -65,7 +81,10 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 		{"the decimal mark", "org;limit\no1;35.000\n", "--decimal-mark ,", "1 new", "o1 35000"},
 		{"equal rows", "org,limit,item\no1,4000,a\no1,\"4,000\",b\n", "", "repeat an earlier one: 1", "o1 4000"},
 		{"rows that differ", "org,limit\no1,4\no1,5\n", "", "line 2 has the same customer, with other values", ""},
-		{"mysql", "+-----+-------+\n| org | limit |\n+-----+-------+\n| o1  |  NULL |\n| o2  |     8 |\n+-----+-------+\n", "", "2 new", "o1 / o2 8"},
+		{
+			"mysql", "+-----+-------+\n| org | limit |\n+-----+-------+\n| o1  |  NULL |\n| o2  |     8 " +
+				"|\n+-----+-------+\n", "", "2 new", "o1 / o2 8",
+		},
 	}
 	var rules []string
 	for i := range cases {
@@ -74,10 +93,12 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 	s := startShopWith(t, strings.Join(rules, "---\n"))
 	for i, tt := range cases {
 		domain := fmt.Sprint("d", i)
-		code, out, problems := s.run(append(strings.Fields(tt.flags), "customers", "import", "--domain", domain, s.file(tt.file))...)
+		args := append(strings.Fields(tt.flags), "customers", "import", "--domain", domain, s.file(tt.file))
+		code, out, problems := s.run(args...)
 		stored := s.recordsOf(domain, "org", "limit", "anchor")
 		if stored != tt.stored || (code == cli.OK) != (stored != "") || !strings.Contains(out+problems, tt.says) {
-			t.Errorf("%s: have %q, the exit code %d and\n%s%s\nwant %q and %q", tt.reason, stored, code, out, problems, tt.stored, tt.says)
+			t.Errorf("%s: have %q, the exit code %d and\n%s%s\nwant %q and %q", tt.reason, stored, code, out,
+				problems, tt.stored, tt.says)
 		}
 	}
 }
@@ -118,10 +139,10 @@ func TestEachAudienceGetsItsKeys(t *testing.T) {
 
 func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 	t.Parallel()
-	inCents := func(domain, key string) string {
+	decimal := func(domain, key string) string {
 		return strings.Replace(monthlyIn(domain, key), "cold_start_wait", "hits_per_request: 1000, cold_start_wait", 1)
 	}
-	s := startShopWith(t, strings.Join([]string{inCents("shop", "user"), inCents("csv", "org"), inCents("json", "org")}, "---\n"))
+	s := startShopWith(t, decimal("shop", "user")+"---\n"+decimal("csv", "org")+"---\n"+decimal("json", "org"))
 	all := []string{"limit", "anchor", "used", "balance"}
 	const brought = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
 	s.expect(cli.OK, "customers import", "balances of 1002.25 requests", s.file(brought))

@@ -29,7 +29,8 @@ func newRowFilter(flags []string) (f rowFilter, err error) {
 		c := condition{met: map[string]bool{}}
 		c.header, c.negated = strings.CutSuffix(strings.TrimSpace(header), "!")
 		if !ok || c.header == "" {
-			return nil, cli.Usagef("--where %s: write HEADER=VALUE or HEADER!=VALUE, with commas between several values", text)
+			return nil, cli.Usagef("--where %s: write HEADER=VALUE or HEADER!=VALUE, with commas between several "+
+				"values", text)
 		}
 		for value := range strings.SplitSeq(strings.ToLower(values), ",") {
 			c.values = append(c.values, strings.TrimSpace(value))
@@ -85,8 +86,8 @@ var (
 	activeColumn = regexp.MustCompile(`^(?:is)?(?:active|aktiv|enabled)$`)
 	endedColumn  = regexp.MustCompile(`^(?:is)?(?:cancell?ed|ended|deleted|churned)(?:at|on|date)?(?:utc)?$`)
 
-	endedStatus = regexp.MustCompile(`^(?:cancel|(?:incomplete.)?expired|ended|deleted|inactiv|churn|terminat|closed|unpaid|` +
-		`gekündigt|storniert|beendet|abgelaufen|inaktiv|annul|résili|expiré|disdett|opgezegd)`)
+	endedStatus = regexp.MustCompile(`^(?:cancel|(?:incomplete.)?expired|ended|deleted|inactiv|churn|terminat|` +
+		`closed|unpaid|gekündigt|storniert|beendet|abgelaufen|inaktiv|annul|résili|expiré|disdett|opgezegd)`)
 	falseWords = []string{"false", "f", "no", "n", "0", "nein", "non", "falsch", "faux"}
 )
 

@@ -31,7 +31,8 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 	}
 	age := time.Duration(s.GetOldestAgeUs()) * time.Microsecond
 	paused := time.Duration(s.GetPausedUs()) * time.Microsecond
-	found := fmt.Sprintf("%s not delivered, the oldest for %v", plural(int(s.GetWaiting()), "event"), age.Round(time.Second))
+	found := fmt.Sprintf("%s not delivered, the oldest for %v", plural(int(s.GetWaiting()), "event"),
+		age.Round(time.Second))
 	failing := s.GetProblem() != ""
 	if failing {
 		found += "; " + s.GetProblem()
@@ -41,7 +42,8 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 	}
 	switch {
 	case failing && age+paused > failingFor:
-		return result(name, "", []string{found}, "Repair the receiver: it must answer 2xx, also to events that it ignores")
+		return result(name, "", []string{found},
+			"Repair the receiver: it must answer 2xx, also to events that it ignores")
 	case age > lateAfter:
 		return result(name, "", []string{found}, "Let the receiver answer faster, or choose fewer webhook_events")
 	}

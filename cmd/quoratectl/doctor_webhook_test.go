@@ -28,7 +28,8 @@ func TestDoctorWatchesTheOldestEvent(t *testing.T) {
 		{"it is too slow", 9000, time.Hour, 0, "", false, "the oldest for 1h0m0s"},
 	} {
 		have := checkWebhook([]node{{}, {webhook: &quoratev1.WebhookStatus{
-			Waiting: tt.waiting, OldestAgeUs: tt.age.Microseconds(), PausedUs: tt.paused.Microseconds(), Problem: tt.problem,
+			Waiting: tt.waiting, OldestAgeUs: tt.age.Microseconds(), PausedUs: tt.paused.Microseconds(),
+			Problem: tt.problem,
 		}}})
 		if len(have) != 1 || have[0].OK != tt.ok || !strings.Contains(have[0].Found, tt.want) {
 			t.Errorf("%s: have %+v", tt.reason, have)

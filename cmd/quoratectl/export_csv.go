@@ -30,8 +30,8 @@ func (g *csvGuard) keyCells(names []string, keys map[string]string) []string {
 	return cells
 }
 
-// header returns a column for each key, and then the others. A key that could be taken for one of these, or for one that
-// an import reads, gets a prefix.
+// header returns a column for each key, and then the others. A key that could be taken for one of these, or for one
+// that an import reads, gets a prefix.
 func (g *csvGuard) header(keys, others []string) (header []string) {
 	taken := slices.Concat(others, termColumns)
 	for _, key := range keys {
@@ -50,7 +50,7 @@ func (g *csvGuard) header(keys, others []string) (header []string) {
 // warn says that keys were changed, unless that was asked for.
 func (g *csvGuard) warn(w io.Writer) {
 	if g.audience == sheet.Anybody && g.marked > 0 {
-		fmt.Fprintf(w, "warning: %s got a ' so that no spreadsheet runs a formula; --for program leaves keys unchanged\n",
-			plural(g.marked, "key"))
+		fmt.Fprintf(w, "warning: %s got a ' so that no spreadsheet runs a formula; "+
+			"--for program leaves keys unchanged\n", plural(g.marked, "key"))
 	}
 }

@@ -33,7 +33,7 @@ func (t *tool) usageCommand() *cobra.Command {
 			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
 			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.\n" +
 			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start, period_end and more.\n" +
-			"In CSV, a key that a spreadsheet would take for a formula gets a leading ', unless you give --for program.",
+			"In CSV, a key that a spreadsheet would run as a formula gets a leading ', unless you give --for program.",
 		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api --period previous -o csv > invoices.csv",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if err := t.load(); err != nil {
@@ -134,7 +134,8 @@ func addUsage(stderr io.Writer, list *listing[budgetUse], end *usageEnd, a *quor
 
 // usageColumns follow the keys in the CSV.
 var usageColumns = append([]string{
-	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start", "away_at_end",
+	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start",
+	"away_at_end",
 	"account", "shortened",
 }, correctionColumns...)
 

@@ -94,7 +94,8 @@ func TestEventsArriveOnceBesideRefusedOnes(t *testing.T) {
 	secret := filepath.Join(t.TempDir(), "secret")
 	must(t, os.WriteFile(secret, []byte(webhookSecret), 0o600))
 	c := startCoordinators(t, func(int) []string {
-		return []string{"--webhook-url", server.URL, "--webhook-secret-file", secret, "--webhook-events", "threshold.reached"}
+		return []string{"--webhook-url", server.URL, "--webhook-secret-file", secret, "--webhook-events",
+			"threshold.reached"}
 	})
 	for _, name := range []string{"eu-1", "us-1", "ap-1"} {
 		c.startAgent(t, name, redistest.Run(t).URL(), c.endpoints)

@@ -10,9 +10,11 @@ import (
 )
 
 const (
-	// witnesses is for how many customers in a row an answer must come before it counts as one about the whole receiver.
+	// witnesses is for how many customers in a row an answer must come before it counts as one about the whole
+	// receiver.
 	witnesses = 3
-	// benefitOfDoubt is how long a Retry-After holds for all events until then. For its own event it always holds whole.
+	// benefitOfDoubt is how long a Retry-After holds for all events until then. For its own event it always holds
+	// whole.
 	benefitOfDoubt = 10 * time.Second
 	// The pause for a receiver that names none doubles from leastBrake to mostBrake.
 	leastBrake, mostBrake = time.Second, 5 * time.Second

@@ -131,7 +131,8 @@ func (o *office) counts() (requests, taken int) {
 func (o *office) want(t *testing.T, when string, mostRequests, wantTaken int) {
 	t.Helper()
 	if requests, taken := o.counts(); requests > mostRequests || taken != wantTaken {
-		t.Errorf("%s: %d of %d requests are taken, want %d of at most %d", when, taken, requests, wantTaken, mostRequests)
+		t.Errorf("%s: %d of %d requests are taken, want %d of at most %d", when, taken, requests, wantTaken,
+			mostRequests)
 	}
 }
 
@@ -148,7 +149,8 @@ func TestRefusedEventsHoldUpNoOthers(t *testing.T) {
 			o.want(t, "with ten repeats a second", 1521+410, 21)
 
 			have := o.sender.Status()
-			if have.Waiting < 1500 || have.OldestAge < 40*time.Second || !strings.Contains(have.Problem, fmt.Sprint(status)) {
+			if have.Waiting < 1500 || have.OldestAge < 40*time.Second ||
+				!strings.Contains(have.Problem, fmt.Sprint(status)) {
 				t.Errorf("have %+v", have)
 			}
 			o.refuse("", nil)

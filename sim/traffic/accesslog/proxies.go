@@ -103,7 +103,8 @@ func (l *Log) proxyDoubt(s clientSigns, key, from string) string {
 			"To count that, add --map %s=%[3]s.", key, from, l.record.spelled(s.forwarder), key)
 	case s.chained > most:
 		return fmt.Sprintf("%s is from %s, and may be a proxy: most lines name another address before it. "+
-			"To count the clients, add the proxies to --trusted-proxies %s, as to the agents' trusted_proxies.", key, from, few)
+			"To count the clients, add the proxies to --trusted-proxies %s, as to the agents' "+
+			"trusted_proxies.", key, from, few)
 	case s.looksLikeProxies(l.taken.requests):
 		return fmt.Sprintf("All requests are from %s, which may be a proxy. "+
 			"Then the log needs the field X-Forwarded-For, and you add --trusted-proxies %[1]s.", few)

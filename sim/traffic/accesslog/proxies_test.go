@@ -50,9 +50,15 @@ func TestClientsBehindProxies(t *testing.T) {
 		trusted      []string
 		client, want string
 	}{
-		{"a chain as the client", traefik(`"ClientHost":"203.0.113.N, 192.0.2.9"`), nil, "192.0.2.9", "--trusted-proxies 192.0.2.9,"},
+		{
+			"a chain as the client", traefik(`"ClientHost":"203.0.113.N, 192.0.2.9"`), nil, "192.0.2.9",
+			"--trusted-proxies 192.0.2.9,",
+		},
 		{"the same, trusted", traefik(`"ClientHost":"203.0.113.N, 192.0.2.9"`), ours, "203.0.113.6", ""},
-		{"one of two is trusted", nginx("10.1.1.1", "203.0.113.N, 192.0.2.7"), ours, "192.0.2.7", "--trusted-proxies 192.0.2.7,"},
+		{
+			"one of two is trusted", nginx("10.1.1.1", "203.0.113.N, 192.0.2.7"), ours, "192.0.2.7",
+			"--trusted-proxies 192.0.2.7,",
+		},
 		{"both are trusted", nginx("10.1.1.1", "2001:db8::N, 192.0.2.9"), ours, "2001:db8::6", ""},
 		{"a load balancer", nginx("10.1.1.1", "203.0.113.N"), nil, "10.1.1.1", "--map ip=http_x_forwarded_for"},
 		{"a stranger names others", nginx("203.0.113.N", "198.51.100.1"), ours, "203.0.113.6", "may be a proxy"},
@@ -65,7 +71,8 @@ func TestClientsBehindProxies(t *testing.T) {
 	} {
 		var text strings.Builder
 		for n := 1; n <= 6; n++ {
-			fmt.Fprintln(&text, strings.NewReplacer(".N", fmt.Sprint(".", n), ":N", fmt.Sprint(":", n)).Replace(tt.line))
+			fmt.Fprintln(&text, strings.NewReplacer(".N", fmt.Sprint(".", n), ":N",
+				fmt.Sprint(":", n)).Replace(tt.line))
 		}
 		client, doubts := readKeys(t, text.String(), tt.trusted, "ip")
 		if client != tt.client || !strings.Contains(doubts, tt.want) || tt.want == "" && doubts != "" {
@@ -75,7 +82,8 @@ func TestClientsBehindProxies(t *testing.T) {
 }
 
 func TestRealTimeLogsOfCloudFront(t *testing.T) {
-	const all = "0.004 200 312 POST https d1.cloudfront.net /cart?id=4 91 AMS1-C2 Zq== shop.example 0.005 HTTP/2.0 IPv4 " +
+	const all = "0.004 200 312 POST https d1.cloudfront.net /cart?id=4 91 AMS1-C2 Zq== shop.example 0.005 HTTP/2.0 " +
+		"IPv4 " +
 		"curl/8 - - id=4 Miss 203.0.113.4 TLSv1.3"
 	for columns, want := range map[string]string{
 		"10.2.3.4 " + all:                         "203.0.113.4 POST shop.example /cart",

@@ -47,7 +47,8 @@ func realTimeTable(line string) *table {
 		copy(names[method+1:], realTimeColumns)
 	case path >= 0:
 		names[path] = "cs-uri-stem"
-		if before := cells[path-1]; hostName.MatchString(before) && strings.Contains(before, ".") && !isAddress(before) {
+		before := cells[path-1]
+		if hostName.MatchString(before) && strings.Contains(before, ".") && !isAddress(before) {
 			names[path-1] = "cs-host"
 		}
 	}

@@ -15,14 +15,16 @@ const offset = `[+-]\d\d?(?::?\d\d)?`
 var (
 	// timeOfDay ends a text. Its groups are hours and minutes, seconds, the half of the day, and the zone.
 	timeOfDay = regexp.MustCompile(`(?i)(?:T|,? +(?:at +)?)(\d?\d:\d\d)(:\d\d)?(?:[.,]\d+)?` +
-		`(?:[ \x{a0}\x{202f}]?([AP])\.?M\b\.?)? *((?:UTC|GMT)? ?` + offset + `|[A-Z][\w/]*)?(?: +\(.*\)| +[A-Z]{3,5})?$`)
+		`(?:[ \x{a0}\x{202f}]?([AP])\.?M\b\.?)? *((?:UTC|GMT)? ?` + offset +
+		`|[A-Z][\w/]*)?(?: +\(.*\)| +[A-Z]{3,5})?$`)
 	zoneOffset = regexp.MustCompile(`^(?i:UTC|GMT)? ?([+-])(\d\d?):?(\d\d)?$`)
 
 	// These find a zone in a header: Start (UTC), start_utc, StartUTC, Start (GMT+2), Start (Europe/Rome), Start (PST).
-	utcInHeader   = regexp.MustCompile(`(?:(?:^|[^\pL])(?i:utc|gmt)|\p{Ll}(?:UTC|Utc|GMT))( ?` + offset + `)?(?:$|[^\p{Ll}])`)
+	utcInHeader = regexp.MustCompile(
+		`(?:(?:^|[^\pL])(?i:utc|gmt)|\p{Ll}(?:UTC|Utc|GMT))( ?` + offset + `)?(?:$|[^\p{Ll}])`)
 	placeInHeader = regexp.MustCompile(`[A-Z][a-z]+(?:/[A-Z][\w-]+)+|[+-]\d\d:\d\d`)
-	shortInHeader = regexp.MustCompile(`(?i)[ _(\[]([PMCE][SD]?T|[CEW]ES?T|MES?Z|[BIJK]ST|MSK|SGT|HKT|A[CEW][SD]T|NZ[SD]T|` +
-		`(?:pacific|mountain|central|eastern) time)[)\]]?$`)
+	shortInHeader = regexp.MustCompile(`(?i)[ _(\[]([PMCE][SD]?T|[CEW]ES?T|MES?Z|[BIJK]ST|MSK|SGT|HKT|` +
+		`A[CEW][SD]T|NZ[SD]T|(?:pacific|mountain|central|eastern) time)[)\]]?$`)
 )
 
 // clock is a time of day as it is written. The zero value is none.
@@ -130,5 +132,6 @@ type ZoneError struct {
 }
 
 func (e *ZoneError) Error() string {
-	return fmt.Sprintf("%s is in the zone %s, which has no sure meaning; write UTC, or an offset like +01:00", e.cell, e.name)
+	return fmt.Sprintf("%s is in the zone %s, which has no sure meaning; write UTC, or an offset like +01:00",
+		e.cell, e.name)
 }

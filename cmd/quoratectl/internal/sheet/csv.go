@@ -202,8 +202,8 @@ func (t *table) cells(r record) ([]Cell, error) {
 		named--
 	}
 	if len(texts) > len(names) && (!isBlank(texts[named:]) || t.separator == "," && hasSplitNumber(texts)) {
-		return nil, fmt.Errorf(`the row has %d cells, and the header %d; put a cell with %q into quotes, like "20%[3]s000"`,
-			len(texts), len(names), t.separator)
+		return nil, fmt.Errorf(`the row has %d cells, and the header %d; `+
+			`put a cell with %q into quotes, like "20%[3]s000"`, len(texts), len(names), t.separator)
 	}
 	kind := betweenTabs
 	switch t.separator {

@@ -113,8 +113,8 @@ func (d *Dates) Observe(c Cell) {
 // Date is Dates.Date for a cell by itself.
 func (c Cell) Date() (string, error) { return new(Dates).Date(c) }
 
-// Date returns a cell as a date like 2026-01-17, or as a time like 2026-01-17T09:30:00. A time whose zone is known, or a
-// Unix time in seconds or milliseconds, is in UTC and ends in Z.
+// Date returns a cell as a date like 2026-01-17, or as a time like 2026-01-17T09:30:00. A time whose zone is known, or
+// a Unix time in seconds or milliseconds, is in UTC and ends in Z.
 func (d *Dates) Date(c Cell) (string, error) {
 	text := c.Plain()
 	if m := unixTime.FindStringSubmatch(text); m != nil {

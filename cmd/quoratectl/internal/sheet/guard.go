@@ -46,8 +46,8 @@ var (
 	converted = regexp.MustCompile(`^(?i:true|false|wahr|falsch|vrai|faux|` +
 		numberSigns + `*(?:` + monthWord + `)?` + numberSigns + `*\d` + numberSigns + `*` +
 		`(?:e[+-]?\d+|[ap]m?|` + monthWord + `)?)$`)
-	// A spreadsheet that expects semicolons or tabs does not see the quotes of a cell that follows a comma. For it, a new
-	// cell begins after each of these signs.
+	// A spreadsheet that expects semicolons or tabs does not see the quotes of a cell that follows a comma. For it, a
+	// new cell begins after each of these signs.
 	formulaInside = regexp.MustCompile(`([;\t\r\n])([ "']*[=+@-])`)
 	markedInside  = regexp.MustCompile(`([;\t\r\n])'([ "']*[=+@-])`)
 	// textFormula is a text guard that many exports write: ="007".

@@ -66,7 +66,8 @@ func (k Keys) afterApostrophe(c Cell, rest string) (string, error) {
 	inWholeColumn := k.cells > 0 && k.apostrophes == k.cells
 	switch {
 	case inWholeColumn && len(text) > 2 && strings.HasSuffix(text, "'") && !needsMark(rest):
-		return "", fmt.Errorf("%s is in single quotes; remove them, or write %s if they belong to the value", c, c.Exactly())
+		return "", fmt.Errorf("%s is in single quotes; remove them, or write %s if they belong to the value", c,
+			c.Exactly())
 	case mayBeMarked(rest) && c.kind == betweenTabs && !needsMark(rest):
 		return unmarkInside(text[1:]), nil // a drawn table pads its cells
 	case mayBeMarked(rest):

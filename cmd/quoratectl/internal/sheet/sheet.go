@@ -43,7 +43,8 @@ const (
 )
 
 func tooLong(line int) error {
-	return fmt.Errorf("line %d: the row has more than %d MiB; is it a list of customers, with one in each line?", line, maxRow>>20)
+	return fmt.Errorf("line %d: the row has more than %d MiB; is it a list of customers, with one in each line?",
+		line, maxRow>>20)
 }
 
 // Rows returns the rows of a file, without the empty ones. An error ends them.

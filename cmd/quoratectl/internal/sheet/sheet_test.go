@@ -105,12 +105,14 @@ func TestNumbers(t *testing.T) {
 func TestDates(t *testing.T) {
 	const day = "2027-03-25"
 	checkCells(t, typedText, func(c Cell) string { return outcome(c.Date()) }, map[string]string{
-		day: day, "2027/3/25": day, "20270325": day, "2027-03-25 23:59:59.5": day + "T23:59:59", "25/03/2027": day, "3/25/2027 4:05 PM": day + "T16:05:00", "25.3.2027": day,
+		day: day, "2027/3/25": day, "20270325": day, "2027-03-25 23:59:59.5": day + "T23:59:59", "25/03/2027": day,
+		"3/25/2027 4:05 PM": day + "T16:05:00", "25.3.2027": day,
 		"Mar 25, 2027": day, "25-MAR-2027": day, "25 March 2027": day, "05.06.2027": "2027-06-05", "5/5/2027": "2027-05-05",
 		"2027-03-25T01:00:00+09:00": "2027-03-24T16:00:00Z", "2027-03-25 01:00:00+00": "2027-03-25T01:00:00Z", "2027-03-25 01:00:00 UTC": "2027-03-25T01:00:00Z",
 		"1800000000": "2027-01-15T08:00:00Z", "1800000000123": "2027-01-15T08:00:00Z",
 		"05/06/2027": "! can be 2027-05-06 or 2027-06-05", "2027-02-29": "! not in the calendar", "31/31/2027": "! not in the calendar",
-		"46471": "! spreadsheet's number", "25/03/21": "! its year has two digits", "17": "! no date", "1.8E+09": "! no date",
+		"46471": "! spreadsheet's number", "25/03/21": "! its year has two digits", "17": "! no date",
+		"1.8E+09": "! no date",
 	})
 }
 
@@ -118,7 +120,8 @@ func TestValues(t *testing.T) {
 	value := func(c Cell) string { return outcome(c.Value()) }
 	checkCells(t, typedText, value, map[string]string{
 		" org-1 ": "org-1", "007": "007", "12e45": "12e45", "'=A1": "=A1", "'twas": "'twas", "'Total": "Total", "'4.1E+12": "4.1E+12",
-		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum", "4711.0": "! rewritten", "m\xfcller": "müller",
+		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum",
+		"4711.0": "! rewritten", "m\xfcller": "müller",
 	})
 	checkCells(t, exactText, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
 	checkCells(t, jsonNumber, value, map[string]string{"12345678901234567890": "12345678901234567890", "1.5": "! in quotes"})
@@ -126,7 +129,8 @@ func TestValues(t *testing.T) {
 
 func TestTextIsNoFormulaAndComesBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		value := strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{"=", "+", "-", "@", "\t", " ", "'", "\"", ",", "\n", "a", "1E+5", ";", "07"}), 1, 5).Draw(t, "pieces"), "")
+		value := strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{"=", "+", "-", "@", "\t", " ", "'", "\"",
+			",", "\n", "a", "1E+5", ";", "07"}), 1, 5).Draw(t, "pieces"), "")
 		audience := rapid.SampledFrom([]Audience{Anybody, Spreadsheet}).Draw(t, "audience")
 		var file bytes.Buffer
 		if err := Write(&file, [][]string{{"limit", "org"}, {"1", audience.Text(value)}}); err != nil {
@@ -153,7 +157,8 @@ func TestTextIsNoFormulaAndComesBack(t *testing.T) {
 }
 
 func FuzzRows(f *testing.F) {
-	for _, seed := range []string{"org;limit\r\na;1.000,0\r\n", "[{\"keys\":{\"org\":1}}]", "\xff\xfeo\x00r\x00g\x00", "x\n\"org\",limit\n1/2/2027,\"",
+	for _, seed := range []string{"org;limit\r\na;1.000,0\r\n", "[{\"keys\":{\"org\":1}}]",
+		"\xff\xfeo\x00r\x00g\x00", "x\n\"org\",limit\n1/2/2027,\"",
 		"| org | limit |\n|--|--|\n| a|b | 1 |\n(1 row)", "org\tlimit\n\"a\\\"\t17-Jan-26 9:30 PM +02"} {
 		f.Add(seed)
 	}
