@@ -36,10 +36,12 @@ type agent struct {
 	stepping, watching *alarm // of loop and of local
 	polling            bool   // stepping is set for changed usage
 
-	record  bucket.Adopted // the rules that it has read last
-	died    string         // the incarnation that this agent saw die
-	waiters []*waiter      // the oldest request first
-	began   quota.Micros   // when the process has started
+	record   bucket.Adopted // the rules that it has read last
+	died     string         // the incarnation that this agent saw die
+	waiters  []*waiter      // the oldest request first
+	serving  int            // requests without a decision
+	stopping bool           // it takes no more requests
+	began    quota.Micros   // when the process has started
 
 	refunded quota.Tokens               // tokens that buckets have gained from a refund
 	owed     map[quota.Key]quota.Tokens // what was admitted without the store and is not charged yet
@@ -57,6 +59,8 @@ func (a *agent) start(in quota.Micros) {
 	w.setWall(a)
 	a.stepping, a.watching, a.polling = a.newAlarm(a.step), a.newAlarm(a.watch), false
 	a.record, a.waiters, a.owed = bucket.Adopted{}, nil, map[quota.Key]quota.Tokens{}
+	a.serving = 0
+	a.stopping = false
 	a.link, a.demand = &link{a: a}, demand.New(demand.Config{})
 	a.rounds = a.newRounds()
 	a.enforcer = a.newEnforcer()
@@ -138,21 +142,6 @@ func (c countedLocal) Ahead(config quota.Config) error {
 	return err
 }
 
-// kill ends the process without warning, and starts another one.
-func (a *agent) kill() {
-	r, w := a.region, a.region.w
-	w.count("agents killed")
-	// Nobody else may remember these rules, and nothing is promised if they are lost.
-	if s := r.store.State(r.time()); lease.HasLostRules(s, a.record.Version) {
-		_ = r.store.Adopt(r.time(), s.Incarnation, a.record.Version, a.record.Blob) // it has older ones, so it cannot refuse
-	}
-	w.note("agent %s is killed", a.name)
-	if l := r.lines; l != nil {
-		l.seen.Killed(a.name)
-	}
-	a.start(w.between(quota.Second/10, 3*quota.Second))
-}
-
 // step steps the sync loop until it waits.
 func (a *agent) step() {
 	a.polling = false
@@ -166,24 +155,6 @@ func (a *agent) step() {
 func (a *agent) watch() {
 	wait, _ := a.local.Watch(context.Background()) // the port counts what fails
 	a.watching.in(quota.MicrosOf(wait))
-}
-
-// decide makes one decision and passes it to done: at once, or when the request has waited for the
-// first lease of its key. ok is false if there is no decision.
-func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok bool)) {
-	if witness, tell := a.region.w.witness, done; witness != nil {
-		done = func(d enforce.Decision, ok bool) {
-			witness.decided(&d, ok)
-			tell(d, ok)
-		}
-	}
-	d, wait, err := a.enforcer.Begin(context.Background(), a.now(), req)
-	a.reportSoon()
-	if wait == nil {
-		done(d, err == nil)
-		return
-	}
-	a.await(wait, a.region.w.loop.Now(), done)
 }
 
 // reportSoon lets the sync loop notice if there is usage to report.

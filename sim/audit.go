@@ -15,7 +15,8 @@ import (
 )
 
 // Violation is a promise that was broken. Promise is an invariant of package
-// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Denials, Liveness, Booked, Time or Exact, see Run.
+// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Denials, Liveness, Booked, Paid, Innocent,
+// Time or Exact, see Run.
 type Violation struct {
 	Promise string       `json:"promise"`
 	At      quota.Micros `json:"at_us"`

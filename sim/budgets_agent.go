@@ -23,9 +23,11 @@ type rounds struct {
 	leader      *leader
 	incarnation string
 
-	open  *agentloop.Round // nil between two rounds
-	wakes int              // number of the last wake-up, which cancels the earlier ones
-	polls int              // number of the question that is open
+	busy    bool             // a round has begun and not ended
+	leaving bool             // the agent has its last rounds
+	open    *agentloop.Round // the one that waits for its answer, nil for none
+	wakes   int              // number of the last wake-up, which cancels the earlier ones
+	polls   int              // number of the question that is open
 }
 
 const rest = agentloop.Rest
@@ -87,7 +89,10 @@ func (r *rounds) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.
 	all := r.clerk.Alone(r.now(), asks, charge)
 	if charge && !slices.ContainsFunc(all, func(o budget.Outcome) bool { return !o.Fits }) {
 		r.a.region.lines.seen.TookAlone(r.a.name, asks, all)
-		r.a.charged(asks)
+		r.a.refunded += max(0, -asks[0].Cost)
+		for i, a := range asks {
+			r.a.region.w.visitNow().chargedBudget(a.Key, netCharge(a, all[i].Verdict))
+		}
 	}
 	return all
 }
@@ -140,27 +145,48 @@ func (r *rounds) inForce() bool {
 	return rules != nil && rules.Budgets
 }
 
+// leave begins the last rounds of the agent.
+func (r *rounds) leave() {
+	r.leaving = true
+	r.Leave()
+	r.wake(0)
+}
+
 // step begins a round if one is due.
 func (r *rounds) step() {
-	if r.open != nil {
+	if r.busy {
 		return
+	}
+	if r.leaving {
+		if over, booked := r.Left(); over {
+			r.a.leave(booked)
+			return
+		}
 	}
 	if wait := r.Next(); wait > 0 {
 		r.wake(wait)
 		return
 	}
-	r.open = r.Begin(context.Background())
-	if r.open.Request == nil {
-		r.end(r.open, nil, nil)
-		return
-	}
-	r.send(r.open)
+	r.busy = true
+	r.a.spawn(nil, func() { r.open = r.Begin(context.Background()) }, func(finished bool) {
+		switch {
+		case !finished:
+		case r.open.Request == nil:
+			r.end(r.open, nil, nil)
+		default:
+			r.send(r.open)
+		}
+	})
 }
 
 // send sends a round to the leader. A message that the network loses stands for a connection that breaks, so the round
 // ends as soon as a sync would.
 func (r *rounds) send(round *agentloop.Round) {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
+	if l == nil { // the link has ended during the seal
+		r.end(round, nil, errNoAnswer)
+		return
+	}
 	skipped := w.budgets.skipped
 	w.send(region, nodeName, func() {
 		req := *round.Request
@@ -183,14 +209,19 @@ func (r *rounds) end(round *agentloop.Round, resp *budget.Response, unanswered e
 		return
 	}
 	r.open = nil
-	_ = r.End(context.Background(), round, resp, unanswered) // the port counts what fails
 	if resp != nil && len(resp.Tables) > 0 {
 		w.count("tables read without the store")
 	}
 	if resp != nil && len(resp.Refused) > 0 {
 		w.count("wants refused")
 	}
-	r.step()
+	work := func() { _ = r.End(context.Background(), round, resp, unanswered) } // the port counts what fails
+	r.a.spawn(nil, work, func(finished bool) {
+		r.busy = false
+		if finished {
+			r.step()
+		}
+	})
 }
 
 // prepare is the sync loop's Prepare.

@@ -57,74 +57,64 @@ func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l
 // linesPort is port for the lines. It implements budget.Store.
 type linesPort struct{ port }
 
-func (p linesPort) Take(_ context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
-	if err := p.reach(); err != nil {
+func (p linesPort) Take(ctx context.Context, asks []budget.Ask) (verdicts []budget.Verdict, err error) {
+	l, b, by, v := p.a.region.lines, p.a.region.w.budgets, p.a.enforcer.InForce(), p.a.region.w.visitNow()
+	var got []budget.Verdict
+	c, err := p.call(ctx, patient, func() {
+		got = l.store.Take(l.time(), asks)
+		if by.Version < b.founded {
+			l.seen.Took(asks, got, nil)
+		} else {
+			l.seen.Took(asks, got, by.Set)
+		}
+		fit := !slices.ContainsFunc(got, func(v budget.Verdict) bool { return !v.Fits })
+		v.tookBudgets(asks, got, fit)
+		if fit {
+			p.a.refunded += max(0, -asks[0].Cost)
+		}
+	})
+	if err != nil {
+		v.gaveUp(c)
 		return nil, err
 	}
-	l, b := p.a.region.lines, p.a.region.w.budgets
-	verdicts := l.store.Take(l.time(), asks)
-	if by := p.a.enforcer.InForce(); by.Version < b.founded {
-		l.seen.Took(asks, verdicts, nil)
-	} else {
-		l.seen.Took(asks, verdicts, by.Set)
-	}
-	if !slices.ContainsFunc(verdicts, func(v budget.Verdict) bool { return !v.Fits }) {
-		p.a.charged(asks)
-	}
-	if err := p.reply(); err != nil {
-		return nil, err
-	}
-	return verdicts, nil
+	return got, nil
 }
 
-func (p linesPort) Seal(_ context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
-	if err := p.reach(); err != nil {
-		return nil, 0, err
-	}
+func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
 	l := p.a.region.lines
-	batches := l.store.Seal(due, force, id)
-	l.seen.Sealed(batches)
-	if err := p.reply(); err != nil {
+	var batches []budget.Batch
+	if _, err := p.call(ctx, patient, func() {
+		batches = l.store.Seal(due, force, id)
+		l.seen.Sealed(batches)
+	}); err != nil {
 		return nil, 0, err
 	}
 	return batches, due, nil
 }
 
-func (p linesPort) Apply(_ context.Context, answers []budget.Answer) error {
-	if err := p.reach(); err != nil {
-		return err
-	}
+func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 	l := p.a.region.lines
-	l.store.Apply(l.time(), answers)
-	l.seen.Applied(answers)
-	return p.reply()
+	_, err := p.call(ctx, patient, func() {
+		l.store.Apply(l.time(), answers)
+		l.seen.Applied(answers)
+	})
+	return err
 }
 
-func (p linesPort) Add(_ context.Context, b budget.Batch) (bool, error) {
-	p.a.region.lines.seen.Adding(p.a.name, &b)
-	if err := p.reach(); err != nil {
-		return false, err
-	}
+func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 	l, w := p.a.region.lines, p.a.region.w
-	added := l.store.Add(l.time(), b)
-	if added {
-		w.count("budgets charged after an outage")
-	}
-	if l.seen.Added(l.time(), p.a.name, &b, added) {
-		w.count("budgets charged again after an outage")
-	}
-	if err := p.reply(); err != nil {
+	executed := l.seen.Adding(p.a.name, &b)
+	var added bool
+	if _, err := p.call(ctx, patient, func() {
+		added = l.store.Add(l.time(), b)
+		if added {
+			w.count("budgets charged after an outage")
+		}
+		if twice := executed(l.time(), added); twice {
+			w.count("budgets charged again after an outage")
+		}
+	}); err != nil {
 		return false, err
 	}
 	return added, nil
-}
-
-// charged notes asks that were all admitted.
-func (a *agent) charged(asks []budget.Ask) {
-	a.refunded += max(0, -asks[0].Cost)
-	if x := a.region.w.budgets.explorer; x != nil {
-		for i := range asks {
-			x.paid.budgets += asks[i].Cost
-		}
-	}
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"context"
 	"math/rand/v2"
 	"slices"
 	"sort"
@@ -36,34 +35,22 @@ type waiter struct {
 }
 
 // await resumes a request when this agent has applied an assignment of each key that it waits for,
-// or when it has waited long enough. If the process ends, there is no decision. came is when the
-// request arrived.
-func (a *agent) await(wait *enforce.Wait, came quota.Micros, done func(d enforce.Decision, ok bool)) {
-	w, life, start := a.region.w, a.lives, a.region.w.loop.Now()
+// or when it has waited long enough.
+func (a *agent) await(wait *enforce.Wait, c *caller) {
+	w, start := a.region.w, a.region.w.loop.Now()
 	most := quota.MicrosOf(wait.Most)
 	if deadline := w.plan.Deadline; deadline > 0 {
-		most = min(most, (came+deadline-start)/4*3) // as uplink's Waiters leave time for the answer
+		most = min(most, (c.came+deadline-start)/4*3) // as uplink's Waiters leave time for the answer
 	}
-	one := &waiter{came: came, keys: wait.Keys}
+	one := &waiter{came: c.came, keys: wait.Keys}
 	one.wake = func(applied bool) {
 		one.wake = nil
-		if a.lives != life {
-			done(enforce.Decision{}, false)
-			return
-		}
-		d, again, err := wait.Resume(context.Background(), (w.loop.Now() - start).Duration(), applied)
-		a.reportSoon()
-		if again != nil {
-			a.await(again, came, done)
-			return
-		}
-		w.count("requests that waited for a first lease")
-		if err == nil && !d.Over {
-			w.count("first leases in time")
-		}
-		done(d, err == nil)
+		c.waited = true
+		a.serve(c, func() (enforce.Decision, *enforce.Wait, error) {
+			return wait.Resume(c.ctx, (w.loop.Now() - start).Duration(), applied)
+		})
 	}
-	place := sort.Search(len(a.waiters), func(i int) bool { return a.waiters[i].came > came })
+	place := sort.Search(len(a.waiters), func(i int) bool { return a.waiters[i].came > c.came })
 	a.waiters = slices.Insert(a.waiters, place, one)
 	w.loop.After(most, func() {
 		if one.wake != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -22,12 +21,13 @@ type explorer struct {
 	skews []quota.Micros
 	// removed has the regions that were removed and are not forgotten yet: true if by force.
 	removed map[string]bool
-	// paid is what stores and agents have charged since the last decision, and failures how many calls of stores had failed before.
-	paid     payment
-	failures int
+	// lag is the longest usual time of a message between an agent and its store, 0 if calls take no time. stragglers is
+	// the part of these messages that take much longer.
+	lag        quota.Micros
+	stragglers float64
+	// visits are all requests so far, and undecided those without an answer.
+	visits, undecided []*visit
 }
-
-type payment struct{ budgets, rates quota.Tokens }
 
 // explore schedules the explorer's part of a world.
 func (w *World) explore() {
@@ -37,11 +37,16 @@ func (w *World) explore() {
 	if r.IntN(2) == 0 {
 		x.skews = []quota.Micros{0, stepSkew, -stepSkew, 40 * 24 * 3600 * quota.Second}
 	}
+	x.lag = oneOf[quota.Micros](r, 0, 1, 4, 12) * millisecond
+	x.stragglers = oneOf(r, 0, 0.02)
 	unhealed := func() bool { return !w.healed }
 	w.loop.At(w.plan.Start, func() {
 		w.every(oneOf[quota.Micros](r, 100, 200, 500)*quota.Second/1000, unhealed, x.request)
 		w.every(oneOf[quota.Micros](r, 0, 300, 1500)*quota.Second/1000, unhealed, x.grab)
 		w.every(oneOf[quota.Micros](r, 2, 4, 10)*quota.Second, unhealed, x.skip)
+		w.every(oneOf[quota.Micros](r, 0, 1, 3)*quota.Second, unhealed, x.crowd)
+		w.every(oneOf[quota.Micros](r, 0, 0, 3)*quota.Second, unhealed, x.pause)
+		w.every(oneOf[quota.Micros](r, 0, 0, 8)*quota.Second, unhealed, x.stopAgent)
 		for _, kind := range []struct {
 			mean quota.Micros
 			do   func()
@@ -80,7 +85,7 @@ func (x *explorer) request() {
 	req := x.requestFor(cost, k)
 	switch other := x.rand.IntN(len(x.w.keys)); x.rand.IntN(4) {
 	case 0:
-		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: []rules.Entry{{Key: "address", Value: "a"}}, Hits: &cost})
+		req = withRate(req, cost)
 	case 1:
 		if x.w.keys[other].account != x.w.keys[k].account {
 			req = x.requestFor(cost, k, other)
@@ -88,6 +93,25 @@ func (x *explorer) request() {
 	}
 	x.ask(x.anyRegion(), k, req, func(bool) {})
 }
+
+// withRate adds the rate that all customers share to a request.
+func withRate(req enforce.Request, cost uint64) enforce.Request {
+	shared := enforce.Descriptor{Entries: []rules.Entry{{Key: "address", Value: "a"}}, Hits: &cost}
+	req.Descriptors = append(req.Descriptors, shared)
+	return req
+}
+
+// crowd sends requests to one region at once, each with a budget and a large part of the shared rate.
+func (x *explorer) crowd() {
+	r := x.anyRegion()
+	for range 2 + x.rand.IntN(5) {
+		k := x.rand.IntN(len(x.w.keys))
+		req := withRate(x.requestFor(oneOf(x.rand, 1, x.anyCost(k)), k), 10+x.rand.Uint64N(30))
+		x.w.loop.After(x.w.between(0, x.lag), func() { x.ask(r, k, req, func(bool) {}) })
+	}
+}
+
+func (x *explorer) stopAgent() { oneOf(x.rand, x.anyRegion().agents...).stop() }
 
 // grab lets a customer take all that they can get, in all regions at once.
 func (x *explorer) grab() {
@@ -136,14 +160,11 @@ func (x *explorer) ask(r *region, k int, req enforce.Request, done func(admitted
 	}
 	w, first := x.w, req.Descriptors[0]
 	cost := quota.Whole(*first.Hits)
-	r.anyAgent(x.rand).decide(req, func(d enforce.Decision, ok bool) {
-		paid, failures := x.paid, w.counts["store calls failed"]+w.counts["store replies lost"]
-		if ok && !req.Settle && !first.Refund && failures == x.failures {
-			x.checkPaid(r, cost, paid, &d)
-		}
-		x.paid, x.failures = payment{}, failures
+	v := x.visit(r, req)
+	r.anyAgent(x.rand).decideVisit(v, req, func(d enforce.Decision, ok bool) {
+		v.end(d, ok)
 		if w.trace != nil {
-			w.note("%s answers %v of %s%s%s: admitted %v, paid %v", r.name, cost, w.keys[k].account, only(req.Settle, ", spent"), only(first.Refund, ", given back"), ok && !d.Over, paid.budgets)
+			w.note("%s answers %v of %s%s%s: admitted %v, paid %v", r.name, cost, w.keys[k].account, only(req.Settle, ", spent"), only(first.Refund, ", given back"), ok && !d.Over, v.paid.budgets)
 		}
 		if !first.Refund && !w.healed {
 			x.count(r, k, cost, ok && !d.Over)
@@ -161,36 +182,6 @@ func (x *explorer) count(r *region, k int, cost quota.Tokens, admitted bool) {
 		return
 	}
 	t.admitted[r.name], cell.Admitted = t.admitted[r.name]+cost, cell.Admitted+cost
-}
-
-// checkPaid checks that a request has paid all its limits, or none. Prefetched tokens, and rates without the store, are paid at other times.
-func (x *explorer) checkPaid(r *region, cost quota.Tokens, paid payment, d *enforce.Decision) {
-	var want payment
-	for _, s := range d.Statuses {
-		switch {
-		case s.Reason == enforce.ColdStart || s.Over && s.Limit != nil && s.Limit.OnColdStart == rules.OnColdStartAdmit:
-			return // an advance is a late cost, which can be charged in part
-		case d.Over || s.Limit == nil:
-		case s.Limit.IsBudget():
-			want.budgets += cost
-		default:
-			want.rates += cost
-			x.w.count("requests that paid a rate and a budget")
-		}
-	}
-	if d.Degraded || x.w.plan.Prefetch {
-		want.rates = paid.rates
-	}
-	if paid != want {
-		x.w.violate("Booked", "a request in %s has paid %v of budgets and %v of rates, and should have paid %v and %v", r.name, paid.budgets, paid.rates, want.budgets, want.rates)
-	}
-}
-
-// tookRates notes the asks that a store has admitted.
-func (w *World) tookRates(asks []bucket.Ask) {
-	for i := 0; w.budgets != nil && w.budgets.explorer != nil && i < len(asks); i++ {
-		w.budgets.explorer.paid.rates += asks[i].Cost
-	}
 }
 
 // leaderSkew draws the error of a new leader's wall clock.

@@ -19,9 +19,11 @@ type region struct {
 	lines  *lines        // nil in a world without budgets
 	agents []*agent
 	lives  int
-	down   bool    // the store does not answer
-	loyal  *leader // a deposed leader that the region still asks, nil for none
-	cells  []Cell  // one for each second
+	down   bool // the store does not answer
+	// pausedUntil is the earliest time at which the store executes a call of a process.
+	pausedUntil quota.Micros
+	loyal       *leader // a deposed leader that the region still asks, nil for none
+	cells       []Cell  // one for each second
 	// applied is the last assignment of each key that an agent has applied, to tell repeats.
 	applied map[quota.Key]quota.Applied
 }

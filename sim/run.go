@@ -99,7 +99,10 @@ func (r Report) Broken() bool { return len(r.Violations) > 0 }
 //	Bound     No span has more than the algorithm allows, by the time of the coordinators. Late costs,
 //	          what is admitted without the store, and what a fault has lost are left out.
 //	Booked    Each charge is booked once. Only a fault loses one, and at most three allowances for
-//	          each window. With Plan.Explore, a request pays all its limits or none.
+//	          each window.
+//	Paid      With Plan.Explore, nobody is charged for a denied request, or twice for one, however late
+//	          the store answers. What stays unknown is in the customer's favour.
+//	Innocent  With Plan.Explore, nobody is denied for a request that was itself denied.
 //	Time      The time of the books never goes back and is never far ahead, whatever a leader's clock shows.
 //	Exact     With Plan.Explore, after healing: each customer can spend what a central limiter with
 //	          the same bookings has left, and no more. A region that is cut off keeps only what it
@@ -117,9 +120,11 @@ func Trace(p Plan, seed uint64, trace func(at quota.Micros, line string)) (Repor
 }
 
 func (w *World) run() Report {
+	defer w.stopProcesses()
 	w.loop.Run(w.plan.Duration)
 	if w.plan.Explore {
 		w.budgets.explorer.checkExact()
+		w.budgets.explorer.checkVisits()
 	}
 	w.finishBudgets()
 	return w.report()

@@ -46,6 +46,9 @@ type World struct {
 	streams uint64 // number of loads that have begun
 	healed  bool
 	sweepAt quota.Micros
+	// processes are those that have begun and not ended. running is the one that runs now, nil in the event loop.
+	processes map[*process]bool
+	running   *process
 
 	entries, messages int
 	counts            map[string]int
@@ -119,7 +122,8 @@ func assemble(p Plan, seed uint64) (*World, error) {
 	}
 	w := &World{
 		plan: p, seed: seed, unixZero: unixZero, rand: rand.New(rand.NewPCG(seed, 0x9e3779b97f4a7c15)), skewRand: newSkewRand(seed), amendRand: newAmendRand(seed), faults: p.Faults,
-		truth: ledger.New(), counts: map[string]int{}, refusals: map[refusal]string{},
+		processes: map[*process]bool{},
+		truth:     ledger.New(), counts: map[string]int{}, refusals: map[refusal]string{},
 	}
 	for _, k := range p.Keys {
 		one, err := newKey(set, k)

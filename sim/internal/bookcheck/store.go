@@ -16,6 +16,8 @@ type Store struct {
 	region string
 	lines  [budget.Shards]line
 	agents map[string]*[budget.Shards]line // what they have counted without the store
+	// added has the batches of agents that the store has ever added.
+	added  map[uint64]bool
 	faults int
 	// faultAt is the step of the last fault, or 0. A line is sound when it has had the answer to a batch that was booked since.
 	faultAt int
@@ -37,7 +39,7 @@ func (c *Checker) Store(region string) *Store {
 		return nil
 	}
 	if c.stores[region] == nil {
-		c.stores[region] = &Store{c: c, region: region, agents: map[string]*[budget.Shards]line{}}
+		c.stores[region] = &Store{c: c, region: region, agents: map[string]*[budget.Shards]line{}, added: map[uint64]bool{}}
 	}
 	return c.stores[region]
 }
@@ -140,34 +142,35 @@ func (s *Store) Applied(answers []budget.Answer) {
 }
 
 // Adding tells that an agent calls Add. The batch has what it has counted until now, also if the call never arrives.
-func (s *Store) Adding(agent string, b *budget.Batch) {
-	if s != nil {
-		s.memory(agent)[b.Shard].seal(b.ID)
-	}
-}
-
-// Added tells a call of Add at a time of the store, and its result. If its answer is lost, the agent calls again. twice reports that
-// the store had forgotten the first call by then, so that the charges count again.
-func (s *Store) Added(now quota.Micros, agent string, b *budget.Batch, added bool) (twice bool) {
+// Tell executed when the store runs the call, with the store's time and the result. If the answer is lost, the agent calls
+// again. twice reports that the store had forgotten the first call by then, so that the charges count again.
+func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.Micros, added bool) (twice bool)) {
 	if s == nil {
-		return false
+		return func(quota.Micros, bool) bool { return false }
 	}
-	own, l := &s.memory(agent)[b.Shard], &s.lines[b.Shard]
-	if at, again := l.added[b.ID]; !added || again && now-at < addedFor {
-		return false
-	}
-	if l.added == nil {
-		l.added = map[uint64]quota.Micros{}
-	}
-	l.added[b.ID] = now
-	twice, own.last = own.last == b.ID, b.ID
-	for _, ch := range own.sealed {
-		if twice {
-			ch = s.charge(&budget.Ask{Key: ch.key, Cost: ch.net}, new(budget.Verdict))
+	own := &s.memory(agent)[b.Shard]
+	own.seal(b.ID)
+	charges := own.sealed
+	return func(now quota.Micros, added bool) (twice bool) {
+		l := &s.lines[b.Shard]
+		if at, again := l.added[b.ID]; !added || again && now-at < addedFor {
+			return false
 		}
-		ch.excused, l.open = !s.sound.Has(b.Shard), append(l.open, ch)
+		if l.added == nil {
+			l.added = map[uint64]quota.Micros{}
+		}
+		l.added[b.ID] = now
+		twice = s.added[b.ID]
+		s.added[b.ID] = true
+		for _, ch := range charges {
+			if twice {
+				ch = s.charge(&budget.Ask{Key: ch.key, Cost: ch.net}, new(budget.Verdict))
+			}
+			ch.excused = !s.sound.Has(b.Shard)
+			l.open = append(l.open, ch)
+		}
+		return twice
 	}
-	return twice
 }
 
 // Killed says that an agent has lost its memory.
@@ -176,16 +179,23 @@ func (s *Store) Killed(agent string) {
 		return
 	}
 	for _, l := range s.agents[agent] {
-		for _, ch := range l.own() {
+		for _, ch := range s.own(&l) {
 			ch.excused = true
 		}
 	}
 	delete(s.agents, agent)
 }
 
+// Left says that an agent has stopped, and thinks that it has nothing in its memory. What it has is lost without an excuse.
+func (s *Store) Left(agent string) {
+	if s != nil {
+		delete(s.agents, agent)
+	}
+}
+
 // own returns the charges in a line of an agent that the store does not have.
-func (l *line) own() []*charge {
-	if l.last == l.sealedID {
+func (s *Store) own(l *line) []*charge {
+	if s.added[l.sealedID] {
 		return l.open
 	}
 	return slices.Concat(l.open, l.sealed)
@@ -243,7 +253,7 @@ func (s *Store) waiting() map[*charge]bool {
 	for i := range s.lines {
 		all = append(append(all, s.lines[i].open...), s.lines[i].sealed...)
 		for _, lines := range s.agents {
-			all = append(all, lines[i].own()...)
+			all = append(all, s.own(&lines[i])...)
 		}
 	}
 	waiting := map[*charge]bool{}

@@ -1,0 +1,98 @@
+package sim
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+const (
+	millisecond = quota.Second / 1000
+	// hurried and patient are how long an agent waits for its store: redisbucket's Budget and Patience.
+	hurried, patient = 25 * millisecond, 250 * millisecond
+)
+
+// call is one call of a region's store, from an agent's process.
+//
+//	sent ──lag──► the store is paused ──► executed ──lag──► answered
+//
+// The agent may give up at any time between these. The store executes the call all the same.
+type call struct {
+	// executed says that the store has run the call.
+	executed bool
+	// answeredAt is when the answer comes, also if the agent no longer waits. It means nothing if the answer is lost.
+	answeredAt quota.Micros
+	lost       bool
+}
+
+// call has the store run execute, and waits for at most patience and until the deadline of ctx. With an error, the
+// call is nil if it was never sent.
+func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (*call, error) {
+	if err := p.reach(); err != nil {
+		return nil, err
+	}
+	w := p.a.region.w
+	c := &call{answeredAt: w.loop.Now()}
+	if w.running == nil || w.running.yield == nil {
+		execute()
+		c.executed = true
+		err := p.reply()
+		c.lost = err != nil
+		return c, err
+	}
+	if ctx.Err() != nil {
+		return nil, enforce.ErrStoreDown
+	}
+
+	x := w.budgets.explorer
+	executeAt := max(w.loop.Now()+x.anyLag(), p.a.region.pausedUntil)
+	w.loop.At(executeAt, func() {
+		execute()
+		c.executed = true
+	})
+	c.answeredAt = executeAt + x.anyLag()
+	c.lost = p.reply() != nil
+
+	giveUpAt := w.loop.Now() + patience
+	if at, ok := ctx.Deadline(); ok {
+		giveUpAt = min(giveUpAt, quota.Micros(at.UnixMicro())+1)
+	}
+	if !c.lost && c.answeredAt < giveUpAt {
+		w.running.sleepUntil(c.answeredAt)
+		return c, nil
+	}
+	w.running.sleepUntil(giveUpAt)
+	if !c.lost {
+		w.count("store replies late")
+	}
+	return c, enforce.ErrStoreDown
+}
+
+// lag returns about how long a message between an agent and its store takes, 0 in a world in which that is no time.
+func (w *World) lag() quota.Micros {
+	if w.budgets == nil || w.budgets.explorer == nil {
+		return 0
+	}
+	return w.budgets.explorer.lag
+}
+
+// anyLag draws the time of one message between an agent and its store. Before the healing, a few take very long.
+func (x *explorer) anyLag() quota.Micros {
+	if x.w.healed {
+		return millisecond / 10
+	}
+	most := x.lag
+	if x.rand.Float64() < x.stragglers {
+		most = 2 * patient
+	}
+	return 1 + quota.Micros(x.rand.Int64N(int64(most)))
+}
+
+// pause lets a store execute nothing for a moment. It runs the calls that have come meanwhile afterwards.
+func (x *explorer) pause() {
+	r, d := x.anyRegion(), oneOf[quota.Micros](x.rand, 30, 100, 400, 1500)*millisecond
+	x.w.count("stores paused")
+	x.w.note("store of %s pauses for %v", r.name, d.Duration())
+	r.pausedUntil = max(r.pausedUntil, x.w.loop.Now()+d)
+}
