@@ -96,10 +96,10 @@ func (a *Agent) assemble() error {
 		return err
 	}
 	a.demand = demand.New(demand.Config{})
-	budgets := a.newBudgets()
+	budgets, clerk := a.newBudgets()
 	denials := &budgetDenials{report: func() { a.uplink.Urgent() }}
-	a.enforcer = enforce.New(enforce.Config{
-		Store: a.store, Demand: a.demand, Failed: a.storeFailed, Budgets: clerkOf(budgets), Denied: denials.add,
+	decisions := enforce.Config{
+		Store: a.store, Demand: a.demand, Failed: a.storeFailed, Denied: denials.add,
 		// The uplink is created below. Both need each other only when they run.
 		Leases:     leases{a},
 		Wake:       func() { a.uplink.Urgent() },
@@ -107,7 +107,9 @@ func (a *Agent) assemble() error {
 		Owes:       func() { a.region.RefreshSoon() },
 		ShadowMode: cfg.ShadowMode, QuotaMode: cfg.QuotaMode, Copies: !cfg.Exact,
 		WakeAfter: cfg.Timing.WakeAfter, Wall: wall,
-	})
+	}
+	clerk.serve(&decisions)
+	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })
 	if cfg.EnvoyproxyMetrics {
 		a.metrics.envoyproxy = newEnvoyproxyMetrics(a.registry)

@@ -17,57 +17,103 @@ import (
 // budgetStore is a Store that also keeps the lines of budgets. With any other, budgets stay on leases.
 type budgetStore interface{ Budgets() budget.Store }
 
-// newBudgets returns the agent's clerk with what its rounds need, nil if the coordinators do not count its budgets. The region and the
-// enforcer are created later, and are needed only when the agent runs.
-func (a *Agent) newBudgets() *uplink.Budgets {
+// jointStore is a budgetStore whose Take decides enforce.Take.Budgets.
+type jointStore interface{ TakesBudgets() }
+
+// newBudgets returns the agent's clerk with what its rounds need, nil if the coordinators do not count its budgets. The
+// region and the enforcer are created later, and are needed only when the agent runs.
+func (a *Agent) newBudgets() (*uplink.Budgets, *countingClerk) {
 	store, ok := a.store.(budgetStore)
 	if !ok || a.cfg.Alone {
-		return nil
+		return nil, nil
 	}
-	crowded := prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "quorate_budget_crowded_total",
-		Help: "Requests that found no place for their key among the region's entries that are not booked, about a million. Booking does not keep up with new keys, or the region is cut off: alert on any increase.",
-	})
-	a.registry.MustRegister(crowded)
+	clerk := newCountingClerk(a.registry)
 	wake := make(chan struct{}, 1)
+	clerk.Clerk = budget.NewClerk(budget.ClerkConfig{
+		Store: store.Budgets(), Rand: rand.Uint64, Failed: a.storeFailed,
+		Undone: clerk.countUndone, Waived: clerk.countWaived,
+		Agents: func() int { return a.region.Agents() },
+		Wake: func() {
+			select {
+			case wake <- struct{}{}:
+			default:
+			}
+		},
+	})
 	return &uplink.Budgets{
-		Clerk: budget.NewClerk(budget.ClerkConfig{
-			Store: countedLines{store.Budgets(), crowded}, Rand: rand.Uint64, Failed: a.storeFailed,
-			Agents: func() int { return a.region.Agents() },
-			Wake: func() {
-				select {
-				case wake <- struct{}{}:
-				default:
-				}
-			},
-		}),
-		Wake: wake,
-		Now:  func() quota.Micros { return quota.MicrosOf(time.Since(a.start)) },
+		Clerk: clerk.Clerk,
+		Wake:  wake,
+		Now:   func() quota.Micros { return quota.MicrosOf(time.Since(a.start)) },
 		InForce: func() bool {
 			rules := a.enforcer.InForce()
 			return rules != nil && rules.Budgets
 		},
+	}, clerk
+}
+
+// serve lets decisions use the clerk, which may be nil, in the way that their store allows.
+func (c *countingClerk) serve(cfg *enforce.Config) {
+	_, joint := cfg.Store.(jointStore)
+	switch {
+	case c == nil:
+	case joint:
+		cfg.Clerk = c
+	default:
+		cfg.Budgets = c
 	}
 }
 
-// clerkOf returns the clerk of budgets, which may be nil.
-func clerkOf(b *uplink.Budgets) enforce.Budgets {
-	if b == nil {
-		return nil
+// countingClerk is a clerk with its metrics.
+type countingClerk struct {
+	*budget.Clerk
+	crowded, undone, doubtful prometheus.Counter
+}
+
+func newCountingClerk(r prometheus.Registerer) *countingClerk {
+	c := &countingClerk{
+		crowded: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_crowded_total",
+			Help: "Requests that found no place for their key among the region's entries that are not booked, about a million. Booking does not keep up with new keys, or the region is cut off: alert on any increase.",
+		}),
+		undone: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_undone_total",
+			Help: "Requests whose budgets Redis had charged, and which were given back: the answer came too late, " +
+				"or another partition of a Redis Cluster denied. Nobody is billed for them.",
+		}),
+		doubtful: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_doubtful_total",
+			Help: "Charges of which this agent could not find out whether Redis had them. " +
+				"Each was decided for the customer, so an invoice may lack it.",
+		}),
 	}
-	return b.Clerk
+	r.MustRegister(c.crowded, c.undone, c.doubtful)
+	return c
 }
 
-// countedLines counts the requests that find a line crowded.
-type countedLines struct {
-	budget.Store
-	crowded prometheus.Counter
+func (c *countingClerk) Take(ctx context.Context, now quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
+	all, ok := c.Clerk.Take(ctx, now, asks)
+	return c.countCrowded(all), ok
 }
 
-func (c countedLines) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
-	verdicts, err := c.Store.Take(ctx, asks)
-	if slices.ContainsFunc(verdicts, func(v budget.Verdict) bool { return v.Crowded }) {
+func (c *countingClerk) Follow(now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
+	return c.countCrowded(c.Clerk.Follow(now, asks, verdicts, charged))
+}
+
+func (c *countingClerk) countCrowded(all []budget.Outcome) []budget.Outcome {
+	if slices.ContainsFunc(all, func(o budget.Outcome) bool { return o.Crowded }) {
 		c.crowded.Inc()
 	}
-	return verdicts, err
+	return all
 }
+
+func (c *countingClerk) countUndone(_ []budget.Ask, net []quota.Tokens, certain bool) {
+	switch {
+	case !slices.ContainsFunc(net, func(n quota.Tokens) bool { return n != 0 }):
+	case certain:
+		c.undone.Inc()
+	default:
+		c.doubtful.Inc()
+	}
+}
+
+func (c *countingClerk) countWaived(entries int) { c.doubtful.Add(float64(entries)) }

@@ -129,25 +129,6 @@ func (r *region) anyAgent(by *rand.Rand) *agent {
 	return r.agents[by.IntN(len(r.agents))]
 }
 
-// take takes tokens from the store. After a refund it records how many tokens the first bucket has
-// gained.
-func (a *agent) take(now quota.Micros, asks []bucket.Ask) (admitted bool, verdicts []bucket.Verdict) {
-	store := a.region.store
-	if asks[0].Cost >= 0 {
-		return store.Take(now, asks)
-	}
-	look := asks[0]
-	look.Cost = 0
-	level := func() quota.Tokens {
-		_, v := store.Take(now, []bucket.Ask{look})
-		return v[0].Level
-	}
-	was := level()
-	admitted, verdicts = store.Take(now, asks)
-	a.refunded += level() - was
-	return admitted, verdicts
-}
-
 // givenBack counts a refund. It counts the tokens that the bucket has gained, even if the store's
 // answer was lost. It also counts the tokens that this agent no longer owes to the store.
 func (a *audit) givenBack(by *agent, k int, at moment, cost quota.Tokens, d enforce.Decision) {

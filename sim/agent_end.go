@@ -27,7 +27,7 @@ func (a *agent) stop() {
 	w.count("agents stopped")
 	w.note("agent %s stops", a.name)
 	a.stopping = true
-	a.rounds.after(drainFor, func() { a.leave(false) })
+	a.rounds.after(drainFor, a.leave)
 	a.drain()
 }
 
@@ -39,9 +39,11 @@ func (a *agent) drain() {
 	a.rounds.leave()
 }
 
-// leave ends an agent that has stopped. booked is what its rounds say: that it takes no charge with it.
-func (a *agent) leave(booked bool) {
+// leave ends an agent that has stopped. Unless it says that it takes charges with it, none may be lost.
+func (a *agent) leave() {
 	w := a.region.w
+	owed, strays := a.rounds.clerk.Owed()
+	booked := len(owed)+strays+a.serving == 0
 	w.note("agent %s leaves%s", a.name, only(!booked, " before all is booked"))
 	if booked {
 		w.count("agents that left with all booked")
@@ -60,6 +62,7 @@ func (a *agent) leave(booked bool) {
 func (a *agent) loseMemory() {
 	if l := a.region.lines; l != nil {
 		l.seen.Killed(a.name)
+		a.rounds.orphanStrays()
 	}
 }
 

@@ -34,55 +34,6 @@ func (p port) reply() error {
 	return nil
 }
 
-// Take implements enforce.Store.
-func (p port) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
-	r, v := p.a.region, p.a.region.w.visitNow()
-	if !r.down && !r.store.Current(t.Incarnation, t.Config) {
-		r.w.count("stale takes")
-		return enforce.TakeResult{}, enforce.ErrStale
-	}
-	patience := hurried
-	if t.Patient {
-		patience = patient
-	}
-	var res enforce.TakeResult
-	var stale error
-	c, err := p.call(ctx, patience, func() { res, stale = p.take(t, v) })
-	if err != nil {
-		v.gaveUp(c)
-		return enforce.TakeResult{}, err
-	}
-	for i := 0; res.Admitted && i < len(res.Verdicts); i++ {
-		if a := &t.Asks[i]; a.Cost > 0 && !a.Settle && r.w.lag() == 0 {
-			r.w.audit.checkReserved(r, a.Key, res.Verdicts[i])
-		}
-		r.w.audit.checkDebt(r, t.Asks[i], res.Verdicts[i])
-	}
-	return res, stale
-}
-
-// take is what the store does for Take.
-func (p port) take(t enforce.Take, v *visit) (enforce.TakeResult, error) {
-	r := p.a.region
-	if !r.store.Current(t.Incarnation, t.Config) {
-		return enforce.TakeResult{}, enforce.ErrStale
-	}
-	now := r.time()
-	if r.w.loop.Now() >= r.w.sweepAt {
-		r.w.sweepAt = r.w.loop.Now() + quota.Second
-		r.store.Sweep(now)
-	}
-	res := enforce.TakeResult{Now: r.store.State(now).Now}
-	res.Admitted, res.Verdicts = p.a.take(now, t.Asks)
-	v.tookRates(t.Asks, res.Verdicts, res.Admitted)
-	for _, verdict := range res.Verdicts {
-		if verdict.Prefetched.Tokens > 0 {
-			r.w.count("prefetches")
-		}
-	}
-	return res, nil
-}
-
 // Charge implements enforce.Store.
 func (p port) Charge(_ context.Context, incarnation string, charges []bucket.Charge) error {
 	if err := p.reach(); err != nil {

@@ -90,6 +90,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	for _, r := range regions {
 		away[r.Name] = r.Session == nil || r.Session.Silent
 	}
+	takenBefore := w.hasTaken(b)
 	res := w.truth.Apply(index, b)
 	after := w.lastBatches(b)
 	w.checkTime()
@@ -107,7 +108,11 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 				booked |= budget.Only(line.Shard)
 			}
 		}
-		check.Posted(&post.Posting, booked)
+		taken := !takenBefore && w.hasTaken(b)
+		if taken {
+			w.count("charges handed over")
+		}
+		check.Posted(&post.Posting, booked, taken)
 		w.tracePosting(&post.Posting, booked)
 	}
 	check.Edited(w.truth.Current().Rules())
@@ -140,6 +145,17 @@ func (w *World) lastBatches(b ledger.Batch) []budget.Answer {
 		}
 	}
 	return nil
+}
+
+// hasTaken reports whether the books have the handover of an entry.
+func (w *World) hasTaken(b ledger.Batch) bool {
+	for _, op := range b.Ops {
+		if post, ok := op.(ledger.Post); ok && len(post.Handed) > 0 {
+			handed := []budget.Batch{{ID: post.Handed[0].ID}}
+			return w.budgets.observer.Answer(0, w.truth.Books(), post.Region, &budget.Request{Handed: handed}).Taken
+		}
+	}
+	return false
 }
 
 // tracePosting writes what a posting has booked into the trace.

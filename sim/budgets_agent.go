@@ -3,13 +3,11 @@ package sim
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/agentloop"
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 // rounds drives agentloop.Rounds from the event loop, as package uplink does from goroutines. The methods that agent
@@ -19,6 +17,8 @@ type rounds struct {
 	a     *agent
 	life  int
 	clerk *budget.Clerk
+	// strays has the visit of each stray that the clerk has not undone yet, by its first ask. It may be nil.
+	strays map[*budget.Ask]*visit
 	// leader has answered the last sync, nil if none has. incarnation is the store that the syncs speak for.
 	leader      *leader
 	incarnation string
@@ -40,11 +40,12 @@ func (a *agent) newRounds() *rounds {
 	if b == nil {
 		return nil
 	}
-	r := &rounds{a: a, life: a.lives}
+	r := &rounds{a: a, life: a.lives, strays: map[*budget.Ask]*visit{}}
 	r.clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: linesPort{port{a}}, Rand: b.rand.Uint64, Failed: func(error) {},
 		Agents: func() int { return a.local.Agents() },
 		Wake:   func() { r.wake(0) },
+		Undone: r.undone,
 	})
 	return r
 }
@@ -69,32 +70,6 @@ func (r *rounds) start() {
 		Answered:     a.notify,
 	})
 	r.poll()
-}
-
-// budgets returns the clerk as the enforcer needs it.
-func (r *rounds) budgets() enforce.Budgets {
-	if r == nil {
-		return nil
-	}
-	return r
-}
-
-// Take implements enforce.Budgets.
-func (r *rounds) Take(ctx context.Context, _ quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
-	return r.clerk.Take(ctx, r.now(), asks)
-}
-
-// Alone implements enforce.Budgets.
-func (r *rounds) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Outcome {
-	all := r.clerk.Alone(r.now(), asks, charge)
-	if charge && !slices.ContainsFunc(all, func(o budget.Outcome) bool { return !o.Fits }) {
-		r.a.region.lines.seen.TookAlone(r.a.name, asks, all)
-		r.a.refunded += max(0, -asks[0].Cost)
-		for i, a := range asks {
-			r.a.region.w.visitNow().chargedBudget(a.Key, netCharge(a, all[i].Verdict))
-		}
-	}
-	return all
 }
 
 // now is the agent's monotonic clock, with the time that was skipped.
@@ -158,8 +133,8 @@ func (r *rounds) step() {
 		return
 	}
 	if r.leaving {
-		if over, booked := r.Left(); over {
-			r.a.leave(booked)
+		if over, _ := r.Left(); over {
+			r.a.leave()
 			return
 		}
 	}
@@ -183,6 +158,7 @@ func (r *rounds) step() {
 // ends as soon as a sync would.
 func (r *rounds) send(round *agentloop.Round) {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
+	r.a.region.lines.seen.Handing(r.a.name, round.Request.Handed)
 	if l == nil { // the link has ended during the seal
 		r.end(round, nil, errNoAnswer)
 		return

@@ -2,10 +2,10 @@ package sim
 
 import (
 	"context"
-	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 )
 
@@ -57,27 +57,9 @@ func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l
 // linesPort is port for the lines. It implements budget.Store.
 type linesPort struct{ port }
 
-func (p linesPort) Take(ctx context.Context, asks []budget.Ask) (verdicts []budget.Verdict, err error) {
-	l, b, by, v := p.a.region.lines, p.a.region.w.budgets, p.a.enforcer.InForce(), p.a.region.w.visitNow()
-	var got []budget.Verdict
-	c, err := p.call(ctx, patient, func() {
-		got = l.store.Take(l.time(), asks)
-		if by.Version < b.founded {
-			l.seen.Took(asks, got, nil)
-		} else {
-			l.seen.Took(asks, got, by.Set)
-		}
-		fit := !slices.ContainsFunc(got, func(v budget.Verdict) bool { return !v.Fits })
-		v.tookBudgets(asks, got, fit)
-		if fit {
-			p.a.refunded += max(0, -asks[0].Cost)
-		}
-	})
-	if err != nil {
-		v.gaveUp(c)
-		return nil, err
-	}
-	return got, nil
+func (p linesPort) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+	res, err := p.port.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
+	return res.Budgets, err
 }
 
 func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {

@@ -127,19 +127,11 @@ func (v *visit) tookBudgets(asks []budget.Ask, verdicts []budget.Verdict, admitt
 	for i, a := range asks {
 		switch {
 		case admitted:
-			v.chargedBudget(a.Key, netCharge(a, verdicts[i]))
+			v.chargedBudget(a.Key, verdicts[i].Net(&a))
 		case !verdicts[i].Fits:
 			v.lacked(a.Key, a.Need-verdicts[i].Room)
 		}
 	}
-}
-
-// netCharge returns what an admitted ask has added to its key.
-func netCharge(a budget.Ask, v budget.Verdict) quota.Tokens {
-	if a.Cost < 0 {
-		return a.Cost + v.Uncharged
-	}
-	return a.Cost - v.Uncharged
 }
 
 // lacked notes that the store has denied a key for want of some tokens.

@@ -19,8 +19,6 @@ const (
 //
 // The agent may give up at any time between these. The store executes the call all the same.
 type call struct {
-	// executed says that the store has run the call.
-	executed bool
 	// answeredAt is when the answer comes, also if the agent no longer waits. It means nothing if the answer is lost.
 	answeredAt quota.Micros
 	lost       bool
@@ -36,7 +34,6 @@ func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (
 	c := &call{answeredAt: w.loop.Now()}
 	if w.running == nil || w.running.yield == nil {
 		execute()
-		c.executed = true
 		err := p.reply()
 		c.lost = err != nil
 		return c, err
@@ -47,10 +44,7 @@ func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (
 
 	x := w.budgets.explorer
 	executeAt := max(w.loop.Now()+x.anyLag(), p.a.region.pausedUntil)
-	w.loop.At(executeAt, func() {
-		execute()
-		c.executed = true
-	})
+	w.loop.At(executeAt, execute)
 	c.answeredAt = executeAt + x.anyLag()
 	c.lost = p.reply() != nil
 

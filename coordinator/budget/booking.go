@@ -38,6 +38,8 @@ type Posting struct {
 	// Bookings are batches of Region, at most one for each line.
 	Region   string
 	Bookings []Booking
+	// Handed is what an agent of Region has handed over: see Request.Handed. These bookings have only entries.
+	Handed []Booking
 }
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
@@ -56,7 +58,7 @@ func (p *Posting) needsInvoices() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
 		return true
 	}
-	return p.Turn != 0 || p.Restored || len(p.Done) > 0 ||
+	return p.Turn != 0 || p.Restored || len(p.Done) > 0 || len(p.Handed) > 0 ||
 		slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
 		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
 		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
@@ -79,7 +81,11 @@ var ErrPosting = errors.New("invalid posting")
 // Post applies a posting. A batch that does not follow its line's last one is no error: it is not booked.
 func (b *Books) Post(p Posting) error {
 	r := b.region(p.Region)
-	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return r == nil || !bk.valid() }) || slices.ContainsFunc(p.Accounts, Account.invalid) {
+	invalid := func(bk Booking) bool { return r == nil || !bk.valid() }
+	if slices.ContainsFunc(p.Bookings, invalid) || slices.ContainsFunc(p.Handed, invalid) {
+		return ErrPosting
+	}
+	if slices.ContainsFunc(p.Accounts, Account.invalid) {
 		return ErrPosting
 	}
 	if !b.queue.canFinish(p.Done) {
@@ -125,6 +131,7 @@ func (b *Books) Post(p Posting) error {
 	for i := range p.Bookings {
 		b.book(r, &p.Bookings[i])
 	}
+	b.takeOver(r, p.Handed)
 	return nil
 }
 

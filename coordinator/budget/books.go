@@ -25,6 +25,9 @@ type Books struct {
 	moves  rules.Moves  // from classes that the rules do not have to classes that they have
 	lost   gap          // of the last restore
 
+	// handovers are the ids of the last ones, the oldest first. The list never changes.
+	handovers []uint64
+
 	// The rest follows from the accounts and the configuration.
 	tally   tally
 	cfg     Config
@@ -164,6 +167,9 @@ func (b *Books) Hash() uint64 {
 		h += later(digest(x.Region, int64(x.At)), int64(x.Until))
 	}
 	h = later(h, int64(b.edited), int64(b.lost.Start), int64(b.lost.End))
+	for _, id := range b.handovers {
+		h = mix(h, int64(id))
+	}
 	for _, m := range b.moves {
 		h += digest(m.From, int64(digest(m.To)))
 	}

@@ -7,8 +7,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Clerk serves the budgets of one agent. Decisions call Take. One loop calls Next, Begin and End, and carries the rounds to the
-// leader. It is safe for concurrent use. Its times are those of a monotonic clock.
+// Clerk serves the budgets of one agent. A decision calls Prepare, asks the store, and calls Follow with its answer; without
+// one it calls Undo and Alone. One loop calls Next, Begin and End, and carries the rounds to the leader. It is safe for
+// concurrent use. Its times are those of a monotonic clock.
 type Clerk struct {
 	cfg ClerkConfig
 
@@ -17,10 +18,12 @@ type Clerk struct {
 	wants    map[quota.Key]Want
 	refusals map[quota.Key]refusal
 	outage   outage
+	strays   []stray // that are not undone yet, the oldest first
+	handed   []Batch // that the leader has not taken yet
 	schedule schedule
 }
 
-// ClerkConfig sets up a Clerk. All fields are required.
+// ClerkConfig sets up a Clerk. All fields but Undone and Waived are required.
 type ClerkConfig struct {
 	Store Store
 	// Agents returns how many agents the region has, at least 1.
@@ -31,6 +34,12 @@ type ClerkConfig struct {
 	Wake func()
 	// Failed is called with the errors of the store that decisions meet.
 	Failed func(error)
+	// Undone is called for each stray when it is undone, with what it had charged to each ask. If that is not certain, all
+	// its costs are given back. It must not call the clerk.
+	Undone func(asks []Ask, net []quota.Tokens, certain bool)
+	// Waived is called with a number of entries that an agent which stops does not hand over, because the store may have
+	// them already. It must not call the clerk.
+	Waived func(entries int)
 }
 
 // Outcome is a Verdict, and what the clerk knows besides.
@@ -61,11 +70,17 @@ const (
 
 // NewClerk returns a clerk that has seen nothing.
 func NewClerk(cfg ClerkConfig) *Clerk {
+	if cfg.Undone == nil {
+		cfg.Undone = func([]Ask, []quota.Tokens, bool) {}
+	}
+	if cfg.Waived == nil {
+		cfg.Waived = func(int) {}
+	}
 	return &Clerk{cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}}
 }
 
 // Take charges all asks or none. ok is false if the store is away: then Alone decides. The store may have charged the asks
-// all the same.
+// all the same. Decisions do not use it: they ask for rates and budgets in one step.
 func (c *Clerk) Take(ctx context.Context, now quota.Micros, asks []Ask) (all []Outcome, ok bool) {
 	lines := linesOf(asks)
 	if c.outage.covers(lines) {
@@ -81,13 +96,33 @@ func (c *Clerk) Take(ctx context.Context, now quota.Micros, asks []Ask) (all []O
 	for i := range verdicts {
 		fit = fit && verdicts[i].Fits
 	}
-	all = make([]Outcome, len(asks))
+	return c.Follow(now, asks, verdicts, fit), true
+}
+
+// Prepare completes asks for the store. After an outage the store answers before it has what this agent has counted
+// meanwhile, so the asks bring that along.
+func (c *Clerk) Prepare(now quota.Micros, asks []Ask) {
+	if !c.outage.covers(All) {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range asks {
-		all[i] = Outcome{Verdict: verdicts[i], Coming: c.follow(now, &asks[i], &verdicts[i], fit)}
+		a := &asks[i]
+		a.Aside = c.outage.lines.lines[ShardOf(a.Key)].load(now, a)
 	}
-	return all, true
+}
+
+// Follow takes the store's verdicts on some asks, and schedules the rounds that they call for. charged says that the store
+// has admitted the request.
+func (c *Clerk) Follow(now quota.Micros, asks []Ask, verdicts []Verdict, charged bool) []Outcome {
+	all := make([]Outcome, len(asks))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i := range asks {
+		all[i] = Outcome{Verdict: verdicts[i], Coming: c.follow(now, &asks[i], &verdicts[i], charged)}
+	}
+	return all
 }
 
 func linesOf(asks []Ask) (lines Set) {
@@ -107,12 +142,25 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.need(atOnce, line)
 	case charged && a.Cost != 0:
 		c.need(soon, line)
-	case !v.Fits && (a.Need <= v.Terms.Total(a.Limit)-v.Used || v.Next < 0) && !c.refused(now, a):
+	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
 		return c.want(atOnce, Want{Key: a.Key, Least: a.Need, Total: max(a.Need, a.Cost), Chosen: a.Chosen})
 	case v.Age >= hintAge:
 		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})
 	}
 	return false
+}
+
+// mayBeLeft reports whether the limit may have what an ask needs, as far as the region knows.
+func mayBeLeft(a *Ask, v *Verdict) bool {
+	switch {
+	case a.Need >= quota.MaxTokens: // no limit has that much
+		return false
+	case v.Unready:
+		return true
+	case v.Next < 0: // less is used than the hint says
+		return true
+	}
+	return a.Need <= v.Terms.Total(a.Limit)-v.Used
 }
 
 func (c *Clerk) refused(now quota.Micros, a *Ask) bool {

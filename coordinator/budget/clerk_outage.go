@@ -12,10 +12,12 @@ import (
 // counts in memory. When the store is back, it adds that as late costs. It does not know what the store had not booked, so that much
 // can be admitted twice.
 type outage struct {
-	// away are the lines that are decided here, until their charges are in the store. It changes under the clerk's lock.
+	// away are the lines that have been decided here, until their charges are in the store. It changes under the clerk's lock.
 	away   atomic.Uint64
 	lines  Lines
 	readAt [Shards]quota.Micros
+	// unsure are the lines whose sealed batch the store may have added, without saying so.
+	unsure Set
 }
 
 // readEvery is how often a table is read again. It changes only if other agents reach the store.
@@ -68,15 +70,24 @@ func (o *outage) read(now quota.Micros, tables []Answer) {
 	}
 }
 
+// addsInARow is enough for a line's sealed batch, its open entries, and the finding that it has no more. A line whose
+// requests still miss the store goes on in the next round.
+const addsInARow = 3
+
 // comeBack ends the outage of lines that the store has answered for. It comes after their round, because a break would drop
 // what it adds.
 func (c *Clerk) comeBack(ctx context.Context, reached Set) error {
 	var errs []error
 	for shard := range reached.Each() {
-		for b := c.owed(shard); b != nil; b = c.owed(shard) {
+		for range addsInARow {
+			b := c.owed(shard)
+			if b == nil {
+				break
+			}
 			added, err := c.cfg.Store.Add(ctx, *b)
-			c.paid(shard, added)
-			if errs = append(errs, err); !added {
+			c.paid(shard, added, err)
+			errs = append(errs, err)
+			if !added {
 				break
 			}
 		}
@@ -84,14 +95,13 @@ func (c *Clerk) comeBack(ctx context.Context, reached Set) error {
 	return errors.Join(errs...)
 }
 
-// owed returns what a line has counted in memory, nil for nothing. From now on the store decides again: otherwise a busy line would
-// always owe something.
+// owed returns what a line has counted in memory, nil for nothing.
 func (c *Clerk) owed(shard int) *Batch {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.outage
-	o.away.And(^uint64(Only(shard)))
 	if l := &o.lines.lines[shard]; len(l.open.keys)+len(l.sealed.keys) == 0 {
+		o.away.And(^uint64(Only(shard)))
 		*l = line{}
 		return nil
 	}
@@ -99,14 +109,18 @@ func (c *Clerk) owed(shard int) *Batch {
 }
 
 // paid takes the store's answer to what owed has returned. If it has not added that, the outage goes on.
-func (c *Clerk) paid(shard int, added bool) {
+func (c *Clerk) paid(shard int, added bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if err != nil {
+		c.outage.unsure |= Only(shard)
+	}
 	if !added {
 		c.outage.away.Or(uint64(Only(shard)))
 		return
 	}
 	l := &c.outage.lines.lines[shard]
 	l.sealed, l.sealedID = entries{}, 0
+	c.outage.unsure &^= Only(shard)
 	c.due[atOnce] |= Only(shard)
 }

@@ -48,11 +48,12 @@ type Round struct {
 	// Keys are those for which requests may wait. They should try again after End.
 	Keys []quota.Key
 
-	reached Set
+	// reached are the lines that the store has answered for, and silent those that it has not.
+	reached, silent Set
 }
 
 // Empty reports whether there is nothing to tell or to ask.
-func (r *Request) Empty() bool { return len(r.Batches) == 0 && r.Read == 0 }
+func (r *Request) Empty() bool { return len(r.Batches)+len(r.Handed) == 0 && r.Read == 0 }
 
 // Next returns how long until the next round is due.
 func (c *Clerk) Next(now quota.Micros) quota.Micros {
@@ -71,12 +72,17 @@ func (c *Clerk) Next(now quota.Micros) quota.Micros {
 func (c *Clerk) Settled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.due == [paces]Set{}
+	return c.due == [paces]Set{} && len(c.handed) == 0
 }
 
 // Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
 // lines that the store has not answered for: the round goes on without them.
 func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
+	var unsettled error
+	if !c.outage.covers(All) { // so that a stray and its refund are in one batch
+		unsettled = c.undoNow(ctx, now)
+	}
+
 	c.mu.Lock()
 	force, wants := c.due[atOnce]|c.due[soon], c.wants
 	lines := force
@@ -109,7 +115,8 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	c.due[atOnce] |= later
 	c.due[soon] |= force &^ r.reached
 	r.Read = c.outage.toRead(now, lines&^r.reached)
-	return r, err
+	r.silent = lines &^ r.reached
+	return r, errors.Join(unsettled, err)
 }
 
 func (c *Clerk) newID() uint64 { return cmp.Or(c.cfg.Rand(), 1) }
@@ -121,7 +128,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		open |= Only(b.Shard)
 	}
 	pause := leastPause
-	if resp = cmp.Or(resp, new(Response)); !r.Empty() && len(resp.Answers)+len(resp.Tables) == 0 {
+	if resp = cmp.Or(resp, new(Response)); !r.Empty() && len(resp.Answers)+len(resp.Tables) == 0 && !resp.Taken {
 		pause = retryAfter
 	}
 	if len(resp.Answers) > 0 {
@@ -133,15 +140,19 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 			broke |= Only(a.Shard)
 		}
 	}
-	err = errors.Join(err, c.comeBack(ctx, r.reached))
+	_, unsettled := c.undo(ctx, now, r.reached)
+	err = errors.Join(err, unsettled, c.comeBack(ctx, r.reached))
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if resp.Taken {
+		c.handed = nil
+	}
 	c.outage.read(now, resp.Tables)
 	c.remember(now, r.Wants, resp.Refused)
 	c.reconsider(resp.Answers)
 	c.due[atOnce] |= open | broke | resp.Again
-	c.due[soon] |= Set(c.outage.away.Load())
+	c.due[soon] |= Set(c.outage.away.Load()) | c.strayLines()
 	if broke != 0 { // the other lines have probably lost their data, too
 		c.schedule.sweep = now
 	}

@@ -66,6 +66,12 @@ func (ls *Lines) Take(now quota.Micros, asks []Ask) []Verdict {
 	return verdicts
 }
 
+// Judge returns the verdicts on some asks without a charge, and whether all fit. A store that also has rates calls it
+// first, and Take only if these admit the request, too.
+func (ls *Lines) Judge(now quota.Micros, asks []Ask) (verdicts []Verdict, fit bool) {
+	return ls.judge(now, asks, 1)
+}
+
 // judge returns the verdicts before the charge, for one of several equal parts of the allowances.
 func (ls *Lines) judge(now quota.Micros, asks []Ask, parts quota.Tokens) (verdicts []Verdict, fit bool) {
 	verdicts, fit = make([]Verdict, len(asks)), true
@@ -90,8 +96,9 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	if !known {
 		allowance = l.defaults[a.Class]
 	}
-	open, entered := l.open.byKey[a.Key]
-	load := add(open.loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
+	_, entered := l.open.byKey[a.Key]
+	load := add(l.load(now, a), a.Aside)
+	v.Unready = l.last == 0
 	v.Allowance = allowance / parts
 	v.Room, v.Used = v.Allowance-load, load
 	h := l.hints[a.Key]
@@ -113,6 +120,11 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	}
 	v.Crowded = a.Cost != 0 && !entered && l.open.places >= most
 	return v
+}
+
+// load returns what counts against the allowance of a key (R1).
+func (l *line) load(now quota.Micros, a *Ask) quota.Tokens {
+	return add(l.open.byKey[a.Key].loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
 }
 
 // charge charges asks that fit, and updates their verdicts.
@@ -165,13 +177,19 @@ func (ls *Lines) Seal(lines, force Set, id uint64) (batches []Batch) {
 			continue
 		}
 		b := Batch{Shard: shard, ID: l.sealedID, Prev: l.last, First: l.last != 0 && l.last == l.broke}
-		for _, k := range l.sealed.keys {
-			e := l.sealed.byKey[k]
-			b.Entries = append(b.Entries, Entry{k, e.net, e.chosen})
-		}
+		b.Entries = l.sealed.list()
 		batches = append(batches, b)
 	}
 	return batches
+}
+
+// list returns what is to be booked.
+func (es *entries) list() (all []Entry) {
+	for _, k := range es.keys {
+		e := es.byKey[k]
+		all = append(all, Entry{Key: k, Net: e.net, Chosen: e.chosen})
+	}
+	return all
 }
 
 // Apply is Store.Apply.

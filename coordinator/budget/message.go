@@ -31,6 +31,9 @@ func Only(shard int) Set { return 1 << shard }
 // Has reports whether the set has a shard.
 func (s Set) Has(shard int) bool { return s&Only(shard) != 0 }
 
+// Len returns how many shards the set has.
+func (s Set) Len() int { return bits.OnesCount64(uint64(s)) }
+
 // Each returns the shards in ascending order.
 func (s Set) Each() iter.Seq[int] {
 	return func(yield func(int) bool) {
@@ -78,6 +81,9 @@ type Request struct {
 	Wall quota.Micros
 	// Leaving says that the agent stops.
 	Leaving bool
+	// Handed is what an agent that stops has counted of lines whose store is away. These batches follow none. They are
+	// booked together and once, by the id of the first one, from quota.InvoiceVersion on.
+	Handed []Batch
 }
 
 // None in an Allowance removes the default or the exception.
@@ -122,6 +128,8 @@ type Response struct {
 	Refused []quota.Key
 	// Again are the lines whose next batch should come at once.
 	Again Set
+	// Taken says that Request.Handed is booked.
+	Taken bool
 }
 
 // keyBytes is about what a message needs for a key and its numbers.

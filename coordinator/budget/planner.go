@@ -114,7 +114,14 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	p.clock.witness(now, region, req.Wall)
 	post, doubtful := p.clock.posting(now, wall, b)
 	r := b.region(region)
-	if r == nil || len(req.Batches) == 0 || doubtful {
+	if r == nil || doubtful {
+		return post
+	}
+	if len(req.Handed) > 0 {
+		post.Region = region
+		post.Handed = b.handedBy(req)
+	}
+	if len(req.Batches) == 0 {
 		return post
 	}
 	pr := p.hear(now, r)
@@ -150,6 +157,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	if r == nil {
 		return resp
 	}
+	resp.Taken = len(req.Handed) > 0 && b.hasTaken(req.Handed[0].ID)
 	pr, bytes := p.peer(r), 0
 	var wanted [Shards][]quota.Key
 	for _, w := range req.Wants {
@@ -178,7 +186,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
-			a := Answer{Shard: shard, Last: r.pages[shard].last, Table: r.pages[shard].table()}
+			a := Answer{Shard: shard, Last: r.pages[shard].last, Table: b.tableToRead(r, shard)}
 			resp.Tables, bytes = append(resp.Tables, a), bytes+a.bytes()
 		}
 	}
@@ -223,12 +231,21 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 		}
 	}
 	for _, e := range batch.Entries {
-		if one := min(e.Net, quota.Token); one > 0 && len(p.claims[e.Key]) == 0 && from.pages[batch.Shard].exceptions.get(string(e.Key), present) == 0 {
-			if a := b.account(e.Key); a != nil && b.left(a) >= one { // the next request will probably come there, too
-				p.addClaim(e.Key, claim{region: from.name, least: one, until: now + claimFor})
-			}
-		}
+		p.claimNext(now, b, from, e)
 		p.review(now, b, e.Key)
+	}
+}
+
+// claimNext gives a region a claim to one more request, if an entry has left it none. The customer's next request will
+// probably come there, too.
+func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
+	one := min(e.Net, quota.Token)
+	has := r.pages[ShardOf(e.Key)].exceptions.get(string(e.Key), present)
+	if has == None || has >= one || len(p.claims[e.Key]) > 0 {
+		return
+	}
+	if a := b.account(e.Key); a != nil && b.left(a) >= one {
+		p.addClaim(e.Key, claim{region: r.name, least: one, until: now + claimFor})
 	}
 }
 

@@ -74,7 +74,10 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 
 // keepsShare reports whether the regions keep their shares of a key that is not in use, because no default stands in for them.
 func (b *Books) keepsShare(k quota.Key, a *account) bool {
-	return b.own[k] || a.of().Record != nil && a.limit != nil && a.limit.Burst == 0
+	if b.own[k] {
+		return true
+	}
+	return a.of().Record != nil && a.limit != nil && (a.limit.Burst == 0 || a.funded() > a.limit.Burst)
 }
 
 // outgrowsDefault reports whether the regions' shares of a key may differ from the defaults of its class.

@@ -206,3 +206,43 @@ func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
 		t.Error("admitted, although the new limit is used up")
 	}
 }
+
+// A customer who stays in one region never has to wait for the tokens that the others hold.
+func TestASmallLimitIsThereForACallerWhoCannotWait(t *testing.T) {
+	for _, algorithm := range []string{"fixed_window", "sliding_window_log", "token_bucket"} {
+		for _, requests := range []int{3, 4, 5, 10} {
+			for _, apart := range []quota.Micros{1, 4, 70, 3000} {
+				w := newWorld(t, 1, limit(requests, "month", "algorithm: "+algorithm), "ap", "eu", "us")
+				w.oneWay = 75 * millisecond
+				w.pass(2 * quota.Second)
+				for i := range requests {
+					if o := w.site("eu").take(w.ask(1, user("ann"))); !o.Fits {
+						t.Errorf("%s of %d, %d s apart: request %d has %+v", algorithm, requests, apart, i+1, o)
+						break
+					}
+					w.pass(min(apart, 4) * quota.Second)
+					w.skip(max(0, apart-4) * quota.Second)
+					w.pass(min(apart-1, 3) * quota.Second)
+				}
+			}
+		}
+	}
+}
+
+func TestARegionHasItsShareOfARecordBeforeTheFirstRequest(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
+	w.pass(quota.Second)
+	ann := w.ask(1, user("ann"))
+	if err := w.amend(Change{Key: ann.Key, Limit: new(tokens(1_000_000))}); err != nil {
+		t.Fatal(err)
+	}
+	for _, idle := range []quota.Micros{0, hour} {
+		w.skip(idle)
+		w.pass(3 * quota.Second)
+		for _, s := range w.sites {
+			if have, _ := w.books.Allowance(s.name, ann.Key); have != tokens(33_333) {
+				t.Errorf("after %v, %s may spend %v, want 33,333", idle.Duration(), s.name, have)
+			}
+		}
+	}
+}

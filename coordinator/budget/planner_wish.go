@@ -234,7 +234,10 @@ func (p *Planner) wish(now quota.Micros, b *Books, r *region, k quota.Key, o *ou
 			floor, free = floor-pt.due, free-max(pt.has, pt.due)
 		}
 	}
-	wish := max(0, page.exceptions.get(string(k), present))
+	wish := page.exceptions.get(string(k), present)
+	if wish == None { // of a default it keeps one request, also when its share has been halved to nothing
+		wish = min(me.has, quota.Token)
+	}
 	switch busy := max(ahead(max(e.Net, me.claim.total)), me.claim.ahead); {
 	case p.closing(b, r):
 		wish, me = 0, party{}

@@ -21,6 +21,8 @@ type State struct {
 	Edited quota.Micros
 	Moves  rules.Moves
 	Lost   rules.Window
+	// Handovers are the ids of the last ones that were booked.
+	Handovers []uint64
 }
 
 // Account is what a customer had used at a time.
@@ -106,7 +108,7 @@ func (b *Books) Snapshot() State {
 func (b *Books) withoutAccounts() State {
 	s := State{
 		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Queue(),
-		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost),
+		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost), Handovers: b.handovers,
 	}
 	list := func(m map[string]quota.Tokens) (all []Allowance) {
 		for name, n := range m {
@@ -138,6 +140,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b.sum += digestSpans(s.Queue.Done)
 	b.edited = s.Edited
 	b.moves = s.Moves
+	b.handovers = s.Handovers
 	b.lost = gap(s.Lost)
 	b.index()
 	b.followRegions()

@@ -37,6 +37,8 @@ type Ask struct {
 	Limit, Chosen quota.Tokens
 	// Expires is the age at which the load of an entry counts as 0 (R5), and 0 for never.
 	Expires quota.Micros
+	// Aside is the key's load in the memory of the agent that asks. It counts against the allowance, too: see Clerk.Prepare.
+	Aside quota.Tokens
 }
 
 // Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier asks for the key.
@@ -45,6 +47,8 @@ type Verdict struct {
 	Fits bool
 	// Crowded says that the line has no place for one more key until its entries are booked.
 	Crowded bool
+	// Unready says that the line lacks its table, or a part of it. It then knows neither the key's allowance nor its terms.
+	Unready bool
 	// Room is Allowance less the load. Late costs can take it below 0.
 	Allowance, Room quota.Tokens
 	// Used is what all regions have used as far as this one knows: the hint and the load.
@@ -56,6 +60,14 @@ type Verdict struct {
 	Age, Lasts, Next quota.Micros
 	// Terms are those of the last hint, which then has an Age however old it is.
 	Terms Terms
+}
+
+// Net returns what an ask that was charged has added to its key. It is below 0 for a refund.
+func (v *Verdict) Net(a *Ask) quota.Tokens {
+	if a.Cost < 0 {
+		return a.Cost + v.Uncharged
+	}
+	return a.Cost - v.Uncharged
 }
 
 const (

@@ -23,7 +23,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow), Absences: each(s.Absences, fromAbsence),
 		Gone: s.Queue.Gone, Delivered: s.Queue.Delivered, Dropped: s.Queue.Dropped,
 		EditedUs: int64(s.Edited), LostFromUs: int64(s.Lost.Start), LostUntilUs: int64(s.Lost.End),
-		Moves: each(s.Moves, fromMove),
+		Moves: each(s.Moves, fromMove), Handovers: s.Handovers,
 	}}
 	for _, a := range s.Accounts {
 		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
@@ -100,6 +100,7 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		s.Edited = quota.Micros(part.GetEditedUs())
 		s.Lost = rules.Window{Start: quota.Micros(part.GetLostFromUs()), End: quota.Micros(part.GetLostUntilUs())}
 		s.Moves = each(part.GetMoves(), toMove)
+		s.Handovers = part.GetHandovers()
 	}
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
 	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)

@@ -14,7 +14,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 		NowUs: int64(p.Now), Windows: each(p.Windows, fromWindow), Accounts: each(p.Accounts, fromBudgetAccount),
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
-		Done: each(p.Done, fromSpan),
+		Done: each(p.Done, fromSpan), Handed: each(p.Handed, fromBooking),
 	}
 }
 
@@ -26,7 +26,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
-		Done: each(m.GetDone(), toSpan),
+		Done: each(m.GetDone(), toSpan), Handed: each(m.GetHanded(), toBooking),
 	}
 }
 

@@ -79,14 +79,14 @@ func (Bookkeeper) Open(l *ledger.Ledger, from Sender, req *budget.Request) (*Rou
 // Plan plans the next batch of a round, and reports whether to call it again. Batches that it leaves out get no answer
 // and come again. wall is the leader's clock, in Unix time.
 func (k Bookkeeper) Plan(now, wall quota.Micros, b *budget.Books, r *Round) (more bool) {
-	if r.planned == len(r.req.Batches) {
+	if !r.Writes() {
 		return false
 	}
 	one := *r.req
-	one.Batches = r.req.Batches[r.planned : r.planned+1]
+	one.Batches = r.req.Batches[r.planned:min(r.planned+1, len(r.req.Batches))]
 	earlier := r.Posting.Bookings
 	r.Posting = k.Receive(now, wall, b, r.region, &one)
-	if len(r.Posting.Bookings) == 0 { // the region is gone, or the time is in doubt
+	if len(r.Posting.Bookings) == 0 { // there is only a handover, the region is gone, or the time is in doubt
 		return false
 	}
 	booking := r.Posting.Bookings[0]
@@ -118,7 +118,7 @@ func trim(bk *budget.Booking) (bytes int) {
 
 // Writes reports whether the round's Posting must be committed before its answer. A round that only reads needs a check
 // that the leader still leads.
-func (r *Round) Writes() bool { return len(r.req.Batches) > 0 }
+func (r *Round) Writes() bool { return len(r.req.Batches)+len(r.req.Handed) > 0 }
 
 // Answer answers a round.
 func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) budget.Response {

@@ -55,6 +55,7 @@ var versionChanges = [...][]string{
 		"An edit of the rules that leaves records or balances without a rule needs --strand-accounts.",
 		"New events have ids of 32 letters and digits. With `notify_at` there is a new type, `customer.refused`.",
 		"The log remembers each event that the webhook has taken, so that a new leader does not send it again.",
+		"An agent that stops while its Redis is away hands what it has charged to the coordinators.",
 	},
 }
 

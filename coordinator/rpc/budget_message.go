@@ -38,6 +38,13 @@ func toRound(m *quoratev1.BookRequest) (budget.Request, error) {
 		}
 		req.Batches, lines = append(req.Batches, batch), lines|budget.Only(batch.Shard)
 	}
+	for i, b := range m.GetHanded() {
+		batch, err := toBatch(b, keySet{})
+		if err != nil {
+			return req, fmt.Errorf("decode handed[%d]: %w", i, err)
+		}
+		req.Handed = append(req.Handed, batch)
+	}
 	clear(seen)
 	for i, w := range m.GetWants() {
 		k, err := seen.add(w.GetKey(), lines)
@@ -113,6 +120,7 @@ func malformed(field, format string, args ...any) error {
 // fromRound encodes the leader's half of a round.
 func fromRound(r budget.Response) *quoratev1.BookResponse {
 	m := &quoratev1.BookResponse{Answers: fromAnswers(r.Answers), Tables: fromAnswers(r.Tables), Again: uint64(r.Again)}
+	m.Taken = r.Taken
 	for _, k := range r.Refused {
 		m.Refused = append(m.Refused, []byte(k))
 	}

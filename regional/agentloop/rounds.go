@@ -129,6 +129,9 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 	})
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.departure != nil && r.connected {
+		r.cfg.Clerk.HandOver(r.cfg.Now(), &round.sealed)
+	}
 	switch {
 	case round.sealed.Empty():
 	case !r.connected:
@@ -159,8 +162,8 @@ func (r *Rounds) End(ctx context.Context, round *Round, resp *budget.Response, u
 		r.preparing = nil
 		r.cfg.Prepared()
 	}
-	if r.departure != nil && err != nil {
-		r.departure.failures++
+	if r.departure != nil {
+		r.departure.count(round.Request, resp, err)
 	}
 	return err
 }

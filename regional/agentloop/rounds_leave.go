@@ -18,7 +18,17 @@ const (
 	lastTries = 3
 )
 
+// count counts a round. One in which the leader has taken a handover has not failed, although the store is away.
+func (d *departure) count(req *budget.Request, resp *budget.Response, err error) {
+	handsOver := req != nil && len(req.Handed) > 0
+	taken := resp != nil && resp.Taken
+	if !taken && (handsOver || err != nil) {
+		d.failures++
+	}
+}
+
 // Leave says that the agent stops, and has made its last decision. Then run rounds until Left says that they are over.
+// What they cannot add to the store, they hand to the leader. Clerk.Owed has what is left afterwards.
 // Call it again for another attempt.
 func (r *Rounds) Leave() {
 	r.mu.Lock()

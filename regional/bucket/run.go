@@ -10,10 +10,15 @@ import "github.com/quorate/quorate/coordinator/quota"
 type Run struct {
 	Count int
 	Costs []quota.Tokens // for each bucket, like Ask.Cost
+	// Denied says that something besides the buckets denies all requests of the run.
+	Denied bool
 }
 
 // Admit returns how many requests of the run the buckets admit. It ignores the costs in asks.
 func (r Run) Admit(asks []Ask, buckets []Balance) int {
+	if r.Denied {
+		return 0
+	}
 	n := int64(r.Count)
 	for i := range buckets {
 		b, cost := &buckets[i], r.Costs[i]

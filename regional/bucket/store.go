@@ -139,6 +139,18 @@ func (s *Store) Take(now quota.Micros, asks []Ask) (admitted bool, verdicts []Ve
 	return n[0] == 1, Spread(verdicts, index)
 }
 
+// Judge returns the verdicts on a take that something else denies. It charges nothing.
+func (s *Store) Judge(now quota.Micros, asks []Ask) []Verdict {
+	merged, index := Merge(asks)
+	run := Run{Count: 1, Denied: true, Costs: make([]quota.Tokens, len(merged))}
+	for i := range merged {
+		run.Costs[i] = merged[i].Cost
+	}
+	start, _, waits, _ := s.TakeRuns(now, merged, []Run{run})
+	Await(start, waits[0])
+	return Spread(Verdicts(merged, start, 0, 0), index)
+}
+
 // TakeRuns serves many requests for the same buckets, as if they came one after another. asks has
 // each bucket once, and its costs are ignored. runs has the requests in their order, with their
 // costs. It returns

@@ -59,7 +59,7 @@ func advance(ctx context.Context, t *task) stage {
 	}
 	t.askAgain(g)
 	_, t.err = take(ctx, t, g)
-	back := refunds(g)
+	charged := chargedItems(g)
 	for it, q := range before {
 		if it.question = q; it.v.Uncharged > 0 {
 			it.state, it.v.Uncharged, it.prospect.Coming, it.count.charged = short, 0, true, false
@@ -70,10 +70,8 @@ func advance(ctx context.Context, t *task) stage {
 	if t.err != nil {
 		return stageDiagnose
 	}
-	if t.over() && len(back.asks) > 0 {
-		if _, err := send(context.WithoutCancel(ctx), t, &back); err != nil { // also if the caller does not wait for it
-			t.e.cfg.Failed(err)
-		}
+	if t.over() && len(charged) > 0 {
+		t.giveBack(ctx, charged)
 		for _, c := range g.counts {
 			c.charged = false
 		}
@@ -82,13 +80,33 @@ func advance(ctx context.Context, t *task) stage {
 	return stageShadow
 }
 
-// refunds returns the step that gives back what a group was charged.
-func refunds(g *group) (back step) {
+// chargedItems returns copies of the items of a group that were charged something, as they are now.
+func chargedItems(g *group) (all []item) {
 	for _, it := range g.items {
-		a := it.ask
-		if a.Cost, a.Settle = it.v.Uncharged-a.Cost, false; it.count.charged && a.Cost < 0 {
-			back.add(it, &a)
+		if it.count.charged && it.v.Uncharged < it.ask.Cost {
+			all = append(all, *it)
 		}
 	}
-	return back
+	return all
+}
+
+// giveBack gives back what some items were charged, also if the caller does not wait for it.
+func (t *task) giveBack(ctx context.Context, charged []item) {
+	var back step
+	for i := range charged {
+		it := &charged[i]
+		if t.undo(it) {
+			continue
+		}
+		refund := it.ask
+		refund.Cost = it.v.Uncharged - it.ask.Cost
+		refund.Settle = false
+		back.add(it, &refund)
+	}
+	if len(back.items) == 0 {
+		return
+	}
+	if _, err := t.send(context.WithoutCancel(ctx), &back); err != nil {
+		t.e.cfg.Failed(err)
+	}
 }

@@ -65,11 +65,20 @@ func learnSpent(ctx context.Context, t *task, g *group) {
 // denyOverdrawn denies what was spent beyond the rest of a bucket. It stays charged.
 func denyOverdrawn(t *task) {
 	for i := range t.items {
-		if it := &t.items[i]; it.count.isSpent() && it.count.charged && it.ask.Settle && (it.v.Level < 0 || it.v.Uncharged > 0) {
+		if it := &t.items[i]; it.count.isSpent() && it.count.charged && it.ask.Settle && it.tookMoreThanTheRest() {
 			it.state, it.v.Retry = overdrawn, 1
 			if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
 				it.v.Retry = max(1, wait)
 			}
 		}
 	}
+}
+
+// tookMoreThanTheRest reports whether a cost that was settled was more than its limit had left.
+func (it *item) tookMoreThanTheRest() bool {
+	left := it.v.Level
+	if it.budget {
+		left = it.account.left()
+	}
+	return left < 0 || it.v.Uncharged > 0
 }

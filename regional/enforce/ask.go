@@ -82,7 +82,7 @@ func takeOnce(ctx context.Context, t *task, g *group) (ending, error) {
 	}
 	for gather(t, g) {
 		t.last.patient = !g.shadow && needsStore(t)
-		res, err := send(ctx, t, &t.last)
+		res, err := t.send(ctx, &t.last)
 		if err != nil {
 			t.pace, t.blocked, t.last.asks = slow, res.Waited, nil // the store may still be reading the asks
 			return decided, err
@@ -118,7 +118,7 @@ func gather(t *task, g *group) bool {
 			it := &c.items[i]
 			t.last.add(it, &it.ask)
 			switch {
-			case t.e.cache == nil:
+			case t.e.cache == nil || it.budget:
 			case g.again:
 				t.last.copies = append(t.last.copies, cache.Copies{})
 			case t.pace == slow:
@@ -147,7 +147,7 @@ func record(t *task, res *TakeResult) {
 	} else if res.Admitted {
 		t.pace = max(t.pace, prefetched)
 	}
-	if res.Now > 0 { // neither copies nor budgets alone have answered
+	if !res.Copied {
 		t.snap.saw(res.Now)
 		t.e.outage.End()
 	}

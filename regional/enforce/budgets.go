@@ -3,8 +3,6 @@ package enforce
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -14,9 +12,9 @@ import (
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
-// A budget is asked like a bucket whose level is the room in the region's allowance. A request asks its rates first, and its budgets only
-// if these admit. If a budget then denies, the rates get their tokens back. So a customer never pays for a denied request, and a refund
-// that is lost costs a rate some tokens for one period.
+// A request asks the same of a budget as of a rate: may this cost pass, and is it spent already? The verdict is the same,
+// too: its Level is what the region can spend at once, and its Burst the region's part, which is the allowance. What only a
+// budget has, such as the use in all regions and the customer's terms, is in its account.
 
 // Budgets counts the limits of a day or more: see budget.Clerk.
 type Budgets interface {
@@ -24,6 +22,16 @@ type Budgets interface {
 	Take(ctx context.Context, now quota.Micros, asks []budget.Ask) (all []budget.Outcome, ok bool)
 	// Alone is Take by this agent's part of the allowances.
 	Alone(now quota.Micros, asks []budget.Ask, charge bool) []budget.Outcome
+}
+
+// Clerk is Budgets for a store that decides rates and budgets in one step: see budget.Clerk.
+type Clerk interface {
+	Budgets
+	// Prepare completes asks before the store gets them, and Follow takes its verdicts.
+	Prepare(now quota.Micros, asks []budget.Ask)
+	Follow(now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome
+	// Undo has the charges of a stray given back.
+	Undo(now quota.Micros, s budget.Stray)
 }
 
 // account is a budget of a request, and the last that was heard of it.
@@ -74,99 +82,76 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	return b
 }
 
-// verdict takes an outcome, and returns it as that of a bucket.
-func (ac *account) verdict(a *bucket.Ask, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+// hear takes an outcome, and returns the verdict.
+func (ac *account) hear(o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+	if policy == bucket.Denied {
+		o.Fits = false
+		o.Coming = false
+	}
 	ac.Outcome = o
 	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Level: o.Room, Uncharged: o.Uncharged}
 	v.Capacity.Burst = o.Allowance
-	if a.Settle { // it has overdrawn the limit, not the allowance
-		v.Level = ac.left()
-	}
 	if o.Coming {
 		v.Retry = quota.MicrosOf(lookAgain / 2)
 	}
 	return v
 }
 
-// sendWithBudgets is send for a step that has budgets.
-func sendWithBudgets(ctx context.Context, t *task, s *step) (res TakeResult, err error) {
-	rates, budgets := step{patient: s.patient}, step{}
-	for i, it := range s.items {
-		if it.budget {
-			budgets.add(it, &s.asks[i])
-		} else if rates.add(it, &s.asks[i]); len(s.copies) > 0 {
-			rates.copies = append(rates.copies, s.copies[i])
-		}
-	}
-	if res.Admitted = true; len(rates.asks) > 0 {
-		if res, err = sendRates(ctx, t, &rates); err != nil {
-			return res, err
-		}
-	}
-	verdicts := make([]bucket.Verdict, len(budgets.asks))
-	if res.Admitted || !res.Copied { // a denial from memory stays free of calls
-		charged := res.Admitted
-		res.Admitted, res.Copied = sendBudgets(ctx, t, &budgets, verdicts, charged) && charged, false
-		if charged && !res.Admitted {
-			undo(ctx, t, &rates, res.Verdicts)
-		}
-		if !res.Admitted && errors.Is(ctx.Err(), context.Canceled) {
-			return TakeResult{}, fmt.Errorf("ask for budgets: %w", ctx.Err())
-		}
-	}
-	for i, it := range s.items {
-		if it.budget {
-			res.Verdicts, verdicts = slices.Insert(slices.Clip(res.Verdicts), i, verdicts[0]), verdicts[1:]
-		}
-	}
-	return res, nil
+// budgetAsk is a budget in a step.
+type budgetAsk struct {
+	item *item
+	ask  bucket.Ask
+	// policy is 0 unless on_disconnect decides the ask.
+	policy bucket.Holding
+	// verdict is zero until the store has answered.
+	verdict bucket.Verdict
 }
 
-// undo takes back what rates have charged or given back, also in their verdicts.
-func undo(ctx context.Context, t *task, rates *step, verdicts []bucket.Verdict) {
-	var back step
-	for i, a := range rates.asks {
-		a.Cost, a.Settle, a.Prefetch = verdicts[i].Uncharged-a.Cost, a.Cost < 0, 0
-		if v := &verdicts[i]; a.Cost != 0 && v.Holding != bucket.Allowed {
-			back.add(rates.items[i], &a)
-			v.Level, v.Uncharged = v.Level-a.Cost, 0
+// neverEnough is a need that no allowance meets. So a budget that a policy denies denies the whole step in the store.
+const neverEnough = quota.MaxTokens
+
+// takeWithBudgets adds the budgets of a step to the take of its rates, and sends that. It sets their verdicts.
+func (t *task) takeWithBudgets(ctx context.Context, s *step, take Take) (res TakeResult, err error) {
+	cutOff := !t.e.connected(t.snap.now())
+	take.Budgets = make([]budget.Ask, len(s.budgets))
+	for i := range s.budgets {
+		b := &s.budgets[i]
+		b.policy = policyOf(&b.ask, cutOff && b.ask.Mode == bucket.ModeAllow, cutOff && b.ask.Mode == bucket.ModeDeny)
+		take.Budgets[i] = b.item.account.ask(&b.ask, b.policy)
+		if b.policy == bucket.Denied {
+			take.Budgets[i].Need = neverEnough
 		}
 	}
-	if len(back.asks) == 0 {
-		return
+	if slices.ContainsFunc(s.items, (*item).outlivesCaller) {
+		ctx = context.WithoutCancel(ctx)
 	}
-	if _, err := sendRates(context.WithoutCancel(ctx), t, &back); err != nil {
-		t.e.cfg.Failed(err)
+
+	var outcomes []budget.Outcome
+	if now := quota.MicrosOf(t.now); t.e.cfg.Clerk != nil {
+		res, outcomes, err = t.e.takeTogether(ctx, now, take)
+	} else {
+		res, outcomes, err = t.e.takeApart(ctx, now, take)
 	}
+	for i := 0; err == nil && i < len(s.budgets); i++ {
+		b := &s.budgets[i]
+		b.verdict = b.item.account.hear(outcomes[i], b.policy)
+	}
+	return res, err
 }
 
-// sendBudgets sets the verdicts on budgets, and reports whether all admit. Then they are charged, if charge is set.
-func sendBudgets(ctx context.Context, t *task, s *step, verdicts []bucket.Verdict, charge bool) bool {
-	now, policies := quota.MicrosOf(t.now), make([]bucket.Holding, len(s.asks))
-	away := !t.e.connected(t.snap.now())
-	for i, a := range s.asks {
-		policies[i] = policyOf(&a, away && a.Mode == bucket.ModeAllow, away && a.Mode == bucket.ModeDeny)
+// outlivesCaller reports whether a cost counts whatever the answer is. Its caller need not wait for that.
+func (it *item) outlivesCaller() bool {
+	return it.planned.ask.Settle || it.count.cost < 0 || it.count.countsDenied(it.limit)
+}
+
+// undo takes back what an admitted ask has charged to a budget. It reports false if the store has to do that.
+func (t *task) undo(it *item) bool {
+	if !it.budget || t.e.cfg.Clerk == nil {
+		return false
 	}
-	outcomes, ok := t.e.cfg.Budgets.Take(ctx, now, budgetAsks(s, policies, charge))
-	if !ok {
-		t.degraded = true
-		outOfTime := ctx.Err() != nil
-		for i, it := range s.items {
-			// A caller that has run out of time is no reason to decide without the store for others.
-			policy := it.account.limit.OnStoreFailure
-			policies[i] = policyOf(&s.asks[i], policy == rules.OnStoreFailureAllow && !outOfTime, policy == rules.OnStoreFailureDeny || outOfTime)
-		}
-		if outcomes = slices.Repeat([]budget.Outcome{{Verdict: budget.Verdict{Fits: true}, Alone: true}}, len(s.asks)); !outOfTime {
-			outcomes = t.e.cfg.Budgets.Alone(now, budgetAsks(s, policies, charge), true)
-		}
-	}
-	for i, it := range s.items {
-		if policies[i] == bucket.Denied {
-			outcomes[i].Fits, outcomes[i].Coming = false, false
-		}
-		verdicts[i] = it.account.verdict(&s.asks[i], outcomes[i], policies[i])
-	}
-	return !slices.ContainsFunc(verdicts, func(v bucket.Verdict) bool { return !v.Admitted })
+	asks := []budget.Ask{it.account.ask(&it.ask, 0)}
+	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), budget.Charge(asks, []budget.Verdict{{Uncharged: it.v.Uncharged}}))
+	return true
 }
 
 // policyOf returns the holding of an ask for which a policy allows or denies everything, and 0 if the allowance decides.
@@ -180,27 +165,15 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 	return 0
 }
 
-// budgetAsks returns the asks for the kernel. They cost nothing unless charge is set and no policy denies.
-func budgetAsks(s *step, policies []bucket.Holding, charge bool) []budget.Ask {
-	asks := make([]budget.Ask, len(s.asks))
-	charge = charge && !slices.Contains(policies, bucket.Denied)
-	for i, it := range s.items {
-		if asks[i] = it.account.ask(&s.asks[i], policies[i]); !charge {
-			asks[i].Cost = 0
-		}
-	}
-	return asks
-}
-
-// alone decides a budget in a request whose rates have found the store away.
+// alone decides a budget without the store.
 func (ac *account) alone(budgets Budgets, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool) bucket.Verdict {
 	holding := policyOf(a, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
-		return ac.verdict(a, budget.Outcome{Alone: true}, holding)
+		return ac.hear(budget.Outcome{Alone: true}, holding)
 	}
 	ask := ac.ask(a, holding)
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need, ask.Most = 0, quota.MaxTokens
 	}
-	return ac.verdict(a, budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
+	return ac.hear(budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
 }

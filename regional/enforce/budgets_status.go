@@ -76,7 +76,8 @@ const topUpGuess = time.Minute
 func neverFits(it *item) (s Status, ok bool) {
 	switch ac := it.account; {
 	case !it.over() || it.ask.Settle || ac.Coming:
-	case it.limit.Prepaid() && !ac.Alone && ac.left() < need(&it.ask):
+	case !ac.knowsTerms():
+	case it.limit.Prepaid() && ac.left() < need(&it.ask):
 		return Status{Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
 	case it.limit.Prepaid():
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
@@ -86,6 +87,10 @@ func neverFits(it *item) (s Status, ok bool) {
 	}
 	return s, false
 }
+
+// knowsTerms reports whether the customer's record would have come with the last outcome. If not, the rule's number says
+// nothing of what they may use.
+func (ac *account) knowsTerms() bool { return !ac.Alone && !ac.Unready }
 
 func budgetReason(it *item) Reason {
 	switch ac := it.account; {
@@ -97,7 +102,7 @@ func budgetReason(it *item) Reason {
 		return CoordinatorUnreachable
 	case !it.over():
 		return WithinLease
-	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming:
+	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming && ac.knowsTerms():
 		return GlobalExhausted
 	case it.connected():
 		return LeaseEmpty

@@ -37,14 +37,46 @@ type budgetWorld struct {
 	clerk   *budget.Clerk
 	books   *budget.Books
 	planner *budget.Planner
+	steps   int   // takes with budgets
+	late    error // the store executes takes with budgets, and returns this
 }
 
 func newBudgetWorld(t *testing.T) *budgetWorld {
+	return newBudgetWorldWith(t, func(w *budgetWorld, c *Config) {
+		c.Clerk = w.clerk
+		c.Store = jointStore{c.Store, w}
+	})
+}
+
+// jointStore is the store of a world, with its lines.
+type jointStore struct {
+	Store
+	w *budgetWorld
+}
+
+func (s jointStore) Take(ctx context.Context, t Take) (TakeResult, error) {
+	w := s.w
+	if len(t.Budgets) == 0 {
+		return s.Store.Take(ctx, t)
+	}
+	if w.fail != nil {
+		return TakeResult{}, w.fail
+	}
+	w.steps++
+	res, err := t.In(w.store, &w.lines, w.time(), w.time())
+	if w.late != nil && res.Admitted {
+		return TakeResult{Strays: []budget.Stray{budget.Charge(t.Budgets, res.Budgets)}}, w.late
+	}
+	return res, err
+}
+
+// newBudgetWorldWith returns a world whose enforcer gets its budgets from serve.
+func newBudgetWorldWith(t *testing.T, serve func(*budgetWorld, *Config)) *budgetWorld {
 	w := &budgetWorld{books: budget.NewBooks(), planner: budget.NewPlanner()}
 	w.clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: linesOf{w}, Agents: func() int { return 1 }, Rand: rand.New(rand.NewPCG(1, 1)).Uint64, Wake: func() {}, Failed: func(error) {},
 	})
-	w.world = newWorld(t, countedRules, func(c *Config) { c.Budgets = w.clerk })
+	w.world = newWorld(t, countedRules, func(c *Config) { serve(w, c) })
 	c := quota.Config{Version: 2, Sources: []quota.Source{{Name: "rules.yaml", Text: countedRules}}, Shares: w.shares, Budgets: true}
 	blob, err := lease.Encode(c, "eu", w.e.Adoption())
 	if err := errors.Join(err, w.store.Adopt(w.time(), "i1", c.Version, blob)); err != nil {
@@ -164,7 +196,13 @@ func TestACallerThatCannotWaitFindsTheTokensWithARetry(t *testing.T) {
 }
 
 func TestRatesAndBudgetsAreChargedForAllOrNone(t *testing.T) {
-	w := newBudgetWorld(t)
+	t.Run("in one step", func(t *testing.T) { chargeAllOrNone(t, newBudgetWorld(t)) })
+	t.Run("by a store that knows only rates", func(t *testing.T) {
+		chargeAllOrNone(t, newBudgetWorldWith(t, func(w *budgetWorld, c *Config) { c.Budgets = w.clerk }))
+	})
+}
+
+func chargeAllOrNone(t *testing.T, w *budgetWorld) {
 	w.want("the budget has 1 left", false, w.decide(9, d("slots=a")))
 	dec := w.want("the budget denies", true, w.decide(2, d("ip=1"), d("slots=a")))
 	if s := dec.Statuses[0]; s.Over || s.Remaining != 5 {

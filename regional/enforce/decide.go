@@ -120,6 +120,7 @@ type task struct {
 	outOfTime bool  // the caller's deadline has ended the call to the store
 
 	verdicts []bucket.Verdict // memory for an answer of the cache
+	merged   []bucket.Verdict // memory for the verdicts of a step with budgets
 }
 
 // newTask returns a task that has only the memory of an earlier one.

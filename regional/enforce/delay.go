@@ -99,11 +99,11 @@ func denyLate(ctx context.Context, t *task) error {
 			s.addLook(it)
 		}
 	}
-	if len(s.asks) == 0 {
+	if len(s.items) == 0 {
 		return nil
 	}
 	t.pace = slow
-	res, err := sendRates(ctx, t, &s)
+	res, err := t.send(ctx, &s)
 	if err != nil {
 		return err
 	}

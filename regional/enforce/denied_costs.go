@@ -72,7 +72,7 @@ func countDenied(ctx context.Context, t *task, g *group) error {
 		s.add(spent, &spent.ask)
 	}
 	// A gateway need not wait for the answer to a charge.
-	res, err := send(context.WithoutCancel(ctx), t, &s)
+	res, err := t.send(context.WithoutCancel(ctx), &s)
 	switch {
 	case err == nil:
 	case slices.ContainsFunc(t.counts, func(c count) bool { return c.charged }):

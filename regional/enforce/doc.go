@@ -15,9 +15,9 @@
 //
 //   - match finds the rules, adds up the costs of each key, and makes a plan: one question for each limit. Nothing changes
 //     a plan. What is answered is kept apart, in the outcome. plan.go and outcome.go have these two types.
-//   - ask takes the tokens of all enforced rules in one step, or none. The cache may answer in the place of the store.
-//     Usually that is the only call. There are more for quota rules that deny, for a longest delay (delay.go), for costs
-//     that count although they are denied (denied_costs.go), and for budgets (budgets.go).
+//   - ask charges all enforced rates and budgets in one step, or none (store_call.go, budgets.go). The cache may answer in
+//     the place of the store. Usually that is the only call. There are more for quota rules that deny, for a longest
+//     delay (delay.go), and for costs that count although they are denied (denied_costs.go).
 //   - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop, at ask.
 //   - advance admits a request before its first lease, if its limits allow that.
 //   - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too, and then runs again.
@@ -39,5 +39,6 @@
 // prefetched tokens do. While the store is away, a local bucket pays. It has this agent's part of
 // the region's standing share, and owes the tokens to the store. The only exceptions are the
 // policies on_disconnect: allow, on_store_failure: allow and on_cold_start: admit. A store call
-// whose outcome is unknown counts as spent, and is never sent again.
+// is never sent again. If the request does not wait for its answer, its budgets are given back (budget.Stray). Its
+// rates count as spent, unless the store gives them back when the answer comes.
 package enforce

@@ -20,7 +20,11 @@ import (
 type Config struct {
 	Store  Store  // should be a TallyStore if the region has several agents
 	Demand Demand // may be nil
-	// Budgets counts limits of a day or more, if the rules come from a cluster that has budgets. If it is nil, leases serve them.
+	// Clerk serves limits of a day or more, if the rules come from a cluster that has budgets. Store must then decide
+	// Take.Budgets. Without Clerk and Budgets, leases serve these limits.
+	Clerk Clerk
+	// Budgets takes the place of Clerk for a Store that knows only rates. A request with a rate and a budget then takes
+	// three steps, and a call whose answer is lost stays charged.
 	Budgets Budgets
 	// Denied is called, besides Demand, with each cost that a budget denies. It must not block, and may be nil.
 	Denied func(k quota.Key, cost quota.Tokens)
@@ -131,6 +135,9 @@ func New(cfg Config) *Enforcer {
 	}
 	if cfg.Failed == nil {
 		cfg.Failed = func(error) {}
+	}
+	if cfg.Clerk != nil {
+		cfg.Budgets = cfg.Clerk
 	}
 	if cfg.Wake == nil {
 		cfg.Wake = func() {}

@@ -23,7 +23,7 @@ func owesAny(t *task) bool {
 
 // diagnose is the stage after the store's error on the enforced rules. If the view was
 // stale, nothing was charged, and the request starts again. After any other error it is unknown
-// whether the last call charged anything.
+// whether the last call has charged its rates. What it has charged to budgets is undone.
 func diagnose(ctx context.Context, t *task) stage {
 	e, stale := t.e, errors.Is(t.err, ErrStale)
 	switch {
@@ -35,7 +35,7 @@ func diagnose(ctx context.Context, t *task) stage {
 	case stale && untilLocalTokens(t) > 0 && waitForSession(t):
 		return stageSuspend
 	}
-	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded)
+	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(t.err, ErrOutOfTime)
 	if !errors.Is(t.err, errNotAsked) {
 		e.cfg.Failed(t.err)
 		e.outage.Begin(t.now, t.blocked, e.noneAsleep(t.now))
@@ -46,9 +46,10 @@ func diagnose(ctx context.Context, t *task) stage {
 // fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even after a
 // wait: it may have charged the request. Shadow rules are not counted.
 func fallBack(ctx context.Context, t *task) stage {
-	if ctx.Err() == nil && waitForRefill(t) {
+	if ctx.Err() == nil && !t.outOfTime && waitForRefill(t) {
 		return stageSuspend
 	}
+	t.outOfTime = t.outOfTime || ctx.Err() != nil
 	t.degrade()
 	t.askAgain(&t.enforced)
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { takeLocally(t, b) })
@@ -78,9 +79,13 @@ func takeLocally(t *task, b outage.Buckets) {
 }
 
 // policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no failure
-// that lets them pass.
+// that lets them pass. Nor is a budget charged for an answer that its caller may not hear.
 func policyFor(t *task, it *item) rules.OnStoreFailure {
-	if t.outOfTime && it.limit.OnStoreFailure == rules.OnStoreFailureAllow {
+	switch {
+	case !t.outOfTime:
+	case it.budget && !it.outlivesCaller():
+		return rules.OnStoreFailureDeny
+	case it.limit.OnStoreFailure == rules.OnStoreFailureAllow:
 		return rules.OnStoreFailureLocal
 	}
 	return it.limit.OnStoreFailure

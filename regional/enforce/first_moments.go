@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -27,12 +28,16 @@ func waitForSession(t *task) bool {
 // waitForRefill suspends a request if the agent's own buckets will admit it in time.
 func waitForRefill(t *task) bool {
 	since, wait := t.e.outage.Since(), untilLocalTokens(t)
-	if !t.e.outage.Down() || t.now-since >= firstMoments || wait > patience(t) || !sleep(t, wait, stageFallBack) {
+	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(t.last.items, awaitsAllowance)
+	if !helps || wait > patience(t) || !sleep(t, wait, stageFallBack) {
 		return false
 	}
 	t.now = max(t.now, since)
 	return true
 }
+
+// awaitsAllowance reports whether an item is a budget whose allowance the agent is about to read from the coordinators.
+func awaitsAllowance(it *item) bool { return it.budget && it.account.Alone && it.account.Coming }
 
 // patience returns how much longer a request may wait for its last take.
 func patience(t *task) time.Duration {

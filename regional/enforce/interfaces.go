@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/demand"
@@ -18,6 +19,8 @@ var (
 	ErrStale = errors.New("region state is newer than this agent's view of it")
 	// ErrStoreDown: the store cannot be reached; whether anything was charged is unknown.
 	ErrStoreDown = errors.New("regional store is not reachable")
+	// ErrOutOfTime comes with ErrStoreDown if the store has stopped waiting because the caller's deadline is near.
+	ErrOutOfTime = errors.New("the caller's deadline leaves no more time")
 )
 
 // Errors of Decide: the request is invalid, or the service is not ready. Everything else is a
@@ -49,6 +52,10 @@ type Store interface {
 	// Take asks all buckets of t in one atomic step: all are charged or none.
 	// The verdicts are in the order of the asks, also when it was not admitted.
 	// The store must not keep t.Asks when it returns without an error.
+	//
+	// Only a store that is given with Config.Clerk gets t.Budgets. It decides them in the same step. If it has sent
+	// them and returns an error, it says so in TakeResult.Strays. An answer that comes when ctx has ended is such an
+	// error, too: the caller does not hear that the request was admitted.
 	Take(ctx context.Context, t Take) (TakeResult, error)
 	// Charge takes tokens that were admitted while the store was away. A level may go below zero.
 	// The store refuses with ErrStale unless incarnation is its own, because the charges say what a
@@ -56,12 +63,13 @@ type Store interface {
 	Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error
 }
 
-// Take is one atomic step over the buckets of a request. The store refuses it
+// Take is one atomic step over the buckets and the budgets of a request. If it has buckets, the store refuses it
 // with ErrStale unless Incarnation and Config are its own.
 type Take struct {
 	Incarnation string
 	Config      uint64
 	Asks        []bucket.Ask
+	Budgets     []budget.Ask
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
@@ -75,6 +83,9 @@ type TakeResult struct {
 	Now      quota.Micros // the store's clock, which every verdict refers to; 0 if Copied
 	Admitted bool
 	Verdicts []bucket.Verdict
+	Budgets  []budget.Verdict
+	// Strays are the calls that may have charged budgets although the take is not admitted, or has failed.
+	Strays []budget.Stray
 	// Copied says that copies of the buckets have answered, and not the store. If they deny, the
 	// verdicts of the buckets that were not asked are zero.
 	Copied bool

@@ -60,7 +60,7 @@ func look(ctx context.Context, t *task) error {
 			it.account.chosen = 0 // a question about another plan does not put the customer on it
 		}
 	}
-	res, err := send(ctx, t, &s)
+	res, err := t.send(ctx, &s)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func lookLocally(t *task) {
 	})
 }
 
-// LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Budgets. ok is false if the store
+// LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Clerk. ok is false if the store
 // is away.
 func (e *Enforcer) LookAtBudget(ctx context.Context, now time.Duration, l *rules.Limit, k quota.Key) (v budget.Verdict, ok bool) {
 	ask := (&account{limit: l}).ask(&bucket.Ask{Key: k}, 0)

@@ -5,52 +5,111 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
-// step is some asks that are all charged, or none.
+// step is some limits that are all charged, or none.
 type step struct {
-	asks    []bucket.Ask
-	items   []*item        // for each ask
-	copies  []cache.Copies // for each ask, or empty if only the store may answer
+	items   []*item        // its rates and budgets, in the order of the request
+	asks    []bucket.Ask   // for each rate
+	copies  []cache.Copies // for each rate, or empty if only the store may answer
+	budgets []budgetAsk    // for each budget
 	patient bool           // Take.Patient
 }
 
+// add adds an item, and what is asked of it.
 func (s *step) add(it *item, a *bucket.Ask) {
-	s.items, s.asks = append(s.items, it), append(s.asks, *a)
+	s.items = append(s.items, it)
+	if it.budget {
+		s.budgets = append(s.budgets, budgetAsk{item: it, ask: *a})
+	} else {
+		s.asks = append(s.asks, *a)
+	}
 }
 
 // addLook adds the ask of an item at a cost of 0.
 func (s *step) addLook(it *item) {
-	s.add(it, &it.ask)
-	s.asks[len(s.asks)-1].Cost = 0
+	look := it.ask
+	look.Cost = 0
+	s.add(it, &look)
 }
 
 // emptied returns an empty step with the memory of s.
 func (s *step) emptied() step {
-	return step{asks: s.asks[:0], items: s.items[:0], copies: s.copies[:0]}
+	return step{asks: s.asks[:0], items: s.items[:0], copies: s.copies[:0], budgets: s.budgets[:0]}
 }
 
-// send has a step answered. Without an error, there is a verdict for each ask.
-func send(ctx context.Context, t *task, s *step) (TakeResult, error) {
-	if slices.ContainsFunc(s.items, func(it *item) bool { return it.budget }) {
-		return sendWithBudgets(ctx, t, s)
+// send has a step answered: by the cache if it can, and otherwise by one call of the store. Without an error, the result
+// has a verdict for each item. After an error no budget stays charged.
+func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
+	if len(s.budgets) > 0 {
+		for i, c := range s.copies {
+			s.copies[i] = c.WithoutTokens() // the store decides budgets, and so all of the request
+		}
 	}
-	return sendRates(ctx, t, s)
-}
-
-// sendRates is send for buckets. The cache answers if it can, and otherwise the store. No other function calls Store.Take.
-func sendRates(ctx context.Context, t *task, s *step) (TakeResult, error) {
 	q := cache.Query{At: t.now, Asks: s.asks, Copies: s.copies}
-	t.verdicts = slices.Grow(t.verdicts[:0], len(s.copies))[:len(s.copies)]
+	t.verdicts = slices.Grow(t.verdicts[:0], len(s.items))[:len(s.copies)]
 	if a := t.e.cache.Answer(&q, t.verdicts); a != cache.Miss {
-		return TakeResult{Admitted: a == cache.Paid, Verdicts: t.verdicts, Copied: true}, nil
+		return TakeResult{Admitted: a == cache.Paid, Verdicts: t.forEachItem(s, t.verdicts), Copied: true}, nil
 	}
-	res, err := t.e.cfg.Store.Take(ctx, Take{Incarnation: t.snap.Incarnation, Config: t.snap.Version, Asks: s.asks, Patient: s.patient})
-	if err == nil && len(res.Verdicts) != len(s.asks) {
-		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, len(res.Verdicts), len(s.asks))
+
+	take := Take{Incarnation: t.snap.Incarnation, Config: t.snap.Version, Asks: s.asks, Patient: s.patient}
+	var res TakeResult
+	var err error
+	if len(s.budgets) > 0 {
+		res, err = t.takeWithBudgets(ctx, s, take)
+	} else {
+		res, err = t.e.take(ctx, take)
 	}
 	t.e.cache.Learn(&q, res.Verdicts, err == nil)
+	if err == nil {
+		res.Verdicts = t.forEachItem(s, res.Verdicts)
+	}
 	return res, err
+}
+
+// forEachItem returns the verdicts on the rates of a step together with those on its budgets, in the order of its items.
+func (t *task) forEachItem(s *step, rates []bucket.Verdict) []bucket.Verdict {
+	if len(s.budgets) == 0 {
+		return rates
+	}
+	t.merged = t.merged[:0]
+	budgets := s.budgets
+	for _, it := range s.items {
+		if it.budget {
+			t.merged = append(t.merged, budgets[0].verdict)
+			budgets = budgets[1:]
+		} else {
+			t.merged = append(t.merged, rates[0])
+			rates = rates[1:]
+		}
+	}
+	return t.merged
+}
+
+// take calls Store.Take, and checks that each ask has a verdict.
+func (e *Enforcer) take(ctx context.Context, t Take) (TakeResult, error) {
+	res, err := e.cfg.Store.Take(ctx, t)
+	if err == nil && (len(res.Verdicts) != len(t.Asks) || len(res.Budgets) != len(t.Budgets)) {
+		verdicts, asks := len(res.Verdicts)+len(res.Budgets), len(t.Asks)+len(t.Budgets)
+		err = fmt.Errorf("%w: %d verdicts on %d asks", ErrStoreDown, verdicts, asks)
+	}
+	return res, err
+}
+
+// takeTogether asks the store for rates and budgets at once, and has the clerk follow up the answer, or the lack of one.
+func (e *Enforcer) takeTogether(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
+	clerk := e.cfg.Clerk
+	clerk.Prepare(now, t.Budgets)
+	res, err := e.take(ctx, t)
+	for _, stray := range res.Strays {
+		clerk.Undo(now, stray)
+	}
+	if err != nil {
+		return res, nil, err
+	}
+	return res, clerk.Follow(now, t.Budgets, res.Budgets, res.Admitted), nil
 }

@@ -36,3 +36,6 @@ func (b budgets) Add(ctx context.Context, batch budget.Batch) (added bool, err e
 	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { added = ls.Add(now, batch) })
 	return added, err
 }
+
+// TakesBudgets says that Take decides enforce.Take.Budgets.
+func (s *Store) TakesBudgets() {}

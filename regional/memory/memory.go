@@ -145,11 +145,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, e
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.now() // it may begin another incarnation
-	if !s.bucket.Current(t.Incarnation, t.Config) {
-		return enforce.TakeResult{}, enforce.ErrStale
-	}
-	admitted, verdicts := s.bucket.Take(now, t.Asks)
-	return enforce.TakeResult{Now: now, Admitted: admitted, Verdicts: verdicts}, nil
+	return t.In(s.bucket, &s.lines, now, now)
 }
 
 // Charge implements enforce.Store.

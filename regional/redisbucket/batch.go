@@ -1,10 +1,12 @@
 package redisbucket
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -15,19 +17,20 @@ import (
 
 // A lane is a queue of takes and the one flush that serves it.
 //
-//	Take ──► group of its set of buckets ─┐
+//	Take ──► group of its set of keys ────┐
 //	Take ──► the same group               ├─ queue ──► flush: one script call ──► answers
 //	Take ──► group of another set ────────┘     ▲             for all groups
 //	                                            └── what comes meanwhile waits here
 //
 // If the lane is idle, a request is flushed at once and alone. During a flush, requests for the same
-// set of buckets gather in one group, and the next flush carries all groups that wait. So a busy key
+// rates and budgets gather in one group, and the next flush carries all groups that wait. So a busy key
 // costs one script call for each round trip, however many requests it has, and many keys share a
 // call. No request waits only to share a call.
 //
 // A lane has one flush at a time. So requests are served in the order of their arrival, exactly as if
 // each had its own call. A server has one lane: a second one would halve the batches, and a call costs
-// several times as much as a request in it. In a cluster each partition has a lane.
+// several times as much as a request in it. In a cluster each node has a lane, and a flush
+// has a call for each partition.
 //
 // A lane holds at most maxWaiting requests and refuses more at once. The memory of a waiting request
 // belongs to its caller, who waits, too.
@@ -39,12 +42,9 @@ type lane struct {
 	waiting int               // requests in queue
 	busy    bool              // a flush is under way
 	closed  bool
-	flusher flusher // of the flush under way
-	carried int     // requests in the last flush; only a flush uses it
-
-	// In a cluster only: the lane's partition, and refunds, which go before the queue.
-	partition int
-	refunds   []refund
+	flusher flusher  // of the flush under way
+	carried int      // requests in the last flush; only a flush uses it
+	refunds []refund // they go before the queue
 }
 
 const (
@@ -55,25 +55,48 @@ const (
 	maxGroup = 1024
 )
 
-// group holds requests for the same buckets. The script reads these buckets once for all of them.
-type group struct {
-	id          uint64
+// destination says which script call can serve a take.
+type destination struct {
+	partition   int // 0 outside a cluster
 	incarnation string
 	config      uint64
-	asks        []bucket.Ask // a copy of the first request's; ignore Cost and Prefetch
-	waiters     []*waiter
-	busy        bool // a request wants to prefetch tokens
+}
+
+func (s *Store) destinationOf(t *enforce.Take) destination {
+	to := destination{incarnation: t.Incarnation, config: t.Config}
+	switch {
+	case s.cluster == nil:
+	case len(t.Asks) > 0:
+		to.partition = partitionOf(t.Asks[0].Key)
+	case len(t.Budgets) > 0:
+		to.partition = partitionOf(t.Budgets[0].Key)
+	}
+	return to
+}
+
+// group holds requests for the same keys. The script reads these keys once for all of them.
+type group struct {
+	destination
+	asks []bucket.Ask // a copy of the first request's; ignore Cost and Prefetch
+	// budgets is a copy of the first request's. If there are any, all requests of the group have the same costs.
+	budgets []budget.Ask
+	waiters []*waiter
+	busy    bool // a request wants to prefetch tokens
 	// prefetch is how much to prefetch from each bucket, empty for nothing.
 	prefetch []quota.Tokens
 }
 
 // waiter is one request in a lane.
 type waiter struct {
-	asks    []bucket.Ask
-	budgets budgetTake    // in a budgetLane, in the place of asks
-	gone    bool          // its caller has given up; guarded by the lane's lock, as is sent
-	sent    bool          // a flush has taken it
-	done    chan struct{} // holds a token when answer is there
+	lane      *lane
+	partition int
+	asks      []bucket.Ask
+	budgets   []budget.Ask
+	// over is set by the flush when it has the answer, and by the caller when it gives up. The first of them decides.
+	over atomic.Bool
+	gone bool          // its caller has given up; guarded by the lane's lock, as is sent
+	sent bool          // a flush has taken it
+	done chan struct{} // holds a token when answer is there
 	// budget is the timer of the caller. It runs only while the caller waits.
 	budget *time.Timer
 	answer
@@ -87,8 +110,15 @@ type answer struct {
 	start      []bucket.Balance    // before the request's run; shared by its group
 	place, n   int                 // position in the run, and how many of the run were admitted
 	prefetched []bucket.Prefetched // nil if nothing was prefetched for it
-	verdicts   []budget.Verdict    // in a budgetLane
+	verdicts   []budget.Verdict    // on its budgets
+
+	// After an error, one of these two is set if the server may have executed the request: see stray.go.
+	pending *waiter  // its flush is still under way
+	receipt *receipt // its call has had no answer; set is the request's among those with budgets, place its place there
+	set     int
 }
+
+func (a *answer) admitted() bool { return a.err == nil && a.place < a.n }
 
 func newWaiter() any {
 	w := &waiter{done: make(chan struct{}, 1), budget: time.NewTimer(0)}
@@ -96,57 +126,53 @@ func newWaiter() any {
 	return w
 }
 
-// result turns the answer into the result of a request for asks.
-func (a *answer) result(asks []bucket.Ask) (enforce.TakeResult, error) {
-	if a.err != nil {
-		return enforce.TakeResult{Waited: a.waited}, a.err
-	}
+// result turns an answer without an error into the result of a request for asks.
+func (a *answer) result(asks []bucket.Ask) enforce.TakeResult {
 	verdicts := bucket.Verdicts(asks, a.start, a.place, a.n)
 	for i, g := range a.prefetched {
 		verdicts[i].Prefetched = g
 	}
-	return enforce.TakeResult{Now: a.now, Admitted: a.place < a.n, Verdicts: verdicts}, nil
+	return enforce.TakeResult{Now: a.now, Admitted: a.admitted(), Verdicts: verdicts, Budgets: a.verdicts}
 }
 
 // fits reports whether a take can join the group.
-func (g *group) fits(incarnation string, config uint64, asks []bucket.Ask) bool {
-	if len(g.waiters) >= maxGroup || g.config != config || g.incarnation != incarnation || len(g.asks) != len(asks) {
+func (g *group) fits(t *enforce.Take) bool {
+	if len(g.waiters) >= maxGroup || g.config != t.Config || g.incarnation != t.Incarnation {
 		return false
 	}
-	for i := range asks {
-		a, b := &g.asks[i], &asks[i]
-		if a.Key != b.Key || a.Mode != b.Mode || a.Standing != b.Standing || a.Debt != b.Debt || a.Settle != b.Settle {
-			return false
-		}
+	sameBucket := func(a, b bucket.Ask) bool {
+		return a.Key == b.Key && a.Mode == b.Mode && a.Standing == b.Standing && a.Debt == b.Debt && a.Settle == b.Settle
 	}
-	return true
+	if !slices.EqualFunc(g.asks, t.Asks, sameBucket) || !slices.Equal(g.budgets, t.Budgets) {
+		return false
+	}
+	return len(g.budgets) == 0 || sameCosts(g.asks, t.Asks) && repeatable(g.budgets)
 }
 
-// join puts a request into the lane and makes sure that a flush will take it.
-func (l *lane) join(s *Store, id uint64, t enforce.Take, asks []bucket.Ask) (*waiter, error) {
+// join puts a request whose keys are in one place into its lane, and makes sure that a flush will take it.
+func (s *Store) join(t *enforce.Take) (*waiter, error) {
+	to, id := s.destinationOf(t), s.identity(t)
+	l := s.laneOf(to.partition)
 	l.mu.Lock()
 	if l.closed || l.waiting >= maxWaiting {
 		closed := l.closed
 		l.mu.Unlock()
 		if closed {
-			return nil, fmt.Errorf("take in regional store: %w: the store is closed", enforce.ErrStoreDown)
+			return nil, takeFailed(errors.New("the store is closed"))
 		}
 		s.metrics.failed("take", "queue_full")
-		return nil, fmt.Errorf("take in regional store: %w: %d requests wait for it already", enforce.ErrStoreDown, maxWaiting)
+		return nil, takeFailed(fmt.Errorf("%d requests wait for it already", maxWaiting))
 	}
-	w := s.waiters.Get().(*waiter)
-	w.asks, w.gone, w.sent = asks, false, false
+	w := s.newWaiter(l, to.partition, t)
 	g := l.open[id]
-	if g == nil || !g.fits(t.Incarnation, t.Config, asks) {
-		g = s.groups.Get().(*group)
-		g.id, g.incarnation, g.config = id, t.Incarnation, t.Config
-		g.asks, g.prefetch, g.busy = append(g.asks[:0], asks...), g.prefetch[:0], false
+	if g == nil || !g.fits(t) {
+		g = s.newGroup(to, t)
 		l.queue = append(l.queue, g)
 		l.open[id] = g
 	}
 	g.waiters = append(g.waiters, w)
-	for i := range asks {
-		g.busy = g.busy || asks[i].Prefetch > 0
+	for i := range t.Asks {
+		g.busy = g.busy || t.Asks[i].Prefetch > 0
 	}
 	l.waiting++
 	idle := l.claimFlush(s)
@@ -155,6 +181,28 @@ func (l *lane) join(s *Store, id uint64, t enforce.Take, asks []bucket.Ask) (*wa
 		go l.run(s) // ends when nobody waits any more
 	}
 	return w, nil
+}
+
+func (s *Store) newWaiter(l *lane, partition int, t *enforce.Take) *waiter {
+	w := s.waiters.Get().(*waiter)
+	w.lane = l
+	w.partition = partition
+	w.asks = t.Asks
+	w.budgets = t.Budgets
+	w.gone = false
+	w.sent = false
+	w.over.Store(false)
+	return w
+}
+
+func (s *Store) newGroup(to destination, t *enforce.Take) *group {
+	g := s.groups.Get().(*group)
+	g.destination = to
+	g.asks = append(g.asks[:0], t.Asks...)
+	g.budgets = append(g.budgets[:0], t.Budgets...)
+	g.prefetch = g.prefetch[:0]
+	g.busy = false
+	return g
 }
 
 // claimFlush reports whether the lane was idle. Then the caller must start run. The caller holds the
@@ -185,14 +233,14 @@ func (l *lane) run(s *Store) {
 		if len(groups)+len(refunds) == 0 {
 			return
 		}
-		if s.cluster != nil {
-			s.cluster.flush(&l.flusher, l.partition, groups, refunds)
-		} else {
-			l.flusher.flush(s, groups)
+		if len(refunds) > 0 { // in a round trip of their own: a server that lacks one script would change the order
+			s.sendRefunds(refunds)
 		}
+		l.flusher.flush(s, groups)
 		for _, g := range groups {
 			clear(g.waiters)
 			clear(g.asks)
+			clear(g.budgets)
 			g.waiters = g.waiters[:0]
 			s.groups.Put(g)
 		}

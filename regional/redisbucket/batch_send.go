@@ -1,15 +1,17 @@
 package redisbucket
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// maxCallBuckets bounds the buckets of one script call, unless one group has more. The server does
+// maxCallBuckets bounds the buckets and budgets of one script call, unless one group has more. The server does
 // nothing else during a call: here for about 0.5 ms.
 const maxCallBuckets = 100
 
@@ -17,75 +19,142 @@ const maxCallBuckets = 100
 // for the next flush.
 type flusher struct {
 	calls []*call
-	sent  []*call // the calls that were sent; only for a cluster
-	cmds  []redis.Cmder
+	// sent are the calls of the flush under way, with their partitions and commands.
+	sent       []*call
+	partitions []int
+	cmds       []redis.Cmder
+	// receipts is in the names of its receipts, and in no others. It is 0 when it needs new names.
+	receipts uint64
 }
 
 // flush serves groups in one round trip and answers all waiters.
 func (f *flusher) flush(s *Store, groups []*group) {
-	calls := f.divide(groups)
-	if len(calls) == 0 {
-		return
-	}
 	ctx := context.Background() // the waiters have their own deadlines
+	f.sent = f.sent[:0]
+	f.partitions = f.partitions[:0]
 	f.cmds = f.cmds[:0]
-	n, requests := s.names(), 0
-	for _, c := range calls {
-		c.to = target{state: n.state, bucket: n.bucket, incarnation: c.incarnation}
+	requests := 0
+	for _, c := range f.divide(groups) {
+		if err := c.aim(s); err != nil {
+			c.fail(fmt.Errorf("take in regional store: %w", err), nil)
+			continue
+		}
+		f.nameReceipt(s, c)
 		c.compose(s)
+		f.sent = append(f.sent, c)
+		f.partitions = append(f.partitions, c.partition)
 		f.cmds = append(f.cmds, newInts(ctx, c.args))
 		requests += c.requests
 	}
+	if len(f.sent) == 0 {
+		return
+	}
 	s.metrics.takes.Add(float64(requests))
-	s.metrics.calls.Add(float64(len(calls)))
-	down := s.guard(ctx, "take", func(c *redis.Client) error { return s.flush(ctx, c, s.scripts.take, f.cmds, 0) })
-	deliver(calls, f.cmds, down)
+	s.metrics.calls.Add(float64(len(f.sent)))
+	s.sendCalls(ctx, "take", f.partitions, f.cmds)
+	for i, c := range f.sent {
+		if lost := c.deliver(f.cmds[i].(ints)); lost {
+			f.receipts = 0
+		}
+	}
 	clear(f.cmds)
 }
 
-// deliver gives the replies of calls to their waiters; down is the error if none was sent.
-func deliver(calls []*call, cmds []redis.Cmder, down error) {
-	for i, c := range calls {
-		reply, err := cmds[i].(ints).Result()
-		switch {
-		case err != nil && elsewhere(err):
-			c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStale, errElsewhere))
-		case err != nil:
-			c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStoreDown, err))
-		case len(reply) == 0 && down != nil:
-			c.fail(down) // never sent
-		case len(reply) == 1 && reply[0] == 0:
-			c.fail(fmt.Errorf("take in regional store: %w", enforce.ErrStale))
-		default:
-			if !c.answer(reply) {
-				c.fail(fmt.Errorf("take in regional store: reply of %d numbers does not fit: %w", len(reply), enforce.ErrStoreDown))
-			}
+// nameReceipt gives a call with budgets its number, and the name of its receipt. No two calls of a flush have the same.
+func (f *flusher) nameReceipt(s *Store, c *call) {
+	if c.budgetAsks == 0 {
+		return
+	}
+	c.number = s.lastCall.Add(1)
+	f.receipts = cmp.Or(f.receipts, c.number)
+	earlier := 0
+	for _, p := range f.partitions {
+		if p == c.partition {
+			earlier++
+		}
+	}
+	c.receipt = s.appendReceiptName(c.receipt[:0], c.partition, f.receipts, earlier)
+}
+
+func (s *Store) appendReceiptName(w word, partition int, receipts uint64, place int) word {
+	return fmt.Appendf(w, "%scall:%s:%d:%d", s.head(partition), s.witness.id, receipts, place)
+}
+
+// sendCalls sends takes or refunds in one round trip. Afterwards each has a reply or an error.
+func (s *Store) sendCalls(ctx context.Context, op string, partitions []int, cmds []redis.Cmder) {
+	if s.cluster != nil {
+		s.cluster.sendCalls(ctx, op, partitions, cmds)
+		return
+	}
+	down := s.guard(ctx, op, func(c *redis.Client) error { return s.flush(ctx, c, s.scripts.take, cmds, 0) })
+	for _, cmd := range cmds {
+		if down != nil && cmd.Err() == nil && len(cmd.(ints).Val()) == 0 {
+			cmd.SetErr(fmt.Errorf("%w: %w", errNotSent, down))
 		}
 	}
 }
 
-// divide puts groups into calls, in their order.
+// deliver gives the reply of a call to its waiters. It reports whether the server may have charged budgets without saying so.
+func (c *call) deliver(cmd ints) (lost bool) {
+	reply, err := cmd.Result()
+	switch {
+	case elsewhere(err):
+		c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStale, errElsewhere), nil)
+		return false
+	case err != nil:
+		lost = mayHaveRun(err)
+		err = c.store.explainLayout(err)
+	case len(reply) == 1 && reply[0] == 0:
+		c.fail(fmt.Errorf("take in regional store: %w", enforce.ErrStale), nil)
+		return false
+	case c.answer(reply):
+		return false
+	default:
+		lost = true
+		err = fmt.Errorf("reply of %d numbers does not fit", len(reply))
+	}
+	var r *receipt
+	if lost && c.budgetAsks > 0 {
+		r = &receipt{store: c.store, partition: c.partition, key: string(c.receipt), number: c.number, incarnation: c.to.incarnation}
+	}
+	c.fail(takeFailed(err), r)
+	return r != nil
+}
+
+// divide puts groups into calls. Those of one partition keep their order, except that the groups without buckets have
+// calls of their own.
 func (f *flusher) divide(groups []*group) []*call {
 	n := 0
-	var c *call
 	for _, g := range groups {
 		if len(g.waiters) == 0 {
 			continue // all callers have given up
 		}
-		if c == nil || !c.add(g) {
-			if n == len(f.calls) {
-				f.calls = append(f.calls, new(call))
-			}
-			c = f.calls[n]
-			n++
-			c.begin(g)
+		if c := lastFor(f.calls[:n], g); c != nil && c.add(g) {
+			continue
 		}
+		if n == len(f.calls) {
+			f.calls = append(f.calls, new(call))
+		}
+		f.calls[n].begin(g)
+		n++
 	}
 	return f.calls[:n]
 }
 
-// flush sends cmds, all calls of one script, in one pipeline. Calls that met a server without the
-// script are sent again. watched is the one partition 0 if the calls need a witness.
+// lastFor returns the last call of the kind that a group needs, nil for none.
+func lastFor(calls []*call, g *group) *call {
+	for _, c := range slices.Backward(calls) {
+		if c.partition == g.partition && c.groups[0].onlyBudgets() == g.onlyBudgets() {
+			return c
+		}
+	}
+	return nil
+}
+
+func (g *group) onlyBudgets() bool { return len(g.asks) == 0 && len(g.budgets) > 0 }
+
+// flush sends cmds in one pipeline. Calls that met a server without their script are sent again. sc is the script of
+// all that are no takes or refunds. watched is the one partition 0 if the calls need a witness.
 func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []redis.Cmder, watched ...int) error {
 	err := s.pipeline(ctx, c, firstTry, watched, cmds)
 	if err == nil {
@@ -96,11 +165,14 @@ func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []r
 		return err
 	}
 	var again []redis.Cmder
+	var loaded []*script
 	for i, cmd := range cmds {
 		if noScript(cmd.Err()) {
 			words := cmd.Args()
-			if len(again) == 0 { // SCRIPT LOAD has no key, so a proxy may refuse it, or send it to another shard
-				words = append([]any{"eval", sc.source}, words[2:]...)
+			// SCRIPT LOAD has no key, so a proxy may refuse it, or send it to another shard.
+			if missing := s.scripts.calledBy(words, sc); !slices.Contains(loaded, missing) {
+				loaded = append(loaded, missing)
+				words = append([]any{"eval", missing.source}, words[2:]...)
 			}
 			cmds[i] = newInts(ctx, words)
 			again = append(again, cmds[i])

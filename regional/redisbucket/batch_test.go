@@ -35,7 +35,7 @@ func hold(t *testing.T, r *redistest.Server, s *Store, st bucket.State) (release
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		wg.Go(func() {
-			w, err := l.join(s, uint64(i), of(st), []bucket.Ask{ask(quota.Key(fmt.Sprintf("first-%d", i)), 1, share)})
+			w, err := s.join(new(of(st, ask(quota.Key(fmt.Sprintf("first-%d", i)), 1, share))))
 			if err != nil {
 				t.Error(err)
 				return
@@ -171,7 +171,7 @@ func TestACancelledRequestHasItsAnswerIfItWasSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := &s.lanes[0]
-	w, err := l.join(s, 7, of(st), []bucket.Ask{ask("k", 1, full(per(0, day, 10)))})
+	w, err := s.join(new(of(st, ask("k", 1, full(per(0, day, 10))))))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +183,7 @@ func TestACancelledRequestHasItsAnswerIfItWasSent(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	answered := make(chan answer)
-	go func() { answered <- s.await(ctx, l, w, time.Minute, 0) }()
+	go func() { answered <- s.await(ctx, w, time.Minute, 0) }()
 	if err := r.Resume(); err != nil {
 		t.Fatal(err)
 	}
@@ -201,14 +201,14 @@ func TestAFullQueueRefusesAtOnce(t *testing.T) {
 	l.waiting += maxWaiting
 	l.mu.Unlock()
 	asks := []bucket.Ask{ask("k", 1, share)}
-	if _, err := l.join(s, 7, of(st), asks); !errors.Is(err, enforce.ErrStoreDown) {
+	if _, err := s.join(new(of(st, asks...))); !errors.Is(err, enforce.ErrStoreDown) {
 		t.Errorf("want %v, have %v", enforce.ErrStoreDown, err)
 	}
 	l.mu.Lock()
 	l.waiting -= maxWaiting
 	l.mu.Unlock()
 	release()
-	w, err := l.join(s, 7, of(st), asks)
+	w, err := s.join(new(of(st, asks...)))
 	if err != nil {
 		t.Fatalf("want a place, have %v", err)
 	}
@@ -229,7 +229,7 @@ func TestAFlushOfManyCallsSurvivesAScriptFlush(t *testing.T) {
 	for i := range 3*maxCallBuckets + 1 {
 		w := newWaiter().(*waiter)
 		w.asks = []bucket.Ask{ask(quota.Key(fmt.Sprint(i)), 1, share)}
-		groups = append(groups, &group{incarnation: st.Incarnation, config: st.Config, asks: w.asks, waiters: []*waiter{w}})
+		groups = append(groups, &group{destination: destination{incarnation: st.Incarnation, config: st.Config}, asks: w.asks, waiters: []*waiter{w}})
 	}
 	f := new(flusher)
 	f.flush(s, groups)
@@ -238,7 +238,7 @@ func TestAFlushOfManyCallsSurvivesAScriptFlush(t *testing.T) {
 	}
 	for _, g := range groups {
 		<-g.waiters[0].done
-		if res, err := g.waiters[0].result(g.asks); err != nil || res.Verdicts[0].Level != quota.Whole(9) {
+		if res, err := g.waiters[0].result(g.asks), g.waiters[0].err; err != nil || res.Verdicts[0].Level != quota.Whole(9) {
 			t.Fatalf("%q: want 9 left, have %+v, %v", g.asks[0].Key, res, err)
 		}
 	}

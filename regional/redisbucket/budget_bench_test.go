@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// BenchmarkBudgetBesideRate is a decision on a budget, and one on a rate without prefetching. Compare the processor time of the
+// BenchmarkBudgetBesideRate is a decision on a budget, on a rate without prefetching, and on both. Compare the processor time of the
 // agent and of the server: the time on the wall is mostly the round trip. Each budget has a hint.
 func BenchmarkBudgetBesideRate(b *testing.B) {
 	for _, load := range []struct {
@@ -35,6 +35,15 @@ func BenchmarkBudgetBesideRate(b *testing.B) {
 			measureCPU(b, load.callers, func(i int) bool {
 				v, err := lines.Take(context.Background(), []budget.Ask{spend(keys[i%len(keys)], 1)})
 				return err == nil && v[0].Fits
+			})
+		})
+		b.Run(load.name+"/both", func(b *testing.B) {
+			s := openAt(b, shared.URL(), nil)
+			st, share := state(b, s), full(per(1000, hour, 1_000_000_000))
+			giveTables(b, s.Budgets(), quota.MaxTokens, keys...)
+			measureCPU(b, load.callers, func(i int) bool {
+				k := keys[i%len(keys)]
+				return take(b, s, both(st, ask(k, 1, share), spend(k, 1))).Admitted
 			})
 		})
 	}

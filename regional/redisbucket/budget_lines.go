@@ -16,10 +16,7 @@ import (
 func (s *Store) Budgets() budget.Store { return s.budgets }
 
 // budgetStore is budget.Store on Redis. The package comment has the layout.
-type budgetStore struct {
-	s     *Store
-	lanes []budgetLane
-}
+type budgetStore struct{ s *Store }
 
 // lineKeys are the names of a line in Redis. Those of type any are strings, ready for a call.
 type lineKeys struct {
@@ -42,14 +39,6 @@ func (b *budgetStore) line(shard int) *lineKeys { return &b.s.names().lines[shar
 
 // defaultField names the field of a line's head that has the default allowance of a class.
 func defaultField(class string) string { return "default:" + class }
-
-func newBudgetStore(s *Store) *budgetStore {
-	b := &budgetStore{s: s, lanes: make([]budgetLane, len(s.lanes))}
-	for i := range b.lanes {
-		b.lanes[i].partition = i
-	}
-	return b
-}
 
 // lineCall is a script call about one line, or on a single server about several.
 type lineCall struct {
@@ -173,6 +162,16 @@ func pipe(ctx context.Context, client redis.Cmdable, sc *script, calls []*lineCa
 // noteLostLine tells the operator that a script has deleted a line that it could not read.
 func (b *budgetStore) noteLostLine(shard int) {
 	b.noteLost(quota.Key(b.line(shard).head), "a line of budgets in Redis cannot be read: it begins anew with what the coordinators have booked", shard)
+}
+
+// noteLostExceptions tells the operator that a line begins anew, because some of its allowances have gone.
+func (b *budgetStore) noteLostExceptions(shard int) {
+	key := b.line(shard).head + ":exceptions"
+	b.s.metrics.unreadable.Inc()
+	if b.s.damage.news(time.Now(), quota.Key(key)) {
+		b.s.log.Error("Redis has lost allowances of budgets, which are fetched again; "+
+			"if it has evicted them, set maxmemory-policy noeviction", "redis_key", key)
+	}
 }
 
 // noteLostEntry tells the operator that the entry of a key could not be read.

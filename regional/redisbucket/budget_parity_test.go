@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -27,7 +28,7 @@ func TestLinesEqualReference(t *testing.T) {
 		lineHistories(t, Config{URL: r.URL(), Access: restricted(t, r)}, 40)
 	})
 	t.Run("embedded", func(t *testing.T) {
-		lineHistories(t, Config{URL: "redis://" + miniredis.RunT(t).Addr(), ServerID: "embedded"}, 4)
+		lineHistories(t, Config{URL: "redis://" + miniredis.RunT(t).Addr(), ServerID: "embedded"}, 8)
 	})
 }
 
@@ -57,13 +58,16 @@ func withClockInState(source string) string {
 
 // lineTwins is a real store and the reference, given the same steps.
 type lineTwins struct {
-	t      *rapid.T
-	real   *budgetStore
-	ref    budget.Lines
-	now    quota.Micros
-	ids    uint64
-	sealed []budget.Batch  // all that were ever sealed
-	past   []budget.Answer // all that were ever applied
+	t       *rapid.T
+	real    *budgetStore
+	ref     budget.Lines
+	buckets *bucket.Store
+	state   bucket.State // of the real store
+	rates   string       // is in the keys of its buckets
+	now     quota.Micros
+	ids     uint64
+	sealed  []budget.Batch  // all that were ever sealed
+	past    []budget.Answer // all that were ever applied
 }
 
 // twinKeys are in two lines. The last one has 16 places.
@@ -80,8 +84,11 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
+	st := state(t, s)
 	rapid.Check(t, func(t *rapid.T) {
-		w := &lineTwins{t: t, real: s.budgets, now: twinsBegin, ids: math.MaxUint64}
+		w := &lineTwins{t: t, real: s.budgets, now: twinsBegin, ids: math.MaxUint64, state: st, rates: newPrefix()}
+		w.buckets = bucket.NewStore(minute)
+		w.buckets.Incarnate(w.now, st.Incarnation)
 		w.forget()
 		w.tick(0)
 		if rapid.IntRange(0, 9).Draw(t, "has tables") > 0 {
@@ -134,7 +141,7 @@ func pick[T any](w *lineTwins, label string, of ...T) T {
 }
 
 func (w *lineTwins) amount(label string) quota.Tokens {
-	return pick[quota.Tokens](w, label, 3, 1, 2, 7, 10, 25, 0, 1_000_003, quota.MaxTokens-2, quota.MaxTokens)
+	return pick[quota.Tokens](w, label, 3, 1, 2, 7, 10, 25, 0, 1_000_003, 100_000*quota.Token, quota.MaxTokens-2, quota.MaxTokens)
 }
 
 func (w *lineTwins) step() {
@@ -184,7 +191,7 @@ func (w *lineTwins) request() []budget.Ask {
 	for i := range asks {
 		a := budget.Ask{
 			Key: pick(w, "key", twinKeys...), Class: pick(w, "class", "free", "paid", "none"), Cost: w.amount("cost"),
-			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
+			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute), Aside: pick[quota.Tokens](w, "aside", 0, 0, 2),
 		}
 		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund") {
 		case "check":
@@ -211,36 +218,57 @@ func (w *lineTwins) take(asks []budget.Ask) {
 	w.same("take", w.ref.Take(w.now, asks), have)
 }
 
-// together serves requests in one flush, each of them several times in a row.
+// together serves requests in one flush, each of them several times in a row. Some have a rate, too.
 func (w *lineTwins) together() {
-	l := new(budgetLane)
+	s, st := w.real.s, w.state
+	var groups []*group
 	for range rapid.IntRange(1, 3).Draw(w.t, "runs") {
-		asks := w.request()
-		if shard := budget.ShardOf(asks[0].Key); len(l.taken) == 0 {
-			l.partition = shard
-		} else if w.real.s.cluster != nil && shard != l.partition {
-			continue
+		t := of(st)
+		t.Budgets = w.request()
+		if rapid.Bool().Draw(w.t, "with a rate") {
+			t.Asks = []bucket.Ask{w.rate(t.Budgets[0].Key)}
 		}
+		var g *group
 		for range rapid.IntRange(1, 12).Draw(w.t, "times") {
-			waiter := newWaiter().(*waiter)
-			waiter.budgets.asks, l.taken = asks, append(l.taken, waiter)
+			if g == nil || !g.fits(&t) {
+				g = s.newGroup(s.destinationOf(&t), &t)
+				groups = append(groups, g)
+			}
+			g.waiters = append(g.waiters, s.newWaiter(nil, g.partition, &t))
 		}
 	}
-	// The requests are concurrent, so a call may serve them in any order.
-	var order []*waiter
-	var want [][]budget.Verdict
-	for _, c := range l.divide() {
-		for _, r := range c.runs {
-			for _, waiter := range r.waiters {
-				order, want = append(order, waiter), append(want, w.ref.Take(w.now, waiter.budgets.asks))
+	// The requests are concurrent, so a flush may serve them in any order.
+	f := new(flusher)
+	f.flush(s, groups)
+	for _, c := range f.sent {
+		for _, g := range c.groups {
+			for _, waiter := range g.waiters {
+				w.compare(waiter)
 			}
 		}
 	}
-	w.real.flush(l)
-	w.same("requests", len(l.taken), len(order))
-	for i, waiter := range order {
-		w.must(waiter.err)
-		w.same(fmt.Sprint("request ", i), want[i], waiter.verdicts)
+}
+
+// rate returns an ask of a bucket that is not refilled, in the partition of a budget. One with a debt leaves the short path.
+func (w *lineTwins) rate(beside quota.Key) bucket.Ask {
+	customer, _, _ := strings.Cut(string(beside), "#")
+	a := ask(quota.Key(customer+"#"+w.rates), pick[uint64](w, "hits", 1, 3, 0), full(per(0, day, 20)))
+	a.Debt = pick(w, "debt", 0, quota.Token)
+	return a
+}
+
+func (w *lineTwins) compare(waiter *waiter) {
+	w.must(waiter.err)
+	t := of(w.state, waiter.asks...)
+	t.Budgets = waiter.budgets
+	want, err := t.In(w.buckets, &w.ref, w.now, w.now)
+	w.must(err)
+	have := waiter.result(waiter.asks)
+	w.same("admitted", want.Admitted, have.Admitted)
+	w.same("budgets", want.Budgets, have.Budgets)
+	for i, v := range want.Verdicts {
+		w.same("the rate admits", v.Admitted, have.Verdicts[i].Admitted)
+		w.same("the level of the rate", v.Level, have.Verdicts[i].Level)
 	}
 }
 
@@ -285,6 +313,7 @@ func (w *lineTwins) terms() budget.Terms {
 	return budget.Terms{
 		Own: rapid.Bool().Draw(w.t, "own"), Limit: w.amount("own limit"), Burst: w.amount("own burst"), Balance: w.amount("balance"),
 		Anchor: pick[rules.Date](w, "anchor", 0, 20260131),
+		Period: pick(w, "period", rules.Window{}, rules.Window{Start: twinsBegin + 1, End: twinsBegin + 31*day}),
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -152,83 +151,8 @@ func (l *listing) complete(ctx context.Context) (sealed bool, err error) {
 	return true, nil
 }
 
-// Apply implements budget.Store.
-func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error {
-	calls := make([]lineCall, len(answers))
-	for i := range answers {
-		calls[i] = b.applyCall(&answers[i])
-	}
-	err := b.send(ctx, b.s.scripts.budgetApply, lengthy, calls)
-	for _, c := range calls {
-		if len(c.reply) == 1 && c.reply[0] == int64(1) {
-			b.noteLostLine(c.shard)
-		}
-	}
-	return err
-}
-
-// hintMargin keeps a hint a little longer than it lasts, because lifetimes are coarser than the scripts' clock.
-const hintMargin = quota.Second
-
-// termsLife is the lifetime of a hint with a customer's terms, which last until the next hint. It has one because nothing lists the
-// hints of an era that has ended.
-const termsLife = 10 * 365 * 24 * time.Hour
-
-// hintEnd returns what follows the time in a stored hint, and its lifetime in milliseconds.
-func hintEnd(h *budget.Hint) (customer string, life int64) {
-	if h.Lasts > 0 {
-		life = (exact(h.Lasts) + int64(hintMargin)) / 1000
-	}
-	if t := h.Terms; t != (budget.Terms{}) {
-		return " " + fmt.Sprint(flag(t.Own), exact(t.Limit), exact(t.Burst), exact(t.Balance), uint32(t.Anchor)), max(life, termsLife.Milliseconds())
-	}
-	return "", life
-}
-
-func (b *budgetStore) applyCall(a *budget.Answer) lineCall {
-	var defaults, exceptions, ending, hintKeys, hints []any
-	for _, d := range a.Table.Defaults {
-		defaults = append(defaults, defaultField(d.Name), exact(d.Tokens)) // None is 0: no script may delete a field
-	}
-	for _, e := range a.Table.Exceptions {
-		if e.Tokens == budget.None {
-			ending = append(ending, e.Name)
-		} else {
-			exceptions = append(exceptions, exact(e.Tokens), e.Name)
-		}
-	}
-	for _, h := range a.Hints {
-		customer, life := hintEnd(&h)
-		hintKeys = append(hintKeys, b.line(a.Shard).hint(h.Key))
-		hints = append(hints, fmt.Sprint(exact(h.Used), exact(h.Lasts), exact(h.Next)), customer, life)
-	}
-	head := []any{a.To, a.Last, len(defaults) / 2, len(exceptions) / 2, len(ending)}
-	return b.newCall(b.s.scripts.budgetApply, a.Shard, hintKeys, slices.Concat(head, defaults, exceptions, ending, hints))
-}
-
 // exact brings an amount or a span into the range that scripts compute with.
 func exact[N ~int64](n N) int64 { return max(0, min(int64(n), int64(quota.MaxTokens))) }
 
 // signed is exact for a cost, which is below 0 for a refund.
 func signed(cost quota.Tokens) int64 { return int64(max(-quota.MaxTokens, min(cost, quota.MaxTokens))) }
-
-// Add implements budget.Store.
-func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
-	argv := make([]any, 0, 3*len(batch.Entries))
-	for _, e := range batch.Entries {
-		argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen))
-	}
-	sc, mark := b.s.scripts.budgetAdd, b.line(batch.Shard).head+":added:"+strconv.FormatUint(batch.ID, 10)
-	calls := []lineCall{b.newCall(sc, batch.Shard, []any{mark}, argv)}
-	if err := b.send(ctx, sc, lengthy, calls); err != nil {
-		return false, err
-	}
-	reply := calls[0].reply
-	if len(reply) != 2 {
-		return false, misfit(sc.name)
-	}
-	if reply[1] == int64(1) {
-		b.noteLostLine(batch.Shard)
-	}
-	return reply[0] == int64(1), nil
-}

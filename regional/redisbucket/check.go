@@ -133,7 +133,7 @@ func (s *Store) removeTrial(ctx context.Context) error {
 	}
 	shard := budget.ShardOf(trialKey)
 	counted := &parts[shard%len(parts)]
-	*counted = append(*counted, s.recordKey(trialKey))
+	*counted = append(*counted, s.recordKey(trialKey), string(s.appendReceiptName(nil, shard%len(parts), 1, 0))) // of the first call
 	for _, name := range s.budgets.line(shard).own {
 		*counted = append(*counted, name.(string))
 	}

@@ -158,7 +158,6 @@ func (s *Store) Close() error {
 	s.mu.Unlock()
 	for i := range s.lanes {
 		s.lanes[i].close()
-		s.budgets.lanes[i].close()
 	}
 	var err error
 	if s.cluster != nil {

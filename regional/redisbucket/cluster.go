@@ -28,14 +28,16 @@ type clustered struct {
 	reading     chan struct{} // holds a token while all partitions are read
 	primaries   primaries     // of the last check; guarded by reading
 	tidied      atomic.Uint32
+	denying     denyingKeys
 }
 
-// part holds what never changes in a partition.
+// part is one partition.
 type part struct {
 	stateKey  string
 	leasedKey string
 	bucket    string // the prefix of its bucket keys
 	breaker   *gobreaker.CircuitBreaker[struct{}]
+	lane      atomic.Int32 // its place in Store.lanes: see followSlots
 }
 
 // view is the region as this process last read it. Calls to partitions need it.
@@ -61,6 +63,7 @@ func (s *Store) newClustered() *clustered {
 		head := partitionHead(s.cfg.Prefix, p)
 		// Each partition has its own breaker, so that one node that fails does not stop the others.
 		c.parts[p] = part{stateKey: head + "state", leasedKey: head + "leased", bucket: head + "b:", breaker: s.newBreaker()}
+		c.parts[p].lane.Store(int32(p))
 	}
 	c.client, c.applyClient = c.dial(0), c.dial(applyTimeout)
 	return c

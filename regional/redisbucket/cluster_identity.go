@@ -36,6 +36,7 @@ func (c *clustered) check(ctx context.Context) error {
 		return c.s.failure("identify", fmt.Errorf("identify redis node: %w", err))
 	}
 	c.primaries = found
+	c.followSlots(ctx)
 	c.s.checked.Store(int64(time.Since(c.s.start)))
 	return nil
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"strings"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // A partition comes to another node in two ways. A replica takes over, and may lack the last writes. Or its slot moves from one
@@ -42,22 +40,6 @@ func (now primaries) sources(before primaries, to server) string {
 		}
 	}
 	return list
-}
-
-// sendTakes sends the takes of partition p. Those that find it on a node where it has not arrived yet have done nothing. They are sent
-// again after a check, so that a move denies nobody.
-func (c *clustered) sendTakes(ctx context.Context, p int, cmds []redis.Cmder) error {
-	err := c.send(ctx, c.client, c.s.scripts.take, cmds, p)
-	if !notArrived(err) || c.checkAfter(ctx, time.Now()) != nil {
-		return err
-	}
-	for i, cmd := range cmds {
-		if notArrived(cmd.Err()) {
-			cmds[i] = newInts(ctx, cmd.Args())
-			err = c.send(ctx, c.client, c.s.scripts.take, cmds[i:i+1], p)
-		}
-	}
-	return err
 }
 
 func notArrived(err error) bool { return says(err, "ELSEWHERE the partition has not arrived") }

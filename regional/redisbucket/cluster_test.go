@@ -84,6 +84,7 @@ func TestCluster(t *testing.T) {
 		{"K52 keys in all slots are counted", testK52},
 		{"K26 what a denied request was charged is given back", testK26},
 		{"a refund is bounded", testRefunds},
+		{"a spent budget takes nothing of a shared rate", testASpentBudgetTakesNothingOfASharedRate},
 		{"K26 negative hits on keys in all slots", testNegativeHits},
 		{"nothing is prefetched", testNothingIsPrefetchedInACluster},
 		{"sliding windows", testClusterWindows},
@@ -231,17 +232,12 @@ func testRefunds(t *testing.T, c *redistest.Cluster) {
 	}
 	refund := func(g *portion) {
 		t.Helper()
-		s.cluster.giveBack(of(st), []*portion{g})
+		s.undo(&g.Take, &g.answer)
 	}
 	charge := func(n uint64) *portion {
 		t.Helper()
-		g := portions([]bucket.Ask{ask("k", n, share)})[0]
-		l := &s.lanes[g.partition]
-		w, err := l.join(s, 0, of(st), g.asks)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if g.answer = s.await(t.Context(), l, w, patient, 0); g.answer.err != nil || g.answer.n != 1 {
+		g := portions(new(of(st, ask("k", n, share))))[0]
+		if g.answer = s.send(t.Context(), &g.Take, patient, 0); !g.answer.admitted() {
 			t.Fatalf("have %+v", g.answer)
 		}
 		return g

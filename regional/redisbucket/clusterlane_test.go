@@ -31,7 +31,7 @@ func in(p, n int) (keys []quota.Key) {
 }
 
 // What waits for a partition shares one script call, requests with several of its
-// keys too; other partitions go on meanwhile.
+// keys too; other nodes go on meanwhile.
 func testPartitionsShareCalls(t *testing.T, c *redistest.Cluster) {
 	s := openAt(t, c.URL(), nil)
 	st := connected(t, s)
@@ -39,7 +39,7 @@ func testPartitionsShareCalls(t *testing.T, c *redistest.Cluster) {
 	keys := in(7, 6)
 	node := c.Nodes[slotOf(tags[7])*3/clusterSlots]
 	take(t, s, of(st, ask(keys[0], 0, share))) // the connections are there
-	l := &s.lanes[7]
+	l := s.laneOf(7)
 	eventually(t, "a flush that takes its time", func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -59,8 +59,8 @@ func testPartitionsShareCalls(t *testing.T, c *redistest.Cluster) {
 		})
 	}
 	queued(t, s, 54)
-	if res := take(t, s, of(st, ask(in(8, 1)[0], 1, share))); !res.Admitted {
-		t.Errorf("another partition: have %+v", res)
+	if res := take(t, s, of(st, ask(in(40, 1)[0], 1, share))); !res.Admitted {
+		t.Errorf("another node: have %+v", res)
 	}
 	before := executed(t, node)["evalsha"]
 	go l.run(s)

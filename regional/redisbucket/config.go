@@ -156,12 +156,13 @@ type Store struct {
 	metrics metrics
 	damage  damage
 
-	lanes   []lane
-	budgets *budgetStore
-	flushes sync.WaitGroup // flushes under way
-	waiters sync.Pool      // *waiter
-	groups  sync.Pool      // *group
-	seed    maphash.Seed
+	lanes    []lane
+	budgets  *budgetStore
+	flushes  sync.WaitGroup // flushes under way
+	waiters  sync.Pool      // *waiter
+	groups   sync.Pool      // *group
+	seed     maphash.Seed
+	lastCall atomic.Uint64 // the number of the last call with budgets
 
 	// The errors of a Take that had no answer within its budget, or within its patience.
 	late, tooLate error
@@ -232,9 +233,8 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 	}
 	s.lanes = make([]lane, n)
 	for i := range s.lanes {
-		s.lanes[i].partition = i
 		s.lanes[i].open = make(map[uint64]*group)
 	}
-	s.budgets = newBudgetStore(s)
+	s.budgets = &budgetStore{s}
 	return s, nil
 }

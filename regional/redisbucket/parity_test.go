@@ -267,7 +267,7 @@ func (w *twins) takeSets(draw setDraws) {
 }
 
 func (w *twins) drawSet(st bucket.State, draw setDraws) drawnSet {
-	x := drawnSet{group: &group{incarnation: st.Incarnation, config: st.Config}}
+	x := drawnSet{group: &group{destination: destination{incarnation: st.Incarnation, config: st.Config}}}
 	if x.stale = rapid.IntRange(0, 9).Draw(w.t, "stale") == 0; x.stale {
 		x.group.config++
 	}
@@ -327,7 +327,7 @@ func (w *twins) compareSet(st bucket.State, x drawnSet) {
 				}
 			}
 			j++
-			have, err := waiters[0].result(waiters[0].asks)
+			have, err := waiters[0].result(waiters[0].asks), waiters[0].err
 			w.same("take together", want, have, nil, err)
 			waiters = waiters[1:]
 		}

@@ -121,7 +121,7 @@ func FuzzReplies(f *testing.F) {
 			if !ok {
 				t.Fatalf("waiter %d is told of a reply that does not fit", i)
 			}
-			res, err := w.result(w.asks)
+			res, err := w.result(w.asks), w.err
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,38 +5,42 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// refund is a charge to one bucket that must be given back, because another partition denied.
+// refund is a charge to one bucket that must be given back: another partition has denied the request, or the request
+// has not waited for the answer.
 type refund struct {
-	incarnation string // of the region
-	config      uint64
-	ask         bucket.Ask
-	epoch       quota.Epoch
-	at          quota.Micros // when it was charged, on the clock of its partition
-	before      quota.Tokens // its level before the charge
+	to     destination
+	ask    bucket.Ask
+	epoch  quota.Epoch
+	at     quota.Micros // when it was charged, on the clock of its partition
+	before quota.Tokens // its level before the charge
 }
 
-// giveBack queues refunds for the charged portions, ahead of later requests. Nobody waits for them.
+// undo takes back what one answer has charged for a request that is not admitted. It gives back the rates, and returns
+// the strays for the budgets.
+func (s *Store) undo(t *enforce.Take, a *answer) []budget.Stray {
+	s.refund(s.destinationOf(t), t.Asks, a)
+	return a.strays(t.Budgets)
+}
+
+// refund queues refunds for the buckets that an answer has charged, ahead of later requests. Nobody waits for them.
 // Corrections (Settle) are not refunded, because their tokens were spent before.
-func (c *clustered) giveBack(t enforce.Take, charged []*portion) {
-	for _, g := range charged {
-		var list []refund
-		for i, a := range g.asks {
-			b := &g.answer.start[i]
-			if a.Cost > 0 && !a.Settle && b.Holding != bucket.Allowed {
-				list = append(list, refund{
-					incarnation: t.Incarnation, config: t.Config, ask: a, epoch: b.Epoch, at: g.answer.now,
-					before: b.Level - quota.Tokens(g.answer.place)*a.Cost,
-				})
-			}
+func (s *Store) refund(to destination, asks []bucket.Ask, a *answer) {
+	var list []refund
+	for i := 0; a.admitted() && i < len(asks); i++ {
+		ask, b := asks[i], &a.start[i]
+		if ask.Cost > 0 && !ask.Settle && b.Holding != bucket.Allowed {
+			before := b.Level - quota.Tokens(a.place)*ask.Cost
+			list = append(list, refund{to: to, ask: ask, epoch: b.Epoch, at: a.now, before: before})
 		}
-		if len(list) > 0 {
-			c.s.lanes[g.partition].giveBack(c.s, list)
-		}
+	}
+	if len(list) > 0 {
+		s.laneOf(to.partition).giveBack(s, list)
 	}
 }
 
@@ -57,27 +61,39 @@ func (l *lane) giveBack(s *Store, refunds []refund) {
 	}
 }
 
-// refundCalls makes the script calls for the refunds of partition p. Each call has refunds of one
-// incarnation and configuration. Refunds of an old incarnation are dropped: it would refuse them.
-func (c *clustered) refundCalls(ctx context.Context, p int, refunds []refund) (cmds []redis.Cmder) {
+// sendRefunds sends refunds in one round trip. One that fails is lost, the safe side.
+func (s *Store) sendRefunds(refunds []refund) {
+	ctx := context.Background()
+	var cmds []redis.Cmder
+	var partitions []int
 	for len(refunds) > 0 {
-		first := &refunds[0]
-		n := 1
-		for n < len(refunds) && n < maxCallBuckets && refunds[n].incarnation == first.incarnation && refunds[n].config == first.config {
+		to, n := refunds[0].to, 1
+		for n < len(refunds) && n < maxCallBuckets && refunds[n].to == to {
 			n++
 		}
-		if v, err := c.current(first.incarnation); err == nil {
-			keys := []string{c.parts[p].stateKey}
-			argv := []any{v.parts[p].incarnation, first.config}
-			for i := range refunds[:n] {
-				r := &refunds[i]
-				keys = append(keys, c.bucketKey(r.ask.Key))
-				argv = append(argv, int64(r.ask.Cost), uint64(r.epoch), int64(r.at), int64(r.before))
-				argv = appendShare(argv, r.ask.Mode, v.onClockOf(p, r.ask.Standing))
-			}
-			cmds = append(cmds, newInts(ctx, evalsha(c.s.scripts.refund, keys, append(argv, v.incarnation))))
+		if aim, err := s.aim(to); err == nil { // an old incarnation would refuse them
+			cmds = append(cmds, newInts(ctx, s.refundWords(aim, refunds[:n])))
+			partitions = append(partitions, to.partition)
 		}
 		refunds = refunds[n:]
 	}
-	return cmds
+	if len(cmds) > 0 {
+		s.sendCalls(ctx, "refund", partitions, cmds)
+	}
+}
+
+// refundWords returns the call of refund.lua for refunds with one destination.
+func (s *Store) refundWords(aim target, refunds []refund) []any {
+	keys := []string{aim.state}
+	argv := []any{aim.incarnation, refunds[0].to.config}
+	for i := range refunds {
+		r := &refunds[i]
+		sh := share{standing: r.ask.Standing, mode: r.ask.Mode}
+		keys = append(keys, aim.bucket.of(r.ask.Key))
+		argv = append(argv, int64(r.ask.Cost), uint64(r.epoch), int64(r.at), int64(r.before), string(sh.append(nil, aim.later)))
+	}
+	if aim.region != "" {
+		argv = append(argv, aim.region)
+	}
+	return evalsha(s.scripts.refund, keys, argv)
 }

@@ -55,7 +55,7 @@ func (load scriptLoad) run(b *testing.B, batch int) {
 
 	groups := make([]*group, min(batch, load.keys))
 	for i := range groups {
-		groups[i] = &group{incarnation: st.Incarnation, config: st.Config, busy: load.prefetch > 0}
+		groups[i] = &group{destination: destination{incarnation: st.Incarnation, config: st.Config}, busy: load.prefetch > 0}
 		for range batch / len(groups) {
 			groups[i].waiters = append(groups[i].waiters, newWaiter().(*waiter))
 		}

@@ -8,16 +8,20 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// call is one call of take.lua, for groups with the same incarnation and configuration. Its memory is
-// used again, so that composing it allocates nothing.
+// call is one call of take.lua or take_budgets.lua, for groups with the same destination. Its memory is
+// used again, so that composing it allocates next to nothing.
 type call struct {
-	groups      []*group
-	requests    int
-	buckets     int
-	incarnation string
-	config      uint64
-	to          target
-	store       *Store
+	destination
+	groups []*group
+	// requests, buckets and budgetAsks are sums over the groups.
+	requests, buckets, budgetAsks int
+	to                            target
+	store                         *Store
+
+	// Only a call with budgets has these: see stray.go.
+	number  uint64
+	receipt word
+	budgets callBudgets
 
 	shares []share
 	words  []word // the keys of the buckets, then the sets, then the shares
@@ -35,22 +39,55 @@ type target struct {
 	region string
 }
 
+// aim returns the target of a destination. In a cluster it fails for an incarnation that is over.
+func (s *Store) aim(to destination) (target, error) {
+	c := s.cluster
+	if c == nil {
+		n := s.names()
+		return target{state: n.state, bucket: n.bucket, incarnation: to.incarnation}, nil
+	}
+	part := &c.parts[to.partition]
+	aim := target{state: part.stateKey, bucket: keyName{head: part.bucket}}
+	v, err := c.current(to.incarnation)
+	if err != nil {
+		return aim, err
+	}
+	aim.incarnation = v.parts[to.partition].incarnation
+	aim.later = v.parts[to.partition].high
+	aim.region = v.incarnation
+	return aim, nil
+}
+
+// aim sets the target of the call. Budgets alone need no incarnation.
+func (c *call) aim(s *Store) (err error) {
+	c.store = s
+	c.to, err = s.aim(c.destination)
+	if c.groups[0].onlyBudgets() {
+		return nil
+	}
+	return err
+}
+
 // begin makes a call for g only.
 func (c *call) begin(g *group) {
 	clear(c.groups)
 	c.groups = append(c.groups[:0], g)
-	c.requests, c.buckets = len(g.waiters), len(g.asks)
-	c.incarnation, c.config = g.incarnation, g.config
+	c.destination = g.destination
+	c.requests = len(g.waiters)
+	c.buckets = len(g.asks)
+	c.budgetAsks = len(g.budgets)
 }
 
 // add adds g to the call, if it fits.
 func (c *call) add(g *group) bool {
-	if c.config != g.config || c.incarnation != g.incarnation || c.buckets+len(g.asks) > maxCallBuckets {
+	keys := c.buckets + c.budgetAsks + len(g.asks) + len(g.budgets)
+	if c.destination != g.destination || keys > maxCallBuckets {
 		return false
 	}
 	c.groups = append(c.groups, g)
 	c.requests += len(g.waiters)
 	c.buckets += len(g.asks)
+	c.budgetAsks += len(g.budgets)
 	return true
 }
 
@@ -63,20 +100,69 @@ func (w *word) MarshalBinary() ([]byte, error) { return *w, nil }
 // number appends a space and n.
 func (w word) number(n int64) word { return strconv.AppendInt(append(w, ' '), n, 10) }
 
+// script returns the script that the call needs.
+func (c *call) script() *script {
+	switch sc := &c.store.scripts; {
+	case c.budgetAsks == 0:
+		return sc.take
+	case c.buckets == 0:
+		return sc.takeBudgets
+	default:
+		return sc.takeBoth
+	}
+}
+
 // compose writes the arguments of the call.
 func (c *call) compose(s *Store) {
-	c.store, c.shares = s, c.shares[:0]
+	const beforeKeys = 3 // the command, the script, the number of keys
+	c.store = s
 	most := 2*c.buckets + len(c.groups) // if each bucket has a share of its own
 	c.words = slices.Grow(c.words[:0], most)[:most]
-	keys, sets, shares := c.words[:c.buckets], c.words[c.buckets:][:len(c.groups)], c.words[c.buckets+len(c.groups):]
 
-	c.args = append(c.args[:0], "evalsha", &s.scripts.take.sha, 1+len(keys), &c.to.state)
-	for i, g := range c.groups {
+	c.args = append(c.args[:0], "evalsha", &c.script().sha, nil, &c.to.state)
+	c.appendBucketKeys()
+	receiptPlace := len(c.args) - beforeKeys + 1
+	if c.budgetAsks > 0 {
+		c.budgets.collect(c.groups)
+		c.args = c.budgets.appendKeys(append(c.args, &c.receipt), s.names())
+	}
+	c.args[2] = len(c.args) - beforeKeys
+
+	beforeArgv := len(c.args)
+	if c.groups[0].onlyBudgets() {
+		for _, g := range c.groups {
+			c.args = append(c.args, len(g.waiters))
+		}
+	} else {
+		c.appendSets()
+	}
+	if c.budgetAsks > 0 {
+		lastSet := len(c.args) - beforeArgv
+		c.args = append(c.args, receiptPlace, &c.number, receiptLife)
+		c.args = append(c.budgets.appendLists(c.args, c.groups), lastSet)
+	}
+	if c.to.region != "" && !c.groups[0].onlyBudgets() {
+		c.args = append(c.args, &c.to.region)
+	}
+}
+
+func (c *call) appendBucketKeys() {
+	keys := c.words[:c.buckets]
+	for _, g := range c.groups {
 		for j := range g.asks {
 			keys[j] = c.to.bucket.append(keys[j][:0], g.asks[j].Key)
 			c.args = append(c.args, &keys[j])
 		}
-		keys, sets[i] = keys[len(g.asks):], c.appendSet(sets[i][:0], g)
+		keys = keys[len(g.asks):]
+	}
+}
+
+// appendSets appends the ARGV of take.lua.
+func (c *call) appendSets() {
+	sets, shares := c.words[c.buckets:][:len(c.groups)], c.words[c.buckets+len(c.groups):]
+	c.shares = c.shares[:0]
+	for i, g := range c.groups {
+		sets[i] = c.appendSet(sets[i][:0], g)
 	}
 	c.args = append(c.args, &c.to.incarnation, &c.config, len(c.shares))
 	for i := range c.shares {
@@ -85,9 +171,6 @@ func (c *call) compose(s *Store) {
 	}
 	for i := range sets {
 		c.args = append(c.args, &sets[i])
-	}
-	if c.to.region != "" {
-		c.args = append(c.args, &c.to.region)
 	}
 }
 
@@ -147,19 +230,27 @@ func sameCosts(a, b []bucket.Ask) bool {
 	return true
 }
 
-// fail answers all waiters with err.
-func (c *call) fail(err error) {
+// fail answers all waiters with err. r is nil unless the call may have charged budgets.
+func (c *call) fail(err error, r *receipt) {
+	set := 0
 	for _, g := range c.groups {
-		for _, w := range g.waiters {
-			w.answer = answer{err: err}
+		for place, w := range g.waiters {
+			w.answer = answer{err: err, receipt: r, set: set, place: place}
+		}
+		if len(g.budgets) > 0 {
+			set++
 		}
 	}
 	c.notify()
 }
 
+// notify wakes the waiters. Those whose callers have given up get their rates back.
 func (c *call) notify() {
 	for _, g := range c.groups {
 		for _, w := range g.waiters {
+			if left := w.over.Swap(true); left {
+				c.store.refund(c.destination, w.asks, &w.answer)
+			}
 			w.done <- struct{}{}
 		}
 	}

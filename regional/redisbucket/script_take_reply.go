@@ -106,6 +106,9 @@ func (c *call) answerSet(r *takeReply, g *group, now quota.Micros, left []bucket
 		for i, w := range g.waiters[from:to] {
 			w.answer = answer{now: now, start: left, place: i, n: admitted}
 		}
+		if len(g.budgets) > 0 { // then this is its only run
+			c.answerBudgets(r, g, admitted)
+		}
 		if to < len(g.waiters) {
 			left = charged(left, g.waiters[from].asks, admitted)
 		}

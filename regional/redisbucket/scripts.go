@@ -15,20 +15,23 @@ type script struct{ name, source, sha string }
 
 // scripts are all operations.
 type scripts struct {
-	take, charge, apply, tidy                                  *script
-	incarnate, state, renew, drop, adopt, config, first        *script
-	budgetTake, budgetSeal, budgetPage, budgetApply, budgetAdd *script
-	budgetMark, budgetMove, witness, trial                     *script
+	// take serves rates, takeBoth rates and budgets, and takeBudgets budgets alone.
+	take, takeBoth, takeBudgets, refund, receipt        *script
+	charge, apply, tidy                                 *script
+	incarnate, state, renew, drop, adopt, config, first *script
+	budgetSeal, budgetPage, budgetApply, budgetAdd      *script
+	budgetMark, budgetMove, witness, trial              *script
 	// In a cluster only; state is read by part there.
-	part, seal, version, refund *script
-	all                         []*script
+	part, seal, version *script
+	all                 []*script
 }
 
 const (
 	// bucketParts are the files that open and save buckets. They need region.lua and refill.lua.
 	bucketParts = "share record bucket token_bucket fixed_window sliding_window algorithms"
-	// takeParts has the short path ahead of all that only the general one needs.
-	takeParts = "region refill take " + bucketParts + " cost prefetch take_general"
+	// servingParts has the short path ahead of all that only the general one needs.
+	servingParts = "take " + bucketParts + " cost prefetch take_general"
+	takeParts    = "region refill no_budgets " + servingParts
 )
 
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
@@ -44,6 +47,10 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		return s
 	}
 	sc.take = one(node, here, takeParts)
+	sc.takeBoth = one(node, here, "region refill budget_line budget_take", servingParts)
+	sc.takeBudgets = one("layout now budget_line budget_take take_budgets")
+	sc.refund = one(node, here, "region", "refill", bucketParts, "refund")
+	sc.receipt = one("layout", "receipt")
 	sc.charge = one(node, here, "region", "refill", bucketParts, "charge")
 	sc.apply = one(node, here, "region", "refill", bucketParts, "apply")
 	sc.tidy = one("layout", node, here, "record", "tidy")
@@ -56,7 +63,6 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.adopt = one("layout", node, here, "adopt")
 	sc.config = one("layout", node, here, "config")
 	sc.first = one("layout", node, here, "first")
-	sc.budgetTake = one("layout", "budget_line", "budget_take")
 	sc.budgetSeal = one("layout", "budget_line", "budget_list", "budget_seal")
 	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
@@ -67,9 +73,18 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		sc.part = one("layout", node, "part")
 		sc.seal = one("layout", node, "seal")
 		sc.version = one("layout", node, here, "version")
-		sc.refund = one(node, here, "region", "refill", bucketParts, "refund")
 	}
 	return sc
+}
+
+// calledBy returns the script of a call: that of a take or a refund, and otherwise usual.
+func (sc *scripts) calledBy(words []any, usual *script) *script {
+	for _, s := range []*script{sc.take, sc.takeBoth, sc.takeBudgets, sc.refund} {
+		if words[1] == &s.sha || words[1] == s.sha {
+			return s
+		}
+	}
+	return usual
 }
 
 // assemble makes a script of prelude.lua and other files. A part names any number of them, between

@@ -84,7 +84,7 @@ func TestAsksOfDifferentTermsShareNoGroup(t *testing.T) {
 		want   bool
 	}{{"the same", plain, true}, {"a debt", owes, false}, {"to settle", settles, false}, {"another cost", refunds, true}} {
 		g := group{asks: []bucket.Ask{plain}}
-		if have := g.fits("", 0, []bucket.Ask{tc.with}); have != tc.want {
+		if have := g.fits(new(of(bucket.State{}, tc.with))); have != tc.want {
 			t.Errorf("%s: have %v", tc.reason, have)
 		}
 	}

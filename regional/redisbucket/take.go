@@ -14,31 +14,34 @@ import (
 
 func (s *Store) bucketKey(k quota.Key) string { return s.names().bucket.of(k) }
 
-// Take charges all buckets of t in one atomic step, together with other requests that wait at that
+// maxBudgetAsks bounds the budgets of a request. A script could not pass many more to one command.
+const maxBudgetAsks = 2000
+
+// Take charges all buckets and budgets of t in one atomic step, together with other requests that wait at that
 // moment: see lane. In a cluster it takes one step for each partition.
-func (s *Store) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
-	asks := t.Asks
+func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResult, err error) {
 	var index []int // if some asks are for the same bucket
-	if len(asks) > 1 {
-		asks, index = bucket.Merge(asks)
+	if len(t.Asks) > 1 {
+		t.Asks, index = bucket.Merge(t.Asks)
 	}
-	for i := range asks {
-		if err := asks[i].Valid(); err != nil {
-			return enforce.TakeResult{}, fmt.Errorf("take from %q: %w", asks[i].Key, err)
+	for i := range t.Asks {
+		if err := t.Asks[i].Valid(); err != nil {
+			return res, fmt.Errorf("take from %q: %w", t.Asks[i].Key, err)
 		}
 	}
-	if err := ctx.Err(); err != nil {
-		return enforce.TakeResult{}, fmt.Errorf("take in regional store: %w: %w", enforce.ErrStoreDown, err)
+	if n := len(t.Budgets); n > maxBudgetAsks {
+		return res, fmt.Errorf("take in regional store: a request has %d budgets, and at most %d are possible", n, maxBudgetAsks)
 	}
-	var res enforce.TakeResult
-	var err error
+	if err := ctx.Err(); err != nil {
+		return res, takeFailed(err)
+	}
 	if s.cluster != nil {
-		res, err = s.cluster.take(ctx, t, asks)
+		res, err = s.cluster.take(ctx, &t)
 	} else {
-		res, err = s.ask(ctx, &s.lanes[0], s.identity(asks), t, asks)
+		res, err = s.ask(ctx, &t)
 	}
 	if err != nil {
-		return enforce.TakeResult{Waited: res.Waited}, err
+		return enforce.TakeResult{Waited: res.Waited, Strays: res.Strays}, err
 	}
 	if index != nil {
 		res.Verdicts = bucket.Spread(res.Verdicts, index)
@@ -46,42 +49,73 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, e
 	return res, nil
 }
 
-// ask sends asks through one lane and waits for the answer.
-func (s *Store) ask(ctx context.Context, l *lane, id uint64, t enforce.Take, asks []bucket.Ask) (enforce.TakeResult, error) {
-	w, err := l.join(s, id, t, asks)
-	if err != nil {
-		return enforce.TakeResult{}, err
-	}
-	budget, more := s.cfg.Budget, time.Duration(0)
+func takeFailed(why error) error {
+	return fmt.Errorf("take in regional store: %w: %w", enforce.ErrStoreDown, why)
+}
+
+// ask is Take for a request whose keys are in one place.
+func (s *Store) ask(ctx context.Context, t *enforce.Take) (enforce.TakeResult, error) {
+	var more time.Duration
 	if t.Patient {
-		more = s.cfg.Patience - budget
+		more = s.cfg.Patience - s.cfg.Budget
 	}
-	a := s.await(ctx, l, w, budget, more)
-	return a.result(asks)
+	a := s.send(ctx, t, s.cfg.Budget, more)
+	err := a.err
+	if a.admitted() {
+		err = tooLateForBudgets(ctx, t)
+	}
+	if err != nil {
+		return enforce.TakeResult{Waited: a.waited, Strays: s.undo(t, &a)}, err
+	}
+	return a.result(t.Asks), nil
+}
+
+// tooLateForBudgets returns an error if a take has budgets, and its caller would not hear any more that it is admitted.
+func tooLateForBudgets(ctx context.Context, t *enforce.Take) error {
+	if len(t.Budgets) == 0 {
+		return nil
+	}
+	if err := ctx.Err(); err != nil {
+		return takeFailed(err)
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) <= 0 {
+		return takeFailed(enforce.ErrOutOfTime)
+	}
+	return nil
+}
+
+// send lets a take join its lane, and waits for the answer.
+func (s *Store) send(ctx context.Context, t *enforce.Take, budget, more time.Duration) answer {
+	w, err := s.join(t)
+	if err != nil {
+		return answer{err: err}
+	}
+	return s.await(ctx, w, budget, more)
 }
 
 // await returns the answer to a request that has joined a lane. It waits for budget, and for up to
 // more beyond that if the server is slow but does not fail. If the caller cancels a request that was sent,
 // it still learns whether tokens were taken.
-func (s *Store) await(ctx context.Context, l *lane, w *waiter, budget, more time.Duration) answer {
-	w.budget.Reset(budget)
-	defer w.budget.Stop()
+func (s *Store) await(ctx context.Context, w *waiter, budget, more time.Duration) answer {
 	late, ended := s.late, ctx.Done()
+	if left, ok := timeForBudgets(ctx, w); ok && left < budget {
+		budget = left
+		more = 0
+		late = enforce.ErrOutOfTime
+	}
+	w.budget.Reset(budget)
 	for {
 		select {
 		case <-w.done:
-			a := w.answer
-			a.waited = budget
-			w.asks, w.answer = nil, answer{}
-			s.waiters.Put(w)
-			return a
+			return s.release(w, budget)
 		case <-ended:
-			if late = ctx.Err(); l.leave(w) && errors.Is(late, context.Canceled) {
+			late = ctx.Err()
+			if sent := w.lane.leave(w); sent && errors.Is(late, context.Canceled) {
 				ended, more = nil, 0
 				continue
 			}
 		case <-w.budget.C:
-			if more > 0 && !s.failing(l) {
+			if more > 0 && !s.failing(w.partition) {
 				if more = beforeDeadline(ctx, more); more > 0 {
 					w.budget.Reset(more)
 					budget, more, late = budget+more, 0, s.tooLate
@@ -89,11 +123,50 @@ func (s *Store) await(ctx context.Context, l *lane, w *waiter, budget, more time
 				}
 			}
 		}
-		// From here on the lane owns w and its asks.
-		l.leave(w)
-		s.metrics.failed("take", reason(late))
-		return answer{err: fmt.Errorf("take in regional store: %w: %w", enforce.ErrStoreDown, late), waited: budget}
+		return s.giveUp(w, late, budget)
 	}
+}
+
+// timeForBudgets returns how long a request with budgets may wait for the store, if its caller has a deadline. The rest
+// is for the way back, because a gateway that has given up would not serve what the customer is charged for.
+func timeForBudgets(ctx context.Context, w *waiter) (time.Duration, bool) {
+	if len(w.budgets) == 0 {
+		return 0, false
+	}
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return 0, false
+	}
+	left := time.Until(deadline)
+	return left - min(left/5, answerTime), true
+}
+
+// release returns the answer that a waiter has got. The waiter must not be used afterwards.
+func (s *Store) release(w *waiter, waited time.Duration) answer {
+	a := w.answer
+	a.waited = waited
+	w.budget.Stop()
+	w.asks = nil
+	w.budgets = nil
+	w.answer = answer{}
+	s.waiters.Put(w)
+	return a
+}
+
+// giveUp ends the wait of a request. From then on the lane owns w and its asks, and undoes a late answer.
+func (s *Store) giveUp(w *waiter, why error, waited time.Duration) answer {
+	sent := w.lane.leave(w)
+	if answered := w.over.Swap(true); answered {
+		<-w.done
+		return s.release(w, waited)
+	}
+	s.metrics.failed("take", reason(why))
+	w.budget.Stop()
+	a := answer{err: takeFailed(why), waited: waited}
+	if sent {
+		a.pending = w
+	}
+	return a
 }
 
 // answerTime is how much of the caller's deadline a longer wait leaves free, for an answer without
@@ -108,22 +181,25 @@ func beforeDeadline(ctx context.Context, d time.Duration) time.Duration {
 	return d
 }
 
-// failing reports whether the last call to a lane's server has failed. Otherwise the server is only
+// failing reports whether the last call to a partition's server has failed. Otherwise the server is only
 // slow.
-func (s *Store) failing(l *lane) bool {
+func (s *Store) failing(partition int) bool {
 	breaker := s.breaker
 	if s.cluster != nil {
-		breaker = s.cluster.parts[l.partition].breaker
+		breaker = s.cluster.parts[partition].breaker
 	}
 	return breaker.Counts().ConsecutiveFailures > 0
 }
 
-// identity returns a hash of a set of buckets. Other sets may have the same one.
-func (s *Store) identity(asks []bucket.Ask) uint64 {
-	id := uint64(len(asks))
-	for i := range asks {
-		// An odd factor, so that the order of the buckets counts.
-		id = id*0x9e3779b97f4a7c15 ^ maphash.String(s.seed, string(asks[i].Key))
+// identity returns a hash of the keys of a take. Other takes may have the same one.
+func (s *Store) identity(t *enforce.Take) uint64 {
+	const odd = 0x9e3779b97f4a7c15 // so that the order of the keys counts
+	id := uint64(len(t.Asks))
+	for i := range t.Asks {
+		id = id*odd ^ maphash.String(s.seed, string(t.Asks[i].Key))
+	}
+	for i := range t.Budgets {
+		id = id*odd ^ maphash.String(s.seed, string(t.Budgets[i].Key))
 	}
 	return id
 }

@@ -13,13 +13,8 @@ import (
 // fromRound encodes an agent's half of a round.
 func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookRequest {
 	m := &quoratev1.BookRequest{Sender: sender, Read: uint64(r.Read), WallUs: int64(r.Wall), Leaving: r.Leaving}
-	for _, b := range r.Batches {
-		batch := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, First: b.First}
-		for _, e := range b.Entries {
-			batch.Entries = append(batch.Entries, &quoratev1.Spent{Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen)})
-		}
-		m.Batches = append(m.Batches, batch)
-	}
+	m.Batches = fromBatches(r.Batches)
+	m.Handed = fromBatches(r.Handed)
 	for _, w := range r.Wants {
 		m.Wants = append(m.Wants, &quoratev1.Want{
 			Key: []byte(w.Key), LeastMicrotokens: int64(w.Least), TotalMicrotokens: int64(w.Total), ChosenMicrotokens: int64(w.Chosen),
@@ -28,10 +23,23 @@ func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookReque
 	return m
 }
 
+func fromBatches(all []budget.Batch) (out []*quoratev1.Batch) {
+	for _, b := range all {
+		m := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, First: b.First}
+		for _, e := range b.Entries {
+			spent := &quoratev1.Spent{Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen)}
+			m.Entries = append(m.Entries, spent)
+		}
+		out = append(out, m)
+	}
+	return out
+}
+
 // toRound decodes and validates the leader's half of a round.
 func toRound(m *quoratev1.BookResponse) (*budget.Response, error) {
 	var d decoder
 	r := &budget.Response{Answers: d.answers(m.GetAnswers()), Tables: d.answers(m.GetTables()), Again: budget.Set(m.GetAgain())}
+	r.Taken = m.GetTaken()
 	for _, k := range m.GetRefused() {
 		r.Refused = append(r.Refused, quota.Key(k))
 	}

@@ -59,3 +59,22 @@ func (r *rounds) observe(took time.Duration, err error) {
 		r.u.cfg.Logger.Warn("budgets cannot be booked; the region has only its allowances until they can", "err", err)
 	}
 }
+
+// loggedLosses is how many lost charges get a line each.
+const loggedLosses = 1000
+
+// logLoss names the charges that end with this agent, so that they can be settled by hand.
+func (r *rounds) logLoss() {
+	lost, strays := r.budgets.Clerk.Owed()
+	if len(lost)+strays == 0 {
+		return
+	}
+	log := r.u.cfg.Logger
+	log.Error("charges are lost: neither the region's Redis nor the coordinators have taken them; "+
+		"the coordinators do so from cluster version 5 on", "keys", len(lost), "calls_not_undone", strays)
+	for _, e := range lost[:min(len(lost), loggedLosses)] {
+		if e.Net != 0 {
+			log.Error("a charge is lost", "key", e.Key, "hits", e.Net.String())
+		}
+	}
+}

@@ -205,6 +205,7 @@ func (u *Uplink) leave(ctx context.Context) {
 	}
 	if !booked && !u.rounds.leave(ctx) { // the report may have found the leader
 		u.cfg.Logger.Warn("left before all budgets were booked; another agent books what the region's Redis has")
+		u.rounds.logLoss()
 	}
 	u.publish()
 	if u.syncErr != nil {

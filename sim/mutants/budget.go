@@ -15,8 +15,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R1: an empty store takes its default allowance from the rules.",
 		Edits: []Edit{{
 			File: "coordinator/budget/lines.go",
-			Old:  "	open, entered :=",
-			New:  "	if l.last == 0 {\n		allowance = a.Limit / 10\n	}\n	open, entered :=",
+			Old:  "	_, entered :=",
+			New:  "	if l.last == 0 {\n		allowance = a.Limit / 10\n	}\n	_, entered :=",
 		}},
 	}, {
 		Name:   "refund-before-its-booking",
@@ -224,14 +224,6 @@ var budgetMutants = []Mutant{
 			File: "coordinator/budget/planner_wish.go",
 			Old:  "each))), left-c.least",
 			New:  "each))), left",
-		}},
-	}, {
-		Name:   "denied-request-pays-its-rates",
-		Breaks: "A request that a budget denies does not get back what its rates have charged.",
-		Edits: []Edit{{
-			File: "regional/enforce/budgets.go",
-			Old:  "			undo(ctx, t, &rates, res.Verdicts)\n",
-			New:  "			undo(ctx, t, &step{}, nil)\n",
 		}},
 	},
 }

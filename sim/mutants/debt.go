@@ -7,8 +7,8 @@ var debtMutants = []Mutant{
 		Breaks: "A refund without an answer is sent again, and may count twice.",
 		Edits: []Edit{{
 			File: "regional/enforce/ask.go",
-			Old:  "		res, err := send(ctx, t, &t.last)\n",
-			New:  "		res, err := send(ctx, t, &t.last)\n		if err != nil && t.last.asks[0].Cost < 0 {\n			res, err = sendRates(ctx, t, &step{asks: t.last.asks})\n		}\n",
+			Old:  "		res, err := t.send(ctx, &t.last)\n",
+			New:  "		res, err := t.send(ctx, &t.last)\n		if err != nil && len(t.last.asks) > 0 && t.last.asks[0].Cost < 0 {\n			res, err = t.send(ctx, &step{items: t.last.items, asks: t.last.asks, budgets: t.last.budgets})\n		}\n",
 		}},
 	}, {
 		Name:   "refund-above-the-burst",

@@ -63,13 +63,13 @@ func Find(name string) (Mutant, bool) {
 
 // ofBudgets reports whether only worlds with budgets can find the mutant.
 func (m Mutant) ofBudgets() bool {
-	return slices.ContainsFunc(budgetMutants, func(o Mutant) bool { return o.Name == m.Name })
+	return slices.ContainsFunc(slices.Concat(budgetMutants, stepMutants), func(o Mutant) bool { return o.Name == m.Name })
 }
 
 // All returns every mutant, grouped by the rules that they break.
 func All() []Mutant {
 	var all []Mutant
-	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, adapterMutants} {
+	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, adapterMutants} {
 		all = append(all, some...)
 	}
 	return all

@@ -50,6 +50,8 @@ type Post struct {
 	// From cluster version 5 on: turn has a bit for each shard whose ended periods are closed, and restored says that accounts come from a backup.
 	Turn     uint64 `protobuf:"fixed64,12,opt,name=turn,proto3" json:"turn,omitempty"`
 	Restored bool   `protobuf:"varint,13,opt,name=restored,proto3" json:"restored,omitempty"`
+	// handed is what an agent of region has handed over when it stopped. It is booked once, by the id of the first.
+	Handed []*Booking `protobuf:"bytes,20,rep,name=handed,proto3" json:"handed,omitempty"`
 	// done are events after delivered that the webhook is done with.
 	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -175,6 +177,13 @@ func (x *Post) GetRestored() bool {
 		return x.Restored
 	}
 	return false
+}
+
+func (x *Post) GetHanded() []*Booking {
+	if x != nil {
+		return x.Handed
+	}
+	return nil
 }
 
 func (x *Post) GetDone() []*EventSpan {
@@ -693,6 +702,8 @@ type Books struct {
 	LostFromUs  int64   `protobuf:"varint,11,opt,name=lost_from_us,json=lostFromUs,proto3" json:"lost_from_us,omitempty"`
 	LostUntilUs int64   `protobuf:"varint,12,opt,name=lost_until_us,json=lostUntilUs,proto3" json:"lost_until_us,omitempty"`
 	Moves       []*Move `protobuf:"bytes,13,rep,name=moves,proto3" json:"moves,omitempty"`
+	// handovers are the ids of the last ones that were booked.
+	Handovers []uint64 `protobuf:"fixed64,20,rep,packed,name=handovers,proto3" json:"handovers,omitempty"`
 	// done are the events after delivered that the webhook is done with. Any part can have some.
 	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -816,6 +827,13 @@ func (x *Books) GetLostUntilUs() int64 {
 func (x *Books) GetMoves() []*Move {
 	if x != nil {
 		return x.Moves
+	}
+	return nil
+}
+
+func (x *Books) GetHandovers() []uint64 {
+	if x != nil {
+		return x.Handovers
 	}
 	return nil
 }
@@ -995,7 +1013,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xf4\x03\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xa0\x04\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1010,7 +1028,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	" \x01(\v2\x14.ledger.v1.AmendmentR\tamendment\x12\x1c\n" +
 	"\tdelivered\x18\v \x01(\x04R\tdelivered\x12\x12\n" +
 	"\x04turn\x18\f \x01(\x06R\x04turn\x12\x1a\n" +
-	"\brestored\x18\r \x01(\bR\brestored\x12(\n" +
+	"\brestored\x18\r \x01(\bR\brestored\x12*\n" +
+	"\x06handed\x18\x14 \x03(\v2\x12.ledger.v1.BookingR\x06handed\x12(\n" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"5\n" +
 	"\tEventSpan\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
@@ -1049,7 +1068,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\x8a\x04\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xa8\x04\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1065,7 +1084,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\flost_from_us\x18\v \x01(\x03R\n" +
 	"lostFromUs\x12\"\n" +
 	"\rlost_until_us\x18\f \x01(\x03R\vlostUntilUs\x12%\n" +
-	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\x12(\n" +
+	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\x12\x1c\n" +
+	"\thandovers\x18\x14 \x03(\x06R\thandovers\x12(\n" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"*\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
@@ -1120,30 +1140,31 @@ var file_ledger_v1_books_proto_depIdxs = []int32{
 	5,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
 	11, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
 	12, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
-	1,  // 5: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
-	4,  // 6: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	13, // 7: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	14, // 8: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
-	6,  // 9: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	7,  // 10: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	7,  // 11: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 12: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
-	2,  // 13: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	3,  // 14: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	10, // 15: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	11, // 16: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	15, // 17: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	9,  // 18: ledger.v1.Books.moves:type_name -> ledger.v1.Move
-	1,  // 19: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
-	7,  // 20: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	7,  // 21: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	7,  // 22: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	7,  // 23: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	24, // [24:24] is the sub-list for method output_type
-	24, // [24:24] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	5,  // 5: ledger.v1.Post.handed:type_name -> ledger.v1.Booking
+	1,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
+	4,  // 7: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	13, // 8: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	14, // 9: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	6,  // 10: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	7,  // 11: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	7,  // 12: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	6,  // 13: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	2,  // 14: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	3,  // 15: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	10, // 16: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	11, // 17: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	15, // 18: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	9,  // 19: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	1,  // 20: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
+	7,  // 21: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	7,  // 22: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	7,  // 23: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	7,  // 24: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	25, // [25:25] is the sub-list for method output_type
+	25, // [25:25] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }

@@ -105,8 +105,11 @@ type BookRequest struct {
 	// read asks for the tables of lines, without a booking.
 	Read uint64 `protobuf:"fixed64,4,opt,name=read,proto3" json:"read,omitempty"`
 	// wall_us is the agent's clock, as a Unix time. It confirms that of the leader.
-	WallUs        int64 `protobuf:"varint,5,opt,name=wall_us,json=wallUs,proto3" json:"wall_us,omitempty"`
-	Leaving       bool  `protobuf:"varint,6,opt,name=leaving,proto3" json:"leaving,omitempty"`
+	WallUs  int64 `protobuf:"varint,5,opt,name=wall_us,json=wallUs,proto3" json:"wall_us,omitempty"`
+	Leaving bool  `protobuf:"varint,6,opt,name=leaving,proto3" json:"leaving,omitempty"`
+	// handed is what an agent that stops has counted while its store was away. These batches follow none. They are
+	// booked together and once, by the id of the first, from cluster version 5 on.
+	Handed        []*Batch `protobuf:"bytes,7,rep,name=handed,proto3" json:"handed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -181,6 +184,13 @@ func (x *BookRequest) GetLeaving() bool {
 		return x.Leaving
 	}
 	return false
+}
+
+func (x *BookRequest) GetHanded() []*Batch {
+	if x != nil {
+		return x.Handed
+	}
+	return nil
 }
 
 // Batch is what a line has spent since its last batch.
@@ -413,7 +423,9 @@ type BookResponse struct {
 	// refused are the keys of wants that no region can make room for.
 	Refused [][]byte `protobuf:"bytes,3,rep,name=refused,proto3" json:"refused,omitempty"`
 	// again are the lines whose next batch should come at once.
-	Again         uint64 `protobuf:"fixed64,4,opt,name=again,proto3" json:"again,omitempty"`
+	Again uint64 `protobuf:"fixed64,4,opt,name=again,proto3" json:"again,omitempty"`
+	// taken says that handed is booked.
+	Taken         bool `protobuf:"varint,5,opt,name=taken,proto3" json:"taken,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -474,6 +486,13 @@ func (x *BookResponse) GetAgain() uint64 {
 		return x.Again
 	}
 	return 0
+}
+
+func (x *BookResponse) GetTaken() bool {
+	if x != nil {
+		return x.Taken
+	}
+	return false
 }
 
 type LineAnswer struct {
@@ -891,14 +910,15 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xd5\x01\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\x80\x02\n" +
 	"\vBookRequest\x12*\n" +
 	"\x06sender\x18\x01 \x01(\v2\x12.quorate.v1.SenderR\x06sender\x12+\n" +
 	"\abatches\x18\x02 \x03(\v2\x11.quorate.v1.BatchR\abatches\x12&\n" +
 	"\x05wants\x18\x03 \x03(\v2\x10.quorate.v1.WantR\x05wants\x12\x12\n" +
 	"\x04read\x18\x04 \x01(\x06R\x04read\x12\x17\n" +
 	"\awall_us\x18\x05 \x01(\x03R\x06wallUs\x12\x18\n" +
-	"\aleaving\x18\x06 \x01(\bR\aleaving\"\x84\x01\n" +
+	"\aleaving\x18\x06 \x01(\bR\aleaving\x12)\n" +
+	"\x06handed\x18\a \x03(\v2\x11.quorate.v1.BatchR\x06handed\"\x84\x01\n" +
 	"\x05Batch\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x06R\x02id\x12\x12\n" +
@@ -914,12 +934,13 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x11least_microtokens\x18\x02 \x01(\x03R\x10leastMicrotokens\x12+\n" +
 	"\x11total_microtokens\x18\x03 \x01(\x03R\x10totalMicrotokens\x12-\n" +
 	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\x12-\n" +
-	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\"\xa0\x01\n" +
+	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\"\xb6\x01\n" +
 	"\fBookResponse\x120\n" +
 	"\aanswers\x18\x01 \x03(\v2\x16.quorate.v1.LineAnswerR\aanswers\x12.\n" +
 	"\x06tables\x18\x02 \x03(\v2\x16.quorate.v1.LineAnswerR\x06tables\x12\x18\n" +
 	"\arefused\x18\x03 \x03(\fR\arefused\x12\x14\n" +
-	"\x05again\x18\x04 \x01(\x06R\x05again\"\xdd\x01\n" +
+	"\x05again\x18\x04 \x01(\x06R\x05again\x12\x14\n" +
+	"\x05taken\x18\x05 \x01(\bR\x05taken\"\xdd\x01\n" +
 	"\n" +
 	"LineAnswer\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
@@ -987,23 +1008,24 @@ var file_quorate_v1_budget_proto_depIdxs = []int32{
 	0,  // 0: quorate.v1.BookRequest.sender:type_name -> quorate.v1.Sender
 	2,  // 1: quorate.v1.BookRequest.batches:type_name -> quorate.v1.Batch
 	4,  // 2: quorate.v1.BookRequest.wants:type_name -> quorate.v1.Want
-	3,  // 3: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
-	6,  // 4: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
-	6,  // 5: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
-	7,  // 6: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
-	7,  // 7: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
-	8,  // 8: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
-	9,  // 9: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
-	0,  // 10: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
-	1,  // 11: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
-	10, // 12: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
-	5,  // 13: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
-	11, // 14: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
-	13, // [13:15] is the sub-list for method output_type
-	11, // [11:13] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	2,  // 3: quorate.v1.BookRequest.handed:type_name -> quorate.v1.Batch
+	3,  // 4: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
+	6,  // 5: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
+	6,  // 6: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
+	7,  // 7: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
+	7,  // 8: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
+	8,  // 9: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
+	9,  // 10: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
+	0,  // 11: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
+	1,  // 12: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
+	10, // 13: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
+	5,  // 14: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
+	11, // 15: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
+	14, // [14:16] is the sub-list for method output_type
+	12, // [12:14] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_budget_proto_init() }

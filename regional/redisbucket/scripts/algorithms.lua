@@ -36,5 +36,6 @@ end
 
 -- A record that cannot be read stays as it is.
 local function save(b)
+  if b.fields.refunded and now - b.fields.refunded >= UNDO_WITHIN then b.fields.refunded = nil end
   if b.holding ~= UNREADABLE then b.algorithm.save(b) end
 end

@@ -19,6 +19,9 @@
 local LEASE, STANDING, NOTHING, HOLD, DENIED, ALLOWED = 1, 2, 3, 4, 5, 6
 local UNREADABLE = 32 -- it has nothing and gains nothing: see unreadable.go
 
+-- refund.lua undoes no charge that is so old. So a record need not remember its last refund for longer.
+local UNDO_WITHIN = 10000000
+
 -- Puts a bucket on a lease.
 local function useLease(b, capacity) b.holding, b.capacity = live and LEASE or HOLD, capacity end
 

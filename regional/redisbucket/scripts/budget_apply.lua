@@ -1,29 +1,33 @@
--- Applies the answer to the sealed batch of a line (R4), and ignores any other.
+-- Applies the answer to the sealed batch of a line (R4), and ignores any other. A long answer comes in parts, and only
+-- the last one ends the batch. Until then each allowance is the old or the new one, and the books count the larger.
 -- KEYS: state, the four keys of the line, the hints.
 -- ARGV: what the first line names; then field and tokens of each default, tokens and key of each
 --   exception, the key of each exception that ends; then for each hint "used lasts next", what
 --   follows its time, and its lifetime in milliseconds, 0 to delete it.
--- Reply: {1 if the line was lost, else 0}.
-local to, last, defaults, exceptions, ending = unpack(ARGV, 1, 5)
+-- Reply: {1 if the line was lost, 2 if it has lost exceptions, else 0}.
+local to, last, ends, defaults, exceptions, ending = unpack(ARGV, 1, 6)
 
 local function read(k)
-  local turn, batch, era, count = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions'))
+  local turn, batch, era, broke, count = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'broke', 'exceptions'))
   local _, sealed = turned(k, turn)
   call('ZRANGE', KEYS[k + 3], '0', '0') -- a key of another type must not stop the writes halfway
-  return { batch = id(batch), era = id(era), exceptions = amount(count), sealed = sealed }
+  return { batch = id(batch), era = id(era), broke = id(broke), exceptions = amount(count), sealed = sealed }
 end
 
 local head, line = KEYS[2], readLine(read, 2)
 if line.batch == '0' or line.batch ~= to then return { line.lost and 1 or 0 } end
-if last ~= to then
-  -- A break. Nothing lists the hints, so a new era ends them.
+if last ~= to and (line.era ~= to or line.broke ~= last) then
+  -- A break, of which no part has come yet. Nothing lists the hints, so a new era ends them.
   for i = 2, 5 do delete(KEYS[i]) end
   line.era, line.exceptions = to, 0
-  call('HSET', head, 'broke', last, 'era', to)
+  call('HSET', head, 'broke', last, 'era', to, 'sealed', to)
+elseif lacksExceptions(2, int(line.exceptions)) then
+  -- Only changes of the table come. So the line begins anew, now that its batch is booked, and gets all of it.
+  for i = 2, 5 do delete(KEYS[i]) end
+  return { 2 }
 end
-delete(line.sealed)
 
-local a = 6
+local a = 7
 local function rest(command, key, words)
   a = a + words
   return chunked(command, key, ARGV, a - words, a - 1)
@@ -31,7 +35,13 @@ end
 rest('HSET', head, 2 * defaults)
 local added = rest('ZADD', KEYS[5], 2 * exceptions)
 local removed = rest('ZREM', KEYS[5], ending + 0)
-call('HSET', head, 'last', last, 'sealed', '0', 'exceptions', int(max(0, line.exceptions + added - removed)))
+local count = int(max(0, line.exceptions + added - removed))
+if ends == '1' then
+  delete(line.sealed)
+  call('HSET', head, 'exceptions', count, 'last', last, 'sealed', '0')
+else
+  call('HSET', head, 'exceptions', count)
+end
 
 local era, at = line.era .. ' ', ' ' .. int(clock())
 for i = 6, #KEYS do

@@ -3,7 +3,7 @@ local function readOpen(k)
   local turn, last = unpack(call('HMGET', KEYS[k], 'turn', 'last'))
   local open = turned(k, turn)
   local count, places = unpack(call('HMGET', open, '#count', '#places'))
-  return { last = id(last), open = open, count = amount(count), places = amount(places), changed = {}, entries = {} }
+  return { last = id(last), open = open, count = amount(count), places = amount(places), changed = false, entries = {} }
 end
 
 -- Adds a late cost, without any bound. writeOpen stores it.

@@ -21,7 +21,7 @@ end
 -- The number in a field, 0 if there is no such field.
 local function amount(text)
   if not text then return 0 end
-  local n = tonumber(text)
+  local n = tonumber(text) or tonumber((string.gsub(text, '^(%d)e', '%1.0e'))) -- the embedded server writes 1e+11, and reads 1.0e+11
   if not (n and n >= 0 and n <= MAX and n % 1 == 0) then error('UNREADABLE') end
   return n
 end
@@ -37,6 +37,11 @@ local function turned(k, turn)
   if turn == '1' then return KEYS[k + 2], KEYS[k + 1] end
   if turn and turn ~= '0' then error('UNREADABLE') end
   return KEYS[k + 1], KEYS[k + 2]
+end
+
+-- Whether the line at KEYS[k] has fewer exceptions than its head says, as when Redis has evicted them.
+local function lacksExceptions(k, count)
+  return count and count ~= '0' and #call('ZRANGE', KEYS[k + 3], '-' .. count, '-' .. count) == 0
 end
 
 -- Returns read(k, ...), which must write nothing. If that cannot read the line at KEYS[k], the line
@@ -68,30 +73,39 @@ local function loadAt(load, at, now, expires)
   return load
 end
 
--- R2, on an open entry in memory. It returns by how much the load has changed. line.changed gets the
--- entries for writeOpen, and a new entry gets its number.
+-- R2, on an open entry in memory. It returns by how much the load has changed. For writeOpen, the
+-- entries that have changed form a chain that begins at line.changed, and a new entry gets its number.
 local function charge(line, entry, cost, chosen, now, expires)
-  if not entry.chosen then line.changed[#line.changed + 1] = entry end
+  if not entry.chosen then
+    entry.changedBefore = line.changed
+    line.changed = entry
+  end
   if not entry.at then
-    line.count, line.places = line.count + 1, line.places + floor((#entry.key + 63) / 64)
+    line.count = line.count + 1
+    line.places = line.places + floor((#entry.key + 63) / 64)
     entry.number = line.count
   end
   local was = loadAt(entry.load, entry.at, now, expires)
-  entry.net, entry.load, entry.chosen, entry.at = add(entry.net, cost), max(0, add(was, cost)), chosen, now
+  entry.net = add(entry.net, cost)
+  entry.load = max(0, add(was, cost))
+  entry.chosen = chosen
+  entry.at = now
   return entry.load - was
 end
 
 -- Writes what charge has changed.
 local function writeOpen(line)
-  local words, n, grown = {}, 0, false
-  for _, entry in ipairs(line.changed) do
-    words[n + 1], words[n + 2], n = entry.key, format(ENTRY, entry.net, entry.load, entry.chosen, entry.at), n + 2
+  local entry = line.changed
+  while entry do
+    local text = format(ENTRY, entry.net, entry.load, entry.chosen, entry.at)
     if entry.number then
-      words[n + 1], words[n + 2], n, grown = '#' .. int(entry.number), entry.key, n + 2, true
+      local count = int(line.count)
+      local number = entry.number == line.count and count or int(entry.number)
+      local places = line.places == line.count and count or int(line.places)
+      call('HSET', line.open, entry.key, text, '#' .. number, entry.key, '#count', count, '#places', places)
+    else
+      call('HSET', line.open, entry.key, text)
     end
+    entry = entry.changedBefore
   end
-  if grown then
-    words[n + 1], words[n + 2], words[n + 3], words[n + 4], n = '#count', int(line.count), '#places', int(line.places), n + 4
-  end
-  chunked('HSET', line.open, words, 1, n)
 end

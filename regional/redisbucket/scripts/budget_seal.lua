@@ -7,18 +7,22 @@
 local new, forced, left = ARGV[1], ARGV[2], ARGV[3] + 0
 
 local function read(k)
-  local turn, batch, last, broke = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'last', 'broke'))
+  local turn, batch, last, broke, exceptions = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'last', 'broke', 'exceptions'))
   local open, sealed = turned(k, turn)
   batch = id(batch)
   local count = amount(call('HGET', batch == '0' and open or sealed, '#count'))
-  return { turn = turn, batch = batch, last = id(last), broke = id(broke), open = open, sealed = sealed, count = count }
+  local needsTable = id(last) == '0' or count == 0 and lacksExceptions(k, int(amount(exceptions)))
+  return {
+    turn = turn, batch = batch, last = id(last), broke = id(broke), open = open, sealed = sealed, count = count,
+    needsTable = needsTable,
+  }
 end
 
 local reply = {}
 for i = 1, #forced do
   local k = 4 * i - 2
   local line = readLine(read, k)
-  if line.batch == '0' and (line.count > 0 or line.last == '0' or string.sub(forced, i, i) == '1') then
+  if line.batch == '0' and (line.count > 0 or line.needsTable or string.sub(forced, i, i) == '1') then
     delete(line.sealed) -- it is empty, unless the head was lost
     call('HSET', KEYS[k], 'sealed', new, 'turn', line.turn == '1' and '0' or '1')
     line.batch, line.sealed = new, line.open

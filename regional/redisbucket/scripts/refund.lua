@@ -1,5 +1,5 @@
--- In a cluster only: undoes a charge because another partition has denied the request, if the bucket
--- is still the one that was charged. A caller's refund is a negative cost: see cost.lua.
+-- Undoes a charge because another partition has denied the request, or because the request has not
+-- waited for the answer, if the bucket is still the one that was charged. A caller's refund is a negative cost: see cost.lua.
 --
 -- Without the charge, the bucket might have been full for a while, and would have gained nothing
 -- then. So what it gained in that time is not given back. After another refund, it is not known how
@@ -33,16 +33,17 @@ end
 local function restore(b, charge)
   local capacity, fields = b.capacity, b.fields
   -- If the clock is behind the time of the charge, it is not known what was gained since.
-  if epochInForce(b) ~= charge.epoch or now < charge.at then return false end
+  if epochInForce(b) ~= charge.epoch or now < charge.at or now - charge.at >= UNDO_WITHIN then return false end
   if fields.given and fields.given + 0 >= charge.at then return false end
   local gained = 0
   if capacity.rate > 0 and capacity.per > 0 then
     gained = widediv(capacity.rate, now - charge.at, capacity.per) + 1 -- the fraction it had
   end
-  if not fields.refunded or fields.refunded + 0 < charge.at then
+  local hadItsBurst = held(b, charge.at) == 0 -- no prefetched tokens have taken up a part of it since
+  if hadItsBurst and (not fields.refunded or fields.refunded + 0 < charge.at) then
     gained = max(0, gained - max(0, capacity.burst - charge.before))
   end
-  local tokens = b.spent and min(charge.tokens, b.spent) or min(charge.tokens - gained, capacity.burst - b.level)
+  local tokens = b.spent and min(charge.tokens, b.spent) or min(charge.tokens - gained, capacity.burst - held(b, b.at) - b.level)
   if tokens <= 0 then return false end
   setLevel(b, b.level + tokens)
   if b.level >= capacity.burst then b.unspent = 0 end

@@ -1,5 +1,6 @@
 -- Serves requests on several sets of buckets, one set after the other, and the requests of a set in
--- their order. Each request takes from all buckets of its set or from none.
+-- their order. Each request takes from all buckets and budgets of its set or from none. A set with
+-- budgets has one run; budget_take.lua has their words and verdicts.
 --
 -- This file is the short path, for a usual set: token buckets on their standing share or on a live
 -- lease, and equal requests that just take tokens. It hands every other set, untouched, to
@@ -18,6 +19,7 @@
 --   for each bucket its balance before all requests, in one of the forms below;
 --   for each run how many requests are admitted, always the first ones, and for each sliding window
 --     how long the others wait;
+--   the verdicts on its budgets;
 --   with prefetching, for each bucket how much is prefetched, and for how long}.
 if config ~= ARGV[2] then return { 0 } end
 
@@ -116,7 +118,7 @@ end
 
 -- Serves sets until one is not usual; of that one it writes nothing. It reports whether all are served.
 local function serveWhileUsual()
-  for a = nextSet, #ARGV do
+  for a = nextSet, lastSet do
     nextSet = a
     local text = ARGV[a]
     if usual[text] == nil then usual[text] = readUsualSet(text) end
@@ -130,6 +132,7 @@ local function serveWhileUsual()
       if not r then return false end
       if ask.level < ask.cost * admitted and ask.cost > 0 then admitted = max(0, floor(ask.level / ask.cost)) end
     end
+    if judgeBudgets then admitted = judgeBudgets(admitted) end
     for i = 1, #set do
       local ask = set[i]
       local taken = ask.cost * admitted
@@ -137,7 +140,9 @@ local function serveWhileUsual()
     end
     replied, lastKey = r + 1, lastKey + #set
     reply[replied] = admitted
+    if chargeBudgets then replied = chargeBudgets(admitted, reply, replied) end
   end
+  if saveBudgets then saveBudgets() end
   return true
 end
 

@@ -45,9 +45,10 @@ local function describe(b)
 end
 
 -- Serves a run, and returns how many of its requests are admitted.
-local function serveRun(buckets, run)
+local function serveRun(buckets, run, isFirst)
   local admitted = run.requests
   for i = 1, #buckets do admitted = admits(buckets[i], run.costs[i], admitted) end
+  if judgeBudgets and isFirst then admitted = judgeBudgets(admitted) end
   say(admitted)
   for i = 1, #buckets do
     local b, cost = buckets[i], run.costs[i]
@@ -58,6 +59,7 @@ local function serveRun(buckets, run)
       say(waits and b.algorithm.awaits(b, cost - b.level) or 0)
     end
   end
+  if chargeBudgets and isFirst then replied = chargeBudgets(admitted, reply, replied) end
   return admitted
 end
 
@@ -67,7 +69,7 @@ local function serve(set)
     buckets[i] = open(KEYS[lastKey + i], set.shares[i])
     describe(buckets[i])
   end
-  for i = 1, #set.runs do admitted = admitted + serveRun(buckets, set.runs[i]) end
+  for i = 1, #set.runs do admitted = admitted + serveRun(buckets, set.runs[i], i == 1) end
   for i = 1, set.prefetch and #buckets or 0 do
     local tokens, span = prefetch(buckets[i], admitted > 0 and set.prefetch[i] or 0)
     say(tokens)

@@ -97,8 +97,8 @@ func (c *Checker) Edited(set *rules.Set) {
 	}
 }
 
-// Posted tells a committed posting, and the lines whose batch it has booked.
-func (c *Checker) Posted(p *budget.Posting, booked budget.Set) {
+// Posted tells a committed posting, the lines whose batch it has booked, and whether it has booked a handover.
+func (c *Checker) Posted(p *budget.Posting, booked budget.Set, taken bool) {
 	if c.now = max(c.now, p.Now); p.Now > c.wall()+Slack {
 		c.violate("Time", "the books are %v ahead", (p.Now - c.wall()).Duration())
 	}
@@ -109,6 +109,9 @@ func (c *Checker) Posted(p *budget.Posting, booked budget.Set) {
 		if bk := &p.Bookings[i]; booked.Has(bk.Shard) {
 			c.book(p.Region, bk)
 		}
+	}
+	for i := 0; taken && i < len(p.Handed); i++ {
+		c.book(p.Region, &p.Handed[i])
 	}
 }
 

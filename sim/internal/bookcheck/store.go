@@ -17,7 +17,9 @@ type Store struct {
 	lines  [budget.Shards]line
 	agents map[string]*[budget.Shards]line // what they have counted without the store
 	// added has the batches of agents that the store has ever added.
-	added  map[uint64]bool
+	added map[uint64]bool
+	// handed has the charges that each agent has sent to the leader itself.
+	handed map[string][]*charge
 	faults int
 	// faultAt is the step of the last fault, or 0. A line is sound when it has had the answer to a batch that was booked since.
 	faultAt int
@@ -40,6 +42,7 @@ func (c *Checker) Store(region string) *Store {
 	}
 	if c.stores[region] == nil {
 		c.stores[region] = &Store{c: c, region: region, agents: map[string]*[budget.Shards]line{}, added: map[uint64]bool{}}
+		c.stores[region].handed = map[string][]*charge{}
 	}
 	return c.stores[region]
 }
@@ -63,15 +66,14 @@ func (s *Store) charge(a *budget.Ask, v *budget.Verdict) *charge {
 
 // Took tells a call of Take, and its result. by are the rules of the agent, nil if they are from before a restore. What it admits by those, or by
 // another algorithm than that of the books, is like a late cost: the region does not have the edit yet.
-func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, by *rules.Set) {
+func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool, by *rules.Set) {
 	if s == nil {
 		return
 	}
 	for i := range asks {
 		s.c.of(asks[i].Key) // a denied ask has its key booked, too
 	}
-	fit := !slices.ContainsFunc(verdicts, func(v budget.Verdict) bool { return !v.Fits })
-	for i := 0; fit && i < len(asks); i++ {
+	for i := 0; admitted && i < len(asks); i++ {
 		a, shard := &asks[i], budget.ShardOf(asks[i].Key)
 		ch := s.charge(a, &verdicts[i])
 		if ch == nil {
@@ -173,6 +175,41 @@ func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.M
 	}
 }
 
+// Handing tells that an agent hands some batches to the leader. A batch that the agent has tried to add before has only
+// its refunds: its costs may be in the store, or are waived.
+func (s *Store) Handing(agent string, handed []budget.Batch) {
+	for i := 0; s != nil && i < len(handed); i++ {
+		b := &handed[i]
+		id := batchID{s.region, b.Shard, b.ID}
+		if s.c.batches[id] != nil {
+			continue // it is repeated
+		}
+		own := &s.memory(agent)[b.Shard]
+		if tried := !own.seal(b.ID); tried {
+			own.sealed = s.waive(own.sealed, b)
+		}
+		s.c.batch(id).charges = own.sealed
+		s.handed[agent] = append(s.handed[agent], own.sealed...)
+		own.sealed = nil
+	}
+}
+
+// waive returns the charges that a batch has in place of those that the agent has tried to add.
+func (s *Store) waive(tried []*charge, b *budget.Batch) (instead []*charge) {
+	for _, ch := range tried {
+		ch.excused = true
+	}
+	for _, e := range b.Entries {
+		if e.Net > 0 {
+			s.c.violate("Paid", "an agent of %s hands over %v of %s, which its store may have", s.region, e.Net, e.Key)
+		}
+		if ch := s.charge(&budget.Ask{Key: e.Key, Cost: e.Net}, new(budget.Verdict)); ch != nil {
+			instead = append(instead, ch)
+		}
+	}
+	return instead
+}
+
 // Killed says that an agent has lost its memory.
 func (s *Store) Killed(agent string) {
 	if s == nil || s.agents[agent] == nil {
@@ -182,6 +219,9 @@ func (s *Store) Killed(agent string) {
 		for _, ch := range s.own(&l) {
 			ch.excused = true
 		}
+	}
+	for _, ch := range s.handed[agent] {
+		ch.excused = true
 	}
 	delete(s.agents, agent)
 }

@@ -1,0 +1,72 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// HandOver is for an agent that stops, after Begin. The round takes along what the agent has in its memory of the lines
+// that the store has not answered for. It is sent again with each round until the leader has taken it.
+func (c *Clerk) HandOver(now quota.Micros, r *Round) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.handed) == 0 {
+		c.giveUpStrays(now, r.silent)
+		c.handed = c.takeOwed(r.silent)
+	}
+	r.Handed = c.handed
+}
+
+// giveUpStrays ends the wait for the strays that have a key in some lines. The caller holds the lock.
+func (c *Clerk) giveUpStrays(now quota.Micros, lines Set) {
+	c.strays = slices.DeleteFunc(c.strays, func(s stray) bool {
+		if linesOf(s.Asks)&lines == 0 {
+			return false
+		}
+		c.giveBackInDoubt(now, s.Stray)
+		return true
+	})
+}
+
+// takeOwed takes out of the memory what some lines owe to the store, as far as it fits into one request. The caller holds
+// the lock.
+func (c *Clerk) takeOwed(lines Set) (all []Batch) {
+	o, bytes := &c.outage, 0
+	for shard := range lines.Each() {
+		l := &o.lines.lines[shard]
+		for len(l.open.keys)+len(l.sealed.keys) > 0 && bytes < maxRequest/2 {
+			b := o.lines.Seal(Only(shard), 0, c.newID())[0]
+			if o.unsure.Has(shard) {
+				c.waiveCosts(&b)
+			}
+			l.sealed, l.sealedID = entries{}, 0
+			o.unsure &^= Only(shard)
+			all = append(all, Batch{Shard: shard, ID: b.ID, Entries: b.Entries})
+			bytes += b.bytes()
+		}
+	}
+	return all
+}
+
+// waiveCosts leaves only the refunds in a batch that the store may have already. So no cost is booked twice.
+func (c *Clerk) waiveCosts(b *Batch) {
+	c.cfg.Waived(len(b.Entries))
+	b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return e.Net > 0 })
+}
+
+// Owed returns what only this agent knows of: the entries in its memory, and how many strays are not undone. That is
+// lost when it ends.
+func (c *Clerk) Owed() (all []Entry, strays int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, b := range c.handed {
+		all = append(all, b.Entries...)
+	}
+	for i := range c.outage.lines.lines {
+		l := &c.outage.lines.lines[i]
+		all = append(all, l.sealed.list()...)
+		all = append(all, l.open.list()...)
+	}
+	return all, len(c.strays)
+}

@@ -1,0 +1,143 @@
+package budget
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Stray is a call of the store whose charges do not count: its request has not waited for the answer, or was denied
+// after all. Whatever the call has charged is given back. If the request was admitted, something else has charged it.
+type Stray struct {
+	// Asks are those of the call. Nobody changes them.
+	Asks []Ask
+	// Charged returns what the call has added to the key of each ask, nil for nothing. From then on the store does not
+	// execute the call any more. After an error other than ErrUnknown it is called again.
+	Charged func(context.Context) ([]quota.Tokens, error)
+}
+
+// Errors of Stray.Charged.
+var (
+	ErrPending = errors.New("the store may still answer the call")
+	ErrUnknown = errors.New("the store does not know what became of the call")
+)
+
+// Charge returns the stray for asks that the store has charged.
+func Charge(asks []Ask, verdicts []Verdict) Stray {
+	net := make([]quota.Tokens, len(asks))
+	for i := range asks {
+		net[i] = verdicts[i].Net(&asks[i])
+	}
+	return Stray{Asks: asks, Charged: func(context.Context) ([]quota.Tokens, error) { return net, nil }}
+}
+
+// stray is a Stray that waits for a round.
+type stray struct {
+	Stray
+	since quota.Micros
+}
+
+const (
+	// maxStrays bounds the strays that wait. What a further one has charged counts as unknown.
+	maxStrays = 1 << 16
+	// StrayLife is how long a clerk tries to find out what a stray has charged. A store must remember it for longer.
+	StrayLife = 600 * quota.Second
+)
+
+// Undo has the charges of a stray given back. They are refunds in this agent's memory at first, and reach the store as
+// what it counts without the store does: once. There they cancel the second charge of a request that Alone has admitted.
+func (c *Clerk) Undo(now quota.Micros, s Stray) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.strays) < maxStrays {
+		c.strays = append(c.strays, stray{s, now})
+	} else {
+		c.giveBackInDoubt(now, s)
+	}
+	c.need(atOnce, linesOf(s.Asks))
+}
+
+// undoNow undoes all strays, and adds the refunds to the store.
+func (c *Clerk) undoNow(ctx context.Context, now quota.Micros) error {
+	owing, err := c.undo(ctx, now, All)
+	if err != nil {
+		return err
+	}
+	return c.comeBack(ctx, owing)
+}
+
+// undo gives back in memory what the strays of some lines have charged, and returns the lines that this has changed. After
+// an error of the store it asks no further, and these lines count as away.
+func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached Set) (owing Set, failed error) {
+	c.mu.Lock()
+	all := c.strays
+	c.strays = nil
+	c.mu.Unlock()
+
+	left := slices.DeleteFunc(all, func(s stray) bool {
+		lines := linesOf(s.Asks)
+		var net []quota.Tokens
+		err := ErrPending
+		switch {
+		case now-s.since >= StrayLife:
+			err = ErrUnknown
+		case failed == nil && lines&reached == lines:
+			net, err = s.Charged(ctx)
+		}
+
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		switch {
+		case err == nil:
+			c.giveBack(now, s.Asks, net, true)
+		case errors.Is(err, ErrUnknown):
+			c.giveBackInDoubt(now, s.Stray)
+		case errors.Is(err, ErrPending):
+			return false
+		default:
+			failed = err
+			c.outage.away.Or(uint64(lines))
+			return false
+		}
+		owing |= lines
+		return true
+	})
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.strays = append(left, c.strays...)
+	return owing, failed
+}
+
+// giveBackInDoubt decides for the customer: a cost is given back as if it had been charged, and a refund stays as if it
+// had not been made. The caller holds the lock.
+func (c *Clerk) giveBackInDoubt(now quota.Micros, s Stray) {
+	net := make([]quota.Tokens, len(s.Asks))
+	for i, a := range s.Asks {
+		net[i] = max(0, a.Cost)
+	}
+	c.giveBack(now, s.Asks, net, false)
+}
+
+// giveBack counts the opposite of some charges in memory. The caller holds the lock.
+func (c *Clerk) giveBack(now quota.Micros, asks []Ask, net []quota.Tokens, certain bool) {
+	for i, tokens := range net {
+		if tokens == 0 {
+			continue
+		}
+		a, shard := &asks[i], ShardOf(asks[i].Key)
+		c.outage.lines.lines[shard].open.add(now, Entry{Key: a.Key, Net: -tokens, Chosen: a.Chosen}, a.Expires)
+		c.outage.away.Or(uint64(Only(shard)))
+	}
+	c.cfg.Undone(asks, net, certain)
+}
+
+// strayLines returns the lines of the strays that wait. The caller holds the lock.
+func (c *Clerk) strayLines() (lines Set) {
+	for _, s := range c.strays {
+		lines |= linesOf(s.Asks)
+	}
+	return lines
+}

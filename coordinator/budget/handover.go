@@ -1,0 +1,61 @@
+package budget
+
+import "slices"
+
+// An agent that stops while its store is away has charges that no line has. It hands them over: they are booked beside
+// the lines, and change no table. The books know a handover by the id of its first batch.
+
+// keptHandovers is how many handovers the books remember. An agent repeats one for some seconds at most.
+const keptHandovers = 1024
+
+// handedBy returns the part of a posting for what a request hands over. Older clusters have no such part.
+func (b *Books) handedBy(req *Request) (all []Booking) {
+	if !b.hasInvoices() {
+		return nil
+	}
+	for _, batch := range req.Handed {
+		all = append(all, Booking{Shard: batch.Shard, ID: batch.ID, Entries: batch.Entries})
+	}
+	return all
+}
+
+// hasTaken reports whether the handover with an id is booked.
+func (b *Books) hasTaken(id uint64) bool { return slices.Contains(b.handovers, id) }
+
+// takeOver books a handover, unless it is booked already.
+func (b *Books) takeOver(r *region, handed []Booking) {
+	if len(handed) == 0 || b.hasTaken(handed[0].ID) {
+		return
+	}
+	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
+	for _, bk := range handed {
+		from := origin{region: r.name, after: r.pages[bk.Shard].at}
+		for _, k := range b.chargeAll(bk.Entries, from) {
+			if b.room(nil, k, b.account(k)) < 0 {
+				b.checkAgain(bk.Shard)
+			}
+		}
+		b.shards[bk.Shard].edits++
+	}
+}
+
+// checkAgain has the next batch of each region check all accounts of a shard (R8).
+func (b *Books) checkAgain(shard int) {
+	for _, r := range b.regions {
+		r.pages[shard].stale = true
+	}
+}
+
+// tableToRead returns a line's table for an agent that does not reach the store. No batch of that line comes, so a check
+// that is due is made in the copy. Otherwise each new agent would admit again what the one before has handed over.
+func (b *Books) tableToRead(r *region, shard int) Table {
+	p := &r.pages[shard]
+	if !p.stale {
+		return p.table()
+	}
+	var checked allowances
+	for k, a := range b.shards[shard].accounts {
+		checked.set(string(k), b.grant(r, k, a, p.exceptions.get(string(k), present)))
+	}
+	return Table{Defaults: listOf(p.defaults.now), Exceptions: listOf(checked.now)}
+}

@@ -1,0 +1,65 @@
+package budget
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// lastRound is a round of an agent that stops. The leader's answer is lost unless answered is set.
+func (s *site) lastRound(answered bool) {
+	w := s.w
+	round, _ := s.clerk.Begin(w.t.Context(), w.now)
+	s.clerk.HandOver(w.now, &round)
+	w.post(w.planner.Receive(w.now-w.term, began+w.now, w.books, s.name, &round.Request))
+	resp := w.planner.Answer(w.now-w.term, w.books, s.name, &round.Request)
+	if !answered {
+		resp = Response{}
+	}
+	_ = s.clerk.End(w.t.Context(), w.now, &round, &resp)
+}
+
+// outageOfEU returns a world in which eu has admitted its whole allowance of a budget of 100 without its store.
+func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
+	w := newWorld(t, 1, limit(100, "month", "algorithm: fixed_window, standing_share: 1"), "eu", "us")
+	w.cfg.Cluster = version
+	w.follow()
+	w.pass(quota.Second)
+	eu := w.site("eu")
+	eu.storeAway = true
+	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); !o.Fits || !o.Alone {
+		t.Fatalf("have %+v", o)
+	}
+	w.pass(quota.Second)
+	return w, eu
+}
+
+func TestAHandoverIsBookedOnce(t *testing.T) {
+	w, eu := outageOfEU(t, quota.InvoiceVersion)
+	ann := w.ask(1, user("ann")).Key
+	eu.lastRound(false)
+	restored, err := Restore(w.books.Snapshot(), w.cfg)
+	if err != nil || restored.Hash() != w.books.Hash() {
+		t.Fatalf("the snapshot differs: %v", err)
+	}
+	w.books = restored
+	w.elect()
+	eu.lastRound(true)
+	if owed, _ := eu.clerk.Owed(); len(owed) > 0 || w.books.Usage(ann).Used != tokens(50) {
+		t.Errorf("%v is booked and %v is owed, want 50 and nothing", w.books.Usage(ann).Used, owed)
+	}
+
+	// The other region holds the rest, so the next agent must not admit 50 again.
+	eu.clerk = NewClerk(eu.clerk.cfg)
+	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); o.Fits {
+		t.Errorf("the next agent has %+v", o)
+	}
+}
+
+func TestAnOlderClusterTakesNoHandover(t *testing.T) {
+	w, eu := outageOfEU(t, quota.CustomerVersion)
+	eu.lastRound(true)
+	if owed, _ := eu.clerk.Owed(); len(owed) != 1 || owed[0].Net != tokens(50) || w.books.Usage(owed[0].Key).Used != 0 {
+		t.Errorf("%v is owed, want the 50 that the log must name", owed)
+	}
+}

@@ -1,0 +1,79 @@
+package redisbucket
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestALineThatHasLostItsExceptionsBeginsAnew(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, shared.URL(), nil)
+	lines, keys := s.Budgets(), in(7, 2)
+	spent, other := keys[0], keys[1]
+	table := budget.Table{
+		Defaults:   []budget.Allowance{{Name: "c", Tokens: 10}},
+		Exceptions: []budget.Allowance{{Name: string(spent), Tokens: 0}},
+	}
+	giveTable := func() {
+		t.Helper()
+		batches, _, err := lines.Seal(t.Context(), budget.Only(7), 0, 5)
+		if err != nil || len(batches) != 1 || batches[0].Prev != 0 {
+			t.Fatalf("the line does not ask for its table: %+v, %v", batches, err)
+		}
+		repeat(t, func() error {
+			return lines.Apply(t.Context(), []budget.Answer{{Shard: 7, To: 5, Last: 2, Table: table}})
+		})
+	}
+	giveTable()
+	mustTake(t, lines, spend(other, 4))
+	if _, err := shared.Do("DEL", s.budgets.line(7).head+":exceptions"); err != nil {
+		t.Fatal(err)
+	}
+	if v := mustTake(t, lines, spend(spent, 1))[0]; v.Fits || !v.Unready {
+		t.Errorf("the spent customer has %+v", v)
+	}
+	if net := book(t, lines); net[other] != 4 {
+		t.Errorf("%v is booked, want 4", net)
+	}
+	giveTable()
+	if spentRoom, otherRoom := roomOf(t, lines, spent), roomOf(t, lines, other); spentRoom != 0 || otherRoom != 10 {
+		t.Errorf("the rooms are %d and %d, want 0 and 10", spentRoom, otherRoom)
+	}
+}
+
+func TestALongAnswerComesInParts(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, shared.URL(), nil)
+	lines, shard := s.Budgets(), budget.ShardOf("a")
+	a := budget.Answer{Shard: shard, To: 5, Last: 2}
+	key := func(i int) quota.Key { return quota.Key(fmt.Sprint("a#", i)) }
+	for i := range 3 * partItems {
+		a.Table.Exceptions = append(a.Table.Exceptions, budget.Allowance{Name: string(key(i)), Tokens: 7})
+		a.Hints = append(a.Hints, budget.Hint{Key: key(i), Used: 3, Lasts: day, Next: day})
+	}
+	if _, _, err := lines.Seal(t.Context(), budget.Only(shard), 0, a.To); err != nil {
+		t.Fatal(err)
+	}
+
+	rest := a
+	first := s.budgets.applyCall(cutPart(&rest), false)
+	if err := s.budgets.sendAnswers(t.Context(), []lineCall{first}); err != nil || len(first.words) >= 4000 {
+		t.Fatalf("a part of %d words: %v", len(first.words), err)
+	}
+	if v := mustTake(t, lines, spend(key(0), 1))[0]; v.Fits || !v.Unready {
+		t.Errorf("with a part of its table, the line says %+v", v)
+	}
+
+	repeat(t, func() error { return lines.Apply(t.Context(), []budget.Answer{a}) })
+	for _, i := range []int{0, partItems, 3*partItems - 1} {
+		if v := mustTake(t, lines, spend(key(i), 1))[0]; !v.Fits || v.Room != 6 || v.Used != 4 {
+			t.Errorf("%s has %+v", key(i), v)
+		}
+	}
+	if v := mustTake(t, lines, spend("a#other", 1))[0]; v.Unready {
+		t.Error("the line has counted its exceptions wrongly")
+	}
+}

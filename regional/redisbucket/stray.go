@@ -1,0 +1,142 @@
+package redisbucket
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/sony/gobreaker/v2"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A request that does not get its answer in time must not stay charged. What happens depends on how far its call has come:
+//
+//	not sent       it never is
+//	answered late  the flush gives back its rates (refund.go), and the request's budget.Stray has the verdicts
+//	never answered its rates count as spent, and the budget.Stray asks for the call's receipt
+//
+// A call that charges budgets writes a receipt: its number, and how many requests of each set it has admitted. A lane uses
+// the same few names again and again, and takes new ones after a call without an answer. So that receipt stays. Whoever
+// asks for a receipt and finds none marks the name as void, and a call that finds the mark does nothing.
+
+// receiptLife is how long a receipt or a mark stays, in milliseconds: well beyond the time for which a clerk asks.
+const receiptLife = int64(6 * budget.StrayLife / 1000)
+
+// receipt is the receipt of a call without an answer. The requests of the call share it.
+type receipt struct {
+	store       *Store
+	partition   int
+	key         string
+	number      uint64
+	incarnation string // that the call was meant for; empty if it named none
+
+	mu sync.Mutex
+	// read says that the server has answered. admitted is then empty unless the call has charged something.
+	read     bool
+	admitted []string
+	// doubtful says that the server has no receipt, and may have lost it.
+	doubtful bool
+}
+
+// admits returns how many requests of a set the call has admitted. set counts the sets with budgets.
+func (r *receipt) admits(ctx context.Context, set int) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.read {
+		if err := r.fetch(ctx); err != nil {
+			return 0, err
+		}
+	}
+	switch {
+	case r.doubtful:
+		return 0, budget.ErrUnknown
+	case len(r.admitted) == 0:
+		return 0, nil
+	case set >= len(r.admitted):
+		return 0, budget.ErrUnknown
+	}
+	n, err := strconv.Atoi(r.admitted[set])
+	if err != nil {
+		return 0, budget.ErrUnknown
+	}
+	return n, nil
+}
+
+func (r *receipt) fetch(ctx context.Context) error {
+	b, sc := r.store.budgets, r.store.scripts.receipt
+	words := []any{"evalsha", sc.sha, 2, b.line(r.partition).state, r.key, r.number, receiptLife}
+	calls := []lineCall{{shard: r.partition, words: words}}
+	if err := b.send(ctx, sc, brief, calls); err != nil {
+		return err
+	}
+	reply := calls[0].reply
+	if len(reply) != 2 {
+		return misfit(sc.name)
+	}
+	incarnation, _ := reply[0].(string)
+	text, _ := reply[1].(string)
+	r.read = true
+	r.admitted = strings.Fields(text)
+	r.doubtful = text == "" && r.incarnation != "" && incarnation != r.incarnation
+	return nil
+}
+
+// mayHaveRun reports whether the server may have executed a call that has failed with err. One that the server has
+// answered with an error has written no budget.
+func mayHaveRun(err error) bool {
+	var refusal redis.Error
+	unsent := errors.Is(err, errNotSent) || errors.Is(err, gobreaker.ErrOpenState) || errors.Is(err, redis.ErrPoolTimeout)
+	return !errors.As(err, &refusal) && !unsent && !unreachable(err)
+}
+
+// strays returns the stray for the budgets of a request that is not admitted, none if this answer leaves them uncharged.
+func (a *answer) strays(asks []budget.Ask) []budget.Stray {
+	switch {
+	case len(asks) == 0:
+		return nil
+	case a.pending != nil:
+		return []budget.Stray{{Asks: asks, Charged: awaitCharges(a.pending, asks)}}
+	case a.receipt == nil && !a.admitted():
+		return nil
+	}
+	answered := *a
+	charged := func(ctx context.Context) ([]quota.Tokens, error) { return answered.charges(ctx, asks) }
+	return []budget.Stray{{Asks: asks, Charged: charged}}
+}
+
+// awaitCharges returns Stray.Charged for a request whose flush is still under way.
+func awaitCharges(w *waiter, asks []budget.Ask) func(context.Context) ([]quota.Tokens, error) {
+	answered := false
+	return func(ctx context.Context) ([]quota.Tokens, error) {
+		select {
+		case <-w.done:
+			answered = true
+		default:
+		}
+		if !answered {
+			return nil, budget.ErrPending
+		}
+		return w.charges(ctx, asks)
+	}
+}
+
+// charges is Stray.Charged for a request whose flush is over.
+func (a *answer) charges(ctx context.Context, asks []budget.Ask) ([]quota.Tokens, error) {
+	verdicts := a.verdicts
+	switch {
+	case a.receipt != nil:
+		n, err := a.receipt.admits(ctx, a.set)
+		if err != nil || a.place >= n {
+			return nil, err
+		}
+		verdicts = make([]budget.Verdict, len(asks)) // a late cost that was cut short is given back whole
+	case !a.admitted():
+		return nil, nil
+	}
+	return budget.Charge(asks, verdicts).Charged(ctx)
+}

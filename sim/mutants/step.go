@@ -1,0 +1,113 @@
+package mutants
+
+// stepMutants break the one step in which a request pays its rates and budgets, or what undoes a step that came too late.
+var stepMutants = []Mutant{
+	{
+		Name:   "denied-request-pays-its-rates",
+		Breaks: "A request that a budget denies is charged to its rates.",
+		Edits: []Edit{{
+			File: "regional/enforce/reference.go",
+			Old:  "res.Verdicts = buckets.Judge(bucketsNow, t.Asks)",
+			New:  "_, res.Verdicts = buckets.Take(bucketsNow, t.Asks)",
+		}},
+		Test: Test{"regional/enforce", "TestRatesAndBudgetsAreChargedForAllOrNone"},
+	}, {
+		Name:   "rates-before-budgets",
+		Breaks: "A request charges its rates, then asks its budgets, and gives the rates back if these deny.",
+		Edits: []Edit{{
+			File: "regional/enforce/budgets.go",
+			Old:  "t.e.cfg.Clerk != nil {\n		res, outcomes",
+			New:  "len(take.Asks) == 0 {\n		res, outcomes",
+		}, {
+			File: "regional/enforce/deprecated.go",
+			Old:  "	if !allFit(outcomes) {",
+			New:  "	if !ok {",
+		}},
+	}, {
+		Name:   "script-charges-rates-of-a-spent-budget",
+		Breaks: "The short path of the script charges the rates of a request that a budget denies.",
+		Edits: []Edit{{
+			File: "regional/redisbucket/scripts/take.lua",
+			Old:  "      local taken = ask.cost * admitted\n",
+			New:  "      local taken = ask.cost * (judgeBudgets and set.requests or admitted)\n",
+		}},
+		Test: Test{"regional/redisbucket", "TestARateAndABudgetAreOneScriptCall"},
+	}, {
+		Name:   "stray-is-forgotten",
+		Breaks: "Nobody undoes a call whose request has not waited for it.",
+		Edits: []Edit{{
+			File: "regional/enforce/store_call.go",
+			Old:  "		clerk.Undo(now, stray)\n",
+			New:  "		_ = stray\n",
+		}},
+	}, {
+		Name:   "pending-stray-counts-as-uncharged",
+		Breaks: "A call that the store has not answered yet is taken to have charged nothing.",
+		Edits: []Edit{{
+			File: "coordinator/budget/clerk_undo.go",
+			Old:  "		case err == nil:\n",
+			New:  "		case err == nil || errors.Is(err, ErrPending):\n",
+		}},
+	}, {
+		Name:   "doubt-goes-against-the-customer",
+		Breaks: "A call of which nobody knows what became of it stays charged.",
+		Edits: []Edit{{
+			File: "coordinator/budget/clerk_undo.go",
+			Old:  "net[i] = max(0, a.Cost)",
+			New:  "net[i] = 0 * a.Cost",
+		}},
+	}, {
+		Name:   "call-after-the-question",
+		Breaks: "A call is executed after its agent was told that it has charged nothing.",
+		Edits: []Edit{{
+			File: "regional/redisbucket/scripts/budget_take.lua",
+			Old:  "== 'void' then",
+			New:  "== 'never' then",
+		}},
+		Test: Test{"regional/redisbucket", "TestACallThatComesAfterTheQuestionDoesNothing"},
+	}, {
+		Name:   "receipt-is-overwritten",
+		Breaks: "A lane goes on using the name of a receipt that somebody is going to ask for.",
+		Edits: []Edit{{
+			File: "regional/redisbucket/batch_send.go",
+			Old:  "			f.receipts = 0\n",
+			New:  "			continue\n",
+		}},
+		Test: Test{"regional/redisbucket", "TestTheReceiptSaysWhatALostCallHasCharged"},
+	}, {
+		Name:   "outage-is-not-brought-along",
+		Breaks: "After an outage the store admits again what the agent has admitted meanwhile.",
+		Edits: []Edit{{
+			File: "regional/enforce/store_call.go",
+			Old:  "	clerk.Prepare(now, t.Budgets)\n",
+			New:  "",
+		}},
+		Test: Test{"regional/enforce", "TestWhatWasAdmittedWithoutTheStoreCountsWhenItIsBack"},
+	}, {
+		Name:   "handover-is-dropped",
+		Breaks: "An agent that stops takes a handover for booked when the leader has answered at all.",
+		Edits: []Edit{{
+			File: "coordinator/budget/clerk_round.go",
+			Old:  "	if resp.Taken {\n",
+			New:  "	if len(r.Handed) > 0 {\n",
+		}},
+	}, {
+		Name:   "handover-is-booked-twice",
+		Breaks: "The books do not know a handover that comes again.",
+		Edits: []Edit{{
+			File: "coordinator/budget/handover.go",
+			Old:  "len(handed) == 0 || b.hasTaken(handed[0].ID) {",
+			New:  "len(handed) == 0 {",
+		}},
+		Test: Test{"coordinator/budget", "TestAHandoverIsBookedOnce"},
+	}, {
+		Name:   "evicted-exceptions-go-unnoticed",
+		Breaks: "A line whose exceptions are gone serves its keys by the default.",
+		Edits: []Edit{{
+			File: "regional/redisbucket/scripts/budget_take.lua",
+			Old:  "    if onDefault and lacksExceptions(",
+			New:  "    if false and lacksExceptions(",
+		}},
+		Test: Test{"regional/redisbucket", "TestALineThatHasLostItsExceptionsBeginsAnew"},
+	},
+}
