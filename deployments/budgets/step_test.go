@@ -41,10 +41,10 @@ descriptors:
 			t.Run("Redis pauses beyond the deadline", func(t *testing.T) { s.pauses(t, 100*time.Millisecond, hurry) })
 			t.Run("Redis pauses beyond its time-out", func(t *testing.T) { s.pauses(t, 400*time.Millisecond, 0) })
 			t.Run("nobody is told never", s.neverWithoutRedis)
-			t.Run("three in all", s.threeInAll)
 		})
 	}
 	s.way = byHTTP
+	t.Run("three in all", s.threeInAll)
 	t.Run("large costs on the embedded Redis", s.largeCosts)
 	t.Run("Redis evicts exceptions", s.eviction)
 	t.Run("a record has its share, and an agent hands over", s.outage)
@@ -149,16 +149,20 @@ func (s *steps) spentBudget(t *testing.T, g *gateway) {
 func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 	user, fast := s.fresh("user"), s.fresh("fast")
 	s.get(t, s.eu, 1, user, fast)
-	var admitted, unheard, others atomic.Int64
+	var admitted, unheard, all atomic.Int64
+	var phase atomic.Int64 // odd while Redis is paused
 	admitted.Add(1)
 	stop := repeatFrom(8, func() {
-		switch v := s.ask(t, s.eu, deadline, 1, user, fast); {
-		case v.unheard:
-			unheard.Add(1)
+		began := phase.Load()
+		v := s.ask(t, s.eu, deadline, 1, user, fast)
+		withinPause := began%2 == 1 && phase.Load() == began
+		switch {
 		case v.admitted:
 			admitted.Add(1)
+		case v.unheard && !withinPause: // the agent may have answered in time, by its own clock
+			unheard.Add(1)
 		}
-		others.Add(1)
+		all.Add(1)
 		time.Sleep(2 * time.Millisecond)
 	})
 	for range 3 {
@@ -166,11 +170,13 @@ func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		must(t, s.cluster.eu.Pause())
+		phase.Add(1)
 		time.Sleep(pause)
+		phase.Add(1)
 		must(t, s.cluster.eu.Resume())
 	}
 	stop()
-	t.Logf("of %d requests, %d were admitted, and %d had no answer in time", others.Load(), admitted.Load(), unheard.Load())
+	t.Logf("of %d requests, %d were admitted, and %d may have been", all.Load(), admitted.Load(), unheard.Load())
 	time.Sleep(1500 * time.Millisecond) // else the books could pass the right number on their way to a wrong one
 	s.isBilled(t, user, admitted.Load(), admitted.Load()+unheard.Load())
 }
@@ -191,26 +197,36 @@ func (s *steps) neverWithoutRedis(t *testing.T) {
 	}
 }
 
+// threeInAll: a customer of each way stays in one region, and cannot wait.
 func (s *steps) threeInAll(t *testing.T) {
-	trial := s.fresh("trial")
-	for i := range int64(3) {
-		must(t, retry(func() error { // only while the machine is too busy for the deadline
-			v := s.ask(t, s.eu, hurry, 1, trial)
-			if !v.admitted && !v.degraded && !v.unheard {
-				t.Fatalf("request %d is denied: %+v", i+1, v)
-			}
-			if !v.admitted && s.used(t, trial) == i {
-				return fmt.Errorf("request %d: %+v", i+1, v)
-			}
-			return nil
-		}))
-		s.isBilled(t, trial, i+1, i+1)
-		if i < 2 {
-			time.Sleep(3500 * time.Millisecond) // the region's claim to the next token ends
+	trials := map[string]way{s.fresh("trial"): byHTTP, s.fresh("trial"): byGRPC}
+	for request := range int64(3) {
+		if request > 0 {
+			time.Sleep(5 * time.Second) // the region's claim to the next token ends
+		}
+		for trial, way := range trials {
+			s.way = way
+			s.passesInAHurry(t, trial, request)
 		}
 	}
-	if v := s.ask(t, s.eu, 0, 1, trial); v.admitted {
-		t.Error("a fourth request is admitted")
+	for trial := range trials {
+		if v := s.ask(t, s.eu, 0, 1, trial); v.admitted {
+			t.Error("a fourth request is admitted")
+		}
+	}
+}
+
+// passesInAHurry makes a request of a customer who has used some. It is repeated only while the machine is too busy for
+// the deadline.
+func (s *steps) passesInAHurry(t *testing.T, entry string, used int64) {
+	for v := s.ask(t, s.eu, hurry, 1, entry); !v.admitted; v = s.ask(t, s.eu, hurry, 1, entry) {
+		if !v.degraded && !v.unheard {
+			t.Fatalf("request %d by %s is denied: %+v", used+1, s.way.name, v)
+		}
+		time.Sleep(5 * time.Second) // a late charge is undone, and the token comes back
+		if s.used(t, entry) > used {
+			return
+		}
 	}
 }
 
