@@ -199,12 +199,13 @@ func TestK83EveryNumberIsWholeAndInRange(t *testing.T) {
 		d := enforce.Decision{Over: over, Retry: some("retry")}
 		style, longest := Full(), int64(0)
 		style.Epoch = rapid.Bool().Draw(t, "epoch")
-		for range rapid.IntRange(1, 3).Draw(t, "statuses") {
+		for i := range rapid.IntRange(1, 3).Draw(t, "statuses") {
+			rule := &rules.Rule{ID: "r" + strconv.Itoa(i)}
 			n := rapid.Uint32Range(1, math.MaxUint32).Draw(t, "requests")
 			per := rapid.Int64Range(1, 365*86400).Draw(t, "per")
 			longest = max(longest, per)
 			d.Statuses = append(d.Statuses, enforce.Status{
-				Over: over, Rule: &rules.Rule{ID: "r"}, Limit: limit("", n, time.Duration(per)*time.Second), Never: rapid.Bool().Draw(t, "never"),
+				Over: over, Rule: rule, Limit: limit("", n, time.Duration(per)*time.Second), Never: rapid.Bool().Draw(t, "never"),
 				Remaining: rapid.Uint32().Draw(t, "remaining"), Reset: some("reset"), Retry: some("retry"), Reason: enforce.LeaseEmpty,
 			})
 			if s := d.Statuses[len(d.Statuses)-1]; !s.Never {
