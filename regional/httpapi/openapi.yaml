@@ -262,6 +262,7 @@ components:
       type: integer
       format: int64
       minimum: 0
+      maximum: 18446744073709551615
       description: A cost. 0 only probes.
     Override:
       type: string
