@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -32,7 +33,8 @@ type Request struct {
 // Decision is the answer to a request.
 type Decision struct {
 	Allowed bool
-	// Reason is the agent's, like "no_rule" if nothing matched, or "no_agent".
+	// Reason is the agent's, like "no_rule" if nothing matched, or else "no_agent". It is "overloaded" if this process
+	// has no free file descriptor, which denies whatever Config.OnFailure says.
 	Reason string
 	Rule   string
 	// Remaining is nil if it is not known.
@@ -46,7 +48,7 @@ type Decision struct {
 	Header http.Header
 	// Reservation is what Settle takes. It contains the request's values: keep it from logs and customers.
 	Reservation string
-	// Failure is ErrNoAgent with its cause if Config.OnFailure has decided, and otherwise nil.
+	// Failure is ErrNoAgent with its cause if no agent has decided, and otherwise nil.
 	Failure error
 	// Unmatched has the positions of the descriptors that no rule matches, from 0.
 	Unmatched []int
@@ -134,10 +136,17 @@ func (c *Client) decide(ctx context.Context, question map[string]any, hold time.
 		return r.decision()
 	case !errors.Is(err, ErrNoAgent):
 		return Decision{}, err
+	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE): // a flood must not switch the limit off
+		return refusal("overloaded", err), nil
 	case c.cfg.OnFailure == Allow:
 		return Decision{Allowed: true, Reason: "no_agent", Header: http.Header{}, Failure: err}, nil
 	}
-	return Decision{Reason: "no_agent", RetryAfter: time.Second, Header: http.Header{"Retry-After": {"1"}}, Failure: err}, nil
+	return refusal("no_agent", err), nil
+}
+
+// refusal is the denial of a request that no agent has decided.
+func refusal(reason string, failure error) Decision {
+	return Decision{Reason: reason, RetryAfter: time.Second, Header: http.Header{"Retry-After": {"1"}}, Failure: failure}
 }
 
 func (r reply) decision() (Decision, error) {

@@ -7,8 +7,11 @@ import (
 	"errors"
 	"io"
 	"log"
+	"net"
 	"net/http"
+	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -65,6 +68,15 @@ func TestOnlyTheClientsOwnTimeoutFailsOpen(t *testing.T) {
 			t.Errorf("want one line for the outage, have %q", lines)
 		}
 	})
+}
+
+func TestAProcessWithoutFileDescriptorsDoesNotFailOpen(t *testing.T) {
+	c, _ := failingOpen(t, func(*http.Request) (int, string, error) {
+		return 0, "", &net.OpError{Op: "dial", Err: os.NewSyscallError("socket", syscall.EMFILE)}
+	})
+	if d, err := c.Check(t.Context(), Request{}); d.Allowed || d.Reason != "overloaded" || err != nil {
+		t.Errorf("have %+v, %v", d, err)
+	}
 }
 
 func FuzzDecision(f *testing.F) {
