@@ -87,8 +87,8 @@ func testNormalForms(t *testing.T, route string) {
 		}
 	}
 	for _, target := range []string{
-		"/", "/login/", "//login", "/a/./b/../c?d=/e#f", "/../..", "/%6Cogin", "/men%C3%BC", "/a%2Fb/", "/%252e", "/a%3Fb",
-		"https://shop.test:8443/a//b", "/a?next=http://b/c",
+		"/", "/login/", "//login", "/a/./b/../c?d=/e#f", "/../..", "/%6Cogin", "/men%C3%BC", "/a%2Fb/",
+		"/%252e", "/a%3Fb", "https://shop.test:8443/a//b", "/a?next=http://b/c",
 	} {
 		parsed, err := url.ParseRequestURI(strings.Split(target, "#")[0])
 		must(t, err)

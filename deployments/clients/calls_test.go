@@ -186,7 +186,8 @@ func (c caller) lists(t *testing.T) {
 	expect(t, "settle", r, r.Refunded == 700 && r.Charged == 0)
 	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{4, 5}, Overrides: []*string{new("70/hour"), nil}})
 	policies := r.Headers["ratelimit-policy"]
-	expect(t, "one override", r, r.Allowed && strings.Contains(policies, "q=70;") && strings.Contains(policies, "q=1000;"))
+	hasBoth := strings.Contains(policies, "q=70;") && strings.Contains(policies, "q=1000;")
+	expect(t, "one override", r, r.Allowed && hasBoth)
 	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{1}})
 	expect(t, "too few costs", r, strings.Contains(r.Invalid, "one for each descriptor"))
 	r = c.do(t, call{Word: "check", Descriptors: append(both, mine(t, "misspelt")...), Hits: 1})

@@ -93,7 +93,8 @@ func installPython(t *testing.T, dir string) project {
 func installNode(t *testing.T, dir string) project {
 	t.Helper()
 	source := t.TempDir()
-	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "tsconfig.cjs.json", "README.md", "eslint.config.js", source)
+	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "tsconfig.cjs.json", "README.md",
+		"eslint.config.js", source)
 	must(t, os.Symlink(tool(t, "node/node_modules"), filepath.Join(source, "node_modules")))
 	run(t, source, "npm", "run", "lint")
 	run(t, source, "npm", "pack", "--pack-destination", dir)
@@ -114,8 +115,8 @@ func installNode(t *testing.T, dir string) project {
 	run(t, dir, install...)
 	write(t, dir, "program.ts", read(t, "testdata/program.ts"))
 	write(t, dir, "scenes.cts", read(t, "testdata/scenes.cts"))
-	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node",
-		"program.ts", "scenes.cts")
+	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext",
+		"--types", "node", "program.ts", "scenes.cts")
 	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
 }
 

@@ -31,8 +31,8 @@ func startRegions(t *testing.T, documents ...string) (us, eu, api string) {
 	raft, coordinator := address(t), address(t)
 	api = address(t)
 	launch(t, dir, nil, "./quorate-coordinator", "--node", "n1", "--data-dir", "data", "--initial-cluster", "n1="+raft, "--rules", "rules",
-		"--regions", "eu=1,us=1", "--raft-addr", raft, "--grpc-addr", coordinator, "--admin-addr", address(t), "--raft-stall", "1m",
-		"--api-addr", api)
+		"--regions", "eu=1,us=1", "--raft-addr", raft, "--grpc-addr", coordinator,
+		"--admin-addr", address(t), "--raft-stall", "1m", "--api-addr", api)
 	agent := func(region string) string {
 		addr := address(t)
 		launch(t, dir, nil, "./quorate-agent", "--region", region, "--coordinators", coordinator, "--redis", redistest.Run(t).URL(),

@@ -129,7 +129,8 @@ func TestNoTypoIsFree(t *testing.T) {
 	t.Parallel()
 	post := planAgent(t)
 	a := post("check", `{"domain":"llm","descriptors":[{"Calls":"a"},{"calls":"a"},{"token":"a"}]}`)
-	a.want(t, "named", a.status == 200 && slices.Equal(a.Unmatched, []int{0, 2}) && a.has("X-RateLimit-Unmatched", "0, 2"))
+	a.want(t, "named", a.status == 200 && slices.Equal(a.Unmatched, []int{0, 2}))
+	a.want(t, "in a header field", a.has("X-RateLimit-Unmatched", "0, 2"))
 
 	for _, rest := range []string{
 		`{"org":"a","plan":"Pro"}]`, `{"plan":"pro"}]`, `{"staff":"a","more":"b"}]`,

@@ -97,7 +97,8 @@ func settlementOf(req enforce.Request, estimate, actual costs) (enforce.Request,
 	}
 	all := enforce.Request{Domain: req.Domain, AnyOrder: req.AnyOrder, Settle: true}
 	for i := range n {
-		one, err := enforce.Settlement(enforce.Request{Descriptors: req.Descriptors[i : i+1]}, estimate.of(i), actual.of(i))
+		alone := enforce.Request{Descriptors: req.Descriptors[i : i+1]}
+		one, err := enforce.Settlement(alone, estimate.of(i), actual.of(i))
 		if err != nil {
 			return req, err
 		}
