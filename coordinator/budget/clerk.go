@@ -140,6 +140,8 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.need(atOnce, line)
 	case charged && a.Cost != 0 && v.Room < v.Allowance/2:
 		c.need(atOnce, line)
+	case charged && a.Cost > 0 && mayWait(a, v):
+		c.need(bySweep, line)
 	case charged && a.Cost != 0:
 		c.need(soon, line)
 	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
@@ -148,6 +150,13 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})
 	}
 	return false
+}
+
+// mayWait reports whether nobody needs to know of a charge before the next sweep: the key has spent little of its allowance,
+// and little of a limit that is far from its end.
+func mayWait(a *Ask, v *Verdict) bool {
+	total, load := v.Terms.Total(a.Limit), v.Allowance-v.Room
+	return load <= min(v.Allowance/16, total/unbookedParts) && !nearsItsEnd(total-v.Used, total)
 }
 
 // mayBeLeft reports whether the limit may have what an ask needs, as far as the region knows.

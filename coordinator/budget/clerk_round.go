@@ -16,8 +16,10 @@ type pace int
 const (
 	// atOnce: somebody waits, or soon will.
 	atOnce pace = iota
-	// soon: there is something to book.
+	// soon: there is something to book that others should know of.
 	soon
+	// bySweep: there is something to book. All such lines share a round.
+	bySweep
 	paces
 )
 
@@ -27,7 +29,10 @@ const (
 	leastPause = 10 * millisecond
 	// A charge waits for its round for bookEvery, times the agents of the region, and for at most bookWithin.
 	bookEvery, bookWithin = 100 * millisecond, 500 * millisecond
-	// sweepEvery is how often all lines are looked at: the store may be empty, or another agent may have died before its round.
+	// sweepWithin is how long a charge waits at most for a sweep, which is a round of all lines that have something to book.
+	sweepWithin = quota.Second
+	// sweepEvery is the time between two sweeps without a reason: the store may be empty, or another agent may have died
+	// before its round.
 	sweepEvery = 2 * quota.Second
 	// retryAfter is the pause after a round that has failed.
 	retryAfter = 100 * millisecond
@@ -86,10 +91,13 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	c.mu.Lock()
 	force, wants := c.due[atOnce]|c.due[soon], c.wants
 	lines := force
-	if now >= c.schedule.sweep || c.outage.covers(All) {
-		lines, c.schedule.sweep = All, now+sweepEvery
+	if c.sweepIsDue(now) {
+		lines = All
+		c.schedule.sweep = now + sweepEvery
+		c.schedule.from[bySweep] = now + sweepWithin
 	}
-	c.due, c.wants = [paces]Set{}, map[quota.Key]Want{}
+	c.due = [paces]Set{bySweep: c.due[bySweep] &^ lines}
+	c.wants = map[quota.Key]Want{}
 	c.mu.Unlock()
 
 	var batches []Batch
@@ -117,6 +125,12 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	r.Read = c.outage.toRead(now, lines&^r.reached)
 	r.silent = lines &^ r.reached
 	return r, errors.Join(unsettled, err)
+}
+
+// sweepIsDue reports whether a round that begins now is one of all lines. The caller holds the lock.
+func (c *Clerk) sweepIsDue(now quota.Micros) bool {
+	chargesWait := c.due[bySweep] != 0 && now >= c.schedule.from[bySweep]
+	return chargesWait || now >= c.schedule.sweep || c.outage.covers(All)
 }
 
 func (c *Clerk) newID() uint64 { return cmp.Or(c.cfg.Rand(), 1) }
@@ -156,7 +170,10 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 	if broke != 0 { // the other lines have probably lost their data, too
 		c.schedule.sweep = now
 	}
-	c.schedule.from = [paces]quota.Micros{now + pause, now + max(pause, min(bookEvery*quota.Micros(c.cfg.Agents()), bookWithin))}
+	from := &c.schedule.from
+	from[atOnce] = now + pause
+	from[soon] = now + max(pause, min(bookEvery*quota.Micros(c.cfg.Agents()), bookWithin))
+	from[bySweep] = max(from[bySweep], from[atOnce])
 	return err
 }
 

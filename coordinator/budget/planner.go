@@ -21,7 +21,9 @@ type peer struct {
 	heard quota.Micros // when an agent that reaches the store has last called
 	// leaving says that the last agent that has called stops.
 	leaving bool
-	lines   [Shards]agenda
+	// told is when its lines with mere news were last due.
+	told  quota.Micros
+	lines [Shards]agenda
 }
 
 // agenda is what waits for the next batch of a line.
@@ -221,21 +223,6 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 	return hints
 }
 
-// spread makes the entries of a batch news for the other regions, and reviews their allowances.
-func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch) {
-	for _, r := range b.regions {
-		if pr := p.peer(r); r != from && !pr.silent(now) {
-			for _, e := range batch.Entries {
-				pr.lines[batch.Shard].news.add(e.Key)
-			}
-		}
-	}
-	for _, e := range batch.Entries {
-		p.claimNext(now, b, from, e)
-		p.review(now, b, e.Key)
-	}
-}
-
 // claimNext gives a region a claim to one more request, if an entry has left it none. The customer's next request will
 // probably come there, too.
 func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
@@ -276,8 +263,10 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 		switch {
 		case line.urgent || page.stale:
 			at = 0
-		case len(line.named)+len(line.news) > 0 || page.unconfirmed():
+		case len(line.named) > 0 || page.unconfirmed():
 			at = line.booked + tellEvery
+		case len(line.news) > 0: // all such lines share a round
+			at = pr.told + tellEvery
 		}
 		if line.nudged > 0 { // another agent is at it
 			at = max(at, line.nudged+PollFor)
@@ -287,6 +276,9 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 		} else {
 			wait = min(wait, at-now)
 		}
+	}
+	if due != 0 && now >= pr.told+tellEvery {
+		pr.told = now
 	}
 	return due, wait
 }

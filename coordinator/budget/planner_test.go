@@ -246,3 +246,47 @@ func TestARegionHasItsShareOfARecordBeforeTheFirstRequest(t *testing.T) {
 		}
 	}
 }
+
+// 150 requests a second from many customers in three regions, each far from their limit.
+func TestSmallChargesShareRounds(t *testing.T) {
+	const seconds = 10
+	w := newWorld(t, 1, limit(100_000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
+	w.pass(2 * quota.Second)
+	entries := 0
+	w.tamper = func(*Posting) { entries++ }
+	for i := range 150 * seconds {
+		w.sites[i%3].take(w.ask(1, user(fmt.Sprint(i%1000))))
+		w.pass(step * quota.Micros(1+i%3/2))
+	}
+	if entries > 5*seconds {
+		t.Errorf("have %d log entries in %d seconds, want at most 5 a second", entries, seconds)
+	}
+	w.pass(sweepWithin + 50*millisecond)
+	if used := w.books.Usage(w.ask(1, user("499")).Key).Used; used != tokens(2) {
+		t.Errorf("%v is booked after a sweep, want 2", used)
+	}
+}
+
+func TestOtherRegionsKnowWhatIsLeftWithinAPercent(t *testing.T) {
+	const total = 20_000
+	for _, algorithm := range []string{"fixed_window", "token_bucket"} {
+		w := newWorld(t, 1, limit(total, "day", "algorithm: "+algorithm), "ap", "eu", "us")
+		w.pass(2 * quota.Second)
+		look := w.ask(0, user("ann"))
+		for i := range 1500 {
+			w.sites[i%2].take(w.ask(13, user("ann")))
+			w.pass(4 * step)
+			if i%50 > 0 {
+				continue
+			}
+			if w.pass(2 * quota.Second); algorithm == "token_bucket" && i > 700 && i < 1000 {
+				w.skip(day / total * 13 * 50) // for a while, she uses what is refilled
+			}
+			used := w.books.Usage(look.Key).Used
+			lag := used - w.site("us").lines.Take(w.now, []Ask{look})[0].Used
+			if lag > tokens(total/100) || lag > quota.Token && used > tokens(total/10*9) {
+				t.Fatalf("%s: with %v used, another region lags by %v", algorithm, used, lag)
+			}
+		}
+	}
+}

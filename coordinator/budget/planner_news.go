@@ -1,0 +1,54 @@
+package budget
+
+import (
+	"math"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A region knows its own charges at once, and those of other regions when they matter. So what it says is left of a key
+// is exact for a customer who stays in one region, and in the last tenth of a limit. Otherwise it can be too high: by a
+// part that the leader has not told, and for a second by a part that each other region has not booked.
+const (
+	untoldParts   = 200
+	unbookedParts = 400
+)
+
+// nearsItsEnd reports whether so little is left of a limit that each charge matters.
+func nearsItsEnd(left, total quota.Tokens) bool { return left <= total/10 }
+
+// spread makes the entries of a batch that matter news for the other regions, and reviews their allowances.
+func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch) {
+	for _, e := range batch.Entries {
+		p.claimNext(now, b, from, e)
+		matters := b.mattersElsewhere(e)
+		for _, r := range b.regions {
+			if pr := p.peer(r); matters && r != from && !pr.silent(now) {
+				pr.lines[batch.Shard].news.add(e.Key)
+			}
+		}
+		if matters || e.Chosen > 0 || len(p.claims[e.Key]) > 0 {
+			p.review(now, b, e.Key)
+		}
+	}
+}
+
+// mattersElsewhere reports whether other regions should hear of an entry that is booked. They do each time that the use of
+// its key passes one of untoldParts marks.
+func (b *Books) mattersElsewhere(e Entry) bool {
+	a := b.account(e.Key)
+	if a == nil || a.limit == nil || e.Net <= 0 {
+		return true
+	}
+	left, total := b.left(a), a.funded()
+	if a.limit.Window > 0 || nearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots
+		return true
+	}
+	// A bucket can be used as fast as it is refilled. So its marks move on with the refill, as its hints do.
+	use := -float64(left)
+	if rate := a.capacity().Rate; !a.limit.InFixedWindows() && rate.Per > 0 {
+		use += float64(rate.Tokens) * float64(b.now) / float64(rate.Per)
+	}
+	apart := max(1, float64(total)/untoldParts)
+	return math.Floor(use/apart) != math.Floor((use-float64(e.Net))/apart)
+}
