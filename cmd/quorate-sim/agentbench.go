@@ -77,7 +77,8 @@ On a busy machine, use only the ratios.`,
 	f.IntVar(&o.rounds, "rounds", 3, "how often everything is measured")
 	f.DurationVar(&o.time, "time", time.Second, "how long one measurement of a workload takes")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server of this shell `COMMAND`; it gets its Redis in $REDIS and the port to open in $PORT")
-	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; with --system, of the agent that is last in the table; workloads then ignore --binaries")
+	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; "+
+		"with --system, of the agent that is last in the table; workloads then ignore --binaries")
 	f.StringVar(&o.binaries, "binaries", "", "run the quorate-agent and quorate-coordinator in this `DIR`")
 	o.jobs.addFlags(f)
 	output.AddFlag(c, f, &o.format)

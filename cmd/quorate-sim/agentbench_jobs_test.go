@@ -24,7 +24,8 @@ func TestBenchAgentRealJob(t *testing.T) {
 		t.Fatalf("want the one row, have %+v", have)
 	}
 	row := have.Jobs[0]
-	if row.WarmKeys != 500 || len(row.Rounds) != 1 || row.Rounds[0].Requests < row.Callers || row.Rounds[0].Unlimited > 0 {
+	answered := len(row.Rounds) == 1 && row.Rounds[0].Requests >= row.Callers && row.Rounds[0].Unlimited == 0
+	if row.WarmKeys != 500 || !answered {
 		t.Errorf("want a round after each customer has asked, have %+v", row)
 	}
 	parts := row.ServersUS + row.RedisUS + row.CoordinatorsUS

@@ -19,7 +19,8 @@ descriptors:
   rate_limit: {unit: minute, requests_per_unit: 6000}
 `
 
-// peerRules are Rules and jobRules for envoyproxy/ratelimit. It has one limit for a descriptor, so a customer takes two.
+// peerRules are Rules and jobRules for envoyproxy/ratelimit. It has one limit for a descriptor, so a customer
+// takes two.
 const peerRules = `
 domain: bench
 descriptors:
@@ -90,7 +91,9 @@ func jobs() []job {
 	peer := entrant{Peer, onePeer}
 	return []job{
 		{name: "real job", limits: rateAndBudget, callers: 150, entrants: []entrant{ours, peer}},
-		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: []entrant{ours, peer}},
+		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: []entrant{
+			ours, peer,
+		}},
 		{name: "rate alone", limits: rateAlone, callers: 150, entrants: []entrant{ours, peer}},
 		{name: "real job with records", limits: rateAndBudget, callers: 150, entrants: []entrant{
 			{Quorate, withRecords}, {"quorate, no records", inRegions}, peer,

@@ -28,7 +28,8 @@ type JobRound struct {
 	Requests  int `json:"requests"`
 	Denied    int `json:"denied"`
 	Unlimited int `json:"unlimited"` // the reply named no limit
-	// WithoutRedis counts the decisions that on_store_failure made, and Unbounded what a policy admitted beyond the limit.
+	// WithoutRedis counts the decisions that on_store_failure made, and Unbounded what a policy admitted beyond
+	// the limit.
 	WithoutRedis int `json:"without_redis"`
 	Unbounded    int `json:"unbounded"`
 }

@@ -31,7 +31,8 @@ func writeJobs(w io.Writer, rows []JobResult) {
 	head := "\nCPU for a request, as times that of another system in the same round\n\tmedian\tleast\tmost\t\n"
 	for _, x := range rows {
 		for _, r := range x.Ratios {
-			fmt.Fprintf(w, "%s%s, to %s\t%.2f\t%.2f\t%.2f\t%s\n", head, x.Job, r.To, r.Median, r.Least, r.Most, mark(r.Clean))
+			fmt.Fprintf(w, "%s%s, to %s\t%.2f\t%.2f\t%.2f\t%s\n",
+				head, x.Job, r.To, r.Median, r.Least, r.Most, mark(r.Clean))
 			head = ""
 		}
 	}

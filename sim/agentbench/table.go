@@ -18,15 +18,19 @@ type Report struct {
 	InProcess []Process   `json:"in_process"`
 }
 
+const legend = `
+CPU is the CPU time of one decision, of the server and of its Redis; its ratio is to the empty handler.
+To peer is decisions per CPU second divided by the peer's, as the median of the rounds' ratios.
+At half and at a tenth of a system's own best rate, each request is timed from when it was due.
+`
+
 // WriteTable draws the report.
 func (r Report) WriteTable(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintf(w, "commit %s, %s, %s, %s\nmedians of %d interleaved rounds: %s\n", r.Commit, r.Go, r.CPU, r.Date, r.Rounds, r.Command)
 	writeJobs(w, r.Jobs)
 	if len(r.Results) > 0 {
-		fmt.Fprint(w, "\nCPU is the CPU time of one decision, of the server and of its Redis; its ratio is to the empty handler.\n")
-		fmt.Fprint(w, "To peer is decisions per CPU second divided by the peer's, as the median of the rounds' ratios.\n")
-		fmt.Fprint(w, "At half and at a tenth of a system's own best rate, each request is timed from when it was due.\n")
+		fmt.Fprint(w, legend)
 	}
 	what := ""
 	for _, x := range r.Results {
