@@ -5,13 +5,17 @@
 //	    rpc.Server            raftnode.Node           ruleSync
 //	       │      Propose, Verify  │     ▲ SetRules      │
 //	       ▼           ┌───────────┴─────┴───────────────┘
-//	     term ─────────┤                   fsm.FSM ── ledger
-//	  (planner.Term)   └─ rounds ──────────▶ Apply
+//	     term ─────────┤                   fsm.FSM ─┬─ ledger: rates
+//	(planner.Term,     └─ entries ─────────▶ Apply  └─ budget.Books: budgets, customers, events
+//	 planner.Bookkeeper)
 //
 // When a node becomes leader, it first applies all entries of older terms, and commits an
 // entry with its address. Then it runs rounds: each asks the planner what to propose,
 // commits that as one entry, and tells the planner the outcome. Session renewals need no
 // entry, only a leadership check that began after the request arrived.
+//
+// Budgets take a path beside that one (books_keeper.go): each request of a region becomes a posting in the log, and is
+// answered from the books. Package internal/billing serves the calls about customers, and internal/webhook sends events.
 //
 // If a component fails, the whole node stops. Run returns when everything has stopped, and
 // a supervisor should start the process again.

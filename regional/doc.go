@@ -4,10 +4,10 @@
 //	Envoy ──gRPC──► envoyrls ─┐                  ┌─► redisbucket ──► the region's Redis
 //	                          ├─► enforce.Decide ┤
 //	client ─HTTP──► httpapi ──┘        │         └─► (away: local buckets)
-//	                                   ▼ demand
-//	                               agentloop ◄──uplink: gRPC stream──► coordinator
+//	                                   ▼ demand for rates, rounds that budgets need
+//	                               agentloop ◄──uplink: gRPC──► coordinator
 //	                                   │
-//	                                   └─► sessions, leases, rules ──► the region's Redis
+//	                                   └─► sessions, leases, allowances, rules ──► the region's Redis
 //
 // Any number of agents share one region's Redis; none is special. An agent is
 // ready once it has rules, from the coordinator or as the region's Redis kept

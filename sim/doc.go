@@ -1,12 +1,16 @@
-// Package sim runs the production packages ledger, planner, agentloop, lease, demand, enforce and
-// bucket in one goroutine over virtual time. The log, the network, the regional stores and the clocks
+// Package sim runs the production packages ledger, budget, planner, agentloop, lease, demand, enforce and
+// bucket over virtual time, one step at a time. The log, the network, the regional stores and the clocks
 // are simulated. An auditor checks that the admitted requests keep the Bound.
 //
-//	workload ──► agent: enforce ──► store: bucket        check: auditor
-//	               │  agentloop, demand                    ▲   ▲
-//	             netsim                            admissions  every entry
-//	               │                                           │
-//	             leader: planner, ledger ──► replog ──► truth: ledger
+//	workload ──► agent: enforce, clerk ──► store: bucket, lines      check: auditor
+//	               │  agentloop, demand                                ▲   ▲
+//	             netsim                                        admissions  every entry
+//	               │                                                       │
+//	             leader: planners ───────────────► replog ──► truth: ledger, books
+//
+// In worlds with budgets, calls of the store take time, overlap, and can be answered late or never. Callers have
+// deadlines, and agents also stop gracefully. There, two more promises are checked: nobody pays for a denied request or
+// twice for one, and nobody is denied because of a denied request.
 //
 // A Plan describes a run: regions, rules, load, faults. The same plan and seed give the same run,
 // event by event. Swarm draws plans from seeds; package scenario reads one from a file. Run returns

@@ -5,10 +5,11 @@
 // allowance. It reports what it has spent. The coordinators book that, run the limit's algorithm, and renew the allowance.
 // A limit is only a number to compare with, so an edit, a new region or a lost Redis cannot destroy tokens.
 //
-//	request ─► Clerk ─► Store (Lines, or Redis)        Planner ─► Posting ─► log ─► Books
-//	             │   Seal: open becomes a Batch           ▲                           │
-//	             └──────────────── Request ───────────────┘                           │
-//	             ◄──────────────── Response: for each Batch an Answer ◄───────────────┘
+//	request ─► Store (Lines, or Redis)                 Planner ─► Posting ─► log ─► Books
+//	             │ verdicts    ▲ Seal, Apply              ▲                           │
+//	             └─────────► Clerk ─────── Request ───────┘                           │
+//	                           ▲                                                      │
+//	                           └────────── Response: for each Batch an Answer ────────┘
 //
 // Keys are hashed into 64 shards. A line is one shard of one region, and lines are independent. A line's table has a default
 // allowance for each class of keys (a limit of a rule), and exceptions for single keys. A round is a batch and its answer.
@@ -52,6 +53,13 @@
 //	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once (customer*.go).
 //	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
 //	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
+//
+// # Where things are
+//
+//	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo
+//	lines.go     the store in memory, which is the reference for Redis
+//	planner*.go  the leader's side: which allowances to wish for, and which hints to send
+//	the rest     the books, which every coordinator has; begin with books.go and booking.go
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.

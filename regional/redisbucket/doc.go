@@ -2,7 +2,7 @@
 // the stores that packages enforce and uplink need. What the promise needs of Redis is in
 // docs/design.md.
 //
-// A decision costs at most one script call, in a cluster one for each partition that its keys are
+// A decision on rates and budgets costs one script call, in a cluster one for each partition that its keys are
 // in. Decisions that arrive while the server works on others share the next call (see lane). A
 // script is a row of files in scripts/, which scripts.go lists; begin with take.lua. The scripts compute
 // the same as package bucket, to the micro-token; a test compares the two on random histories.
@@ -35,8 +35,8 @@
 //     the replication id is not the one under which the data was written, a new incarnation begins.
 //     A new replication id of a server that was never a replica does not count.
 //     Where these ids are hidden, a new incarnation begins when an agent misses its own writes.
-//   - A script is sent once. If the reply does not come, its outcome is unknown and counts as spent.
-//     Only after NOSCRIPT, which means that nothing ran, it is sent again.
+//   - A script is sent once. If the reply does not come, its rates count as spent, and its receipt says what it has
+//     charged to budgets (stray.go). Only after NOSCRIPT, which means that nothing ran, it is sent again.
 //   - Time is the server's TIME; no caller can pass one. If it is behind what the region has seen by
 //     more than bucket.MaxBehind, a new incarnation begins at the time it shows.
 //   - Every key that a script touches is passed in KEYS.
@@ -63,8 +63,10 @@
 //	                        order of their first charge; #count; #places, against budget.MaxOpen
 //	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
 //	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only.
-//	                        A customer's terms follow as " own limit burst balance anchor"; then it lives for years
+//	                        A customer's terms follow as " own limit burst balance anchor", and " start end"
+//	                        if their period is not the rule's; then it lives for years
 //	<line>:added:<id>       string with a lifetime: when Add has added this batch
+//	<prefix>call:<lane>:... string with a lifetime: the receipt of a call that has charged budgets, see stray.go
 //	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each
 //	                        partition: see budget_carry_over.go
 //
@@ -72,9 +74,9 @@
 // HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
 // deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
 //
-// Requests on budgets have lanes of their own. A call reads each line and each entry once, and equal
-// requests cost it as much as one. In a cluster a request with keys in several lines charges them one
-// after the other; if one denies, those before it are refunded.
+// The script that takes rates judges a request's budgets before it charges anything (budget_take.lua). A call reads
+// each line and each entry once, and equal requests cost it as much as one. A line whose exceptions were evicted begins
+// anew after its next batch.
 //
 // # Sentinels
 //
@@ -119,15 +121,16 @@
 //     Deadlines are written with the lower bound, and times at which a refill began with the upper
 //     one. If a bound changes by more than 250 ms, a clock has jumped, and the session is dropped.
 //
-// Each partition has its own lane. So requests for one partition share its next script call, and a
-// node that does not answer delays no requests for other nodes.
+// Each node has its own lane, which sends the calls of all its partitions in one pipeline (cluster_send.go). So a node
+// that does not answer delays no requests for other nodes.
 //
 // In a cluster nothing is prefetched. A partition's incarnation may end while agents are connected
 // to all other partitions and notice nothing. So when the region's next incarnation begins, nobody
 // knows how long agents still use tokens that they prefetched from that partition.
 //
 // All limits of one descriptor are in one partition. A request with keys in several partitions
-// charges them one after the other, each in its lane. If one denies, the others are refunded. The
+// charges them one after the other, and first those that are known to deny (cluster_take.go). If one denies,
+// those before it are undone: budgets by a budget.Stray, and rates by a refund. The
 // refund (refund.lua) is refused if the incarnation, the configuration or the lease's epoch has
 // changed, and it leaves out what the bucket gained only because it was charged. So the level and
 // all open refunds together behave like one bucket of the same rate and burst, and the Bound holds.
