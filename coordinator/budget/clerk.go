@@ -17,6 +17,7 @@ type Clerk struct {
 	due      [paces]Set // lines that need a round, by how soon
 	wants    map[quota.Key]Want
 	refusals map[quota.Key]refusal
+	denials  denials
 	outage   outage
 	strays   []stray // that are not undone yet, the oldest first
 	handed   []Batch // that the leader has not taken yet
@@ -76,7 +77,7 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 	if cfg.Waived == nil {
 		cfg.Waived = func(int) {}
 	}
-	return &Clerk{cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}}
+	return &Clerk{cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}, denials: denials{}}
 }
 
 // Take charges all asks or none. ok is false if the store is away: then Alone decides. The store may have charged the asks
@@ -135,6 +136,9 @@ func linesOf(asks []Ask) (lines Set) {
 // follow schedules the round that a verdict calls for. It reports whether that round may make room for an ask that has none.
 func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (coming bool) {
 	line := Only(ShardOf(a.Key))
+	if charged && a.Notify && a.Cost > 0 { // the next denial may follow a top-up
+		delete(c.denials, a.Key)
+	}
 	switch {
 	case v.Crowded:
 		c.need(atOnce, line)
@@ -145,7 +149,13 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	case charged && a.Cost != 0:
 		c.need(soon, line)
 	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
-		return c.want(atOnce, Want{Key: a.Key, Least: a.Need, Total: max(a.Need, a.Cost), Chosen: a.Chosen})
+		w := Want{Key: a.Key, Least: a.Need, Total: max(a.Need, a.Cost), Chosen: a.Chosen}
+		if a.Notify {
+			w.Denied = a.Need
+		}
+		return c.want(atOnce, w)
+	case !v.Fits && c.denials.isNews(now, a):
+		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen, Denied: a.Need})
 	case v.Age >= hintAge:
 		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})
 	}
@@ -187,6 +197,7 @@ func (c *Clerk) want(p pace, w Want) bool {
 		w.Least = old.Least
 	}
 	w.Total = add(w.Total, old.Total)
+	w.Denied = max(w.Denied, old.Denied)
 	c.wants[w.Key] = w
 	c.need(p, Only(ShardOf(w.Key)))
 	return true

@@ -121,7 +121,7 @@ func (b *Books) refuse(denied Entry) {
 // denials returns Booking.Denied for the entries and the wants of a batch.
 func (b *Books) denials(entries []Entry, wants []Want) (denied []Entry) {
 	for _, w := range wants {
-		need := max(w.Least, w.Denied)
+		need := w.Denied
 		if need == 0 {
 			continue
 		}

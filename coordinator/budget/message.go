@@ -67,7 +67,7 @@ type Want struct {
 	// Least is what the smallest of them needs, and Total what all do. Both are 0 to ask only for a hint.
 	Least, Total quota.Tokens
 	Chosen       quota.Tokens // as in Entry
-	// Denied is what a request needed that did not wait, because the budget seems to be spent. It is 0 for none.
+	// Denied is what a request needed that is denied if the budget is spent. It is 0 if that would be no event.
 	Denied quota.Tokens
 }
 

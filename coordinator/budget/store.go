@@ -39,6 +39,8 @@ type Ask struct {
 	Expires quota.Micros
 	// Aside is the key's load in the memory of the agent that asks. It counts against the allowance, too: see Clerk.Prepare.
 	Aside quota.Tokens
+	// Notify says that the leader is to be told if the budget is spent. Stores ignore it.
+	Notify bool
 }
 
 // Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier asks for the key.

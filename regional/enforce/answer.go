@@ -39,7 +39,8 @@ func answer(t *task, into *Decision) {
 			s.Delay = delayOf(c)
 			d.Delay = max(d.Delay, s.Delay)
 		}
-		if passes && !paid(c) {
+		s.Billed = c.billed
+		if passes && !paid(c) && !c.billed {
 			s.Waived = max(0, c.cost)
 		}
 		if !passes && s.Denies() {

@@ -10,6 +10,7 @@ import (
 
 // ask is the stage that takes the tokens of the enforced rules.
 func ask(ctx context.Context, t *task) stage {
+	t.dateRefunds(ctx)
 	var end ending
 	end, t.err = takeOrCount(ctx, t, &t.enforced)
 	switch {

@@ -38,6 +38,10 @@ type Clerk interface {
 type account struct {
 	limit  *rules.Limit
 	chosen quota.Tokens // as in budget.Entry
+	// reserved is the time of the reservation whose refund is late, and 0 for all other costs.
+	reserved quota.Micros
+	// shadow says that the budget counts all that is served.
+	shadow bool
 	budget.Outcome
 }
 
@@ -78,6 +82,13 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	if policy == bucket.Allowed && b.Need <= l.Burst { // above the rule's number, only an allowance can speak for a customer
 		b.Need, b.Most = 0, quota.MaxTokens
 	}
+	if ac.shadow {
+		b.Most = quota.MaxTokens
+	}
+	if ac.reserved != 0 && a.Cost < 0 {
+		b.Key = budget.LateKey(b.Key, ac.reserved)
+	}
+	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
 	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	return b
 }
@@ -87,6 +98,12 @@ func (ac *account) hear(o budget.Outcome, policy bucket.Holding) bucket.Verdict 
 	if policy == bucket.Denied {
 		o.Fits = false
 		o.Coming = false
+	}
+	if ac.reserved != 0 && ac.Verdict != (budget.Verdict{}) { // o is about the late key, the look about the customer
+		looked := ac.Verdict
+		looked.Fits = o.Fits
+		looked.Uncharged = o.Uncharged
+		o.Verdict = looked
 	}
 	ac.Outcome = o
 	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Level: o.Room, Uncharged: o.Uncharged}
@@ -120,6 +137,9 @@ func (t *task) takeWithBudgets(ctx context.Context, s *step, take Take) (res Tak
 		take.Budgets[i] = b.item.account.ask(&b.ask, b.policy)
 		if b.policy == bucket.Denied {
 			take.Budgets[i].Need = neverEnough
+		}
+		if b.item.account.shadow && !t.isServed() {
+			take.Budgets[i].Cost = 0
 		}
 	}
 	if slices.ContainsFunc(s.items, (*item).outlivesCaller) {

@@ -66,6 +66,11 @@ func (ac *account) withTerms(asked *question) *question {
 		q.window = q.limit.WindowAt(now)
 		q.left = q.window.End - now
 	}
+	now := q.window.End - q.left
+	if own, running := ac.ownPeriod(now); running {
+		q.window = own
+		q.left = own.End - now
+	}
 	return &q
 }
 

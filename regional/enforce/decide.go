@@ -88,6 +88,7 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 		case stageFallBack:
 			next = fallBack(ctx, t)
 		case stageAnswer:
+			t.chargeServed(ctx)
 			if answer(t, into); into.Prefetched {
 				t.snap.repeats.keep(t)
 			}
@@ -136,6 +137,8 @@ func (t *task) planBy(s *snapshot) {
 	t.snap = s
 	makePlan(t.e, s, t.now, &t.req, &t.plan)
 	t.outcome.reset(&t.plan)
+	t.markShadows()
+	t.assumeLateRefunds()
 }
 
 // degrade says that the fallback answers. It decides by the newest rules.

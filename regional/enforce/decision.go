@@ -25,6 +25,9 @@ type Request struct {
 	// Settle says that the costs are already spent. They are charged whatever the buckets hold, and
 	// nothing is denied. max_debt of a limit bounds what it charges. See Settlement.
 	Settle bool
+	// Reserved is the Unix time at which the estimate was admitted that this request settles, or 0. With it, a refund
+	// for a budget's period that has closed makes no room in the next one.
+	Reserved quota.Micros
 }
 
 // Descriptor is one list of entries to be counted.
@@ -133,6 +136,8 @@ type Status struct {
 	Spared bool
 	// Shadowed says that a shadow rule would have denied.
 	Shadowed bool
+	// Billed says that the rule's budgets are charged although it would have denied, because shadow mode has served it.
+	Billed bool
 	// Never says that the cost can never fit the limit, however long one waits.
 	Never bool
 	// TooLarge says that the region's part of the limit cannot hold the cost now. So waiting helps only if
@@ -178,7 +183,9 @@ type Status struct {
 func (s *Status) Denies() bool { return s.Over && !s.Spared }
 
 // Charged reports whether an admitted request has paid for this descriptor. If not, there is nothing to settle.
-func (s *Status) Charged() bool { return s.Limit != nil && !s.Over && !s.Shadowed && s.Waived == 0 }
+func (s *Status) Charged() bool {
+	return s.Billed || s.Limit != nil && !s.Over && !s.Shadowed && s.Waived == 0
+}
 
 // Decision is the answer to a request.
 type Decision struct {

@@ -46,6 +46,7 @@ type count struct {
 	*claim
 	items         []item
 	charged       bool
+	billed        bool // shadow mode has served it, and only its budgets are charged
 	spentInRegion bool // the looks at other agents show that the cost is already spent
 }
 

@@ -12,7 +12,9 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -29,6 +31,8 @@ type reservation struct {
 	Estimates []uint64 `json:"es,omitempty"`
 	// Waived has bit i set if descriptor i was admitted without a charge. There are at most maxEntries descriptors.
 	Waived uint64 `json:"w,omitempty"`
+	// At is the Unix time in microseconds at which the check was admitted. It is 0 in the ids of release 0.2.0.
+	At quota.Micros `json:"t,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
 	Request json.RawMessage `json:"q"`
 }
@@ -62,7 +66,8 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 		fields["override"] = override
 	}
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0), Waived: math.MaxUint64}
-	r.Request, _ = json.Marshal(fields) // it has only text
+	r.At = quota.Micros(time.Now().UnixMicro()) // so that the id has its whole length
+	r.Request, _ = json.Marshal(fields)         // it has only text
 	if estimates.differ() {
 		r.Estimates = estimates.values
 	}
@@ -87,8 +92,9 @@ func overrideField(descriptors []enforce.Descriptor) any {
 	return list[0]
 }
 
-// admitted notes which descriptors d has not charged.
+// admitted notes the time, and which descriptors d has not charged.
 func (r *reservation) admitted(d enforce.Decision) {
+	r.At = quota.Micros(time.Now().UnixMicro())
 	r.Waived = 0
 	for i := range d.Statuses {
 		if !d.Statuses[i].Charged() {
@@ -131,6 +137,7 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 		estimate = costs{values: r.Estimates, isList: true}
 	}
 	req, err := settlementOf(req, estimate, actual)
+	req.Reserved = r.At
 	for i := range req.Descriptors {
 		if r.Waived&(1<<i) != 0 {
 			req.Descriptors[i].Hits, req.Descriptors[i].Refund = new(uint64), false

@@ -34,6 +34,10 @@ func TestAReservationSettlesWhatItsCheckAsked(t *testing.T) {
 		}
 		w := post(r, "/v1/settle", `{"actual":12,"reservation":"`+a.Reservation+`"}`, idempotencyKey, "ignored")
 		post(byNumbers, "/v1/settle", `{"actual":12,"estimate":`+estimate+`,`+request+`}`)
+		if r.last.Reserved == 0 {
+			t.Errorf("estimate %s: the settlement lacks the time of its reservation", estimate)
+		}
+		byNumbers.last.Reserved = r.last.Reserved
 		if w.Code != http.StatusOK || !reflect.DeepEqual(r.last, byNumbers.last) || ids[r.id] || byNumbers.id != "" {
 			t.Errorf("estimate %s: have %d %s for %+v as %q, want %+v", estimate, w.Code, w.Body, r.last, r.id, byNumbers.last)
 		}

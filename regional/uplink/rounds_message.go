@@ -18,6 +18,7 @@ func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookReque
 	for _, w := range r.Wants {
 		m.Wants = append(m.Wants, &quoratev1.Want{
 			Key: []byte(w.Key), LeastMicrotokens: int64(w.Least), TotalMicrotokens: int64(w.Total), ChosenMicrotokens: int64(w.Chosen),
+			DeniedMicrotokens: int64(w.Denied),
 		})
 	}
 	return m
@@ -87,6 +88,10 @@ func (d *decoder) terms(m *quoratev1.HintTerms) budget.Terms {
 		Burst:   quota.Tokens(d.within("burst_microtokens", m.GetBurstMicrotokens(), 0, quota.MaxTokens)),
 		Balance: quota.Tokens(d.within("balance_microtokens", m.GetBalanceMicrotokens(), 0, quota.MaxTokens)),
 		Anchor:  rules.Date(m.GetAnchor()),
+		Period: rules.Window{
+			Start: quota.Micros(d.within("period_start_us", m.GetPeriodStartUs(), 0, quota.MaxTokens)),
+			End:   quota.Micros(d.within("period_end_us", m.GetPeriodEndUs(), 0, quota.MaxTokens)),
+		},
 	}
 }
 

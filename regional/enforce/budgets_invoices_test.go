@@ -1,0 +1,102 @@
+package enforce
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/lease"
+)
+
+const invoicedRules = `domain: api
+descriptors:
+  - {key: user, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, notify_at: [900%]}}}
+  - {key: banned, rate_limit: {unit: second, requests_per_unit: 0}}
+  - key: metered
+    shadow_mode: true
+    rate_limits:
+    - {name: plan, unit: month, requests_per_unit: 20, quota: {algorithm: fixed_window, cold_start_wait: 0s}}
+    - {name: slow, unit: hour, requests_per_unit: 5, quota: {cold_start_wait: 0s}}
+`
+
+// newInvoicedWorld returns a world in a cluster of quota.InvoiceVersion.
+func newInvoicedWorld(t *testing.T) *budgetWorld {
+	w := newBudgetWorld(t)
+	c := quota.Config{
+		Version: 3, Sources: []quota.Source{{Name: "rules.yaml", Text: invoicedRules}}, Shares: w.shares,
+		Budgets: true, Cluster: quota.InvoiceVersion,
+	}
+	blob, err := lease.Encode(c, "eu", w.e.Adoption())
+	if err := errors.Join(err, w.store.Adopt(w.time(), "i1", c.Version, blob)); err != nil {
+		t.Fatal(err)
+	}
+	w.read()
+	w.books.Follow(budget.Config{
+		Version: 3, RulesVersion: 2, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"}, Cluster: c.Cluster,
+	})
+	w.clerk.Nudge(budget.All)
+	w.book()
+	return w
+}
+
+// settleReserved settles an estimate that was admitted at some time.
+func (w *budgetWorld) settleReserved(entries string, reserved quota.Micros, estimate, actual uint64) Decision {
+	w.t.Helper()
+	req, _ := Settlement(Request{Domain: "api", Descriptors: []Descriptor{d(entries)}}, estimate, actual)
+	req.Reserved = reserved
+	dec, err := w.e.Decide(context.Background(), w.now, req)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return dec
+}
+
+func TestOnlyARefundOfTheRunningPeriodFreesRoom(t *testing.T) {
+	w := newInvoicedWorld(t)
+	before := w.wall()
+	w.decide(80, d("user=ann"))
+	w.book()
+	w.amend(budget.Change{Key: "api|user=ann", Renewal: "invoice-1"})
+	after := w.wall()
+	w.wantStatus(w.decide(90, d("user=ann")), false, WithinLease, 910)
+	w.wantStatus(w.settleReserved("user=ann", before, 80, 10), false, WithinLease, 910)
+	w.wantStatus(w.settleReserved("user=ann", after, 90, 60), false, WithinLease, 940)
+	w.wantUsed("api|user=ann", 60)
+	if have := w.books.Usage("api|user=ann").Customer.Corrections; len(have) != 1 || have[0].Refunded != quota.Whole(70) {
+		t.Errorf("have the corrections %+v", have)
+	}
+}
+
+func TestShadowModeChargesWhatIsServed(t *testing.T) {
+	w := newInvoicedWorld(t)
+	const account = "api|metered=ann#plan"
+	for range 10 {
+		if dec := w.decide(4, d("metered=ann")); dec.Over || !dec.Statuses[0].Charged() {
+			t.Fatalf("have %+v", dec)
+		}
+	}
+	w.wantUsed(account, 40)
+	w.decide(1, d("metered=bob"), d("banned=yes"))
+	w.wantUsed("api|metered=bob#plan", 0)
+	w.fail = ErrStoreDown
+	w.decide(7, d("metered=ann"))
+	w.fail = nil
+	w.now += time.Second
+	w.wantUsed(account, 47)
+}
+
+func TestADenialBecomesOneEvent(t *testing.T) {
+	w := newInvoicedWorld(t)
+	w.decide(900, d("user=ann"))
+	for range 3 {
+		w.book()
+		w.decide(300, d("user=ann"))
+		w.now += 3 * time.Second
+	}
+	if have := w.books.Queue().Events; len(have) != 1 || have[0].Needed != quota.Whole(300) {
+		t.Errorf("have the events %+v", have)
+	}
+}
