@@ -179,11 +179,22 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	if away := p.GetAwayAtEnd(); len(away) > 0 {
 		notes = append(notes, "Away when it ended: "+strings.Join(away, ", ")+". Some use from there is charged in a later period.")
 	}
+	if p.GetShortened() {
+		notes = append(notes, "A restore has lost a part of its use.")
+	}
+	for _, x := range p.GetCorrections() {
+		notes = append(notes, "Corrects the period from "+x.GetPeriodStart().AsTime().Format("2 Jan 2006")+": "+
+			number(x.GetRefunded())+" refunded, "+number(x.GetToBalance())+" of it to the balance.")
+	}
 	if end.Year() != start.Year() {
 		layout += " 2006"
 	}
+	when := start.Format(layout+at) + " – " + end.Format("2 Jan 2006"+at)
+	if p.GetEnd() == nil {
+		when = "since " + start.Format("2 Jan 2006")
+	}
 	return period{
-		When: start.Format(layout+at) + " – " + end.Format("2 Jan 2006"+at), Note: strings.Join(notes, " "),
+		When: when, Note: strings.Join(notes, " "),
 		Limit: number(p.GetLimit()), Charged: number(math.Ceil(p.GetCharged())), FromBalance: number(math.Ceil(p.GetFromBalance())),
 		Used: round((p.GetCharged() - p.GetFromBalance()) / max(p.GetLimit(), 1)),
 	}
@@ -199,6 +210,8 @@ func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
 			what = []string{"Changed the record"}
 		}
 		switch {
+		case e.GetRenewalId() != "":
+			what = append([]string{"Began a new period (" + e.GetRenewalId() + ")"}, what...)
 		case e.GetTopUp() > 0:
 			what = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
 		case e.GetTopUpId() != "":
@@ -244,6 +257,9 @@ func sayTermsChange(before, e *quoratev1.CustomerEdit) (lines []string) {
 func sayAnchor(date string) string {
 	if t, err := time.Parse(time.DateOnly, date); err == nil {
 		return t.Format("2 Jan 2006")
+	}
+	if t, err := time.Parse("2006-01-02T15:04:05", date); err == nil {
+		return t.Format("2 Jan 2006, 15:04")
 	}
 	return date
 }
