@@ -184,7 +184,7 @@ func (w *World) tracePosting(p *budget.Posting, booked budget.Set) {
 
 // finishBudgets has the checker judge the run.
 func (w *World) finishBudgets() {
-	if b := w.budgets; b != nil {
+	if b := w.budgets; b != nil && b.check != nil {
 		var lost int
 		if b.overshoot, lost = b.check.Finish(); lost > 0 {
 			w.counts["charges lost by a fault"] += lost

@@ -164,5 +164,5 @@ func (l *leader) skipsTick() bool {
 	const claims, rarely = 3 * budget.TickEvery, 600 * quota.Second
 	k, now := l.books, l.w.loop.Now()
 	claimsEnd := k.ticked < k.wanted+claims && (now >= k.wanted+claims || now >= k.ticked+rarely/10)
-	return l.w.budgets.check == nil && !claimsEnd && now < k.ticked+rarely
+	return l.w.budgets.check == nil && l.w.company == nil && !claimsEnd && now < k.ticked+rarely
 }

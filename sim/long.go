@@ -34,6 +34,9 @@ func Draw(seed uint64) Plan {
 	if hasBudgets(seed) {
 		return budgetWorld(seed)
 	}
+	if hasCompany(seed) {
+		return companyWorld(seed)
+	}
 	switch seed % halfEvery {
 	case 3:
 		return newUsers(seed)

@@ -107,6 +107,8 @@ func (r Report) Broken() bool { return len(r.Violations) > 0 }
 //	Exact     With Plan.Explore, after healing: each customer can spend what a central limiter with
 //	          the same bookings has left, and no more. A region that is cut off keeps only what it
 //	          holds from the others, and serves its share of each window.
+//
+// With Plan.Company, package invoicecheck has the promises Tile, Bill, Close, Fund and Tell.
 func Run(p Plan, seed uint64) (Report, error) { return Trace(p, seed, nil) }
 
 // Trace does the same as Run and passes each event to trace as a line.
@@ -126,6 +128,7 @@ func (w *World) run() Report {
 		w.budgets.explorer.checkExact()
 		w.budgets.explorer.checkVisits()
 	}
+	w.company.finish()
 	w.finishBudgets()
 	return w.report()
 }

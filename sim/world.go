@@ -41,6 +41,7 @@ type World struct {
 	keys    []*key
 	audit   *audit
 	budgets *budgets // nil if leases serve all limits
+	company *company // nil without Plan.Company
 	edits   int
 	raised  bool   // the limit of the first key was raised for a time
 	streams uint64 // number of loads that have begun
@@ -107,6 +108,9 @@ func newWorld(p Plan, seed uint64) (*World, error) {
 		}
 		w.explore()
 	}
+	if p.Company {
+		w.openCompany()
+	}
 	w.schedule()
 	return w, nil
 }
@@ -155,7 +159,9 @@ func assemble(p Plan, seed uint64) (*World, error) {
 
 // schedule queues everything that happens to the world.
 func (w *World) schedule() {
-	w.sample()
+	if len(w.keys) > 0 {
+		w.sample()
+	}
 	for _, e := range w.plan.Events {
 		w.loop.At(e.At, func() { w.happen(e) })
 	}
@@ -310,7 +316,9 @@ func (w *World) committed(index uint64, b ledger.Batch) {
 			return
 		}
 	}
-	w.audit.entry(b, w.apply(index, b))
+	res := w.apply(index, b)
+	w.audit.entry(b, res)
+	w.company.applied(b, res)
 	if w.witness != nil {
 		w.witness.applied()
 	}

@@ -198,8 +198,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R10: the time of the books follows a leader whose clock is behind.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "	b.now = max(b.now, now)\n",
-			New:  "	if now > 0 {\n		b.now = now\n	}\n",
+			Old:  "	b.now = max(b.now, p.Now)\n",
+			New:  "	if p.Now > 0 {\n		b.now = p.Now\n	}\n",
 		}},
 	}, {
 		Name:   "leader-far-ahead-is-believed",

@@ -80,7 +80,8 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 		}
 	} else {
 		var trace Trace
-		trace, err = h.sweep(ctx, dir, edits, "-budgets="+strconv.FormatBool(m.ofBudgets()))
+		trace, err = h.sweep(ctx, dir, edits,
+			"-budgets="+strconv.FormatBool(m.ofBudgets()), "-companies="+strconv.FormatBool(m.ofCompanies()))
 		f.Found, f.Checker, f.Seeds = trace.Promise != "", trace.Promise, int(trace.Seed)
 	}
 	if err != nil {

@@ -66,10 +66,15 @@ func (m Mutant) ofBudgets() bool {
 	return slices.ContainsFunc(slices.Concat(budgetMutants, stepMutants), func(o Mutant) bool { return o.Name == m.Name })
 }
 
+// ofCompanies reports whether only worlds with a company can find the mutant.
+func (m Mutant) ofCompanies() bool {
+	return slices.ContainsFunc(invoiceMutants, func(o Mutant) bool { return o.Name == m.Name })
+}
+
 // All returns every mutant, grouped by the rules that they break.
 func All() []Mutant {
 	var all []Mutant
-	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, adapterMutants} {
+	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants} {
 		all = append(all, some...)
 	}
 	return all

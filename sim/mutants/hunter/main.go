@@ -18,18 +18,19 @@ func main() {
 	first := flag.Uint64("first", 1, "the first seed")
 	seeds := flag.Int("seeds", 1, "the number of seeds at most")
 	budgets := flag.Bool("budgets", false, "leave out the worlds without budgets")
+	companies := flag.Bool("companies", false, "leave out the worlds without a company")
 	flag.Parse()
 	debug.SetGCPercent(1000) // a world keeps little memory, and allocates much
-	if err := run(*first, *seeds, *budgets); err != nil {
+	if err := run(*first, *seeds, *budgets, *companies); err != nil {
 		fmt.Fprintln(os.Stderr, "hunter:", err)
 		os.Exit(1)
 	}
 }
 
-func run(first uint64, seeds int, budgets bool) error {
+func run(first uint64, seeds int, budgets, companies bool) error {
 	draw := func(seed uint64) sim.Plan {
 		p := sim.Draw(seed)
-		if budgets && !p.Explore {
+		if budgets && !p.Explore || companies && !p.Company {
 			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
 		}
 		return p

@@ -1,0 +1,30 @@
+package sim
+
+import (
+	"flag"
+	"testing"
+)
+
+var companies = flag.Int("companies", 20, "the number of worlds in TestCompaniesGetRightInvoices")
+
+func TestCompaniesGetRightInvoices(t *testing.T) {
+	t.Parallel()
+	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: *companies, Plan: companyWorld})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range s.Failed {
+		t.Errorf("seed %d: %+v", r.Seed, r.Violations[0])
+	}
+	for _, state := range companyStates {
+		if s.Sometimes[state]+s.Faults[state] == 0 {
+			t.Errorf("no world has had %s", state)
+		}
+	}
+	t.Log(s.Violations, "worlds have broken a promise")
+}
+
+var companyStates = []string{
+	"events of the type period.ended", "events of the type threshold.reached", "events of the type customer.refused",
+	"periods with corrections", "restores of a company", "companies whose every request is booked",
+}

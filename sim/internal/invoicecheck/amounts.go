@@ -1,0 +1,122 @@
+package invoicecheck
+
+import "maps"
+
+// sheet is the amounts of a customer's running period, as the auditor adds them up.
+type sheet struct {
+	charged, paid, used, balance int64
+	corrections                  map[int64]Correction
+}
+
+// checkAmounts checks that a step has changed the amounts by what has happened in it, and by nothing else.
+func (a *Auditor) checkAmounts(c *customer, s *Step, rolled bool) {
+	after := &s.After
+	have := sheet{after.Running.Charged, after.Running.Paid, after.Used, after.Balance, after.Corrections}
+	// Nobody knows when a refund without a reservation was made. If it is too large, it may be for the last period.
+	want := c.add(s, rolled, false)
+	if other := c.add(s, rolled, true); other.equals(have) {
+		want = other
+	}
+	switch {
+	case !maps.Equal(have.corrections, want.corrections):
+		a.fail("Close", c, "after %+v the corrections are %v, and should be %v", s.Charges, have.corrections, want.corrections)
+	case have.balance != want.balance:
+		a.fail("Fund", c, "after %+v and %+v the balance is %d, and should be %d", s.Order, s.Charges, have.balance, want.balance)
+	case !have.equals(want):
+		a.fail("Bill", c, "after %+v and %+v the period has %+v, and should have %+v", s.Order, s.Charges, have, want)
+	}
+	for start, x := range after.Corrections {
+		sum, before := c.corrected[start], c.last.Corrections[start]
+		if rolled {
+			before = Correction{}
+		}
+		sum.Refunded += x.Refunded - before.Refunded
+		sum.ToBalance += x.ToBalance - before.ToBalance
+		c.corrected[start] = sum
+	}
+}
+
+func (x sheet) equals(y sheet) bool {
+	return x.charged == y.charged && x.paid == y.paid && x.used == y.used && x.balance == y.balance &&
+		maps.Equal(x.corrections, y.corrections)
+}
+
+// add returns the amounts that a step should leave.
+func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
+	x := sheet{balance: c.last.Balance, corrections: map[int64]Correction{}}
+	endedUnkept := s.After.Running.Start != c.last.Running.Start && c.last.Running.End != 0 && c.last.Running.End <= s.Now
+	if !rolled && !endedUnkept {
+		x.charged = c.last.Running.Charged
+		x.paid = c.last.Running.Paid
+		x.used = c.last.Used
+		maps.Copy(x.corrections, c.last.Corrections)
+	}
+	x.follow(s.Order)
+	corrected := maps.Clone(c.corrected)
+	for _, charge := range s.Charges {
+		if charge.Net >= 0 {
+			x.charge(charge.Net, s.After.Running.Limit)
+			continue
+		}
+		refund := -charge.Net
+		refund -= x.correct(s.After.Closed, corrected, charge.Reserved, refund)
+		refund -= x.refund(refund)
+		if charge.Reserved == 0 && refundsAreOld {
+			x.correct(s.After.Closed, corrected, s.After.Running.Start-1, refund)
+		}
+	}
+	return x
+}
+
+func (x *sheet) follow(o Order) {
+	switch {
+	case o.Removes:
+		x.balance = 0
+	case o.Resets:
+		x.used = 0
+	case o.Brings:
+		x.balance += o.Amount
+		x.used += o.Used
+	default:
+		x.balance = max(0, x.balance+o.Amount)
+	}
+}
+
+// charge lets the plan pay first, then the balance. The rest is above the limit.
+func (x *sheet) charge(cost, limit int64) {
+	abovePlan := max(0, cost-max(0, limit-x.used))
+	paid := min(abovePlan, x.balance)
+	x.charged += cost
+	x.paid += paid
+	x.balance -= paid
+	x.used += cost - paid
+}
+
+// refund gives back as much as the running period has charged, first to the balance. It returns how much that is.
+func (x *sheet) refund(amount int64) int64 {
+	amount = min(amount, x.charged)
+	back := min(amount, x.paid)
+	x.charged -= amount
+	x.paid -= back
+	x.balance += back
+	x.used = max(0, x.used-(amount-back))
+	return amount
+}
+
+// correct gives back as much as the closed period of a time has charged, and returns how much that is.
+func (x *sheet) correct(closed []Period, corrected map[int64]Correction, at, amount int64) int64 {
+	for _, p := range closed {
+		sum := corrected[p.Start]
+		refunded := min(amount, p.Charged-sum.Refunded)
+		if at < p.Start || at >= p.End || refunded == 0 {
+			continue
+		}
+		back := min(refunded, p.Paid-sum.ToBalance)
+		corrected[p.Start] = Correction{sum.Refunded + refunded, sum.ToBalance + back}
+		own := x.corrections[p.Start]
+		x.corrections[p.Start] = Correction{own.Refunded + refunded, own.ToBalance + back}
+		x.balance += back
+		return refunded
+	}
+	return 0
+}

@@ -1,0 +1,174 @@
+package invoicecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Auditor audits the customers of one company.
+type Auditor struct {
+	violate   func(promise, format string, args ...any)
+	customers map[string]*customer
+	// names has the name of each event for the end of a period, also from before a restore.
+	names map[string]uint64
+	// A restore has lost the time from lostFrom until lostUntil, which is 0 until a region has reported since.
+	lostFrom, lostUntil int64
+}
+
+// customer is what the auditor remembers of one.
+type customer struct {
+	name string
+	last Statement
+	// calendar is that of the last step.
+	calendar *Calendar
+	// closed has all periods that have closed, and corrected the sums of their corrections, by their starts.
+	closed    map[int64]Period
+	corrected map[int64]Correction
+	// ids are those of the orders that have counted.
+	ids map[string]bool
+	told
+}
+
+// New returns an auditor that calls violate for each broken promise.
+func New(violate func(promise, format string, args ...any)) *Auditor {
+	return &Auditor{violate: violate, customers: map[string]*customer{}, names: map[string]uint64{}}
+}
+
+// Step audits what an entry has done to a customer.
+func (a *Auditor) Step(name string, s Step) {
+	c := a.customers[name]
+	if c == nil {
+		c = &customer{
+			name: name, closed: map[int64]Period{}, corrected: map[int64]Correction{}, ids: map[string]bool{}, told: newTold(),
+		}
+		a.customers[name] = c
+	}
+	if a.lostFrom != 0 && a.lostUntil == 0 && s.Heard {
+		a.lostUntil = s.Now
+	}
+	if s.Order.ID != "" && c.ids[s.Order.ID] {
+		s.Order = Order{}
+	}
+	if s.Order.ID != "" {
+		c.ids[s.Order.ID] = true
+	}
+	ended := a.checkPeriods(c, &s)
+	a.checkAmounts(c, &s, len(ended) > 0)
+	a.checkEvents(c, &s, ended)
+	c.last = s.After
+	c.calendar = s.Calendar
+}
+
+// Backup returns a function that takes the auditor back to the present, for a cluster that is restored.
+func (a *Auditor) Backup(now int64) (restore func()) {
+	saved := map[string]*customer{}
+	for name, c := range a.customers {
+		copied := *c
+		copied.closed = maps.Clone(c.closed)
+		copied.corrected = maps.Clone(c.corrected)
+		copied.ids = maps.Clone(c.ids)
+		copied.told = c.told.clone()
+		saved[name] = &copied
+	}
+	return func() {
+		a.customers = saved
+		a.lostFrom = now
+		a.lostUntil = 0
+	}
+}
+
+func (a *Auditor) fail(promise string, c *customer, format string, args ...any) {
+	a.violate(promise, "%s: %s", c.name, fmt.Sprintf(format, args...))
+}
+
+// checkPeriods checks the times of a statement, and that closed periods stay. It returns those that have closed in
+// this step.
+func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
+	all := append(slices.Clone(s.After.Closed), s.After.Running)
+	for i, p := range all {
+		if i > 0 && p.Start != all[i-1].End {
+			a.fail("Tile", c, "the period %+v follows %+v", p, all[i-1])
+		}
+		if p.Charged < 0 || p.Paid < 0 || p.Paid > p.Charged {
+			a.fail("Close", c, "the period %+v has impossible amounts", p)
+		}
+	}
+	if len(s.After.Closed) == 0 && !c.isInUse() { // periods without amounts need not be kept
+		clear(c.closed)
+	}
+	for _, p := range s.After.Closed {
+		if was, known := c.closed[p.Start]; !known {
+			ended = append(ended, p)
+			c.closed[p.Start] = p
+		} else if p != was {
+			a.fail("Close", c, "the closed period %+v has become %+v", was, p)
+		}
+	}
+	for _, p := range append(slices.Clone(ended), s.After.Running) {
+		if p.Start != 0 && p.Shortened != a.isShortened(p) && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
+			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %d to %d", p, a.lostFrom, a.lostUntil)
+		}
+	}
+	a.checkSuccession(c, s, ended)
+	a.checkEnd(c, s)
+	return ended
+}
+
+func (a *Auditor) isShortened(p Period) bool {
+	return a.lostFrom != 0 && (p.End == 0 || p.End > a.lostFrom) && (a.lostUntil == 0 || p.Start < a.lostUntil)
+}
+
+// checkSuccession checks that the period which was running has gone on, or has closed as it was.
+func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
+	was := c.last.Running
+	if len(ended) == 0 {
+		if s.After.Running.Start != was.Start && was.Start != 0 && c.isInUse() {
+			a.fail("Tile", c, "the running period %+v has become %+v", was, s.After.Running)
+		}
+		if s.Order.Renews && was.Start != 0 && was.Start < s.Now && s.After.Running.Start != s.Now {
+			a.fail("Tile", c, "the renewal %s has closed no period", s.Order.ID)
+		}
+		return
+	}
+	first := ended[0]
+	if first.Start != was.Start && c.isInUse() && was.Start != 0 || first.Charged != was.Charged || first.Paid != was.Paid {
+		a.fail("Bill", c, "the running period %+v has closed as %+v", was, first)
+	}
+	for i, p := range ended {
+		renewed := s.Order.Renews && p.End == s.Now
+		if i > 0 && p.Charged != 0 {
+			a.fail("Bill", c, "the period %+v has charges, but never ran", p)
+		}
+		if !renewed && p.End != was.End && !isBoundary(c.calendar, p.End) && !isBoundary(s.Calendar, p.End) {
+			a.fail("Tile", c, "the period %+v ends where its calendar has no boundary", p)
+		}
+	}
+}
+
+func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) == at }
+
+// isInUse reports whether the last statement has something that an invoice needs. Without a record, periods are kept
+// only while one of them has an amount.
+func (c *customer) isInUse() bool {
+	last := &c.last
+	if last.Running.Charged != 0 || len(last.Corrections) > 0 {
+		return true
+	}
+	if len(last.Closed) == 0 {
+		return false
+	}
+	kept := last.Closed[max(0, len(last.Closed)-1):]
+	return last.HasRecord || kept[0].Charged != 0
+}
+
+// checkEnd checks that the running period has the present, and ends at the next boundary.
+func (a *Auditor) checkEnd(c *customer, s *Step) {
+	p := s.After.Running
+	if s.Calendar == nil || !s.Named {
+		return
+	}
+	if want := s.Calendar.next(s.Now); p.Start > s.Now || p.End != want {
+		a.fail("Tile", c, "at %d the running period is %+v, and should end at %d", s.Now, p, want)
+	}
+}

@@ -1,0 +1,16 @@
+// Package invoicecheck audits what a company's customers are charged, as a controller would: from what the company
+// has done and what its export says. It imports no other package of this module, so it shares no code with the books.
+//
+// After each entry of the log it gets a Step: what has happened to a customer, and their statement afterwards. It
+// checks these promises:
+//
+//	Tile    Periods follow each other without a gap, and end at the boundaries of the customer's calendar or at a
+//	        renewal. Only a period without use changes its start.
+//	Bill    Each charge is in the running period, once. Nothing else changes a period, so an edit keeps the account.
+//	Close   A closed period never changes, and none is below 0. A refund for one is a correction that makes no room.
+//	        Exactly the periods of which a restore has lost a part are marked.
+//	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
+//	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
+//
+// Amounts are micro-tokens, and times are Unix times in microseconds.
+package invoicecheck

@@ -1,0 +1,116 @@
+package invoicecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// told is what a customer's events have said since the cluster began.
+type told struct {
+	names map[uint64]bool
+	// awaited are the closed periods that have had no event yet, by their starts.
+	awaited map[int64]Period
+	// thresholds are those of the running period. One is false if it may happen again.
+	thresholds map[int64]bool
+	// refused says that there was a refusal since the period began, and since the last top-up.
+	refused bool
+}
+
+func newTold() told {
+	return told{names: map[uint64]bool{}, awaited: map[int64]Period{}, thresholds: map[int64]bool{}}
+}
+
+func (t told) clone() told {
+	return told{maps.Clone(t.names), maps.Clone(t.awaited), maps.Clone(t.thresholds), t.refused}
+}
+
+func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
+	for _, p := range ended {
+		if c.last.HasRecord && s.After.HasRecord {
+			c.awaited[p.Start] = p
+		}
+	}
+	if s.After.Running.Start != c.last.Running.Start {
+		c.refused = false
+		if c.last.Running.Start != 0 { // or it is the same period, and has only got its times
+			clear(c.thresholds)
+		}
+	}
+	if s.Order.Resets || s.After.Running.Limit != c.last.Running.Limit {
+		for percent := range c.thresholds {
+			c.thresholds[percent] = false
+		}
+	}
+	if s.Order.Amount > 0 {
+		c.refused = false
+	}
+	for _, e := range s.Events {
+		if c.names[e.Name] {
+			a.fail("Tell", c, "the event %+v has the name of an earlier one", e)
+		}
+		c.names[e.Name] = true
+		a.checkEvent(c, s, e)
+	}
+	a.checkSilence(c, s)
+}
+
+// checkEvent checks that an event has a reason.
+func (a *Auditor) checkEvent(c *customer, s *Step, e Event) {
+	switch e.Kind {
+	case Ended:
+		if p, closed := c.closed[e.Period.Start]; closed && p != e.Period {
+			a.fail("Tell", c, "the period %+v has the event %+v", p, e)
+		}
+		delete(c.awaited, e.Period.Start)
+		period := fmt.Sprint(c.name, " ", e.Period.Start)
+		if name, had := a.names[period]; had && name != e.Name {
+			a.fail("Tell", c, "the period %+v has ended under two names", e.Period)
+		}
+		a.names[period] = e.Name
+	case Threshold:
+		if c.thresholds[e.Percent] {
+			a.fail("Tell", c, "the threshold of %d %% is told twice in the period %+v", e.Percent, e.Period)
+		}
+		c.thresholds[e.Percent] = true
+	case Refused:
+		if c.refused || !s.lacks() {
+			a.fail("Tell", c, "the refusal of %d is told twice, or with %+v", s.Denied, s.After)
+		}
+		c.refused = true
+	}
+}
+
+// lacks reports whether plan and balance do not cover the request that was denied.
+func (s *Step) lacks() bool {
+	return s.Denied > max(0, s.After.Running.Limit-s.After.Used)+s.After.Balance
+}
+
+// checkSilence checks that what has happened in a step has had its event.
+func (a *Auditor) checkSilence(c *customer, s *Step) {
+	p := s.After.Running
+	if s.Calendar == nil || len(s.Thresholds) == 0 || p.Limit == 0 {
+		return
+	}
+	if s.lacks() && !c.refused {
+		a.fail("Tell", c, "a request for %d is refused without an event, with %+v", s.Denied, s.After)
+	}
+	if !slices.ContainsFunc(s.Charges, func(x Charge) bool { return x.Net > 0 }) {
+		return
+	}
+	for _, percent := range s.Thresholds {
+		if _, had := c.thresholds[percent]; !had && 100*(s.After.Used+p.Paid) >= percent*p.Limit {
+			a.fail("Tell", c, "the threshold of %d %% has no event, with %+v", percent, s.After)
+		}
+	}
+}
+
+// Finish checks that all periods have had their events. Call it when the leader has had time to close them.
+func (a *Auditor) Finish() {
+	for _, name := range slices.Sorted(maps.Keys(a.customers)) {
+		c := a.customers[name]
+		for _, start := range slices.Sorted(maps.Keys(c.awaited)) {
+			a.fail("Tell", c, "the period %+v has ended without an event", c.awaited[start])
+		}
+	}
+}

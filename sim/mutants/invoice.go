@@ -1,0 +1,164 @@
+package mutants
+
+// invoiceMutants break the rules V1 to V6 of package budget. The auditor of the worlds with a company finds them.
+var invoiceMutants = []Mutant{{
+	Name:   "anchor-moves-the-start",
+	Breaks: "V1: a new calendar gives a period that is in use another start.",
+	Edits: []Edit{{
+		File: "coordinator/budget/period.go",
+		Old:  "	return rules.Window{Start: w.Start, End: next.End}, true\n",
+		New:  "	return next, true\n",
+	}},
+}, {
+	Name:   "anchor-without-its-minutes",
+	Breaks: "V1: periods begin at the full hour before their anchor.",
+	Edits: []Edit{{
+		File: "coordinator/budget/period.go",
+		Old:  "		return anchor.Time.PastHour()\n",
+		New:  "		return 0\n",
+	}},
+}, {
+	Name:   "renewal-counts-again",
+	Breaks: "V1: a renewal closes a period each time that it is sent.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_change.go",
+		Old:  "earlier.Tokens == c.TopUp, renewed:",
+		New:  "earlier.Tokens == c.TopUp, renewed && false:",
+	}},
+}, {
+	Name:   "charge-into-an-ended-period",
+	Breaks: "V2: a charge is booked before the period that has ended is closed.",
+	Edits: []Edit{{
+		File: "coordinator/budget/account.go",
+		Old:  "	b.roll(e.Key, a)\n",
+		New:  "",
+	}},
+}, {
+	Name:   "removal-erases-charges",
+	Breaks: "V2: removing a record takes from the invoice what its balance has paid.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_amend.go",
+		Old:  "	c.Record = nil\n",
+		New:  "	c.Record = nil\n	a.period.add(-a.period.Paid, -a.period.Paid)\n",
+	}},
+}, {
+	Name:   "reset-erases-charges",
+	Breaks: "V2: a reset takes the charges off the invoice.",
+	Edits: []Edit{{
+		File: "coordinator/budget/booking.go",
+		Old:  "		b.waive(a, b.used(a))\n",
+		New:  "		a.period.add(-b.used(a), 0)\n",
+	}},
+}, {
+	Name:   "late-refund-makes-room",
+	Breaks: "V3: a refund for a closed period counts in the running one.",
+	Edits: []Edit{{
+		File: "coordinator/budget/refund.go",
+		Old:  "		refund -= a.correct(from.reserved, refund)\n",
+		New:  "		_ = from\n",
+	}},
+}, {
+	Name:   "correction-keeps-the-credit",
+	Breaks: "V3: a correction does not return what the balance has paid.",
+	Edits: []Edit{{
+		File: "coordinator/budget/refund.go",
+		Old:  "	c.Balance = add(c.Balance, toBalance)\n",
+		New:  "",
+	}},
+}, {
+	Name:   "corrections-without-end",
+	Breaks: "V3: each correction may be as large as its period, whatever earlier ones took.",
+	Edits: []Edit{{
+		File: "coordinator/budget/refund.go",
+		Old:  "			p.Charged -= x.Refunded\n",
+		New:  "",
+	}},
+}, {
+	Name:   "restore-marks-nothing",
+	Breaks: "V3: no period says that a restore has shortened it.",
+	Edits: []Edit{{
+		File: "coordinator/budget/booking.go",
+		Old:  "		b.lost = gap{Start: p.Now}\n",
+		New:  "		b.lost = gap{}\n",
+	}},
+}, {
+	Name:   "removed-customer-keeps-balance",
+	Breaks: "V4: a removed customer keeps their balance.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_amend.go",
+		Old:  "	c.Balance = 0\n",
+		New:  "",
+	}},
+}, {
+	Name:   "removal-forgets-ids",
+	Breaks: "V4: a top-up counts again after its record was removed.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_amend.go",
+		Old:  "		c.Former = c.Record.TopUps\n",
+		New:  "		c.Former = nil\n",
+	}},
+}, {
+	Name:   "take-back-overdraws",
+	Breaks: "V4: taking back more than is left leaves a debt.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_amend.go",
+		Old:  "t.Tokens+t.Missing)",
+		New:  "t.Tokens)",
+	}},
+}, {
+	Name:   "import-counts-again",
+	Breaks: "V4: a repeated import brings its balance again.",
+	Edits: []Edit{{
+		File: "coordinator/budget/customer_amend.go",
+		Old:  "!had && c.Brought.Balance != 0",
+		New:  "(had || !had) && c.Brought.Balance != 0",
+	}},
+}, {
+	Name:   "accounts-stay-behind",
+	Breaks: "V5: accounts do not follow a budget that is renamed.",
+	Edits: []Edit{{
+		File: "coordinator/budget/follow.go",
+		Old:  "			b.moveAccounts()\n",
+		New:  "			_ = moved\n",
+	}},
+}, {
+	Name:   "former-keys-are-lost",
+	Breaks: "V5: what regions report under a former key does not reach the account.",
+	Edits: []Edit{{
+		File: "coordinator/budget/booking.go",
+		Old:  "	heir := b.heirOf(e.Key)\n",
+		New:  "	heir := quota.Key(\"\")\n",
+	}},
+}, {
+	Name:   "period-named-by-its-charges",
+	Breaks: "V6: the name of a period's end depends on its sum, so a restore changes it.",
+	Edits: []Edit{{
+		File: "coordinator/budget/period.go",
+		Old:  "occasion(\"ended\", int64(p.Start))",
+		New:  "occasion(\"ended\", int64(p.Start), int64(p.Charged))",
+	}},
+}, {
+	Name:   "refused-again-and-again",
+	Breaks: "V6: each denied request is an event.",
+	Edits: []Edit{{
+		File: "coordinator/budget/event_occasion.go",
+		Old:  "		a.own().Refused = next\n",
+		New:  "",
+	}},
+}, {
+	Name:   "refused-only-once",
+	Breaks: "V6: a customer who is refused again after a top-up has no event.",
+	Edits: []Edit{{
+		File: "coordinator/budget/event_occasion.go",
+		Old:  "int64(period), int64(c.Funding))",
+		New:  "int64(period))",
+	}},
+}, {
+	Name:   "idle-periods-never-close",
+	Breaks: "V6: the leader turns no shard, so the periods of idle customers have no event.",
+	Edits: []Edit{{
+		File: "coordinator/budget/planner_sweep.go",
+		Old:  "	post.Turn = s.turn(b, max(post.Now, b.now))\n",
+		New:  "",
+	}},
+}}
