@@ -16,8 +16,9 @@ type agent struct{ name, addr string }
 
 // answer is what a caller learns from a request.
 type answer struct {
-	Reason   string `json:"reason"`
-	Refunded int    `json:"refunded"`
+	Reason      string `json:"reason"`
+	Refunded    int    `json:"refunded"`
+	Reservation string `json:"reservation"`
 
 	admitted                bool
 	limit, remaining, reset int // the header fields X-RateLimit-*, -1 without them
@@ -26,10 +27,16 @@ type answer struct {
 var client = &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 32}}
 
 // call returns an error unless the answer is 200 or 429.
-func (a *agent) call(method, path string) (answer, error) {
-	req, err := http.NewRequest(method, "http://"+a.addr+path, nil)
+func (a *agent) call(method, path string) (answer, error) { return a.send(method, path, nil) }
+
+// send is call with a JSON body, which may be nil.
+func (a *agent) send(method, path string, content io.Reader) (answer, error) {
+	req, err := http.NewRequest(method, "http://"+a.addr+path, content)
 	if err != nil {
 		return answer{}, err
+	}
+	if content != nil {
+		req.Header.Set("Content-Type", "application/json")
 	}
 	req.Header.Set("Authorization", "Bearer "+clientToken)
 	resp, err := client.Do(req)

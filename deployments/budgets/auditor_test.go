@@ -163,7 +163,9 @@ func (co *company) eventsAre(t *testing.T, want []string) {
 	co.readEvents(t)
 	var have []string
 	for _, n := range co.notices {
-		have = append(have, n.String())
+		if n.Type != "customer.refused" { // who is denied, and when, depends on the batches
+			have = append(have, n.String())
+		}
 	}
 	slices.Sort(have)
 	if slices.Sort(want); !slices.Equal(have, want) {
@@ -176,8 +178,8 @@ func (co *company) eventsAre(t *testing.T, want []string) {
 				return fmt.Errorf("%s is %#v by the cursor, and %#v by the webhook", n.ID, n, have)
 			}
 		}
-		if len(sent) != len(want) {
-			return fmt.Errorf("%d events were sent under %d ids: %v", len(want), len(sent), sent)
+		if len(sent) != len(co.notices) {
+			return fmt.Errorf("%d events were sent under %d ids: %v", len(co.notices), len(sent), sent)
 		}
 		return nil
 	}))

@@ -44,11 +44,7 @@ func startCluster(t *testing.T) *cluster {
 func startCoordinators(t *testing.T, more func(node int) []string) *cluster {
 	t.Helper()
 	c := &cluster{dir: t.TempDir()}
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", c.dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent", "./cmd/quoratectl")
-	build.Dir = "../.."
-	_, _, err := output(build)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(c.dir, "token"), []byte(clientToken), 0o600))
+	c.build(t)
 
 	var members, endpoints []string
 	for i := range 3 {
@@ -184,4 +180,14 @@ func (c *cluster) removeRegion(t *testing.T, name string) {
 	c.do(t, "regions", "drain", name)
 	c.leave(name + "-1")
 	c.do(t, "regions", "rm", name)
+}
+
+// build puts the binaries and the token into the folder of the cluster.
+func (c *cluster) build(t *testing.T) {
+	t.Helper()
+	build := exec.Command("go", "build", "-buildvcs=false", "-o", c.dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent", "./cmd/quoratectl")
+	build.Dir = "../.."
+	_, _, err := output(build)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(c.dir, "token"), []byte(clientToken), 0o600))
 }
