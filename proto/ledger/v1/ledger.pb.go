@@ -2223,6 +2223,7 @@ type RegionState struct {
 	Confirmed     uint64                 `protobuf:"varint,5,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	Offered       uint64                 `protobuf:"varint,6,opt,name=offered,proto3" json:"offered,omitempty"`
 	Earlier       []uint64               `protobuf:"varint,7,rep,packed,name=earlier,proto3" json:"earlier,omitempty"` // offers between confirmed and offered
+	Lingers       bool                   `protobuf:"varint,8,opt,name=lingers,proto3" json:"lingers,omitempty"`        // from cluster version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2304,6 +2305,13 @@ func (x *RegionState) GetEarlier() []uint64 {
 		return x.Earlier
 	}
 	return nil
+}
+
+func (x *RegionState) GetLingers() bool {
+	if x != nil {
+		return x.Lingers
+	}
+	return false
 }
 
 type SessionState struct {
@@ -3371,7 +3379,7 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	" \x01(\x04R\x06limits\x12\x19\n" +
 	"\bstood_us\x18\v \x01(\x03R\astoodUs\x12\x17\n" +
 	"\aidle_us\x18\f \x01(\x03R\x06idleUs\x12\x18\n" +
-	"\aversion\x18\r \x01(\rR\aversion\"\xd0\x01\n" +
+	"\aversion\x18\r \x01(\rR\aversion\"\xea\x01\n" +
 	"\vRegionState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\asession\x18\x02 \x01(\v2\x17.ledger.v1.SessionStateR\asession\x12\x14\n" +
@@ -3379,7 +3387,8 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x04late\x18\x04 \x01(\bR\x04late\x12\x1c\n" +
 	"\tconfirmed\x18\x05 \x01(\x04R\tconfirmed\x12\x18\n" +
 	"\aoffered\x18\x06 \x01(\x04R\aoffered\x12\x18\n" +
-	"\aearlier\x18\a \x03(\x04R\aearlier\"\x98\x01\n" +
+	"\aearlier\x18\a \x03(\x04R\aearlier\x12\x18\n" +
+	"\alingers\x18\b \x01(\bR\alingers\"\x98\x01\n" +
 	"\fSessionState\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x16\n" +

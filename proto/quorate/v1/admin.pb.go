@@ -1367,10 +1367,13 @@ type Region struct {
 	Draining        bool     `protobuf:"varint,11,opt,name=draining,proto3" json:"draining,omitempty"`
 	// not_drained says why the region cannot be removed yet. It is empty if it can.
 	NotDrained string `protobuf:"bytes,12,opt,name=not_drained,json=notDrained,proto3" json:"not_drained,omitempty"`
-	// removed is set if the region was removed. It is in the list until its session has ended.
+	// removed is set if the region was removed. It is in the list until its session has ended, and
+	// what it has spent of budgets is booked.
 	Removed bool `protobuf:"varint,13,opt,name=removed,proto3" json:"removed,omitempty"`
 	// without_redis is set if an agent has just said that it does not reach the region's Redis.
-	WithoutRedis  bool `protobuf:"varint,14,opt,name=without_redis,json=withoutRedis,proto3" json:"without_redis,omitempty"`
+	WithoutRedis bool `protobuf:"varint,14,opt,name=without_redis,json=withoutRedis,proto3" json:"without_redis,omitempty"`
+	// eviction is the maxmemory-policy of the region's Redis, if an agent has seen one that may evict keys.
+	Eviction      string `protobuf:"bytes,15,opt,name=eviction,proto3" json:"eviction,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1501,6 +1504,13 @@ func (x *Region) GetWithoutRedis() bool {
 		return x.WithoutRedis
 	}
 	return false
+}
+
+func (x *Region) GetEviction() string {
+	if x != nil {
+		return x.Eviction
+	}
+	return ""
 }
 
 // AgentCertificate tells when the certificate expires that an agent has shown the leader.
@@ -4577,7 +4587,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\"H\n" +
 	"\x12ListLimitsResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.TemporaryLimitR\x06limits\"\x14\n" +
-	"\x12ListRegionsRequest\"\xa1\x03\n" +
+	"\x12ListRegionsRequest\"\xbd\x03\n" +
 	"\x06Region\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06weight\x18\x02 \x01(\x03R\x06weight\x12\x18\n" +
@@ -4594,7 +4604,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\vnot_drained\x18\f \x01(\tR\n" +
 	"notDrained\x12\x18\n" +
 	"\aremoved\x18\r \x01(\bR\aremoved\x12#\n" +
-	"\rwithout_redis\x18\x0e \x01(\bR\fwithoutRedis\"]\n" +
+	"\rwithout_redis\x18\x0e \x01(\bR\fwithoutRedis\x12\x1a\n" +
+	"\beviction\x18\x0f \x01(\tR\beviction\"]\n" +
 	"\x10AgentCertificate\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05agent\x18\x02 \x01(\tR\x05agent\x12\x1b\n" +

@@ -742,7 +742,17 @@ type SyncRequest struct {
 	// protocol is the newest cluster version that the agent knows. Absent means 1.
 	Protocol uint32 `protobuf:"varint,18,opt,name=protocol,proto3" json:"protocol,omitempty"`
 	// obstacle says why the cluster should not get budgets yet, and what an operator can do about it.
-	Obstacle      string `protobuf:"bytes,19,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	Obstacle string `protobuf:"bytes,19,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	// eviction is the maxmemory-policy of the region's Redis, if that may evict keys. It is for people.
+	Eviction string `protobuf:"bytes,30,opt,name=eviction,proto3" json:"eviction,omitempty"`
+	// agents is the number by which an agent with store_away divides the standing shares. Absent
+	// means that it does not say.
+	Agents uint32 `protobuf:"varint,31,opt,name=agents,proto3" json:"agents,omitempty"`
+	// newcomer says that an agent with store_away has never read rules from the store, and has no
+	// part of the standing shares yet.
+	Newcomer bool `protobuf:"varint,32,opt,name=newcomer,proto3" json:"newcomer,omitempty"`
+	// block_sums are those of FollowRequest, from a newcomer without a config.
+	BlockSums     []uint64 `protobuf:"fixed64,33,rep,packed,name=block_sums,json=blockSums,proto3" json:"block_sums,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -908,6 +918,34 @@ func (x *SyncRequest) GetObstacle() string {
 		return x.Obstacle
 	}
 	return ""
+}
+
+func (x *SyncRequest) GetEviction() string {
+	if x != nil {
+		return x.Eviction
+	}
+	return ""
+}
+
+func (x *SyncRequest) GetAgents() uint32 {
+	if x != nil {
+		return x.Agents
+	}
+	return 0
+}
+
+func (x *SyncRequest) GetNewcomer() bool {
+	if x != nil {
+		return x.Newcomer
+	}
+	return false
+}
+
+func (x *SyncRequest) GetBlockSums() []uint64 {
+	if x != nil {
+		return x.BlockSums
+	}
+	return nil
 }
 
 // Level is what the region's bucket has left of a key, for people.
@@ -1121,7 +1159,11 @@ type Asleep struct {
 	Epoch uint64   `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Keys  [][]byte `protobuf:"bytes,3,rep,name=keys,proto3" json:"keys,omitempty"`
 	// more says that there are more keys. Ask again with this epoch.
-	More          bool `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	More bool `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	// agents is how many agents of the region do not reach its store.
+	Agents uint32 `protobuf:"varint,5,opt,name=agents,proto3" json:"agents,omitempty"`
+	// joins says that a newcomer has its part of the standing shares from now on.
+	Joins         bool `protobuf:"varint,6,opt,name=joins,proto3" json:"joins,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1180,6 +1222,20 @@ func (x *Asleep) GetKeys() [][]byte {
 func (x *Asleep) GetMore() bool {
 	if x != nil {
 		return x.More
+	}
+	return false
+}
+
+func (x *Asleep) GetAgents() uint32 {
+	if x != nil {
+		return x.Agents
+	}
+	return 0
+}
+
+func (x *Asleep) GetJoins() bool {
+	if x != nil {
+		return x.Joins
 	}
 	return false
 }
@@ -1715,7 +1771,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\rBudgetDenials\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12)\n" +
-	"\x10last_microtokens\x18\x03 \x01(\x03R\x0flastMicrotokens\"\xd3\x04\n" +
+	"\x10last_microtokens\x18\x03 \x01(\x03R\x0flastMicrotokens\"\xc2\x05\n" +
 	"\vSyncRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x16\n" +
@@ -1737,7 +1793,12 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x06age_us\x18\x10 \x01(\x03R\x05ageUs\x12)\n" +
 	"\x06levels\x18\x11 \x03(\v2\x11.quorate.v1.LevelR\x06levels\x12\x1a\n" +
 	"\bprotocol\x18\x12 \x01(\rR\bprotocol\x12\x1a\n" +
-	"\bobstacle\x18\x13 \x01(\tR\bobstacle\";\n" +
+	"\bobstacle\x18\x13 \x01(\tR\bobstacle\x12\x1a\n" +
+	"\beviction\x18\x1e \x01(\tR\beviction\x12\x16\n" +
+	"\x06agents\x18\x1f \x01(\rR\x06agents\x12\x1a\n" +
+	"\bnewcomer\x18  \x01(\bR\bnewcomer\x12\x1d\n" +
+	"\n" +
+	"block_sums\x18! \x03(\x06R\tblockSums\";\n" +
 	"\x05Level\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\"\xc3\x01\n" +
@@ -1753,12 +1814,14 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12 \n" +
 	"\fnext_free_us\x18\x03 \x01(\x03R\n" +
-	"nextFreeUs\"`\n" +
+	"nextFreeUs\"\x8e\x01\n" +
 	"\x06Asleep\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04keys\x18\x03 \x03(\fR\x04keys\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"0\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\x12\x16\n" +
+	"\x06agents\x18\x05 \x01(\rR\x06agents\x12\x14\n" +
+	"\x05joins\x18\x06 \x01(\bR\x05joins\"0\n" +
 	"\x06Source\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
