@@ -59,6 +59,7 @@ type tally struct {
 	// the store.
 	givenBack, uncharged, blind quota.Tokens
 	intoOverflow                quota.Tokens // the part of givenBack that came while the key had an overflow
+	overdue                     overdueTokens
 }
 
 // LeaseChange is a lease that a region has applied.
@@ -160,6 +161,10 @@ func (a *audit) offered(r *region, k int, win rules.Window, cost quota.Tokens) {
 func (a *audit) admitted(by *agent, k int, at moment, cost quota.Tokens, d enforce.Decision) {
 	r, t, now := by.region, a.keys[k], a.w.loop.Now()
 	t.in(at.window).meter.Admit(now, cost)
+	if r.overdue() {
+		t.overdue.admitted += cost
+		a.w.endLoweredOf(k)
+	}
 	if t.inForce != nil {
 		t.inForce.Admit(now, cost)
 	}
@@ -216,7 +221,7 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 	case bucket.OnLease:
 		s := w.session(r)
 		if st := r.store.State(r.time()); s == nil || s.ID != st.Session {
-			if w.counts["store clocks frozen"] > 0 {
+			if r.overdue() {
 				w.count("leases used after their end") // within the Worst case
 				return
 			}
@@ -224,8 +229,8 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 			return
 		}
 	case bucket.OnStanding:
-		if w.counts["regions removed by force"]+w.counts["restores"] > 0 {
-			return // a region can have shares that the ledger does not know
+		if r.hasUnknownShares() {
+			return
 		}
 		if st := r.store.State(r.time()); st.Now >= st.Wake {
 			// Its shares have woken, perhaps before the ledger knows it. No other region uses them,
@@ -244,7 +249,7 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 		reserved = reserved.Add(w.lowered(acct)) // it was away, and uses its part of the old limit
 	}
 	if !reserved.Covers(v.Capacity) {
-		if w.counts["store clocks frozen"] > 0 {
+		if r.overdue() {
 			w.count("leases used after their end")
 			return
 		}

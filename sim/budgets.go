@@ -108,6 +108,9 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 				booked |= budget.Only(line.Shard)
 			}
 		}
+		if w.truth.Region(post.Region) == nil { // these were its last batches
+			booked = following(post.Bookings, before)
+		}
 		taken := !takenBefore && w.hasTaken(b)
 		if taken {
 			w.count("charges handed over")
@@ -156,6 +159,17 @@ func (w *World) hasTaken(b ledger.Batch) bool {
 		}
 	}
 	return false
+}
+
+// following returns the lines for which a booking follows the last batch.
+func following(bookings []budget.Booking, lines []budget.Answer) (set budget.Set) {
+	for _, line := range lines {
+		follows := func(bk budget.Booking) bool { return bk.Shard == line.Shard && bk.Prev == line.Last }
+		if slices.ContainsFunc(bookings, follows) {
+			set |= budget.Only(line.Shard)
+		}
+	}
+	return set
 }
 
 // tracePosting writes what a posting has booked into the trace.

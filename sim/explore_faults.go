@@ -75,8 +75,7 @@ func (x *explorer) applied(op ledger.Op) {
 }
 
 // forgotten says that the books have dropped the lines of a region. Without force, it must have nothing left to book, except for the
-// late costs and refunds of a region that is away: they need no allowance, so nobody can know of them. A region that drops its
-// session after the removal is forgotten before its next round.
+// late costs and refunds of a region that is away: they need no allowance, so nobody can know of them.
 func (x *explorer) forgotten(name string, away bool) {
 	w := x.w
 	w.count(either(x.removed[name], "regions removed by force", "regions drained and removed"))
@@ -85,10 +84,10 @@ func (x *explorer) forgotten(name string, away bool) {
 	if away {
 		seen.ExcuseLate()
 	}
-	r := w.region(name)
-	state := r.store.State(r.time())
-	dropped := state.Session == 0 && state.MinSession > 0
-	if n := seen.Unbooked(); n > 0 && !x.removed[name] && !dropped {
+	if x.removed[name] {
+		w.region(name).excuses.unknownUpTo = w.truth.Current().Version
+	}
+	if n := seen.Unbooked(); n > 0 && !x.removed[name] {
 		w.violate("Booked", "%s is removed without force, and %d of its charges are not booked", name, n)
 	}
 	seen.Fault()
@@ -134,6 +133,7 @@ func (x *explorer) found(c *ledger.Config, accounts ledger.Post) {
 	}})
 	for _, r := range w.regions {
 		r.loyal = nil
+		r.excuses.unknownUpTo = after.Config
 	}
 	w.elect()
 }

@@ -74,7 +74,7 @@ func (w *World) measureLowered() {
 	version := w.truth.Current().Version
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
 		t := w.audit.keys[i]
-		if t.inForce != nil || k.account != "" || k.first.InFixedWindows() || k.limit.Window > 0 || k.debt() > 0 || w.counts["store clocks frozen"] > 0 {
+		if t.inForce != nil || k.account != "" || k.first.InFixedWindows() || k.limit.Window > 0 || k.debt() > 0 || w.anyOverdue() {
 			continue
 		}
 		acct := w.truth.Account(k.key)
@@ -119,10 +119,16 @@ func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 
 // endLowered checks what was measured since a lowered limit came into force. It is called before anything else changes.
 func (w *World) endLowered() {
-	for i, t := range w.audit.keys {
-		if m := t.inForce; m != nil && m.Worst() < -t.intoOverflow && w.counts["store clocks frozen"] == 0 {
-			w.violate("Bound", "%v tokens more of %s than its lowered limit in some window", -m.Worst(), w.keys[i].key)
-		}
-		t.inForce, t.settled, t.recalled = nil, 0, 0
+	for i := range w.audit.keys {
+		w.endLoweredOf(i)
 	}
+}
+
+// endLoweredOf is endLowered for one key. It also comes before an overdue region admits a request.
+func (w *World) endLoweredOf(k int) {
+	t := w.audit.keys[k]
+	if m := t.inForce; m != nil && m.Worst() < -t.intoOverflow {
+		w.violate("Bound", "%v tokens more of %s than its lowered limit in some window", -m.Worst(), w.keys[k].key)
+	}
+	t.inForce, t.settled, t.recalled = nil, 0, 0
 }

@@ -26,6 +26,7 @@ type region struct {
 	cells       []Cell  // one for each second
 	// applied is the last assignment of each key that an agent has applied, to tell repeats.
 	applied map[quota.Key]quota.Applied
+	excuses excuses
 }
 
 func (w *World) newRegion(p Region) *region {
@@ -95,7 +96,7 @@ func (r *region) outage(d quota.Micros, frozen bool) {
 	r.down = true
 	if frozen {
 		r.w.count("store clocks frozen")
-		r.clock.Freeze(r.w.loop.Now())
+		r.freeze()
 	}
 	r.w.loop.After(d, r.back)
 }
@@ -105,5 +106,5 @@ func (r *region) back() {
 		r.w.note("store of %s answers", r.name)
 	}
 	r.down = false
-	r.clock.Thaw(r.w.loop.Now())
+	r.thaw()
 }

@@ -30,9 +30,17 @@ func (w *World) checkTokens() {
 			continue // a higher limit brings more, and budgets have their own checker
 		}
 		for _, win := range w.windows(k) {
-			sum, ok := w.spendable(k, win)
-			sum -= w.owed(k) + w.audit.keys[i].intoOverflow
-			headroom := w.audit.keys[i].headroom(win, w.loop.Now())
+			t := w.audit.keys[i]
+			sum, overdue, ok := w.spendable(k, win)
+			headroom := t.headroom(win, w.loop.Now())
+			if win.IsZero() && headroom >= k.limit.Burst && !w.anyOverdue() {
+				t.overdue = overdueTokens{}
+			}
+			t.overdue.held = max(t.overdue.held, overdue)
+			sum -= w.owed(k) + t.intoOverflow
+			if !k.first.InFixedWindows() { // there the tokens of an ended session count as spent
+				sum -= t.overdue.sum()
+			}
 			if k.debt() == 0 {
 				headroom = max(0, headroom)
 			}
@@ -61,7 +69,7 @@ func (w *World) session(r *region) *ledger.Session {
 
 // checkSession checks that a region does not use a session that has ended.
 func (w *World) checkSession(r *region) {
-	if w.counts["store clocks frozen"] > 0 {
+	if r.overdue() {
 		return
 	}
 	st := r.store.State(r.time())
@@ -70,31 +78,34 @@ func (w *World) checkSession(r *region) {
 	}
 }
 
-// spendable returns how many tokens of a key, or of one of its windows, could be spent at once. ok
-// is false if that is unknown, because a clock stood still or admissions are not charged yet.
-func (w *World) spendable(of *key, win rules.Window) (sum quota.Tokens, ok bool) {
+// spendable returns how many tokens of a key, or of one of its windows, could be spent at once, and how many
+// of them are in regions that are overdue. ok is false if that is unknown, because admissions are not charged yet.
+func (w *World) spendable(of *key, win rules.Window) (sum, overdue quota.Tokens, ok bool) {
 	k := of.in(win)
 	acct := w.truth.Account(k)
 	if acct == nil {
 		acct = w.truth.Opening(k)
 	}
-	if acct == nil || w.counts["store clocks frozen"] > 0 {
-		return 0, false
+	if acct == nil {
+		return 0, 0, false
 	}
+	ok = true
 	sum = w.pool(acct) + w.overflow(acct, of.limit.Rate)
 	for _, r := range w.regions {
 		adoption, charged := r.adoption()
-		if !charged {
-			return 0, false
-		}
+		ok = ok && charged
 		if adoption != nil {
-			sum += r.spendable(adoption, of, win)
+			level := r.spendable(adoption, of, win)
+			sum += level
+			if r.overdue() {
+				overdue += level
+			}
 		}
 		if h, _ := acct.Holding(r.name); h.Flight != nil && w.mayApply(r, k, h.Epoch) {
 			sum += h.Flight.Credit
 		}
 	}
-	return sum, true
+	return sum, overdue, ok
 }
 
 // pool returns the tokens that a pool could give away at once. If the shares of a region have
@@ -194,7 +205,7 @@ func (r *region) adoption() (adoption *lease.Adoption, charged bool) {
 // checkApplied checks that a region changes its lease only in its live session: an assignment that
 // was in flight when its session ended counts as spent.
 func (w *World) checkApplied(r *region, a quota.Assignment) {
-	if s := w.session(r); (s == nil || s.ID != a.Session) && w.counts["store clocks frozen"] == 0 {
+	if s := w.session(r); (s == nil || s.ID != a.Session) && !r.overdue() {
 		w.violate("I5", "%s applies an assignment of session %d, which has ended", r.name, a.Session)
 	}
 }
