@@ -26,6 +26,7 @@ type region struct {
 	Name   string `json:"name"`
 	Weight int64  `json:"weight"`
 	// State is up, silent or down; also ", without Redis", and ", draining", ", drained" or ", removed".
+	// A removed region that is down has ", charges not booked yet" after that.
 	State       string `json:"state"`
 	Session     uint64 `json:"session"`
 	Incarnation string `json:"incarnation"`
@@ -50,6 +51,8 @@ func toRegion(r *quoratev1.Region) region {
 		state += ", without Redis"
 	}
 	switch {
+	case awaitsBooking(r):
+		state += ", removed, charges not booked yet"
 	case r.GetRemoved():
 		state += ", removed"
 	case r.GetDraining() && r.GetNotDrained() != "":

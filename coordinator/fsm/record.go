@@ -21,6 +21,7 @@ func fromHeader(s ledger.State) *ledgerv1.Record {
 
 func fromRegion(r *ledger.Region) *ledgerv1.Record {
 	m := &ledgerv1.RegionState{Name: r.Name, First: r.First, Late: r.Late, Confirmed: r.Confirmed, Offered: r.Offered, Earlier: r.Earlier}
+	m.Lingers = r.Lingers
 	if s := r.Session; s != nil {
 		m.Session = &ledgerv1.SessionState{
 			Id: uint64(s.ID), Incarnation: s.Incarnation, Silent: s.Silent,
@@ -119,6 +120,7 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 
 func toRegion(m *ledgerv1.RegionState) ledger.Region {
 	r := ledger.Region{Name: m.GetName(), First: m.GetFirst(), Late: m.GetLate(), Confirmed: m.GetConfirmed(), Offered: m.GetOffered(), Earlier: m.GetEarlier()}
+	r.Lingers = m.GetLingers()
 	if s := m.GetSession(); s != nil {
 		r.Session = &ledger.Session{
 			ID: quota.SessionID(s.GetId()), Incarnation: s.GetIncarnation(), Silent: s.GetSilent(),

@@ -19,6 +19,7 @@ func (op Post) apply(l *Ledger) error {
 	if errors.Is(err, budget.ErrPosting) {
 		return fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
+	l.forgetBooked()
 	return err
 }
 

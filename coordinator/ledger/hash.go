@@ -47,7 +47,11 @@ func appendRegion(b []byte, r *Region) []byte {
 		b = appendUints(appendInts(b, int64(s.SilentSince)), uint64(s.Epochs))
 	}
 	b = appendUints(appendBool(appendText(b, r.First), r.Late), r.Confirmed, r.Offered)
-	return appendList(b, r.Earlier, binary.AppendUvarint)
+	b = appendList(b, r.Earlier, binary.AppendUvarint)
+	if r.Lingers {
+		b = appendLater(b, "lingers", 1)
+	}
+	return b
 }
 
 // appendConfig appends empty lists in the place of the documents and limits, which are in c.hash.

@@ -120,7 +120,8 @@ type DrainRegion struct {
 
 // RemoveRegion removes a drained region. If it has a session, it stays until the session ends: its agents learn
 // before that they have no part of any limit any more. Force also removes a region that is not drained. It asserts that
-// no agent runs that the coordinators do not reach.
+// no agent runs that the coordinators do not reach. Without Force, the region also stays until its charges are booked:
+// see Region.Lingers.
 type RemoveRegion struct {
 	Region string
 	Force  bool

@@ -26,6 +26,9 @@ type Region struct {
 	// configuration does not wait until the region has adopted the one before it.
 	Confirmed, Offered uint64
 	Earlier            []uint64
+	// Lingers says that the region was removed without force, from cluster version 5 on. It is forgotten only when it
+	// has no session and no allowance, so all that it has spent is booked. It gets no new session.
+	Lingers bool
 }
 
 // Regions returns the registered regions, sorted by name. Read only.
@@ -64,6 +67,7 @@ func (op AddRegion) apply(l *Ledger) error {
 		return err
 	}
 	l.register(op.Region, cur.RulesVersion > 0)
+	l.Region(op.Region).Lingers = false
 	l.reconfigure(next)
 	l.record(Edit{Origin: op.Origin})
 	return nil
@@ -84,23 +88,43 @@ func (op DrainRegion) apply(l *Ledger) error {
 }
 
 // apply takes a region out of the share table. If it has a session, it leaves: the leader does not renew
-// the session any more, and the region is forgotten when the session ends.
+// the session any more, and the region is forgotten when the session ends, unless it Lingers.
 func (op RemoveRegion) apply(l *Ledger) error {
 	r := l.Region(op.Region)
 	if r == nil {
 		return nil
 	}
-	if err := l.Drained(r); err != nil && !op.Force {
+	if err := l.Drained(r); err != nil && !op.Force && !r.Lingers {
 		return err
 	}
 	if !l.Leaves(r) {
+		r.Lingers = l.Version() >= quota.InvoiceVersion
 		l.reconfigure(l.next(reweigh(r.Name, -1)))
 		l.record(Edit{Origin: op.Origin})
 	}
-	if r.Session == nil {
+	if op.Force {
+		r.Lingers = false
+	}
+	if r.Session == nil && !l.awaitsBooking(r) {
 		l.forget(r)
 	}
 	return nil
+}
+
+// awaitsBooking reports whether a removed region has to stay, because it may have charges that are not booked.
+func (l *Ledger) awaitsBooking(r *Region) bool { return r.Lingers && l.books.Holds(r.Name) }
+
+// forgetBooked forgets the removed regions that have stayed only for their charges, if these are booked now.
+func (l *Ledger) forgetBooked() {
+	booked := func(r *Region) bool { return r.Lingers && r.Session == nil && !l.awaitsBooking(r) }
+	for {
+		i := slices.IndexFunc(l.regions, booked)
+		if i < 0 {
+			return
+		}
+		l.forget(l.regions[i])
+		l.followBooks()
+	}
 }
 
 // Drained returns nil if the region has no standing shares any more, so that it only has what ends with its
@@ -122,7 +146,7 @@ func (l *Ledger) Drained(r *Region) error {
 	return fmt.Errorf("%w: some agent of region %s has not confirmed yet that the region gives up its part of every limit", ErrNotDrained, r.Name)
 }
 
-// Leaves reports whether the region was removed and still has a session.
+// Leaves reports whether the region was removed, and still has a session or Lingers.
 func (l *Ledger) Leaves(r *Region) bool {
 	return !slices.ContainsFunc(l.current().Shares, func(s quota.Share) bool { return s.Region == r.Name })
 }

@@ -24,6 +24,8 @@ func (op OpenSession) apply(l *Ledger) error {
 		return ErrInvalid
 	case r.Session != nil:
 		return ErrSessionLive
+	case r.Lingers:
+		return ErrUnknownRegion
 	case l.Overdrawn() > 0:
 		// In a new session the region may use all its shares, and others still use a part of them.
 		return ErrOverdrawn
@@ -44,7 +46,7 @@ func (op EndSession) apply(l *Ledger) error {
 	if err != nil {
 		return err
 	}
-	incarnation, leaves := r.Session.Incarnation, l.Leaves(r)
+	incarnation, leaves := r.Session.Incarnation, l.Leaves(r) && !l.awaitsBooking(r)
 	r.Session = nil
 	l.accounts.endLeases(r.Name, incarnation, leaves, l.now())
 	switch {

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/transcript"
 )
 
-// The stories in testdata are about one limit and the regions that share it. Each command but show is an
+// The stories in testdata are about one limit and the regions that share it. Each command but show and regions is an
 // entry of the replicated log, and the ledger may refuse it:
 //
 //	limit 100 minute [share=0.9]      the rules: each user may make so many requests
@@ -21,6 +23,11 @@ import (
 //	release eu ann [credit=10]        the region shall have its standing share again
 //	confirm eu ann [back=10]          the region has done so, and gives tokens back
 //	end eu                            the session ends
+//	upgrade 5                         the cluster gets a version
+//	drain eu                          the region's weight becomes 0
+//	remove eu [force]                 the region is removed
+//	book eu ann 3 [allow=10]          a batch is booked: ann has spent 3, and the region may spend 10 more
+//	regions                           which regions there are
 //	advance 10s                       time passes
 //	show ann                          who has what
 func TestStories(t *testing.T) {
@@ -45,6 +52,9 @@ func (s *story) run(c transcript.Command) {
 		return
 	case "show":
 		s.show(userKey(s, c.Word(1)))
+		return
+	case "regions":
+		s.regions()
 		return
 	}
 	ops := s.entry(c)
@@ -80,6 +90,14 @@ descriptors:
 	case "adopt":
 		v := d.Current().Version
 		return []Op{Offer{Region: region, Version: v}, Adopted{Region: region, Version: v}}
+	case "upgrade":
+		return []Op{Upgrade{Version: quota.ClusterVersion(s.Number(c.Word(1)))}}
+	case "drain":
+		return []Op{DrainRegion{Region: region}}
+	case "remove":
+		return []Op{RemoveRegion{Region: region, Force: slices.Contains(c.Words, "force")}}
+	case "book":
+		return []Op{s.booking(c)}
 	case "end":
 		return []Op{EndSession{Region: region, Session: session()}}
 	}
@@ -127,4 +145,38 @@ func (s *story) show(k quota.Key) {
 		parts = append(parts, has)
 	}
 	s.Say("%s", strings.Join(slices.Insert(parts, 1, "|"), "  "))
+}
+
+// booking returns the operation that books the next batch of a region.
+func (s *story) booking(c transcript.Command) Post {
+	region := c.Word(1)
+	entries := []rules.Entry{{Key: "user", Value: c.Word(2)}}
+	rule := s.d.Current().Rules().Match("api", entries)
+	k := quota.Key(rule.AppendBudgetKey(nil, "api", entries, 0))
+	bk := budget.Booking{Shard: budget.ShardOf(k)}
+	read := &budget.Request{Read: budget.Only(bk.Shard)}
+	for _, line := range budget.NewPlanner().Answer(0, s.d.Books(), region, read).Tables {
+		bk.Prev = line.Last
+	}
+	bk.ID = bk.Prev + 1
+	bk.Entries = []budget.Entry{{Key: k, Net: quota.Whole(s.Number(c.Word(3)))}}
+	bk.Wishes.Exceptions = []budget.Allowance{{Name: string(k), Tokens: quota.Whole(s.Number(c.Args["allow"]))}}
+	return Post{budget.Posting{Now: quota.Second + s.d.now, Region: region, Bookings: []budget.Booking{bk}}}
+}
+
+// regions prints the regions of a ledger that is restored from a snapshot of the story's.
+func (s *story) regions() {
+	l, err := Restore(s.d.Snapshot())
+	if err != nil {
+		s.Fatalf("%v", err)
+	}
+	var all []string
+	for _, r := range l.Regions() {
+		if l.Leaves(r) {
+			all = append(all, r.Name+" (removed)")
+		} else {
+			all = append(all, r.Name)
+		}
+	}
+	s.Say("%s", strings.Join(all, ", "))
 }

@@ -53,6 +53,7 @@ var versionChanges = [...][]string{
 		"Taking back more than a balance has takes what is left. The id of a top-up outlasts `customers rm`.",
 		"Accounts follow a limit that gets another name or counter, and rules may use `was`.",
 		"An edit of the rules that leaves records or balances without a rule needs --strand-accounts.",
+		"A region that is removed without --force stays in `regions ls` until all that it has spent is booked.",
 		"New events have ids of 32 letters and digits. With `notify_at` there is a new type, `customer.refused`.",
 		"The log remembers each event that the webhook has taken, so that a new leader does not send it again.",
 		"An agent that stops while its Redis is away hands what it has charged to the coordinators.",
