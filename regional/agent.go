@@ -127,6 +127,7 @@ func (a *Agent) assemble() error {
 		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle, Blocks: a.blocks,
 		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
 		Activity: &activity{metrics: a.metrics, denials: denials, version: cfg.Version, reported: decided{at: a.start}},
+		Eviction: evictionOf(a.store),
 		Logger:   a.log, Registerer: a.registry,
 	})
 	if err := a.registry.err; err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,7 +28,8 @@ type region struct {
 	// wake holds a token when the region wants to be watched now.
 	wake chan struct{}
 	// ready is closed when there are rules for the first time.
-	ready chan struct{}
+	ready     chan struct{}
+	readyOnce sync.Once
 	// failure is the last problem with the adopted configuration, so that it is logged once. Only the hooks use it.
 	failure string
 
@@ -106,10 +108,17 @@ func (r *region) Ahead(c quota.Config) error {
 	if err := r.Region.Ahead(c); err != nil {
 		return err
 	}
+	if r.enforcer.InForce() == nil {
+		return nil // the store is back, and has no rules yet
+	}
+	r.noteRules()
 	r.log.Info("new rules are used before the region's Redis has them, because it is away", "config_version", c.Version)
 	r.noteUnknown()
 	return nil
 }
+
+// noteRules says that decisions have rules.
+func (r *region) noteRules() { r.readyOnce.Do(func() { close(r.ready) }) }
 
 // noteUnknown logs when the agent begins to deny all requests because its region is unknown.
 func (r *region) noteUnknown() {
@@ -158,9 +167,7 @@ func (r *region) noteUnusable(version uint64, err error) {
 func (r *region) noteAdopted(old, a *lease.Adoption) {
 	r.failure = ""
 	r.metrics.adopted(a)
-	if old == nil {
-		close(r.ready)
-	}
+	r.noteRules()
 	if old == nil || old.Version != a.Version {
 		r.log.Info("rules adopted", "config_version", a.Version, "domains", len(a.Set.Domains()), "rules", len(a.Set.Rules()))
 	}
@@ -171,15 +178,15 @@ func (r *region) noteAdopted(old, a *lease.Adoption) {
 // answered. An agent whose rules say that they do not know the region is ready and denies all requests: without it, gateways
 // might let them pass.
 func (r *region) missing(said uplink.Status) (out []string) {
+	a := r.enforcer.InForce()
 	if f := r.foreign.Load(); f != nil {
 		out = append(out, (*f).Error())
-	} else if !r.answered.Load() {
+	} else if a == nil && !r.answered.Load() {
 		out = append(out, whyNoStore(r.store))
 	}
 	if r.enforcer.Alone(time.Since(r.start)) {
 		out = append(out, "this agent does not reach the region's Redis, and other agents do")
 	}
-	a := r.enforcer.InForce()
 	if a == nil {
 		out = append(out, "no rules adopted yet, neither from the coordinator nor from the region's Redis")
 	}

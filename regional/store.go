@@ -37,6 +37,14 @@ func whyNoStore(store Store) string {
 	return "the region's Redis has not answered yet"
 }
 
+// evictionOf returns the function that says by which policy a store may evict keys, nil if it has none.
+func evictionOf(store Store) func() string {
+	if s, ok := store.(*redisbucket.Store); ok {
+		return s.Eviction
+	}
+	return nil
+}
+
 // syncedStore is the store that the sync loop uses. When a lease changes, decisions forget what they have
 // cached of its bucket.
 type syncedStore struct {

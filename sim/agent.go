@@ -131,10 +131,16 @@ type countedLocal struct {
 
 func (c countedLocal) Asleep(a quota.Asleep) {
 	c.w.count("agents told which shares sleep")
+	if a.Joins {
+		c.w.count("agents given a part without their store")
+	}
 	c.Region.Asleep(a)
 }
 
 func (c countedLocal) Ahead(config quota.Config) error {
+	if c.Config() == 0 {
+		c.w.count("agents started without their store")
+	}
 	err := c.Region.Ahead(config)
 	if err == nil {
 		c.w.count("agents told of rules that their store lacks")

@@ -74,7 +74,8 @@ func (w *World) measureLowered() {
 	version := w.truth.Current().Version
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
 		t := w.audit.keys[i]
-		if t.inForce != nil || k.account != "" || k.first.InFixedWindows() || k.limit.Window > 0 || k.debt() > 0 || w.anyOverdue() {
+		plainBucket := k.account == "" && !k.first.InFixedWindows() && k.limit.Window == 0 && k.debt() == 0
+		if t.inForce != nil || !plainBucket || w.anyOverdue() {
 			continue
 		}
 		acct := w.truth.Account(k.key)

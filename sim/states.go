@@ -56,6 +56,8 @@ var states = map[string]state{
 	"prefetches":                                                    reached,
 	"admitted by prefetched tokens":                                 reached,
 	"assignments that waited for prefetched tokens":                 reached,
+	"agents started without their store":                            reached,
+	"agents given a part without their store":                       reached,
 	"shares put to sleep":                                           reached,
 	"sessions that lapsed":                                          reached,
 	"agents told which shares sleep":                                reached,

@@ -37,7 +37,8 @@ func (t *tool) doctorCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "doctor", Short: "Check a running deployment, and say what is wrong", Args: cobra.NoArgs,
 		Long: "Asks all --endpoints, and prints one line for each check. Exit code 1 means that something is wrong.\n" +
-			"Of a region's Redis it knows only whether agents reach it. Their logs and metrics say more.",
+			"Of a region's Redis it knows only whether agents reach it, and whether it may evict keys.\n" +
+			"The agents' logs and metrics say more.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -88,6 +89,7 @@ func (t *tool) examine(ctx context.Context) []check {
 			return slices.ContainsFunc(s.Nodes, func(n node) bool { return n.RulesProblem == a.GetReason() })
 		})
 		all = append(all, checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(s.Nodes, regions))
+		all = append(all, checkEviction(regions.GetRegions())...)
 		all = append(all, t.checkStranded(ctx)...)
 	}
 	all = append(all, checkWebhook(s.Nodes)...)
@@ -128,6 +130,8 @@ func checkRegions(regions []*quoratev1.Region) check {
 	for _, r := range regions {
 		switch {
 		case r.GetDraining() && r.GetNotDrained() == "":
+		case awaitsBooking(r):
+			away = append(away, r.GetName()+" is removed, and may have charges that are not booked")
 		case r.GetWithoutRedis():
 			away = append(away, "agents of "+r.GetName()+" do not reach its Redis")
 		case r.GetSession() != 0 && r.GetHeardUs() < 0:

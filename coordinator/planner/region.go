@@ -17,6 +17,8 @@ type region struct {
 	agents        []agent      // connected, sorted by name
 	heard         quota.Micros // the last message of the live store; at first the start of the term
 	reconnectedAt quota.Micros // when a message came after a long silence
+	// away has the agents that have lately reported that they do not reach the store, by name.
+	away map[string]*awayAgent
 
 	session         quota.SessionID
 	until           quota.Micros // when the session ends unless it is renewed

@@ -16,13 +16,17 @@ import (
 func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) (before []ledger.Op) {
 	t.observe(now, l)
 	lr, r := l.Region(req.Region), t.regions[req.Region]
-	if lr == nil || req.Incarnation.ID == "" || wrongCluster(l, req) {
+	if lr == nil || wrongCluster(l, req) {
 		return nil
 	}
 	if req.StoreAway {
-		r.storeAwayAt, r.awayConfig = now, req.Config
+		r.heardAway(now, req, t.timing)
 		return nil
 	}
+	if req.Incarnation.ID == "" {
+		return nil
+	}
+	delete(r.away, req.Agent)
 	before = t.sessionOps(now, l, lr, r, req)
 	if s := lr.Session; s != nil && s.Incarnation != req.Incarnation.ID && req.Incarnation.Replaces != s.Incarnation {
 		return nil // a second store for the same region: ignore it
@@ -88,7 +92,7 @@ func (t *Term) takeReport(now quota.Micros, l *ledger.Ledger, r *region, req quo
 func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region, r *region, req quota.SyncRequest) []ledger.Op {
 	s, id := lr.Session, req.Incarnation.ID
 	// Without trust, the region could not use the leases of a new session.
-	opens := !req.Leaving && l.Overdrawn() == 0 && t.sleep.trust(now, l) > now
+	opens := !req.Leaving && l.Overdrawn() == 0 && t.sleep.trust(now, l) > now && !lr.Lingers
 	open := ledger.OpenSession{Region: r.name, Incarnation: id}
 	switch {
 	case s == nil && opens:
@@ -191,6 +195,7 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		return resp
 	case req.StoreAway:
 		resp.Asleep, resp.Config = asleep(l, lr, req), newest()
+		t.answerAway(now, l, req, &resp)
 		if resp.Config != nil && lr.Offered == 0 {
 			// The region was removed and added again. Others have its share until it adopts rules.
 			resp.Config.Shares = withoutShare(lr.Name, resp.Config.Shares)

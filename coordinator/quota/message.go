@@ -150,6 +150,15 @@ type SyncRequest struct {
 	Age time.Duration
 	// Obstacle says why the cluster should not get budgets yet, and what an operator can do about it.
 	Obstacle string
+	// Eviction is the maxmemory-policy of the region's Redis, if that may evict keys. It is for people.
+	Eviction string
+
+	// Agents and Newcomer come with StoreAway: see Asleep. Agents is 0 if the agent does not say.
+	Agents   int
+	Newcomer bool
+	// BlockSums are the sums of the shards of blocks that a Newcomer without a Config has. It gets rules only when it
+	// has the blocks. No sums stand for no blocks.
+	BlockSums []uint64
 }
 
 // SyncResponse answers the SyncRequest with the same Seq, or is a push of
@@ -215,6 +224,12 @@ type Asleep struct {
 	Keys  []Key
 	// More says that there are more keys, after Epoch.
 	More bool
+	// Agents is how many agents of the region do not reach its store, 0 if that is unknown. Each divides the standing
+	// shares by at least this number, and says in its next request by which.
+	Agents int
+	// Newcomer says that the agent has never read rules from the store, and has no part of the standing shares yet. Only
+	// the agent sets it. Joins is the answer that gives it its part.
+	Newcomer, Joins bool
 }
 
 // Config is the configuration that regions adopt: the rule documents, the share table

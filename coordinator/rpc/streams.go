@@ -47,6 +47,7 @@ type stream struct {
 	refused  string
 	protocol quota.ClusterVersion // of the agent, known with id
 	obstacle string               // of the agent's last request: see quota.SyncRequest
+	eviction string               // likewise
 	expires  time.Time            // of the agent's certificate, zero without TLS
 	out      *outbox
 	cancel   context.CancelCauseFunc

@@ -158,6 +158,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 		return l.refuseOld(st, req.Seq, version), nil
 	}
 	l.streams.setObstacle(st, req.Obstacle)
+	l.streams.setEviction(st, req.Eviction)
 	if len(req.Levels) > 0 {
 		l.looks.answer(id.region, req.Levels)
 		return nil, nil

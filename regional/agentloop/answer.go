@@ -57,6 +57,9 @@ func (st *Status) note(s *applying) {
 	if s.allowed.Agents > 0 {
 		st.Agents = s.allowed.Agents
 	}
+	if a := s.allowed.Asleep; a != nil {
+		st.Agents = max(st.Agents, a.Agents)
+	}
 }
 
 // renew stores the session with its new deadline.

@@ -2,6 +2,7 @@ package agentloop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -62,6 +63,8 @@ type Region struct {
 	agents atomic.Int64 // 0 until a coordinator has said it
 	rules  adopter
 	watch  watch
+	// foreign says that the store has had the data of another region or of a later release, and none of its own since.
+	foreign atomic.Bool
 }
 
 // NewRegion returns a region that has not read its store yet.
@@ -101,19 +104,48 @@ func (r *Region) Config() uint64 {
 	return 0
 }
 
-// Away returns what is known while the store does not answer.
-func (r *Region) Away() (known quota.Asleep, config uint64, ok bool) { return r.cfg.Enforcer.Away() }
+// Away returns what is known while the store does not answer. An agent that has started with a wrong store does not
+// count as away, so it asks for no rules.
+func (r *Region) Away() (known quota.Asleep, config uint64, ok bool) {
+	known, config, ok = r.cfg.Enforcer.Away()
+	if config == 0 && r.foreign.Load() {
+		return quota.Asleep{}, 0, false
+	}
+	return known, config, ok
+}
 
-// Ahead takes newer rules than the region has adopted, while the store does not answer.
+// noteForeign takes the error of a reading of the store's state.
+func (r *Region) noteForeign(err error) {
+	var other bucket.OtherRegion
+	var layout bucket.UnknownLayout
+	switch {
+	case err == nil:
+		r.foreign.Store(false)
+	case errors.As(err, &other), errors.As(err, &layout):
+		r.foreign.Store(true)
+	}
+}
+
+// Ahead takes newer rules than the region has adopted, while the store does not answer. For an agent that has
+// started meanwhile, they can be the first ones.
 func (r *Region) Ahead(c quota.Config) error {
-	if err := r.cfg.Enforcer.SetAhead(c); err != nil {
+	set := r.cfg.Enforcer.SetAhead
+	if known, _, away := r.Away(); away && known.Newcomer {
+		set = func(c quota.Config) error { return r.cfg.Enforcer.Borrow(r.cfg.Name, c) }
+	}
+	if err := set(c); err != nil {
 		return fmt.Errorf("use new rules without the region's Redis: %w", err)
 	}
 	return nil
 }
 
-// Asleep takes the coordinator's answer about sleeping shares.
-func (r *Region) Asleep(a quota.Asleep) { r.cfg.Enforcer.SetAsleep(a) }
+// Asleep takes the coordinator's answer about sleeping shares, and about the agents that divide the others.
+func (r *Region) Asleep(a quota.Asleep) {
+	r.cfg.Enforcer.SetAsleep(a)
+	if known, _, away := r.Away(); away {
+		r.agents.Store(int64(known.Agents))
+	}
+}
 
 // Elsewhere takes the tokens that keys have outside of the region.
 func (r *Region) Elsewhere(all []quota.Elsewhere) { r.cfg.Enforcer.SetElsewhere(r.cfg.Now(), all) }

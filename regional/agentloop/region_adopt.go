@@ -105,6 +105,7 @@ func (r *Region) Refresh(ctx context.Context) error {
 func (r *Region) read(ctx context.Context) error {
 	for range 3 {
 		s, err := r.cfg.Store.State(ctx)
+		r.noteForeign(err)
 		if r.cfg.Hooks.Read(s, err); err != nil {
 			return err
 		}

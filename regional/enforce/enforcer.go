@@ -91,6 +91,8 @@ type snapshot struct {
 	*lease.Adoption
 	seen    atomic.Int64
 	repeats *repeats // what was matched by these rules, nil without Config.Copies
+	// borrowed says that the rules are from the coordinators, and none were read from the store yet: see Borrow.
+	borrowed bool
 }
 
 func (s *snapshot) now() quota.Micros { return quota.Micros(s.seen.Load()) }
@@ -169,6 +171,7 @@ func (e *Enforcer) Adopt(a *lease.Adoption) {
 			s.repeats = &repeats{seed: maphash.MakeSeed()}
 		}
 		e.snap.Store(s)
+		e.outage.Adopted()
 		e.cache.Clear()
 	}
 }
@@ -178,7 +181,7 @@ func (e *Enforcer) Forget(k quota.Key) { e.cache.Forget(k) }
 
 // Adoption returns the adoption in force, nil without one.
 func (e *Enforcer) Adoption() *lease.Adoption {
-	if s := e.snap.Load(); s != nil {
+	if s := e.snap.Load(); s != nil && !s.borrowed {
 		return s.Adoption
 	}
 	return nil

@@ -31,7 +31,7 @@ func (e *Enforcer) noneAsleep(now time.Duration) bool {
 }
 
 // agents returns how many agents divide the standing share while the store is away.
-func (e *Enforcer) agents() int64 { return int64(max(1, e.view.Load().Agents)) }
+func (e *Enforcer) agents() int64 { return int64(max(1, e.view.Load().Agents, e.outage.Agents())) }
 
 // Away returns what is known of sleeping shares, and the newest known version of the configuration, so that
 // the coordinator can be asked for the rest. ok is false while the store answers.
@@ -42,7 +42,9 @@ func (e *Enforcer) Away() (known quota.Asleep, config uint64, ok bool) {
 	if a := e.InForce(); a != nil {
 		config = a.Version
 	}
-	return e.outage.Asleep(), config, true
+	known = e.outage.Asleep()
+	known.Agents = int(e.agents())
+	return known, config, true
 }
 
 // Alone reports whether other agents of the region reach the store, and this one does not. now is the monotonic clock.
@@ -68,6 +70,24 @@ func (e *Enforcer) SetAhead(c quota.Config) error {
 	return nil
 }
 
+// Borrow passes rules of the coordinators to an agent that has started while the store is away. It decides by them
+// without the store, until Adopt. It has no part of any standing share until SetAsleep says that it joins. Call
+// SetAsleep afterwards, as after SetAhead.
+func (e *Enforcer) Borrow(region string, c quota.Config) error {
+	was := e.snap.Load()
+	if was != nil && !was.borrowed {
+		return nil // the store has answered meanwhile
+	}
+	a, err := lease.Borrow(region, c)
+	if err != nil {
+		return err
+	}
+	if e.snap.CompareAndSwap(was, &snapshot{Adoption: a, borrowed: true}) {
+		e.outage.SetAhead(nil)
+	}
+	return nil
+}
+
 // newerRules returns the rules that count while the store is away, nil for those that the region has adopted.
 func (e *Enforcer) newerRules() *lease.Adoption {
 	if down, a := e.outage.Down(), e.outage.Ahead(); down && a != nil && a.Version > e.snap.Load().Version {
@@ -77,15 +97,24 @@ func (e *Enforcer) newerRules() *lease.Adoption {
 }
 
 // decidesAlone reports whether newer rules decide a request without the store, even if a part of the store answers:
-// the region was removed, or its own rules do not count the request.
+// the region was removed, or its own rules do not count the request. Borrowed rules decide all requests so.
 func (e *Enforcer) decidesAlone(p *plan) bool {
+	if e.snap.Load().borrowed {
+		return true
+	}
 	newer := e.newerRules()
 	return newer != nil && (newer.Unknown || len(p.claims) == 0)
 }
 
 // InForce returns what decisions use now: the adoption, or newer rules while the store is away. It returns nil without
 // rules.
-func (e *Enforcer) InForce() *lease.Adoption { return cmp.Or(e.newerRules(), e.Adoption()) }
+func (e *Enforcer) InForce() *lease.Adoption {
+	s := e.snap.Load()
+	if s == nil {
+		return nil
+	}
+	return cmp.Or(e.newerRules(), s.Adoption)
+}
 
 // chargeBatch is how many debts one call to the store charges.
 const chargeBatch = 100
@@ -99,7 +128,7 @@ const chargeBatch = 100
 func (e *Enforcer) Settle(ctx context.Context) error {
 	e.outage.End()
 	s := e.snap.Load()
-	if s == nil {
+	if s == nil || s.borrowed {
 		return nil
 	}
 	for e.outage.Owing() {

@@ -24,6 +24,17 @@ func (a *Adoption) Ahead(c quota.Config) (*Adoption, error) {
 	}, nil
 }
 
+// Borrow returns the first rules of an agent that has started while the region's store is away. It has them from the
+// coordinators, and they say nothing of the store's records.
+func Borrow(region string, c quota.Config) (*Adoption, error) {
+	a, err := (&Adoption{Region: region}).Ahead(c)
+	if err != nil {
+		return nil, err
+	}
+	a.prev = nil
+	return a, nil
+}
+
 // knows reports whether the share table has a region.
 func knows(shares quota.Shares, region string) bool {
 	return slices.ContainsFunc(shares, func(s quota.Share) bool { return s.Region == region })

@@ -127,17 +127,26 @@ func (k *Keeper) Stored() {
 // Away returns the sync of an agent whose store does not answer. It asks which standing shares of
 // the region sleep, and for newer rules. It renews nothing. known is what earlier answers said, and config
 // the newest configuration that the agent knows.
+//
+// An agent that has never read the store asks for its first rules in this way. One that is leaving gives up its part of
+// the standing shares.
 func (k *Keeper) Away(now Clock, known quota.Asleep, config uint64) (req quota.SyncRequest, ok bool) {
-	if k.cluster == "" || k.seen == nil || k.leaving {
-		return quota.SyncRequest{}, false
+	asksForRules := known.Newcomer && k.seen == nil && !k.leaving
+	if k.cluster == "" && !asksForRules {
+		return quota.SyncRequest{}, false // its rules may be those of another cluster
 	}
 	k.seq++
-	k.open = &sync{reading: reading{clock: now}, seq: k.seq, storeAway: true}
+	k.open = &sync{reading: reading{clock: now}, seq: k.seq, storeAway: true, leaving: k.leaving}
 	k.schedule.sent(now)
-	return quota.SyncRequest{
-		Seq: k.seq, Cluster: k.cluster, Region: k.cfg.Region, Agent: k.cfg.Agent,
-		Incarnation: quota.Incarnation{ID: k.seen.incarnation}, Session: known.Session, StoreAway: true, Epoch: known.Epoch, Config: config,
-	}, true
+	req = quota.SyncRequest{
+		Seq: k.seq, Cluster: k.cluster, Region: k.cfg.Region, Agent: k.cfg.Agent, Leaving: k.leaving,
+		Session: known.Session, StoreAway: true, Epoch: known.Epoch, Config: config,
+		Agents: known.Agents, Newcomer: known.Newcomer,
+	}
+	if k.seen != nil {
+		req.Incarnation.ID = k.seen.incarnation
+	}
+	return req, true
 }
 
 // Beside returns a message that may be sent while a sync waits for its answer. It reports changes,

@@ -171,6 +171,7 @@ type Store struct {
 	keyRight string // the prefix that the user needs rights for
 	witness  witness
 	problem  problem
+	eviction atomic.Pointer[eviction] // nil if no server has had such a policy
 
 	hasRights atomic.Bool  // the user has all rights that it needs
 	warned    atomic.Bool  // about the server's settings

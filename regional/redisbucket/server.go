@@ -39,9 +39,9 @@ func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv ser
 	if err := s.checkRights(ctx, cn, fresh); err != nil {
 		return sv, err
 	}
-	sections := []any{"info", "server", "replication"}
+	sections := []any{"info", "server", "replication", "memory"}
 	if fresh {
-		sections = append(sections, "memory", "persistence")
+		sections = append(sections, "persistence")
 	}
 	info, trial := redis.NewStringCmd(ctx, sections...), s.trial(ctx)
 	if err := tryEach(ctx, cn, info, trial); err != nil {
@@ -76,6 +76,7 @@ func (s *Store) examine(ctx context.Context, cn *redis.Conn, fresh bool) (sv ser
 		return sv, err
 	}
 	s.recognise(&sv)
+	s.noteEviction(sv.info)
 	if fresh {
 		s.warn(sv.info)
 	}

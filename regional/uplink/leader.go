@@ -44,6 +44,12 @@ func (l *leader) Send(req quota.SyncRequest) error {
 	if cfg.Obstacle != nil {
 		req.Obstacle = cfg.Obstacle()
 	}
+	if cfg.Eviction != nil {
+		req.Eviction = cfg.Eviction()
+	}
+	if cfg.Blocks != nil && req.Newcomer && req.Config == 0 {
+		req.BlockSums = cfg.Blocks.Sums()
+	}
 	guard := time.AfterFunc(cfg.Timing.Answer, l.link.cancel)
 	err := l.link.send(req)
 	if !guard.Stop() && err == nil {

@@ -62,6 +62,8 @@ type Config struct {
 	Blocks    Blocks   // may be nil
 	// Obstacle returns why the cluster should not get budgets yet, "" for no reason. It may be nil.
 	Obstacle func() string
+	// Eviction returns the policy by which the store may evict keys, "" for none. It may be nil.
+	Eviction func() string
 
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer

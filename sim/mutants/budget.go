@@ -218,6 +218,24 @@ var budgetMutants = []Mutant{
 			New:  "floor, free-min(free, 0)",
 		}},
 	}, {
+		Name:   "removed-region-forgotten-early",
+		Breaks: "A region that is removed without force is forgotten with its session, before its charges are booked.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/region.go",
+			Old:  "return r.Lingers && l.books.Holds(r.Name)",
+			New:  "return false",
+		}},
+		Test: Test{"coordinator/ledger", "TestStories"},
+	}, {
+		Name:   "newcomer-does-not-wait-for-room",
+		Breaks: "An agent that starts without Redis gets a part of the standing shares that other agents still use.",
+		Edits: []Edit{{
+			File: "coordinator/planner/store_away.go",
+			Old:  " && r.allMadeRoom()",
+			New:  "",
+		}},
+		Test: Test{"coordinator/planner", "TestANewcomerJoinsWhenOthersHaveMadeRoom"},
+	}, {
 		Name:   "claims-do-not-yield",
 		Breaks: "Two regions that ask for the same tokens do not yield to each other.",
 		Edits: []Edit{{

@@ -30,7 +30,8 @@ func FromRequest(r quota.SyncRequest) *SyncRequest {
 		Incarnation: &Incarnation{Id: r.Incarnation.ID, Replaces: r.Incarnation.Replaces},
 		Session:     uint64(r.Session), Drop: r.Drop, Config: r.Config, Leaving: r.Leaving,
 		Stored: r.Stored, StoreAway: r.StoreAway, Epoch: uint64(r.Epoch), AgeUs: r.Age.Microseconds(),
-		Protocol: uint32(quota.NewestVersion), Obstacle: r.Obstacle,
+		Protocol: uint32(quota.NewestVersion), Obstacle: r.Obstacle, Eviction: r.Eviction,
+		Agents: fromAgents(r.Agents), Newcomer: r.Newcomer, BlockSums: r.BlockSums,
 	}
 	for _, u := range r.Usage {
 		m.Usage = append(m.Usage, FromUsage(u))
@@ -68,7 +69,8 @@ func ToRequest(m *SyncRequest) (quota.SyncRequest, error) {
 		Seq: m.GetSeq(), Cluster: m.GetCluster(), Region: m.GetRegion(), Agent: m.GetAgent(),
 		Incarnation: quota.Incarnation{ID: m.GetIncarnation().GetId(), Replaces: m.GetIncarnation().GetReplaces()},
 		Drop:        m.GetDrop(), Leaving: m.GetLeaving(), StoreAway: m.GetStoreAway(), Stored: m.GetStored(),
-		Obstacle: m.GetObstacle(),
+		Obstacle: m.GetObstacle(), Eviction: m.GetEviction(),
+		Agents: toAgents(m.GetAgents()), Newcomer: m.GetNewcomer(), BlockSums: m.GetBlockSums(),
 	}
 	var err error
 	if r.Session, err = ToSession(m.GetSession()); err != nil {
@@ -310,6 +312,8 @@ func ToElsewhere(m *Elsewhere) (e quota.Elsewhere, err error) {
 // FromAsleep encodes a.
 func FromAsleep(a quota.Asleep) *Asleep {
 	m := &Asleep{Session: uint64(a.Session), Epoch: uint64(a.Epoch), More: a.More}
+	m.Agents = fromAgents(a.Agents)
+	m.Joins = a.Joins
 	for _, k := range a.Keys {
 		m.Keys = append(m.Keys, []byte(k))
 	}
@@ -326,9 +330,15 @@ func ToAsleep(m *Asleep) (a quota.Asleep, err error) {
 		return quota.Asleep{}, err
 	}
 	a.Epoch, a.More = quota.Epoch(epoch), m.GetMore()
+	a.Agents = toAgents(m.GetAgents())
+	a.Joins = m.GetJoins()
 	a.Keys, err = each("asleep.keys", m.GetKeys(), ToKey)
 	return a, err
 }
+
+// fromAgents and toAgents convert a number of agents, which saturates.
+func fromAgents(n int) uint32 { return uint32(min(max(n, 0), math.MaxInt32)) }
+func toAgents(n uint32) int   { return int(min(n, math.MaxInt32)) }
 
 // FromCapacity encodes c.
 func FromCapacity(c quota.Capacity) *Capacity {

@@ -23,7 +23,8 @@ var (
 		Applied:  []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
 		Age:      time.Hour,
 		Obstacle: "it lacks a right",
-		Levels:   []quota.Level{{Key: "api|user=1", Tokens: -15}},
+		Eviction: "allkeys-lru", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
+		Levels: []quota.Level{{Key: "api|user=1", Tokens: -15}},
 		Activity: &quota.Activity{
 			Window: time.Second, Answer: time.Millisecond, Version: "v1",
 			Rules:   []quota.RuleActivity{{Rule: "api/user", Admitted: 13, Denied: 14}},
@@ -42,7 +43,7 @@ var (
 		}},
 		Elsewhere: []quota.Elsewhere{{Key: "api|user=1", Tokens: 12, NextFree: time.Second}},
 		Look:      []quota.Key{"api|user=3"},
-		Asleep:    &quota.Asleep{Session: 3, Epoch: 5, Keys: []quota.Key{"api|user=2"}, More: true},
+		Asleep:    &quota.Asleep{Session: 3, Epoch: 5, Keys: []quota.Key{"api|user=2"}, More: true, Agents: 3, Joins: true},
 		Refusal:   &quota.Refusal{Code: quota.RefusedSecondStore, Message: "two stores"},
 	}
 )

@@ -93,7 +93,7 @@ func (b Buckets) Refund(a bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 // has already named all shares that sleep.
 func (b Buckets) IfAwake(a *bucket.Ask) (at time.Duration, ok bool) {
 	soon, ok := a.Standing.TimeTo(0, a.Cost*b.agents)
-	return b.outage.Since() + soon.Duration(), ok && !b.outage.asleep.complete
+	return b.outage.Since() + soon.Duration(), ok && !b.outage.asleep.complete && b.outage.hasPart()
 }
 
 // perAgent returns the ask for one agent's part of the standing share. Its Debt is also a part. Of a look, it only says that
@@ -118,8 +118,8 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	share := a.Standing.Capacity
 	share.Rate.Tokens /= b.agents
 	share.Burst /= b.agents
-	back := quota.MicrosOf(b.outage.asleep.awakeAt(a.Key))
-	if b.Now < back {
+	back := quota.MicrosOf(max(b.outage.asleep.awakeAt(a.Key), b.outage.part.from))
+	if b.Now < back || !b.outage.hasPart() {
 		share.Rate.Tokens, share.Burst = 0, 0
 	}
 	balance := bucket.Balance{Holding: bucket.OnStanding, Capacity: share}
@@ -155,7 +155,7 @@ func (b Buckets) slidingBalance(a *bucket.Ask, d *debt, burst quota.Tokens) buck
 	if d == nil && !b.outage.Down() {
 		balance.Level = 0 // the store knows the free slots, and answers
 	}
-	if left := quota.MicrosOf(b.outage.Since()) + length - b.Now; left > 0 {
+	if left := quota.MicrosOf(b.outage.emptyAt()) + length - b.Now; left > 0 {
 		balance.Level = min(balance.Level, 0)
 		balance.Wait = max(balance.Wait, left)
 		balance.Reset = max(balance.Reset, left)

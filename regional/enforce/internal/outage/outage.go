@@ -33,14 +33,16 @@ type Outage struct {
 	owes    func()
 
 	// These are read without mu, so that a request pays no lock while the store answers.
-	down  atomic.Bool                    // there is an outage
-	owing atomic.Bool                    // there are debts
-	since atomic.Int64                   // when the outage began; stored under mu
-	ahead atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
+	down   atomic.Bool                    // there is an outage
+	owing  atomic.Bool                    // there are debts
+	since  atomic.Int64                   // when the outage began; stored under mu
+	ahead  atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
+	agents atomic.Int64                   // of this outage, see Agents; stored under mu
 
 	mu     sync.Mutex
 	debts  map[quota.Key]*debt
 	asleep sleepingShares
+	part   part
 }
 
 // New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
@@ -66,6 +68,8 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 		if o.asleep = (sleepingShares{}); !noneAsleep {
 			o.asleep.awakeFrom = o.Since() + o.wake
 		}
+		o.part = part{adopted: o.part.adopted}
+		o.agents.Store(0)
 		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
 		o.down.Store(true)
 	}

@@ -47,6 +47,7 @@ func (o *Outage) SetAsleep(answer quota.Asleep) {
 	if !o.down.Load() || !s.asked {
 		return
 	}
+	o.takePart(answer)
 	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
 		s.keys = make(map[quota.Key]bool, len(answer.Keys))
 	}
@@ -72,6 +73,7 @@ func (o *Outage) SetAsleep(answer quota.Asleep) {
 func (o *Outage) StillDown(now time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.part.stillDown(now)
 	s := &o.asleep
 	switch s.news {
 	case noNews:
@@ -98,7 +100,9 @@ func (o *Outage) Asleep() quota.Asleep {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.asleep.asked = true
-	return o.asleep.known
+	known := o.asleep.known
+	known.Newcomer = o.part.newcomer()
+	return known
 }
 
 // Alone reports whether other agents of the region reach the store, and this one does not.

@@ -1,0 +1,20 @@
+package main
+
+import quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+
+// checkEviction finds regions whose Redis may evict keys. There is no line without one, because a server can hide its
+// policy, and agents up to release 0.2.0 do not report it.
+func checkEviction(regions []*quoratev1.Region) []check {
+	var problems []string
+	for _, r := range regions {
+		if policy := r.GetEviction(); policy != "" {
+			problems = append(problems, "the Redis of "+r.GetName()+" has maxmemory-policy "+policy)
+		}
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+	return []check{result("eviction", "", problems,
+		"When it is full, it drops keys: limits admit too much, and charges are lost before they are billed. "+
+			"Set maxmemory-policy noeviction on all its servers, also in their configuration files")}
+}

@@ -1,0 +1,58 @@
+package outage
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// part says whether an agent has a part of the standing shares during an outage. One that starts meanwhile has none at
+// first: the other agents have divided the shares without it.
+type part struct {
+	// adopted says that the agent has read rules from the store. From then on it has a part in every outage.
+	adopted bool
+	// granted says that the coordinator has given it a part in this outage. The answer comes without a time, so the part
+	// begins with the next StillDown.
+	granted bool
+	// begun says that the granted part is in use, and from says since when. It was empty then.
+	begun bool
+	from  time.Duration
+}
+
+// Adopted says that the agent has read rules from the store.
+func (o *Outage) Adopted() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.part.adopted = true
+}
+
+// Agents returns how many agents the coordinator has counted in this outage, 0 for none.
+func (o *Outage) Agents() int { return int(o.agents.Load()) }
+
+// takePart takes what an answer says of the agents. The caller holds the lock. An agent with a part never takes a
+// larger one during an outage, because the coordinator may have given the rest to a newcomer.
+func (o *Outage) takePart(answer quota.Asleep) {
+	if o.part.newcomer() || answer.Agents > o.Agents() {
+		o.agents.Store(int64(answer.Agents))
+	}
+	if answer.Joins {
+		o.part.granted = true
+	}
+}
+
+// newcomer reports whether the agent has to ask the coordinator for a part.
+func (p *part) newcomer() bool { return !p.adopted && !p.granted }
+
+func (p *part) stillDown(now time.Duration) {
+	if p.granted && !p.begun {
+		p.begun = true
+		p.from = now
+	}
+}
+
+// hasPart reports whether the agent may use its part now. A granted one ends with the outage: other agents use the
+// store again then, also if it has no rules that this one could read.
+func (o *Outage) hasPart() bool { return o.part.adopted || o.part.begun && o.Down() }
+
+// emptyAt returns when the agent's own buckets were empty: when the outage began, or its part.
+func (o *Outage) emptyAt() time.Duration { return max(o.Since(), o.part.from) }
