@@ -165,7 +165,8 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 // mayWait reports whether nobody needs to know of a charge before the next sweep: the key has spent little of its allowance,
 // and little of a limit that is far from its end.
 func mayWait(a *Ask, v *Verdict) bool {
-	total, load := v.Terms.Total(a.Limit), v.Allowance-v.Room
+	total := v.Terms.Total(a.Limit)
+	load := v.Allowance - v.Room
 	return load <= min(v.Allowance/16, total/unbookedParts) && !nearsItsEnd(total-v.Used, total)
 }
 
@@ -193,7 +194,8 @@ func (c *Clerk) want(p pace, w Want) bool {
 	if !ok && len(c.wants) >= maxWants {
 		return false
 	}
-	if old.Least > 0 && (w.Least == 0 || old.Least < w.Least) {
+	oldIsSmaller := w.Least == 0 || old.Least < w.Least
+	if old.Least > 0 && oldIsSmaller {
 		w.Least = old.Least
 	}
 	w.Total = add(w.Total, old.Total)
@@ -206,7 +208,8 @@ func (c *Clerk) want(p pace, w Want) bool {
 // need makes a round of some lines due.
 func (c *Clerk) need(p pace, lines Set) {
 	first := c.due[p] == 0 && lines != 0
-	if c.due[p] |= lines; first {
+	c.due[p] |= lines
+	if first {
 		c.cfg.Wake()
 	}
 }

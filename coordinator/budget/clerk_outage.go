@@ -31,7 +31,9 @@ func (c *Clerk) Alone(now quota.Micros, asks []Ask, charge bool) []Outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.outage
-	if lines := linesOf(asks); Set(o.away.Or(uint64(lines)))&lines != lines {
+	lines := linesOf(asks)
+	wereAway := Set(o.away.Or(uint64(lines)))
+	if lines&^wereAway != 0 {
 		c.need(atOnce, lines)
 	}
 	verdicts, fit := o.lines.judge(now, asks, quota.Tokens(c.cfg.Agents()))
@@ -42,7 +44,10 @@ func (c *Clerk) Alone(now quota.Micros, asks []Ask, charge bool) []Outcome {
 	for i, v := range verdicts {
 		k := asks[i].Key
 		unread := o.lines.lines[ShardOf(k)].last == 0
-		all[i] = Outcome{Verdict: v, Alone: true, Coming: !v.Fits && unread && c.want(atOnce, Want{Key: k})}
+		all[i] = Outcome{Verdict: v, Alone: true}
+		if !v.Fits && unread {
+			all[i].Coming = c.want(atOnce, Want{Key: k})
+		}
 	}
 	return all
 }
@@ -65,7 +70,9 @@ func (o *outage) toRead(now quota.Micros, silent Set) (read Set) {
 func (o *outage) read(now quota.Micros, tables []Answer) {
 	for _, t := range tables {
 		l := &o.lines.lines[t.Shard]
-		l.last, l.defaults, l.exceptions = t.Last, changed(nil, t.Table.Defaults), changed(nil, t.Table.Exceptions)
+		l.last = t.Last
+		l.defaults = changed(nil, t.Table.Defaults)
+		l.exceptions = changed(nil, t.Table.Exceptions)
 		o.readAt[t.Shard] = now
 	}
 }
@@ -119,8 +126,7 @@ func (c *Clerk) paid(shard int, added bool, err error) {
 		c.outage.away.Or(uint64(Only(shard)))
 		return
 	}
-	l := &c.outage.lines.lines[shard]
-	l.sealed, l.sealedID = entries{}, 0
+	c.outage.lines.lines[shard].endBatch()
 	c.outage.unsure &^= Only(shard)
 	c.due[atOnce] |= Only(shard)
 }

@@ -89,7 +89,8 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	}
 
 	c.mu.Lock()
-	force, wants := c.due[atOnce]|c.due[soon], c.wants
+	force := c.due[atOnce] | c.due[soon]
+	wants := c.wants
 	lines := force
 	if c.sweepIsDue(now) {
 		lines = All
@@ -102,14 +103,16 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 
 	var batches []Batch
 	batches, r.reached, err = c.cfg.Store.Seal(ctx, lines, force, c.newID())
-	sent, bytes := Set(0), 0
-	var later Set
+	var sent, later Set
+	bytes := 0
 	for _, b := range batches {
-		if bytes += b.bytes(); bytes > maxRequest && sent != 0 {
+		bytes += b.bytes()
+		if bytes > maxRequest && sent != 0 {
 			later |= Only(b.Shard)
 			continue
 		}
-		r.Batches, sent = append(r.Batches, b), sent|Only(b.Shard)
+		r.Batches = append(r.Batches, b)
+		sent |= Only(b.Shard)
 	}
 	r.Keys = slices.Sorted(maps.Keys(wants))
 	for _, k := range r.Keys {
@@ -142,7 +145,9 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		open |= Only(b.Shard)
 	}
 	pause := leastPause
-	if resp = cmp.Or(resp, new(Response)); !r.Empty() && len(resp.Answers)+len(resp.Tables) == 0 && !resp.Taken {
+	resp = cmp.Or(resp, new(Response))
+	answered := len(resp.Answers)+len(resp.Tables) > 0 || resp.Taken
+	if !r.Empty() && !answered {
 		pause = retryAfter
 	}
 	if len(resp.Answers) > 0 {
@@ -150,7 +155,8 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 	}
 	for i := 0; err == nil && i < len(resp.Answers); i++ {
 		a := &resp.Answers[i]
-		if open &^= Only(a.Shard); a.Last != a.To {
+		open &^= Only(a.Shard)
+		if a.Last != a.To {
 			broke |= Only(a.Shard)
 		}
 	}
@@ -192,9 +198,12 @@ func (c *Clerk) remember(now quota.Micros, wants []Want, refused []quota.Key) {
 func (c *Clerk) reconsider(answers []Answer) {
 	for i := 0; i < len(answers) && len(c.refusals) > 0; i++ {
 		for _, h := range answers[i].Hints {
-			if r, ok := c.refusals[h.Key]; ok && h.Used < r.used {
+			r, ok := c.refusals[h.Key]
+			switch {
+			case !ok:
+			case h.Used < r.used:
 				delete(c.refusals, h.Key)
-			} else if ok {
+			default:
 				r.used = h.Used
 				c.refusals[h.Key] = r
 			}

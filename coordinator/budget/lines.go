@@ -14,13 +14,18 @@ type Lines struct{ lines [Shards]line }
 
 // line is one shard of a region.
 type line struct {
-	// last is the last booked batch, 0 without a table. broke is what last was after the latest break.
-	last, broke          uint64
+	// last is the last booked batch. It is 0 until the line has a table, and then admits nothing.
+	last uint64
+	// broke is what last was after the latest break. While they are equal, the line has no hints.
+	broke uint64
+	// defaults are the allowances by class, and exceptions those of single keys.
 	defaults, exceptions map[string]quota.Tokens
-	open, sealed         entries
-	sealedID             uint64 // 0 without a sealed batch
-	hints                map[quota.Key]hint
-	added                map[uint64]quota.Micros // when batches were added
+	// open has the charges since the last Seal, and sealed those of the batch sealedID. Without one, that is 0.
+	open, sealed entries
+	sealedID     uint64
+	hints        map[quota.Key]hint
+	// added has the time of each batch that Add has taken within addedFor.
+	added map[uint64]quota.Micros
 }
 
 // entries are the keys that were charged, in the order of their first charge.
@@ -54,6 +59,23 @@ func (h hint) isOver(now quota.Micros) bool {
 	return max(0, now-h.at) >= h.Lasts && h.Terms == (Terms{})
 }
 
+// addTo adds what the hint says now to a verdict that has only the region's own load.
+func (h hint) addTo(v *Verdict, now quota.Micros) {
+	v.Age = max(0, now-h.at)
+	v.Terms = h.Terms
+	if v.Age >= h.Lasts {
+		return
+	}
+	v.Lasts = h.Lasts - v.Age
+	used := h.Used
+	if h.Next == 0 { // it falls evenly. Floats are exact enough for a hint, and a script has no others.
+		used = quota.Tokens(math.Ceil(float64(h.Used) * float64(v.Lasts) / float64(h.Lasts)))
+	} else {
+		v.Next = h.Next - v.Age
+	}
+	v.Used = add(v.Used, used)
+}
+
 // addedFor is how long a line remembers the batches of Add.
 const addedFor = 3600 * quota.Second
 
@@ -74,16 +96,20 @@ func (ls *Lines) Judge(now quota.Micros, asks []Ask) (verdicts []Verdict, fit bo
 
 // judge returns the verdicts before the charge, for one of several equal parts of the allowances.
 func (ls *Lines) judge(now quota.Micros, asks []Ask, parts quota.Tokens) (verdicts []Verdict, fit bool) {
-	verdicts, fit = make([]Verdict, len(asks)), true
-	var earlier map[quota.Key]quota.Tokens
+	verdicts = make([]Verdict, len(asks))
+	fit = true
+	var earlier map[quota.Key]quota.Tokens // what the asks so far cost
 	if len(asks) > 1 {
 		earlier = map[quota.Key]quota.Tokens{}
 	}
 	for i := range asks {
 		a := &asks[i]
 		v := ls.lines[ShardOf(a.Key)].read(now, a, parts)
-		v.Fits = a.Need == 0 || !v.Crowded && add(earlier[a.Key], a.Need) <= v.Room
-		if verdicts[i], fit = v, fit && v.Fits; earlier != nil {
+		hasRoom := !v.Crowded && add(earlier[a.Key], a.Need) <= v.Room
+		v.Fits = a.Need == 0 || hasRoom
+		verdicts[i] = v
+		fit = fit && v.Fits
+		if earlier != nil {
 			earlier[a.Key] = add(earlier[a.Key], max(0, a.Cost))
 		}
 	}
@@ -100,19 +126,11 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	load := add(l.load(now, a), a.Aside)
 	v.Unready = l.last == 0
 	v.Allowance = allowance / parts
-	v.Room, v.Used = v.Allowance-load, load
-	h := l.hints[a.Key]
-	if !h.isOver(now) {
-		known, v.Age, v.Terms = true, max(0, now-h.at), h.Terms
-	}
-	if max(0, now-h.at) < h.Lasts {
-		v.Lasts = h.Lasts - v.Age
-		if h.Next == 0 { // floats are exact enough for a hint, and a script has no others
-			h.Used = quota.Tokens(math.Ceil(float64(h.Used) * float64(v.Lasts) / float64(h.Lasts)))
-		} else {
-			v.Next = h.Next - v.Age
-		}
-		v.Used = add(load, h.Used)
+	v.Room = v.Allowance - load
+	v.Used = load
+	if h := l.hints[a.Key]; !h.isOver(now) {
+		known = true
+		h.addTo(&v, now)
 	}
 	most := MaxOpen
 	if known {
@@ -129,23 +147,29 @@ func (l *line) load(now quota.Micros, a *Ask) quota.Tokens {
 
 // charge charges asks that fit, and updates their verdicts.
 func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
-	var changed map[quota.Key]quota.Tokens // by how much the load has
+	var changed map[quota.Key]quota.Tokens // by how much the asks so far have changed the load
 	if len(asks) > 1 {
 		changed = map[quota.Key]quota.Tokens{}
 	}
 	for i := range asks {
 		a, v := &asks[i], &verdicts[i]
-		cost, change := a.Cost, changed[a.Key]
+		cost := a.Cost
+		change := changed[a.Key]
 		switch {
 		case v.Crowded:
 			cost = 0
 		case a.Need == 0:
-			cost = min(cost, max(0, add(a.Most, v.Terms.Total(a.Limit)-a.Limit)-add(v.Used, change)))
+			raise := v.Terms.Total(a.Limit) - a.Limit
+			room := add(a.Most, raise) - add(v.Used, change)
+			cost = min(cost, max(0, room))
 		}
-		if v.Uncharged = max(a.Cost-cost, cost-a.Cost); cost != 0 {
+		v.Uncharged = max(a.Cost-cost, cost-a.Cost)
+		if cost != 0 {
 			change += ls.lines[ShardOf(a.Key)].open.add(now, Entry{a.Key, cost, a.Chosen}, a.Expires)
 		}
-		if v.Room, v.Used = add(v.Room, -change), add(v.Used, change); changed != nil {
+		v.Room = add(v.Room, -change)
+		v.Used = add(v.Used, change)
+		if changed != nil {
 			changed[a.Key] = change
 		}
 	}
@@ -158,7 +182,8 @@ func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.To
 		if es.byKey == nil {
 			es.byKey = map[quota.Key]entry{}
 		}
-		es.keys, es.places = append(es.keys, e.Key), es.places+placesOf(e.Key)
+		es.keys = append(es.keys, e.Key)
+		es.places += placesOf(e.Key)
 	}
 	was := old.loadAt(now, expires)
 	load := max(0, add(was, e.Net))
@@ -170,8 +195,11 @@ func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.To
 func (ls *Lines) Seal(lines, force Set, id uint64) (batches []Batch) {
 	for shard := range lines.Each() {
 		l := &ls.lines[shard]
-		if l.sealedID == 0 && (len(l.open.keys) > 0 || l.last == 0 || force.Has(shard)) {
-			l.sealed, l.open, l.sealedID = l.open, entries{}, id
+		needsBatch := len(l.open.keys) > 0 || l.last == 0 || force.Has(shard)
+		if l.sealedID == 0 && needsBatch {
+			l.sealed = l.open
+			l.open = entries{}
+			l.sealedID = id
 		}
 		if l.sealedID == 0 {
 			continue
@@ -203,10 +231,18 @@ func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
 		if a.Last != a.To {
 			*l = line{broke: a.Last, added: l.added}
 		}
-		l.last, l.sealed, l.sealedID = a.Last, entries{}, 0
-		l.defaults, l.exceptions = changed(l.defaults, a.Table.Defaults), changed(l.exceptions, a.Table.Exceptions)
+		l.last = a.Last
+		l.endBatch()
+		l.defaults = changed(l.defaults, a.Table.Defaults)
+		l.exceptions = changed(l.exceptions, a.Table.Exceptions)
 		l.note(now, a.Hints)
 	}
+}
+
+// endBatch forgets the sealed batch.
+func (l *line) endBatch() {
+	l.sealed = entries{}
+	l.sealedID = 0
 }
 
 // changed applies changes to allowances.
@@ -215,8 +251,10 @@ func changed(all map[string]quota.Tokens, changes []Allowance) map[string]quota.
 		all = map[string]quota.Tokens{}
 	}
 	for _, c := range changes {
-		if all[c.Name] = c.Tokens; c.Tokens == None {
+		if c.Tokens == None {
 			delete(all, c.Name)
+		} else {
+			all[c.Name] = c.Tokens
 		}
 	}
 	return all
@@ -229,7 +267,9 @@ func (l *line) note(now quota.Micros, hints []Hint) {
 	}
 	for _, h := range hints {
 		had := len(l.hints)
-		if l.hints[h.Key] = (hint{h, now}); len(l.hints) > had && had&(had-1) == 0 {
+		l.hints[h.Key] = hint{h, now}
+		wasPowerOfTwo := had&(had-1) == 0
+		if len(l.hints) > had && wasPowerOfTwo {
 			maps.DeleteFunc(l.hints, func(_ quota.Key, h hint) bool { return h.isOver(now) })
 		}
 	}
@@ -257,9 +297,13 @@ func (ls *Lines) Clone() *Lines {
 	c := *ls
 	for i := range c.lines {
 		l := &c.lines[i]
-		l.defaults, l.exceptions, l.hints, l.added = maps.Clone(l.defaults), maps.Clone(l.exceptions), maps.Clone(l.hints), maps.Clone(l.added)
+		l.defaults = maps.Clone(l.defaults)
+		l.exceptions = maps.Clone(l.exceptions)
+		l.hints = maps.Clone(l.hints)
+		l.added = maps.Clone(l.added)
 		for _, es := range []*entries{&l.open, &l.sealed} {
-			es.byKey, es.keys = maps.Clone(es.byKey), slices.Clone(es.keys)
+			es.byKey = maps.Clone(es.byKey)
+			es.keys = slices.Clone(es.keys)
 		}
 	}
 	return &c

@@ -11,34 +11,44 @@ import (
 // clock that begins with the term. It is not safe for concurrent use.
 type Planner struct {
 	regions map[string]*peer
-	claims  map[quota.Key][]claim // the oldest first
+	// claims has no empty list. The oldest claim to a key is first.
+	claims  map[quota.Key][]claim
 	clock   clock
 	sweeper sweeper
 }
 
 // peer is a region as the planner knows it.
 type peer struct {
-	heard quota.Micros // when an agent that reaches the store has last called
+	// heard is when an agent that reaches the store has last called; 0 if none has in this term.
+	heard quota.Micros
 	// leaving says that the last agent that has called stops.
 	leaving bool
-	// told is when its lines with mere news were last due.
-	told  quota.Micros
-	lines [Shards]agenda
+	// newsSent is when its lines with mere news were last due.
+	newsSent quota.Micros
+	lines    [Shards]agenda
 }
 
-// agenda is what waits for the next batch of a line.
+// agenda is a line as the planner knows it: what waits for its next batch.
 type agenda struct {
-	named keys // their allowances should change
-	news  keys // the line lacks their hints
-	// told are the hints of the last answer, which the batch toldTo gets again if it is repeated.
-	told   []quota.Key
-	toldTo uint64
-	// since is the time of the books from which all changed accounts are news, at the shard's next sweep; never for none.
-	since quota.Micros
-	// settled is the configuration by which the line has all its defaults.
-	settled        uint64
-	urgent         bool
-	booked, nudged quota.Micros
+	// named are the keys whose allowances the next batch would change.
+	named keys
+	// news are the keys whose hints the line lacks.
+	news keys
+	// newsSince is a time of the books. The shard's next sweep adds all accounts that have changed since then to news. It
+	// is never if the line has missed nothing.
+	newsSince quota.Micros
+	// told are the news that went into the answer to the batch answered. If that answer is lost, the batch is sent again,
+	// and gets the same news.
+	told     []quota.Key
+	answered uint64
+	// settled is the version of the configuration by which the line has all its defaults.
+	settled uint64
+	// urgent says that a request or an edit waits for the next batch.
+	urgent bool
+	// booked is when the last batch was booked.
+	booked quota.Micros
+	// nudged is when an agent was asked for the next batch; 0 if none was.
+	nudged quota.Micros
 }
 
 type keys map[quota.Key]struct{}
@@ -85,7 +95,7 @@ func (p *Planner) peer(r *region) *peer {
 // catchUp is for a region that may have missed something: it has been silent, or the term has begun.
 func (p *Planner) catchUp(r *region, pr *peer) {
 	for i := range pr.lines {
-		pr.lines[i].since = r.pages[i].at - newsMargin
+		pr.lines[i].newsSince = r.pages[i].at - newsMargin
 	}
 	p.sweeper.due = All
 }
@@ -105,10 +115,11 @@ func (pr *peer) silent(now quota.Micros) bool { return now-pr.heard > silentAfte
 // Heard returns how long ago an agent of a region that reaches its store has last called, and whether that is too long. Then the region
 // may have spent something that is not booked.
 func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, silent bool) {
+	ago = now
 	if pr := p.regions[region]; pr != nil {
-		now -= pr.heard
+		ago = now - pr.heard
 	}
-	return now, now > silentAfter
+	return ago, ago > silentAfter
 }
 
 // Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix time.
@@ -128,7 +139,8 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	}
 	pr := p.hear(now, r)
 	if pr.leaving != req.Leaving {
-		pr.leaving, p.sweeper.due = req.Leaving, All
+		pr.leaving = req.Leaving
+		p.sweeper.due = All
 	}
 	var wants [Shards][]Want
 	for _, w := range req.Wants {
@@ -138,9 +150,10 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	for i := range req.Batches {
 		batch := &req.Batches[i]
 		bk := Booking{Shard: batch.Shard, ID: batch.ID} // which follows no batch, so the books ignore it
-		if line := &pr.lines[batch.Shard]; batch.Prev == r.pages[batch.Shard].last {
-			if batch.First {
-				line.since, p.sweeper.due = 0, p.sweeper.due|Only(batch.Shard)
+		if batch.Prev == r.pages[batch.Shard].last {
+			if batch.First { // the line has no hints
+				pr.lines[batch.Shard].newsSince = 0
+				p.sweeper.due |= Only(batch.Shard)
 			}
 			p.sweepIfDue(now, b, batch.Shard)
 			bk.Prev = batch.Prev
@@ -160,7 +173,8 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		return resp
 	}
 	resp.Taken = len(req.Handed) > 0 && b.hasTaken(req.Handed[0].ID)
-	pr, bytes := p.peer(r), 0
+	pr := p.peer(r)
+	bytes := 0
 	var wanted [Shards][]quota.Key
 	for _, w := range req.Wants {
 		wanted[ShardOf(w.Key)] = append(wanted[ShardOf(w.Key)], w.Key)
@@ -170,26 +184,29 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	for i := range req.Batches {
 		batch := &req.Batches[i]
-		page := &r.pages[batch.Shard]
-		if page.last == batch.Prev || bytes > maxResponse {
+		booked := &r.pages[batch.Shard]
+		if booked.last == batch.Prev || bytes > maxResponse { // the batch will be sent again
 			continue
 		}
-		a := Answer{Shard: batch.Shard, To: batch.ID, Last: page.last}
-		if page.last == batch.ID {
-			a.Table = Table{page.defaults.changes(), page.exceptions.changes()}
+		a := Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last}
+		if booked.last == batch.ID {
+			a.Table = Table{booked.defaults.changes(), booked.exceptions.changes()}
 			a.Hints = p.booked(now, b, r, batch, wanted[batch.Shard])
-		} else {
-			a.Table = page.table()
+		} else { // a break (R4)
+			a.Table = booked.table()
 		}
-		if line := &pr.lines[batch.Shard]; line.urgent {
-			resp.Again, line.nudged = resp.Again|Only(batch.Shard), now
+		if planned := &pr.lines[batch.Shard]; planned.urgent {
+			resp.Again |= Only(batch.Shard)
+			planned.nudged = now
 		}
-		resp.Answers, bytes = append(resp.Answers, a), bytes+a.bytes()
+		resp.Answers = append(resp.Answers, a)
+		bytes += a.bytes()
 	}
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
 			a := Answer{Shard: shard, Last: r.pages[shard].last, Table: b.tableToRead(r, shard)}
-			resp.Tables, bytes = append(resp.Tables, a), bytes+a.bytes()
+			resp.Tables = append(resp.Tables, a)
+			bytes += a.bytes()
 		}
 	}
 	return resp
@@ -197,14 +214,17 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 
 // booked plans what follows from a batch that is the last one of its line, and returns the hints for its answer.
 func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) (hints []Hint) {
-	line, page := &p.peer(r).lines[batch.Shard], &r.pages[batch.Shard]
-	if line.toldTo != batch.ID {
-		line.booked, line.nudged, line.toldTo, line.urgent = now, 0, batch.ID, false
-		line.told = line.news.take(maxNews)
+	planned := &p.peer(r).lines[batch.Shard]
+	if planned.answered != batch.ID {
+		planned.answered = batch.ID
+		planned.booked = now
+		planned.nudged = 0
+		planned.urgent = false
+		planned.told = planned.news.take(maxNews)
 		p.spread(now, b, r, batch)
-		changed := slices.Collect(maps.Keys(line.named))
-		line.named = nil
-		for name := range page.exceptions.before {
+		changed := slices.Collect(maps.Keys(planned.named))
+		planned.named = nil
+		for name := range r.pages[batch.Shard].exceptions.before {
 			changed = append(changed, quota.Key(name))
 		}
 		for _, k := range slices.Concat(changed, wanted, p.claimed(batch.Shard)) {
@@ -212,7 +232,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		}
 		p.reviewDefaults(now, b, batch.Shard)
 	}
-	all := slices.Concat(line.told, wanted)
+	all := slices.Concat(planned.told, wanted)
 	for _, e := range batch.Entries {
 		all = append(all, e.Key)
 	}
@@ -221,19 +241,6 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		hints = append(hints, b.hint(k, b.account(k)))
 	}
 	return hints
-}
-
-// claimNext gives a region a claim to one more request, if an entry has left it none. The customer's next request will
-// probably come there, too.
-func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
-	one := min(e.Net, quota.Token)
-	has := r.pages[ShardOf(e.Key)].exceptions.get(string(e.Key), present)
-	if has == None || has >= one || len(p.claims[e.Key]) > 0 {
-		return
-	}
-	if a := b.account(e.Key); a != nil && b.left(a) >= one {
-		p.addClaim(e.Key, claim{region: r.name, least: one, until: now + claimFor})
-	}
 }
 
 // take removes and returns the first n keys.
@@ -256,31 +263,38 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 	if r == nil {
 		return 0, PollFor
 	}
-	pr, wait := p.hear(now, r), PollFor
-	for i := range pr.lines {
-		line, page := &pr.lines[i], &r.pages[i]
-		at := never
-		switch {
-		case line.urgent || page.stale:
-			at = 0
-		case len(line.named) > 0 || page.unconfirmed():
-			at = line.booked + tellEvery
-		case len(line.news) > 0: // all such lines share a round
-			at = pr.told + tellEvery
-		}
-		if line.nudged > 0 { // another agent is at it
-			at = max(at, line.nudged+PollFor)
-		}
-		if at <= now {
-			due, line.nudged = due|Only(i), now
-		} else {
+	pr := p.hear(now, r)
+	wait = PollFor
+	for shard := range pr.lines {
+		at := pr.dueAt(&pr.lines[shard], &r.pages[shard])
+		if at > now {
 			wait = min(wait, at-now)
+			continue
 		}
+		due |= Only(shard)
+		pr.lines[shard].nudged = now
 	}
-	if due != 0 && now >= pr.told+tellEvery {
-		pr.told = now
+	if due != 0 && now >= pr.newsSent+tellEvery {
+		pr.newsSent = now
 	}
 	return due, wait
+}
+
+// dueAt returns when a line of the region should send a batch.
+func (pr *peer) dueAt(planned *agenda, booked *page) quota.Micros {
+	at := never
+	switch {
+	case planned.urgent || booked.stale:
+		at = 0
+	case len(planned.named) > 0 || booked.unconfirmed():
+		at = planned.booked + tellEvery
+	case len(planned.news) > 0: // all such lines share a round
+		at = pr.newsSent + tellEvery
+	}
+	if planned.nudged > 0 { // another agent is at it
+		at = max(at, planned.nudged+PollFor)
+	}
+	return at
 }
 
 // Hurry asks all regions for a batch of some lines, so that the books have what was spent until now.

@@ -41,8 +41,10 @@ func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure
 	}
 	maps.DeleteFunc(c.witnesses, func(region string, _ quota.Micros) bool { return b.region(region) == nil })
 	offsets := slices.Sorted(maps.Values(c.witnesses))
-	if n := len(offsets); n > 0 && (2*n >= len(b.regions) || now >= witnessFor || b.now == 0) {
-		return now + max(c.offset, offsets[n/2]+clockSlack), true // the leader breaks a tie
+	heardEnough := 2*len(offsets) >= len(b.regions) || now >= witnessFor || b.now == 0
+	if len(offsets) > 0 && heardEnough {
+		median := offsets[len(offsets)/2] // the leader breaks a tie
+		return now + max(c.offset, median+clockSlack), true
 	}
 	if c.offset == 0 {
 		return 0, false

@@ -15,10 +15,11 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting 
 		if c.Anchor == nil {
 			continue
 		}
-		l, anchor := b.limitOf(c.Key), rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
+		l := b.limitOf(c.Key)
 		if l == nil || !l.TakesAnchor() {
 			continue
 		}
+		anchor := rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
 		if cell := (cellKey{l.Class(), l.Cycle(anchor)}); !seen[cell] {
 			seen[cell] = true
 			calendars = append(calendars, l.AnchoredAtHour(anchor).Calendar())
@@ -32,11 +33,7 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting 
 // Amended tells the regions of changed records. A new leader finds them by its first sweep.
 func (p *Planner) Amended(now quota.Micros, b *Books, m *Amendment) {
 	for _, c := range m.Changes {
-		for _, r := range b.regions {
-			if pr := p.peer(r); !pr.silent(now) {
-				pr.lines[ShardOf(c.Key)].news.add(c.Key)
-			}
-		}
+		p.tellAll(now, b, c.Key)
 		p.review(now, b, c.Key)
 	}
 }
@@ -77,12 +74,16 @@ func (b *Books) keepsShare(k quota.Key, a *account) bool {
 	if b.own[k] {
 		return true
 	}
-	return a.of().Record != nil && a.limit != nil && (a.limit.Burst == 0 || a.funded() > a.limit.Burst)
+	if a.of().Record == nil || a.limit == nil {
+		return false
+	}
+	return a.limit.Burst == 0 || a.funded() > a.limit.Burst
 }
 
 // outgrowsDefault reports whether the regions' shares of a key may differ from the defaults of its class.
 func (b *Books) outgrowsDefault(k quota.Key, a *account) bool {
-	return a.chosen != 0 || b.keepsShare(k, a) || a.of().Record != nil && a.used+a.of().Paid > 0
+	recordInUse := a.of().Record != nil && a.used+a.of().Paid > 0
+	return a.chosen != 0 || recordInUse || b.keepsShare(k, a)
 }
 
 // turn returns the next shards in which periods have ended by some time: one, or as many as have sweepAccounts.

@@ -17,6 +17,15 @@ const (
 // nearsItsEnd reports whether so little is left of a limit that each charge matters.
 func nearsItsEnd(left, total quota.Tokens) bool { return left <= total/10 }
 
+// tellAll makes a key news for all regions that are not silent. The others catch up when they are heard again.
+func (p *Planner) tellAll(now quota.Micros, b *Books, k quota.Key) {
+	for _, r := range b.regions {
+		if pr := p.peer(r); !pr.silent(now) {
+			pr.lines[ShardOf(k)].news.add(k)
+		}
+	}
+}
+
 // spread makes the entries of a batch that matter news for the other regions, and reviews their allowances.
 func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch) {
 	for _, e := range batch.Entries {
@@ -40,7 +49,8 @@ func (b *Books) mattersElsewhere(e Entry) bool {
 	if a == nil || a.limit == nil || e.Net <= 0 {
 		return true
 	}
-	left, total := b.left(a), a.funded()
+	left := b.left(a)
+	total := a.funded()
 	if a.limit.Window > 0 || nearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots
 		return true
 	}

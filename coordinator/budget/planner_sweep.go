@@ -10,14 +10,17 @@ import (
 
 // sweeper looks at all accounts of one shard after the other. It finds what time and edits have changed.
 type sweeper struct {
-	due   Set            // shards that must be swept before their next batch
-	edits [Shards]uint64 // shard.edits at the last sweep
+	// due are the shards that must be swept before their next batch.
+	due Set
+	// edits has shard.edits of each shard at its last sweep, and at the time of the books then; 0 if there was none.
+	edits [Shards]uint64
 	at    [Shards]quota.Micros
 	// next is the shard that a Tick sweeps first, and nextTurn the one that it turns first.
 	next, nextTurn int
-	// close and forget are for the next Tick.
+	// close has idle accounts, and forget those of limits with too many. The next Tick posts and empties both.
 	close, forget []quota.Key
-	forgotten     int
+	// forgotten counts the keys that were posted from forget.
+	forgotten int
 }
 
 const (
@@ -43,29 +46,42 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 			p.review(now, b, k)
 		}
 	}
+	p.sweepNext(now, b)
+
 	s := &p.sweeper
-	for n, seen := 0, 0; n < Shards && seen < sweepAccounts; n++ {
-		accounts := len(b.shards[s.next].accounts)
-		if seen += accounts; accounts > 0 || s.next == int(now/TickEvery%Shards) { // one without accounts has only defaults to lose
-			p.sweep(now, b, s.next)
-		}
-		s.next = (s.next + 1) % Shards
-	}
 	post, _ = p.clock.posting(now, wall, b)
-	post.Turn = s.turn(b, max(post.Now, b.now))
-	if post.Absences, post.Close = p.absences(now, max(post.Now, b.now), b), slices.Concat(s.close, s.forget); b.hasCustomers() {
+	at := max(post.Now, b.now)
+	post.Turn = s.turn(b, at)
+	post.Absences = p.absences(now, at, b)
+	post.Close = slices.Concat(s.close, s.forget)
+	if b.hasCustomers() {
 		post.Forget = s.forget
 	} else {
 		post.Forgive = s.forget
 	}
-	s.forgotten += len(s.forget)
-	for _, r := range b.regions { // or their hints would fill the stores
-		for pr, i := p.peer(r), 0; !pr.silent(now) && i < len(s.forget); i++ {
-			pr.lines[ShardOf(s.forget[i])].news.add(s.forget[i])
-		}
+	for _, k := range s.forget { // or their hints would fill the stores
+		p.tellAll(now, b, k)
 	}
-	s.forget, s.close = nil, nil
+	s.forgotten += len(s.forget)
+	s.forget = nil
+	s.close = nil
 	return post, b.Len()+len(b.queue.Events) > 0
+}
+
+// sweepNext sweeps the shards whose turn it is, with about sweepAccounts accounts together.
+func (p *Planner) sweepNext(now quota.Micros, b *Books) {
+	s := &p.sweeper
+	// A shard without accounts has only defaults to lose, so each Tick sweeps only one of them.
+	evenIfEmpty := int(now / TickEvery % Shards)
+	seen := 0
+	for n := 0; n < Shards && seen < sweepAccounts; n++ {
+		accounts := len(b.shards[s.next].accounts)
+		seen += accounts
+		if accounts > 0 || s.next == evenIfEmpty {
+			p.sweep(now, b, s.next)
+		}
+		s.next = (s.next + 1) % Shards
+	}
 }
 
 // Sweep looks at one shard that an edit, a reset or a new window has changed. Call it until it returns false, after each of them and
@@ -96,35 +112,43 @@ func (s *sweeper) isDue(b *Books, shard int) bool {
 }
 
 func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) {
-	if p.meet(b); p.sweeper.isDue(b, shard) {
+	p.meet(b)
+	if p.sweeper.isDue(b, shard) {
 		p.sweep(now, b, shard)
 	}
 }
 
+// sweep looks at all accounts of a shard. It finds the hints that lines lack, the allowances that should change, and the
+// accounts that can go.
 func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
-	s, edited := &p.sweeper, p.sweeper.edits[shard] != b.shards[shard].edits
-	var lines []*agenda // that lack hints
+	s := &p.sweeper
+	edited := s.edits[shard] != b.shards[shard].edits
+	var lines []*agenda // of the regions that are not silent
 	for _, r := range b.regions {
 		if pr := p.peer(r); !pr.silent(now) {
-			line := &pr.lines[shard]
-			if edited && s.at[shard] > 0 { // edits move accounts to the present; catchUp covers those before the term
-				line.since = min(line.since, s.at[shard])
-			}
-			lines = append(lines, line)
+			lines = append(lines, &pr.lines[shard])
 		}
 	}
-	s.due, s.edits[shard], s.at[shard] = s.due&^Only(shard), b.shards[shard].edits, b.now
+	if edited && s.at[shard] > 0 { // edits move accounts to the present; catchUp covers those before the term
+		for _, planned := range lines {
+			planned.newsSince = min(planned.newsSince, s.at[shard])
+		}
+	}
+	s.due &^= Only(shard)
+	s.edits[shard] = b.shards[shard].edits
+	s.at[shard] = b.now
+
 	var idle []quota.Key
-	counts := map[string]int{}
+	counts := map[string]int{} // of the accounts that could be forgotten, by class
 	for k, a := range b.shards[shard].accounts {
-		for _, line := range lines {
-			if a.at >= line.since {
-				line.news.add(k)
+		for _, planned := range lines {
+			if a.at >= planned.newsSince {
+				planned.news.add(k)
 			}
 		}
 		p.review(now, b, k)
-		switch age := b.now - a.at; {
-		case b.isSpare(a) && (age >= keepUncounted || b.used(a) == 0 && age >= idleAfter):
+		switch {
+		case b.hasExpired(a):
 			if !b.own[k] && !b.excepted(k) {
 				idle = append(idle, k)
 			}
@@ -132,19 +156,37 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 			counts[a.limit.Class()]++
 		}
 	}
-	for _, line := range lines {
-		line.since, line.urgent = never, line.urgent || edited && len(line.named)+len(line.news) > 0
+
+	for _, planned := range lines {
+		planned.newsSince = never
+		if edited && len(planned.named)+len(planned.news) > 0 {
+			planned.urgent = true
+		}
 	}
 	s.shed(b, shard, idle, counts)
 	p.reviewDefaults(now, b, shard)
 }
 
+// hasExpired reports whether an account is spare, and has been left alone for long enough to be closed.
+func (b *Books) hasExpired(a *account) bool {
+	if !b.isSpare(a) {
+		return false
+	}
+	age := b.now - a.at
+	if age >= keepUncounted {
+		return true
+	}
+	return age >= idleAfter && b.used(a) == 0
+}
+
 // shed has the next Tick close the idle accounts of a shard, and forget some of each class that has too many.
 func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]int) {
 	slices.Sort(idle)
-	s.close = append(s.close, idle[:min(len(idle), max(0, maxClose-len(s.close)))]...)
+	room := max(0, maxClose-len(s.close))
+	s.close = append(s.close, idle[:min(len(idle), room)]...)
+	const keep = MaxAccounts / Shards
 	for _, class := range slices.Sorted(maps.Keys(counts)) {
-		if keep := MaxAccounts / Shards; counts[class] > keep+keep/8 && len(s.forget) < maxClose {
+		if counts[class] > keep+keep/8 && len(s.forget) < maxClose {
 			s.forget = append(s.forget, smallest(b, shard, class, min(counts[class]-keep, maxClose))...)
 		}
 	}
@@ -155,12 +197,16 @@ func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]
 func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
 	var all []Usage
 	for u := range b.Usages(shard) {
-		if u.Counted.Class() == class && u.Customer.Record == nil && (u.Used > 0 || u.Running.Charged != 0 || u.Customer.matters()) {
-			for _, p := range u.Customer.Closed {
-				u.Used = add(u.Used, p.Charged)
-			}
-			all = append(all, u)
+		if u.Counted.Class() != class || u.Customer.Record != nil {
+			continue
 		}
+		if u.Used <= 0 && u.Running.Charged == 0 && !u.Customer.matters() { // it is closed as an idle one
+			continue
+		}
+		for _, p := range u.Customer.Closed {
+			u.Used = add(u.Used, p.Charged)
+		}
+		all = append(all, u)
 	}
 	slices.SortFunc(all, func(x, y Usage) int {
 		return cmp.Or(cmp.Compare(x.Used, y.Used), cmp.Compare(y.Changed, x.Changed), cmp.Compare(x.Key, y.Key))

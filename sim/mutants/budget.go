@@ -31,16 +31,16 @@ var budgetMutants = []Mutant{
 		Breaks: "R3: a batch of several keys leaves the first one open.",
 		Edits: []Edit{{
 			File: "coordinator/budget/lines.go",
-			Old:  "l.open, entries{}, id\n",
-			New:  "l.open, entries{}, id\n			if keys := l.sealed.keys; len(keys) > 1 {\n				e := l.sealed.byKey[keys[0]]\n				l.open.add(e.at, Entry{keys[0], e.net, e.chosen}, 0)\n				l.sealed.keys = keys[1:]\n			}\n",
+			Old:  "l.sealedID = id\n",
+			New:  "l.sealedID = id\n			if keys := l.sealed.keys; len(keys) > 1 {\n				e := l.sealed.byKey[keys[0]]\n				l.open.add(e.at, Entry{keys[0], e.net, e.chosen}, 0)\n				l.sealed.keys = keys[1:]\n			}\n",
 		}},
 	}, {
 		Name:   "batch-ids-count-up",
 		Breaks: "R3: the ids of batches count up, so a store that has lost data uses them again.",
 		Edits: []Edit{{
 			File: "coordinator/budget/lines.go",
-			Old:  "l.open, entries{}, id\n",
-			New:  "l.open, entries{}, l.last+1\n",
+			Old:  "l.sealedID = id\n",
+			New:  "l.sealedID = l.last + 1\n",
 		}},
 	}, {
 		Name:   "answer-to-another-batch",
@@ -213,9 +213,9 @@ var budgetMutants = []Mutant{
 		Name:   "nobody-yields-to-a-claim",
 		Breaks: "No region gives up its allowance for one that asks.",
 		Edits: []Edit{{
-			File: "coordinator/budget/planner_wish.go",
-			Old:  "floor-pt.due, free-max(pt.has, pt.due)",
-			New:  "floor, free-min(free, 0)",
+			File: "coordinator/budget/planner_divide.go",
+			Old:  "floor -= pt.due\n			free -= max(pt.has, pt.due)",
+			New:  "free -= min(free, 0)",
 		}},
 	}, {
 		Name:   "removed-region-forgotten-early",
@@ -239,9 +239,9 @@ var budgetMutants = []Mutant{
 		Name:   "claims-do-not-yield",
 		Breaks: "Two regions that ask for the same tokens do not yield to each other.",
 		Edits: []Edit{{
-			File: "coordinator/budget/planner_wish.go",
-			Old:  "each))), left-c.least",
-			New:  "each))), left",
+			File: "coordinator/budget/planner_divide.go",
+			Old:  "		left -= c.least\n",
+			New:  "",
 		}},
 	},
 }

@@ -1,0 +1,129 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// claim is a want of a region that the planner tries to meet. A region has at most one claim to a key.
+type claim struct {
+	region string
+	// least is the smallest cost of the requests that wait, and total the sum of their costs. Both are 0 once the region has
+	// spent something.
+	least, total quota.Tokens
+	// ahead is kept out of the shares, for a region that is about to use up the key. It does not fall while the claim lasts.
+	ahead quota.Tokens
+	// until is when the claim ends, unless it is made again.
+	until quota.Micros
+}
+
+const (
+	// claimFor is how long a claim lasts after its last want, so that a caller who could not wait finds room with a retry.
+	claimFor = 2 * quota.Second
+	// steadyWithin is the longest time between two bookings of a key in steady use.
+	steadyWithin = quota.Second
+	// growth is how many batches like its last one a busy region can spend without an answer.
+	growth = 8
+)
+
+// ahead returns what a region should be able to spend without an answer, if its batches are like one.
+func ahead(batch quota.Tokens) quota.Tokens { return growth * min(batch, quota.MaxTokens/growth) }
+
+// spent ends the claim of a region that has spent something, unless it is about to use up the key.
+func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
+	if b.isAboutToUseUp(r, e) {
+		p.addClaim(e.Key, claim{region: r.name, ahead: ahead(e.Net), until: now + claimFor})
+		return
+	}
+	p.dropClaims(e.Key, func(c claim) bool { return c.region == r.name && c.ahead == 0 })
+	for i := range p.claims[e.Key] {
+		if c := &p.claims[e.Key][i]; c.region == r.name {
+			c.least = 0
+			c.total = 0
+		}
+	}
+}
+
+// isAboutToUseUp reports whether the key of an entry is in steady use, and the region's next batches need more than it
+// would get without a claim. The entry is not booked yet.
+func (b *Books) isAboutToUseUp(r *region, e Entry) bool {
+	a := b.account(e.Key)
+	if a == nil || a.limit == nil {
+		return false
+	}
+	if a.used+a.of().Paid <= 0 || b.now-a.at >= steadyWithin {
+		return false
+	}
+	wouldGet := min(b.room(r, e.Key, a), b.left(a)/2) - e.Net
+	return ahead(e.Net) > wouldGet
+}
+
+// claimNext gives a region a claim to one more request, if an entry has left it none. The customer's next request will
+// probably come there, too.
+func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
+	one := min(e.Net, quota.Token)
+	has := r.pages[ShardOf(e.Key)].exceptions.get(string(e.Key), present)
+	if has == None || has >= one || len(p.claims[e.Key]) > 0 {
+		return
+	}
+	if a := b.account(e.Key); a != nil && b.left(a) >= one {
+		p.addClaim(e.Key, claim{region: r.name, least: one, until: now + claimFor})
+	}
+}
+
+// addClaim adds a claim as the youngest, or puts it in the place of the one that its region has.
+func (p *Planner) addClaim(k quota.Key, c claim) {
+	all := p.claims[k]
+	i := slices.IndexFunc(all, func(o claim) bool { return o.region == c.region })
+	if i < 0 {
+		p.claims[k] = append(all, c)
+		return
+	}
+	c.ahead = max(c.ahead, all[i].ahead)
+	all[i] = c
+}
+
+// dropClaims drops some claims to a key, and reports whether there were any.
+func (p *Planner) dropClaims(k quota.Key, drop func(claim) bool) bool {
+	had := p.claims[k]
+	if len(had) == 0 {
+		return false
+	}
+	rest := slices.DeleteFunc(had, drop)
+	if len(rest) == 0 {
+		delete(p.claims, k)
+	} else {
+		p.claims[k] = rest
+	}
+	return len(rest) < len(had)
+}
+
+// claimed returns the keys of a shard that have claims.
+func (p *Planner) claimed(shard int) (all []quota.Key) {
+	for k := range p.claims {
+		if ShardOf(k) == shard {
+			all = append(all, k)
+		}
+	}
+	return all
+}
+
+// reachable returns the most that a want can get: what is left, less what silent regions hold.
+func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota.Tokens {
+	a := b.peek(w.Key)
+	if a.limit == nil || p.closing(b, r) {
+		return 0
+	}
+	if w.Chosen != 0 {
+		a.chosen = w.Chosen
+	}
+	left := b.left(&a)
+	classes := b.classesOf(nil, w.Key, &a)
+	for _, other := range b.regions {
+		if p.peer(other).silent(now) {
+			left -= other.pages[ShardOf(w.Key)].held(w.Key, classes)
+		}
+	}
+	return left
+}

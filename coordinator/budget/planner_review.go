@@ -1,0 +1,78 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A table changes only with a batch of its line (R6). A review finds the lines that have a reason to send one.
+
+// review names a key in the lines whose next batch would change its allowance. They hurry if a claim waits for that.
+func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
+	a := b.account(k)
+	if a == nil || p.defaultsServe(b, k, a) {
+		return
+	}
+	shard := ShardOf(k)
+	classes := b.classesOf(make([]string, 0, 4), k, a)
+	claimWaits := slices.ContainsFunc(p.claims[k], func(c claim) bool {
+		r := b.region(c.region)
+		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < max(c.least, c.ahead)
+	})
+	o := p.foresee(now, b, k, *a, Entry{}, make([]party, 0, usualRegions))
+	for _, r := range b.regions {
+		pr := p.peer(r)
+		if pr.silent(now) {
+			continue
+		}
+		booked := &r.pages[shard]
+		changes := b.grant(r, k, a, p.wish(b, r, &o)) != booked.exceptions.get(string(k), present)
+		if changes {
+			pr.lines[shard].named.add(k)
+		}
+		if !claimWaits {
+			continue
+		}
+		confirmsLess := booked.held(k, classes) > booked.allowance(k, classes, present)
+		if changes || confirmsLess {
+			pr.lines[shard].urgent = true
+		}
+	}
+}
+
+// defaultsServe reports whether a key has no exception, and needs none.
+func (p *Planner) defaultsServe(b *Books, k quota.Key, a *account) bool {
+	if len(p.claims[k]) > 0 || b.outgrowsDefault(k, a) || b.excepted(k) {
+		return false
+	}
+	return b.room(nil, k, a) >= 0
+}
+
+// reviewDefaults hurries the lines of a shard whose next batch would change a default, or confirm a smaller one.
+func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
+	for _, r := range b.regions {
+		pr := p.peer(r)
+		planned := &pr.lines[shard]
+		defaults := &r.pages[shard].defaults
+		for class, was := range defaults.before {
+			if was > defaults.get(class, present) {
+				planned.urgent = true
+			}
+		}
+		if planned.settled == b.cfg.Version || pr.silent(now) {
+			continue
+		}
+		wishes := defaultWishes(b, r, shard)
+		if len(wishes) == 0 && len(b.cfg.Older) == 0 {
+			planned.settled = b.cfg.Version
+		}
+		for _, w := range wishes {
+			room, _ := b.defaultRoom(r, shard, w.Name)
+			granted := max(0, min(w.Tokens, room))
+			if granted != max(0, defaults.get(w.Name, present)) {
+				planned.urgent = true
+			}
+		}
+	}
+}
