@@ -54,3 +54,12 @@ func (s *Server) withBlocks(ctx context.Context, l *quoratev1.ExplainedLimit, sa
 	}
 	return says
 }
+
+// sayBlocksProblem says why it is not known whether a customer is blocked.
+func sayBlocksProblem(err error) string {
+	const unknown = "It is not known whether the customer is blocked"
+	if isRefusal(err) {
+		return unknown + ": " + err.Error() + "."
+	}
+	return unknown + ". " + sayCause(err)
+}

@@ -79,6 +79,7 @@ func (s shop) pictures(name string) {
 	for _, scheme := range schemes {
 		s.Show(390, 1500, scheme)
 		s.Await("nothing is wider than the screen", `document.documentElement.scrollWidth <= 390`)
+		s.Await("all text can be read", browsertest.NothingIsCutOff)
 		s.Picture(name + "-phone-" + scheme)
 		s.Show(1440, 1000, scheme)
 		s.Picture(name + "-desk-" + scheme)

@@ -40,7 +40,7 @@ func TestPage(t *testing.T) {
 	browser := browsertest.Start(t)
 	for name, test := range map[string]func(*testing.T, context.Context){
 		"moments": testMoments, "values are text": testMarkup, "keyboard": testKeyboard, "buttons": testButtons,
-		"no leader, then no server": testLoss, "empty": testEmpty,
+		"no leader, then no server": testLoss, "empty": testEmpty, "long lists of long keys": testLongList,
 		"what is not known": testUnknown, "denials lie on the traffic": testDenialsInTheChart, "list and panel agree": testAgreement,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, browser) })
@@ -158,12 +158,18 @@ func testLoss(t *testing.T, browser context.Context) {
 	back := `document.getElementById('health-says').textContent === 'All regions connected' && !document.body.classList.contains('lost')`
 	v.Await("the leader is back", back)
 	s.set(func(s *story) { s.busy = true })
-	v.Await("it says what the problem is", `document.getElementById('happens').textContent.endsWith('too busy') && document.querySelector('#coordinators .leads') && `+old)
+	v.Await("it says what the problem is", `document.getElementById('happens').textContent.includes('The coordinators do not answer.') &&
+		document.querySelector('#coordinators .leads') && `+old)
+	if !v.Is(`!document.body.innerText.includes('too busy')`) {
+		t.Error("the page shows the error to those who have not asked")
+	}
+	v.Do(chromedp.Click("#error summary"))
+	v.Await("the details have the error", `document.body.innerText.includes('too busy')`)
 	v.Picture("lost")
 	s.set(func(s *story) { s.busy = false })
 	v.Await("the leader answers again", back)
 	server.Close()
-	v.Await("it says how old it is", `document.getElementById('health-says').textContent === 'This page has no news' && `+old)
+	v.Await("it says how old it is", `document.getElementById('health-says').textContent === 'There are no current figures' && `+old)
 }
 
 func testEmpty(t *testing.T, browser context.Context) {
@@ -182,4 +188,35 @@ func testEmpty(t *testing.T, browser context.Context) {
 	v.Picture("slow")
 	v.Do(chromedp.Click("#back"))
 	v.Await("the chart is back", complete)
+}
+
+func testLongList(t *testing.T, browser context.Context) {
+	s := startStory(t, 4)
+	s.keys = nil
+	for i := range 23 {
+		text := "plan=enterprise, org=northwind-traders-international-holdings-" + strconv.Itoa(i+1)
+		s.keys = append(s.keys, &quoratev1.KeyActivity{
+			Key: []byte(text), Descriptor_: text, Rule: "api/plan=enterprise|org", Name: "minute",
+			RequestsPerUnit: 60, Unit: "minute", Multiplier: 1, Used: 1, Denied: 12_345,
+		})
+	}
+	v := browsertest.Open(t, browser, serve(t, s, Config{}))
+	v.Await("the page is complete", complete)
+	v.Await("the limit has no raw name", `document.querySelector('#keys td.soft').textContent === '60 a minute'`)
+	for _, width := range []int64{390, 1366} {
+		v.Show(width, 1900, "light")
+		v.Await("all text can be read", browsertest.NothingIsCutOff)
+		v.Picture("long-keys-" + strconv.FormatInt(width, 10))
+	}
+	lists := func(rows string, last int) string {
+		return `document.querySelector('#keys-pages span').textContent === '` + rows + `' &&
+			document.querySelector('#keys tr:last-child button').textContent.endsWith('-` + strconv.Itoa(last) + `')`
+	}
+	v.Await("the first page is shown", lists("1 to 10", 10))
+	v.Do(chromedp.Click("#keys-pages .next"))
+	v.Await("the second page is shown", lists("11 to 20", 20))
+	v.Do(chromedp.Click("#keys-pages .next"))
+	v.Await("the last page is shown", lists("21 to 23", 23)+` && document.querySelector('#keys-pages .next').disabled`)
+	v.Do(chromedp.Click("#keys-pages .previous"))
+	v.Await("the second page is back", lists("11 to 20", 20))
 }

@@ -71,5 +71,8 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 	answer(w, out)
 }
 
+// momentLayout has the year, because a limit or a record can last for many.
+const momentLayout = "2 Jan 2006, 15:04 UTC"
+
 // clock returns a Unix time for people, without the seconds.
-func clock(unix int64) string { return time.Unix(unix, 0).UTC().Format("2 Jan 15:04 UTC") }
+func clock(unix int64) string { return time.Unix(unix, 0).UTC().Format(momentLayout) }

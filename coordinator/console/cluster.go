@@ -137,7 +137,7 @@ func askService[S, Q, A any](
 		if slices.Contains([]codes.Code{codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition}, says.Code()) {
 			return none, refusal{says.Message()}
 		}
-		failure = fmt.Errorf("%s: %s", target, says.Message())
+		failure = unanswered{target, says.Code(), says.Message()}
 		if says.Code() == codes.Unimplemented {
 			failure = fmt.Errorf("%s: %w", target, errTooOld)
 		}

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"net/http"
 	"net/url"
@@ -98,18 +97,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	}
 	out := sayAccount(has)
 	if out.Blocks, err = s.blocks(r.Context(), c.domain, c.entries()); err != nil {
-		out.BlocksProblem = err.Error()
+		out.BlocksProblem = sayBlocksProblem(err)
 	}
 	answer(w, out)
-}
-
-// trouble is the answer in place of figures.
-type trouble struct {
-	Problem string `json:"problem"`
-	// Refused says that the leader has answered, so that the problem lies in the question.
-	Refused bool `json:"refused"`
-}
-
-func troubleOf(err error) trouble {
-	return trouble{strings.TrimPrefix(err.Error(), "invalid request: "), errors.As(err, new(refusal))}
 }

@@ -13,8 +13,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// maxListed is how many records the page lists of a domain.
-const maxListed = 50
+// maxListed is how many records a page of the list has.
+const maxListed = 25
 
 // found is the answer to a search for customers.
 type found struct {
@@ -24,6 +24,8 @@ type found struct {
 	Domain   string   `json:"domain"`
 	Accounts []listed `json:"accounts"`
 	Says     string   `json:"says"`
+	// Next asks for the following page of records. It is empty in the last one.
+	Next string `json:"next"`
 }
 
 // listed is one budget of a customer in a list.
@@ -53,13 +55,14 @@ func usageOf(c *quoratev1.Customer) *quoratev1.BudgetUsage {
 // accounts answers with the budgets of the customer that somebody has typed, or else with some records of a domain.
 func (s *Server) accounts(w http.ResponseWriter, r *http.Request) {
 	out := found{Domains: []string{}, Accounts: []listed{}}
-	if err := s.search(r.Context(), r.FormValue("domain"), strings.TrimSpace(r.FormValue("find")), &out); err != nil {
+	text := strings.TrimSpace(r.FormValue("find"))
+	if err := s.search(r.Context(), r.FormValue("domain"), text, r.FormValue("page"), &out); err != nil {
 		out.trouble = troubleOf(err)
 	}
 	answer(w, out)
 }
 
-func (s *Server) search(ctx context.Context, domain, text string, out *found) error {
+func (s *Server) search(ctx context.Context, domain, text, page string, out *found) error {
 	set, err := s.rules(ctx)
 	if err != nil {
 		return err
@@ -78,7 +81,7 @@ func (s *Server) search(ctx context.Context, domain, text string, out *found) er
 		return refusal{"no rule has a budget. Customers belong to limits by the day or longer"}
 	case text == "":
 		out.Domain = domains[0]
-		return s.listRecords(ctx, out)
+		return s.listRecords(ctx, page, out)
 	case !strings.Contains(text, "="):
 		return refusal{"write the key as in the rules, with its value: customer=" + text}
 	}
@@ -128,9 +131,9 @@ func (s *Server) budgetsOf(ctx context.Context, domain string, entries []*quorat
 	return []listed{listedOf(domain, usageOf(has.GetCustomer()))}, nil
 }
 
-// listRecords lists the first records of out.Domain.
-func (s *Server) listRecords(ctx context.Context, out *found) error {
-	q := &quoratev1.ListCustomersRequest{Domain: out.Domain}
+// listRecords lists a page of the records of out.Domain. from is the Next of the page before it.
+func (s *Server) listRecords(ctx context.Context, from string, out *found) error {
+	q := &quoratev1.ListCustomersRequest{Domain: out.Domain, Page: from}
 	for more := true; more && len(out.Accounts) < maxListed; more = q.GetPage() != "" {
 		q.PageSize = uint32(maxListed - len(out.Accounts))
 		page, err := askService(ctx, s.cfg.Cluster, quoratev1.NewCustomersClient, quoratev1.CustomersClient.ListCustomers, q)
@@ -147,9 +150,10 @@ func (s *Server) listRecords(ctx context.Context, out *found) error {
 		q.Page = page.GetNextPage()
 	}
 	slices.SortFunc(out.Accounts, func(a, b listed) int { return strings.Compare(a.Text+a.Where, b.Text+b.Where) })
+	out.Next = q.GetPage()
 	switch {
-	case q.GetPage() != "":
-		out.Says = "Some of the customers with a record in " + out.Domain + ". The search finds every customer, and quoratectl customers ls lists all records."
+	case from != "" || out.Next != "":
+		out.Says = "The customers with a record in " + out.Domain + ". The pages are in no order, so search for a name."
 	case len(out.Accounts) == 0:
 		out.Says = "No customer has a record in " + out.Domain + ". The search also finds those who have only the rule's limit."
 	default:

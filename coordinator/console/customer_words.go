@@ -264,5 +264,5 @@ func sayAnchor(date string) string {
 	return date
 }
 
-// moment is clock with the year: a record lasts longer than one.
-func moment(t *timestamppb.Timestamp) string { return t.AsTime().Format("2 Jan 2006, 15:04 UTC") }
+// moment is clock for the time of a message.
+func moment(t *timestamppb.Timestamp) string { return t.AsTime().Format(momentLayout) }

@@ -14,8 +14,10 @@ import (
 
 // state is what the page asks for every second. Only the page reads it, so the names may change.
 type state struct {
-	// Problem says why nothing but the coordinators is known: there is no leader, or it does not answer.
+	// Problem is the error if nothing but the coordinators is known: there is no leader, or it does not answer.
+	// Cause then says it for people.
 	Problem      string        `json:"problem,omitempty"`
+	Cause        string        `json:"cause,omitempty"`
 	Coordinators []coordinator `json:"coordinators"`
 	// Term and Second number the newest second of all lists.
 	Term    uint64      `json:"term"`
@@ -38,7 +40,8 @@ type coordinator struct {
 type key struct {
 	ID     string  `json:"id"`
 	Text   string  `json:"text"`
-	Rule   string  `json:"rule"` // the name of the rule, or its id
+	Rule   string  `json:"rule"`  // the name of the rule, or its id
+	Label  string  `json:"label"` // the name, if it says more than the key and the limit do
 	Amount uint32  `json:"amount"`
 	Every  string  `json:"every"` // second, or 10 minutes
 	Used   float64 `json:"used"`
@@ -93,10 +96,13 @@ type ruleTotal struct {
 	Denied   float64 `json:"denied"`
 }
 
+// maxKeys is the most keys that the leader lists.
+const maxKeys = 200
+
 func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	n, _ := strconv.Atoi(r.FormValue("limit")) // 0 is the default
 	a, err := ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.Activity, &quoratev1.ActivityRequest{
-		Key: keyOf(r, "key"), Sort: r.FormValue("sort"), Find: r.FormValue("find"), Limit: int32(min(max(n, 0), 100)),
+		Key: keyOf(r, "key"), Sort: r.FormValue("sort"), Find: r.FormValue("find"), Limit: int32(min(max(n, 0), maxKeys)),
 	})
 	out := state{Faults: s.cfg.Faults != nil, Coordinators: []coordinator{}, Regions: []region{}, Keys: []key{}, Rules: []ruleTotal{}}
 	if s.cfg.Try != nil {
@@ -104,6 +110,7 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		out.Problem = err.Error()
+		out.Cause = sayCause(err)
 		out.Coordinators = coordinators(s.cfg.Cluster.statuses(r.Context()))
 		answer(w, out)
 		return
@@ -182,11 +189,20 @@ func keyFrom(k *quoratev1.KeyActivity) key {
 	if out.Rule == "" {
 		out.Rule = k.GetRule()
 	}
+	out.Label = labelOf(k)
 	if m := k.GetMultiplier(); m > 1 {
 		out.Every = fmt.Sprintf("%d %ss", m, k.GetUnit())
 	}
 	out.takeTerms(k.GetDomain(), k.GetBudget())
 	return out
+}
+
+// labelOf returns the name that the rules give a limit. A name like "minute" only repeats the unit, and is left out.
+func labelOf(k *quoratev1.KeyActivity) string {
+	if k.GetName() == k.GetUnit() {
+		return ""
+	}
+	return cmp.Or(k.GetBudget().GetCounter(), k.GetName())
 }
 
 // takeTerms takes the limit and the balance of a budget, which may be the customer's own. b is nil for a rate.

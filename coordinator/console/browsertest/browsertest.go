@@ -31,6 +31,10 @@ func chromium(t testing.TB) string {
 	return ""
 }
 
+// NothingIsCutOff is true if the page fits the screen, and each text of its lists and headings fits its element.
+const NothingIsCutOff = `document.documentElement.scrollWidth <= visualViewport.width * visualViewport.scale + 1 &&
+	[...document.querySelectorAll('h1, td, td *, .rows li, .rows li *')].every(e => e.scrollWidth <= e.clientWidth + 1)`
+
 // View is a page in a real browser.
 type View struct {
 	context.Context

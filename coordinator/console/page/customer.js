@@ -1,15 +1,18 @@
-import { $, fill, get, html, linkTo, say } from './dom.js'
+import { $, failed, fill, get, html, linkTo, say, showError } from './dom.js'
+import { pager } from './pager.js'
 import { time } from './words.js'
 
 // The address names a customer, or at most a domain. Hidden values are in it only as digests, so a search stays out of it.
 const address = new URLSearchParams(location.search)
 const keys = [...address].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
 
-const ask = (path, query) => get(path, query).catch(e => ({ problem: e.message }))
+const ask = (path, query) => get(path, query).catch(failed)
 const sentence = text => text[0].toUpperCase() + text.slice(1).trim().replace(/\.?$/, '.')
-const unknown = news => news.refused ? sentence(news.problem) : `Nothing is known at the moment. The last question failed: ${news.problem}`
+const unknown = news => news.refused ? sentence(news.problem) : `${news.cause} Nothing is known at the moment.`
 
-function warn(text) {
+// warn shows a problem. news is the answer that has led to it.
+function warn(text, news = {}) {
+  showError(news.refused ? '' : news.problem)
   $('waiting').hidden = true
   $('problem').hidden = !text
   say($('problem'), text)
@@ -47,7 +50,7 @@ function draw(a) {
   lines('figures', a.figures, f => html('div', {}, html('dt', {}, f.name), html('dd', {}, html('b', {}, f.value), ' ', html('small', {}, f.note))))
   $('amount').hidden = a.used === null
   $('amount').style.setProperty('--used', a.used * 100 + '%')
-  lines('doubts', [...a.doubts, ...a.blocks_problem ? [`It is not known whether the customer is blocked: ${a.blocks_problem}`] : []],
+  lines('doubts', [...a.doubts, ...a.blocks_problem ? [a.blocks_problem] : []],
     text => html('li', { class: 'alert' }, text))
   say($('as-of'), `Counted until ${a.as_of}.`)
   lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, p.open ? 'now' : 'closed'), bar(p.used)),
@@ -74,11 +77,11 @@ async function follow() {
     warn('')
     draw(news)
   } else if (heard !== null) {
-    warn(`Below is what was known ${time((performance.now() - heard) / 1000)} ago. The last question failed: ${news.problem}`)
+    warn(`Below is what was known ${time((performance.now() - heard) / 1000)} ago. ${news.cause || sentence(news.problem)}`, news)
   } else if (news.refused && !address.has('budget')) {
     return search(keys.join(', '), address.get('domain') ?? '', news)        // the address may lack the domain or the budget
   } else {
-    warn(unknown(news))
+    warn(unknown(news), news)
   }
   clearTimeout(timer)
   if (!document.hidden) timer = setTimeout(follow, 2000)
@@ -86,16 +89,21 @@ async function follow() {
 document.onvisibilitychange = () => { if (!document.hidden) follow() }
 
 // search lists the budgets of a customer, and opens the only one. Without a text it lists records.
-// refusal is why the address has led to no customer.
-let searches = 0
-async function search(find, domain, refusal) {
-  const turn = ++searches, news = await ask('accounts', { find, domain }), accounts = news.accounts ?? []
+// refusal is why the address has led to no customer. pages has the start of each page, up to the one to show.
+let searches = 0, turnPage
+const showPages = pager($('accounts-pages'), by => turnPage(by))
+async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
+  const { page, first } = pages.at(-1)
+  const turn = ++searches, news = await ask('accounts', { find, domain, page }), accounts = news.accounts ?? []
   if (turn !== searches) return
+  const next = { page: news.next, first: first + accounts.length }
+  turnPage = by => search(find, domain, refusal, by > 0 ? [...pages, next] : pages.slice(0, -1))
+  showPages({ first, last: next.first - 1, more: !!news.next })
   const only = find && accounts.length === 1 && !(refusal && domain)
   if (only) return location[refusal ? 'replace' : 'assign']('customer?' + accounts[0].customer)
   following = false
   offer(news.domains ?? [], news.domain || domain)
-  warn(news.problem ? unknown(news) : refusal && accounts.length < 2 ? unknown(refusal) : '')
+  warn(news.problem ? unknown(news) : refusal && accounts.length < 2 ? unknown(refusal) : '', news)
   $('account').hidden = true
   $('found').hidden = !!news.problem
   lines('accounts', accounts, a => {

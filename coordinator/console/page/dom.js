@@ -36,6 +36,15 @@ export async function get(path, query = {}) {
   return answer.json()
 }
 
+// failed is what the server of the page would say of a question that has not reached it.
+export const failed = error => ({ problem: error.message, cause: 'The server of this page does not answer.' })
+
+// showError keeps the text of an error behind "Technical details", and hides those without one.
+export function showError(text) {
+  $('error').hidden = !text
+  say($('error-text'), text ?? '')
+}
+
 // linkTo lets a link lead to a customer's page, and hides it without one.
 export function linkTo(link, query) {
   link.hidden = !query

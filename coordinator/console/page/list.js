@@ -1,15 +1,36 @@
 import { $, every, fill, html, linkTo, list, number, say } from './dom.js'
+import { pager } from './pager.js'
 import { absent } from './words.js'
 
 // The rows change every five seconds at most. Under the pointer or the focus, each key keeps its place.
 let order = [], ordered = 0, asked = ''
 export let chosen = null
 
-// typed takes the text of the search. Half a name would match far more keys than the leader can count.
+// The leader lists the first keys, so a later page asks for all before it. One more key tells whether a page follows.
+const pageSize = 10
+let page = 0, turned = () => {}
+export const onTurn = f => { turned = f }
+const showPages = pager($('keys-pages'), by => {
+  page = Math.max(0, page + by)
+  turned()
+})
+
+// pageOf returns the rows of the page that was asked for.
+function pageOf(all, asked) {
+  const start = asked.page * pageSize, rows = all.slice(start, start + pageSize)
+  showPages({ first: start + 1, last: start + rows.length, more: all.length > start + pageSize })
+  return rows
+}
+
+// typed takes the text of the search, and goes back to the first page.
+// Half a name would match far more keys than the leader can count.
 let find = ''
-export const typed = () => { find = $('find').value.trim() }
+export function typed() {
+  find = $('find').value.trim()
+  page = 0
+}
 const sortedBy = () => document.querySelector('[name=sort]:checked').value
-export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sortedBy(), find })
+export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sortedBy(), find, page, limit: (page + 1) * pageSize + 1 })
 
 // The panel is asked at other moments than the list. The row of its key shows its figures, so that the two agree.
 let explained = null
@@ -30,11 +51,11 @@ export function drawList(state, now) {
   say($('third'), rules ? 'Admitted' : 'Used now')
   const gone = state.regions.filter(absent).map(r => r.name), lacks = gone.length ? ` Requests in ${list(gone)} are missing.` : ''
   say($('fourth'), gone.length ? ' in a minute, at least' : ' in a minute')
-  if (rules) return drawRules(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), lacks)
+  if (rules) return drawRules(pageOf(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), state.asked), lacks)
 
-  const query = sort + '\n' + find
+  const keys = pageOf(state.keys, state.asked), query = [sort, find, state.asked.page].join('\n')
   if (query !== asked || now - ordered >= 5000) {
-    order = query === asked && $('keys').matches(':hover, :has(:focus-visible)') ? keep(order, state.keys) : state.keys
+    order = query === asked && $('keys').matches(':hover, :has(:focus-visible)') ? keep(order, keys) : keys
     ordered = now
     asked = query
   }
@@ -43,7 +64,7 @@ export function drawList(state, now) {
   fill($('keys'), rows, k => 'key ' + k.id, k => {
     const open = html('a', { class: 'link', 'aria-label': `Open the page of ${k.text}` }, 'Open')
     linkTo(open, k.customer)
-    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', { title: k.text }, k.text), open)), html('td', { class: 'soft' }),
+    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, k.text), open)), html('td', { class: 'soft' }),
       html('td', {}, html('i', { class: 'used' }), html('span')), html('td', { class: 'n' }, html('span')))
     row.onclick = () => choose(k.id)
     return row
@@ -51,8 +72,7 @@ export function drawList(state, now) {
     const [text, limit, used, denied] = row.cells
     row.classList.toggle('on', k.id === chosen)
     text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
-    say(limit, `${k.rule}: ${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
-    limit.classList.toggle('terms', !!k.terms)
+    say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
     say(used.lastChild, Math.round(k.used * 100) + ' %')
     say(denied.firstChild, number(k.denied))
@@ -61,13 +81,14 @@ export function drawList(state, now) {
   const below = rows.some(k => k.denied && k.used <= .97)
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its part, or if a request was too large: choose it to see which.' : ''
   say($('found'), (rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
-    : `The first ${rows.length === 1 ? 'one' : rows.length} of the keys that were used in the last two minutes.`
+    : 'The busiest of the keys that were used in the last two minutes.'
+    : state.asked.page ? 'The list has become shorter.'
     : find ? 'No key with this text was used just now. Press Enter to see which limit it has.'
     : 'Keys appear here with their first request.') + lacks + below)
 }
 
 function drawRules(rules, lacks) {
-  fill($('keys'), rules, r => 'rule ' + r.rule, r => html('tr', {}, html('td', { colspan: 2, title: r.rule }, html('b', {}, r.rule === 'none' ? 'No rule: admitted' : r.rule)),
+  fill($('keys'), rules, r => 'rule ' + r.rule, r => html('tr', {}, html('td', { colspan: 2 }, html('b', {}, r.rule === 'none' ? 'No rule: admitted' : r.rule)),
     html('td'), html('td', { class: 'n' }, html('span'))), (row, r) => {
     say(row.cells[1], `${number(r.admitted)}/s`)
     say(row.cells[2].firstChild, number(r.denied))

@@ -1,7 +1,7 @@
-import { $, every, fill, get, html, linkTo, list, number, say } from './dom.js'
+import { $, every, failed, fill, get, html, linkTo, list, number, say, showError } from './dom.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
-import { agreeWith, chosen, drawList, onChoice, question, typed } from './list.js'
+import { agreeWith, chosen, drawList, onChoice, onTurn, question, typed } from './list.js'
 import { absent, happens, health, leaderless, missing, time, versions } from './words.js'
 
 const past = new History()
@@ -17,7 +17,7 @@ async function poll() {
   try {
     show({ ...await get('state', { ...asked, key: shown }), asked }, performance.now())
   } catch (e) {
-    lost({ problem: e.message, coordinators: [], regions: [] }, performance.now())
+    lost({ ...failed(e), coordinators: [], regions: [] }, performance.now())
   }
   clearTimeout(timer)
   if (!document.hidden) timer = setTimeout(poll, Math.max(100, 1000 - (performance.now() - began)))
@@ -29,6 +29,7 @@ function show(news, now) {
   if (news.problem) return lost(news, now)
   heard = now
   document.body.classList.remove('lost')
+  showError('')
   if (news.limit) charted = now
   // The key that was just chosen comes with one of the next answers.
   state = news.limit || !state?.limit || now - charted > 3000 ? news : { ...news, limit: state.limit, regions: state.regions }
@@ -38,7 +39,7 @@ function show(news, now) {
   const limit = state.limit
   $('back').hidden = !shown
   if (!limit) return empty()
-  say($('name'), limit.rule === limit.text ? limit.text : `${limit.rule} · ${limit.text}`)
+  say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
   say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.seconds > 60 || !limit.rate) return slow(limit, state.regions.filter(absent).map(r => r.name))
@@ -120,6 +121,7 @@ function lost(news, now) {
   if (!leaderless(news.coordinators) && now - heard < 2500) return      // one slow answer
   const [says, text] = missing(news)
   tell(says, true)
+  showError(leaderless(news.coordinators) ? '' : news.problem)
   if (!state) {
     crew(news)
     return blank('alone', says, text)
@@ -162,8 +164,11 @@ async function changes() {
   let news
   try { news = await get('changes') } catch { return }
   const when = text => {
-    const at = new Date(text), today = at.toDateString() === new Date().toDateString()
-    return isNaN(at) ? text : at.toLocaleString('en-GB', today ? { hour: '2-digit', minute: '2-digit' } : { day: 'numeric', month: 'short' })
+    const at = new Date(text), now = new Date()
+    if (isNaN(at)) return text
+    if (at.toDateString() === now.toDateString()) return at.toLocaleString('en-GB', { hour: '2-digit', minute: '2-digit' })
+    const year = at.getFullYear() === now.getFullYear() ? undefined : 'numeric'
+    return at.toLocaleString('en-GB', { day: 'numeric', month: 'short', year })
   }
   const create = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
     ...(c.message ? [html('q', {}, c.message)] : []), html('p'))
@@ -182,7 +187,8 @@ async function press(path, query) {
 }
 $('stop').onclick = () => { $('stop').disabled = true; press('stop') }
 $('back').onclick = () => { shown = ''; poll() }
-$('sort').onchange = poll
+$('sort').onchange = () => { typed(); poll() }
+onTurn(poll)
 let typing
 $('find').oninput = () => {
   clearTimeout(typing)

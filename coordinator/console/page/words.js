@@ -15,7 +15,7 @@ export const leaderless = coordinators => coordinators.some(c => c.state === 'fo
 // missing says why there are no new figures, and what the regions do meanwhile.
 export const missing = news => leaderless(news.coordinators)
   ? ['The coordinators have no leader', 'After some seconds without a leader, each region has only its own part of each limit.']
-  : ['This page has no news', `The regions go on by themselves. The last question failed: ${news.problem}`]
+  : ['There are no current figures', `${news.cause} The regions go on by themselves.`]
 
 // health says in one sentence how the cluster is.
 export function health(state) {

@@ -1,0 +1,58 @@
+package console
+
+import (
+	"errors"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+)
+
+// trouble is the answer in place of figures.
+type trouble struct {
+	// Problem is the error. Unless it is a refusal, the page shows it only to those who ask for the details.
+	Problem string `json:"problem"`
+	// Cause is a sentence for people. It is empty for a refusal, whose Problem is written for them.
+	Cause string `json:"cause"`
+	// Refused says that the leader has answered, so that the problem lies in the question.
+	Refused bool `json:"refused"`
+}
+
+func troubleOf(err error) trouble {
+	out := trouble{Problem: strings.TrimPrefix(err.Error(), "invalid request: "), Refused: isRefusal(err)}
+	if !out.Refused {
+		out.Cause = sayCause(err)
+	}
+	return out
+}
+
+func isRefusal(err error) bool { return errors.As(err, new(refusal)) }
+
+// unanswered is a question that has failed at the last coordinator that was tried.
+type unanswered struct {
+	address string
+	code    codes.Code
+	message string
+}
+
+func (u unanswered) Error() string { return u.address + ": " + u.message }
+
+// sayCause says in one sentence why a question has no answer.
+func sayCause(err error) string {
+	var failed unanswered
+	switch {
+	case errors.Is(err, errNoLeader):
+		return "The coordinators have no leader."
+	case errors.Is(err, errTooOld):
+		return "The coordinators need an upgrade to answer this."
+	case !errors.As(err, &failed):
+		return "The answer of the coordinators cannot be read."
+	}
+	switch failed.code {
+	case codes.PermissionDenied, codes.Unauthenticated:
+		return "The certificate of this console may not read this."
+	case codes.DeadlineExceeded:
+		return "The coordinators did not answer in time."
+	default:
+		return "The coordinators do not answer."
+	}
+}
