@@ -15,7 +15,8 @@
 // entry, only a leadership check that began after the request arrived.
 //
 // Budgets take a path beside that one (books_keeper.go): each request of a region becomes a posting in the log, and is
-// answered from the books. Package internal/billing serves the calls about customers, and internal/webhook sends events.
+// answered from the books. Package internal/billing serves the calls about customers,
+// and internal/webhook sends events.
 //
 // If a component fails, the whole node stops. Run returns when everything has stopped, and
 // a supervisor should start the process again.

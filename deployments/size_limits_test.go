@@ -36,8 +36,9 @@ var sizeLimits = map[string][]string{
 	"characters of a reason; bytes of a top-up's id; of `Idempotency-Key`": {
 		"coordinator/internal/billing.maxReason", "coordinator/internal/billing.maxID", "regional/httpapi.maxKeyBytes",
 	},
-	"a body of the billing API; rows of one import call": {"coordinator/internal/webapi.maxBody MiB", "coordinator/internal/billing.maxRows"},
-	"entries in `/v1/check`; seconds of `wait`":          {"regional/httpapi.maxEntries", "regional/httpapi.maxWait"},
+	"a body of the billing API; rows of one import call": {"coordinator/internal/webapi.maxBody MiB",
+		"coordinator/internal/billing.maxRows"},
+	"entries in `/v1/check`; seconds of `wait`": {"regional/httpapi.maxEntries", "regional/httpapi.maxWait"},
 	"descriptors in gRPC and `/json`; their entries; budgets of one request": {
 		"regional/enforce.MaxDescriptors", "regional/envoyrls.maxEntries", "regional/redisbucket.maxBudgetAsks",
 	},

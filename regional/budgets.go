@@ -73,7 +73,8 @@ func newCountingClerk(r prometheus.Registerer) *countingClerk {
 	c := &countingClerk{
 		crowded: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_budget_crowded_total",
-			Help: "Requests that found no place for their key among the region's entries that are not booked, about a million. Booking does not keep up with new keys, or the region is cut off: alert on any increase.",
+			Help: "Requests that found no place for their key among the region's entries that are not booked, about a " +
+				"million. Booking does not keep up with new keys, or the region is cut off: alert on any increase.",
 		}),
 		undone: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_budget_undone_total",
@@ -95,7 +96,9 @@ func (c *countingClerk) Take(ctx context.Context, now quota.Micros, asks []budge
 	return c.countCrowded(all), ok
 }
 
-func (c *countingClerk) Follow(now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
+func (c *countingClerk) Follow(
+	now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool,
+) []budget.Outcome {
 	return c.countCrowded(c.Clerk.Follow(now, asks, verdicts, charged))
 }
 

@@ -75,7 +75,8 @@ func (a *agent) start(in quota.Micros) {
 func (a *agent) newEnforcer() *enforce.Enforcer {
 	plan := &a.region.w.plan
 	return enforce.New(enforce.Config{
-		Store: port{a}, Demand: a.demand, Clerk: a.rounds.newClerk(), WakeAfter: plan.Timing.WakeAfter, Wall: a.wall, Copies: plan.Prefetch,
+		Store: port{a}, Demand: a.demand, Clerk: a.rounds.newClerk(), WakeAfter: plan.Timing.WakeAfter, Wall: a.wall,
+		Copies:  plan.Prefetch,
 		Refresh: func(ctx context.Context) error { return a.local.Refresh(ctx) },
 		Owes:    func() { a.local.RefreshSoon() },
 		Wake: func() {

@@ -76,7 +76,9 @@ func (l *leader) book(region, incarnation string, req *budget.Request, answer fu
 		l.books.wanted = w.loop.Now()
 	}
 	w.budgets.explorer.tamper(&round.Posting)
-	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) { finish(len(errs) > 0 && errs[0] == nil) })
+	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) {
+		finish(len(errs) > 0 && errs[0] == nil)
+	})
 }
 
 // hold answers an agent's question when some lines are due, or after budget.PollFor. pause is how long the agent waits

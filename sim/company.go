@@ -70,7 +70,8 @@ func (c *company) request() {
 	w, customer := c.w, c.anyCustomer()
 	r := oneOf(c.rand, w.regions...)
 	look := []budget.Ask{{Key: c.tariff.account(customer)}}
-	if c.exact && r.lines.store.Take(r.lines.time(), look)[0].Unready { // the first round drops what shadow mode has served
+	// The first round drops what shadow mode has served.
+	if c.exact && r.lines.store.Take(r.lines.time(), look)[0].Unready {
 		return
 	}
 	descriptor := enforce.Descriptor{Entries: []rules.Entry{{Key: "customer", Value: customer}}}

@@ -203,7 +203,8 @@ func (c *company) complete(customer string, s *invoicecheck.Step) {
 	s.Calendar = &invoicecheck.Calendar{Unit: c.tariff.unit, Zone: c.audit.zone(c.tariff.zone), Hour: c.tariff.hour}
 	if r := u.Customer.Record; r != nil && r.Anchor != 0 {
 		s.Calendar.Timed = r.AnchorTime != 0
-		s.Calendar.Anchor, _ = time.Parse(either(s.Calendar.Timed, "2006-01-02T15:04:05", time.DateOnly), r.Anchored().String())
+		s.Calendar.Anchor, _ = time.Parse(either(s.Calendar.Timed, "2006-01-02T15:04:05", time.DateOnly),
+			r.Anchored().String())
 	}
 	s.Named = slices.ContainsFunc(books.Windows(), func(w budget.Window) bool {
 		return u.Counted != nil && w.Calendar == u.Counted.Calendar() && w.End > books.Now()

@@ -164,7 +164,8 @@ func (x *explorer) ask(r *region, k int, req enforce.Request, done func(admitted
 	r.anyAgent(x.rand).decideVisit(v, req, func(d enforce.Decision, ok bool) {
 		v.end(d, ok)
 		if w.trace != nil {
-			w.note("%s answers %v of %s%s%s: admitted %v, paid %v", r.name, cost, w.keys[k].account, only(req.Settle, ", spent"), only(first.Refund, ", given back"), ok && !d.Over, v.paid.budgets)
+			w.note("%s answers %v of %s%s%s: admitted %v, paid %v", r.name, cost, w.keys[k].account,
+				only(req.Settle, ", spent"), only(first.Refund, ", given back"), ok && !d.Over, v.paid.budgets)
 		}
 		if !first.Refund && !w.healed {
 			x.count(r, k, cost, ok && !d.Over)

@@ -207,7 +207,8 @@ func (v *visit) checkPaid() {
 		due.rates = 0
 	}
 	if paid != due {
-		v.x.w.violate("Paid", "the request of %v in %s (denied: %v) has paid %v of budgets and %v of rates, and owes %v and %v",
+		v.x.w.violate("Paid", "the request of %v in %s (denied: %v) has paid %v of budgets and %v of rates, and "+
+			"owes %v and %v",
 			v.came.Duration(), v.region.name, v.decision.Over, paid.budgets, paid.rates, due.budgets, due.rates)
 	}
 }

@@ -132,8 +132,8 @@ func (t *take) audit() {
 	}
 }
 
-// undo is for a take whose request has given up. Its rates are given back if its answer comes. It returns the stray for its
-// budgets.
+// undo is for a take whose request has given up. Its rates are given back if its answer comes.
+// It returns the stray for its budgets.
 func (t *take) undo(c *call) []budget.Stray {
 	r := t.agent.region
 	incarnation := r.store.State(r.time()).Incarnation

@@ -19,7 +19,8 @@ func (t *tool) customersRenew() *cobra.Command {
 		Short: "Close a customer's period now, and begin a new one",
 		Long: "Closes a customer's running period now, and begins a new one in which nothing is used. Do this when an\n" +
 			"upgrade restarts the billing cycle. The present moment becomes the customer's anchor, so the new period is a\n" +
-			"whole one; that of a daily budget ends with the day. A renewal counts once for each id. It needs cluster version 5.",
+			"whole one; that of a daily budget ends with the day. A renewal counts once for each id. It needs " +
+			"cluster version 5.",
 		Example: "  quoratectl customers renew --domain shop customer=ann --id invoice-204 --limit 20000",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {

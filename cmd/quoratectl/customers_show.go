@@ -323,8 +323,11 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 		},
 	}
 	if t.format == csvFormat {
-		list.header, list.cells = t.csv.header(keys, []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used"}), func(c customer) []string {
-			return append(t.csv.keyCells(keys, c.Keys), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor, c.Balance.String(), strconv.FormatUint(c.Version, 10), t.csv.Text(c.Account),
+		columns := []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used"}
+		list.header = t.csv.header(keys, columns)
+		list.cells = func(c customer) []string {
+			return append(t.csv.keyCells(keys, c.Keys), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,
+				c.Balance.String(), strconv.FormatUint(c.Version, 10), t.csv.Text(c.Account),
 				c.Used.String())
 		}
 	}

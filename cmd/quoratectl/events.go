@@ -14,7 +14,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// event is a threshold that a customer has reached, their refusal, or the end of a period. Scripts depend on the JSON names.
+// event is a threshold that a customer has reached, their refusal, or the end of a period.
+// Scripts depend on the JSON names.
 type event struct {
 	Type   string            `json:"type"`
 	ID     string            `json:"id"`
@@ -42,7 +43,8 @@ func toEvent(m *quoratev1.CustomerEvent) event {
 	return event{
 		m.GetType(), m.GetId(), toTime(m.GetTime()), m.GetDomain(), m.GetKeys(), m.GetBudget(), m.GetThreshold(), toTime(m.GetPeriodStart()), toTime(m.GetPeriodEnd()),
 		fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()), fromRequests(m.GetBalance()),
-		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()), fromRequests(m.GetCorrectedToBalance()),
+		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
+		fromRequests(m.GetCorrectedToBalance()),
 	}
 }
 
@@ -78,7 +80,8 @@ func (t *tool) eventsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "events", Short: "List the thresholds that customers have reached, and the periods that have ended", Args: cobra.NoArgs,
 		Long: "Lists the events of the last 7 days, the oldest first: a customer has reached a threshold of the rule's `notify_at`,\n" +
-			"is refused, or their period has ended. An event keeps its id. Give the last id that you have handled as --after.\n" +
+			"is refused, or their period has ended. An event keeps its id. Give the last id that you have handled " +
+			"as --after.\n" +
 			"With --follow, JSON has one event a line, and the command outlasts a change of the leader.",
 		Example: "  quoratectl events --domain shop\n  quoratectl events --after evt_1768642200000000 -o json\n  quoratectl events --after now --follow",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -15,7 +15,9 @@ type fakeCustomers struct {
 	quoratev1.UnimplementedPeriodsServer
 }
 
-func (fakeCustomers) RenewCustomer(context.Context, *quoratev1.RenewCustomerRequest) (*quoratev1.CustomerChange, error) {
+func (fakeCustomers) RenewCustomer(
+	context.Context, *quoratev1.RenewCustomerRequest,
+) (*quoratev1.CustomerChange, error) {
 	return &quoratev1.CustomerChange{}, nil
 }
 

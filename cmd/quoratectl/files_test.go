@@ -17,7 +17,8 @@ func TestReplaceFiles(t *testing.T) {
 		}
 		return string(text)
 	}
-	if err := replaceFiles(file{at("ca.key"), []byte("old"), 0o600, nil}, file{at("ca.crt"), []byte("old"), 0o644, nil}); err != nil {
+	if err := replaceFiles(file{at("ca.key"), []byte("old"), 0o600, nil},
+		file{at("ca.crt"), []byte("old"), 0o644, nil}); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Symlink(at("ca.crt"), at("link")); err != nil {
@@ -28,7 +29,8 @@ func TestReplaceFiles(t *testing.T) {
 	}
 
 	// The second file cannot be written, so the first one stays.
-	if err := replaceFiles(file{at("ca.key"), []byte("new"), 0o600, nil}, file{at("nowhere/ca.crt"), []byte("new"), 0o644, nil}); err == nil || read("ca.key") != "old" {
+	if err := replaceFiles(file{at("ca.key"), []byte("new"), 0o600, nil},
+		file{at("nowhere/ca.crt"), []byte("new"), 0o644, nil}); err == nil || read("ca.key") != "old" {
 		t.Errorf("one of two: have %q, %v", read("ca.key"), err)
 	}
 

@@ -94,11 +94,14 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"limits set": {"--domain", "api", "user=bob", "5/minute", "--for", "1h"}, "limits reset": {"--domain", "api", "user=bob"}, "limits rm": {"--domain", "api", "user=eve"},
 		"block": {"--domain", "api", "user=eve"}, "unblock": {"--domain", "api", "user=eve"},
 		"customers set": {"--domain", "api", "user=ann", "--limit", "5"}, "customers get": {"--domain", "api", "user=ann"}, "customers ls": {"--domain", "api"},
-		"customers renew": {"--domain", "api", "user=ann", "--id", "1"},
-		"customers rm":    {"--domain", "api", "user=ann"}, "customers top-up": {"--domain", "api", "user=ann", "5", "--id", "1"}, "customers import": {"--domain", "api", rows},
-		"cluster upgrade": {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"}, "cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
-		"init":       {"--coordinators", "c1", "--agents", "us=a1", "--dir"},
-		"certs init": {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
+		"customers renew":  {"--domain", "api", "user=ann", "--id", "1"},
+		"customers rm":     {"--domain", "api", "user=ann"},
+		"customers top-up": {"--domain", "api", "user=ann", "5", "--id", "1"},
+		"customers import": {"--domain", "api", rows},
+		"cluster upgrade":  {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"},
+		"cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
+		"init":           {"--coordinators", "c1", "--agents", "us=a1", "--dir"},
+		"certs init":     {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
 	}
 	leaves := 0
 	var walk func(*cobra.Command, []string)

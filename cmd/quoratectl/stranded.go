@@ -40,7 +40,8 @@ func (s *stranded) String() string {
 	return strings.Join(lines, "\n")
 }
 
-const moveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` brings them to other keys"
+const moveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` brings them " +
+	"to other keys"
 
 func (s *stranded) refusal() error {
 	return cli.Fail(cli.No, errors.New("nothing has changed; "+s.String()),

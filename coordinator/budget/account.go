@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// This file is all that knows the algorithms (R10).
+// This file says what each algorithm has used and left (R10). The periods of fixed windows are in period.go.
 
 // account is what a customer has used. It knows no regions.
 type account struct {

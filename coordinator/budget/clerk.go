@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Clerk serves the budgets of one agent. A decision calls Prepare, asks the store, and calls Follow with its answer; without
-// one it calls Undo and Alone. One loop calls Next, Begin and End, and carries the rounds to the leader. It is safe for
-// concurrent use. Its times are those of a monotonic clock.
+// Clerk serves the budgets of one agent. A decision calls Prepare, asks the store, and calls Follow with its answer;
+// without one it calls Undo and Alone. One loop calls Next, Begin and End, and carries the rounds to the leader. It is
+// safe for concurrent use. Its times are those of a monotonic clock.
 type Clerk struct {
 	cfg ClerkConfig
 
@@ -114,8 +114,8 @@ func (c *Clerk) Prepare(now quota.Micros, asks []Ask) {
 	}
 }
 
-// Follow takes the store's verdicts on some asks, and schedules the rounds that they call for. charged says that the store
-// has admitted the request.
+// Follow takes the store's verdicts on some asks, and schedules the rounds that they call for. charged says that the
+// store has admitted the request.
 func (c *Clerk) Follow(now quota.Micros, asks []Ask, verdicts []Verdict, charged bool) []Outcome {
 	all := make([]Outcome, len(asks))
 	c.mu.Lock()
@@ -162,8 +162,8 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	return false
 }
 
-// mayWait reports whether nobody needs to know of a charge before the next sweep: the key has spent little of its allowance,
-// and little of a limit that is far from its end.
+// mayWait reports whether nobody needs to know of a charge before the next sweep: the key has spent little of its
+// allowance, and little of a limit that is far from its end.
 func mayWait(a *Ask, v *Verdict) bool {
 	total := v.Terms.Total(a.Limit)
 	load := v.Allowance - v.Room

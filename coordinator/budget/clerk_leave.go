@@ -29,8 +29,8 @@ func (c *Clerk) giveUpStrays(now quota.Micros, lines Set) {
 	})
 }
 
-// takeOwed takes out of the memory what some lines owe to the store, as far as it fits into one request. The caller holds
-// the lock.
+// takeOwed takes out of the memory what some lines owe to the store, as far as it fits into one request.
+// The caller holds the lock.
 func (c *Clerk) takeOwed(lines Set) (all []Batch) {
 	o, bytes := &c.outage, 0
 	for shard := range lines.Each() {

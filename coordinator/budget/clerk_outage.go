@@ -12,7 +12,8 @@ import (
 // counts in memory. When the store is back, it adds that as late costs. It does not know what the store had not booked, so that much
 // can be admitted twice.
 type outage struct {
-	// away are the lines that have been decided here, until their charges are in the store. It changes under the clerk's lock.
+	// away are the lines that have been decided here, until their charges are in the store.
+	// It changes under the clerk's lock.
 	away   atomic.Uint64
 	lines  Lines
 	readAt [Shards]quota.Micros

@@ -29,7 +29,8 @@ const (
 	leastPause = 10 * millisecond
 	// A charge waits for its round for bookEvery, times the agents of the region, and for at most bookWithin.
 	bookEvery, bookWithin = 100 * millisecond, 500 * millisecond
-	// sweepWithin is how long a charge waits at most for a sweep, which is a round of all lines that have something to book.
+	// sweepWithin is how long a charge waits at most for a sweep,
+	// which is a round of all lines that have something to book.
 	sweepWithin = quota.Second
 	// sweepEvery is the time between two sweeps without a reason: the store may be empty, or another agent may have died
 	// before its round.

@@ -47,7 +47,8 @@ const (
 )
 
 // Undo has the charges of a stray given back. They are refunds in this agent's memory at first, and reach the store as
-// what it counts without the store does: once. There they cancel the second charge of a request that Alone has admitted.
+// what it counts without the store does: once.
+// There they cancel the second charge of a request that Alone has admitted.
 func (c *Clerk) Undo(now quota.Micros, s Stray) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -68,8 +69,8 @@ func (c *Clerk) undoNow(ctx context.Context, now quota.Micros) error {
 	return c.comeBack(ctx, owing)
 }
 
-// undo gives back in memory what the strays of some lines have charged, and returns the lines that this has changed. After
-// an error of the store it asks no further, and these lines count as away.
+// undo gives back in memory what the strays of some lines have charged, and returns the lines that this has changed.
+// After an error of the store it asks no further, and these lines count as away.
 func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached Set) (owing Set, failed error) {
 	c.mu.Lock()
 	all := c.strays

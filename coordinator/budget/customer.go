@@ -56,8 +56,8 @@ type Record struct {
 	TopUps []TopUp `json:"top_ups,omitempty"`
 }
 
-// Edit says who has changed a record, with the limit and the anchor that it had afterwards. Only a top-up has an ID, and
-// TopUp is by how much it has changed the balance.
+// Edit says who has changed a record, with the limit and the anchor that it had afterwards. Only a top-up has an ID,
+// and TopUp is by how much it has changed the balance.
 type Edit struct {
 	At     quota.Micros `json:"at_us,omitempty"`
 	Who    string       `json:"who,omitempty"`

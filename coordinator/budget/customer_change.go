@@ -100,7 +100,8 @@ var (
 	ErrRecordVersion = errors.New("the record has another version")
 	ErrNoRecord      = errors.New("the customer has no record")
 	ErrRecords       = errors.New("too many records")
-	// ErrRepeated means that the account has had this top-up or renewal, and ErrOtherTopUp that it has had its id with another amount.
+	// ErrRepeated means that the account has had this top-up or renewal,
+	// and ErrOtherTopUp that it has had its id with another amount.
 	ErrRepeated   = errors.New("the top-up is counted already")
 	ErrOtherTopUp = errors.New("the id belongs to another top-up")
 	ErrBalance    = errors.New("the balance would be out of range")

@@ -46,8 +46,9 @@ func (b *Books) checkAgain(shard int) {
 	}
 }
 
-// tableToRead returns a line's table for an agent that does not reach the store. No batch of that line comes, so a check
-// that is due is made in the copy. Otherwise each new agent would admit again what the one before has handed over.
+// tableToRead returns a line's table for an agent that does not reach the store. No batch of that line comes, so a
+// check that is due is made in the copy.
+// Otherwise each new agent would admit again what the one before has handed over.
 func (b *Books) tableToRead(r *region, shard int) Table {
 	p := &r.pages[shard]
 	if !p.stale {

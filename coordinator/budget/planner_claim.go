@@ -9,10 +9,11 @@ import (
 // claim is a want of a region that the planner tries to meet. A region has at most one claim to a key.
 type claim struct {
 	region string
-	// least is the smallest cost of the requests that wait, and total the sum of their costs. Both are 0 once the region has
-	// spent something.
+	// least is the smallest cost of the requests that wait, and total the sum of their costs.
+	// Both are 0 once the region has spent something.
 	least, total quota.Tokens
-	// ahead is kept out of the shares, for a region that is about to use up the key. It does not fall while the claim lasts.
+	// ahead is kept out of the shares, for a region that is about to use up the key.
+	// It does not fall while the claim lasts.
 	ahead quota.Tokens
 	// until is when the claim ends, unless it is made again.
 	until quota.Micros

@@ -9,11 +9,13 @@ import (
 
 // How the planner divides what is left of a key:
 //
-//   - Each region has its share: its part of standing_share, and at least one request. If too little is left for that, all
-//     shares are halved until they fit. So most keys need no exception, and a share changes a few times in a period.
-//   - A region that spends fast gets several times its last batch, as in TCP's slow start, and at most half of what is free.
-//   - A region whose requests find no room has a claim. It gets at least the smallest of them, and the other regions yield.
-//     The older claim is first.
+//   - Each region has its share: its part of standing_share, and at least one request. If too little is left for that,
+//     all shares are halved until they fit.
+//     So most keys need no exception, and a share changes a few times in a period.
+//   - A region that spends fast gets several times its last batch, as in TCP's slow start,
+//     and at most half of what is free.
+//   - A region whose requests find no room has a claim. It gets at least the smallest of them, and the other regions
+//     yield. The older claim is first.
 //   - A region that is about to use up a key has a claim, too. What its next batches need is not divided into shares.
 //     Otherwise the others would yield half of the rest again and again, and each time its requests would wait.
 //   - Nothing is taken from a silent region. A timer would overshoot in every long partition.
@@ -131,7 +133,8 @@ func halveShares(all []party, room quota.Tokens) {
 	}
 }
 
-// meetClaims raises what is due to the parties with claims, in the order of the claims, for as long as something is left.
+// meetClaims raises what is due to the parties with claims, in the order of the claims,
+// for as long as something is left.
 func meetClaims(all []party, claims []claim, left quota.Tokens) {
 	equalPart := left / quota.Tokens(max(1, len(claims)))
 	for _, c := range claims {
@@ -145,8 +148,8 @@ func meetClaims(all []party, claims []claim, left quota.Tokens) {
 	}
 }
 
-// seenBy returns the party of a region, and what the others leave to it: floor if they have what is due to them, and free
-// if they also keep what they have beyond that.
+// seenBy returns the party of a region, and what the others leave to it: floor if they have what is due to them, and
+// free if they also keep what they have beyond that.
 func (o *outlook) seenBy(r *region) (me party, floor, free quota.Tokens) {
 	floor = o.left
 	free = o.left

@@ -42,8 +42,8 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 	}
 }
 
-// mattersElsewhere reports whether other regions should hear of an entry that is booked. They do each time that the use of
-// its key passes one of untoldParts marks.
+// mattersElsewhere reports whether other regions should hear of an entry that is booked. They do each time that the use
+// of its key passes one of untoldParts marks.
 func (b *Books) mattersElsewhere(e Entry) bool {
 	a := b.account(e.Key)
 	if a == nil || a.limit == nil || e.Net <= 0 {

@@ -118,8 +118,8 @@ func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) {
 	}
 }
 
-// sweep looks at all accounts of a shard. It finds the hints that lines lack, the allowances that should change, and the
-// accounts that can go.
+// sweep looks at all accounts of a shard.
+// It finds the hints that lines lack, the allowances that should change, and the accounts that can go.
 func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	s := &p.sweeper
 	edited := s.edits[shard] != b.shards[shard].edits

@@ -58,8 +58,8 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	}
 }
 
-// bringsAnotherLimit reports whether a want has chosen a limit that its account should take, and that neither the account
-// nor the key's entry e has.
+// bringsAnotherLimit reports whether a want has chosen a limit that its account should take, and that neither the
+// account nor the key's entry e has.
 func (b *Books) bringsAnotherLimit(w Want, e Entry) bool {
 	if w.Chosen <= 0 {
 		return false

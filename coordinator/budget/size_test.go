@@ -19,7 +19,8 @@ func withRecords(t testing.TB, records, anchors int) *world {
 	m := new(Amendment)
 	for i := range records {
 		key := quota.Key(fmt.Sprintf("shop|user=%025d", i))
-		m.Changes = append(m.Changes, Change{Key: key, Limit: new(tokens(5000)), Anchor: new(rules.Date(20260101 + i%anchors))})
+		m.Changes = append(m.Changes, Change{Key: key, Limit: new(tokens(5000)),
+			Anchor: new(rules.Date(20260101 + i%anchors))})
 	}
 	w.post(w.planner.Amend(w.now, began+w.now, w.books, m))
 	return w

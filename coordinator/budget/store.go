@@ -37,7 +37,8 @@ type Ask struct {
 	Limit, Chosen quota.Tokens
 	// Expires is the age at which the load of an entry counts as 0 (R5), and 0 for never.
 	Expires quota.Micros
-	// Aside is the key's load in the memory of the agent that asks. It counts against the allowance, too: see Clerk.Prepare.
+	// Aside is the key's load in the memory of the agent that asks.
+	// It counts against the allowance, too: see Clerk.Prepare.
 	Aside quota.Tokens
 	// Notify says that the leader is to be told if the budget is spent. Stores ignore it.
 	Notify bool
@@ -49,7 +50,8 @@ type Verdict struct {
 	Fits bool
 	// Crowded says that the line has no place for one more key until its entries are booked.
 	Crowded bool
-	// Unready says that the line lacks its table, or a part of it. It then knows neither the key's allowance nor its terms.
+	// Unready says that the line lacks its table, or a part of it.
+	// It then knows neither the key's allowance nor its terms.
 	Unready bool
 	// Room is Allowance less the load. Late costs can take it below 0.
 	Allowance, Room quota.Tokens

@@ -158,7 +158,8 @@ func testLoss(t *testing.T, browser context.Context) {
 	back := `document.getElementById('health-says').textContent === 'All regions connected' && !document.body.classList.contains('lost')`
 	v.Await("the leader is back", back)
 	s.set(func(s *story) { s.busy = true })
-	v.Await("it says what the problem is", `document.getElementById('happens').textContent.includes('The coordinators do not answer.') &&
+	v.Await("it says what the problem is",
+		`document.getElementById('happens').textContent.includes('The coordinators do not answer.') &&
 		document.querySelector('#coordinators .leads') && `+old)
 	if !v.Is(`!document.body.innerText.includes('too busy')`) {
 		t.Error("the page shows the error to those who have not asked")

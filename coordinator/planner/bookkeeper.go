@@ -127,7 +127,9 @@ func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) budget.R
 
 // Poll looks at an agent's question which lines are due. The leader may hold it for the time left, which begins with
 // budget.PollFor. The question is to be answered when wait is 0.
-func (k Bookkeeper) Poll(now, left quota.Micros, l *ledger.Ledger, from Sender) (due budget.Set, wait quota.Micros, err error) {
+func (k Bookkeeper) Poll(
+	now, left quota.Micros, l *ledger.Ledger, from Sender,
+) (due budget.Set, wait quota.Micros, err error) {
 	if err := from.refusal(l, true); err != nil {
 		return 0, 0, err
 	}

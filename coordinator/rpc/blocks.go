@@ -146,7 +146,8 @@ func (s blocksService) change(ctx context.Context, verb string, req blocksReques
 		s.feed.announce() // also after an error: the outcome may be unknown
 	}
 	err = s.toStatus(err)
-	s.logChange(ctx, oneLine(req.GetDomain()+": "+billing.Because(verb+e.logged(), req.GetReason())), fmt.Sprintf("%d changed", e.resp.GetChanged()), err)
+	s.logChange(ctx, oneLine(req.GetDomain()+": "+billing.Because(verb+e.logged(), req.GetReason())),
+		fmt.Sprintf("%d changed", e.resp.GetChanged()), err)
 	if err != nil {
 		return nil, err
 	}

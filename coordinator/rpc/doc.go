@@ -1,5 +1,6 @@
-// Package rpc serves the coordinator's gRPC services. Agents call Lease, Budget and BlockFeed. Operators and billing systems
-// call Admin, Cluster, Backups, Blocks, Accounts, Customers and Periods. It translates, and decides nothing about quota.
+// Package rpc serves the coordinator's gRPC services. Agents call Lease, Budget and BlockFeed. Operators and billing
+// systems call Admin, Cluster, Backups, Blocks, Accounts, Customers and Periods.
+// It translates, and decides nothing about quota.
 //
 //	agent ─ Sync ─▶ one request at a time ─▶ Leader.Sync ─▶ answer
 //	        ◀─────── pushes, newest per key ◀── Server.Push

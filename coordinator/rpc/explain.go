@@ -32,7 +32,8 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		}
 	}
 	x := explanation{
-		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{}, budgets: map[*quoratev1.ExplainedLimit]billing.Budget{},
+		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{},
+		budgets: map[*quoratev1.ExplainedLimit]billing.Budget{},
 	}
 	var cluster string
 	var agents []agentID

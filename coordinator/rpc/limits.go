@@ -253,7 +253,8 @@ func (a adminService) changeLimits(ctx context.Context, key *quoratev1.KeyName, 
 		shown, err = a.tryLimits(ctx, key, reason, edit, resp)
 	}
 	err = a.toStatus(err)
-	a.logChange(ctx, oneLine(shown+": "+billing.Because(what, reason)), versionOf(true, "configuration", resp.GetConfigVersion()), err)
+	a.logChange(ctx, oneLine(shown+": "+billing.Because(what, reason)),
+		versionOf(true, "configuration", resp.GetConfigVersion()), err)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,8 @@ func (a adminService) eachReading(ctx context.Context, key *quoratev1.KeyName, c
 			failed = err
 		case codes.InvalidArgument:
 			failed = err
-			notes = append(notes, fmt.Sprintf("nothing has changed for %s: %s", billing.Shown(set, domain, entries), status.Convert(err).Message()))
+			notes = append(notes, fmt.Sprintf("nothing has changed for %s: %s", billing.Shown(set, domain, entries),
+				status.Convert(err).Message()))
 		default:
 			return nil, err
 		}

@@ -82,7 +82,8 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 		})
 	}
 	err = a.toStatus(err)
-	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+billing.Because("forgive what was spent of budgets", reason)), "done", err)
+	what := billing.Because("forgive what was spent of budgets", reason)
+	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+what), "done", err)
 	if err != nil {
 		return nil, err
 	}

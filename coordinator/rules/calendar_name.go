@@ -9,8 +9,8 @@ import (
 )
 
 // Calendar says where the fixed windows of a budget begin, as "1 month Europe/Berlin" or as "86400 second epoch". It is empty for other
-// algorithms. A phase follows as " month/day/second", and a customer's anchor as " @month/day[/second]". The log has these names, so they never
-// change.
+// algorithms. A phase follows as " month/day/second", and a customer's anchor as " @month/day[/second]". The log has
+// these names, so they never change.
 type Calendar string
 
 const epochZone, anchorMark = "epoch", " @"

@@ -36,7 +36,11 @@ const (
 
 var (
 	limitKeys = []string{"unit", "requests_per_unit", "unlimited", "name", "replaces", "unit_multiplier", "quota"}
-	quotaKeys = []string{"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect", "on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts", "prepaid", "notify_at", "was"}
+	quotaKeys = []string{
+		"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect",
+		"on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts",
+		"prepaid", "notify_at", "was",
+	}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
 	replacesKeys    = []string{"name"}

@@ -45,7 +45,8 @@ func TestWhereAnEditTakesAnAccount(t *testing.T) {
 		"a counter":          {plain, counted, "org=acme", "org=acme##counter+calls", countMoved},
 		"a counter of plans": {inPlan(plain), inPlan(counted), "plan=pro|org=acme", "org=acme##counter+calls", countMoved},
 		"no counter":         {inPlan(counted), inPlan(plain), "org=acme##counter+calls", "plan=pro|org=acme", countMoved},
-		"a hidden value":     {hashed(plain), hashed(counted), "org" + digest, "org" + digest + "##counter+calls", countMoved},
+		"a hidden value": {hashed(plain), hashed(counted), "org" + digest, "org" + digest + "##counter+calls",
+			countMoved},
 		"another counter": {
 			counted, perOrg("/month/counter: hits"), "org=acme##counter+calls", "org=acme##counter+hits", countMoved,
 		},

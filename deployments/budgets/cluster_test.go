@@ -185,7 +185,8 @@ func (c *cluster) removeRegion(t *testing.T, name string) {
 // build puts the binaries and the token into the folder of the cluster.
 func (c *cluster) build(t *testing.T) {
 	t.Helper()
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", c.dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent", "./cmd/quoratectl")
+	build := exec.Command("go", "build", "-buildvcs=false", "-o", c.dir, "./cmd/quorate-coordinator",
+		"./cmd/quorate-agent", "./cmd/quoratectl")
 	build.Dir = "../.."
 	_, _, err := output(build)
 	must(t, err)

@@ -26,7 +26,8 @@ func startSmallCluster(t *testing.T) *cluster {
 	c.build(t)
 	raft := address(t)
 	c.coordinators = []*process{c.launch(t, "quorate-coordinator", "n1",
-		"--node", "n1", "--data-dir", filepath.Join(c.dir, "data", "n1"), "--initial-cluster", "n1="+raft, "--regions", "eu=1",
+		"--node", "n1", "--data-dir", filepath.Join(c.dir, "data", "n1"), "--initial-cluster", "n1="+raft,
+		"--regions", "eu=1",
 		"--raft-addr", raft, "--grpc-addr", c.endpoints, "--admin-addr", address(t), "--api-addr", c.apis[0])}
 	c.startAgent(t, "eu-1", redistest.Run(t).URL(), c.endpoints)
 	return c
@@ -110,7 +111,8 @@ func (f firm) serves(entries string, hits int) (reservation string) {
 		key, value, _ := strings.Cut(e, "=")
 		descriptor[key] = value
 	}
-	body, _ := json.Marshal(map[string]any{"domain": f.domain, "descriptors": []any{descriptor}, "hits": hits, "reserve": true})
+	body, _ := json.Marshal(map[string]any{"domain": f.domain, "descriptors": []any{descriptor}, "hits": hits,
+		"reserve": true})
 	must(f.t, retry(func() error {
 		ans, err := f.agents[0].send(http.MethodPost, "/v1/check", bytes.NewReader(body))
 		if err == nil && !ans.admitted {

@@ -94,7 +94,8 @@ func refundAfterRenewal(f firm) {
 	after := f.serves("customer=ann", 300)
 	f.settles(before, 100)
 	f.settles(after, 200)
-	code, answer := f.post("/v1/customers/renew", `{"domain": "`+f.domain+`", "keys": {"customer": "ann"}, "id": "invoice-1"}`)
+	code, answer := f.post("/v1/customers/renew",
+		`{"domain": "`+f.domain+`", "keys": {"customer": "ann"}, "id": "invoice-1"}`)
 	f.says(fmt.Sprint("a repeated renewal, with ", code), answer, `"changed":false`)
 	rows := f.charged("ann", 600, 200)
 	whole := rows[1].End.Sub(rows[1].Start) > 364*24*time.Hour
@@ -115,7 +116,8 @@ func newAnchor(f firm) {
 	}
 	must(f.t, retry(func() error {
 		ans, err := f.agents[0].check("domain="+f.domain+"&customer=ann", 101)
-		if left := int(time.Until(anchor).Seconds()); err == nil && (ans.admitted || ans.reset < left-5 || ans.reset > left+60) {
+		left := int(time.Until(anchor).Seconds())
+		if err == nil && (ans.admitted || ans.reset < left-5 || ans.reset > left+60) {
 			return fmt.Errorf("have %+v, and the period ends in %d s", ans, left)
 		}
 		return err
@@ -225,7 +227,8 @@ func balances(f firm) {
 	f.charged("w", 0.5)
 	f.run("customers top-up wallet=w 3 --id order-2", "was counted already")
 	f.run("customers get wallet=w", "balance     0")
-	f.refuses([]string{"customers", "top-up", "--domain", f.domain, "customer=ann", "0.5", "--id", "1"}, "hits_per_request")
+	f.refuses([]string{"customers", "top-up", "--domain", f.domain, "customer=ann", "0.5", "--id", "1"},
+		"hits_per_request")
 }
 
 func repeatedChanges(f firm) {
@@ -263,7 +266,8 @@ func restoredPeriods(f firm) {
 	}
 }
 
-// memoryCap is the most that the coordinator may ever have used after the oversized calls. It needs about 50 MB at rest.
+// memoryCap is the most that the coordinator may ever have used after the oversized calls.
+// It needs about 50 MB at rest.
 const memoryCap = 200 << 20
 
 func oversizedCalls(f firm) {

@@ -166,7 +166,9 @@ func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 		time.Sleep(2 * time.Millisecond)
 	})
 	for range 3 {
-		for before, until := admitted.Load(), time.Now().Add(patience); admitted.Load() < before+16 && time.Now().Before(until); {
+		before := admitted.Load()
+		until := time.Now().Add(patience)
+		for admitted.Load() < before+16 && time.Now().Before(until) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		must(t, s.cluster.eu.Pause())
@@ -254,7 +256,8 @@ func (s *steps) eviction(t *testing.T) {
 	s.get(t, s.eu, 1, s.fresh("customer"))
 }
 
-// outage: Redis is away. A record that nobody has used has its share all the same, and what it spends survives the agent.
+// outage: Redis is away. A record that nobody has used has its share all the same,
+// and what it spends survives the agent.
 func (s *steps) outage(t *testing.T) {
 	customer := s.fresh("customer")
 	s.do(t, "customers", "set", "--domain", "step", customer, "--limit", "1000000")

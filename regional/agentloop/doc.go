@@ -22,8 +22,8 @@
 // A sync that fails leads back to resting. While the store does not answer, a sync only asks which standing shares
 // sleep, and for newer rules.
 //
-// Budgets have a loop of their own, Rounds. It seals what the clerk says is due, sends it to the leader, and applies the
-// answer. When the agent stops, it books or hands over what is left.
+// Budgets have a loop of their own, Rounds. It seals what the clerk says is due, sends it to the leader, and applies
+// the answer. When the agent stops, it books or hands over what is left.
 //
 //	coordinator ◄── batches, answers ──► Rounds ◄──► budget.Clerk ◄──► store
 //

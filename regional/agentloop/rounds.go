@@ -36,8 +36,8 @@ type RoundsConfig struct {
 //
 //	wait for Next ──► Begin ──► send the round's Request to the leader, if it has one ──► End
 //
-// Beside that, the driver asks the leader which lines are due while MayPoll holds, and nudges the clerk with the answer.
-// The other methods are for the sync loop. Rounds is safe for concurrent use.
+// Beside that, the driver asks the leader which lines are due while MayPoll holds, and nudges the clerk with the
+// answer. The other methods are for the sync loop. Rounds is safe for concurrent use.
 type Rounds struct {
 	cfg RoundsConfig
 

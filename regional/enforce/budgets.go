@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 )
 
-// A request asks the same of a budget as of a rate: may this cost pass, and is it spent already? The verdict is the same,
-// too: its Level is what the region can spend at once, and its Burst the region's part, which is the allowance. What only a
-// budget has, such as the use in all regions and the customer's terms, is in its account.
+// A request asks the same of a budget as of a rate: may this cost pass, and is it spent already? The verdict is the
+// same, too: its Level is what the region can spend at once, and its Burst the region's part, which is the allowance.
+// What only a budget has, such as the use in all regions and the customer's terms, is in its account.
 
 // Budgets counts the limits of a day or more: see budget.Clerk.
 type Budgets interface {

@@ -93,8 +93,8 @@ func neverFits(it *item) (s Status, ok bool) {
 	return s, false
 }
 
-// knowsTerms reports whether the customer's record would have come with the last outcome. If not, the rule's number says
-// nothing of what they may use.
+// knowsTerms reports whether the customer's record would have come with the last outcome. If not, the rule's number
+// says nothing of what they may use.
 func (ac *account) knowsTerms() bool { return !ac.Alone && !ac.Unready }
 
 func budgetReason(it *item) Reason {

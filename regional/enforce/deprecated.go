@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// takeApart stands in for takeTogether with Config.Budgets and no Config.Clerk, where the store knows only rates. It looks
-// at the budgets, takes the rates if they have room, and then charges the budgets. Only a request that loses a race for
-// a budget holds the tokens of its rates for a moment.
+// takeApart stands in for takeTogether with Config.Budgets and no Config.Clerk, where the store knows only rates. It
+// looks at the budgets, takes the rates if they have room, and then charges the budgets. Only a request that loses a
+// race for a budget holds the tokens of its rates for a moment.
 func (e *Enforcer) takeApart(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
 	asks, looks := t.Budgets, slices.Clone(t.Budgets)
 	for i := range looks {

@@ -15,8 +15,8 @@
 //
 //   - match finds the rules, adds up the costs of each key, and makes a plan: one question for each limit. Nothing changes
 //     a plan. What is answered is kept apart, in the outcome. plan.go and outcome.go have these two types.
-//   - ask charges all enforced rates and budgets in one step, or none (store_call.go, budgets.go). The cache may answer in
-//     the place of the store. Usually that is the only call. There are more for quota rules that deny, for a longest
+//   - ask charges all enforced rates and budgets in one step, or none (store_call.go, budgets.go). The cache may answer
+//     in the place of the store. Usually that is the only call. There are more for quota rules that deny, for a longest
 //     delay (delay.go), and for costs that count although they are denied (denied_costs.go).
 //   - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop, at ask.
 //   - advance admits a request before its first lease, if its limits allow that.

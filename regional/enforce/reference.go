@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// In executes a take in buckets and lines that are in memory, each at the time of its clock. It is the reference for what
-// Store.Take computes, and for quorate's own use. lines may be nil if the take has no budgets.
+// In executes a take in buckets and lines that are in memory, each at the time of its clock. It is the reference for
+// what Store.Take computes, and for quorate's own use. lines may be nil if the take has no budgets.
 func (t *Take) In(buckets *bucket.Store, lines *budget.Lines, bucketsNow, linesNow quota.Micros) (TakeResult, error) {
 	hasRates := len(t.Asks) > 0 || len(t.Budgets) == 0
 	if hasRates && !buckets.Current(t.Incarnation, t.Config) {

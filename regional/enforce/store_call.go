@@ -42,8 +42,8 @@ func (s *step) emptied() step {
 	return step{asks: s.asks[:0], items: s.items[:0], copies: s.copies[:0], budgets: s.budgets[:0]}
 }
 
-// send has a step answered: by the cache if it can, and otherwise by one call of the store. Without an error, the result
-// has a verdict for each item. After an error no budget stays charged.
+// send has a step answered: by the cache if it can, and otherwise by one call of the store. Without an error, the
+// result has a verdict for each item. After an error no budget stays charged.
 func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	if len(s.budgets) > 0 {
 		for i, c := range s.copies {
@@ -71,7 +71,8 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	return res, err
 }
 
-// forEachItem returns the verdicts on the rates of a step together with those on its budgets, in the order of its items.
+// forEachItem returns the verdicts on the rates of a step together with those on its budgets,
+// in the order of its items.
 func (t *task) forEachItem(s *step, rates []bucket.Verdict) []bucket.Verdict {
 	if len(s.budgets) == 0 {
 		return rates
@@ -100,7 +101,8 @@ func (e *Enforcer) take(ctx context.Context, t Take) (TakeResult, error) {
 	return res, err
 }
 
-// takeTogether asks the store for rates and budgets at once, and has the clerk follow up the answer, or the lack of one.
+// takeTogether asks the store for rates and budgets at once, and has the clerk follow up the answer,
+// or the lack of one.
 func (e *Enforcer) takeTogether(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
 	clerk := e.cfg.Clerk
 	clerk.Prepare(now, t.Budgets)

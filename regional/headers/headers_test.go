@@ -107,7 +107,8 @@ func TestRender(t *testing.T) {
 			}},
 			style: Style{Legacy: true, IETF: true},
 			want: "X-RateLimit-Limit: 10\nX-RateLimit-Remaining: 3\nX-RateLimit-Reset: 2\n" +
-				"RateLimit: \"per-user\";r=3;t=2, \"per-user-2\";r=5;t=1\nRateLimit-Policy: \"per-user\";q=10;w=60, \"per-user-2\";q=20;w=60\n",
+				"RateLimit: \"per-user\";r=3;t=2, \"per-user-2\";r=5;t=1\nRateLimit-Policy: \"per-user\";q=10;w=60, " +
+				"\"per-user-2\";q=20;w=60\n",
 		},
 		"a delay in whole milliseconds, rounded up, beside what is there already": {
 			d: enforce.Decision{Delay: 300*time.Millisecond + time.Microsecond, Statuses: []enforce.Status{

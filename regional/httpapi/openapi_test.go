@@ -150,12 +150,14 @@ func TestOpenAPIHasEveryName(t *testing.T) {
 	sameSet(t, "parameters", parameters, inCode(t, `(?m)^\t\tcase "(\w+)":`, "check.go"))
 	sameSet(t, "fields of a check", schemas.at("Check", "properties").names(), checkFields)
 	sameSet(t, "fields of a settlement", append(schemas.at("SettleReservation", "properties").names(), schemas.at("SettleEstimate", "properties").names()...), settleFields)
-	sameSet(t, "header fields", fields, append(inCode(t, `(?m)^\t\w+ += "([A-Z][\w-]+)"`, "../headers/headers.go"), warning, unmatchedField))
+	sameSet(t, "header fields", fields,
+		append(inCode(t, `(?m)^\t\w+ += "([A-Z][\w-]+)"`, "../headers/headers.go"), warning, unmatchedField))
 	sameSet(t, "reasons", schemas.at("Reason", "examples").names(), reasons)
 	sameSet(t, "sources", denial.at("source", "examples").names(), inCode(t, `Source = "(\w+)"`, "../enforce/decision.go"))
 	sameSet(t, "scopes", denial.at("scope", "examples").names(), scopes)
 	sameSet(t, "types", denial.at("type", "examples").names(), inCode(t, `= "(https://[^"]+)"`, "../problem/problem.go"))
-	sameSet(t, "outcomes", schemas.at("Settled", "properties", "outcome", "examples").names(), inCode(t, `outcome\w+ += "(\w+)"`, "settle.go"))
+	sameSet(t, "outcomes", schemas.at("Settled", "properties", "outcome", "examples").names(),
+		inCode(t, `outcome\w+ += "(\w+)"`, "settle.go"))
 }
 
 func TestOpenAPIHasEveryStatusAndLimit(t *testing.T) {

@@ -94,7 +94,8 @@ func (s *Store) sendCalls(ctx context.Context, op string, partitions []int, cmds
 	}
 }
 
-// deliver gives the reply of a call to its waiters. It reports whether the server may have charged budgets without saying so.
+// deliver gives the reply of a call to its waiters.
+// It reports whether the server may have charged budgets without saying so.
 func (c *call) deliver(cmd ints) (lost bool) {
 	reply, err := cmd.Result()
 	switch {
@@ -115,7 +116,8 @@ func (c *call) deliver(cmd ints) (lost bool) {
 	}
 	var r *receipt
 	if lost && c.budgetAsks > 0 {
-		r = &receipt{store: c.store, partition: c.partition, key: string(c.receipt), number: c.number, incarnation: c.to.incarnation}
+		r = &receipt{store: c.store, partition: c.partition, key: string(c.receipt), number: c.number,
+			incarnation: c.to.incarnation}
 	}
 	c.fail(takeFailed(err), r)
 	return r != nil

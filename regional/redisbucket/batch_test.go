@@ -229,7 +229,8 @@ func TestAFlushOfManyCallsSurvivesAScriptFlush(t *testing.T) {
 	for i := range 3*maxCallBuckets + 1 {
 		w := newWaiter().(*waiter)
 		w.asks = []bucket.Ask{ask(quota.Key(fmt.Sprint(i)), 1, share)}
-		groups = append(groups, &group{destination: destination{incarnation: st.Incarnation, config: st.Config}, asks: w.asks, waiters: []*waiter{w}})
+		groups = append(groups, &group{destination: destination{incarnation: st.Incarnation, config: st.Config},
+			asks: w.asks, waiters: []*waiter{w}})
 	}
 	f := new(flusher)
 	f.flush(s, groups)

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// partItems is how many allowances, hints or entries one call takes. Each has up to four words, and some hosted services
-// refuse a command of 4,000.
+// partItems is how many allowances, hints or entries one call takes. Each has up to four words, and some hosted
+// services refuse a command of 4,000.
 const partItems = 900
 
 // Apply implements budget.Store. Of a long answer, all parts but the last one go ahead, in a round trip of their own.
@@ -110,8 +110,8 @@ func termsWord(t *budget.Terms) (w word) {
 // hintMargin keeps a hint a little longer than it lasts, because lifetimes are coarser than the scripts' clock.
 const hintMargin = quota.Second
 
-// termsLife is the lifetime of a hint with a customer's terms, which last until the next hint. It has one because nothing
-// lists the hints of an era that has ended.
+// termsLife is the lifetime of a hint with a customer's terms, which last until the next hint. It has one because
+// nothing lists the hints of an era that has ended.
 const termsLife = 10 * 365 * 24 * time.Hour
 
 // hintLife returns the lifetime of a stored hint in milliseconds, 0 to delete it.

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// BenchmarkBudgetBesideRate is a decision on a budget, on a rate without prefetching, and on both. Compare the processor time of the
-// agent and of the server: the time on the wall is mostly the round trip. Each budget has a hint.
+// BenchmarkBudgetBesideRate is a decision on a budget, on a rate without prefetching, and on both. Compare the
+// processor time of the agent and of the server: the time on the wall is mostly the round trip. Each budget has a hint.
 func BenchmarkBudgetBesideRate(b *testing.B) {
 	for _, load := range []struct {
 		name          string

@@ -141,7 +141,8 @@ func pick[T any](w *lineTwins, label string, of ...T) T {
 }
 
 func (w *lineTwins) amount(label string) quota.Tokens {
-	return pick[quota.Tokens](w, label, 3, 1, 2, 7, 10, 25, 0, 1_000_003, 100_000*quota.Token, quota.MaxTokens-2, quota.MaxTokens)
+	return pick[quota.Tokens](w, label, 3, 1, 2, 7, 10, 25, 0, 1_000_003, 100_000*quota.Token, quota.MaxTokens-2,
+		quota.MaxTokens)
 }
 
 func (w *lineTwins) step() {
@@ -191,7 +192,8 @@ func (w *lineTwins) request() []budget.Ask {
 	for i := range asks {
 		a := budget.Ask{
 			Key: pick(w, "key", twinKeys...), Class: pick(w, "class", "free", "paid", "none"), Cost: w.amount("cost"),
-			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute), Aside: pick[quota.Tokens](w, "aside", 0, 0, 2),
+			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
+			Aside: pick[quota.Tokens](w, "aside", 0, 0, 2),
 		}
 		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund") {
 		case "check":
@@ -249,7 +251,8 @@ func (w *lineTwins) together() {
 	}
 }
 
-// rate returns an ask of a bucket that is not refilled, in the partition of a budget. One with a debt leaves the short path.
+// rate returns an ask of a bucket that is not refilled, in the partition of a budget.
+// One with a debt leaves the short path.
 func (w *lineTwins) rate(beside quota.Key) bucket.Ask {
 	customer, _, _ := strings.Cut(string(beside), "#")
 	a := ask(quota.Key(customer+"#"+w.rates), pick[uint64](w, "hits", 1, 3, 0), full(per(0, day, 20)))

@@ -133,7 +133,8 @@ func (s *Store) removeTrial(ctx context.Context) error {
 	}
 	shard := budget.ShardOf(trialKey)
 	counted := &parts[shard%len(parts)]
-	*counted = append(*counted, s.recordKey(trialKey), string(s.appendReceiptName(nil, shard%len(parts), 1, 0))) // of the first call
+	// The receipt is that of the first call.
+	*counted = append(*counted, s.recordKey(trialKey), string(s.appendReceiptName(nil, shard%len(parts), 1, 0)))
 	for _, name := range s.budgets.line(shard).own {
 		*counted = append(*counted, name.(string))
 	}

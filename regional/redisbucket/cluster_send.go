@@ -35,8 +35,8 @@ func (c *clustered) followSlots(ctx context.Context) {
 	}
 }
 
-// sendCalls is Store.sendCalls for a cluster. Each partition has its own breaker, so that one whose slot is on two nodes
-// does not stop the others.
+// sendCalls is Store.sendCalls for a cluster. Each partition has its own breaker, so that one whose slot is on two
+// nodes does not stop the others.
 func (c *clustered) sendCalls(ctx context.Context, op string, partitions []int, cmds []redis.Cmder) {
 	began := time.Now()
 	c.sendOpen(ctx, partitions, cmds, func(redis.Cmder) bool { return true })
@@ -103,7 +103,9 @@ func (c *clustered) sendOpen(ctx context.Context, partitions []int, cmds []redis
 // send sends calls in one flush to each node. Calls that met a node without their script are sent again. sc is the
 // script of all that are no takes or refunds. It returns the first failure. watched are the partitions that need a
 // witness of the calls.
-func (c *clustered) send(ctx context.Context, client *redis.ClusterClient, sc *script, cmds []redis.Cmder, watched ...int) error {
+func (c *clustered) send(
+	ctx context.Context, client *redis.ClusterClient, sc *script, cmds []redis.Cmder, watched ...int,
+) error {
 	flush := func(try attempt, cmds []redis.Cmder) {
 		if len(cmds) > 0 {
 			_ = c.s.pipeline(ctx, client, try, watched, cmds) // each command has its own error

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// take is Store.Take for a cluster. Requests wait in the lanes of their nodes, and share script calls with others for the
-// same partition.
+// take is Store.Take for a cluster.
+// Requests wait in the lanes of their nodes, and share script calls with others for the same partition.
 func (c *clustered) take(ctx context.Context, t *enforce.Take) (res enforce.TakeResult, err error) {
 	v := new(view) // budgets need none
 	if len(t.Asks) > 0 {
@@ -84,7 +84,8 @@ type rank int
 
 const (
 	knownToDeny rank = iota
-	// withBudgets come before rates, because a budget is one customer's, and a rate in another partition often everybody's.
+	// withBudgets come before rates, because a budget is one customer's,
+	// and a rate in another partition often everybody's.
 	withBudgets
 	onlyRates
 	// refunding comes last: a refund of a rate is never denied, and could not be undone.
@@ -122,8 +123,8 @@ func (d *denyingKeys) note(seed maphash.Seed, k quota.Key, denies bool) {
 	}
 }
 
-// takeApart charges the partitions of a request one after the other. If one denies or fails, those before it are undone,
-// and those after it are only read.
+// takeApart charges the partitions of a request one after the other. If one denies or fails, those before it are
+// undone, and those after it are only read.
 func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (res enforce.TakeResult, err error) {
 	s, list := c.s, portions(t)
 	slices.SortStableFunc(list, func(x, y *portion) int { return cmp.Compare(c.rankOf(x), c.rankOf(y)) })

@@ -90,7 +90,8 @@ func (s *Store) refundWords(aim target, refunds []refund) []any {
 		r := &refunds[i]
 		sh := share{standing: r.ask.Standing, mode: r.ask.Mode}
 		keys = append(keys, aim.bucket.of(r.ask.Key))
-		argv = append(argv, int64(r.ask.Cost), uint64(r.epoch), int64(r.at), int64(r.before), string(sh.append(nil, aim.later)))
+		argv = append(argv, int64(r.ask.Cost), uint64(r.epoch), int64(r.at), int64(r.before),
+			string(sh.append(nil, aim.later)))
 	}
 	if aim.region != "" {
 		argv = append(argv, aim.region)

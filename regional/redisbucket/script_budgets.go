@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// callBudgets is the part of a call that budget_take.lua reads. It names each line, key and set of terms once. Its memory
-// is used again.
+// callBudgets is the part of a call that budget_take.lua reads. It names each line, key and set of terms once.
+// Its memory is used again.
 type callBudgets struct {
 	asks    []callAsk // of all groups, in their order
 	keys    []callKey
@@ -103,8 +103,8 @@ func (c *callBudgets) appendKeys(args []any, n *names) []any {
 	return args
 }
 
-// appendLists appends the defaults, the terms, the lines and the asks of each group to the ARGV of a call. Pointers need
-// no allocation.
+// appendLists appends the defaults, the terms, the lines and the asks of each group to the ARGV of a call.
+// Pointers need no allocation.
 func (c *callBudgets) appendLists(args []any, groups []*group) []any {
 	args = append(args, len(c.classes))
 	for _, class := range c.classes {

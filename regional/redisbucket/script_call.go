@@ -187,7 +187,8 @@ func reason(err error) string {
 		return "canceled"
 	case errors.Is(err, redis.ErrPoolTimeout):
 		return "pool_busy"
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, enforce.ErrOutOfTime), errors.As(err, &timeout) && timeout.Timeout():
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, enforce.ErrOutOfTime),
+		errors.As(err, &timeout) && timeout.Timeout():
 		return "timeout"
 	case errors.Is(err, errNotUsable):
 		return "not_usable"

@@ -100,7 +100,8 @@ func formOf(t *testing.T, s *Store, st bucket.State, a bucket.Ask) int64 {
 	t.Helper()
 	asks := []bucket.Ask{a}
 	c := call{to: target{state: s.names().state, bucket: s.names().bucket, incarnation: st.Incarnation}}
-	c.begin(&group{destination: destination{config: st.Config}, asks: asks, waiters: []*waiter{{asks: asks}}, busy: a.Prefetch > 0})
+	c.begin(&group{destination: destination{config: st.Config}, asks: asks, waiters: []*waiter{{asks: asks}},
+		busy: a.Prefetch > 0})
 	c.compose(s)
 	reply, err := runInts(t.Context(), s.client.Load(), s.scripts.take, c.args)
 	if err != nil || len(reply) < 3 {

@@ -14,15 +14,16 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A request that does not get its answer in time must not stay charged. What happens depends on how far its call has come:
+// A request that does not get its answer in time must not stay charged.
+// What happens depends on how far its call has come:
 //
 //	not sent       it never is
 //	answered late  the flush gives back its rates (refund.go), and the request's budget.Stray has the verdicts
 //	never answered its rates count as spent, and the budget.Stray asks for the call's receipt
 //
-// A call that charges budgets writes a receipt: its number, and how many requests of each set it has admitted. A lane uses
-// the same few names again and again, and takes new ones after a call without an answer. So that receipt stays. Whoever
-// asks for a receipt and finds none marks the name as void, and a call that finds the mark does nothing.
+// A call that charges budgets writes a receipt: its number, and how many requests of each set it has admitted. A lane
+// uses the same few names again and again, and takes new ones after a call without an answer. So that receipt stays.
+// Whoever asks for a receipt and finds none marks the name as void, and a call that finds the mark does nothing.
 
 // receiptLife is how long a receipt or a mark stays, in milliseconds: well beyond the time for which a clerk asks.
 const receiptLife = int64(6 * budget.StrayLife / 1000)
@@ -94,7 +95,8 @@ func mayHaveRun(err error) bool {
 	return !errors.As(err, &refusal) && !unsent && !unreachable(err)
 }
 
-// strays returns the stray for the budgets of a request that is not admitted, none if this answer leaves them uncharged.
+// strays returns the stray for the budgets of a request that is not admitted,
+// none if this answer leaves them uncharged.
 func (a *answer) strays(asks []budget.Ask) []budget.Stray {
 	switch {
 	case len(asks) == 0:

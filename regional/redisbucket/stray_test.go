@@ -179,7 +179,8 @@ func TestACallThatComesAfterTheQuestionDoesNothing(t *testing.T) {
 	}
 }
 
-// A customer whose budget is spent retries on many connections. The rate, in another partition, has just enough for the others.
+// A customer whose budget is spent retries on many connections.
+// The rate, in another partition, has just enough for the others.
 func testASpentBudgetTakesNothingOfASharedRate(t *testing.T, c *redistest.Cluster) {
 	s := openAt(t, c.URL(), nil)
 	st, keys := connected(t, s), apart(12)

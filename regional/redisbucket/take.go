@@ -30,7 +30,8 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 		}
 	}
 	if n := len(t.Budgets); n > maxBudgetAsks {
-		return res, fmt.Errorf("take in regional store: a request has %d budgets, and at most %d are possible", n, maxBudgetAsks)
+		return res, fmt.Errorf("take in regional store: a request has %d budgets, and at most %d are possible", n,
+			maxBudgetAsks)
 	}
 	if err := ctx.Err(); err != nil {
 		return res, takeFailed(err)

@@ -74,7 +74,10 @@ func (m Mutant) ofCompanies() bool {
 // All returns every mutant, grouped by the rules that they break.
 func All() []Mutant {
 	var all []Mutant
-	for _, some := range [][]Mutant{capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants, debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants} {
+	for _, some := range [][]Mutant{
+		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
+		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
+	} {
 		all = append(all, some...)
 	}
 	return all

@@ -1,6 +1,7 @@
 package mutants
 
-// stepMutants break the one step in which a request pays its rates and budgets, or what undoes a step that came too late.
+// stepMutants break the one step in which a request pays its rates and budgets,
+// or what undoes a step that came too late.
 var stepMutants = []Mutant{
 	{
 		Name:   "denied-request-pays-its-rates",

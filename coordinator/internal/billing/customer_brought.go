@@ -47,7 +47,9 @@ func luggageOf(row *quoratev1.CustomerRow, found foundCustomer) (l luggage, err 
 }
 
 // brought returns what an account has yet to take of the luggage. warnings say what it ignores.
-func (l luggage) brought(u budget.Usage, cluster quota.ClusterVersion) (b budget.Brought, warnings []string, err error) {
+func (l luggage) brought(
+	u budget.Usage, cluster quota.ClusterVersion,
+) (b budget.Brought, warnings []string, err error) {
 	c := &u.Customer
 	if l.listedFrom == u.Key && c.Record != nil {
 		if l.balance.given && l.balance.amount != c.Balance {

@@ -101,7 +101,9 @@ func alters(c budget.Change, r *budget.Record) bool {
 }
 
 // SetCustomer is that of quoratev1.CustomersServer.
-func (s *Service) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerRequest) (*quoratev1.CustomerChange, error) {
+func (s *Service) SetCustomer(
+	ctx context.Context, req *quoratev1.SetCustomerRequest,
+) (*quoratev1.CustomerChange, error) {
 	found, err := s.find(req.GetDomain(), req)
 	var c budget.Change
 	if err == nil {
@@ -115,7 +117,9 @@ func (s *Service) SetCustomer(ctx context.Context, req *quoratev1.SetCustomerReq
 }
 
 // RemoveCustomer is that of quoratev1.CustomersServer.
-func (s *Service) RemoveCustomer(ctx context.Context, req *quoratev1.RemoveCustomerRequest) (*quoratev1.CustomerChange, error) {
+func (s *Service) RemoveCustomer(
+	ctx context.Context, req *quoratev1.RemoveCustomerRequest,
+) (*quoratev1.CustomerChange, error) {
 	found, err := s.findToRemove(req)
 	if err != nil {
 		return nil, s.refuse(ctx, req.GetDomain(), "remove a customer", err)
@@ -125,7 +129,8 @@ func (s *Service) RemoveCustomer(ctx context.Context, req *quoratev1.RemoveCusto
 		switch {
 		case req.GetForce() || has.Record == nil:
 		case has.Balance != 0:
-			return c, false, fmt.Errorf("%w of %s, which would be lost; give `force` (--force) to remove it anyway", ErrHasBalance, has.Balance)
+			return c, false, fmt.Errorf("%w of %s, which would be lost; give `force` (--force) to remove it anyway",
+				ErrHasBalance, has.Balance)
 		case c.Version == nil: // a top-up may come in between
 			c.Version = &has.Record.Version
 		}
@@ -183,7 +188,9 @@ func (s *Service) isDone(found foundCustomer, c budget.Change, refusal error) (d
 }
 
 // changeOne changes a record, and logs it. The commit is its only leadership check.
-func (s *Service) changeOne(ctx context.Context, found foundCustomer, reason string, edit recordEdit) (*quoratev1.CustomerChange, error) {
+func (s *Service) changeOne(
+	ctx context.Context, found foundCustomer, reason string, edit recordEdit,
+) (*quoratev1.CustomerChange, error) {
 	var has budget.Customer
 	var c budget.Change
 	resp := &quoratev1.CustomerChange{Warnings: found.warnings}
@@ -278,7 +285,8 @@ func BeatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit
 		return ""
 	}
 	for i := range rule.Limits {
-		if u := led.Books().Usage(BudgetOfRule(rule, id.Domain, entries, i).Key); rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
+		u := led.Books().Usage(BudgetOfRule(rule, id.Domain, entries, i).Key)
+		if rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
 			return fmt.Sprintf("the customer's record has the limit %s, which counts instead; change it with quoratectl customers set, or top up", u.Limit)
 		}
 	}

@@ -21,7 +21,9 @@ const (
 )
 
 // ImportCustomers is that of quoratev1.CustomersServer.
-func (s *Service) ImportCustomers(ctx context.Context, req *quoratev1.ImportCustomersRequest) (*quoratev1.ImportCustomersResponse, error) {
+func (s *Service) ImportCustomers(
+	ctx context.Context, req *quoratev1.ImportCustomersRequest,
+) (*quoratev1.ImportCustomersResponse, error) {
 	resp := &quoratev1.ImportCustomersResponse{}
 	m, err := s.prepareImport(ctx, req, resp)
 	switch {
@@ -37,12 +39,15 @@ func (s *Service) ImportCustomers(ctx context.Context, req *quoratev1.ImportCust
 		return resp, s.confirm(ctx, nil)
 	}
 	err = s.leader.Amend(ctx, m)
-	s.leader.Log(ctx, OneLine(req.GetDomain()+": "+Because("import customers", req.GetReason())), fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
+	s.leader.Log(ctx, OneLine(req.GetDomain()+": "+Because("import customers", req.GetReason())),
+		fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
 	return resp, err
 }
 
 // prepareImport fills the answer, and returns the amendment for the rows that change something.
-func (s *Service) prepareImport(ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse) (*budget.Amendment, error) {
+func (s *Service) prepareImport(
+	ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse,
+) (*budget.Amendment, error) {
 	c, cluster, err := s.config()
 	if err != nil {
 		return nil, err
@@ -68,7 +73,9 @@ func (s *Service) prepareImport(ctx context.Context, req *quoratev1.ImportCustom
 			}
 		}
 	})
-	slices.SortStableFunc(resp.Problems, func(x, y *quoratev1.RowProblem) int { return cmp.Compare(x.GetRow(), y.GetRow()) })
+	slices.SortStableFunc(resp.Problems, func(x, y *quoratev1.RowProblem) int {
+		return cmp.Compare(x.GetRow(), y.GetRow())
+	})
 	return m, err
 }
 
@@ -81,7 +88,9 @@ type importRow struct {
 
 // compare completes the change for the account as it is, and counts the row in the answer. It reports whether the row
 // changes something.
-func (r *importRow) compare(u budget.Usage, cluster quota.ClusterVersion, resp *quoratev1.ImportCustomersResponse) bool {
+func (r *importRow) compare(
+	u budget.Usage, cluster quota.ClusterVersion, resp *quoratev1.ImportCustomersResponse,
+) bool {
 	brought, warnings, err := r.luggage.brought(u, cluster)
 	if err != nil {
 		resp.Problems = append(resp.Problems, rowProblem(r.index, err.Error()))

@@ -72,7 +72,8 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 			Shown(set, domain, readings[1])))
 	}
 	if strings.Contains(string(b.Key), "*") && b.Rule != nil && b.Rule.ShareThreshold {
-		found.warnings = append(found.warnings, fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.Rule.ID))
+		found.warnings = append(found.warnings,
+			fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.Rule.ID))
 	}
 	return found, nil
 }
@@ -108,7 +109,8 @@ func chooseBudget(all []Budget, name string) (Budget, error) {
 		names = append(names, cmp.Or(own, "one without a name"))
 	}
 	if name == "" {
-		return Budget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s", strings.Join(names, ", "))
+		return Budget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s",
+			strings.Join(names, ", "))
 	}
 	return Budget{}, wrongf("the customer has no budget %.60q, only: %s", name, strings.Join(names, ", "))
 }

@@ -43,7 +43,8 @@ func (s *Service) find(domain string, name customerName) (foundCustomer, error) 
 	return found, err
 }
 
-// confirm is for an outcome that no commit has confirmed. A leader that was deposed may have old rules and records, so it must not answer.
+// confirm is for an outcome that no commit has confirmed.
+// A leader that was deposed may have old rules and records, so it must not answer.
 func (s *Service) confirm(ctx context.Context, outcome error) error {
 	if err := s.leader.Read(ctx, func(View) {}); err != nil {
 		return err
@@ -52,7 +53,9 @@ func (s *Service) confirm(ctx context.Context, outcome error) error {
 }
 
 // GetCustomer is that of quoratev1.CustomersServer.
-func (s *Service) GetCustomer(ctx context.Context, req *quoratev1.GetCustomerRequest) (*quoratev1.GetCustomerResponse, error) {
+func (s *Service) GetCustomer(
+	ctx context.Context, req *quoratev1.GetCustomerRequest,
+) (*quoratev1.GetCustomerResponse, error) {
 	found, err := s.find(req.GetDomain(), req)
 	if err != nil {
 		return nil, s.confirm(ctx, err)
@@ -85,13 +88,16 @@ func customerRegions(v View, k quota.Key, fresh Freshness) (all []*quoratev1.Cus
 	}
 	for _, r := range v.Ledger.Regions() {
 		allowance, _ := v.Ledger.Books().Allowance(r.Name, k)
-		all = append(all, &quoratev1.CustomerRegion{Region: r.Name, Allowance: requests(allowance), AwaySince: Timestamp(since[r.Name])})
+		all = append(all, &quoratev1.CustomerRegion{Region: r.Name, Allowance: requests(allowance),
+			AwaySince: Timestamp(since[r.Name])})
 	}
 	return all
 }
 
 // ListCustomers is that of quoratev1.CustomersServer. It does not wait for the regions.
-func (s *Service) ListCustomers(ctx context.Context, req *quoratev1.ListCustomersRequest) (*quoratev1.ListCustomersResponse, error) {
+func (s *Service) ListCustomers(
+	ctx context.Context, req *quoratev1.ListCustomersRequest,
+) (*quoratev1.ListCustomersResponse, error) {
 	c, _, err := s.config()
 	var from bookmark
 	if err == nil {
@@ -104,7 +110,9 @@ func (s *Service) ListCustomers(ctx context.Context, req *quoratev1.ListCustomer
 	var away []budget.Absence
 	ours := inDomain(req.GetDomain())
 	if err := s.leader.Read(ctx, func(v View) {
-		shards = copyAccounts(v.Ledger.Books(), from.shard, func(u budget.Usage) bool { return u.Customer.Record != nil && ours(u) })
+		shards = copyAccounts(v.Ledger.Books(), from.shard, func(u budget.Usage) bool {
+			return u.Customer.Record != nil && ours(u)
+		})
 		away = v.Ledger.Books().Absences()
 	}); err != nil {
 		return nil, err

@@ -31,7 +31,8 @@ func eventID(e budget.Event) string {
 	return eventPrefix + hex.EncodeToString(sum[:nameBytes])
 }
 
-// EventMessage returns an event as ListEvents answers it, and as a webhook sends it. It depends on nothing but the event.
+// EventMessage returns an event as ListEvents answers it, and as a webhook sends it.
+// It depends on nothing but the event.
 func EventMessage(e budget.Event) *quoratev1.CustomerEvent {
 	o, p := whose(e.Key), e.Period
 	return &quoratev1.CustomerEvent{
@@ -44,7 +45,9 @@ func EventMessage(e budget.Event) *quoratev1.CustomerEvent {
 }
 
 // ListEvents is that of quoratev1.CustomersServer.
-func (s *Service) ListEvents(ctx context.Context, req *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
+func (s *Service) ListEvents(
+	ctx context.Context, req *quoratev1.ListEventsRequest,
+) (*quoratev1.ListEventsResponse, error) {
 	c, _, err := s.config()
 	if err != nil {
 		return nil, s.confirm(ctx, err)
@@ -101,7 +104,8 @@ func parseCursor(text string, q budget.Queue) (after uint64, known bool, err err
 	id, err := strconv.ParseUint(digits, 10, 64)
 	const tomorrow = 24 * 3600 * quota.Second // an id is a time, and a cursor of the future would hide all events
 	if !prefixed || err != nil || id > max(q.Last(), uint64(unixTime()+tomorrow)) {
-		return 0, false, wrongf("%.40q is no cursor: give the next_cursor of an answer, the id of an event, `now`, or none for the oldest event", text)
+		return 0, false, wrongf("%.40q is no cursor: give the next_cursor of an answer, the id of an event, `now`, or "+
+			"none for the oldest event", text)
 	}
 	return id, true, nil
 }

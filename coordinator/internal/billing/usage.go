@@ -28,7 +28,8 @@ type Budget struct {
 
 // BudgetOfRule returns the budget rule.Limits[i] for the entries of a request.
 func BudgetOfRule(rule *rules.Rule, domain string, entries []rules.Entry, i int) Budget {
-	return Budget{quota.Key(rule.AppendBudgetKey(nil, domain, entries, i)), rule, &rule.Limits[i], rule.SingleKey(domain, entries, i)}
+	return Budget{quota.Key(rule.AppendBudgetKey(nil, domain, entries, i)), rule, &rule.Limits[i],
+		rule.SingleKey(domain, entries, i)}
 }
 
 // BudgetOfKey returns the budget with a key.
@@ -44,8 +45,8 @@ func LinesOf(all []Budget) (lines budget.Set) {
 	return lines
 }
 
-// Usage returns what is booked, with the limit that a request for b would meet: of a counter or an override the books have that of the
-// last request. That of a record comes first.
+// Usage returns what is booked, with the limit that a request for b would meet: of a counter or an override the books
+// have that of the last request. That of a record comes first.
 func (b Budget) Usage(v View) budget.Usage {
 	u := v.Ledger.Books().Usage(b.Key)
 	if b.Limit == nil {
@@ -60,7 +61,8 @@ func (b Budget) Usage(v View) budget.Usage {
 	return u
 }
 
-// customerBudgets returns those that can have a record: the budgets of k's rule, and the counters that its entries name.
+// customerBudgets returns those that can have a record:
+// the budgets of k's rule, and the counters that its entries name.
 func (k Descriptor) customerBudgets() (all []Budget) {
 	for i := 0; k.Rule != nil && i < len(k.Rule.Limits); i++ {
 		if k.Rule.Limits[i].IsBudget() {
@@ -107,7 +109,8 @@ func (s *Service) Freshen(ctx context.Context, lines budget.Set) (f Freshness, e
 	return f, err
 }
 
-// Away returns the regions whose use may be missing. One that has just been cut off is not silent yet, but has missed the flush.
+// Away returns the regions whose use may be missing.
+// One that has just been cut off is not silent yet, but has missed the flush.
 func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
 	for _, r := range v.Ledger.Regions() {
 		if ago, silent := v.Budgets.Heard(v.Now, r.Name); r.Confirmed > 0 && (silent || f.late && ago > budget.PollFor) {
@@ -117,7 +120,8 @@ func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
 	return all
 }
 
-// ruleOf returns the rule that counts a budget, nil for a counter: its key does not say which of its rules the customer has.
+// ruleOf returns the rule that counts a budget, nil for a counter:
+// its key does not say which of its rules the customer has.
 func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
 	if rule, l := set.BudgetOf(k); l != nil && l.Counter == "" {
 		return rule
@@ -133,13 +137,18 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 		Key: Escaped(string(u.Key)), Descriptor_: o.descriptor, Keys: o.keys, Name: o.budget, Period: per(u.Counted),
 		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
-		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged), FromBalanceMicrotokens: int64(period.Paid),
+		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged),
+		FromBalanceMicrotokens: int64(period.Paid),
 	}
 	l := u.Counted
 	if l == nil {
 		return m
 	}
-	m.Counter, m.Override, m.Algorithm, m.Prepaid, m.OwnLimit = l.Counter, l.Override, l.Algorithm.String(), l.Prepaid(), u.HasOwnLimit() && !IsBan(l)
+	m.Counter = l.Counter
+	m.Override = l.Override
+	m.Algorithm = l.Algorithm.String()
+	m.Prepaid = l.Prepaid()
+	m.OwnLimit = u.HasOwnLimit() && !IsBan(l)
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
 		m.Anchor = r.Anchored().String()
 	}

@@ -150,7 +150,8 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		open = open || u.Period().Charged != 0
 	default:
 		chosen, _ = p.test(u.Counted)
-		if len(closed) == budget.KeptPeriods && u.Counted != nil && u.Counted.InFixedWindows() && p.reachesBefore(u.Counted, closed[0].Start) {
+		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil && u.Counted.InFixedWindows()
+		if mayHaveDropped && p.reachesBefore(u.Counted, closed[0].Start) {
 			p.warn("some customers' periods of %s are not kept any more: each keeps the last %d", p.text, budget.KeptPeriods)
 		}
 	}
@@ -203,7 +204,8 @@ func (p *periods) check(all []rules.Budget) error {
 		}
 	}
 	if gone > 0 && gone == windowed {
-		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", ErrNotKept, strings.Join(p.warnings, "; "))
+		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", ErrNotKept,
+			strings.Join(p.warnings, "; "))
 	}
 	return nil
 }

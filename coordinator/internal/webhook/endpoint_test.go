@@ -18,7 +18,8 @@ func TestTheLibraryVerifiesAnEventWithEitherSecret(t *testing.T) {
 	for secret, want := range map[string]string{oldSecret: "", newSecret: "", "whsec_b3RoZXI=": "401"} {
 		receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
-			if verifier, _ := standard.NewWebhook(secret); verifier.Verify(body, r.Header) != nil || r.Header.Get("Webhook-Id") != "evt_1" {
+			if verifier, _ := standard.NewWebhook(secret); verifier.Verify(body, r.Header) != nil ||
+				r.Header.Get("Webhook-Id") != "evt_1" {
 				w.WriteHeader(http.StatusUnauthorized)
 			}
 		}))
@@ -26,7 +27,8 @@ func TestTheLibraryVerifiesAnEventWithEitherSecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := e.Post(t.Context(), "evt_1", []byte("{}")); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := e.Post(t.Context(), "evt_1", []byte("{}")); (err == nil) != (want == "") ||
+			err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: have %v, want %q", secret, err, want)
 		}
 		receiver.Close()

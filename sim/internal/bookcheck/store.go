@@ -144,8 +144,8 @@ func (s *Store) Applied(answers []budget.Answer) {
 }
 
 // Adding tells that an agent calls Add. The batch has what it has counted until now, also if the call never arrives.
-// Tell executed when the store runs the call, with the store's time and the result. If the answer is lost, the agent calls
-// again. twice reports that the store had forgotten the first call by then, so that the charges count again.
+// Tell executed when the store runs the call, with the store's time and the result. If the answer is lost, the agent
+// calls again. twice reports that the store had forgotten the first call by then, so that the charges count again.
 func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.Micros, added bool) (twice bool)) {
 	if s == nil {
 		return func(quota.Micros, bool) bool { return false }
@@ -226,7 +226,8 @@ func (s *Store) Killed(agent string) {
 	delete(s.agents, agent)
 }
 
-// Left says that an agent has stopped, and thinks that it has nothing in its memory. What it has is lost without an excuse.
+// Left says that an agent has stopped, and thinks that it has nothing in its memory.
+// What it has is lost without an excuse.
 func (s *Store) Left(agent string) {
 	if s != nil {
 		delete(s.agents, agent)

@@ -19,9 +19,11 @@ func (a *Auditor) checkAmounts(c *customer, s *Step, rolled bool) {
 	}
 	switch {
 	case !maps.Equal(have.corrections, want.corrections):
-		a.fail("Close", c, "after %+v the corrections are %v, and should be %v", s.Charges, have.corrections, want.corrections)
+		a.fail("Close", c, "after %+v the corrections are %v, and should be %v", s.Charges, have.corrections,
+			want.corrections)
 	case have.balance != want.balance:
-		a.fail("Fund", c, "after %+v and %+v the balance is %d, and should be %d", s.Order, s.Charges, have.balance, want.balance)
+		a.fail("Fund", c, "after %+v and %+v the balance is %d, and should be %d", s.Order, s.Charges, have.balance,
+			want.balance)
 	case !have.equals(want):
 		a.fail("Bill", c, "after %+v and %+v the period has %+v, and should have %+v", s.Order, s.Charges, have, want)
 	}

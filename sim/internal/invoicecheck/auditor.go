@@ -132,7 +132,8 @@ func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
 		return
 	}
 	first := ended[0]
-	if first.Start != was.Start && c.isInUse() && was.Start != 0 || first.Charged != was.Charged || first.Paid != was.Paid {
+	startMoved := first.Start != was.Start && c.isInUse() && was.Start != 0
+	if startMoved || first.Charged != was.Charged || first.Paid != was.Paid {
 		a.fail("Bill", c, "the running period %+v has closed as %+v", was, first)
 	}
 	for i, p := range ended {
