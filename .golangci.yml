@@ -1,4 +1,4 @@
-# golangci-lint v2; `make lint` runs it by version, on the lines that are new since the last release.
+# golangci-lint v2; `make lint` runs it by version, on the lines that are new since 0.1.0, and lll since 0.2.0.
 version: "2"
 
 linters:
@@ -12,6 +12,7 @@ linters:
     - gocognit
     - govet
     - ineffassign
+    - lll
     - misspell
     - nilerr
     - staticcheck
@@ -23,6 +24,8 @@ linters:
       default-signifies-exhaustive: true
     gocognit:
       min-complexity: 30
+    lll:
+      line-length: 120 # a tab counts as one column
     errcheck:
       exclude-functions:
         # Writing to a terminal or a closed pipe: there is nobody left to tell.
@@ -93,6 +96,13 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, errcheck, errorlint]
+      # An expected output, or the code that a mutant plants, is easier to find in one piece.
+      - path: _test\.go|^sim/mutants/
+        source: '"[^"]{80,}"|`[^`]{80,}`'
+        linters: [lll]
+      # A struct tag cannot be broken.
+      - source: '`\w+:".*"`$'
+        linters: [lll]
 
 issues:
   max-issues-per-linter: 0

@@ -29,6 +29,8 @@ ZONES       = $(if $(TZDATA),.cache/tzdata-$(TZDATA)/tzdata/zoneinfo)
 RELEASES := 2816024 1369d76a
 # Where `make lint` and the lists of names begin.
 FIRST    := $(firstword $(RELEASES))
+# Lines of Go that are new since this release stay within 120 columns.
+NARROW   := 1369d76a
 
 TOOLS           := .cache/tools
 APIDIFF         := $(TOOLS)/apidiff-v0.0.0-20261211212107-2c960c75c82f
@@ -151,7 +153,8 @@ check: ## gofmt and go vet
 	$(GO) vet -tags $(TAGS) ./...
 
 lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all lines that are new since 0.1.0
-	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(FIRST) ./...
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(FIRST) --disable lll ./...
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --new-from-rev $(NARROW) --enable-only lll ./...
 
 proto: $(BUF) ## regenerate the code of proto/
 	cd proto && $(CURDIR)/$(BUF) lint && $(CURDIR)/$(BUF) generate && $(CURDIR)/$(BUF) generate --template buf.gen.http.yaml
