@@ -24,7 +24,7 @@ func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 			w.request(eu, 0, 1, "")
 			w.pass(quota.Second / 200)
 		}
-		return int64((w.audit.keys[0].admitted["eu"] - before).Floor())
+		return (w.audit.keys[0].admitted["eu"] - before).Floor()
 	}
 	for i, a := range eu.agents {
 		a.kill()
