@@ -29,12 +29,14 @@ func (t *tool) usageCommand() *cobra.Command {
 			"now. A region that is away is named: what it has spent meanwhile counts when it is back.\n" +
 			"The order of the keys has no meaning. For a counter, the keys without a fixed value are enough; then the limit\n" +
 			"is that of the customer's last request.\n" +
+			"With --below, it lists all accounts whose keys include these: an organisation with its API keys and models.\n" +
 			"Budgets in fixed windows keep their last 3 closed periods. A date means the period that contains it, and a month\n" +
 			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
 			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.\n" +
 			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start, period_end and more.\n" +
 			"In CSV, a key that a spreadsheet would run as a formula gets a leading ', unless you give --for program.",
-		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api --period previous -o csv > invoices.csv",
+		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api org=acme --below\n" +
+			"  quoratectl usage --domain api --period previous -o csv > invoices.csv",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if err := t.load(); err != nil {
 				return err
@@ -45,11 +47,16 @@ func (t *tool) usageCommand() *cobra.Command {
 			if q.Entries, err = toEntries(args); err != nil {
 				return err
 			}
+			if q.GetBelow() && len(args) == 0 {
+				return cli.Fail(cli.Usage, errors.New("--below needs a key"),
+					"For example: quoratectl usage --domain api org=acme --below")
+			}
 			return t.listUsage(c, q)
 		},
 	}
 	c.Flags().StringVar(&q.Domain, "domain", "", "domain of the budgets")
 	c.Flags().StringVar(&q.Period, "period", currentPeriod, "current, previous, all, a date like 2026-01-17, or a month like 2026-01")
+	c.Flags().BoolVar(&q.Below, "below", false, "list all accounts whose keys include these")
 	t.allowCSV(c)
 	return c
 }
@@ -74,6 +81,9 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 		if err == nil && a.GetPeriod() == "" && (q.GetPeriod() != currentPeriod || t.format == csvFormat) {
 			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without closed periods and exports"), upgradeHint)
 		}
+		if err == nil && q.GetBelow() && !a.GetBelow() {
+			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without --below"), upgradeHint)
+		}
 		q.Page = a.GetNextPage()
 		return a, usageFailure(err)
 	}
@@ -87,7 +97,7 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 	}
 	period := cmp.Or(a.GetPeriod(), currentPeriod)
 	list, end := t.usageListing(c.OutOrStdout(), report, period, a.GetKeyNames()), usageEnd{[]string{}}
-	if len(q.GetEntries()) == 0 { // the budgets of one customer stay in the order of the rule
+	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
 		list.order = func(a, b budgetUse) int {
 			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
 		}
@@ -110,7 +120,11 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 		return err
 	}
 	asOf := "as of " + report.AsOf.Format(time.RFC3339)
-	if list.len() == 0 && period == currentPeriod {
+	switch {
+	case list.len() > 0 || period != currentPeriod:
+	case q.GetBelow():
+		asOf = "no account has these keys, " + asOf
+	default:
 		asOf = "nobody has used a budget of this domain, " + asOf
 	}
 	fmt.Fprintln(c.OutOrStdout(), asOf)

@@ -71,6 +71,7 @@ func (b *Books) insert(k quota.Key, a *account) {
 		c.save(k, nil)
 	}
 	b.shards[ShardOf(k)].accounts[k] = a
+	b.shards[ShardOf(k)].directory.add(k)
 	b.enter(k, a)
 }
 
@@ -79,6 +80,7 @@ func (b *Books) remove(k quota.Key) {
 	if a := b.account(k); a != nil {
 		b.leave(k, a)
 		delete(b.shards[ShardOf(k)].accounts, k)
+		b.shards[ShardOf(k)].directory.remove(k)
 	}
 }
 

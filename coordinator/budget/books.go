@@ -41,6 +41,8 @@ type Books struct {
 
 type shard struct {
 	accounts map[quota.Key]*account
+	// directory lists the keys of accounts, and no others.
+	directory directory
 	// edits counts the edits and new windows that concern the shard, for the planner.
 	edits uint64
 	// due is a time before which roll changes no account of the shard. Nodes may differ in how early it is.

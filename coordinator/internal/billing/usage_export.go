@@ -18,6 +18,7 @@ func (s *Service) ExportUsage(ctx context.Context, req *quoratev1.ExportUsageReq
 	list, err := s.listUsage(ctx, usageQuestion{
 		needs: quota.CustomerVersion, domain: req.GetDomain(), entries: entriesOfKeys(req.GetKeys()), period: req.GetPeriod(),
 		from: from, first: req.GetPage() == "", most: pageSize(req.GetPageSize()),
+		below: req.GetBelow(),
 	})
 	if err != nil {
 		return nil, err

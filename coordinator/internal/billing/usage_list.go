@@ -24,6 +24,7 @@ func (s *Service) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest
 	return s.listUsage(ctx, usageQuestion{
 		needs: quota.BudgetVersion, domain: req.GetDomain(), entries: entries, period: req.GetPeriod(),
 		from: from, first: len(req.GetPage()) == 0, most: maxPage,
+		below: req.GetBelow(), bookedOnly: req.GetBookedOnly(),
 	})
 }
 
@@ -35,6 +36,10 @@ type usageQuestion struct {
 	from           bookmark
 	first          bool
 	most           int // accounts
+	// below and bookedOnly are those of quoratev1.ListUsageRequest.
+	below, bookedOnly bool
+	// copy returns the accounts that a page is cut from, by shards.
+	copy func(*budget.Books) [][]budget.Usage
 }
 
 func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.ListUsageResponse, error) {
@@ -54,6 +59,11 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 		return nil, tooOld
 	}
 	resp := &quoratev1.ListUsageResponse{Period: chosen.text}
+	if q.below {
+		err = s.usageBelow(ctx, c.Rules(), q, chosen, resp)
+		resp.Warnings = chosen.warnings
+		return resp, err
+	}
 	if len(q.entries) > 0 {
 		resp.KeyNames = keyNames(c.Rules(), q.domain)
 		err = knowsDomain(c.Rules(), q.domain)
@@ -64,6 +74,7 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 		return nil, err
 	}
 	if len(q.entries) == 0 {
+		q.copy = func(b *budget.Books) [][]budget.Usage { return copyAccounts(b, q.from.shard, inDomain(q.domain)) }
 		err = s.usageOfDomain(ctx, c.Rules(), q, chosen, resp)
 	} else {
 		err = s.usageOfCustomer(ctx, c, q, chosen, resp)
@@ -106,7 +117,7 @@ func (s *Service) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQ
 // usageOfDomain answers with a page of the accounts of a domain.
 func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) (err error) {
 	var fresh Freshness
-	if q.first {
+	if q.first && !q.bookedOnly {
 		if fresh, err = s.Freshen(ctx, budget.All); err != nil {
 			return err
 		}
@@ -115,7 +126,7 @@ func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQues
 	var away []budget.Absence
 	err = s.leader.Read(ctx, func(v View) {
 		books := v.Ledger.Books()
-		shards, away = copyAccounts(books, q.from.shard, inDomain(q.domain)), books.Absences()
+		shards, away = q.copy(books), books.Absences()
 		if q.first {
 			resp.AsOfUs, resp.Away = int64(fresh.asOf), fresh.Away(v)
 		}

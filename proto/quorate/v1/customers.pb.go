@@ -1657,7 +1657,10 @@ type ExportUsageRequest struct {
 	// The most customers in the answer: 1,000 unless it is set, and at most 10,000.
 	PageSize uint32 `protobuf:"varint,4,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	// Names one customer. Without keys the answer has all of the domain.
-	Keys          map[string]string `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Keys map[string]string `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Asks for all accounts whose keys include these, in any position: an organisation with its API keys and models. The
+	// time that it takes follows the answer, not the number of customers.
+	Below         bool `protobuf:"varint,6,opt,name=below,proto3" json:"below,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1725,6 +1728,13 @@ func (x *ExportUsageRequest) GetKeys() map[string]string {
 		return x.Keys
 	}
 	return nil
+}
+
+func (x *ExportUsageRequest) GetBelow() bool {
+	if x != nil {
+		return x.Below
+	}
+	return false
 }
 
 type ExportUsageResponse struct {
@@ -2400,13 +2410,14 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"renewal_id\x18\b \x01(\tR\trenewalIdB\f\n" +
 	"\n" +
-	"_own_limit\"\xec\x01\n" +
+	"_own_limit\"\x82\x02\n" +
 	"\x12ExportUsageRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x16\n" +
 	"\x06period\x18\x02 \x01(\tR\x06period\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\tR\x04page\x12\x1b\n" +
 	"\tpage_size\x18\x04 \x01(\rR\bpageSize\x12<\n" +
-	"\x04keys\x18\x05 \x03(\v2(.quorate.v1.ExportUsageRequest.KeysEntryR\x04keys\x1a7\n" +
+	"\x04keys\x18\x05 \x03(\v2(.quorate.v1.ExportUsageRequest.KeysEntryR\x04keys\x12\x14\n" +
+	"\x05below\x18\x06 \x01(\bR\x05below\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe9\x01\n" +

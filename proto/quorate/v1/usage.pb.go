@@ -32,7 +32,12 @@ type ListUsageRequest struct {
 	// page is the next_page of the last answer, and empty at first. Any leader accepts it.
 	Page []byte `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
 	// period is as in ExportUsageRequest. All but the current one need cluster version 4.
-	Period        string `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
+	Period string `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
+	// below asks for pages of all accounts whose keys include the entries, in any position. An entry without a key stands
+	// for its value under any key.
+	Below bool `protobuf:"varint,5,opt,name=below,proto3" json:"below,omitempty"`
+	// booked_only lists accounts without asking the regions first. The answer then has no as_of_us.
+	BookedOnly    bool `protobuf:"varint,6,opt,name=booked_only,json=bookedOnly,proto3" json:"booked_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -95,6 +100,20 @@ func (x *ListUsageRequest) GetPeriod() string {
 	return ""
 }
 
+func (x *ListUsageRequest) GetBelow() bool {
+	if x != nil {
+		return x.Below
+	}
+	return false
+}
+
+func (x *ListUsageRequest) GetBookedOnly() bool {
+	if x != nil {
+		return x.BookedOnly
+	}
+	return false
+}
+
 type ListUsageResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// budgets of a domain come in an order that depends only on their keys. A page can be empty without being the last one.
@@ -108,8 +127,10 @@ type ListUsageResponse struct {
 	// period is that of the request, or "current". A leader that leaves it empty knows only the current one.
 	Period string `protobuf:"bytes,5,opt,name=period,proto3" json:"period,omitempty"`
 	// warnings and key_names are as in ExportUsageResponse.
-	Warnings      []string `protobuf:"bytes,6,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	KeyNames      []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
+	Warnings []string `protobuf:"bytes,6,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	KeyNames []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
+	// below is that of the request. A leader of release 0.2.0 ignores it, and leaves this false.
+	Below         bool `protobuf:"varint,8,opt,name=below,proto3" json:"below,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,17 +214,27 @@ func (x *ListUsageResponse) GetKeyNames() []string {
 	return nil
 }
 
+func (x *ListUsageResponse) GetBelow() bool {
+	if x != nil {
+		return x.Below
+	}
+	return false
+}
+
 var File_quorate_v1_usage_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_usage_proto_rawDesc = "" +
 	"\n" +
 	"\x16quorate/v1/usage.proto\x12\n" +
-	"quorate.v1\x1a\x16quorate/v1/admin.proto\"\x83\x01\n" +
+	"quorate.v1\x1a\x16quorate/v1/admin.proto\"\xba\x01\n" +
 	"\x10ListUsageRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\fR\x04page\x12\x16\n" +
-	"\x06period\x18\x04 \x01(\tR\x06period\"\xfa\x01\n" +
+	"\x06period\x18\x04 \x01(\tR\x06period\x12\x14\n" +
+	"\x05below\x18\x05 \x01(\bR\x05below\x12\x1f\n" +
+	"\vbooked_only\x18\x06 \x01(\bR\n" +
+	"bookedOnly\"\x90\x02\n" +
 	"\x11ListUsageResponse\x121\n" +
 	"\abudgets\x18\x01 \x03(\v2\x17.quorate.v1.BudgetUsageR\abudgets\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\fR\bnextPage\x12\x18\n" +
@@ -211,7 +242,8 @@ const file_quorate_v1_usage_proto_rawDesc = "" +
 	"\x04away\x18\x04 \x03(\v2\x16.quorate.v1.AwayRegionR\x04away\x12\x16\n" +
 	"\x06period\x18\x05 \x01(\tR\x06period\x12\x1a\n" +
 	"\bwarnings\x18\x06 \x03(\tR\bwarnings\x12\x1b\n" +
-	"\tkey_names\x18\a \x03(\tR\bkeyNames2T\n" +
+	"\tkey_names\x18\a \x03(\tR\bkeyNames\x12\x14\n" +
+	"\x05below\x18\b \x01(\bR\x05below2T\n" +
 	"\bAccounts\x12H\n" +
 	"\tListUsage\x12\x1c.quorate.v1.ListUsageRequest\x1a\x1d.quorate.v1.ListUsageResponseB7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
 

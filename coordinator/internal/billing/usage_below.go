@@ -1,0 +1,64 @@
+package billing
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// selectorOf returns the selector for the entries of a request.
+func selectorOf(domain string, entries []rules.Entry) (budget.Selector, error) {
+	if len(entries) == 0 || len(entries) > rules.MaxDepth {
+		return budget.Selector{}, wrongf("name 1 to %d keys, like org=acme; this request has %d",
+			rules.MaxDepth, len(entries))
+	}
+	return budget.Select(domain, entries), nil
+}
+
+// usageBelow answers with a page of the accounts whose keys include some entries.
+func (s *Service) usageBelow(
+	ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
+) error {
+	selector, err := selectorOf(q.domain, q.entries)
+	if err != nil {
+		return err
+	}
+	q.copy = func(b *budget.Books) [][]budget.Usage { return copyBelow(b, q.from.shard, selector) }
+	if err := s.usageOfDomain(ctx, set, q, chosen, resp); err != nil {
+		return err
+	}
+	resp.Below = true
+	if !q.first {
+		return nil
+	}
+	resp.KeyNames = keyNames(set, q.domain)
+	for _, m := range resp.GetBudgets() { // accounts can outlive their rules
+		for _, name := range slices.Sorted(maps.Keys(m.GetKeys())) {
+			if !slices.Contains(resp.GetKeyNames(), name) {
+				resp.KeyNames = append(resp.KeyNames, name)
+			}
+		}
+	}
+	if len(resp.GetBudgets())+len(resp.GetNextPage()) == 0 {
+		return knowsDomain(set, q.domain)
+	}
+	return nil
+}
+
+// copyBelow is copyAccounts for the accounts of a selector.
+func copyBelow(b *budget.Books, shard int, s budget.Selector) (shards [][]budget.Usage) {
+	for seen := 0; shard < budget.Shards && seen < pageAccounts; shard++ {
+		keys, visited := b.Below(shard, s)
+		seen += visited
+		all := make([]budget.Usage, len(keys))
+		for i, k := range keys {
+			all[i] = b.Usage(k)
+		}
+		shards = append(shards, all)
+	}
+	return shards
+}
