@@ -14,7 +14,7 @@ import (
 // budgets is what a world has if the coordinators count some of its limits. Other worlds have none of it, and so spend no events on it.
 type budgets struct {
 	rand  *rand.Rand
-	check *bookcheck.Checker // nil in a Player
+	check *bookcheck.Checker // nil in a Player, and with a company
 	// observer reads the last batches of lines for the checker.
 	observer *budget.Planner
 	// skipped is the time that has passed for budgets, and not for leases and the network: see explorer.skip.
@@ -67,7 +67,7 @@ func (k *Key) budget(set *rules.Set) (*rules.Limit, quota.Key) {
 func (w *World) openBudgets(set *rules.Set) {
 	b := &budgets{rand: rand.New(rand.NewPCG(w.seed, 0xb0d9e7)), observer: budget.NewPlanner()}
 	w.budgets = b
-	if len(w.keys) > 0 {
+	if len(w.keys) > 0 && !w.plan.Company {
 		b.check = bookcheck.New(w.wall, w.violate)
 	}
 	for _, k := range w.keys {

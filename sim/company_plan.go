@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/fault"
 )
 
@@ -20,6 +21,7 @@ func companyWorld(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 0xc0117a9))
 	p := Plan{
 		Name: companyName, Company: true, Faults: fault.Draw(r), Rules: firstTariff(seed).sources(),
+		Keys:  []Key{{Domain: "firm", Entries: []rules.Entry{{Key: "customer", Value: companyCustomers[0]}}}},
 		Start: 4 * quota.Second, Heal: 44 * quota.Second, Duration: 64 * quota.Second,
 	}
 	f := &p.Faults

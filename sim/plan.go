@@ -51,8 +51,7 @@ type Plan struct {
 	// Explore lets the seed draw requests for the keys, which must be budgets, and the faults that only budgets have. After Heal the run
 	// goes on until each customer has spent their last token.
 	Explore bool
-	// Company lets the seed draw the customers of a company, and what it sells them, in place of Keys and Load. Only
-	// Draw makes such plans.
+	// Company lets the seed draw the customers of a company, and what it sells them, in place of Rules and Load.
 	Company bool
 }
 
@@ -133,7 +132,7 @@ func (p *Plan) validate() error {
 		}
 		known[r.Name] = true
 	}
-	if len(p.Regions) == 0 || len(p.Keys) == 0 && !p.Company || p.Duration <= 0 {
+	if len(p.Regions) == 0 || len(p.Keys) == 0 || p.Duration <= 0 {
 		return fmt.Errorf("a plan needs regions, keys and a duration")
 	}
 	if p.ClusterVersion > quota.NewestVersion {

@@ -98,6 +98,9 @@ func newWorld(p Plan, seed uint64) (*World, error) {
 	if err := p.validate(); err != nil {
 		return nil, err
 	}
+	if p.Company {
+		p.Rules = firstTariff(seed).sources()
+	}
 	w, err := assemble(p, seed)
 	if err != nil {
 		return nil, err
@@ -159,9 +162,7 @@ func assemble(p Plan, seed uint64) (*World, error) {
 
 // schedule queues everything that happens to the world.
 func (w *World) schedule() {
-	if len(w.keys) > 0 {
-		w.sample()
-	}
+	w.sample()
 	for _, e := range w.plan.Events {
 		w.loop.At(e.At, func() { w.happen(e) })
 	}

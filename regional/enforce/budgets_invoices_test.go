@@ -88,7 +88,7 @@ func TestShadowModeChargesWhatIsServed(t *testing.T) {
 	w.wantUsed(account, 47)
 }
 
-func TestADenialBecomesOneEvent(t *testing.T) {
+func TestADenialIsOneEventForEachTopUp(t *testing.T) {
 	w := newInvoicedWorld(t)
 	w.decide(900, d("user=ann"))
 	for range 3 {
@@ -98,5 +98,11 @@ func TestADenialBecomesOneEvent(t *testing.T) {
 	}
 	if have := w.books.Queue().Events; len(have) != 1 || have[0].Needed != quota.Whole(300) {
 		t.Errorf("have the events %+v", have)
+	}
+	w.amend(budget.Change{Key: "api|user=ann", ID: "order-1", TopUp: quota.Whole(50)})
+	w.decide(300, d("user=ann"))
+	w.book()
+	if have := w.books.Queue().Events; len(have) != 2 {
+		t.Errorf("after a top-up that is too small: have the events %+v", have)
 	}
 }

@@ -153,6 +153,7 @@ var invoiceMutants = []Mutant{{
 		Old:  "int64(period), int64(c.Funding))",
 		New:  "int64(period))",
 	}},
+	Test: Test{"regional/enforce", "TestADenialIsOneEventForEachTopUp"},
 }, {
 	Name:   "idle-periods-never-close",
 	Breaks: "V6: the leader turns no shard, so the periods of idle customers have no event.",

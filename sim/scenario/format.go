@@ -48,6 +48,9 @@ func Format(p sim.Plan, seed uint64) string {
 	if p.ClusterVersion != 0 {
 		b.line("cluster_version: %d", p.ClusterVersion)
 	}
+	if p.Company {
+		b.line("company: true")
+	}
 	if p.Explore {
 		b.line("explore: true")
 	}

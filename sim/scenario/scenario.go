@@ -99,6 +99,9 @@ func (r *reader) scenario(f field, s *Scenario) {
 		"explore": func(f field) {
 			p.Explore = word(f, []string{"true", "false"}) == "true"
 		},
+		"company": func(f field) {
+			p.Company = word(f, []string{"true", "false"}) == "true"
+		},
 		"served_from": r.micros(&p.Served),
 		"deadline":    r.micros(&p.Deadline),
 		"settle":      func(f field) { p.Start = duration(f) },

@@ -32,6 +32,7 @@ func run(first uint64, seeds int, budgets, companies bool) error {
 		p := sim.Draw(seed)
 		if budgets && !p.Explore || companies && !p.Company {
 			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
+			p.Explore = false
 		}
 		return p
 	}
