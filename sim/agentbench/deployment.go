@@ -24,6 +24,12 @@ func (d *deployment) start(ctx context.Context, p programs, customers int) error
 		return d.servers.start(ctx, p)
 	}
 	names := []string{"ap", "eu", "us"}
+	if d.system == Peer {
+		for range names {
+			d.servers = append(d.servers, &system{name: d.system, layout: d.layout})
+		}
+		return d.servers.start(ctx, p)
+	}
 	opts := live.Options{Coordinators: 3, Binaries: p.binaries, Rules: jobRules}
 	for _, name := range names {
 		opts.Regions = append(opts.Regions, live.RegionSpec{Name: name, Store: live.StoreNone})

@@ -37,17 +37,20 @@ descriptors:
 type setup struct {
 	system  string // Quorate or Peer
 	layout  layout // of each Redis
-	regions bool   // three regions and three coordinators; otherwise one server without any
+	regions bool   // three regions, and for quorate three coordinators; otherwise one server without any
 	records bool   // each customer has a record
 }
 
-// The peer is one server with one Redis. Only so it keeps one limit, and so most requests share a round trip.
+// The peer has two ways to serve three regions. As one server with one Redis it keeps one limit, and most requests share a
+// round trip, but two regions must call across the world. With a server and a Redis in each region it answers locally, as
+// quorate does, but admits the limit three times.
 var (
 	inRegions     = setup{system: Quorate, regions: true}
 	withRecords   = setup{system: Quorate, regions: true, records: true}
 	oneAgent      = setup{system: Quorate}
 	agentCluster  = setup{system: Quorate, layout: onCluster}
 	onePeer       = setup{system: Peer}
+	threePeers    = setup{system: Peer, regions: true}
 	peerOnCluster = setup{system: Peer, layout: onCluster}
 )
 
@@ -89,14 +92,13 @@ type job struct {
 func jobs() []job {
 	ours := entrant{Quorate, inRegions}
 	peer := entrant{Peer, onePeer}
+	all := []entrant{ours, {"peer in each region", threePeers}, peer}
 	return []job{
-		{name: "real job", limits: rateAndBudget, callers: 150, entrants: []entrant{ours, peer}},
-		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: []entrant{
-			ours, peer,
-		}},
-		{name: "rate alone", limits: rateAlone, callers: 150, entrants: []entrant{ours, peer}},
+		{name: "real job", limits: rateAndBudget, callers: 150, entrants: all},
+		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: all},
+		{name: "rate alone", limits: rateAlone, callers: 150, entrants: all},
 		{name: "real job with records", limits: rateAndBudget, callers: 150, entrants: []entrant{
-			{Quorate, withRecords}, {"quorate, no records", inRegions}, peer,
+			{Quorate, withRecords}, {"quorate, no records", inRegions},
 		}},
 		{name: "rates on a cluster", limits: endlessRate, keys: population, callers: 50, entrants: []entrant{
 			{Quorate, agentCluster}, {"quorate, one Redis", oneAgent}, {Peer, peerOnCluster},
