@@ -156,6 +156,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 				p.sweeper.due |= Only(batch.Shard)
 			}
 			p.sweepIfDue(now, b, batch.Shard)
+			p.sweeper.booked += len(batch.Entries)
 			bk.Prev = batch.Prev
 			p.plan(now, b, r, &bk, batch.Entries, wants[batch.Shard])
 			bk.Denied = b.denials(batch.Entries, wants[batch.Shard])

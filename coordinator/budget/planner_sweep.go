@@ -15,6 +15,8 @@ type sweeper struct {
 	// edits has shard.edits of each shard at its last sweep, and at the time of the books then; 0 if there was none.
 	edits [Shards]uint64
 	at    [Shards]quota.Micros
+	// booked counts the entries of batches since the last Tick.
+	booked int
 	// next is the shard that a Tick sweeps first, and nextTurn the one that it turns first.
 	next, nextTurn int
 	// close has idle accounts, and forget those of limits with too many. The next Tick posts and empties both.
@@ -28,8 +30,8 @@ const (
 	TickEvery = quota.Second
 	// MaxAccounts is how many accounts a limit keeps at least. With an eighth more, the books forget those that have used least.
 	MaxAccounts = 1 << 20
-	// sweepAccounts is about how many accounts one Tick looks at without a reason.
-	sweepAccounts = 20_000
+	// sweepAccounts is about the most accounts that one Tick looks at without a reason, and sweepAtLeast the least.
+	sweepAccounts, sweepAtLeast = 20_000, 1000
 	// keepUncounted is how long an account that no rule counts is kept, in case the rule comes back.
 	keepUncounted = 7 * 24 * 3600 * quota.Second
 	// keepUninvoiced takes its place for an account with closed periods.
@@ -68,13 +70,16 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	return post, b.Len()+len(b.queue.Events) > 0
 }
 
-// sweepNext sweeps the shards whose turn it is, with about sweepAccounts accounts together.
+// sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick. So
+// it keeps up with a flood of new keys, and costs little in a quiet cluster.
 func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 	s := &p.sweeper
 	// A shard without accounts has only defaults to lose, so each Tick sweeps only one of them.
 	evenIfEmpty := int(now / TickEvery % Shards)
+	enough := min(sweepAtLeast+s.booked, sweepAccounts)
+	s.booked = 0
 	seen := 0
-	for n := 0; n < Shards && seen < sweepAccounts; n++ {
+	for n := 0; n < Shards && seen < enough; n++ {
 		accounts := len(b.shards[s.next].accounts)
 		seen += accounts
 		if accounts > 0 || s.next == evenIfEmpty {
