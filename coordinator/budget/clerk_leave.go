@@ -32,7 +32,8 @@ func (c *Clerk) giveUpStrays(now quota.Micros, lines Set) {
 // takeOwed takes out of the memory what some lines owe to the store, as far as it fits into one request.
 // The caller holds the lock.
 func (c *Clerk) takeOwed(lines Set) (all []Batch) {
-	o, bytes := &c.outage, 0
+	o := &c.outage
+	bytes := 0
 	for shard := range lines.Each() {
 		l := &o.lines.lines[shard]
 		for len(l.open.keys)+len(l.sealed.keys) > 0 && bytes < maxRequest/2 {
@@ -40,7 +41,7 @@ func (c *Clerk) takeOwed(lines Set) (all []Batch) {
 			if o.unsure.Has(shard) {
 				c.waiveCosts(&b)
 			}
-			l.sealed, l.sealedID = entries{}, 0
+			l.endBatch()
 			o.unsure &^= Only(shard)
 			all = append(all, Batch{Shard: shard, ID: b.ID, Entries: b.Entries})
 			bytes += b.bytes()

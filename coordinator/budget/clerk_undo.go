@@ -128,7 +128,8 @@ func (c *Clerk) giveBack(now quota.Micros, asks []Ask, net []quota.Tokens, certa
 		if tokens == 0 {
 			continue
 		}
-		a, shard := &asks[i], ShardOf(asks[i].Key)
+		a := &asks[i]
+		shard := ShardOf(asks[i].Key)
 		c.outage.lines.lines[shard].open.add(now, Entry{Key: a.Key, Net: -tokens, Chosen: a.Chosen}, a.Expires)
 		c.outage.away.Or(uint64(Only(shard)))
 	}

@@ -152,7 +152,8 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 		changed = map[quota.Key]quota.Tokens{}
 	}
 	for i := range asks {
-		a, v := &asks[i], &verdicts[i]
+		a := &asks[i]
+		v := &verdicts[i]
 		cost := a.Cost
 		change := changed[a.Key]
 		switch {

@@ -3,6 +3,7 @@ package enforce
 import (
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
@@ -20,7 +21,8 @@ func expectAllowance(it *item) coldstart.Prospect {
 // budgetStatus is status for a budget.
 func budgetStatus(it *item) Status {
 	it.question = it.account.withTerms(it.question)
-	ac, left := it.account, it.leftOfLimit()
+	ac := it.account
+	left := it.leftOfLimit()
 	if s, ok := neverFits(it); ok {
 		return s
 	}
@@ -35,9 +37,13 @@ func budgetStatus(it *item) Status {
 		s.Reset = s.Retry
 	case it.over():
 		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > ac.Allowance+it.ask.Debt
-		s.Retry, s.Reset, left = retryGuess, retryGuess, 0
+		s.Retry = retryGuess
+		s.Reset = retryGuess
+		left = 0
 	default:
-		if s.Reset, s.Partial = it.more(left).Duration(), ac.Alone || !it.connected(); s.Partial {
+		s.Reset = it.more(left).Duration()
+		s.Partial = ac.Alone || !it.connected()
+		if s.Partial {
 			left = min(left, ac.Room)
 		}
 		if it.limit.Window > 0 && ac.Used > 0 {
@@ -53,15 +59,21 @@ func budgetStatus(it *item) Status {
 
 // withTerms returns a question with the limit and the window of the customer's record, for the answer. A prepaid budget has its balance as the limit.
 func (ac *account) withTerms(asked *question) *question {
-	q, l := *asked, ac.limit
-	if t := ac.Terms; t.Own || t.Balance > 0 && l.Prepaid() {
+	t := &ac.Terms
+	if *t == (budget.Terms{}) && asked.limit == ac.limit {
+		return asked
+	}
+	q := *asked
+	l := ac.limit
+	if t.Own || t.Balance > 0 && l.Prepaid() {
 		own := l.ForCustomer(t.Limit)
 		if !t.Own {
 			own.RequestsPerUnit = remaining(t.Balance)
 		}
 		l = &own
 	}
-	if q.limit = l.AnchoredAt(ac.Terms.Anchor); q.limit != l {
+	q.limit = l.AnchoredAt(t.Anchor)
+	if q.limit != l {
 		now := q.window.End - q.left
 		q.window = q.limit.WindowAt(now)
 		q.left = q.window.End - now
@@ -83,7 +95,10 @@ func neverFits(it *item) (s Status, ok bool) {
 	case !it.over() || it.ask.Settle || ac.Coming:
 	case !ac.knowsTerms():
 	case it.limit.Prepaid() && ac.left() < need(&it.ask):
-		return Status{Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess, Reason: GlobalExhausted, Source: FromLease}, true
+		return Status{
+			Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess,
+			Reason: GlobalExhausted, Source: FromLease,
+		}, true
 	case it.limit.Prepaid():
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
 		return early(ZeroLimit, it.limit), true

@@ -127,7 +127,8 @@ func hintLife(h *budget.Hint) (life int64) {
 
 // Add implements budget.Store. Each part of a long batch has a mark of its own, so each is added once.
 func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
-	sc, first := b.s.scripts.budgetAdd, b.line(batch.Shard).head+":added:"+strconv.FormatUint(batch.ID, 10)
+	sc := b.s.scripts.budgetAdd
+	first := b.line(batch.Shard).head + ":added:" + strconv.FormatUint(batch.ID, 10)
 	var calls []lineCall
 	for entries := batch.Entries; len(calls) == 0 || len(entries) > 0; {
 		var argv []any

@@ -37,7 +37,8 @@ func (s *Store) CarryOverLacks(ctx context.Context) (lacks string, err error) {
 }
 
 func (s *Store) lacksScan() string {
-	user, where := cmp.Or(s.address.username, "default"), ""
+	user := cmp.Or(s.address.username, "default")
+	where := ""
 	if s.cluster != nil {
 		where = " on every node"
 	}
@@ -57,7 +58,8 @@ func (s *Store) CarryOver(ctx context.Context, incarnation string, budgetOf func
 	var found atomic.Bool
 	pattern := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(s.cfg.Prefix) + "*b:*"
 	err = s.eachPrimary(ctx, func(ctx context.Context, c *redis.Client) error {
-		for cursor, first := uint64(0), true; first || cursor != 0; first = false {
+		var cursor uint64
+		for {
 			names, next, err := c.Scan(ctx, cursor, pattern, scanPage).Result()
 			if err != nil {
 				return err
@@ -67,9 +69,11 @@ func (s *Store) CarryOver(ctx context.Context, incarnation string, budgetOf func
 				return err
 			}
 			found.CompareAndSwap(false, some)
+			if next == 0 {
+				return nil
+			}
 			cursor = next
 		}
-		return nil
 	})
 	if redis.HasErrorPrefix(err, "NOPERM") {
 		return false, fmt.Errorf("%w: %s", errRights, s.lacksScan())
@@ -97,7 +101,8 @@ func (b *budgetStore) markKey(shard int) string { return b.s.head(shard) + "carr
 
 // mark runs budget_mark.lua on all marks, and reports whether some are set afterwards.
 func (b *budgetStore) mark(ctx context.Context, argv ...any) (set bool, err error) {
-	sc, calls := b.s.scripts.budgetMark, make([]lineCall, 1)
+	sc := b.s.scripts.budgetMark
+	calls := make([]lineCall, 1)
 	if b.s.cluster != nil {
 		calls = make([]lineCall, partitions)
 	}
@@ -110,7 +115,8 @@ func (b *budgetStore) mark(ctx context.Context, argv ...any) (set bool, err erro
 
 // move moves the records with these names. found says that some were moved, or must be moved later.
 func (b *budgetStore) move(ctx context.Context, incarnation string, names []string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (found bool, err error) {
-	s, sc := b.s, b.s.scripts.budgetMove
+	s := b.s
+	sc := b.s.scripts.budgetMove
 	var v *view
 	if s.cluster != nil {
 		if v, err = s.cluster.current(incarnation); err != nil {
@@ -127,9 +133,15 @@ func (b *budgetStore) move(ctx context.Context, incarnation string, names []stri
 		if to.Key == "" {
 			continue
 		}
-		shard, leased, own, region := budget.ShardOf(key), s.names().leased, incarnation, []any(nil)
-		if v != nil {
-			leased, own, region, share = s.cluster.parts[shard].leasedKey, v.parts[shard].incarnation, []any{incarnation}, v.onClockOf(shard, share)
+		shard := budget.ShardOf(key)
+		leased := s.names().leased
+		own := incarnation
+		var region []any
+		if v != nil { // the partition has its own list of leases, incarnation and clock
+			leased = s.cluster.parts[shard].leasedKey
+			own = v.parts[shard].incarnation
+			region = []any{incarnation}
+			share = v.onClockOf(shard, share)
 		}
 		argv := appendShare([]any{own, string(key), string(to.Key), exact(to.Chosen)}, bucket.ModeStanding, share)
 		calls = append(calls, b.newCall(sc, shard, []any{b.markKey(shard), name, leased}, append(argv, region...)))

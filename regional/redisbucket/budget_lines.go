@@ -52,8 +52,11 @@ type lineCall struct {
 func (b *budgetStore) newCall(sc *script, shard int, more, argv []any) lineCall {
 	l := b.line(shard)
 	words := make([]any, 0, 8+len(more)+len(argv))
-	words = append(append(words, "evalsha", sc.sha, 1+len(l.own)+len(more), l.state), l.own[:]...)
-	return lineCall{shard: shard, words: append(append(words, more...), argv...)}
+	words = append(words, "evalsha", sc.sha, 1+len(l.own)+len(more), l.state)
+	words = append(words, l.own[:]...)
+	words = append(words, more...)
+	words = append(words, argv...)
+	return lineCall{shard: shard, words: words}
 }
 
 // duration says how long the server may need for a call.
@@ -74,7 +77,8 @@ func (b *budgetStore) send(ctx context.Context, sc *script, d duration, calls []
 	}
 	all := make([]*lineCall, len(calls))
 	for i := range calls {
-		all[i], calls[i].err = &calls[i], errNotSent
+		all[i] = &calls[i]
+		calls[i].err = errNotSent
 	}
 	err := b.s.guard(ctx, sc.name, func(c *redis.Client) error {
 		if d == lengthy {
@@ -94,11 +98,13 @@ var errNotSent = errors.New("not sent")
 
 // sendToNodes is send in a cluster. It leaves out the partitions whose breakers are open, so that nobody waits for their node.
 func (b *budgetStore) sendToNodes(ctx context.Context, sc *script, d duration, calls []lineCall) (first error) {
-	c, began := b.s.cluster, time.Now()
+	c := b.s.cluster
+	began := time.Now()
 	var sent []*lineCall
 	for i := range calls {
 		call := &calls[i]
-		if call.err = ctx.Err(); c.parts[call.shard].breaker.State() == gobreaker.StateOpen {
+		call.err = ctx.Err()
+		if c.parts[call.shard].breaker.State() == gobreaker.StateOpen {
 			call.err = gobreaker.ErrOpenState
 		}
 		if call.err == nil {
@@ -141,11 +147,13 @@ func pipe(ctx context.Context, client redis.Cmdable, sc *script, calls []*lineCa
 		_, failed := client.Pipelined(ctx, func(p redis.Pipeliner) error { return p.BatchProcess(ctx, cmds...) })
 		var again []*lineCall
 		for i, c := range pending {
-			if c.reply, c.err = cmds[i].(values).Result(); c.reply == nil && c.err == nil {
+			c.reply, c.err = cmds[i].(values).Result()
+			if c.reply == nil && c.err == nil {
 				c.err = failed // there was no connection
 			}
 			if noScript(c.err) && c.words[0] != "eval" {
-				c.words[0], c.words[1] = "eval", sc.source
+				c.words[0] = "eval"
+				c.words[1] = sc.source
 				again = append(again, c)
 			}
 		}

@@ -47,7 +47,8 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 			}
 			switch sealed, failed := l.complete(ctx); {
 			case failed != nil:
-				reached, err = reached&^budget.Only(l.Shard), cmp.Or(err, failed)
+				reached = reached &^ budget.Only(l.Shard)
+				err = cmp.Or(err, failed)
 			case sealed:
 				batches = append(batches, l.Batch)
 			}
@@ -57,9 +58,11 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 }
 
 func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64, listed int) lineCall {
-	more, forced := make([]any, 0, 4*len(shards)), make([]byte, len(shards))
+	more := make([]any, 0, 4*len(shards))
+	forced := make([]byte, len(shards))
 	for i, shard := range shards {
-		if forced[i] = '0'; force.Has(shard) {
+		forced[i] = '0'
+		if force.Has(shard) {
 			forced[i] = '1'
 		}
 		if i > 0 {
@@ -98,7 +101,9 @@ func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) 
 	}
 	count, _ := words[5].(int64)
 	l = &listing{store: b, count: int(count), seen: map[quota.Key]bool{}}
-	l.Shard, l.ID, l.Prev = shards[line-1], id(words[1]), id(words[2])
+	l.Shard = shards[line-1]
+	l.ID = id(words[1])
+	l.Prev = id(words[2])
 	l.First = l.Prev != 0 && l.Prev == id(words[3])
 	if words[4] == int64(1) {
 		b.noteLostLine(l.Shard)
@@ -119,10 +124,12 @@ func (l *listing) add(keysReply, entriesReply any) {
 		case !ok || budget.ShardOf(e.Key) != l.Shard:
 			l.store.noteLostEntry(e.Key, l.Shard)
 		case !l.seen[e.Key]:
-			l.seen[e.Key], l.Entries = true, append(l.Entries, e)
+			l.seen[e.Key] = true
+			l.Entries = append(l.Entries, e)
 		}
 	}
-	if l.read += len(keys); len(keys) == pageEntries && len(l.Entries) == before {
+	l.read += len(keys)
+	if len(keys) == pageEntries && len(l.Entries) == before {
 		l.count = l.read // the count is wrong, and could be of any size
 	}
 }

@@ -126,7 +126,8 @@ func (d *denyingKeys) note(seed maphash.Seed, k quota.Key, denies bool) {
 // takeApart charges the partitions of a request one after the other. If one denies or fails, those before it are
 // undone, and those after it are only read.
 func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (res enforce.TakeResult, err error) {
-	s, list := c.s, portions(t)
+	s := c.s
+	list := portions(t)
 	slices.SortStableFunc(list, func(x, y *portion) int { return cmp.Compare(c.rankOf(x), c.rankOf(y)) })
 	patience := s.cfg.Budget
 	if t.Patient && !s.failing(s.destinationOf(&list[0].Take).partition) {
@@ -138,7 +139,8 @@ func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (re
 	for res.Admitted = true; res.Admitted && asked < len(list); asked++ {
 		p := list[asked]
 		p.answer = s.send(ctx, &p.Take, time.Until(until), 0)
-		res.Admitted, err = p.answer.admitted(), p.answer.err
+		res.Admitted = p.answer.admitted()
+		err = p.answer.err
 	}
 	if res.Admitted {
 		err = tooLateForBudgets(ctx, t)
@@ -171,7 +173,8 @@ func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (re
 // addVerdicts adds the verdicts of a portion to the result of its request, and notes which keys deny.
 func (c *clustered) addVerdicts(res *enforce.TakeResult, p *portion) {
 	a := &p.answer
-	undone, n := a.admitted() && !res.Admitted, a.n
+	undone := a.admitted() && !res.Admitted
+	n := a.n
 	if undone {
 		n = a.place // only the requests before it in its run
 	}

@@ -61,7 +61,8 @@ func (c *callBudgets) keyOf(k quota.Key) int {
 	if i, ok := c.byKey[k]; ok {
 		return i
 	}
-	i, shard := len(c.keys), budget.ShardOf(k)
+	i := len(c.keys)
+	shard := budget.ShardOf(k)
 	c.keys = append(c.keys, callKey{key: k})
 	c.byKey[k] = i
 	c.ofLine[shard] = append(c.ofLine[shard], i)

@@ -69,7 +69,8 @@ func (r *receipt) admits(ctx context.Context, set int) (int, error) {
 }
 
 func (r *receipt) fetch(ctx context.Context) error {
-	b, sc := r.store.budgets, r.store.scripts.receipt
+	b := r.store.budgets
+	sc := r.store.scripts.receipt
 	words := []any{"evalsha", sc.sha, 2, b.line(r.partition).state, r.key, r.number, receiptLife}
 	calls := []lineCall{{shard: r.partition, words: words}}
 	if err := b.send(ctx, sc, brief, calls); err != nil {
