@@ -87,6 +87,8 @@ func (n *Node) endLimits(ctx context.Context, t *term) {
 func (t *term) over(now quota.Micros, l *ledger.Ledger, k ledger.KeyLimit) bool {
 	window := rules.WindowOf(k.Key)
 	switch {
+	case k.IsOwnRate():
+		return false
 	case k.Reset == 0:
 		return rpc.UnixTime() >= quota.Micros(k.Until)*quota.Second
 	case !window.IsZero():

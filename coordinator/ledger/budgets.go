@@ -25,10 +25,12 @@ func (op Post) apply(l *Ledger) error {
 
 func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 	cur := ro.current()
-	cfg := budget.Config{Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.Rules(), Shares: cur.Shares, Cluster: cluster}
+	cfg := budget.Config{
+		Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.forBooks, Shares: cur.Shares, Cluster: cluster,
+	}
 	for i, c := range ro.configs {
 		if c.RulesVersion != cur.RulesVersion && (i == 0 || c.RulesVersion != ro.configs[i-1].RulesVersion) {
-			cfg.Older = append(cfg.Older, c.Rules())
+			cfg.Older = append(cfg.Older, c.forBooks)
 		}
 	}
 	for _, r := range ro.regions {

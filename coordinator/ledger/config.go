@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -19,18 +18,19 @@ type Config struct {
 	Limits       []KeyLimit   // of single keys, sorted by key
 	documents    *rules.Set   // Sources
 	rules        *rules.Set   // Sources with Limits
+	forBooks     *rules.Set   // rules without the own rates, which concern no budget
 	hash         [32]byte     // of Sources and Limits, which can be megabytes
 }
 
-// KeyLimit is the limit of a single key for a time. No result depends on Until and Origin: the leader removes
-// the limit when its time is over.
+// KeyLimit is the limit of a single key for a time, or a customer's own rate. No result depends on Origin, nor on the
+// time in Until: the leader removes the limit when its time is over.
 type KeyLimit struct {
 	quota.KeyLimit
-	Until  int64 // in seconds of Unix time, 0 for a reset
+	Until  int64 // in seconds of Unix time, 0 for a reset, NoEnd for an own rate
 	Origin Origin
 }
 
-// MaxKeyLimits is how many keys can have a limit of their own at the same time. Each edit costs time in their
+// MaxKeyLimits is how many temporary limits and resets there can be at the same time. Each edit costs time in their
 // number.
 const MaxKeyLimits = 1000
 
@@ -42,10 +42,13 @@ func (c *Config) Rules() *rules.Set {
 	return c.rules
 }
 
-// KeyLimits returns the limits of single keys without what is only for people.
+// KeyLimits returns the limits of single keys without what is only for people, and without the own rates for which a
+// temporary limit stands in.
 func (c *Config) KeyLimits() (all []quota.KeyLimit) {
-	for _, l := range c.Limits {
-		all = append(all, l.KeyLimit)
+	for i, l := range c.Limits {
+		if !c.isSuspended(i) {
+			all = append(all, l.KeyLimit)
+		}
 	}
 	return all
 }
@@ -53,6 +56,7 @@ func (c *Config) KeyLimits() (all []quota.KeyLimit) {
 // finish computes what follows from the documents and limits.
 func (c *Config) finish() {
 	c.rules = c.documents.With(c.KeyLimits())
+	c.forBooks = c.withoutOwnRates()
 	c.hash = sha256.Sum256(appendList(appendList(nil, c.Sources, appendSource), c.Limits, appendKeyLimit))
 }
 
@@ -84,20 +88,10 @@ func (op SetLimits) apply(l *Ledger) error {
 	if op.Config != 0 && op.Config != cur.Version {
 		return fmt.Errorf("%w: the configuration is at version %d, the edit was made from %d", ErrVersion, cur.Version, op.Config)
 	}
-	limits := slices.DeleteFunc(slices.Clone(cur.Limits), func(old KeyLimit) bool {
-		same := func(k KeyLimit) bool { return k.Key == old.Key && (k.Reset > 0) == (old.Reset > 0) }
-		return slices.ContainsFunc(op.Remove, same) || slices.ContainsFunc(op.Set, same)
-	})
-	for _, k := range op.Set {
-		if _, err := rules.DecodeKey(k.Key); err != nil || k.Requests < 0 || k.Requests > quota.MaxWhole || k.Per < 0 {
-			return ErrInvalid
-		}
-		limits = append(limits, k)
+	limits, err := op.after(cur.Limits, l.Version())
+	if err != nil {
+		return err
 	}
-	if len(limits) > MaxKeyLimits && len(limits) > len(cur.Limits) {
-		return ErrKeyLimits
-	}
-	slices.SortFunc(limits, func(a, b KeyLimit) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Reset, b.Reset)) })
 	if slices.Equal(limits, cur.Limits) {
 		return nil
 	}

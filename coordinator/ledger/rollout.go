@@ -60,6 +60,9 @@ func (op Offer) fits(l *Ledger, r *Region) bool {
 		if still[a.split] || !a.split.algorithm.needsRoom(a, &was) {
 			return false
 		}
+		if a.unseen != "" && was.Confirmed > 0 && a.split.counts.areAlike() {
+			return false
+		}
 		then := *a
 		then.split = offered.next(a)
 		now := then.Share(r.Name)
@@ -196,22 +199,20 @@ type limitParts struct {
 // partsOf returns the parts of all limits before any region has adopted the newest configuration of ro.
 func partsOf(ro *roster, next *Config, all []*Region) (limits []limitParts) {
 	splits := newSplits(ro)
-	for _, rule := range slices.Concat(next.Rules().Rules(), next.Rules().Single()) {
-		for i := range rule.Limits {
-			k := rule.Sample(i, next.Rules())
-			_, counts := splits.branch(k, nil)
-			newest := counts[len(counts)-1].limit
-			if newest == nil || !rules.OverrideOf(k).IsZero() {
-				continue
-			}
-			p := limitParts{free: newest.Capacity}
-			for _, r := range all {
-				_, has := counts.usable(r, newest.Capacity, next.Version)
-				p.free = p.free.Sub(has)
-				p.grow = append(p.grow, counts.share(next.Version, r.Name, newest.Rate.Per).Sub(has))
-			}
-			limits = append(limits, p)
+	for rule, i := range next.allLimits {
+		k := rule.Sample(i, next.Rules())
+		_, counts := splits.branch(k, nil)
+		newest := counts[len(counts)-1].limit
+		if newest == nil || !rules.OverrideOf(k).IsZero() {
+			continue
 		}
+		p := limitParts{free: newest.Capacity}
+		for _, r := range all {
+			_, has := counts.usable(r, newest.Capacity, next.Version)
+			p.free = p.free.Sub(has)
+			p.grow = append(p.grow, counts.share(next.Version, r.Name, newest.Rate.Per).Sub(has))
+		}
+		limits = append(limits, p)
 	}
 	return limits
 }

@@ -277,6 +277,23 @@ func (t counts) startsFull(r *Region) bool {
 	return t[len(t)-1].config.Version == r.Offered+1 && t.in(r.Offered).limit == nil
 }
 
+// areAlike reports whether all configurations give each region the same share of the key, because they differ only in
+// the limits of other keys.
+func (t counts) areAlike() bool {
+	for _, e := range t {
+		first := t[0]
+		sameRules := e.config.documents == first.config.documents && slices.Equal(e.config.Shares, first.config.Shares)
+		if e.limit == nil || !sameRules {
+			return false
+		}
+		if e.limit.Capacity != first.limit.Capacity || e.limit.Standing != first.limit.Standing ||
+			e.limit.Alone != first.limit.Alone {
+			return false
+		}
+	}
+	return true
+}
+
 // in returns what counts the key in one configuration.
 func (t counts) in(version uint64) counted {
 	for _, e := range t {

@@ -84,10 +84,8 @@ func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 			t.keepUnseen(rule.Sample(i, sets...), clock)
 		}
 	}
-	for _, rule := range sets[len(sets)-1].Single() {
-		for i := range rule.Limits {
-			t.keepUnseen(rule.Sample(i), clock)
-		}
+	for rule, i := range t.splits.roster.current().singleLimits {
+		t.keepUnseen(rule.Sample(i), clock)
 	}
 }
 

@@ -32,6 +32,7 @@ var codesOf = []struct {
 	{rules.ErrUnits, codes.InvalidArgument},
 	{ledger.ErrNeedsUpgrade, codes.FailedPrecondition},
 	{ledger.ErrKeyLimits, codes.FailedPrecondition},
+	{ledger.ErrOwnRates, codes.FailedPrecondition},
 	{ledger.ErrBlocks, codes.FailedPrecondition},
 	{rules.ErrBlock, codes.InvalidArgument},
 	{billing.ErrNoBudget, codes.NotFound},

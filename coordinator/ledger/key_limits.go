@@ -1,0 +1,174 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A key can have three things of its own at the same time: a rate that its customer has bought, a temporary limit, and
+// a reset. The temporary limit counts in place of the own rate while it lasts. Regions know no difference between the
+// two.
+
+const (
+	// NoEnd is the Until of a customer's own rate. It needs quota.InvoiceVersion.
+	NoEnd = -1
+	// MaxOwnRates is how many own rates there can be, and maxOwnRateBytes bounds the sum of their keys. Each edit costs
+	// time in their number, and each region keeps all of them in one value.
+	MaxOwnRates     = 20_000
+	maxOwnRateBytes = 2 << 20
+)
+
+// IsOwnRate reports whether the limit is a customer's own rate.
+func (k KeyLimit) IsOwnRate() bool { return k.Until == NoEnd && k.Reset == 0 }
+
+// limitSlot is the place of a KeyLimit. A limit that is set replaces the one in its place.
+type limitSlot struct {
+	key          quota.Key
+	reset, isOwn bool
+}
+
+func (k KeyLimit) slot() limitSlot { return limitSlot{k.Key, k.Reset > 0, k.IsOwnRate()} }
+
+// compareLimits is the order of Config.Limits. A key's own rate is before its temporary limit.
+func compareLimits(a, b KeyLimit) int {
+	if byName := cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Reset, b.Reset)); byName != 0 {
+		return byName
+	}
+	switch {
+	case a.IsOwnRate() == b.IsOwnRate():
+		return 0
+	case a.IsOwnRate():
+		return -1
+	}
+	return 1
+}
+
+// isSuspended reports whether Limits[i] is an own rate for which a temporary limit stands in.
+func (c *Config) isSuspended(i int) bool {
+	if !c.Limits[i].IsOwnRate() || i+1 == len(c.Limits) {
+		return false
+	}
+	own, next := &c.Limits[i], &c.Limits[i+1]
+	return next.Key == own.Key && next.Reset == 0 && next.Per == own.Per
+}
+
+// Suspends reports whether a temporary limit stands in for an own rate of the configuration.
+func (c *Config) Suspends(own KeyLimit) bool {
+	i, found := slices.BinarySearchFunc(c.Limits, own, compareLimits)
+	return found && c.isSuspended(i)
+}
+
+// withoutOwnRates returns the documents with the other limits of single keys.
+func (c *Config) withoutOwnRates() *rules.Set {
+	var others []quota.KeyLimit
+	for i := range c.Limits {
+		if !c.Limits[i].IsOwnRate() {
+			others = append(others, c.Limits[i].KeyLimit)
+		}
+	}
+	if len(others) == len(c.Limits) {
+		return c.Rules()
+	}
+	return c.documents.With(others)
+}
+
+// singleLimits yields the limits of single keys, each as a rule and an index. It leaves out the budgets of keys that
+// only have an own rate: these are as in the documents, and no lease is made of them.
+func (c *Config) singleLimits(yield func(*rules.Rule, int) bool) {
+	hasMore := map[string]bool{}
+	for _, rule := range c.forBooks.Single() {
+		hasMore[rule.Only] = true
+	}
+	for _, rule := range c.Rules().Single() {
+		for i := range rule.Limits {
+			if (hasMore[rule.Only] || !rule.Limits[i].IsBudget()) && !yield(rule, i) {
+				return
+			}
+		}
+	}
+}
+
+// allLimits yields the limits of the documents, and then singleLimits.
+func (c *Config) allLimits(yield func(*rules.Rule, int) bool) {
+	for _, rule := range c.Rules().Rules() {
+		for i := range rule.Limits {
+			if !yield(rule, i) {
+				return
+			}
+		}
+	}
+	c.singleLimits(yield)
+}
+
+// OwnRates returns the own rates of the key with these entries: see rules.EntriesOf.
+func (c *Config) OwnRates(entries string) (all []KeyLimit) {
+	byKey := func(l KeyLimit, k quota.Key) int { return cmp.Compare(l.Key, k) }
+	for _, prefix := range []string{entries, entries + "#"} { // other keys can sort between the two
+		i, _ := slices.BinarySearchFunc(c.Limits, quota.Key(prefix), byKey)
+		for ; i < len(c.Limits) && rules.EntriesOf(c.Limits[i].Key) == entries; i++ {
+			if c.Limits[i].IsOwnRate() && !slices.Contains(all, c.Limits[i]) {
+				all = append(all, c.Limits[i])
+			}
+		}
+	}
+	return all
+}
+
+// OwnRateCount returns how many own rates there are.
+func (c *Config) OwnRateCount() int { return sizeOfLimits(c.Limits).ownRates }
+
+// Check returns the error that the edit would have with a configuration, in a cluster of a version.
+func (op SetLimits) Check(c *Config, cluster quota.ClusterVersion) error {
+	_, err := op.after(c.Limits, cluster)
+	return err
+}
+
+// after returns what the edit makes of some limits.
+func (op SetLimits) after(before []KeyLimit, cluster quota.ClusterVersion) ([]KeyLimit, error) {
+	replaced := make(map[limitSlot]bool, len(op.Set)+len(op.Remove))
+	for _, k := range slices.Concat(op.Set, op.Remove) {
+		replaced[k.slot()] = true
+	}
+	limits := slices.DeleteFunc(slices.Clone(before), func(old KeyLimit) bool { return replaced[old.slot()] })
+	for _, k := range op.Set {
+		if _, err := rules.DecodeKey(k.Key); err != nil || k.Requests < 0 || k.Requests > quota.MaxWhole || k.Per < 0 {
+			return nil, ErrInvalid
+		}
+		if k.IsOwnRate() && cluster < quota.InvoiceVersion {
+			return nil, fmt.Errorf("%w: an own rate needs cluster version %d", ErrNeedsUpgrade, quota.InvoiceVersion)
+		}
+		limits = append(limits, k)
+	}
+	slices.SortFunc(limits, compareLimits)
+	return limits, sizeOfLimits(limits).check(sizeOfLimits(before))
+}
+
+// limitsSize is how much room some limits take.
+type limitsSize struct{ temporary, ownRates, ownRateBytes int }
+
+func sizeOfLimits(limits []KeyLimit) (s limitsSize) {
+	for i := range limits {
+		if limits[i].IsOwnRate() {
+			s.ownRates++
+			s.ownRateBytes += len(limits[i].Key)
+		} else {
+			s.temporary++
+		}
+	}
+	return s
+}
+
+// check returns an error if something has grown beyond its bound.
+func (s limitsSize) check(before limitsSize) error {
+	switch {
+	case s.temporary > max(MaxKeyLimits, before.temporary):
+		return ErrKeyLimits
+	case s.ownRates > max(MaxOwnRates, before.ownRates), s.ownRateBytes > max(maxOwnRateBytes, before.ownRateBytes):
+		return ErrOwnRates
+	}
+	return nil
+}
