@@ -46,6 +46,8 @@ var versionChanges = [...][]string{
 	},
 	InvoiceVersion: {
 		"Rules may use `strict`, with which a domain denies the descriptors that no rule matches.",
+		"An override replaces only its own kind: one below a day leaves budgets in force, and a longer one leaves rates.",
+		"Rules may use `meter`, which counts and never denies. Customers may have a rate of their own.",
 		"A new anchor, `starts` or `time_zone` keeps the start and the use of a customer's running period.",
 		"An anchor keeps its time of day, and `quoratectl customers renew` begins a new period at once.",
 		"A refund for a closed period is a correction of it, and makes no room. No period is charged less than 0.",

@@ -36,6 +36,8 @@ type budgets struct {
 	counters  map[Entry]int  // in all, by domain and name
 	classes   map[string]int // in all
 	calendars []Calendar
+	// plans are the rules that have a counter, by its class.
+	plans map[string][]*Rule
 }
 
 // IsBudget reports whether the coordinators count the limit, in a cluster that has budgets. Limits that delay requests, or that
@@ -137,7 +139,7 @@ func (r *Rule) AsBudget(override *Limit, k quota.Key) (*Limit, quota.Key) {
 	if r.dialect == DialectEnvoyproxy {
 		like.Algorithm = FixedWindow
 	}
-	samePeriod := func(o Limit) bool { return o.Rate.Per == l.Rate.Per && !o.prepaid }
+	samePeriod := func(o Limit) bool { return o.Rate.Per == l.Rate.Per && !o.prepaid && !o.meter }
 	if i := slices.IndexFunc(r.Limits, samePeriod); i >= 0 && !slices.ContainsFunc(r.Limits[i+1:], samePeriod) {
 		like = &r.Limits[i]
 		l.Unit, l.Multiplier = like.Unit, like.Multiplier
@@ -223,6 +225,7 @@ func DecodeBudgetKey(k quota.Key) (Identity, error) {
 func (b *builder) indexBudgets() {
 	index, calendars := &b.set.budgets, map[Calendar]bool{}
 	index.counters = map[Entry]int{}
+	index.plans = map[string][]*Rule{}
 	for _, r := range slices.Concat(b.set.rules, b.set.Unmatched()) {
 		for i := range r.Limits {
 			l := &r.Limits[i]
@@ -263,6 +266,7 @@ func (bs *budgets) add(r *Rule, limit int) {
 		return
 	}
 	l.class = counterClass(r.Domain, l.Counter)
+	bs.plans[l.class] = append(bs.plans[l.class], r)
 	switch i, ok := bs.counters[Entry{r.Domain, l.Counter}]; {
 	case !ok:
 		bs.counters[Entry{r.Domain, l.Counter}], bs.all = len(bs.all), append(bs.all, c)

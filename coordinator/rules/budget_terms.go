@@ -36,7 +36,9 @@ func (l *Limit) ForCustomer(requests quota.Tokens) Limit {
 
 // IsFinal reports whether no record of a customer raises the number of a budget: an override has an account of its own, and 0 bans
 // one of a counter's plans, or a single key.
-func (l *Limit) IsFinal() bool { return l.Override || l.Burst <= 0 && (l.Counter != "" || l.temporary) }
+func (l *Limit) IsFinal() bool {
+	return l.Override || l.Burst <= 0 && !l.meter && (l.Counter != "" || l.temporary)
+}
 
 // prepay completes a limit with `prepaid: true`. unwanted are the keys that give it a period.
 func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {

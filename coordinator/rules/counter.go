@@ -40,6 +40,9 @@ func (b *builder) counter(rule *Rule, l *Limit, q strictyaml.Fields) {
 		b.counters[Entry{rule.Domain, name}] = counted{*l, rule.node}
 	case first.node == rule.node:
 		f.Problem("two limits of this rule have the counter %s, so each request would count twice; give one of them another", quoted(name))
+	case first.limit.meter != l.meter:
+		f.Problem("the counter %s is a meter in one place and a limit in another, %s; give them different names",
+			quoted(name), b.place(first.node))
 	case first.limit.Rate.Per != l.Rate.Per || first.limit.ownCalendar() != l.ownCalendar() || first.limit.Window != l.Window:
 		f.Problem("the counter %s counts in another period or by another algorithm %s; give both limits the same `unit`, `algorithm`, `align`, `time_zone` and `starts`",
 			quoted(name), b.place(first.node))

@@ -236,6 +236,9 @@ func (l Limit) String() string {
 	if l.prepaid {
 		return "prepaid"
 	}
+	if l.meter {
+		return l.meterText()
+	}
 	if l.Multiplier == 1 {
 		return fmt.Sprintf("%d per %s", l.RequestsPerUnit, l.Unit)
 	}

@@ -48,7 +48,7 @@ func (s *Set) Explain(domain string, entries []Entry) (*Rule, []string) {
 		t.say("rule %s: %s", quoted(n.rule.ID), n.rule.facts().summary())
 		rule := n.rule.withDigests(entries)
 		if own := s.single[n.rule][string(appendEntries(nil, domain, entries, rule.encodings))]; own != nil {
-			t.say("the key has a temporary limit: %s", own.facts().summary())
+			t.say("the key has a temporary limit or an own rate: %s", own.facts().summary())
 			rule = own.withDigests(entries)
 		}
 		return rule, t

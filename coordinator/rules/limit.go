@@ -39,7 +39,7 @@ var (
 	quotaKeys = []string{
 		"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect",
 		"on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts",
-		"prepaid", "notify_at", "was",
+		"prepaid", "notify_at", "was", "meter",
 	}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
@@ -147,6 +147,10 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 				f.KeyProblem("%s has no meaning with `unlimited: true`; leave one of them out", f)
 			}
 		}
+		return parsed, true
+	}
+	if b.since(quota.InvoiceVersion, q.Get("meter")).Bool() {
+		b.meter(rule, l, f, fields, q)
 		return parsed, true
 	}
 	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {

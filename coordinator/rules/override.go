@@ -129,8 +129,9 @@ func CheckEntries(entries []Entry) error {
 // "domain#override". The results are nil if the override has to be ignored: because
 // allow_override is false, or because no document has the domain.
 //
-// An override replaces all limits of the rule, even if the rule is unlimited. It is always a
-// bucket, whatever the algorithm of the rule is. It has no standing shares, because nobody knew
+// An override replaces the limits of the rule that Override.Keeps does not keep, and limits a rule that is
+// unlimited. It is always a bucket,
+// whatever the algorithm of the rule is. It has no standing shares, because nobody knew
 // the limit before the request.
 func (s *Set) Overridden(domain string, entries []Entry, o Override) (*Rule, *Limit, quota.Key) {
 	return s.overridden(domain, entries, o, false)
@@ -202,11 +203,11 @@ func (root *node) overriddenOf(n *node, parts []Part, o Override) (*Rule, *Limit
 	return rule, rule.override(o)
 }
 
-// override returns the limit o with the policies of r's first limit.
+// override returns the limit o with the policies of r's first limit that is no meter.
 func (r *Rule) override(o Override) *Limit {
 	l := &Limit{ColdStartWait: DefaultColdStartWait, Override: true}
-	if len(r.Limits) > 0 {
-		first := &r.Limits[0]
+	if i := slices.IndexFunc(r.Limits, func(o Limit) bool { return !o.meter }); i >= 0 {
+		first := &r.Limits[i]
 		l.OnDisconnect, l.OnStoreFailure = first.OnDisconnect, first.OnStoreFailure
 		l.ColdStartWait, l.OnColdStart = first.ColdStartWait, first.OnColdStart
 		l.Weights, l.MaxDebt, l.HitsPerRequest = first.Weights, first.MaxDebt, first.HitsPerRequest

@@ -85,6 +85,11 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			Limit: quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: 365 * 86400 * quota.Second}}, Standing: DefaultStanding},
 			Unit:  UnitYear, Multiplier: 1, ColdStartWait: DefaultColdStartWait, prepaid: true,
 		}}},
+		{ID: "shop/metered_model", Domain: "shop", Limits: []Limit{{
+			Limit: quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: UnitMonth.Period()}}},
+			Unit:  UnitMonth, Multiplier: 1, ColdStartWait: DefaultColdStartWait, Algorithm: FixedWindow,
+			TimeZone: "UTC", meter: true,
+		}}},
 		{ID: "shop/login", Domain: "shop", Limits: []Limit{{
 			Limit: quota.Limit{
 				Capacity: quota.Capacity{Rate: quota.Rate{Per: 60 * quota.Second}, Burst: quota.Whole(100)},

@@ -110,6 +110,8 @@ type Limit struct {
 	notifyAt []uint32
 	// temporary says that the number is that of a single key: see Set.With.
 	prepaid, temporary bool
+	// meter says that the budget only counts: see IsMeter.
+	meter bool
 	// renamed says that the budget takes the accounts of the limit or the counter that was called was.
 	renamed bool
 	was     string

@@ -136,6 +136,8 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 		return nil, 0, fmt.Errorf("%w: the rule %s is unlimited", ErrKeyLimit, quoted(rule.ID))
 	case i < 0:
 		return nil, 0, fmt.Errorf("%w: the rule %s has no limit with the name %s", ErrKeyLimit, quoted(rule.ID), quoted(d.Limit))
+	case kl.Reset == 0 && rule.Limits[i].meter:
+		return nil, 0, fmt.Errorf("%w: the rule %s has a meter there, which denies nothing", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset > 0 && (rule.Limits[i].Window != d.Sliding || !rule.Limits[i].canHave(d.Window)):
 		return nil, 0, fmt.Errorf("%w: the rule %s counts in other windows now", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset == 0 && rule.Limits[i].Rate.Per != kl.Per:

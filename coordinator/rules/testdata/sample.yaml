@@ -127,6 +127,12 @@ descriptors:
     rate_limit:
       quota: {prepaid: true}
 
+  # A meter: it counts what each model serves in a month, and denies nothing.
+  - key: metered_model
+    rate_limit:
+      unit: month
+      quota: {meter: true}
+
   # At most 100 in any minute.
   - key: login
     rate_limit:

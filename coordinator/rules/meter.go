@@ -1,0 +1,62 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
+)
+
+// meterKeys are those of the block `quota` that have a meaning for a meter.
+var meterKeys = []string{"meter", "algorithm", "align", "time_zone", "starts", "counter", "hits_per_request", "was"}
+
+// IsMeter reports whether the limit only counts. It is a budget in fixed windows with the number 0, which no request
+// has to meet.
+func (l *Limit) IsMeter() bool { return l.meter }
+
+// meter completes a limit with `meter: true`. f is the whole limit, fields are its keys, and q those of its block
+// `quota`.
+func (b *builder) meter(rule *Rule, l *Limit, f field, fields, q strictyaml.Fields) {
+	const instead = "a meter denies nothing, so leave it out. To count against a number without denying, " +
+		"give a budget `shadow_mode: true`"
+	for _, g := range append(slices.Clone(q), fields.Get("requests_per_unit")) {
+		if g.Exists() && !slices.Contains(meterKeys, g.Key) {
+			g.KeyProblem("%s has no meaning with `meter: true`: %s", g, instead)
+		}
+	}
+	if algorithm := q.Get("algorithm"); algorithm.Exists() && l.Algorithm != FixedWindow {
+		algorithm.Problem("a meter counts in fixed windows; write `algorithm: fixed_window`, or leave it out")
+	}
+	l.meter = true
+	l.Algorithm = FixedWindow
+	l.Standing = 0
+
+	unit, period := fields.Get("unit"), fields.Get("unit_multiplier")
+	if !period.Exists() {
+		period = unit
+	}
+	if l.Unit != UnitUnknown && l.Multiplier > 0 {
+		l.period(period)
+	}
+	switch {
+	case !unit.Exists():
+		f.Problem("`unit` is missing; a meter counts by the day, week, month or year")
+	case l.Rate.Per == 0: // reported already
+	case l.Rate.Per < quota.MicrosOf(day):
+		unit.Problem("a meter needs a period of a day or more; write day, week, month or year")
+	default:
+		b.fixedWindow(q.Get("time_zone"), period, l)
+		b.starts(q.Get("starts"), l)
+		b.counter(rule, l, q)
+		b.was(q.Get("was"), l)
+	}
+}
+
+// meterText is String for a meter.
+func (l Limit) meterText() string {
+	if l.Multiplier == 1 {
+		return fmt.Sprintf("a meter by the %s", l.Unit)
+	}
+	return fmt.Sprintf("a meter for each %d %ss", l.Multiplier, l.Unit)
+}

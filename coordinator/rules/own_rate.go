@@ -1,0 +1,123 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/typed"
+)
+
+// A customer's own rate is the limit of a single key (temporary.go), so it belongs to one descriptor. Their record
+// belongs to the account of a budget. With a counter, several descriptors lead to that: one for each plan. Descriptors
+// are named as by EntriesOf here.
+
+// RateText returns the number of a single key as ParseRate reads it, like 5000/minute.
+func RateText(kl quota.KeyLimit) string { return Override{uint32(kl.Requests), kl.Per}.String() }
+
+// ParseRate reads a text like 5000/minute for a descriptor of the rule, which must have one rate with that period.
+func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
+	n, period, err := typed.Rate(text)
+	if err != nil {
+		return quota.KeyLimit{}, fmt.Errorf("the rate %w", err)
+	}
+	var rates []string
+	var found []quota.KeyLimit
+	for i := range r.Limits {
+		l := &r.Limits[i]
+		if l.IsBudget() {
+			continue
+		}
+		rates = append(rates, l.String())
+		if l.Rate.Per.Duration() == period {
+			key := quota.Key(appendLimit([]byte(descriptor), l.Name))
+			found = append(found, quota.KeyLimit{Key: key, Requests: int64(n), Per: l.Rate.Per})
+		}
+	}
+	switch {
+	case len(rates) == 0:
+		err = fmt.Errorf("the rule %s has no rate that %s could replace; give it one, or set `limit` for a budget",
+			quoted(r.ID), quoted(text))
+	case len(found) == 0:
+		err = fmt.Errorf("the rule %s has no rate with the period of %s; give the period of %s",
+			quoted(r.ID), quoted(text), strings.Join(rates, " or "))
+	case len(found) > 1:
+		err = fmt.Errorf("the rule %s has several rates with the period of %s; give this customer a rule instead",
+			quoted(r.ID), quoted(text))
+	default:
+		return found[0], nil
+	}
+	return quota.KeyLimit{}, err
+}
+
+// Documents returns the same rules without the limits of single keys.
+func (s *Set) Documents() *Set { return s.With(nil) }
+
+// DescriptorsOf returns the descriptors that can lead to the account of a budget.
+func (s *Set) DescriptorsOf(account quota.Key) (all []string) {
+	if !strings.Contains(string(account), "##") {
+		return []string{EntriesOf(account)}
+	}
+	_, l := s.BudgetOf(account)
+	id, err := DecodeBudgetKey(account)
+	if l == nil || err != nil {
+		return nil
+	}
+	for _, r := range s.budgets.plans[l.class] {
+		if entries, ok := r.entriesFor(id.entries()); ok {
+			all = append(all, EntriesOf(r.withDigests(entries).SingleKey(id.Domain, entries, 0)))
+		}
+	}
+	return all
+}
+
+// AccountsOf returns the accounts of the budgets that count a descriptor.
+func (s *Set) AccountsOf(descriptor string) (all []quota.Key) {
+	id, err := DecodeKey(quota.Key(descriptor))
+	rule := s.counting(id.Domain, id.Parts)
+	if err != nil || rule == nil {
+		return nil
+	}
+	entries := id.entries()
+	for _, i := range rule.budgetIndexes() {
+		all = append(all, quota.Key(rule.withDigests(entries).AppendBudgetKey(nil, id.Domain, entries, i)))
+	}
+	return all
+}
+
+func (r *Rule) budgetIndexes() (all []int) {
+	for i := range r.Limits {
+		if r.Limits[i].IsBudget() {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// entries returns the parts as somebody would type them, with digests for hidden values.
+func (d Identity) entries() []Entry {
+	entries := make([]Entry, len(d.Parts))
+	for i, p := range d.Parts {
+		entries[i] = Entry{p.Key, p.Value}
+		if p.Digest != "" {
+			entries[i].Value += "=" + p.Digest
+		}
+	}
+	return entries
+}
+
+// RateKeyNames returns the keys of a domain's descriptors that have a rate, in the order of the rules.
+func (s *Set) RateKeyNames(domain string) (names []string) {
+	for _, r := range s.Rules() {
+		if r.Domain != domain || len(r.budgetIndexes()) == len(r.Limits) {
+			continue
+		}
+		for _, e := range r.Path() {
+			if !slices.Contains(names, e.Key) {
+				names = append(names, e.Key)
+			}
+		}
+	}
+	return names
+}
