@@ -17,7 +17,7 @@ type (
 	Entry = rules.Entry
 	// Descriptor is a list of entries to be counted. It may have its own cost.
 	Descriptor = enforce.Descriptor
-	// Override is a request's own limit for a descriptor. It replaces the limits of the rules, and is
+	// Override is a request's own limit for a descriptor. It replaces the rule's limits of its kind, and is
 	// served from leases only. So an agent denies it if it is Alone, or without a coordinator for
 	// longer than leases last, unless the rule says otherwise.
 	Override = rules.Override

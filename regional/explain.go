@@ -118,7 +118,11 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 	if line != "" {
 		considered = append(considered, line)
 	}
+	kept := d.Override.Kept(rule, ad.Cluster)
 	if own != nil {
+		considered = append(considered, d.Override.ExplainKept(rule, ad.Cluster)...)
+	}
+	if own != nil && len(kept) == 0 {
 		rule = whose
 	}
 	x := Explanation{
@@ -160,13 +164,13 @@ func (a *Agent) explain(ctx context.Context, domain string, d enforce.Descriptor
 	if own != nil && a.isBudget(ad, own) {
 		own, key = rule.AsBudget(own, key)
 		x.Limits = []LimitExplanation{a.explainBudget(ctx, ad, own, key)}
-		return x, nil
-	}
-	if own != nil {
+	} else if own != nil {
 		x.Limits = []LimitExplanation{a.explainLimit(ctx, ad, own, key, s)}
-		return x, nil
 	}
 	for i := range rule.Limits {
+		if own != nil && !slices.Contains(kept, i) {
+			continue
+		}
 		l := &rule.Limits[i]
 		if a.isBudget(ad, l) {
 			x.Limits = append(x.Limits, a.explainBudget(ctx, ad, l, quota.Key(rule.AppendBudgetKey(nil, domain, entries, i))))

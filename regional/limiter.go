@@ -55,7 +55,7 @@ func (l *Limiter) Strict() *Limiter {
 	return &strict
 }
 
-// Override returns the same limiter with its own limit, which replaces those of the rules. Each such
+// Override returns the same limiter with its own limit, which replaces the rule's of its kind. Each such
 // limit has its own bucket. The zero Override removes it. Rules can forbid overrides
 // (allow_override).
 func (l *Limiter) Override(o Override) *Limiter {

@@ -142,6 +142,10 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	switch {
 	case v.Crowded:
 		c.need(atOnce, line)
+	case a.Meter && !v.Unready:
+		if charged {
+			c.need(bySweep, line)
+		}
 	case charged && a.Cost != 0 && v.Room < v.Allowance/2:
 		c.need(atOnce, line)
 	case charged && a.Cost > 0 && mayWait(a, v):

@@ -123,7 +123,7 @@ func (r *revision) setTerms(c *Change) {
 		r.record.Anchor = *c.Anchor
 		r.record.AnchorTime = c.AnchorTime
 	}
-	if r.record.Limit != limit || r.record.Anchored() != anchor {
+	if r.record.Limit != limit || r.record.Anchored() != anchor || c.Revises {
 		r.differs = true
 	}
 }

@@ -52,6 +52,8 @@ type Change struct {
 	Chosen quota.Tokens
 	// Brought is added if the account has not had it yet.
 	Brought Brought
+	// Revises gives the record a new version in any case. It is for a change of the own rate, which the ledger keeps.
+	Revises bool
 }
 
 // Brought is what a customer brings from another account or system. An account takes each of the two once.
@@ -69,7 +71,7 @@ const (
 )
 
 func (c *Change) needsInvoices() bool {
-	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{}
+	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
 }
 
 // topUps returns the last ones of the account, with or without a record.

@@ -157,7 +157,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 		cost := a.Cost
 		change := changed[a.Key]
 		switch {
-		case v.Crowded:
+		case v.Crowded, a.Meter && v.Unready:
 			cost = 0
 		case a.Need == 0:
 			raise := v.Terms.Total(a.Limit) - a.Limit

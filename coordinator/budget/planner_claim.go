@@ -50,7 +50,7 @@ func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
 // would get without a claim. The entry is not booked yet.
 func (b *Books) isAboutToUseUp(r *region, e Entry) bool {
 	a := b.account(e.Key)
-	if a == nil || a.limit == nil {
+	if a == nil || a.limit == nil || a.limit.IsMeter() {
 		return false
 	}
 	if a.used+a.of().Paid <= 0 || b.now-a.at >= steadyWithin {

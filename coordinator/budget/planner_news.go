@@ -49,6 +49,9 @@ func (b *Books) mattersElsewhere(e Entry) bool {
 	if a == nil || a.limit == nil || e.Net <= 0 {
 		return true
 	}
+	if a.limit.IsMeter() {
+		return false
+	}
 	left := b.left(a)
 	total := a.funded()
 	if a.limit.Window > 0 || nearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots

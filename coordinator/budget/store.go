@@ -42,6 +42,9 @@ type Ask struct {
 	Aside quota.Tokens
 	// Notify says that the leader is to be told if the budget is spent. Stores ignore it.
 	Notify bool
+	// Meter says that the key needs no allowance, and its Need is 0. A line that is Unready leaves its cost uncharged,
+	// because the answer that brings the table would drop it.
+	Meter bool
 }
 
 // Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier asks for the key.

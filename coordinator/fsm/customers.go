@@ -27,7 +27,7 @@ func fromAmendment(a *budget.Amendment) *ledgerv1.Amendment {
 			Key: []byte(c.Key), Version: c.Version, Limit: optional[int64](c.Limit), Anchor: optional[uint32](c.Anchor),
 			Id: c.ID, TopUp: int64(c.TopUp), Remove: c.Remove,
 			AnchorTime: uint32(c.AnchorTime), Renewal: c.Renewal, Chosen: int64(c.Chosen),
-			BroughtBalance: int64(c.Brought.Balance), BroughtUsed: int64(c.Brought.Used),
+			BroughtBalance: int64(c.Brought.Balance), BroughtUsed: int64(c.Brought.Used), Revises: c.Revises,
 		}
 	})}
 }
@@ -42,6 +42,7 @@ func toAmendment(m *ledgerv1.Amendment) *budget.Amendment {
 			ID: c.GetId(), TopUp: quota.Tokens(c.GetTopUp()), Remove: c.GetRemove(),
 			AnchorTime: rules.TimeOfDay(c.GetAnchorTime()), Renewal: c.GetRenewal(), Chosen: quota.Tokens(c.GetChosen()),
 			Brought: budget.Brought{Balance: quota.Tokens(c.GetBroughtBalance()), Used: quota.Tokens(c.GetBroughtUsed())},
+			Revises: c.GetRevises(),
 		}
 	})}
 }

@@ -31,6 +31,7 @@ func answer(t *task, into *Decision) {
 	passes := !d.Over || t.e.cfg.ShadowMode
 	for i := range d.Statuses {
 		at := t.plan.descriptors[i].claim
+		d.Statuses[i].Billed = passes && t.plan.descriptors[i].metered
 		if at < 0 {
 			continue
 		}
@@ -39,8 +40,8 @@ func answer(t *task, into *Decision) {
 			s.Delay = delayOf(c)
 			d.Delay = max(d.Delay, s.Delay)
 		}
-		s.Billed = c.billed
-		if passes && !paid(c) && !c.billed {
+		s.Billed = s.Billed || c.billed
+		if passes && !paid(c) && !s.Billed {
 			s.Waived = max(0, c.cost)
 		}
 		if !passes && s.Denies() {

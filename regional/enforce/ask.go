@@ -129,6 +129,7 @@ func gather(t *task, g *group) bool {
 			}
 		}
 	}
+	t.carryMeters(g)
 	return len(t.last.items) > 0
 }
 
@@ -136,7 +137,7 @@ func gather(t *task, g *group) bool {
 // A settlement is worth the wait, too: the fallback would charge it again.
 func needsStore(t *task) bool {
 	strict := func(it *item) bool {
-		return it.ask.Cost > 0 && !it.ask.Settle && it.limit.OnStoreFailure != rules.OnStoreFailureAllow
+		return it.ask.Cost > 0 && !it.ask.Settle && it.limit.OnStoreFailure != rules.OnStoreFailureAllow && !it.count.meter
 	}
 	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || untilLocalTokens(t) > 0)
 }

@@ -85,6 +85,10 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	if ac.shadow {
 		b.Most = quota.MaxTokens
 	}
+	if l.IsMeter() {
+		b.Need, b.Most = 0, quota.MaxTokens
+		b.Meter = true
+	}
 	if ac.reserved != 0 && a.Cost < 0 {
 		b.Key = budget.LateKey(b.Key, ac.reserved)
 	}
@@ -192,6 +196,7 @@ func (ac *account) alone(budgets Budgets, now quota.Micros, a *bucket.Ask, polic
 		return ac.hear(budget.Outcome{Alone: true}, holding)
 	}
 	ask := ac.ask(a, holding)
+	ask.Meter = false // the agent's memory keeps a cost also without a table
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need, ask.Most = 0, quota.MaxTokens
 	}

@@ -24,10 +24,15 @@ descriptors:
 
 // newInvoicedWorld returns a world in a cluster of quota.InvoiceVersion.
 func newInvoicedWorld(t *testing.T) *budgetWorld {
+	return newWorldOf(t, quota.InvoiceVersion, invoicedRules)
+}
+
+// newWorldOf returns a world with some rules and limits of single keys, in a cluster of a version.
+func newWorldOf(t *testing.T, cluster quota.ClusterVersion, doc string, limits ...quota.KeyLimit) *budgetWorld {
 	w := newBudgetWorld(t)
 	c := quota.Config{
-		Version: 3, Sources: []quota.Source{{Name: "rules.yaml", Text: invoicedRules}}, Shares: w.shares,
-		Budgets: true, Cluster: quota.InvoiceVersion,
+		Version: 3, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: w.shares,
+		Budgets: true, Cluster: cluster, Limits: limits,
 	}
 	blob, err := lease.Encode(c, "eu", w.e.Adoption())
 	if err := errors.Join(err, w.store.Adopt(w.time(), "i1", c.Version, blob)); err != nil {

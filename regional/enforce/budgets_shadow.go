@@ -12,7 +12,8 @@ import (
 
 // billsShadow reports whether an item is a budget that denies nothing, and counts what is served.
 func (t *task) billsShadow(it *item) bool {
-	return it.budget && (it.count.rule.Shadow || t.e.cfg.ShadowMode) && t.snap.Cluster >= quota.InvoiceVersion
+	isShadow := it.count.rule.Shadow || t.e.cfg.ShadowMode
+	return it.budget && isShadow && !it.count.meter && t.snap.Cluster >= quota.InvoiceVersion
 }
 
 // isServed reports whether the caller may go on, as far as is known.

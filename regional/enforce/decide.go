@@ -89,6 +89,7 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 			next = fallBack(ctx, t)
 		case stageAnswer:
 			t.chargeServed(ctx)
+			t.chargeMeters(ctx)
 			if answer(t, into); into.Prefetched {
 				t.snap.repeats.keep(t)
 			}

@@ -40,7 +40,7 @@ type Descriptor struct {
 	// Refund says that the cost is given back. It is always admitted. But if another descriptor of
 	// the request is over, nothing is given back.
 	Refund bool
-	// Override is the request's own limit for the descriptor, zero for none. It replaces the limits
+	// Override is the request's own limit for the descriptor, zero for none. It replaces its kind of limits
 	// of the rule that matches, and needs no such rule. It has a bucket of its own over all
 	// regions. rules.Set.Overridden says where it counts.
 	Override rules.Override
@@ -137,6 +137,7 @@ type Status struct {
 	// Shadowed says that a shadow rule would have denied.
 	Shadowed bool
 	// Billed says that the rule's budgets are charged although it would have denied, because shadow mode has served it.
+	// It is also set if the rule's meters have counted the request.
 	Billed bool
 	// Never says that the cost can never fit the limit, however long one waits.
 	Never bool

@@ -47,7 +47,7 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 // look asks the store for every bucket of the plan at a cost of 0, and judges the real cost by the
 // levels in the answers.
 func look(ctx context.Context, t *task) error {
-	if len(t.items) == 0 {
+	if len(t.items) == len(t.meters) {
 		return nil
 	}
 	if owesAny(t) {
@@ -56,6 +56,9 @@ func look(ctx context.Context, t *task) error {
 	var s step
 	for i := range t.items {
 		it := &t.items[i]
+		if it.count.meter {
+			continue
+		}
 		if s.addLook(it); it.budget {
 			it.account.chosen = 0 // a question about another plan does not put the customer on it
 		}

@@ -48,7 +48,7 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *Request, p *plan
 		case d.limit == nil && d.rule.Unlimited:
 			p.unlimitedQuota = p.unlimitedQuota || m.isQuota(d.rule) && !d.rule.Shadow
 		case d.limit != nil || len(d.rule.Limits) > 0:
-			d.claim = m.add(d, cost(req, i))
+			m.add(d, cost(req, i))
 		}
 	}
 	if req.LooksFirst {
@@ -76,12 +76,25 @@ func (m *matcher) findRules() {
 		}
 		if d.limit == nil {
 			d.rule = set.Match(domain, d.entries)
+		} else {
+			m.keepOtherKinds(&d, from.Override)
 		}
 		m.descriptors = append(m.descriptors, d)
 		replaces = replaces || d.rule != nil && len(d.rule.Replaces) > 0
 	}
 	if replaces {
 		m.replace()
+	}
+}
+
+// keepOtherKinds finds the limits that count beside an override. The key can have numbers of its own for them.
+func (m *matcher) keepOtherKinds(d *planned, o rules.Override) {
+	if m.snap.Cluster < quota.InvoiceVersion {
+		return
+	}
+	matched := m.snap.Set.Match(m.req.Domain, d.entries)
+	if d.kept = o.Kept(matched, m.snap.Cluster); len(d.kept) > 0 {
+		d.rule = matched
 	}
 }
 
@@ -117,27 +130,45 @@ func (m *matcher) isBudget(l *rules.Limit) bool {
 	return m.snap.Budgets && m.e.cfg.Budgets != nil && l.IsBudget()
 }
 
-// add adds the cost of a descriptor to the claim of its key, and returns the index of the claim.
-func (m *matcher) add(d *planned, cost quota.Tokens) int {
-	first := len(m.questions)
-	if at := m.same(d.rule, m.addQuestion(d, 0)); at >= 0 {
-		m.questions = m.questions[:first]
-		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
-		return at
+// add adds the cost of a descriptor to the claims of its keys.
+func (m *matcher) add(d *planned, cost quota.Tokens) {
+	first, hasMeters := len(m.questions), false
+	if d.limit != nil {
+		m.addQuestion(d, d.limit, -1)
 	}
-	for i := 1; d.limit == nil && i < len(d.rule.Limits); i++ {
-		m.addQuestion(d, i)
+	for i := range d.rule.Limits {
+		switch l := &d.rule.Limits[i]; {
+		case d.limit != nil && !slices.Contains(d.kept, i):
+		case l.IsMeter():
+			hasMeters = true
+		default:
+			m.addQuestion(d, l, i)
+		}
 	}
-	m.claims = append(m.claims, claim{rule: d.rule, quota: m.isQuota(d.rule), cost: cost, first: first, n: len(m.questions) - first})
-	return len(m.claims) - 1
+	if len(m.questions) > first {
+		d.claim, _ = m.claimOf(d.rule, m.questions[first].ask.Key, first, cost)
+	}
+	if hasMeters {
+		m.addMeters(d, cost)
+	}
 }
 
-// addQuestion adds the question for limit i of a descriptor, or for its override, and returns its key.
-func (m *matcher) addQuestion(d *planned, i int) quota.Key {
-	l := d.limit
-	if l == nil {
-		l = &d.rule.Limits[i]
-	} else if m.isBudget(l) {
+// claimOf makes a claim of the questions from first on, the first of which has the key. If the request has that claim
+// already, it drops them and adds the cost.
+func (m *matcher) claimOf(rule *rules.Rule, key quota.Key, first int, cost quota.Tokens) (index int, isNew bool) {
+	if at := m.same(rule, key); at >= 0 {
+		m.questions = m.questions[:first]
+		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
+		return at, false
+	}
+	n := len(m.questions) - first
+	m.claims = append(m.claims, claim{rule: rule, quota: m.isQuota(rule), cost: cost, first: first, n: n})
+	return len(m.claims) - 1, true
+}
+
+// addQuestion adds the question for limit i of a descriptor's rule, or for its override, and returns its key.
+func (m *matcher) addQuestion(d *planned, l *rules.Limit, i int) quota.Key {
+	if l.Override && m.isBudget(l) {
 		l, d.key = d.rule.AsBudget(l, d.key)
 	}
 	m.questions = append(m.questions, question{limit: l, budget: m.isBudget(l)})
@@ -146,7 +177,7 @@ func (m *matcher) addQuestion(d *planned, i int) quota.Key {
 		m.chooseWindow(q)
 	}
 	switch {
-	case d.limit != nil:
+	case l.Override:
 		m.name = append(m.name[:0], d.key...)
 	case q.budget:
 		m.name = d.rule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
@@ -156,7 +187,7 @@ func (m *matcher) addQuestion(d *planned, i int) quota.Key {
 	if q.budget {
 		q.ask.Key = quota.Key(m.name)
 	} else {
-		q.ask.Key, q.copies = m.e.cache.Find(m.now, m.name, !l.Shape && (d.limit != nil || l.Window == 0 && !l.InFixedWindows()))
+		q.ask.Key, q.copies = m.e.cache.Find(m.now, m.name, !l.Shape && (l.Override || l.Window == 0 && !l.InFixedWindows()))
 	}
 	return q.ask.Key
 }
@@ -209,6 +240,11 @@ func (m *matcher) markSpent() {
 // prepare completes a question of a claim, and decides what can be decided without the store.
 func (m *matcher) prepare(c *claim, q *question) {
 	l, s := q.limit, m.snap
+	if c.meter {
+		q.ask.Cost = l.Cost(c.cost)
+		q.ask.Settle = m.req.Settle
+		return
+	}
 	mayBeRaised := q.budget && !l.IsFinal() // a customer's record can give more than the rule does
 	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l.OnDisconnect)
 	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0

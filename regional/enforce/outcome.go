@@ -15,8 +15,9 @@ type outcome struct {
 	plan              *plan
 	counts            []count // one for each claim
 	items             []item  // one for each question
-	enforced, shadows group   // each count is in one of them
-	last              step    // the last take
+	enforced, shadows group   // each count is in one of them, unless it is that of a meter
+	meters            []*item
+	last              step // the last take
 
 	pace     pace
 	blocked  time.Duration // how long the store was waited for at most, without an answer
@@ -105,6 +106,7 @@ func (o *outcome) reset(p *plan) {
 		items:    slices.Grow(o.items[:0], len(p.questions))[:len(p.questions)],
 		enforced: group{counts: o.enforced.counts[:0], items: o.enforced.items[:0]},
 		shadows:  group{counts: o.shadows.counts[:0], items: o.shadows.items[:0], shadow: true},
+		meters:   o.meters[:0],
 		last:     o.last.emptied(),
 	}
 	for i := range o.counts {
@@ -112,10 +114,16 @@ func (o *outcome) reset(p *plan) {
 		if c.claim = &p.claims[i]; c.rule.Shadow {
 			g = &o.shadows
 		}
-		c.items, g.counts = o.items[c.first:c.first+c.n], append(g.counts, c)
+		c.items = o.items[c.first : c.first+c.n]
+		items := &o.meters
+		if !c.meter {
+			g.counts = append(g.counts, c)
+			items = &g.items
+		}
 		for j := range c.items {
 			it, q := &c.items[j], &p.questions[c.first+j]
-			it.question, it.planned, it.count, g.items = q, q, c, append(g.items, it)
+			it.question, it.planned, it.count = q, q, c
+			*items = append(*items, it)
 			if q.budget {
 				it.account = accountOf(q, o.items[:c.first+j])
 			}

@@ -37,9 +37,12 @@ type planned struct {
 	entries  []rules.Entry // as the rule spells them
 	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
 	replaced bool
-	// limit is the request's override, nil for none, and key is its key. Only that limit counts the descriptor.
+	metered  bool // meters count it, by claims of their own
+	// limit is the request's override, nil for none, and key is its key. Of the rule's limits, only those in kept count
+	// beside it.
 	limit *rules.Limit
 	key   quota.Key
+	kept  []int
 }
 
 // claim has one key of one rule, with the costs of all its descriptors together. Its limits admit
@@ -47,6 +50,7 @@ type planned struct {
 type claim struct {
 	rule     *rules.Rule
 	quota    bool         // a quota rule
+	meter    bool         // its one limit is a meter: see meters.go
 	cost     quota.Tokens // a token for each hit, see Limit.Cost
 	spent    bool         // this agent knows that the cost is already spent: see afterwards.go
 	first, n int          // its questions

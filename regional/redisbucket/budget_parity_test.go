@@ -195,13 +195,16 @@ func (w *lineTwins) request() []budget.Ask {
 			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
 			Aside: pick[quota.Tokens](w, "aside", 0, 0, 2),
 		}
-		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund") {
+		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund", "meter") {
 		case "check":
 			a.Need = max(1, a.Cost)
 		case "debt":
 			a.Need = 1
 		case "late":
 			a.Most, a.Limit = w.amount("most"), w.amount("limit")
+		case "meter":
+			a.Meter = true
+			a.Most = quota.MaxTokens
 		case "refund":
 			a.Cost = -a.Cost
 		}

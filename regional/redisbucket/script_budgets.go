@@ -71,8 +71,12 @@ func (c *callBudgets) keyOf(k quota.Key) int {
 }
 
 func (c *callBudgets) termsOf(a *budget.Ask) int {
+	need := exact(a.Need)
+	if a.Meter {
+		need = -1
+	}
 	return placeOf(&c.terms, terms{
-		class: placeOf(&c.classes, a.Class), cost: signed(a.Cost), need: exact(a.Need), most: exact(a.Most),
+		class: placeOf(&c.classes, a.Class), cost: signed(a.Cost), need: need, most: exact(a.Most),
 		chosen: exact(a.Chosen), expires: exact(a.Expires), limit: exact(a.Limit), aside: exact(a.Aside),
 	})
 }

@@ -109,6 +109,7 @@ type RecordChange struct {
 	Chosen         int64  `protobuf:"varint,10,opt,name=chosen,proto3" json:"chosen,omitempty"`
 	BroughtBalance int64  `protobuf:"zigzag64,11,opt,name=brought_balance,json=broughtBalance,proto3" json:"brought_balance,omitempty"`
 	BroughtUsed    int64  `protobuf:"varint,12,opt,name=brought_used,json=broughtUsed,proto3" json:"brought_used,omitempty"`
+	Revises        bool   `protobuf:"varint,20,opt,name=revises,proto3" json:"revises,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -225,6 +226,13 @@ func (x *RecordChange) GetBroughtUsed() int64 {
 		return x.BroughtUsed
 	}
 	return 0
+}
+
+func (x *RecordChange) GetRevises() bool {
+	if x != nil {
+		return x.Revises
+	}
+	return false
 }
 
 type Customer struct {
@@ -957,7 +965,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xf6\x02\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\x90\x03\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -972,7 +980,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06chosen\x18\n" +
 	" \x01(\x03R\x06chosen\x12'\n" +
 	"\x0fbrought_balance\x18\v \x01(\x12R\x0ebroughtBalance\x12!\n" +
-	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsedB\n" +
+	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsed\x12\x18\n" +
+	"\arevises\x18\x14 \x01(\bR\arevisesB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +

@@ -6,7 +6,7 @@
 -- ARGV: the place of the receipt in KEYS, the number of the call, the lifetime of a receipt; then three
 --   lists, each after its length:
 --     the fields of the defaults;
---     terms: the number of a default, cost, need, most, chosen, expires, limit, aside;
+--     terms: the number of a default, cost, need (-1 for a meter), most, chosen, expires, limit, aside;
 --     lines: the number of its budgets, and their keys;
 --   then for each set how many asks it has, and for each ask the numbers of its budget and its terms;
 --   at last the place of the last word of the other script.
@@ -138,7 +138,7 @@ do
     local room = allowance - load
     local known = budget.age or budget.exception
     local crowded = cost ~= 0 and not budget.at and line.places >= (known and MAX_OPEN_KNOWN or MAX_OPEN)
-    local fits = need == 0 or not crowded and add(budget.earlier, need) <= room
+    local fits = need <= 0 or not crowded and add(budget.earlier, need) <= room
     if cost > 0 then budget.earlier = add(budget.earlier, cost) end
     allowanceOf[i], loadOf[i] = allowance, load
     flagsOf[i] = (fits and FITS or 0) + (crowded and CROWDED or 0) + (line.ready and 0 or UNREADY)
@@ -152,9 +152,9 @@ do
   local function admit(i, used, n)
     local budget, terms = asked[i], termsOf[i]
     local cost = terms.cost
-    if flagsOf[i] % (2 * CROWDED) >= CROWDED then
+    if flagsOf[i] % (2 * CROWDED) >= CROWDED or terms.need < 0 and not budget.line.ready then
       cost = 0
-    elseif terms.need == 0 then
+    elseif terms.need <= 0 then
       local most = budget.customer and add(terms.most + 0, raise(budget.customer, terms.limit + 0)) or terms.most + 0
       cost = min(cost, max(0, most - add(used, budget.change)))
     end
