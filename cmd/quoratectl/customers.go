@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -107,22 +108,26 @@ func setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) (err error) {
 func (t *tool) customersSet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
-		Use: "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE]", Short: "Give a customer their own limit, or their own month",
+		Use:   "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE] [--rate REQUESTS/UNIT]",
+		Short: "Give a customer their own limit, their own month, or their own rate",
 		Long: "Makes or changes a customer's record. What you leave out stays, and so does what was used. Connected regions\n" +
 			"follow within two seconds. The limit is for the period of the rule. The anchor is a day or a time at which one\n" +
 			"of the customer's periods begins: with 31 January the next ones begin on 28 February and 31 March. The running\n" +
-			"period keeps its start and its use, and ends when the next one begins. customers renew ends it now.",
+			"period keeps its start and its use, and ends when the next one begins. customers renew ends it now.\n" +
+			"The rate replaces that of the rule with the same period. It belongs to one rule, so give the plan's key, too.",
 		Example: "  quoratectl customers set --domain shop customer=ann --limit 20000 --anchor 2026-01-17\n" +
+			"  quoratectl customers set --domain shop plan=pro customer=ann --rate 5000/minute\n" +
 			"  quoratectl customers set --domain shop customer=ann --limit rule --if-version 3",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {
 				return err
 			}
-			if !c.Flags().Changed("limit") && !c.Flags().Changed("anchor") {
-				return cli.Fail(cli.Usage, errors.New("want --limit, --anchor or both"), "See "+c.CommandPath()+" --help.")
+			terms := []string{limitColumn, anchorColumn, rateColumn}
+			if !slices.ContainsFunc(terms, c.Flags().Changed) {
+				return cli.Fail(cli.Usage, errors.New("want --limit, --anchor or --rate"), "See "+c.CommandPath()+" --help.")
 			}
 			row := &quoratev1.CustomerRow{}
-			for _, name := range []string{limitColumn, anchorColumn} {
+			for _, name := range terms {
 				if flag := c.Flag(name); flag.Changed {
 					if err := setTerm(row, name, sheet.Typed(flag.Value.String())); err != nil {
 						return cli.Usagef("--%s: %w", name, err)
@@ -131,16 +136,21 @@ func (t *tool) customersSet() *cobra.Command {
 			}
 			a, err := askCustomers(c.Context(), t, changes, quoratev1.CustomersClient.SetCustomer, &quoratev1.SetCustomerRequest{
 				Domain: f.domain, Keys: f.keys, Budget: f.budget, Limit: row.Limit, ClearLimit: row.GetClearLimit(), Anchor: row.Anchor,
-				IfVersion: f.ifVersion(c), Reason: f.reason,
+				Rate: row.Rate, IfVersion: f.ifVersion(c), Reason: f.reason,
 			})
 			if err != nil {
 				return err
+			}
+			if row.GetRate() != "" && a.GetCustomer() != nil && a.GetCustomer().GetRate() == "" {
+				err := errors.New("the rate is not set: the leader is of a release without own rates")
+				return cli.Fail(cli.No, err, upgradeHint)
 			}
 			return t.printChange(c, a, "the record is set", "the record had this already")
 		},
 	}
 	f.add(c, changes)
 	c.Flags().String(limitColumn, "", "the customer's requests in a period, or \"rule\" for those of the rule")
+	c.Flags().String(rateColumn, "", "the customer's rate like 5000/minute, or \"rule\" for that of the rule")
 	c.Flags().String(anchorColumn, "",
 		"a date like 2026-01-17 or a time like 2026-01-17T09:30:00Z at which a period begins, or \"rule\"")
 	return c
@@ -212,7 +222,7 @@ func (t *tool) customersRm() *cobra.Command {
 	q := &quoratev1.RemoveCustomerRequest{}
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule counts again",
-		Long: "Removes a customer's record, with its balance. Use, closed periods and the ids of top-ups stay.\n" +
+		Long: "Removes a customer's record, with its balance and rate. Use, closed periods and the ids of top-ups stay.\n" +
 			"The customer then has what the rule allows; quoratectl block denies their requests.",
 		Example: "  quoratectl customers rm --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -22,6 +22,7 @@ const (
 	balanceColumn = "balance"
 	usedColumn    = "used"
 	accountColumn = "account"
+	rateColumn    = "rate"
 	// ownLimitColumn is the limit in the JSON of customers ls, whose `limit` may be that of the rule.
 	ownLimitColumn = "own_limit"
 )
@@ -29,9 +30,9 @@ const (
 var (
 	// termColumns have their meaning even if a key has their name. broughtColumns then leave it to the key.
 	termColumns    = []string{limitColumn, anchorColumn, budgetColumn}
-	broughtColumns = []string{balanceColumn, usedColumn, accountColumn}
+	broughtColumns = []string{balanceColumn, usedColumn, accountColumn, rateColumn}
 	// settingColumns are those of which a file needs one.
-	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn}
+	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn, rateColumn}
 )
 
 // maxIgnored bounds the names that are kept of the columns that an import ignores: each line of JSON can have others.
@@ -40,6 +41,8 @@ const maxIgnored = 50
 // columns says what the columns of an import mean: one of the constants above, or a key with sheet.KeyPrefix.
 type columns struct {
 	keys []string
+	// rateKeys are those of the domain's rates. They are keys only in a file with a column for the rate.
+	rateKeys []string
 	// given has the meanings that flags give, by plainName. That of a column to ignore is "".
 	given map[string]string
 	// unseen has the flags that name a column which the file has not shown yet, by the column's plainName.
@@ -59,15 +62,17 @@ type binding struct {
 	problem         error
 }
 
-// newColumns takes the keys of the domain, and the flags --column and --ignore.
-func newColumns(keys, renamed, ignore []string) (*columns, error) {
-	cs := &columns{keys: keys, unseen: map[string]columnFlag{}, meanings: map[string]string{}, ignored: []string{}}
+// newColumns takes the keys of the domain's budgets and of its rates, and the flags --column and --ignore.
+func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
+	cs := &columns{
+		keys: keys, rateKeys: rateKeys, unseen: map[string]columnFlag{}, meanings: map[string]string{}, ignored: []string{},
+	}
 	given := map[string]string{}
 	for _, text := range renamed {
 		name, header, _ := strings.Cut(text, "=")
-		meaning := cs.byName(strings.TrimSpace(name), nil)
+		meaning := cs.byName(strings.TrimSpace(name), []string{rateColumn})
 		if header == "" || meaning == "" {
-			names := slices.Concat(keys, termColumns, []string{balanceColumn, usedColumn})
+			names := slices.Concat(keys, termColumns, []string{balanceColumn, usedColumn, rateColumn})
 			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text,
 				strings.Join(names, ", "))
 		}
@@ -150,17 +155,21 @@ func (cs *columns) byName(name string, others []string) string {
 		return name
 	}
 	plain := plainName(name)
-	key := slices.Index(cs.keys, name)
+	keys := cs.keys
+	if len(keys) == 0 || slices.Contains(others, rateColumn) {
+		keys = slices.Concat(keys, cs.rateKeys)
+	}
+	key := slices.Index(keys, name)
 	if key < 0 {
-		key = slices.IndexFunc(cs.keys, func(k string) bool { return plainName(k) == plain })
+		key = slices.IndexFunc(keys, func(k string) bool { return plainName(k) == plain })
 	}
 	switch {
 	case name == limitColumn && slices.Contains(others, ownLimitColumn):
 		return ""
 	case slices.Contains(termColumns, plain):
 		return plain
-	case key >= 0 && !slices.Contains(others, sheet.KeyPrefix+cs.keys[key]):
-		return sheet.KeyPrefix + cs.keys[key]
+	case key >= 0 && !slices.Contains(others, sheet.KeyPrefix+keys[key]):
+		return sheet.KeyPrefix + keys[key]
 	case slices.Contains(broughtColumns, plain):
 		return plain
 	case name == ownLimitColumn:
@@ -191,6 +200,9 @@ func (cs *columns) bind(cells []sheet.Cell) (meanings []string, problem error) {
 		b.names = append(b.names, c.Name)
 		if c.Name == ownLimitColumn || cs.isPrefixedKey(c.Name) && !slices.Contains(special, c.Name) {
 			special = append(special, c.Name)
+		}
+		if !slices.Contains(special, rateColumn) && cs.lookUp(c.Name, nil) == rateColumn {
+			special = append(special, rateColumn)
 		}
 	}
 	for _, name := range b.names {
@@ -232,11 +244,19 @@ func (cs *columns) check(b binding) error {
 	}
 	switch {
 	case !hasKey:
-		return missingColumn(cs.keys, b.names)
+		return missingColumn(cs.wantedKeys(), b.names)
 	case !slices.ContainsFunc(settingColumns, func(meaning string) bool { return has[meaning] }):
 		return missingColumn(settingColumns, b.names)
 	}
 	return nil
+}
+
+// wantedKeys returns the keys of which a file needs one.
+func (cs *columns) wantedKeys() []string {
+	if len(cs.keys) == 0 {
+		return cs.rateKeys
+	}
+	return cs.keys
 }
 
 // checkFlags returns an error if the file has not shown a column that --column or --where names.
@@ -330,6 +350,8 @@ func setTerm(row *quoratev1.CustomerRow, column string, c sheet.Cell) (err error
 		return setLimit(row, c)
 	case anchorColumn:
 		return setAnchor(row, c)
+	case rateColumn:
+		return setRate(row, c)
 	}
 	row.Budget, err = c.Value()
 	return err

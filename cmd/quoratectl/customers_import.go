@@ -38,7 +38,7 @@ func (t *tool) customersImport() *cobra.Command {
 		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON",
 		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table\n" +
 			"of psql or mysql. The columns are the keys of the descriptor, and at least one of limit, anchor,\n" +
-			"balance and used; budget names one of several budgets. Other columns are named and ignored.\n" +
+			"rate, balance and used; budget names one of several budgets. Other columns are named and ignored.\n" +
 			"An empty cell leaves the record as it is, and \"rule\" goes back to the rule. Balance and used are\n" +
 			"added once. Customers that the file lacks stay as they are. All rows are checked first, and nothing\n" +
 			"is changed if one is wrong. After a failure, run the same command again. See docs/import.md.",
@@ -73,7 +73,7 @@ func (t *tool) customersImport() *cobra.Command {
 	f.StringVar(&im.reason, "reason", "", "why, for customers get and the log of the coordinators")
 	f.BoolVar(&im.result.DryRun, "dry-run", false, "only check the file, and say what would change")
 	f.StringArrayVar(&im.flags.renamed, "column", nil,
-		"NAME=HEADER reads the column HEADER as a key, limit, anchor, budget, balance or used; can be repeated")
+		"NAME=HEADER reads the column HEADER as a key, limit, anchor, rate, budget, balance or used; can be repeated")
 	f.StringArrayVar(&im.flags.ignore, "ignore", nil,
 		"header of a column that must not be read although its name has a meaning; can be repeated")
 	f.StringArrayVar(&im.flags.where, "where", nil,
@@ -166,7 +166,9 @@ type importer struct {
 	// listed.
 	brought        int
 	foreignBalance float64
-	result         importResult
+	// withRate counts the rows with a rate, and ratesAdded how many more own rates there will be.
+	withRate, ratesAdded int
+	result               importResult
 }
 
 func (im *importer) run(ctx context.Context, file io.Reader) error {
@@ -174,10 +176,10 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 	if err != nil {
 		return err
 	}
-	if len(start.GetKeyNames()) == 0 {
+	if len(start.GetKeyNames())+len(start.GetRateKeyNames()) == 0 {
 		return cli.Usagef("the domain %s has no budget for each customer: a limit by the day or longer, on a key without a fixed value", im.domain)
 	}
-	if im.file, err = newCustomerFile(im.flags, start.GetKeyNames()); err != nil {
+	if im.file, err = newCustomerFile(im.flags, start.GetKeyNames(), start.GetRateKeyNames()); err != nil {
 		return err
 	}
 	if err := im.check(ctx, file); err != nil {
@@ -194,6 +196,13 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 	case im.brought > 0 && im.leaderDropsBalances(ctx):
 		err := errors.New("nothing is changed: the leader is of a release that cannot import balance and used")
 		return cli.Fail(cli.No, err, upgradeHint+" Or leave these columns out with --ignore.")
+	case im.withRate > 0 && im.leaderDropsBalances(ctx):
+		err := errors.New("nothing is changed: the leader is of a release without own rates")
+		return cli.Fail(cli.No, err, upgradeHint+" Or leave the column out with --ignore.")
+	case im.ratesAdded > int(start.GetRateRoom()):
+		err := fmt.Errorf("nothing is changed: the file has %d new own rates, and the cluster has room for %d more",
+			im.ratesAdded, start.GetRateRoom())
+		return cli.Fail(cli.No, err, "Give a rate that many customers share a plan in the rules.")
 	case im.result.Created > room:
 		return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has %d new customers, and the cluster has room for %d more of its %d records", im.result.Created, room, budget.MaxRecords),
 			"Leave out those who have the rule's limit and periods, or remove records with quoratectl customers rm.")
@@ -282,6 +291,9 @@ func (im *importer) take(line int, m *quoratev1.CustomerRow) {
 	if m.Balance != nil || m.Used != nil {
 		im.brought++
 	}
+	if m.Rate != nil {
+		im.withRate++
+	}
 	if m.GetAccount() == "" {
 		im.foreignBalance += m.GetBalance()
 	}
@@ -322,6 +334,7 @@ func (im *importer) checkChunk(ctx context.Context) error {
 		im.file.warnings.add(im.lines[p.GetRow()], p.GetMessage())
 	}
 	im.result.count(a)
+	im.ratesAdded += int(a.GetRatesAdded())
 	im.checked, im.rows, im.lines, im.bytes = append(im.checked, encoded), nil, nil, 0
 	im.progress("checked %d rows", im.result.Rows)
 	return nil

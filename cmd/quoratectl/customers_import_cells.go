@@ -127,6 +127,10 @@ func (r *cellReader) set(row *quoratev1.CustomerRow, meaning string, c sheet.Cel
 		return r.setLimit(row, c)
 	case anchorColumn:
 		return r.setAnchor(row, c)
+	case rateColumn:
+		if err = setRate(row, c); err != nil {
+			r.hints["If the column is no rate of requests, give --ignore '"+c.Name+"'."] = true
+		}
 	case budgetColumn:
 		row.Budget, err = c.Value()
 	case balanceColumn:

@@ -45,10 +45,10 @@ type customerFile struct {
 	problems, warnings lineNotes
 }
 
-// newCustomerFile takes the flags, and the keys of the domain.
-func newCustomerFile(flags importFlags, keys []string) (f *customerFile, err error) {
+// newCustomerFile takes the flags, and the keys of the domain's budgets and of its rates.
+func newCustomerFile(flags importFlags, keys, rateKeys []string) (f *customerFile, err error) {
 	f = &customerFile{budget: flags.budget, deciding: map[string]bool{}, digests: map[[16]byte]bool{}}
-	if f.columns, err = newColumns(keys, flags.renamed, flags.ignore); err != nil {
+	if f.columns, err = newColumns(keys, rateKeys, flags.renamed, flags.ignore); err != nil {
 		return nil, err
 	}
 	if f.filter, err = newRowFilter(flags.where); err != nil {

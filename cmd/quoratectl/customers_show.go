@@ -41,6 +41,11 @@ type customer struct {
 	// Period is null without fixed windows.
 	Period   *customerPeriod `json:"period"`
 	NoEffect string          `json:"no_effect"`
+	// Rate is empty if the rule decides. RateKeys are those of its descriptor: with a counter they also name the plan.
+	Rate     string            `json:"rate"`
+	RateKeys map[string]string `json:"rate_keys,omitempty"`
+	// Meter says that the budget only counts. Limit and Left are 0.
+	Meter bool `json:"meter,omitempty"`
 }
 
 type customerPeriod struct {
@@ -101,6 +106,7 @@ func toCustomer(m *quoratev1.Customer) customer {
 		Account: m.GetId(), Domain: m.GetDomain(), Keys: m.GetKeys(), Budget: m.GetBudget(), Version: m.GetVersion(), Anchor: m.GetAnchor(),
 		Balance: fromRequests(m.GetBalance()), Limit: fromRequests(m.GetLimit()), Used: fromRequests(m.GetUsed()), Left: fromRequests(m.GetLeft()),
 		Per: m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
+		Rate: m.GetRate(), RateKeys: m.GetRateKeys(), Meter: m.GetMeter(),
 	}
 	if m != nil {
 		c.OwnLimit = m.OwnLimit
@@ -137,6 +143,10 @@ func (c customer) name() string {
 // limit says what the customer may use besides their balance.
 func (c customer) limit() string {
 	switch {
+	case c.hasNoBudget():
+		return ""
+	case c.Meter:
+		return "meter by the " + c.Per
 	case c.Per == "":
 		return "no rule"
 	case c.Per == prepaid:
@@ -149,7 +159,13 @@ func (c customer) limit() string {
 
 // summary says in a line what the record has.
 func (c customer) summary() string {
+	if c.hasNoBudget() {
+		return "rate " + cmp.Or(c.rate(), "by the rule")
+	}
 	parts := []string{c.limit()}
+	if c.Rate != "" {
+		parts = append(parts, "rate "+c.rate())
+	}
 	if c.Anchor != "" {
 		parts = append(parts, "anchor "+c.Anchor)
 	}
@@ -173,7 +189,8 @@ func limitText(own *uint32) string {
 func (t *tool) customersGet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
-		Use: "get --domain DOMAIN key=value...", Short: "Show a customer's record, use, last periods and last changes",
+		Use: "get --domain DOMAIN key=value...", Aliases: []string{"show"},
+		Short:   "Show a customer's record, use, last periods and last changes",
 		Long:    "Shows a customer, with or without a record. The regions are asked first, so the numbers include all requests until now.",
 		Example: "  quoratectl customers get --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -215,6 +232,9 @@ func toCustomerDetails(a *quoratev1.GetCustomerResponse) customerDetails {
 }
 
 func (d customerDetails) draw(w io.Writer) error {
+	if d.hasNoBudget() {
+		return d.drawRate(w)
+	}
 	record := "none"
 	if d.Version > 0 {
 		record = fmt.Sprint("version ", d.Version)
@@ -230,8 +250,9 @@ func (d customerDetails) draw(w io.Writer) error {
 		allowances = append(allowances, r.Region+" "+r.Allowance.String())
 	}
 	head := slices.DeleteFunc([][]string{
-		{"customer", d.name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"anchor", d.Anchor}, {"period", period},
-		{"used", used}, {"balance", d.Balance.String()}, {"left", d.Left.String()}, {"allowances", strings.Join(allowances, ", ")},
+		{"customer", d.name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"rate", d.rate()},
+		{"anchor", d.Anchor}, {"period", period},
+		{"used", used}, {"balance", d.Balance.String()}, {"left", d.left()}, {"allowances", strings.Join(allowances, ", ")},
 	}, func(line []string) bool { return line[1] == "" })
 	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "AWAY AT ITS END"}}
 	for _, p := range d.ClosedPeriods {
@@ -313,9 +334,12 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 		head: struct {
 			Customers []customer `json:"customers"`
 		}{[]customer{}},
-		header: []string{"KEY", "BUDGET", "LIMIT", "ANCHOR", "USED", "BALANCE", "LEFT", "VERSION"},
+		header: []string{"KEY", "BUDGET", "LIMIT", "ANCHOR", "USED", "BALANCE", "LEFT", "VERSION", "RATE"},
 		cells: func(c customer) []string {
-			cells := []string{keysText(c.Keys), c.Budget, c.limit(), c.Anchor, c.Used.String(), c.Balance.String(), c.Left.String(), strconv.FormatUint(c.Version, 10)}
+			cells := []string{
+				keysText(c.Keys), c.Budget, c.limit(), c.Anchor, c.Used.String(), c.Balance.String(), c.left(),
+				strconv.FormatUint(c.Version, 10), c.rate(),
+			}
 			if c.NoEffect != "" {
 				cells = append(cells, c.NoEffect+" (account "+c.Account+")")
 			}
@@ -323,12 +347,12 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 		},
 	}
 	if t.format == csvFormat {
-		columns := []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used"}
+		columns := []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used", rateColumn}
 		list.header = t.csv.header(keys, columns)
 		list.cells = func(c customer) []string {
-			return append(t.csv.keyCells(keys, c.Keys), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,
+			return append(t.csv.keyCells(keys, c.allKeys()), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,
 				c.Balance.String(), strconv.FormatUint(c.Version, 10), t.csv.Text(c.Account),
-				c.Used.String())
+				c.Used.String(), c.Rate)
 		}
 	}
 	return list

@@ -223,6 +223,10 @@ func (e explained) algorithm() string {
 
 func (e explained) temporaryLines() (lines [][]string) {
 	for _, l := range e.Temporary {
+		if l.OwnRate {
+			lines = append(lines, []string{"own rate", l.Limit + ", by the customer's record; the rule has " + l.RuleLimit})
+			continue
+		}
 		text := fmt.Sprintf("%s, by %s", l.what(), l.who())
 		if l.Reason != "" {
 			text += ": " + l.Reason

@@ -23,6 +23,10 @@ func (e explained) drawBudget(w io.Writer, head [][]string) error {
 	if b.Period == prepaid {
 		limit = "none: the customer spends their balance"
 	}
+	if b.Meter {
+		limit = "none: a meter only counts"
+		left = "no limit"
+	}
 	head = append(head, []string{"key", b.Key}, []string{"limit", limit}, []string{"period", span}, []string{"used", b.used()}, []string{"left", left})
 	head = append(head, e.temporaryLines()...)
 	for _, a := range e.Away {

@@ -42,6 +42,8 @@ type temporaryLimit struct {
 	NoEffect string `json:"no_effect"`
 	// MoreFrom is the time by which a sliding window has all additional requests of a higher limit, null if it has them.
 	MoreFrom *string `json:"more_from"`
+	// OwnRate says that it is a customer's own rate, which has no end. Only explain shows these.
+	OwnRate bool `json:"own_rate,omitempty"`
 }
 
 func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
@@ -49,6 +51,7 @@ func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
 		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), LimitName: m.GetLimitName(), Reset: m.GetKeyLimit().GetResetNumber() > 0,
 		Limit: m.GetLimit(), RuleLimit: m.GetRuleLimit(), Until: until(m.GetUntilS()), Time: m.GetTime(), Who: m.GetWho(),
 		Proven: m.GetProven(), Reason: m.GetReason(), NoEffect: m.GetNoEffect(), MoreFrom: until(m.GetMoreFromS()),
+		OwnRate: m.GetOwnRate(),
 	}
 }
 

@@ -55,6 +55,8 @@ type budgetUse struct {
 	Shortened bool `json:"shortened"`
 	// Corrections came in this period, for closed ones. They are not part of Charged.
 	Corrections corrections `json:"corrections"`
+	// Meter says that the budget only counts. Limit and Left are 0.
+	Meter bool `json:"meter,omitempty"`
 }
 
 // awayRegion is a region whose use since some time is not counted yet.
@@ -72,7 +74,7 @@ func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
 		Override: m.GetOverride(), Key: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), OwnLimit: m.GetOwnLimit(), Anchor: m.GetAnchor(),
 		Balance: tokens(m.GetBalanceMicrotokens()), Charged: tokens(m.GetChargedMicrotokens()), FromBalance: tokens(m.GetFromBalanceMicrotokens()),
 		Closed: m.GetClosed(), AwayAtStart: notNull(m.GetAwayAtStart()), AwayAtEnd: notNull(m.GetAwayAtEnd()),
-		Shortened: m.GetShortened(), Corrections: toBudgetCorrections(m.GetCorrections()),
+		Shortened: m.GetShortened(), Corrections: toBudgetCorrections(m.GetCorrections()), Meter: m.GetMeter(),
 	}
 	if u.Keys == nil { // a leader of an earlier release has no records
 		u.Keys, u.Charged = map[string]string{}, u.Used
@@ -147,6 +149,8 @@ func (u budgetUse) limit() string {
 	switch {
 	case u.Period == prepaid:
 		return ""
+	case u.Meter:
+		return "meter"
 	case u.OwnLimit:
 		return u.Limit.String() + " (own)"
 	}
@@ -169,6 +173,9 @@ func withPaid(used, paid tokens) string {
 }
 
 func (u budgetUse) left() string {
+	if u.Meter {
+		return ""
+	}
 	if u.Balance == 0 || u.Balance == u.Left && u.Period == prepaid {
 		return u.Left.String()
 	}

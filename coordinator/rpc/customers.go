@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"errors"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/billing"
@@ -95,6 +96,21 @@ func (l billingLeader) Peek(read func(billing.View)) error {
 
 func (l billingLeader) Amend(ctx context.Context, m *budget.Amendment) error {
 	return l.cfg.Books.Amend(ctx, m)
+}
+
+func (l billingLeader) EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error {
+	done, err := l.node.Turn(ctx)
+	defer done()
+	for again := err == nil; again; again = errors.Is(err, ledger.ErrVersion) {
+		var c ledger.Config
+		if err := l.node.Read(ctx, func(v View) { c = *v.Ledger.Current() }); err != nil {
+			return err
+		}
+		op := edit(&c)
+		op.Config = c.Version
+		err = l.node.Edit(ctx, op, func(View, ledger.Result) {})
+	}
+	return err
 }
 
 func (l billingLeader) Flush(ctx context.Context, lines budget.Set) error { return l.flush(ctx, lines) }

@@ -124,6 +124,13 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 	if line != "" {
 		resp.Considered = append(resp.Considered, line)
 	}
+	addLimit := func(i int) {
+		if l := &rule.Limits[i]; counted(l) {
+			x.addBudget(billing.BudgetOfRule(rule, domain, entries, i))
+		} else {
+			x.addRate(v, rule, l, keyOf(v, rule, domain, entries, i))
+		}
+	}
 	switch {
 	case own != nil && counted(own):
 		own, key = whose.AsBudget(own, key)
@@ -135,11 +142,13 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 		resp.Limits = append(resp.Limits, &quoratev1.ExplainedLimit{Rule: rule.ID, Unlimited: true})
 	default:
 		for i := range rule.Limits {
-			if l := &rule.Limits[i]; counted(l) {
-				x.addBudget(billing.BudgetOfRule(rule, domain, entries, i))
-			} else {
-				x.addRate(v, rule, l, keyOf(v, rule, domain, entries, i))
-			}
+			addLimit(i)
+		}
+	}
+	if own != nil {
+		resp.Considered = append(resp.Considered, o.ExplainKept(rule, v.Ledger.Version())...)
+		for _, i := range o.Kept(rule, v.Ledger.Version()) {
+			addLimit(i)
 		}
 	}
 }

@@ -122,6 +122,9 @@ func (a adminService) removeLimit(ctx context.Context, req *quoratev1.RemoveLimi
 			counted = k.name()
 		}
 		for _, l := range c.Limits {
+			if l.IsOwnRate() {
+				continue
+			}
 			d, err := rules.DecodeKey(l.Key)
 			name, one := req.GetKey().GetLimitName(), rules.EntriesOf(l.Key) == counted
 			if err != nil || !one && (counted != "" || !d.Names(req.GetKey().GetDomain(), entriesOf(req.GetKey()))) || name != "" && name != d.Limit {
@@ -292,6 +295,9 @@ func (a adminService) ListLimits(ctx context.Context, req *quoratev1.ListLimitsR
 	resp := &quoratev1.ListLimitsResponse{}
 	err := a.read(ctx, func(v View) {
 		for _, l := range v.Ledger.Current().Limits {
+			if l.IsOwnRate() { // the list of customers has these
+				continue
+			}
 			if m := temporaryLimit(v.Ledger, l); req.GetDomain() == "" || m.GetDomain() == req.GetDomain() {
 				resp.Limits = append(resp.Limits, m)
 			}
@@ -304,7 +310,8 @@ func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryL
 	name := nameOf(l.Key)
 	m := &quoratev1.TemporaryLimit{
 		KeyLimit: quoratev1.FromKeyLimit(l.KeyLimit), Domain: name.GetDomain(), Descriptor_: name.GetDescriptor_(),
-		UntilS: l.Until, Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
+		UntilS: max(0, l.Until), OwnRate: l.IsOwnRate(),
+		Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
 	}
 	if d, err := rules.DecodeKey(l.Key); err == nil {
 		m.LimitName = d.Limit
@@ -344,14 +351,17 @@ func moreFrom(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) int6
 	return changed.Add((replaced.Window + replaced.Window/50).Duration()).Unix() + 1 // a clock can be slower
 }
 
-// limitsOf returns the temporary limit of a key and its reset.
+// limitsOf returns the own rate of a key, its temporary limit and its reset.
 func limitsOf(c *ledger.Config, k quota.Key) (all []ledger.KeyLimit) {
 	d, err := rules.DecodeKey(k)
 	if err != nil {
 		return nil
 	}
 	for _, l := range c.Limits {
-		if of, err := rules.DecodeKey(l.Key); err == nil && rules.EntriesOf(l.Key) == rules.EntriesOf(k) && of.Limit == d.Limit {
+		if rules.EntriesOf(l.Key) != rules.EntriesOf(k) {
+			continue
+		}
+		if of, err := rules.DecodeKey(l.Key); err == nil && of.Limit == d.Limit {
 			all = append(all, l)
 		}
 	}

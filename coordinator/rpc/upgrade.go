@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -73,7 +74,12 @@ func (c clusterService) preview(ctx context.Context, wanted uint32) (*quoratev1.
 	}
 	var from quota.ClusterVersion
 	var agents []*quoratev1.UpgradeObstacle
-	if err := c.node.Read(ctx, func(v View) { from, agents = v.Ledger.Version(), agentObstacles(v, c.streams.protocols(), to) }); err != nil {
+	var set *rules.Set
+	if err := c.node.Read(ctx, func(v View) {
+		from = v.Ledger.Version()
+		agents = agentObstacles(v, c.streams.protocols(), to)
+		set = v.Ledger.Current().Rules()
+	}); err != nil {
 		return nil, c.toStatus(err)
 	}
 	resp := &quoratev1.UpgradeResponse{From: uint32(from), To: uint32(max(from, to))}
@@ -81,7 +87,7 @@ func (c clusterService) preview(ctx context.Context, wanted uint32) (*quoratev1.
 		return resp, nil
 	}
 	for v := from + 1; v <= to; v++ {
-		for _, text := range v.Changes() {
+		for _, text := range slices.Concat(v.Changes(), changedRules(set, v)) {
 			resp.Changes = append(resp.Changes, &quoratev1.VersionChange{Version: uint32(v), Text: text})
 		}
 	}

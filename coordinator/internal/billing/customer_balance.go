@@ -65,6 +65,8 @@ func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens,
 		return 0, err
 	}
 	switch n := req.GetAmount(); {
+	case l.IsMeter() && (n > 0 || req.GetDecimalAmount() > 0):
+		return 0, errMeter
 	case req.GetDecimalAmount() != 0 && n != 0:
 		return 0, wrongf("give `amount` or `decimal_amount`, not both")
 	case req.GetDecimalAmount() != 0:

@@ -38,6 +38,8 @@ func luggageOf(row *quoratev1.CustomerRow, found foundCustomer) (l luggage, err 
 	switch {
 	case l.used.amount < 0:
 		return l, wrongf("the use is below 0")
+	case l.balance.amount != 0 && found.terms.IsMeter():
+		return l, errMeter
 	case l.balance.amount < 0 && !found.terms.Prepaid():
 		return l, wrongf("the balance is below 0, which only that of a prepaid budget can be")
 	case found.terms.Prepaid(): // the balance has paid all of it

@@ -25,6 +25,8 @@ const (
 // ErrHasBalance means that a record is not removed, because of its balance.
 var ErrHasBalance = errors.New("the record has a balance")
 
+var errMeter = wrongf("the budget is a meter, which only counts, so it has no limit and no balance")
+
 // customerTerms is the part of a request that has a limit and an anchor.
 type customerTerms struct {
 	limit      *uint32
@@ -44,6 +46,8 @@ func (t customerTerms) change(found *foundCustomer) (budget.Change, error) {
 		return c, wrongf("give `limit` or `clear_limit`, not both")
 	case t.limit != nil && found.terms.Prepaid():
 		return c, wrongf("the budget is prepaid, so it has no limit; top up its balance instead")
+	case t.limit != nil && found.terms.IsMeter():
+		return c, errMeter
 	case t.limit != nil:
 		c.Limit = new(quota.Whole(uint64(*t.limit)))
 	case t.clearLimit:
@@ -97,14 +101,25 @@ func alters(c budget.Change, r *budget.Record) bool {
 	}
 	otherLimit := c.Limit != nil && *c.Limit != r.Limit
 	otherAnchor := c.Anchor != nil && r.Anchored() != rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
-	return otherLimit || otherAnchor
+	return otherLimit || otherAnchor || c.Revises
 }
 
 // SetCustomer is that of quoratev1.CustomersServer.
 func (s *Service) SetCustomer(
 	ctx context.Context, req *quoratev1.SetCustomerRequest,
 ) (*quoratev1.CustomerChange, error) {
+	if req.Rate != nil {
+		return s.setWithRate(ctx, req)
+	}
+	return s.setRecord(ctx, req, "")
+}
+
+// setRecord is SetCustomer without the rate. revised says how the caller changes that, "" if not at all.
+func (s *Service) setRecord(
+	ctx context.Context, req *quoratev1.SetCustomerRequest, revised string,
+) (*quoratev1.CustomerChange, error) {
 	found, err := s.find(req.GetDomain(), req)
+	found.revised = revised
 	var c budget.Change
 	if err == nil {
 		c, err = customerTerms{req.Limit, req.GetClearLimit(), req.Anchor}.change(&found)
@@ -113,11 +128,12 @@ func (s *Service) SetCustomer(
 		return nil, s.refuse(ctx, req.GetDomain(), "set a customer", err)
 	}
 	c.Version = req.IfVersion
+	c.Revises = revised != ""
 	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) { return c, alters(c, has.Record), nil })
 }
 
-// RemoveCustomer is that of quoratev1.CustomersServer.
-func (s *Service) RemoveCustomer(
+// removeRecord is RemoveCustomer without the rate.
+func (s *Service) removeRecord(
 	ctx context.Context, req *quoratev1.RemoveCustomerRequest,
 ) (*quoratev1.CustomerChange, error) {
 	found, err := s.findToRemove(req)
@@ -205,6 +221,9 @@ func (s *Service) changeOne(
 		return nil, s.refuse(ctx, string(found.Key), "change a customer", err)
 	}
 	m.Changes = []budget.Change{c}
+	if c.Revises {
+		m.Reason = Because(found.revised, reason)
+	}
 	err = s.leader.Amend(ctx, m)
 	if s.isDone(found, c, err) {
 		resp.Changed = false
@@ -226,6 +245,7 @@ func (s *Service) changeOne(
 func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange, c budget.Change) {
 	u := f.Usage(v)
 	resp.Customer = customerMessage(u, v.Ledger.Books().Absences())
+	showRate(resp.Customer, v.Ledger.Current(), f.descriptors(v.Ledger.Current()))
 	showMissing(resp, &u.Customer, c)
 	if why := resp.GetCustomer().GetNoEffect(); why != "" {
 		resp.Warnings = append(resp.Warnings, why)

@@ -25,7 +25,8 @@ func (s *Service) ImportCustomers(
 	ctx context.Context, req *quoratev1.ImportCustomersRequest,
 ) (*quoratev1.ImportCustomersResponse, error) {
 	resp := &quoratev1.ImportCustomersResponse{}
-	m, err := s.prepareImport(ctx, req, resp)
+	var rates rateChanges
+	m, err := s.prepareImport(ctx, req, resp, &rates)
 	switch {
 	case req.GetDryRun():
 		return resp, s.confirm(ctx, err)
@@ -35,18 +36,27 @@ func (s *Service) ImportCustomers(
 	if err != nil {
 		return nil, s.refuse(ctx, req.GetDomain(), "import customers", err)
 	}
-	if resp.Ids = nil; len(m.Changes) == 0 {
+	resp.Ids = nil
+	if len(m.Changes) == 0 && len(rates.all) == 0 {
 		return resp, s.confirm(ctx, nil)
 	}
-	err = s.leader.Amend(ctx, m)
+	err = s.checkRates(rates.all...)
+	if err == nil && len(m.Changes) > 0 {
+		err = s.leader.Amend(ctx, m)
+	}
+	if err == nil && len(rates.all) > 0 {
+		err = s.commitRates(ctx, rates.all...)
+	}
 	s.leader.Log(ctx, OneLine(req.GetDomain()+": "+Because("import customers", req.GetReason())),
 		fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
 	return resp, err
 }
 
-// prepareImport fills the answer, and returns the amendment for the rows that change something.
+// prepareImport fills the answer, and returns the amendment for the rows that change a record. It adds those that
+// change a rate to rates.
 func (s *Service) prepareImport(
 	ctx context.Context, req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse,
+	rates *rateChanges,
 ) (*budget.Amendment, error) {
 	c, cluster, err := s.config()
 	if err != nil {
@@ -59,11 +69,14 @@ func (s *Service) prepareImport(
 	if err != nil {
 		return nil, err
 	}
-	rows, err := readRows(c, cluster, req, resp)
+	rows, err := readRows(c, cluster, req, resp, rates)
 	if err != nil {
 		return nil, err
 	}
 	resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
+	resp.RateKeyNames = c.Rules().RateKeyNames(req.GetDomain())
+	resp.RateRoom = uint32(max(0, ledger.MaxOwnRates-c.OwnRateCount()))
+	resp.RatesAdded = int32(rates.added)
 	err = s.leader.Peek(func(v View) {
 		books := v.Ledger.Books()
 		resp.Room = uint32(max(0, budget.MaxRecords-books.Records()))
@@ -119,7 +132,7 @@ func rowProblem(index int, text string) *quoratev1.RowProblem {
 // readRows returns the rows that are right, and notes the others in the answer.
 func readRows(
 	c ledger.Config, cluster quota.ClusterVersion,
-	req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse,
+	req *quoratev1.ImportCustomersRequest, resp *quoratev1.ImportCustomersResponse, rates *rateChanges,
 ) (rows []importRow, err error) {
 	if n := len(req.GetRows()); n > maxRows {
 		return nil, wrongf("the import has %d rows; send at most %d at a time", n, maxRows)
@@ -131,6 +144,7 @@ func readRows(
 		r := importRow{index: i}
 		found, err := findCustomer(c, req.GetDomain(), row)
 		found.cluster = cluster
+		rateOnly := hasOnlyRate(row) && needsNoRecord(row, err)
 		if err == nil {
 			resp.Ids[i] = string(found.Key)
 			r.change, err = customerTerms{row.Limit, row.GetClearLimit(), row.Anchor}.change(&found)
@@ -138,8 +152,19 @@ func readRows(
 		if err == nil {
 			r.luggage, err = luggageOf(row, found)
 		}
+		var rate rateChange
+		if row.Rate != nil && (err == nil || rateOnly) {
+			rate, err = findRate(c, cluster, req.GetDomain(), row, row.GetRate())
+		}
+		if err == nil && rateOnly {
+			found.Key = quota.Key(rate.descriptors[0])
+			resp.Ids[i] = string(found.Key)
+		}
 		if err == nil && seen[found.Key] {
 			err = wrongf("an earlier row has the same customer; keep one of them")
+		}
+		if err == nil && row.Rate != nil {
+			r.change.Revises, err = rates.add(&c, rate)
 		}
 		seen[found.Key] = true
 		bytes += len(found.Key)
@@ -152,6 +177,10 @@ func readRows(
 		}
 		for _, warning := range found.warnings {
 			resp.Warnings = append(resp.Warnings, rowProblem(i, warning))
+		}
+		if rateOnly {
+			rate.count(&c, resp)
+			continue
 		}
 		rows = append(rows, r)
 	}

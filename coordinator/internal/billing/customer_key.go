@@ -19,6 +19,8 @@ import (
 // ErrRequest means that a request about a customer is wrong. The text says why.
 var ErrRequest = errors.New("invalid request")
 
+var errSeveralBudgets = errors.New("the customer has several budgets")
+
 func wrongf(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", ErrRequest, fmt.Errorf(format, args...))
 }
@@ -36,6 +38,8 @@ type foundCustomer struct {
 	terms    *rules.Limit
 	warnings []string
 	cluster  quota.ClusterVersion
+	// revised says in words how the own rate changes with the record, "" if it does not.
+	revised string
 }
 
 // line returns the shard of the customer's account.
@@ -44,16 +48,9 @@ func (f foundCustomer) line() budget.Set { return budget.Only(budget.ShardOf(f.K
 // findCustomer returns the one budget that a request names: a limit of the rule that matches, or a counter.
 func findCustomer(c ledger.Config, domain string, name customerName) (foundCustomer, error) {
 	set, typed := c.Rules(), entriesOfKeys(name.GetKeys())
-	if err := knowsDomain(set, domain); err != nil {
+	k, readings, err := findDescriptor(c, domain, typed)
+	if err != nil {
 		return foundCustomer{}, err
-	}
-	if len(typed) == 0 || len(typed) > rules.MaxDepth {
-		return foundCustomer{}, wrongf("a customer has 1 to %d keys, like customer=ann, and this one has %d", rules.MaxDepth, len(typed))
-	}
-	readings := set.Readings(domain, typed)
-	k := Descriptor{Config: c, Domain: domain, Entries: readings[0], Rule: set.Match(domain, readings[0])}
-	if slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
-		k, _ = Find(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
 	}
 	all := k.customerBudgets()
 	if len(all) == 0 {
@@ -76,6 +73,24 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 			fmt.Sprintf("the rule %s has `share_threshold`, so all values of its pattern share this record", b.Rule.ID))
 	}
 	return found, nil
+}
+
+// findDescriptor returns the first reading of a customer's keys, which need not have a rule, and all readings.
+func findDescriptor(c ledger.Config, domain string, typed []rules.Entry) (Descriptor, [][]rules.Entry, error) {
+	set := c.Rules()
+	if err := knowsDomain(set, domain); err != nil {
+		return Descriptor{}, nil, err
+	}
+	if len(typed) == 0 || len(typed) > rules.MaxDepth {
+		return Descriptor{}, nil, wrongf("a customer has 1 to %d keys, like customer=ann, and this one has %d",
+			rules.MaxDepth, len(typed))
+	}
+	readings := set.Readings(domain, typed)
+	k := Descriptor{Config: c, Domain: domain, Entries: readings[0], Rule: set.Match(domain, readings[0])}
+	if slices.ContainsFunc(typed, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
+		k, _ = Find(c, domain, typed) // only this knows digests, but it explains itself and is slow. A counter needs no rule.
+	}
+	return k, readings, nil
 }
 
 func knowsDomain(set *rules.Set, domain string) error {
@@ -109,8 +124,7 @@ func chooseBudget(all []Budget, name string) (Budget, error) {
 		names = append(names, cmp.Or(own, "one without a name"))
 	}
 	if name == "" {
-		return Budget{}, wrongf("the customer has several budgets; name one as `budget` (--budget): %s",
-			strings.Join(names, ", "))
+		return Budget{}, wrongf("%w; name one as `budget` (--budget): %s", errSeveralBudgets, strings.Join(names, ", "))
 	}
 	return Budget{}, wrongf("the customer has no budget %.60q, only: %s", name, strings.Join(names, ", "))
 }

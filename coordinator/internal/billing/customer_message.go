@@ -58,6 +58,7 @@ func customerMessage(u budget.Usage, away budget.Absences) *quoratev1.Customer {
 		Id: string(u.Key), Domain: o.domain, Keys: o.keys, Budget: o.budget, Per: per(u.Counted),
 		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: requests(u.Used), Left: requests(left),
 	}
+	m.Meter = u.Counted != nil && u.Counted.IsMeter()
 	if !u.Window.IsZero() {
 		m.Period = customerPeriod(u.Period(), &u.Customer, away)
 	}
@@ -79,6 +80,8 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 		return "the rule or a temporary limit allows 0, which no record raises"
 	case r.Limit != budget.None && l.Prepaid():
 		return "the budget is prepaid, so the own limit does not count"
+	case r.Limit != budget.None && l.IsMeter():
+		return "the budget is a meter, so the own limit denies nothing"
 	case r.Anchor != 0 && !l.TakesAnchor():
 		return "the anchor does not count: " + needsAnchorRule
 	}

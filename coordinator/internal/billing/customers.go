@@ -58,7 +58,7 @@ func (s *Service) GetCustomer(
 ) (*quoratev1.GetCustomerResponse, error) {
 	found, err := s.find(req.GetDomain(), req)
 	if err != nil {
-		return nil, s.confirm(ctx, err)
+		return s.getRateOnly(ctx, req, err)
 	}
 	fresh, err := s.Freshen(ctx, found.line())
 	if err != nil {
@@ -69,6 +69,7 @@ func (s *Service) GetCustomer(
 		u := found.Usage(v)
 		away := budget.Absences(v.Ledger.Books().Absences())
 		resp.Customer, resp.Regions = customerMessage(u, away), customerRegions(v, u.Key, fresh)
+		showRate(resp.Customer, v.Ledger.Current(), found.descriptors(v.Ledger.Current()))
 		for _, p := range u.Customer.Closed {
 			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, &u.Customer, away))
 		}
@@ -113,6 +114,7 @@ func (s *Service) ListCustomers(
 		shards = copyAccounts(v.Ledger.Books(), from.shard, func(u budget.Usage) bool {
 			return u.Customer.Record != nil && ours(u)
 		})
+		addLooseRates(v, shards, from.shard, ours)
 		away = v.Ledger.Books().Absences()
 	}); err != nil {
 		return nil, err
@@ -120,10 +122,13 @@ func (s *Service) ListCustomers(
 	page, next := cutPage(from, shards, pageSize(req.GetPageSize()), 1)
 	resp := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}
 	for _, u := range page {
-		resp.Customers = append(resp.Customers, customerMessage(u, away))
+		m := customerMessage(u, away)
+		showRate(m, &c, c.Rules().DescriptorsOf(u.Key))
+		resp.Customers = append(resp.Customers, m)
 	}
 	if req.GetPage() == "" {
 		resp.KeyNames, err = s.keyNames(ctx, c.Rules(), req.GetDomain())
+		resp.KeyNames = appendRateKeyNames(resp.KeyNames, &c, ours)
 	}
 	return resp, err
 }

@@ -28,6 +28,9 @@ type Leader interface {
 	Peek(read func(View)) error
 	// Amend commits changes of records. It has the errors of budget.Books.Check.
 	Amend(ctx context.Context, m *budget.Amendment) error
+	// EditLimits commits the edit that a function makes of the newest configuration, when it is that edit's turn. It may
+	// call the function again.
+	EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error
 	// Flush books what the regions have spent of some lines until now. It gives up on a region after FlushWithin.
 	Flush(ctx context.Context, lines budget.Set) error
 	// Who returns the name of the caller, for people.

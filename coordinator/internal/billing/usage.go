@@ -149,6 +149,7 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	m.Algorithm = l.Algorithm.String()
 	m.Prepaid = l.Prepaid()
 	m.OwnLimit = u.HasOwnLimit() && !IsBan(l)
+	m.Meter = l.IsMeter()
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
 		m.Anchor = r.Anchored().String()
 	}

@@ -49,5 +49,7 @@ func usageRow(m *quoratev1.BudgetUsage) *quoratev1.UsageRow {
 			Refunded: amount(x.GetRefundedMicrotokens()), ToBalance: amount(x.GetToBalanceMicrotokens()),
 		})
 	}
-	return &quoratev1.UsageRow{Id: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), Closed: m.GetClosed(), Period: p}
+	return &quoratev1.UsageRow{
+		Id: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), Closed: m.GetClosed(), Period: p, Meter: m.GetMeter(),
+	}
 }

@@ -1101,7 +1101,9 @@ type TemporaryLimit struct {
 	RuleLimit string `protobuf:"bytes,12,opt,name=rule_limit,json=ruleLimit,proto3" json:"rule_limit,omitempty"`
 	// more_from_s is a Unix time: a sliding window has the additional requests of a higher limit from then on at the
 	// latest. It is 0 if they were there at once.
-	MoreFromS     int64 `protobuf:"varint,13,opt,name=more_from_s,json=moreFromS,proto3" json:"more_from_s,omitempty"`
+	MoreFromS int64 `protobuf:"varint,13,opt,name=more_from_s,json=moreFromS,proto3" json:"more_from_s,omitempty"`
+	// own_rate says that this is a customer's own rate, which has no end. Only Explain has such limits.
+	OwnRate       bool `protobuf:"varint,14,opt,name=own_rate,json=ownRate,proto3" json:"own_rate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1225,6 +1227,13 @@ func (x *TemporaryLimit) GetMoreFromS() int64 {
 		return x.MoreFromS
 	}
 	return 0
+}
+
+func (x *TemporaryLimit) GetOwnRate() bool {
+	if x != nil {
+		return x.OwnRate
+	}
+	return false
 }
 
 type ListLimitsRequest struct {
@@ -2679,8 +2688,10 @@ type BudgetUsage struct {
 	// closed says that the window has ended. Then used is what was charged and the balance has not paid, and nothing is left.
 	Closed bool `protobuf:"varint,24,opt,name=closed,proto3" json:"closed,omitempty"`
 	// These two are as in CustomerPeriod. Only ListUsage sets them.
-	Shortened     bool                `protobuf:"varint,25,opt,name=shortened,proto3" json:"shortened,omitempty"`
-	Corrections   []*BudgetCorrection `protobuf:"bytes,26,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	Shortened   bool                `protobuf:"varint,25,opt,name=shortened,proto3" json:"shortened,omitempty"`
+	Corrections []*BudgetCorrection `protobuf:"bytes,26,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	// meter says that the budget only counts. Its limit and what is left are 0.
+	Meter         bool `protobuf:"varint,30,opt,name=meter,proto3" json:"meter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2895,6 +2906,13 @@ func (x *BudgetUsage) GetCorrections() []*BudgetCorrection {
 		return x.Corrections
 	}
 	return nil
+}
+
+func (x *BudgetUsage) GetMeter() bool {
+	if x != nil {
+		return x.Meter
+	}
+	return false
 }
 
 // BudgetCorrection is a Correction, in Unix times and micro-tokens.
@@ -4563,7 +4581,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x05limit\x18\x02 \x01(\v2\x1a.quorate.v1.TemporaryLimitR\x05limit\x129\n" +
 	"\voutstanding\x18\x03 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x14\n" +
 	"\x05notes\x18\x04 \x03(\tR\x05notes\x12!\n" +
-	"\freset_limits\x18\x05 \x03(\tR\vresetLimits\"\xfb\x02\n" +
+	"\freset_limits\x18\x05 \x03(\tR\vresetLimits\"\x96\x03\n" +
 	"\x0eTemporaryLimit\x121\n" +
 	"\tkey_limit\x18\x01 \x01(\v2\x14.quorate.v1.KeyLimitR\bkeyLimit\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -4582,7 +4600,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\tno_effect\x18\v \x01(\tR\bnoEffect\x12\x1d\n" +
 	"\n" +
 	"rule_limit\x18\f \x01(\tR\truleLimit\x12\x1e\n" +
-	"\vmore_from_s\x18\r \x01(\x03R\tmoreFromS\"+\n" +
+	"\vmore_from_s\x18\r \x01(\x03R\tmoreFromS\x12\x19\n" +
+	"\bown_rate\x18\x0e \x01(\bR\aownRate\"+\n" +
 	"\x11ListLimitsRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\"H\n" +
 	"\x12ListLimitsResponse\x122\n" +
@@ -4698,7 +4717,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01\x12/\n" +
 	"\x06budget\x18\v \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12*\n" +
 	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04awayB\x13\n" +
-	"\x11_left_microtokens\"\xd6\a\n" +
+	"\x11_left_microtokens\"\xec\a\n" +
 	"\vBudgetUsage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1e\n" +
 	"\n" +
@@ -4729,7 +4748,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\vaway_at_end\x18\x17 \x03(\tR\tawayAtEnd\x12\x16\n" +
 	"\x06closed\x18\x18 \x01(\bR\x06closed\x12\x1c\n" +
 	"\tshortened\x18\x19 \x01(\bR\tshortened\x12>\n" +
-	"\vcorrections\x18\x1a \x03(\v2\x1c.quorate.v1.BudgetCorrectionR\vcorrections\x1a7\n" +
+	"\vcorrections\x18\x1a \x03(\v2\x1c.quorate.v1.BudgetCorrectionR\vcorrections\x12\x14\n" +
+	"\x05meter\x18\x1e \x01(\bR\x05meter\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc7\x01\n" +

@@ -143,7 +143,11 @@ type SetCustomerRequest struct {
 	// values of this request already.
 	IfVersion *uint64 `protobuf:"varint,7,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
-	Reason        string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The customer's own rate, like "5000/minute", in place of the rule's rate with that period. For several periods
+	// write "100/second, 5000/minute". It belongs to one rule, so the keys include the plan. Absent, it stays as it is;
+	// "" removes it. It needs cluster version 5.
+	Rate          *string `protobuf:"bytes,9,opt,name=rate,proto3,oneof" json:"rate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -230,6 +234,13 @@ func (x *SetCustomerRequest) GetIfVersion() uint64 {
 func (x *SetCustomerRequest) GetReason() string {
 	if x != nil {
 		return x.Reason
+	}
+	return ""
+}
+
+func (x *SetCustomerRequest) GetRate() string {
+	if x != nil && x.Rate != nil {
+		return *x.Rate
 	}
 	return ""
 }
@@ -872,7 +883,8 @@ type CustomerRow struct {
 	Used *float64 `protobuf:"fixed64,7,opt,name=used,proto3,oneof" json:"used,omitempty"`
 	// The id of the Customer that the row was listed from, if any. If the row names that same customer, and they have a
 	// record, its balance and used change nothing.
-	Account       string `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`
+	Account       string  `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`
+	Rate          *string `protobuf:"bytes,9,opt,name=rate,proto3,oneof" json:"rate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -963,6 +975,13 @@ func (x *CustomerRow) GetAccount() string {
 	return ""
 }
 
+func (x *CustomerRow) GetRate() string {
+	if x != nil && x.Rate != nil {
+		return *x.Rate
+	}
+	return ""
+}
+
 // A wrong row is INVALID_ARGUMENT, except in a dry run, which lists all of them.
 type ImportCustomersResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -981,7 +1000,13 @@ type ImportCustomersResponse struct {
 	// The keys that the budgets of the domain have.
 	KeyNames []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
 	// The rows that may not do what was meant.
-	Warnings      []*RowProblem `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []*RowProblem `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The keys that the rates of the domain have. A row with a rate can need these, too.
+	RateKeyNames []string `protobuf:"bytes,9,rep,name=rate_key_names,json=rateKeyNames,proto3" json:"rate_key_names,omitempty"`
+	// How many more own rates the cluster had room for before the call.
+	RateRoom uint32 `protobuf:"varint,10,opt,name=rate_room,json=rateRoom,proto3" json:"rate_room,omitempty"`
+	// How many own rates the rows add, less those that they remove.
+	RatesAdded    int32 `protobuf:"varint,11,opt,name=rates_added,json=ratesAdded,proto3" json:"rates_added,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1072,6 +1097,27 @@ func (x *ImportCustomersResponse) GetWarnings() []*RowProblem {
 	return nil
 }
 
+func (x *ImportCustomersResponse) GetRateKeyNames() []string {
+	if x != nil {
+		return x.RateKeyNames
+	}
+	return nil
+}
+
+func (x *ImportCustomersResponse) GetRateRoom() uint32 {
+	if x != nil {
+		return x.RateRoom
+	}
+	return 0
+}
+
+func (x *ImportCustomersResponse) GetRatesAdded() int32 {
+	if x != nil {
+		return x.RatesAdded
+	}
+	return 0
+}
+
 type RowProblem struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The index in rows, from 0.
@@ -1155,7 +1201,14 @@ type Customer struct {
 	// The present period. Only budgets in fixed windows have periods.
 	Period *CustomerPeriod `protobuf:"bytes,13,opt,name=period,proto3" json:"period,omitempty"`
 	// Says why the record, or a part of it, has no effect with the present rules.
-	NoEffect      string `protobuf:"bytes,14,opt,name=no_effect,json=noEffect,proto3" json:"no_effect,omitempty"`
+	NoEffect string `protobuf:"bytes,14,opt,name=no_effect,json=noEffect,proto3" json:"no_effect,omitempty"`
+	// The customer's own rate like "5000/minute", empty if the rule's counts. A customer whose rule has no budget has
+	// only this, their id and their keys.
+	Rate string `protobuf:"bytes,20,opt,name=rate,proto3" json:"rate,omitempty"`
+	// The keys of the descriptor that has the own rate. With a counter, they also name the plan.
+	RateKeys map[string]string `protobuf:"bytes,21,rep,name=rate_keys,json=rateKeys,proto3" json:"rate_keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// True if the budget is a meter. It denies nothing, and limit and left are 0.
+	Meter         bool `protobuf:"varint,22,opt,name=meter,proto3" json:"meter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1286,6 +1339,27 @@ func (x *Customer) GetNoEffect() string {
 		return x.NoEffect
 	}
 	return ""
+}
+
+func (x *Customer) GetRate() string {
+	if x != nil {
+		return x.Rate
+	}
+	return ""
+}
+
+func (x *Customer) GetRateKeys() map[string]string {
+	if x != nil {
+		return x.RateKeys
+	}
+	return nil
+}
+
+func (x *Customer) GetMeter() bool {
+	if x != nil {
+		return x.Meter
+	}
+	return false
 }
 
 // What a customer was charged in one period.
@@ -1838,7 +1912,9 @@ type UsageRow struct {
 	// budget all that was ever charged.
 	Period *CustomerPeriod `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
 	// True if the period has ended. Then the row's amounts never change.
-	Closed        bool `protobuf:"varint,5,opt,name=closed,proto3" json:"closed,omitempty"`
+	Closed bool `protobuf:"varint,5,opt,name=closed,proto3" json:"closed,omitempty"`
+	// True if the budget is a meter. Then the limit of the period is 0.
+	Meter         bool `protobuf:"varint,20,opt,name=meter,proto3" json:"meter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1904,6 +1980,13 @@ func (x *UsageRow) GetPeriod() *CustomerPeriod {
 func (x *UsageRow) GetClosed() bool {
 	if x != nil {
 		return x.Closed
+	}
+	return false
+}
+
+func (x *UsageRow) GetMeter() bool {
+	if x != nil {
+		return x.Meter
 	}
 	return false
 }
@@ -2248,7 +2331,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
 	"\x06_limitB\r\n" +
-	"\v_if_version\"\xf4\x02\n" +
+	"\v_if_version\"\x96\x03\n" +
 	"\x12SetCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12<\n" +
 	"\x04keys\x18\x02 \x03(\v2(.quorate.v1.SetCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
@@ -2259,13 +2342,15 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06anchor\x18\x06 \x01(\tH\x01R\x06anchor\x88\x01\x01\x12\"\n" +
 	"\n" +
 	"if_version\x18\a \x01(\x04H\x02R\tifVersion\x88\x01\x01\x12\x16\n" +
-	"\x06reason\x18\b \x01(\tR\x06reason\x1a7\n" +
+	"\x06reason\x18\b \x01(\tR\x06reason\x12\x17\n" +
+	"\x04rate\x18\t \x01(\tH\x03R\x04rate\x88\x01\x01\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
 	"\x06_limitB\t\n" +
 	"\a_anchorB\r\n" +
-	"\v_if_version\"\xbb\x01\n" +
+	"\v_if_versionB\a\n" +
+	"\x05_rate\"\xbb\x01\n" +
 	"\x12GetCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12<\n" +
 	"\x04keys\x18\x02 \x03(\v2(.quorate.v1.GetCustomerRequest.KeysEntryR\x04keys\x12\x16\n" +
@@ -2323,7 +2408,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.quorate.v1.CustomerRowR\x04rows\x12\x17\n" +
 	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"\xea\x02\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x8c\x03\n" +
 	"\vCustomerRow\x125\n" +
 	"\x04keys\x18\x01 \x03(\v2!.quorate.v1.CustomerRow.KeysEntryR\x04keys\x12\x16\n" +
 	"\x06budget\x18\x02 \x01(\tR\x06budget\x12\x19\n" +
@@ -2333,7 +2418,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06anchor\x18\x05 \x01(\tH\x01R\x06anchor\x88\x01\x01\x12\x1d\n" +
 	"\abalance\x18\x06 \x01(\x01H\x02R\abalance\x88\x01\x01\x12\x17\n" +
 	"\x04used\x18\a \x01(\x01H\x03R\x04used\x88\x01\x01\x12\x18\n" +
-	"\aaccount\x18\b \x01(\tR\aaccount\x1a7\n" +
+	"\aaccount\x18\b \x01(\tR\aaccount\x12\x17\n" +
+	"\x04rate\x18\t \x01(\tH\x04R\x04rate\x88\x01\x01\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
@@ -2341,7 +2427,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\a_anchorB\n" +
 	"\n" +
 	"\b_balanceB\a\n" +
-	"\x05_used\"\x96\x02\n" +
+	"\x05_usedB\a\n" +
+	"\x05_rate\"\xfa\x02\n" +
 	"\x17ImportCustomersResponse\x12\x18\n" +
 	"\acreated\x18\x01 \x01(\rR\acreated\x12\x18\n" +
 	"\aupdated\x18\x02 \x01(\rR\aupdated\x12\x1c\n" +
@@ -2350,11 +2437,16 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03ids\x18\x05 \x03(\tR\x03ids\x12\x12\n" +
 	"\x04room\x18\x06 \x01(\rR\x04room\x12\x1b\n" +
 	"\tkey_names\x18\a \x03(\tR\bkeyNames\x122\n" +
-	"\bwarnings\x18\b \x03(\v2\x16.quorate.v1.RowProblemR\bwarnings\"8\n" +
+	"\bwarnings\x18\b \x03(\v2\x16.quorate.v1.RowProblemR\bwarnings\x12$\n" +
+	"\x0erate_key_names\x18\t \x03(\tR\frateKeyNames\x12\x1b\n" +
+	"\trate_room\x18\n" +
+	" \x01(\rR\brateRoom\x12\x1f\n" +
+	"\vrates_added\x18\v \x01(\x05R\n" +
+	"ratesAdded\"8\n" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xd4\x03\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xfc\x04\n" +
 	"\bCustomer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x122\n" +
@@ -2370,8 +2462,14 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x04left\x18\v \x01(\x01R\x04left\x12\x10\n" +
 	"\x03per\x18\f \x01(\tR\x03per\x122\n" +
 	"\x06period\x18\r \x01(\v2\x1a.quorate.v1.CustomerPeriodR\x06period\x12\x1b\n" +
-	"\tno_effect\x18\x0e \x01(\tR\bnoEffect\x1a7\n" +
+	"\tno_effect\x18\x0e \x01(\tR\bnoEffect\x12\x12\n" +
+	"\x04rate\x18\x14 \x01(\tR\x04rate\x12?\n" +
+	"\trate_keys\x18\x15 \x03(\v2\".quorate.v1.Customer.RateKeysEntryR\brateKeys\x12\x14\n" +
+	"\x05meter\x18\x16 \x01(\bR\x05meter\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
+	"\rRateKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
@@ -2427,13 +2525,14 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x05as_of\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12!\n" +
 	"\faway_regions\x18\x04 \x03(\tR\vawayRegions\x12\x1a\n" +
 	"\bwarnings\x18\x05 \x03(\tR\bwarnings\x12\x1b\n" +
-	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\xeb\x01\n" +
+	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\x81\x02\n" +
 	"\bUsageRow\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x122\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1e.quorate.v1.UsageRow.KeysEntryR\x04keys\x12\x16\n" +
 	"\x06budget\x18\x03 \x01(\tR\x06budget\x122\n" +
 	"\x06period\x18\x04 \x01(\v2\x1a.quorate.v1.CustomerPeriodR\x06period\x12\x16\n" +
-	"\x06closed\x18\x05 \x01(\bR\x06closed\x1a7\n" +
+	"\x06closed\x18\x05 \x01(\bR\x06closed\x12\x14\n" +
+	"\x05meter\x18\x14 \x01(\bR\x05meter\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"^\n" +
@@ -2495,7 +2594,7 @@ func file_quorate_v1_customers_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_customers_proto_rawDescData
 }
 
-var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_quorate_v1_customers_proto_goTypes = []any{
 	(*RenewCustomerRequest)(nil),    // 0: quorate.v1.RenewCustomerRequest
 	(*SetCustomerRequest)(nil),      // 1: quorate.v1.SetCustomerRequest
@@ -2528,17 +2627,18 @@ var file_quorate_v1_customers_proto_goTypes = []any{
 	nil,                             // 28: quorate.v1.TopUpCustomerRequest.KeysEntry
 	nil,                             // 29: quorate.v1.CustomerRow.KeysEntry
 	nil,                             // 30: quorate.v1.Customer.KeysEntry
-	nil,                             // 31: quorate.v1.ExportUsageRequest.KeysEntry
-	nil,                             // 32: quorate.v1.UsageRow.KeysEntry
-	nil,                             // 33: quorate.v1.CustomerEvent.KeysEntry
-	(*timestamppb.Timestamp)(nil),   // 34: google.protobuf.Timestamp
+	nil,                             // 31: quorate.v1.Customer.RateKeysEntry
+	nil,                             // 32: quorate.v1.ExportUsageRequest.KeysEntry
+	nil,                             // 33: quorate.v1.UsageRow.KeysEntry
+	nil,                             // 34: quorate.v1.CustomerEvent.KeysEntry
+	(*timestamppb.Timestamp)(nil),   // 35: google.protobuf.Timestamp
 }
 var file_quorate_v1_customers_proto_depIdxs = []int32{
 	24, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
 	25, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
 	26, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
 	13, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
-	34, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
+	35, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
 	16, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
 	14, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
 	17, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
@@ -2552,46 +2652,47 @@ var file_quorate_v1_customers_proto_depIdxs = []int32{
 	12, // 15: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
 	30, // 16: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
 	14, // 17: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	34, // 18: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	34, // 19: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	15, // 20: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	34, // 21: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	34, // 22: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	34, // 23: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	34, // 24: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	31, // 25: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	20, // 26: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	34, // 27: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	32, // 28: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	14, // 29: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	23, // 30: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	34, // 31: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	33, // 32: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	34, // 33: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	34, // 34: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 35: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 36: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 37: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 38: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 39: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	9,  // 40: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	18, // 41: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	21, // 42: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 43: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 44: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 45: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 46: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 47: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 48: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	11, // 49: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	19, // 50: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	22, // 51: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 52: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	44, // [44:53] is the sub-list for method output_type
-	35, // [35:44] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	31, // 18: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	35, // 19: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	35, // 20: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	15, // 21: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	35, // 22: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	35, // 23: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	35, // 24: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	35, // 25: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	32, // 26: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	20, // 27: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	35, // 28: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 29: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	14, // 30: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	23, // 31: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	35, // 32: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	34, // 33: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	35, // 34: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	35, // 35: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 36: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 37: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 38: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 39: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 40: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	9,  // 41: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	18, // 42: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	21, // 43: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 44: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 45: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 46: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 47: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 48: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 49: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	11, // 50: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	19, // 51: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	22, // 52: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 53: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	45, // [45:54] is the sub-list for method output_type
+	36, // [36:45] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }
@@ -2612,7 +2713,7 @@ func file_quorate_v1_customers_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_customers_proto_rawDesc), len(file_quorate_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

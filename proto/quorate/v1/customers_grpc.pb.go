@@ -51,7 +51,8 @@ type CustomersClient interface {
 	GetCustomer(ctx context.Context, in *GetCustomerRequest, opts ...grpc.CallOption) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(ctx context.Context, in *ListCustomersRequest, opts ...grpc.CallOption) (*ListCustomersResponse, error)
-	// Removes a customer's record, so that the rule counts again. Use, closed periods and the ids of top-ups stay.
+	// Removes a customer's record and own rate, so that the rule counts again. Use, closed periods and the ids of
+	// top-ups stay.
 	RemoveCustomer(ctx context.Context, in *RemoveCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.
 	TopUpCustomer(ctx context.Context, in *TopUpCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
@@ -171,7 +172,8 @@ type CustomersServer interface {
 	GetCustomer(context.Context, *GetCustomerRequest) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(context.Context, *ListCustomersRequest) (*ListCustomersResponse, error)
-	// Removes a customer's record, so that the rule counts again. Use, closed periods and the ids of top-ups stay.
+	// Removes a customer's record and own rate, so that the rule counts again. Use, closed periods and the ids of
+	// top-ups stay.
 	RemoveCustomer(context.Context, *RemoveCustomerRequest) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.
 	TopUpCustomer(context.Context, *TopUpCustomerRequest) (*CustomerChange, error)
