@@ -33,6 +33,9 @@ var sizeLimits = map[string][]string{
 	"temporary limits and resets":                         {"coordinator/ledger.MaxKeyLimits"},
 	"blocks; entries of one; a file of blocks":            {"coordinator/ledger.MaxBlocks", "coordinator/rules.maxBlockEntries", "cmd/quoratectl.maxBlockFile MiB"},
 	"customers' records":                                  {"coordinator/budget.MaxRecords"},
+	"own rates; their keys together": {
+		"coordinator/ledger.MaxOwnRates", "coordinator/ledger.maxOwnRateBytes MiB",
+	},
 	"characters of a reason; bytes of a top-up's id; of `Idempotency-Key`": {
 		"coordinator/internal/billing.maxReason", "coordinator/internal/billing.maxID", "regional/httpapi.maxKeyBytes",
 	},
