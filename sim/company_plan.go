@@ -27,6 +27,9 @@ func companyWorld(seed uint64) Plan {
 	f := &p.Faults
 	f.Nonsense = 0
 	f.Limits = 0
+	// A company adds and removes a rate often. With new weights as well, that can meet a limit of leases which
+	// docs/design.md states under "Two failures at once". The worlds with budgets change weights.
+	f.Edits = 0
 	f.Network.Jitter = min(f.Network.Jitter, 80*quota.Second/1000) // in a slow network little happens to the books
 	f.Network.Loss /= 8
 	if r.IntN(2) == 0 {
