@@ -74,6 +74,7 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (
 		t.with(func(now quota.Micros, l *ledger.Ledger) { more = t.books.Plan(now, rpc.UnixTime(), l.Books(), round) })
 	}
 	if round.Writes() {
+		t.noteErased(&round.Posting)
 		err = t.post(ctx, round.Posting)
 	} else {
 		_, err = t.verify(ctx)

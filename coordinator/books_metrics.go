@@ -21,12 +21,14 @@ const (
 // booksMetrics are those of budgets.
 type booksMetrics struct {
 	rounds, webhooks   *prometheus.CounterVec
+	erased             *prometheus.CounterVec
 	seconds            prometheus.Histogram
 	entries, forgotten prometheus.Counter
 }
 
 func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 	m := booksMetrics{
+		erased: newErasedCounter(reg),
 		rounds: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_budget_bookings_total",
 			Help: "Rounds in which agents asked this node to book budgets while it led, by outcome: answered, refused (another cluster, an unknown region or a second Redis) or failed (not committed in time; the agent repeats it).",

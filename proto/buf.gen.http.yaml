@@ -2,7 +2,7 @@
 version: v2
 inputs:
   - directory: .
-    paths: [quorate/v1/blocks.proto, quorate/v1/customers.proto]
+    paths: [quorate/v1/blocks.proto, quorate/v1/customers.proto, quorate/v1/erasures.proto]
 plugins:
   - local: [go, run, github.com/grpc-ecosystem/grpc-gateway/v2/protoc-gen-grpc-gateway@v2.30.0]
     out: ../coordinator/internal/webapi

@@ -9,6 +9,7 @@ http:
     - {selector: quorate.v1.Customers.RemoveCustomer, post: /v1/customers/remove, body: "*"}
     - {selector: quorate.v1.Customers.TopUpCustomer, post: /v1/customers/top-up, body: "*"}
     - {selector: quorate.v1.Periods.RenewCustomer, post: /v1/customers/renew, body: "*"}
+    - {selector: quorate.v1.Erasures.EraseCustomer, post: /v1/customers/erase, body: "*"}
     - {selector: quorate.v1.Customers.ImportCustomers, post: /v1/customers/import, body: "*"}
     - {selector: quorate.v1.Customers.ExportUsage, get: /v1/usage}
     - {selector: quorate.v1.Customers.ListEvents, get: /v1/events}

@@ -23,7 +23,7 @@ import (
 func (t *tool) customersCommand() *cobra.Command {
 	c := cli.Group("customers", "Give customers their own limit, their own month and a balance",
 		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp(),
-		t.customersRenew())
+		t.customersRenew(), t.customersErase())
 	c.Long = "Keeps a record for each customer of a budget (a limit by the day or longer), apart from the rules: an own limit,\n" +
 		"the day on which their periods begin, and a balance. See docs/selling.md."
 	return c

@@ -94,6 +94,7 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"limits set": {"--domain", "api", "user=bob", "5/minute", "--for", "1h"}, "limits reset": {"--domain", "api", "user=bob"}, "limits rm": {"--domain", "api", "user=eve"},
 		"block": {"--domain", "api", "user=eve"}, "unblock": {"--domain", "api", "user=eve"},
 		"customers set": {"--domain", "api", "user=ann", "--limit", "5"}, "customers get": {"--domain", "api", "user=ann"}, "customers ls": {"--domain", "api"},
+		"customers erase":  {"--domain", "api", "user=ann", "--yes"},
 		"customers renew":  {"--domain", "api", "user=ann", "--id", "1"},
 		"customers rm":     {"--domain", "api", "user=ann"},
 		"customers top-up": {"--domain", "api", "user=ann", "5", "--id", "1"},

@@ -27,7 +27,7 @@ func (l *Log) Booked(now quota.Micros, led *ledger.Ledger, region string, bookin
 		r.booked[bk.Shard] = bk.ID
 		for _, one := range bk.Entries {
 			used := led.Books().Usage(one.Key)
-			if used.Counted == nil {
+			if used.Counted == nil || led.Books().IsErased(one.Key) {
 				continue
 			}
 			u := quota.Usage{Key: one.Key, Admitted: max(0, one.Net), Level: used.Left(), Burst: used.Limit}

@@ -29,6 +29,8 @@ type Posting struct {
 	Forget []quota.Key
 	// Close deletes accounts, unless a new one would differ (R9). An account that no rule counts goes with what it has used.
 	Close []quota.Key
+	// Erase removes a customer and all below them.
+	Erase *Erase
 	// Amendment changes records.
 	Amendment *Amendment
 	// Delivered moves Queue.Delivered.
@@ -58,7 +60,7 @@ func (p *Posting) needsInvoices() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
 		return true
 	}
-	return p.Turn != 0 || p.Restored || len(p.Done) > 0 || len(p.Handed) > 0 ||
+	return p.Turn != 0 || p.Restored || p.Erase != nil || len(p.Done) > 0 || len(p.Handed) > 0 ||
 		slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
 		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
 		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
@@ -85,7 +87,7 @@ func (b *Books) Post(p Posting) error {
 	if slices.ContainsFunc(p.Bookings, invalid) || slices.ContainsFunc(p.Handed, invalid) {
 		return ErrPosting
 	}
-	if slices.ContainsFunc(p.Accounts, Account.invalid) {
+	if slices.ContainsFunc(p.Accounts, Account.invalid) || p.Erase.invalid() {
 		return ErrPosting
 	}
 	if !b.queue.canFinish(p.Done) {
@@ -124,6 +126,7 @@ func (b *Books) Post(p Posting) error {
 	for _, k := range p.Close {
 		b.close(k)
 	}
+	b.erase(p.Erase)
 	if p.Amendment != nil {
 		b.amend(p.Amendment)
 	}
@@ -132,6 +135,7 @@ func (b *Books) Post(p Posting) error {
 		b.book(r, &p.Bookings[i])
 	}
 	b.takeOver(r, p.Handed)
+	b.tidyErasures()
 	return nil
 }
 
@@ -259,6 +263,8 @@ func (b *Books) book(r *region, bk *Booking) {
 	if bk.Prev != p.last {
 		return
 	}
+	bk = b.withoutErased(p, *bk)
+	first := p.at == 0
 	charged := b.chargeAll(bk.Entries, origin{region: r.name, after: p.at})
 	for _, e := range bk.Denied {
 		b.refuse(e)
@@ -266,6 +272,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	p.last, p.at = bk.ID, b.now
 	p.defaults.turn()
 	p.exceptions.turn()
+	b.confirmErasures(p, first)
 	grows := b.setDefaults(r, bk)
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)

@@ -27,6 +27,7 @@ type Books struct {
 
 	// handovers are the ids of the last ones, the oldest first. The list never changes.
 	handovers []uint64
+	erasures  erasures
 
 	// The rest follows from the accounts and the configuration.
 	tally   tally
@@ -172,6 +173,7 @@ func (b *Books) Hash() uint64 {
 	for _, id := range b.handovers {
 		h = mix(h, int64(id))
 	}
+	h = b.erasures.hash(h)
 	for _, m := range b.moves {
 		h += digest(m.From, int64(digest(m.To)))
 	}
@@ -182,6 +184,7 @@ func (b *Books) Hash() uint64 {
 		h = mix(h, int64(digest(r.name)))
 		for i := range r.pages {
 			p := &r.pages[i]
+			h = later(h, int64(p.erasure.Told), int64(p.erasure.Confirmed))
 			if h = mix(mix(mix(mix(h, int64(p.last)), int64(p.at)), int64(p.defaults.sum)), int64(p.exceptions.sum)); p.stale {
 				h = mix(h, 1)
 			}

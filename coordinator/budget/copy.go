@@ -56,6 +56,7 @@ func (c *Copy) End() {
 // State returns what is copied, which is whole once Step has returned false. It does not touch the books.
 func (c *Copy) State() State {
 	s := c.state
+	s.Queue = s.Queue.withoutErased()
 	s.Accounts = slices.Concat(c.accounts[:]...)
 	return s
 }

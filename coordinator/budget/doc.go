@@ -53,6 +53,7 @@
 //	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once (customer*.go).
 //	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
 //	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
+//	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //
 // # Where things are
 //

@@ -50,6 +50,8 @@ type Queue struct {
 	Done []Span
 	// Dropped counts the events that were gone before that.
 	Dropped uint64
+	// erased has the ids of erased events that Events still has whole. It is sorted, and never changes.
+	erased []uint64
 }
 
 // After returns the events after an id.
@@ -97,7 +99,7 @@ func (b *Books) publish() {
 	}
 	b.noted = nil
 	for len(q.Events) > MaxEvents || len(q.Events) > 0 && quota.Micros(q.Events[0].ID) < b.now-KeepEvents {
-		e := q.Events[0]
+		e := q.stored(q.Events[0])
 		if q.Events, q.Gone, b.sum = q.Events[1:], e.ID, b.sum-e.digest(); q.Delivered > 0 && q.Awaits(e.ID) {
 			q.Dropped++
 		}

@@ -30,7 +30,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
 		from := origin{region: r.name, after: r.pages[bk.Shard].at}
-		for _, k := range b.chargeAll(bk.Entries, from) {
+		for _, k := range b.chargeAll(b.withoutErased(&r.pages[bk.Shard], bk).Entries, from) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}

@@ -233,7 +233,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		}
 		p.reviewDefaults(now, b, batch.Shard)
 	}
-	all := slices.Concat(planned.told, wanted)
+	all := slices.Concat(planned.told, wanted, b.erasedHints(r, batch.Shard))
 	for _, e := range batch.Entries {
 		all = append(all, e.Key)
 	}
@@ -267,7 +267,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 	pr := p.hear(now, r)
 	wait = PollFor
 	for shard := range pr.lines {
-		at := pr.dueAt(&pr.lines[shard], &r.pages[shard])
+		at := pr.dueAt(b, &pr.lines[shard], &r.pages[shard])
 		if at > now {
 			wait = min(wait, at-now)
 			continue
@@ -282,10 +282,10 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 }
 
 // dueAt returns when a line of the region should send a batch.
-func (pr *peer) dueAt(planned *agenda, booked *page) quota.Micros {
+func (pr *peer) dueAt(b *Books, planned *agenda, booked *page) quota.Micros {
 	at := never
 	switch {
-	case planned.urgent || booked.stale:
+	case planned.urgent || booked.stale || b.awaitsErasure(booked):
 		at = 0
 	case len(planned.named) > 0 || booked.unconfirmed():
 		at = planned.booked + tellEvery

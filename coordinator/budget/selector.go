@@ -41,13 +41,14 @@ func Select(domain string, entries []rules.Entry) Selector {
 
 // Includes reports whether the selector stands for a key, which can also be that of a rate.
 func (s Selector) Includes(k quota.Key) bool {
-	if len(s.Terms) == 0 || domainOf(k) != s.Domain {
-		return false
-	}
-	return !slices.ContainsFunc(s.Terms, func(t Term) bool { return !t.isIn(k) })
+	lacksTerm := slices.ContainsFunc(s.Terms, func(t Term) bool { return !t.isIn(k) })
+	return !lacksTerm && len(s.Terms) > 0 && domainOf(k) == s.Domain
 }
 
 func (t Term) isIn(k quota.Key) bool {
+	if !strings.Contains(string(k), t.Value) && !strings.Contains(string(k), t.Hidden) {
+		return false // as for most keys, and quicker than reading their entries
+	}
 	for key, value := range partsOf(k) {
 		if (t.Key == "" || t.Key == key) && (value == t.Value || value == t.Hidden) {
 			return true

@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -23,6 +24,9 @@ type State struct {
 	Lost   rules.Window
 	// Handovers are the ids of the last ones that were booked.
 	Handovers []uint64
+	// Erased counts all erasures, and Erasures are the last ones.
+	Erased   uint64
+	Erasures []Erasure
 }
 
 // Account is what a customer had used at a time.
@@ -73,6 +77,7 @@ type Line struct {
 	Stale  bool
 	// Now is the whole table. Before has what the last batch has changed, as it was.
 	Now, Before Table
+	Erasure     ErasureProgress
 }
 
 // Accounts returns all accounts, in no particular order.
@@ -100,6 +105,7 @@ func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 // Snapshot returns a copy of the state. BeginCopy takes the same in steps.
 func (b *Books) Snapshot() State {
 	s := b.withoutAccounts()
+	s.Queue = s.Queue.withoutErased()
 	s.Accounts = b.Accounts()
 	return s
 }
@@ -109,6 +115,7 @@ func (b *Books) withoutAccounts() State {
 	s := State{
 		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Queue(),
 		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost), Handovers: b.handovers,
+		Erased: b.erasures.last, Erasures: slices.Clone(b.erasures.kept),
 	}
 	list := func(m map[string]quota.Tokens) (all []Allowance) {
 		for name, n := range m {
@@ -120,7 +127,7 @@ func (b *Books) withoutAccounts() State {
 		for i := range r.pages {
 			p := &r.pages[i]
 			s.Lines = append(s.Lines, Line{
-				Region: r.name, Shard: i, Last: p.last, At: p.at, Stale: p.stale,
+				Region: r.name, Shard: i, Last: p.last, At: p.at, Stale: p.stale, Erasure: p.erasure,
 				Now:    Table{list(p.defaults.now), list(p.exceptions.now)},
 				Before: Table{list(p.defaults.before), list(p.exceptions.before)},
 			})
@@ -142,6 +149,10 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b.moves = s.Moves
 	b.handovers = s.Handovers
 	b.lost = gap(s.Lost)
+	if slices.ContainsFunc(s.Erasures, Erasure.invalid) || uint64(len(s.Erasures)) > s.Erased {
+		return nil, errors.New("restore books: an erasure is invalid")
+	}
+	b.erasures = restoreErasures(s.Erased, s.Erasures)
 	b.index()
 	b.followRegions()
 	for _, w := range s.Windows {
@@ -162,7 +173,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 		if r == nil || l.Shard < 0 || l.Shard >= Shards {
 			return nil, fmt.Errorf("restore books: there is no line %d of region %q", l.Shard, l.Region)
 		}
-		p := page{last: l.Last, at: l.At, stale: l.Stale}
+		p := page{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure}
 		p.defaults.restore(l.Now.Defaults, l.Before.Defaults)
 		p.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
 		r.pages[l.Shard] = p

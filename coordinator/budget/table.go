@@ -14,6 +14,7 @@ type page struct {
 	// stale says that an edit may have left some account too little for its allowance.
 	stale                bool
 	defaults, exceptions allowances
+	erasure              ErasureProgress
 }
 
 // allowances are the defaults or the exceptions of a line, now and before its last batch.

@@ -23,7 +23,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow), Absences: each(s.Absences, fromAbsence),
 		Gone: s.Queue.Gone, Delivered: s.Queue.Delivered, Dropped: s.Queue.Dropped,
 		EditedUs: int64(s.Edited), LostFromUs: int64(s.Lost.Start), LostUntilUs: int64(s.Lost.End),
-		Moves: each(s.Moves, fromMove), Handovers: s.Handovers,
+		Moves: each(s.Moves, fromMove), Handovers: s.Handovers, Erased: s.Erased,
 	}}
 	for _, a := range s.Accounts {
 		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
@@ -37,6 +37,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		w.part.Events = append(w.part.Events, fromEvent(e))
 	}
 	w.done(s.Queue.Done)
+	w.erasures(s.Erasures)
 	w.flush()
 	return w.err
 }
@@ -69,6 +70,8 @@ func (w *booksWriter) flush() {
 func (w *booksWriter) line(l *budget.Line) {
 	begin := func() [4]*[]*ledgerv1.Allowance {
 		m := &ledgerv1.Line{Region: l.Region, Shard: uint32(l.Shard), Last: l.Last, AtUs: int64(l.At), Stale: l.Stale}
+		m.ErasureTold = l.Erasure.Told
+		m.ErasureConfirmed = l.Erasure.Confirmed
 		w.part.Lines = append(w.part.Lines, m)
 		return storedLists(m)
 	}
@@ -101,7 +104,9 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		s.Lost = rules.Window{Start: quota.Micros(part.GetLostFromUs()), End: quota.Micros(part.GetLostUntilUs())}
 		s.Moves = each(part.GetMoves(), toMove)
 		s.Handovers = part.GetHandovers()
+		s.Erased = part.GetErased()
 	}
+	s.Erasures = addErasures(s.Erasures, part.GetErasures())
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
 	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)
 	s.Queue.Done = append(s.Queue.Done, each(part.GetDone(), toSpan)...)
@@ -109,6 +114,7 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 	s.Accounts = append(s.Accounts, each(part.GetAccounts(), toBudgetAccount)...)
 	for _, m := range part.GetLines() {
 		l := budget.Line{Region: m.GetRegion(), Shard: int(m.GetShard()), Last: m.GetLast(), At: quota.Micros(m.GetAtUs()), Stale: m.GetStale()}
+		l.Erasure = budget.ErasureProgress{Told: m.GetErasureTold(), Confirmed: m.GetErasureConfirmed()}
 		if n := len(s.Lines); n == 0 || s.Lines[n-1].Region != l.Region || s.Lines[n-1].Shard != l.Shard {
 			s.Lines = append(s.Lines, l)
 		}

@@ -10,7 +10,7 @@ import (
 func fromPosting(p budget.Posting) *ledgerv1.Post {
 	key := func(k quota.Key) []byte { return []byte(k) }
 	return &ledgerv1.Post{
-		Turn: uint64(p.Turn), Restored: p.Restored,
+		Turn: uint64(p.Turn), Restored: p.Restored, Erase: fromErase(p.Erase),
 		NowUs: int64(p.Now), Windows: each(p.Windows, fromWindow), Accounts: each(p.Accounts, fromBudgetAccount),
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
@@ -22,7 +22,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 func toPosting(m *ledgerv1.Post) budget.Posting {
 	key := func(k []byte) quota.Key { return quota.Key(k) }
 	return budget.Posting{
-		Turn: budget.Set(m.GetTurn()), Restored: m.GetRestored(),
+		Turn: budget.Set(m.GetTurn()), Restored: m.GetRestored(), Erase: toErase(m.GetErase()),
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),

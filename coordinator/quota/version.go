@@ -58,6 +58,7 @@ var versionChanges = [...][]string{
 		"A region that is removed without --force stays in `regions ls` until all that it has spent is booked.",
 		"New events have ids of 32 letters and digits. With `notify_at` there is a new type, `customer.refused`.",
 		"The log remembers each event that the webhook has taken, so that a new leader does not send it again.",
+		"Customers can be erased, with `quoratectl customers erase`.",
 		"An agent that stops while its Redis is away hands what it has charged to the coordinators.",
 	},
 }

@@ -17,7 +17,7 @@ import (
 func isForBilling(method string) bool {
 	return slices.Contains([]string{
 		quoratev1.Customers_ServiceDesc.ServiceName, quoratev1.Blocks_ServiceDesc.ServiceName, quoratev1.Accounts_ServiceDesc.ServiceName,
-		quoratev1.Periods_ServiceDesc.ServiceName,
+		quoratev1.Periods_ServiceDesc.ServiceName, quoratev1.Erasures_ServiceDesc.ServiceName,
 	}, path.Base(path.Dir(method)))
 }
 

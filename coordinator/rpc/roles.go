@@ -74,6 +74,7 @@ var callers = map[string][]identity.Role{
 	quoratev1.Customers_TopUpCustomer_FullMethodName:   support,
 	quoratev1.Customers_ImportCustomers_FullMethodName: support,
 	quoratev1.Periods_RenewCustomer_FullMethodName:     support,
+	quoratev1.Erasures_EraseCustomer_FullMethodName:    operators,
 	quoratev1.Customers_GetCustomer_FullMethodName:     readers,
 	quoratev1.Customers_ListCustomers_FullMethodName:   readers,
 	quoratev1.Customers_ExportUsage_FullMethodName:     readers,

@@ -75,7 +75,7 @@ func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.
 		if resp.More = len(resp.GetEvents()) == most || room < 0; resp.GetMore() {
 			break
 		}
-		if after = e.ID; req.GetDomain() == "" || ours(budget.Usage{Key: e.Key}) {
+		if after = e.ID; !q.IsErased(e) && (req.GetDomain() == "" || ours(budget.Usage{Key: e.Key})) {
 			resp.Events, room = append(resp.Events, EventMessage(e)), room-rowBytes(e.Key)
 		}
 	}

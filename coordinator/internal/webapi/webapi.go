@@ -65,6 +65,7 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 	return h, errors.Join(
 		routes.RegisterCustomersHandlerClient(ctx, h.routes, quoratev1.NewCustomersClient(leader)),
 		routes.RegisterPeriodsHandlerClient(ctx, h.routes, quoratev1.NewPeriodsClient(leader)),
+		routes.RegisterErasuresHandlerClient(ctx, h.routes, quoratev1.NewErasuresClient(leader)),
 		routes.RegisterBlocksHandlerClient(ctx, h.routes, quoratev1.NewBlocksClient(leader)),
 		h.routes.HandlePath(http.MethodGet, "/openapi.json", serveOpenAPI),
 	)

@@ -76,6 +76,7 @@ type Sender struct {
 
 	// queue has the events of the last look, and this sender's progress, which is never behind that of the books.
 	queue    budget.Queue
+	books    budget.Queue  // as of the last look
 	finished []budget.Span // since the last look
 	backlog  backlog
 	brake    brake
@@ -128,6 +129,7 @@ func (s *Sender) Run(ctx context.Context) {
 // look takes the new events of the books, and tells them what is done.
 func (s *Sender) look(ctx context.Context) {
 	books := s.Queue()
+	s.books = books
 	s.admit(books.After(s.queue.Last()))
 	if books.Gone > s.queue.Gone && s.awaitsUpTo(books.Gone) {
 		s.backlog.forget(books.Gone)
@@ -193,6 +195,10 @@ func (s *Sender) send(ctx context.Context) {
 			continue // it was on its way when the books dropped it
 		}
 		e := s.queue.After(p.id - 1)[0]
+		if s.books.IsErased(e) {
+			s.finish(e.ID)
+			continue
+		}
 		s.flying++
 		if p.failures > 0 {
 			s.repeating++

@@ -53,7 +53,9 @@ type Post struct {
 	// handed is what an agent of region has handed over when it stopped. It is booked once, by the id of the first.
 	Handed []*Booking `protobuf:"bytes,20,rep,name=handed,proto3" json:"handed,omitempty"`
 	// done are events after delivered that the webhook is done with.
-	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
+	Done []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
+	// erase is applied after close.
+	Erase         *Erase `protobuf:"bytes,40,opt,name=erase,proto3" json:"erase,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -189,6 +191,13 @@ func (x *Post) GetHanded() []*Booking {
 func (x *Post) GetDone() []*EventSpan {
 	if x != nil {
 		return x.Done
+	}
+	return nil
+}
+
+func (x *Post) GetErase() *Erase {
+	if x != nil {
+		return x.Erase
 	}
 	return nil
 }
@@ -705,7 +714,10 @@ type Books struct {
 	// handovers are the ids of the last ones that were booked.
 	Handovers []uint64 `protobuf:"fixed64,20,rep,packed,name=handovers,proto3" json:"handovers,omitempty"`
 	// done are the events after delivered that the webhook is done with. Any part can have some.
-	Done          []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
+	Done []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
+	// erased counts all erasures. erasures are the last ones, and any part can have some.
+	Erased        uint64     `protobuf:"varint,40,opt,name=erased,proto3" json:"erased,omitempty"`
+	Erasures      []*Erasure `protobuf:"bytes,41,rep,name=erasures,proto3" json:"erasures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -845,6 +857,20 @@ func (x *Books) GetDone() []*EventSpan {
 	return nil
 }
 
+func (x *Books) GetErased() uint64 {
+	if x != nil {
+		return x.Erased
+	}
+	return 0
+}
+
+func (x *Books) GetErasures() []*Erasure {
+	if x != nil {
+		return x.Erasures
+	}
+	return nil
+}
+
 // Move says that the accounts of one class of budgets have become those of another.
 type Move struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -912,6 +938,9 @@ type Line struct {
 	// These have what the last batch has changed, as it was.
 	DefaultsBefore   []*Allowance `protobuf:"bytes,8,rep,name=defaults_before,json=defaultsBefore,proto3" json:"defaults_before,omitempty"`
 	ExceptionsBefore []*Allowance `protobuf:"bytes,9,rep,name=exceptions_before,json=exceptionsBefore,proto3" json:"exceptions_before,omitempty"`
+	// These are the numbers of the last erasure before the last batch, and before the batch before it.
+	ErasureTold      uint64 `protobuf:"varint,10,opt,name=erasure_told,json=erasureTold,proto3" json:"erasure_told,omitempty"`
+	ErasureConfirmed uint64 `protobuf:"varint,11,opt,name=erasure_confirmed,json=erasureConfirmed,proto3" json:"erasure_confirmed,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -1009,11 +1038,208 @@ func (x *Line) GetExceptionsBefore() []*Allowance {
 	return nil
 }
 
+func (x *Line) GetErasureTold() uint64 {
+	if x != nil {
+		return x.ErasureTold
+	}
+	return 0
+}
+
+func (x *Line) GetErasureConfirmed() uint64 {
+	if x != nil {
+		return x.ErasureConfirmed
+	}
+	return 0
+}
+
+// Erase removes the accounts of some shards whose keys have all terms. Its texts are spelled as in keys.
+type Erase struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Terms         []*EraseTerm           `protobuf:"bytes,2,rep,name=terms,proto3" json:"terms,omitempty"`
+	Shards        uint64                 `protobuf:"fixed64,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Erase) Reset() {
+	*x = Erase{}
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Erase) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Erase) ProtoMessage() {}
+
+func (x *Erase) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Erase.ProtoReflect.Descriptor instead.
+func (*Erase) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Erase) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *Erase) GetTerms() []*EraseTerm {
+	if x != nil {
+		return x.Terms
+	}
+	return nil
+}
+
+func (x *Erase) GetShards() uint64 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
+}
+
+// EraseTerm is an entry that has one of two values.
+type EraseTerm struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	Hidden        string                 `protobuf:"bytes,3,opt,name=hidden,proto3" json:"hidden,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseTerm) Reset() {
+	*x = EraseTerm{}
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseTerm) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseTerm) ProtoMessage() {}
+
+func (x *EraseTerm) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseTerm.ProtoReflect.Descriptor instead.
+func (*EraseTerm) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *EraseTerm) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *EraseTerm) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+func (x *EraseTerm) GetHidden() string {
+	if x != nil {
+		return x.Hidden
+	}
+	return ""
+}
+
+// Erasure is what the books remember of an Erase. One without marks continues the keys of the one before it.
+type Erasure struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
+	Marks         []uint64               `protobuf:"fixed64,2,rep,packed,name=marks,proto3" json:"marks,omitempty"`
+	Keys          [][]byte               `protobuf:"bytes,3,rep,name=keys,proto3" json:"keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Erasure) Reset() {
+	*x = Erasure{}
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Erasure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Erasure) ProtoMessage() {}
+
+func (x *Erasure) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
+func (*Erasure) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *Erasure) GetAtUs() int64 {
+	if x != nil {
+		return x.AtUs
+	}
+	return 0
+}
+
+func (x *Erasure) GetMarks() []uint64 {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+func (x *Erasure) GetKeys() [][]byte {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
 var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xa0\x04\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xc8\x04\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1030,7 +1256,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x04turn\x18\f \x01(\x06R\x04turn\x12\x1a\n" +
 	"\brestored\x18\r \x01(\bR\brestored\x12*\n" +
 	"\x06handed\x18\x14 \x03(\v2\x12.ledger.v1.BookingR\x06handed\x12(\n" +
-	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"5\n" +
+	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12&\n" +
+	"\x05erase\x18( \x01(\v2\x10.ledger.v1.EraseR\x05erase\"5\n" +
 	"\tEventSpan\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"}\n" +
@@ -1068,7 +1295,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xa8\x04\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xf0\x04\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1086,10 +1313,12 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\rlost_until_us\x18\f \x01(\x03R\vlostUntilUs\x12%\n" +
 	"\x05moves\x18\r \x03(\v2\x0f.ledger.v1.MoveR\x05moves\x12\x1c\n" +
 	"\thandovers\x18\x14 \x03(\x06R\thandovers\x12(\n" +
-	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\"*\n" +
+	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12\x16\n" +
+	"\x06erased\x18( \x01(\x04R\x06erased\x12.\n" +
+	"\berasures\x18) \x03(\v2\x12.ledger.v1.ErasureR\berasures\"*\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x01(\fR\x02to\"\xdd\x02\n" +
+	"\x02to\x18\x02 \x01(\fR\x02to\"\xad\x03\n" +
 	"\x04Line\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x12\n" +
@@ -1101,7 +1330,22 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"exceptions\x18\a \x03(\v2\x14.ledger.v1.AllowanceR\n" +
 	"exceptions\x12=\n" +
 	"\x0fdefaults_before\x18\b \x03(\v2\x14.ledger.v1.AllowanceR\x0edefaultsBefore\x12A\n" +
-	"\x11exceptions_before\x18\t \x03(\v2\x14.ledger.v1.AllowanceR\x10exceptionsBeforeB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
+	"\x11exceptions_before\x18\t \x03(\v2\x14.ledger.v1.AllowanceR\x10exceptionsBefore\x12!\n" +
+	"\ferasure_told\x18\n" +
+	" \x01(\x04R\verasureTold\x12+\n" +
+	"\x11erasure_confirmed\x18\v \x01(\x04R\x10erasureConfirmed\"c\n" +
+	"\x05Erase\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12*\n" +
+	"\x05terms\x18\x02 \x03(\v2\x14.ledger.v1.EraseTermR\x05terms\x12\x16\n" +
+	"\x06shards\x18\x03 \x01(\x06R\x06shards\"K\n" +
+	"\tEraseTerm\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\x12\x16\n" +
+	"\x06hidden\x18\x03 \x01(\tR\x06hidden\"H\n" +
+	"\aErasure\x12\x13\n" +
+	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x14\n" +
+	"\x05marks\x18\x02 \x03(\x06R\x05marks\x12\x12\n" +
+	"\x04keys\x18\x03 \x03(\fR\x04keysB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
 
 var (
 	file_ledger_v1_books_proto_rawDescOnce sync.Once
@@ -1115,7 +1359,7 @@ func file_ledger_v1_books_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_books_proto_rawDescData
 }
 
-var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_ledger_v1_books_proto_goTypes = []any{
 	(*Post)(nil),           // 0: ledger.v1.Post
 	(*EventSpan)(nil),      // 1: ledger.v1.EventSpan
@@ -1128,43 +1372,49 @@ var file_ledger_v1_books_proto_goTypes = []any{
 	(*Books)(nil),          // 8: ledger.v1.Books
 	(*Move)(nil),           // 9: ledger.v1.Move
 	(*Line)(nil),           // 10: ledger.v1.Line
-	(*Absence)(nil),        // 11: ledger.v1.Absence
-	(*Amendment)(nil),      // 12: ledger.v1.Amendment
-	(*Customer)(nil),       // 13: ledger.v1.Customer
-	(*Period)(nil),         // 14: ledger.v1.Period
-	(*Event)(nil),          // 15: ledger.v1.Event
+	(*Erase)(nil),          // 11: ledger.v1.Erase
+	(*EraseTerm)(nil),      // 12: ledger.v1.EraseTerm
+	(*Erasure)(nil),        // 13: ledger.v1.Erasure
+	(*Absence)(nil),        // 14: ledger.v1.Absence
+	(*Amendment)(nil),      // 15: ledger.v1.Amendment
+	(*Customer)(nil),       // 16: ledger.v1.Customer
+	(*Period)(nil),         // 17: ledger.v1.Period
+	(*Event)(nil),          // 18: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
 	2,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
 	3,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
 	5,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	11, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
-	12, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	14, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	15, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
 	5,  // 5: ledger.v1.Post.handed:type_name -> ledger.v1.Booking
 	1,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
-	4,  // 7: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	13, // 8: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	14, // 9: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
-	6,  // 10: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	7,  // 11: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	7,  // 12: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 13: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
-	2,  // 14: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	3,  // 15: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	10, // 16: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	11, // 17: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	15, // 18: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	9,  // 19: ledger.v1.Books.moves:type_name -> ledger.v1.Move
-	1,  // 20: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
-	7,  // 21: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	7,  // 22: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	7,  // 23: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	7,  // 24: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	25, // [25:25] is the sub-list for method output_type
-	25, // [25:25] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	11, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
+	4,  // 8: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	16, // 9: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	17, // 10: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	6,  // 11: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	7,  // 12: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	7,  // 13: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	6,  // 14: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	2,  // 15: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	3,  // 16: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	10, // 17: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	14, // 18: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	18, // 19: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	9,  // 20: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	1,  // 21: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
+	13, // 22: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
+	7,  // 23: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	7,  // 24: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	7,  // 25: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	7,  // 26: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	12, // 27: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -1179,7 +1429,7 @@ func file_ledger_v1_books_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_books_proto_rawDesc), len(file_ledger_v1_books_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

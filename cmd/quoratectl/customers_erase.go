@@ -1,0 +1,133 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/internal/output"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// erasure is the answer of `customers erase`. Scripts depend on the JSON names.
+type erasure struct {
+	DryRun        bool   `json:"dry_run"`
+	Accounts      uint32 `json:"accounts"`
+	Records       uint32 `json:"records"`
+	ClosedPeriods uint32 `json:"closed_periods"`
+	Events        uint32 `json:"events"`
+	Limits        uint32 `json:"limits"`
+	Blocks        uint32 `json:"blocks"`
+	Balance       tokens `json:"balance"`
+	// Descriptors are the first 20.
+	Descriptors []string `json:"descriptors"`
+	// PendingRegions have not confirmed all erasures.
+	PendingRegions []string `json:"pending_regions"`
+	Warnings       []string `json:"warnings"`
+}
+
+func (t *tool) customersErase() *cobra.Command {
+	var f customerFlags
+	var yes bool
+	q := &quoratev1.EraseCustomerRequest{}
+	c := &cobra.Command{
+		Use:   "erase --domain DOMAIN key=value...",
+		Short: "Remove all data of a customer, and of all below them",
+		Long: "Removes all that has these keys, in any position: records, balances, use, closed periods, events, own rates,\n" +
+			"temporary limits and blocks. It shows that first, and asks. It cannot be undone, so export the last invoice\n" +
+			"before. Revoke the customer's access first, because a new request is counted anew. A region that is away\n" +
+			"follows when it is back. It needs cluster version 5. docs/erasure.md says what remains.",
+		Example: "  quoratectl customers erase --domain api org=acme",
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := f.read(t, c, args); err != nil {
+				return err
+			}
+			q.Domain = f.domain
+			q.Keys = f.keys
+			if !yes && !q.GetDryRun() {
+				if err := t.confirmErasure(c, q); err != nil {
+					return err
+				}
+			}
+			result, err := t.erase(c, q)
+			if err != nil {
+				return err
+			}
+			result.warn(c.ErrOrStderr())
+			return t.print(c, result, func(w io.Writer) error {
+				_, err := fmt.Fprint(w, result.text())
+				return err
+			})
+		},
+	}
+	c.Flags().StringVar(&f.domain, "domain", "", "domain of the customer")
+	c.Flags().StringVar(&q.Reason, "reason", "", "why, for the log of the coordinators; do not name the customer")
+	c.Flags().BoolVar(&q.DryRun, "dry-run", false, "only show what would be erased")
+	c.Flags().Uint32Var(&q.MaxAccounts, "max-accounts", 1000, "erase nothing if more accounts have these keys")
+	c.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	return c
+}
+
+func (t *tool) erase(c *cobra.Command, q *quoratev1.EraseCustomerRequest) (erasure, error) {
+	// It may be sent again, as a read may.
+	a, err := askService(c.Context(), t, reads, quoratev1.NewErasuresClient, quoratev1.ErasuresClient.EraseCustomer, q)
+	if errors.Is(err, errUnknownRequest) {
+		return erasure{}, cli.Fail(cli.No, errors.New("the leader is of a release without erasure"), upgradeHint)
+	}
+	return erasure{
+		DryRun: q.GetDryRun(), Accounts: a.GetAccounts(), Records: a.GetRecords(), ClosedPeriods: a.GetClosedPeriods(),
+		Events: a.GetEvents(), Limits: a.GetLimits(), Blocks: a.GetBlocks(), Balance: fromRequests(a.GetBalance()),
+		Descriptors: notNull(a.GetDescriptors()), PendingRegions: notNull(a.GetPendingRegions()),
+		Warnings: notNull(a.GetWarnings()),
+	}, usageFailure(err)
+}
+
+// confirmErasure shows what a request would erase, and asks. Without a terminal it refuses.
+func (t *tool) confirmErasure(c *cobra.Command, q *quoratev1.EraseCustomerRequest) error {
+	preview, err := t.erase(c, &quoratev1.EraseCustomerRequest{Domain: q.GetDomain(), Keys: q.GetKeys(), DryRun: true})
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(c.ErrOrStderr(), preview.text())
+	preview.warn(c.ErrOrStderr())
+	if !logging.Terminal(c.InOrStdin()) {
+		return cli.Fail(cli.No, errors.New("nothing is erased; an erasure cannot be undone"),
+			"If that is what you want, add --yes.")
+	}
+	fmt.Fprint(c.ErrOrStderr(), "This cannot be undone.\nErase? [y/N] ")
+	if !saysYes(c) {
+		return cli.Fail(cli.No, errors.New("nothing is erased"), "")
+	}
+	return nil
+}
+
+func (e erasure) warn(w io.Writer) {
+	for _, text := range e.Warnings {
+		fmt.Fprintln(w, "warning:", output.Line(text))
+	}
+	for _, region := range e.PendingRegions {
+		fmt.Fprintf(w, "warning: %s has an erasure to confirm; its Redis follows when it is back\n", output.Line(region))
+	}
+}
+
+func (e erasure) text() string {
+	if e.Accounts+e.Events+e.Limits+e.Blocks == 0 {
+		return "the coordinators have nothing with these keys\n"
+	}
+	var b strings.Builder
+	verb := "erased"
+	if e.DryRun {
+		verb = "would erase"
+	}
+	fmt.Fprintf(&b, "%s: accounts %d, records %d, closed periods %d, events %d, limits %d, blocks %d, balance %s\n",
+		verb, e.Accounts, e.Records, e.ClosedPeriods, e.Events, e.Limits, e.Blocks, e.Balance)
+	for _, descriptor := range e.Descriptors {
+		fmt.Fprintln(&b, " ", output.Line(descriptor))
+	}
+	return b.String()
+}

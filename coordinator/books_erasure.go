@@ -1,0 +1,45 @@
+package coordinator
+
+import (
+	"log/slog"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// What becomes of an entry of an erased customer.
+const (
+	outcomeDropped  = "dropped"
+	outcomeReopened = "reopened"
+)
+
+func newErasedCounter(reg prometheus.Registerer) *prometheus.CounterVec {
+	erased := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_erased_entries_total",
+		Help: "What regions have reported of erased customers while this node led, by outcome: dropped (it was spent " +
+			"before the region knew of the erasure) or reopened (it came within a day after that, and has opened an " +
+			"account again: erase the customer once more).",
+	}, []string{"outcome"})
+	erased.WithLabelValues(outcomeDropped)
+	erased.WithLabelValues(outcomeReopened)
+	reg.MustRegister(erased)
+	return erased
+}
+
+// noteErased counts the entries of erased customers in a posting that is about to be committed.
+func (t *term) noteErased(p *budget.Posting) {
+	var dropped, reopened int
+	t.withBooks(func(_ quota.Micros, b *budget.Books) { dropped, reopened = b.ErasedIn(p) })
+	if dropped+reopened == 0 {
+		return
+	}
+	erased := t.node.metrics.books.erased
+	erased.WithLabelValues(outcomeDropped).Add(float64(dropped))
+	erased.WithLabelValues(outcomeReopened).Add(float64(reopened))
+	if reopened > 0 {
+		t.node.log.Warn("an erased customer is counted again; revoke their keys, and erase them once more",
+			slog.String("region", p.Region), slog.Int("accounts", reopened))
+	}
+}

@@ -1,0 +1,260 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// An erasure removes a customer's accounts and events at once. The regions follow with the next two batches of each
+// line, however late these come:
+//
+//	batch 1  may have been sealed before the erasure. Its answer removes the customer's exceptions and hints.
+//	batch 2  has what was spent until that answer. It confirms that the store has applied it.
+//
+// Both lose the customer's entries, which would open the accounts again. The books need the erased keys until all lines
+// have confirmed, because stores find hints only by name.
+
+// Erase is the part of a posting that erases the keys of a selector in some shards.
+type Erase struct {
+	Selector Selector
+	Shards   Set
+}
+
+// Erasure is what the books remember of an Erase. Its lists never change.
+type Erasure struct {
+	At quota.Micros
+	// Marks has two hashes for each term of the selector: that of its value, and that of the hidden one.
+	Marks []uint64
+	// Keys had accounts. It is nil once all lines have confirmed.
+	Keys []quota.Key
+}
+
+// ErasureProgress says how far a line has come. Erasures are numbered from 1.
+type ErasureProgress struct {
+	// Told is the number of the last erasure before the line's last batch, and Confirmed before the batch before it.
+	Told, Confirmed uint64
+}
+
+// KeepErasures is how long the books remember an erasure at least, so that they notice a customer who comes back.
+const KeepErasures = 24 * 3600 * quota.Second
+
+// erasures are those that the books remember.
+type erasures struct {
+	// last is the number of the newest one, which ends kept. Those before it have the numbers before it.
+	last uint64
+	kept []Erasure
+	// byMark has the numbers of those in kept, by the marks of their first terms.
+	byMark map[uint64][]uint64
+}
+
+func restoreErasures(last uint64, kept []Erasure) erasures {
+	es := erasures{last: last - uint64(len(kept))}
+	for _, e := range kept {
+		es.add(e)
+	}
+	return es
+}
+
+func (es *erasures) add(e Erasure) {
+	if es.byMark == nil {
+		es.byMark = map[uint64][]uint64{}
+	}
+	es.last++
+	es.kept = append(es.kept, e)
+	for _, mark := range e.Marks[:2] {
+		es.byMark[mark] = append(es.byMark[mark], es.last)
+	}
+}
+
+// after returns those that are kept, and have a number above n.
+func (es *erasures) after(n uint64) []Erasure {
+	return es.kept[len(es.kept)-int(min(es.last-n, uint64(len(es.kept)))):]
+}
+
+func markOf(domain, key, value string) uint64 {
+	return digest(value, int64(digest(domain)), int64(digest(key)))
+}
+
+// covers reports whether an erasure with a number above n is about a key.
+func (es *erasures) covers(k quota.Key, n uint64) bool {
+	if len(es.after(n)) == 0 {
+		return false
+	}
+	marks := make([]uint64, 0, 8)
+	for key, value := range partsOf(k) {
+		marks = append(marks, markOf(domainOf(k), key, value))
+	}
+	for _, mark := range marks {
+		for _, number := range es.byMark[mark] {
+			if number > n && es.after(number - 1)[0].isIn(marks) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isIn reports whether each term of the erasure is among the marks of a key.
+func (e *Erasure) isIn(marks []uint64) bool {
+	for term := range slices.Chunk(e.Marks, 2) {
+		if !slices.Contains(marks, term[0]) && !slices.Contains(marks, term[1]) {
+			return false
+		}
+	}
+	return true
+}
+
+// hash adds the erasures to a hash. Without any it stays as it is.
+func (es *erasures) hash(h uint64) uint64 {
+	h = later(h, int64(es.last))
+	for _, e := range es.kept {
+		h = mix(mix(h, int64(e.At)), int64(len(e.Keys)))
+		for _, mark := range e.Marks {
+			h = mix(h, int64(mark))
+		}
+	}
+	return h
+}
+
+func (e *Erase) invalid() bool {
+	return e != nil && (len(e.Selector.Terms) == 0 ||
+		slices.ContainsFunc(e.Selector.Terms, func(t Term) bool { return t.Key == "" }))
+}
+
+func (e Erasure) invalid() bool { return len(e.Marks) == 0 || len(e.Marks)%2 != 0 }
+
+// erase applies an Erase, which may be nil.
+func (b *Books) erase(op *Erase) {
+	if op == nil {
+		return
+	}
+	s, e := op.Selector, Erasure{At: b.now}
+	for _, t := range s.Terms {
+		e.Marks = append(e.Marks, markOf(s.Domain, t.Key, t.Value), markOf(s.Domain, t.Key, t.Hidden))
+	}
+	for shard := range op.Shards.Each() {
+		keys, _ := b.Below(shard, s)
+		e.Keys = append(e.Keys, keys...)
+	}
+	for _, k := range e.Keys {
+		b.remove(k)
+		if b.own[k] {
+			b.open(k)
+		}
+	}
+	b.erasures.add(e)
+	b.publish()
+	b.eraseEvents(s)
+}
+
+// awaitsErasure reports whether a line has an erasure to confirm. One that was never booked has nothing to erase.
+func (b *Books) awaitsErasure(p *page) bool { return p.at > 0 && p.erasure.Confirmed < b.erasures.last }
+
+// isErasing reports whether a line has yet to confirm the erasure of a key.
+func (b *Books) isErasing(p *page, k quota.Key) bool {
+	return b.awaitsErasure(p) && b.erasures.covers(k, p.erasure.Confirmed)
+}
+
+// withoutErased returns a booking without what would bring erased keys back.
+func (b *Books) withoutErased(p *page, bk Booking) *Booking {
+	if !b.awaitsErasure(p) {
+		return &bk
+	}
+	erased := func(e Entry) bool { return b.isErasing(p, e.Key) }
+	bk.Entries = slices.DeleteFunc(slices.Clone(bk.Entries), erased)
+	bk.Denied = slices.DeleteFunc(slices.Clone(bk.Denied), erased)
+	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w Allowance) bool {
+		return b.IsErased(quota.Key(w.Name))
+	})
+	return &bk
+}
+
+// confirmErasures is called for a batch that is booked, after the line's table has turned. first says that the line
+// had none before.
+func (b *Books) confirmErasures(p *page, first bool) {
+	if first {
+		p.erasure.Told = b.erasures.last
+	}
+	if p.erasure.Confirmed < b.erasures.last {
+		for name := range p.exceptions.now {
+			if b.IsErased(quota.Key(name)) {
+				p.exceptions.set(name, None)
+			}
+		}
+	}
+	p.erasure = ErasureProgress{Told: b.erasures.last, Confirmed: p.erasure.Told}
+}
+
+// IsErased reports whether the books remember the erasure of a key, and it has no new account.
+func (b *Books) IsErased(k quota.Key) bool { return b.erasures.covers(k, 0) && b.account(k) == nil }
+
+// erasedHints returns the erased keys whose hints the answer to a line's last batch must replace.
+func (b *Books) erasedHints(r *region, shard int) (keys []quota.Key) {
+	progress := r.pages[shard].erasure
+	unconfirmed := b.erasures.after(progress.Confirmed)
+	for _, e := range unconfirmed[:len(unconfirmed)-len(b.erasures.after(progress.Told))] {
+		for _, k := range e.Keys {
+			if ShardOf(k) == shard {
+				keys = append(keys, k)
+			}
+		}
+	}
+	return keys
+}
+
+// tidyErasures drops the keys of the erasures that all lines have confirmed, and the old ones among these.
+func (b *Books) tidyErasures() {
+	es := &b.erasures
+	if len(es.kept) == 0 {
+		return
+	}
+	confirmed := es.last
+	for _, r := range b.regions {
+		for i := range r.pages {
+			if p := &r.pages[i]; b.awaitsErasure(p) {
+				confirmed = min(confirmed, p.erasure.Confirmed)
+			}
+		}
+	}
+	old := 0
+	for i := range len(es.kept) - len(es.after(confirmed)) {
+		es.kept[i].Keys = nil
+		if b.now-es.kept[i].At >= KeepErasures {
+			old++
+		}
+	}
+	if old > 0 {
+		*es = restoreErasures(es.last, es.kept[old:])
+	}
+}
+
+// Erasing returns the regions that have not confirmed all erasures.
+func (b *Books) Erasing() (regions []string) {
+	for _, r := range b.regions {
+		if slices.ContainsFunc(r.pages[:], func(p page) bool { return b.awaitsErasure(&p) }) {
+			regions = append(regions, r.name)
+		}
+	}
+	return regions
+}
+
+// ErasedIn counts the entries of a posting that are about erased customers: those that it would drop, and those that
+// would open an account again.
+func (b *Books) ErasedIn(post *Posting) (dropped, reopened int) {
+	r := b.region(post.Region)
+	if r == nil || len(b.erasures.kept) == 0 {
+		return 0, 0
+	}
+	for _, bk := range slices.Concat(post.Bookings, post.Handed) {
+		for _, e := range bk.Entries {
+			k, _ := SplitLate(e.Key)
+			if b.isErasing(&r.pages[bk.Shard], k) {
+				dropped++
+			} else if b.IsErased(k) {
+				reopened++
+			}
+		}
+	}
+	return dropped, reopened
+}

@@ -1,0 +1,64 @@
+package budget
+
+import (
+	"slices"
+)
+
+// An erased event keeps its id, because cursors and the webhook count on it. Readers share the list of events, and a
+// copy of a million would take too long for an entry of the log. So the queue only notes the ids, and a snapshot has
+// nothing else of these events.
+
+// eraseEvents erases those of a selector.
+func (b *Books) eraseEvents(s Selector) {
+	q := &b.queue
+	found := q.Below(s)
+	if len(found) == 0 {
+		return
+	}
+	kept, _ := slices.BinarySearch(q.erased, q.Gone+1)
+	erased := slices.Clone(q.erased[kept:])
+	for _, e := range found {
+		b.sum += Event{ID: e.ID}.digest() - e.digest()
+		erased = append(erased, e.ID)
+	}
+	slices.Sort(erased)
+	q.erased = erased
+}
+
+// Below returns the events of a selector that are not erased.
+func (q Queue) Below(s Selector) (found []*Event) {
+	for i := range q.Events {
+		if e := &q.Events[i]; s.Includes(e.Key) && !q.IsErased(*e) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
+// IsErased reports whether readers must skip an event.
+func (q Queue) IsErased(e Event) bool {
+	_, noted := slices.BinarySearch(q.erased, e.ID)
+	return noted || e.Key == ""
+}
+
+// stored returns an event as a snapshot has it.
+func (q Queue) stored(e Event) Event {
+	if q.IsErased(e) {
+		return Event{ID: e.ID}
+	}
+	return e
+}
+
+// withoutErased returns the queue as a snapshot has it.
+func (q Queue) withoutErased() Queue {
+	if len(q.erased) == 0 {
+		return q
+	}
+	events := slices.Clone(q.Events)
+	for i, e := range events {
+		events[i] = q.stored(e)
+	}
+	q.Events = events
+	q.erased = nil
+	return q
+}

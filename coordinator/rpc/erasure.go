@@ -1,0 +1,109 @@
+package rpc
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/billing"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+type erasuresService struct {
+	quoratev1.UnimplementedErasuresServer
+	*Server
+}
+
+// EraseCustomer implements quoratev1.ErasuresServer. It takes several entries of the log. If it fails halfway, the same
+// request does the rest.
+func (s erasuresService) EraseCustomer(
+	ctx context.Context, req *quoratev1.EraseCustomerRequest,
+) (*quoratev1.EraseCustomerResponse, error) {
+	e, err := billing.NewErasure(req)
+	if err != nil {
+		return nil, s.toStatus(err)
+	}
+	err = s.find(ctx, e)
+	if err == nil && !req.GetDryRun() {
+		err = s.erase(ctx, e)
+	}
+	resp := e.Answer()
+	err = s.toStatus(err)
+	if !req.GetDryRun() {
+		s.logChange(ctx, e.Logged(), fmt.Sprintf("%d accounts erased", resp.GetAccounts()), err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	err = s.node.Read(ctx, func(v View) { resp.PendingRegions = v.Ledger.Books().Erasing() })
+	return resp, s.toStatus(err)
+}
+
+// find fills an erasure, with what the regions have spent until now.
+func (s erasuresService) find(ctx context.Context, e *billing.Erasure) error {
+	var tooOld error
+	if err := s.node.Read(ctx, func(v View) { tooOld = v.Ledger.Allows(quota.InvoiceVersion) }); err != nil {
+		return err
+	}
+	if tooOld != nil {
+		return tooOld
+	}
+	if err := s.flush(ctx, budget.All); err != nil {
+		return err
+	}
+	leader := billingLeader{s.Server}
+	for shard := range budget.Shards {
+		if err := leader.Peek(func(v billing.View) { e.FindAccounts(v.Ledger.Books(), shard) }); err != nil {
+			return err
+		}
+	}
+	var config ledger.Config
+	var blocks ledger.Blocks
+	var events budget.Queue
+	err := s.node.Read(ctx, func(v View) {
+		config = *v.Ledger.Current()
+		blocks = v.Ledger.Blocks()
+		events = v.Ledger.Books().Queue()
+	})
+	if err != nil {
+		return err
+	}
+	return e.FindRest(config, blocks, events)
+}
+
+// erase removes limits first, because a key with a limit always has an account. Blocks go last, so that a blocked
+// customer stays blocked if it fails.
+func (s erasuresService) erase(ctx context.Context, e *billing.Erasure) error {
+	if err := s.removeLimits(ctx, e.Limits); err != nil {
+		return err
+	}
+	for _, post := range e.Postings() {
+		forget := func(v View, _ ledger.Result) { v.Activity.Forget(e.Selector.Includes) }
+		if err := s.node.Edit(ctx, ledger.Post{Posting: post}, forget); err != nil {
+			return err
+		}
+	}
+	if len(e.Blocks) > 0 {
+		err := s.node.Edit(ctx, ledger.SetBlocks{Remove: e.Blocks, Now: UnixTime()}, func(View, ledger.Result) {})
+		s.feed.announce() // also after an error: the outcome may be unknown
+		if err != nil {
+			return err
+		}
+	}
+	_ = s.flush(ctx, budget.All) // the answer names the regions that this has not reached
+	return nil
+}
+
+func (s erasuresService) removeLimits(ctx context.Context, limits []ledger.KeyLimit) error {
+	if len(limits) == 0 {
+		return nil
+	}
+	done, err := s.node.Turn(ctx)
+	defer done()
+	if err != nil {
+		return err
+	}
+	return s.node.Edit(ctx, ledger.SetLimits{Remove: limits}, func(View, ledger.Result) {})
+}
