@@ -20,7 +20,9 @@ func expectAllowance(it *item) coldstart.Prospect {
 
 // budgetStatus is status for a budget.
 func budgetStatus(it *item) Status {
-	it.question = it.account.withTerms(it.question)
+	if it.account.Terms != (budget.Terms{}) || it.limit != it.account.limit {
+		it.question = it.account.withTerms(it.question)
+	}
 	ac := it.account
 	left := it.leftOfLimit()
 	if s, ok := neverFits(it); ok {
@@ -60,9 +62,6 @@ func budgetStatus(it *item) Status {
 // withTerms returns a question with the limit and the window of the customer's record, for the answer. A prepaid budget has its balance as the limit.
 func (ac *account) withTerms(asked *question) *question {
 	t := &ac.Terms
-	if *t == (budget.Terms{}) && asked.limit == ac.limit {
-		return asked
-	}
 	q := *asked
 	l := ac.limit
 	if t.Own || t.Balance > 0 && l.Prepaid() {
