@@ -289,7 +289,8 @@ func TestLoweredLimitIsRecalled(t *testing.T) {
 // one the agents are in is not known to a coordinator.
 func TestOverridesAreExplained(t *testing.T) {
 	c := newCluster(t, 1)
-	c.rules("domain: api\ndescriptors:\n  - {key: user, rate_limit: {unit: day, requests_per_unit: 100}}\n  - {key: fixed, allow_override: false, rate_limit: {unit: day, requests_per_unit: 100}}\n")
+	c.rules("domain: api\ndescriptors:\n  - {key: user, rate_limit: {unit: hour, requests_per_unit: 100}}\n" +
+		"  - {key: fixed, allow_override: false, rate_limit: {unit: day, requests_per_unit: 100}}\n")
 	client, ctx := admin(t, c.members[0]), context.Background()
 	for _, tt := range []struct{ entry, rule, key, why string }{
 		{"user", "api/user", "api|user=ada##override+60+7", "takes the place of the rule's: 7 per minute"},
