@@ -181,9 +181,11 @@ func (s shop) searchAndMarkup() {
 		s.t.Error("a value has become a part of the page")
 	}
 	s.Do(chromedp.SendKeys("#find", "client=bob"+kb.Enter))
-	s.says("problem", "No budget")
+	s.says("problem", `No rule has the key "client"`)
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
-	s.follow(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter))
+	s.Do(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter), chromedp.WaitVisible("#problem"))
+	s.says("problem", "Nobody has customer=bob", "A new customer would get this: 1,000 a day")
+	s.spend("us", "customer=bob")
 	s.says("says", "1,000 a day, as the rules say.")
 	s.says("edits-say", "This customer has no record")
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -146,6 +147,19 @@ func askService[S, Q, A any](
 		}
 	}
 	return none, failure
+}
+
+// askEach asks one question for each item, all at once, because each can wait for a region that is away.
+// The answers are in the order of the items.
+func askEach[I, A any](items []I, question func(I) (A, error)) ([]A, error) {
+	answers := make([]A, len(items))
+	failures := make([]error, len(items))
+	var asking sync.WaitGroup
+	for i, item := range items {
+		asking.Go(func() { answers[i], failures[i] = question(item) })
+	}
+	asking.Wait()
+	return answers, cmp.Or(failures...)
 }
 
 // statuses asks all known coordinators what they know themselves. Those that do not answer are nil.

@@ -91,13 +91,50 @@ func (s *Server) getCustomer(ctx context.Context, c customer) (*quoratev1.GetCus
 func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	c := customerIn(r.URL.Query())
 	has, err := s.getCustomer(r.Context(), c)
-	if err != nil {
+	if err == nil && isOnlyRate(has.GetCustomer()) {
+		err = refusal{"no budget counts this customer"}
+	}
+	// An organisation can have several budgets, or only what is below it.
+	mayBeOrganisation := isRefusal(err) && c.budget == "" && len(c.keys) > 0
+	if err != nil && !mayBeOrganisation {
 		answer(w, troubleOf(err))
 		return
 	}
-	out := sayAccount(has)
-	if out.Blocks, err = s.blocks(r.Context(), c.domain, c.entries()); err != nil {
-		out.BlocksProblem = sayBlocksProblem(err)
+	belongs := s.organisationOf(r.Context(), c)
+	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
+	seen := belongs.seen || len(blocks) > 0
+	if err != nil && !seen {
+		answer(w, troubleOf(err))
+		return
+	}
+	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
+	if err == nil {
+		out = sayAccount(has)
+		shown := customerOf(c.domain, usageOf(has.GetCustomer())).query()
+		isShown := func(one row) bool { return one.Customer == shown }
+		belongs.Budgets = slices.DeleteFunc(belongs.Budgets, isShown)
+		belongs.Meters = slices.DeleteFunc(belongs.Meters, isShown)
+	}
+	out.Organisation = belongs
+	out.Blocks = blocks
+	if blocksErr != nil {
+		out.BlocksProblem = sayBlocksProblem(blocksErr)
+	}
+	if !seen && !hasTraces(has) && belongs.complete && blocksErr == nil {
+		out.Nobody = "Nobody has " + out.Text + ": there is no record, use or block with it. Check the spelling. " +
+			"A new customer would get this: " + out.Says
 	}
 	answer(w, out)
+}
+
+// isOnlyRate reports whether a customer has an own rate, and neither a budget nor the record of one.
+func isOnlyRate(c *quoratev1.Customer) bool {
+	return c.GetRate() != "" && c.GetPer() == "" && c.GetVersion() == 0
+}
+
+// hasTraces reports whether a customer has a record, or has used their budget. GetCustomer also answers for others.
+func hasTraces(has *quoratev1.GetCustomerResponse) bool {
+	c := has.GetCustomer()
+	hasUse := c.GetUsed() > 0 || c.GetPeriod().GetCharged() > 0 || len(has.GetClosedPeriods()) > 0
+	return c.GetVersion() > 0 || hasUse
 }

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"errors"
 	"math"
 	"net/http"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -34,12 +34,31 @@ type listed struct {
 	Text     string `json:"text"`
 	Where    string `json:"where"`
 	Terms    string `json:"terms"`
-	Left     string `json:"left"`
+	Left     string `json:"left"` // empty for a meter, and for several accounts
 }
 
 func listedOf(domain string, b *quoratev1.BudgetUsage) listed {
 	c := customerOf(domain, b)
-	return listed{c.query(), c.String(), where(c), sayTerms(b), number(left(b))}
+	out := listed{Customer: c.query(), Text: c.String(), Where: where(c), Terms: sayTerms(b)}
+	if !b.GetMeter() {
+		out.Left = number(left(b))
+	}
+	return out
+}
+
+// listedRecord is listedOf with the customer's own rate.
+func listedRecord(domain string, c *quoratev1.Customer) listed {
+	out := listedOf(domain, usageOf(c))
+	switch {
+	case isOnlyRate(c):
+		out.Terms = "own rate " + c.GetRate()
+		out.Left = ""
+	case c.GetPer() == "":
+		out.Terms = "no rule counts it"
+	case c.GetRate() != "":
+		out.Terms += ", own rate " + c.GetRate()
+	}
+	return out
 }
 
 // usageOf returns the terms of a customer as Explain has them.
@@ -47,6 +66,7 @@ func usageOf(c *quoratev1.Customer) *quoratev1.BudgetUsage {
 	micro := func(x float64) int64 { return int64(math.Round(x * float64(quota.Token))) }
 	return &quoratev1.BudgetUsage{
 		Keys: c.GetKeys(), Name: c.GetBudget(), Period: c.GetPer(), Prepaid: c.GetPer() == "prepaid",
+		Meter:            c.GetMeter(),
 		OwnLimit:         c.OwnLimit != nil && float64(c.GetOwnLimit()) == c.GetLimit(),
 		LimitMicrotokens: micro(c.GetLimit()), UsedMicrotokens: micro(c.GetUsed()), LeftMicrotokens: micro(c.GetLeft()), BalanceMicrotokens: micro(c.GetBalance()),
 	}
@@ -82,14 +102,50 @@ func (s *Server) search(ctx context.Context, domain, text, page string, out *fou
 	case text == "":
 		out.Domain = domains[0]
 		return s.listRecords(ctx, page, out)
-	case !strings.Contains(text, "="):
-		return refusal{"write the key as in the rules, with its value: customer=" + text}
 	}
+	// A value can have an equals sign, as a token in base64 does.
+	if !strings.Contains(text, "=") || !isKeyIn(set, domains, entries[0].GetKey()) {
+		return s.searchValue(ctx, set, domains, text, out)
+	}
+	return s.searchKeys(ctx, domains, entries, out)
+}
+
+// isKeyIn reports whether a rule of these domains has a key.
+func isKeyIn(set *rules.Set, domains []string, key string) bool {
+	return slices.ContainsFunc(set.Rules(), func(rule *rules.Rule) bool {
+		hasKey := slices.ContainsFunc(rule.Path(), func(e rules.Entry) bool { return e.Key == key })
+		return hasKey && slices.Contains(domains, rule.Domain)
+	})
+}
+
+// searchValue lists those who have a value under any key.
+func (s *Server) searchValue(ctx context.Context, set *rules.Set, domains []string, value string, out *found) error {
+	holders, err := s.holdersOf(ctx, set, domains, value)
+	if err != nil {
+		return err
+	}
+	key, _, hasKey := strings.Cut(value, "=")
+	switch {
+	case len(holders) == 0 && hasKey:
+		return refusal{"no rule has the key " + strconv.Quote(key) + ". Search for the value alone"}
+	case len(holders) == 0:
+		return refusal{nobodyHas(value)}
+	}
+	for _, h := range holders {
+		out.Accounts = append(out.Accounts, h.listed())
+	}
+	out.Says = "All who have this value."
+	return nil
+}
+
+// searchKeys lists the budgets that count a descriptor. Where there is none, it looks for accounts below it.
+func (s *Server) searchKeys(ctx context.Context, domains []string, entries []*quoratev1.Entry, out *found) error {
 	var refused error
 	for _, d := range domains {
 		budgets, err := s.budgetsOf(ctx, d, entries)
-		if errors.As(err, new(refusal)) {
+		if isRefusal(err) {
 			refused = err
+			budgets = s.organisationAt(ctx, d, entries)
 		} else if err != nil {
 			return err
 		}
@@ -116,19 +172,41 @@ func (s *Server) budgetsOf(ctx context.Context, domain string, entries []*quorat
 		return all, err
 	}
 	// The keys of a counter match no rule by themselves. This also says why there is no budget.
-	c, seen := customer{domain: domain, keys: map[string]string{}}, map[string]int{}
+	has, err := s.getCustomer(ctx, customerWith(domain, entries))
+	if err != nil {
+		return nil, err
+	}
+	return []listed{listedRecord(domain, has.GetCustomer())}, nil
+}
+
+// organisationAt returns the customer with these entries, if there are accounts below them.
+func (s *Server) organisationAt(ctx context.Context, domain string, entries []*quoratev1.Entry) []listed {
+	accounts, _, err := s.below(ctx, domain, entries)
+	if err != nil || len(accounts) == 0 {
+		return nil // the caller says why no budget counts the entries
+	}
+	h := holder{customerWith(domain, entries), accounts}
+	for key := range h.keys {
+		if have, ok := accounts[0].GetKeys()[key]; ok {
+			h.keys[key] = have // a hidden value becomes its digest
+		}
+	}
+	return []listed{h.listed()}
+}
+
+// customerWith is the reverse of customer.entries.
+func customerWith(domain string, entries []*quoratev1.Entry) customer {
+	c := customer{domain: domain, keys: map[string]string{}}
+	seen := map[string]int{}
 	for _, e := range entries {
 		key := e.GetKey()
-		if seen[key]++; seen[key] > 1 {
+		seen[key]++
+		if seen[key] > 1 {
 			key += "#" + strconv.Itoa(seen[key])
 		}
 		c.keys[key] = e.GetValue()
 	}
-	has, err := s.getCustomer(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	return []listed{listedOf(domain, usageOf(has.GetCustomer()))}, nil
+	return c
 }
 
 // listRecords lists a page of the records of out.Domain. from is the Next of the page before it.
@@ -141,11 +219,7 @@ func (s *Server) listRecords(ctx context.Context, from string, out *found) error
 			return err
 		}
 		for _, c := range page.GetCustomers() {
-			one := listedOf(out.Domain, usageOf(c))
-			if c.GetPer() == "" {
-				one.Terms = "no rule counts it"
-			}
-			out.Accounts = append(out.Accounts, one)
+			out.Accounts = append(out.Accounts, listedRecord(out.Domain, c))
 		}
 		q.Page = page.GetNextPage()
 	}

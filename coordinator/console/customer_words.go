@@ -18,7 +18,13 @@ const keptEdits = 10
 type account struct {
 	Text  string `json:"text"`
 	Where string `json:"where"`
-	Says  string `json:"says"`
+	// Nobody is set if the coordinators know nothing of the customer. The page then shows it in place of all else.
+	Nobody string `json:"nobody,omitempty"`
+	// Kind is "budget" or "meter". It is empty if the keys name no single one.
+	// Then only Organisation and Blocks are known.
+	Kind         string       `json:"kind"`
+	Organisation organisation `json:"organisation"`
+	Says         string       `json:"says"`
 	// Used is the part of the limit that is used, null without a limit.
 	Used    *float64 `json:"used"`
 	Spent   bool     `json:"spent"` // nothing is left
@@ -80,8 +86,13 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 	b := usageOf(c)
 	who := customerOf(c.GetDomain(), b)
 	out := account{
-		Text: who.String(), Where: where(who), Says: sayPlan(c), Spent: left(b) == 0, Figures: figures(c),
+		Text: who.String(), Where: where(who), Says: sayPlan(c), Figures: figures(c),
 		AsOf: has.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
+	}
+	out.Kind = "meter"
+	if !c.GetMeter() {
+		out.Kind = "budget"
+		out.Spent = left(b) == 0
 	}
 	if c.GetLimit() > 0 {
 		out.Used = new(round(usedOf(b)))
@@ -111,6 +122,8 @@ func sayPlan(c *quoratev1.Customer) string {
 		return "No rule counts this customer."
 	case b.GetPrepaid():
 		return "Prepaid: requests are paid from the balance, which never renews by itself."
+	case b.GetMeter():
+		says = "A meter: it counts the use of each " + periodName(c.GetPer()) + ", and never denies."
 	case b.GetOwnLimit():
 		says = every(c.GetLimit(), c.GetPer()) + ", the customer's own limit."
 	}
@@ -138,6 +151,9 @@ func figures(c *quoratev1.Customer) []figure {
 	all := []figure{{"Used", number(spent(b)), "of " + number(c.GetLimit())}, has, rest}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
+	}
+	if b.GetMeter() {
+		all = []figure{{"Used", number(spent(b)), "in this period"}}
 	}
 	if end := c.GetPeriod().GetEnd(); end != nil {
 		all = append(all, figure{"Renews", end.AsTime().Format("2 Jan"), end.AsTime().Format("2006, at 15:04 UTC")})
@@ -227,7 +243,7 @@ func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
 	slices.Reverse(all)
 	switch {
 	case len(all) == 0:
-		says = "This customer has no record, so the rules alone count."
+		says = "This customer has no record for this budget, so its rule counts."
 	case len(all) >= keptEdits:
 		says = "A record keeps its last ten changes."
 	}

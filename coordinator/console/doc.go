@@ -1,5 +1,6 @@
 // Package console serves web pages for people: how the limits are divided among the regions, what is
 // admitted and denied, and why; and for each customer of a budget, what they have and have used.
+// An organisation is a customer with further keys below it. Their page also lists its rates, keys and meters.
 //
 //	browser ── every second ──► Server ──► Cluster ── gRPC ──► the leader
 //

@@ -162,7 +162,10 @@ func TestIsThisDenied(t *testing.T) {
 		{"the limit is 0", because("zero_limit"), chart(key(0, 4, 0)), "Yes: the limit is 0."},
 		{"the part of a region", because("lease_empty"), chart(key(0.5, 4, 1)), "Yes, in eu, which had used its part. The other regions had some left, and eu asks for it. It may make 1 request a minute in all regions together." + passed},
 		{"not any more", because(""), chart(key(0.5, 4, 1)), "No, not any more. It may make 1 request a minute in all regions together, and it asks for 9 in the last minute: 8 in eu, 1 in us." + passed},
-		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 50)), "Yes: its limit was raised, and some of the additional requests are not there yet. They come by 26 Dec 2026, 16:00 UTC, when one window has passed. `quoratectl limits reset` gives them now." + passed},
+		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 50)),
+			"Yes: its limit was raised, and some of the additional requests are not there yet. " +
+				"They come by 26 Dec 2026, 16:00 UTC, when one window has passed. " +
+				"`quoratectl limits reset` gives them now." + passed},
 		{"shadow mode", because("global_exhausted"), chart(shadow), "No: this rule only counts (shadow_mode). In the last minute it would have denied 4."},
 		{"no limit", &quoratev1.ExplainedLimit{Unlimited: true}, &quoratev1.ActivityResponse{}, "No: the rule says unlimited."},
 	} {

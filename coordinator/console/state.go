@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"encoding/base64"
-	"fmt"
 	"math"
 	"net/http"
 	"slices"
@@ -53,6 +52,8 @@ type key struct {
 	// Customer is the query of the customer's page, and Terms their limit and balance in words. Only budgets have them.
 	Customer string `json:"customer,omitempty"`
 	Terms    string `json:"terms,omitempty"`
+	// Meter says that the key has no limit, so that Used means nothing.
+	Meter bool `json:"meter,omitempty"`
 }
 
 // limit is the key that the chart shows.
@@ -183,16 +184,13 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 func keyFrom(k *quoratev1.KeyActivity) key {
 	out := key{
 		ID: base64.RawURLEncoding.EncodeToString(k.GetKey()), Text: k.GetDescriptor_(), Rule: k.GetName(), Amount: k.GetRequestsPerUnit(),
-		Every: k.GetUnit(), Used: round(k.GetUsed()), Asked: round(k.GetAskedPerS()), Denied: math.Round(k.GetDenied()), Shadow: k.GetShadow(),
-		Algorithm: k.GetAlgorithm(),
+		Used: round(k.GetUsed()), Asked: round(k.GetAskedPerS()), Denied: math.Round(k.GetDenied()), Shadow: k.GetShadow(),
+		Algorithm: k.GetAlgorithm(), Every: periodOf(k.GetUnit(), k.GetMultiplier()),
 	}
 	if out.Rule == "" {
 		out.Rule = k.GetRule()
 	}
 	out.Label = labelOf(k)
-	if m := k.GetMultiplier(); m > 1 {
-		out.Every = fmt.Sprintf("%d %ss", m, k.GetUnit())
-	}
 	out.takeTerms(k.GetDomain(), k.GetBudget())
 	return out
 }
@@ -209,6 +207,7 @@ func labelOf(k *quoratev1.KeyActivity) string {
 func (k *key) takeTerms(domain string, b *quoratev1.BudgetUsage) {
 	if b != nil {
 		k.Customer, k.Terms = customerOf(domain, b).query(), sayTerms(b)
+		k.Meter = b.GetMeter()
 	}
 }
 

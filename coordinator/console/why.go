@@ -52,7 +52,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if len(x.GetLimits()) == 0 && len(id) == 0 && !strings.Contains(r.FormValue("find"), "=") {
-		answer(w, reason{Text: r.FormValue("find"), Says: []string{"Which key is it?", "Write it as in the rules, with its value: api_key=acme."}})
+		s.whose(w, r, strings.TrimSpace(r.FormValue("find")))
 		return
 	}
 	if len(x.GetLimits()) == 0 {
@@ -63,7 +63,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	}
 	l := x.GetLimits()[0]
 	for _, one := range x.GetLimits() { // the one that denies
-		if denials(one) > denials(l) || denials(l) == 0 && one.GetBudget() != nil && left(one.GetBudget()) == 0 {
+		if denials(one) > denials(l) || denials(l) == 0 && isSpent(one.GetBudget()) {
 			l = one
 		}
 	}
@@ -76,6 +76,32 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	out := explain(l, a, time.Now().Unix())
 	out.Text = cmp.Or(out.Text, r.FormValue("find")) // without a limit there is no key
 	out.Says = s.withBlocks(r.Context(), l, out.Says)
+	answer(w, out)
+}
+
+// whose answers for a value without its key. It says who has it, and leads to their page.
+func (s *Server) whose(w http.ResponseWriter, r *http.Request, value string) {
+	set, err := s.rules(r.Context())
+	var holders []holder
+	if err == nil && value != "" {
+		holders, err = s.holdersOf(r.Context(), set, set.Domains(), value)
+	}
+	out := reason{Text: value}
+	switch {
+	case err != nil:
+		out.Says = []string{"Which key is it?", "Write it as in the rules, like key=" + value + "."}
+	case len(holders) == 0:
+		out.Says = []string{"It is not known here.", nobodyHas(value)}
+	case len(holders) == 1:
+		h := holders[0]
+		out.Says = []string{"This is " + h.String() + " in " + h.domain + ".", "Their page has all their limits."}
+		out.Customer = h.listed().Customer
+	default:
+		out.Says = []string{"Which key is it?"}
+		for _, h := range holders {
+			out.Says = append(out.Says, h.domain+" "+h.String())
+		}
+	}
 	answer(w, out)
 }
 

@@ -13,6 +13,9 @@ import (
 // count the key's requests.
 func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	b := l.GetBudget()
+	if b.GetMeter() {
+		return []string{"No: a meter only counts.", sayUse(b, "") + " in this period."}
+	}
 	used := sayUse(b, " ("+percent(usedOf(b))+")")
 	if end := b.GetWindowEndUs(); end > 0 && balance(b) > 0 {
 		used += ". The period ends " + clock(end/int64(quota.Second))
@@ -44,6 +47,9 @@ func sayUse(b *quoratev1.BudgetUsage, part string) string {
 	if b.GetPrepaid() {
 		return "The balance is " + number(balance(b))
 	}
+	if b.GetMeter() {
+		return number(spent(b)) + " are counted"
+	}
 	used := fmt.Sprintf("%s of %s are used%s", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), part)
 	if balance(b) > 0 && left(b) > 0 {
 		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, number(left(b)), number(balance(b)))
@@ -55,6 +61,9 @@ func sayUse(b *quoratev1.BudgetUsage, part string) string {
 func sayTerms(b *quoratev1.BudgetUsage) string {
 	if b.GetPrepaid() {
 		return "prepaid, " + number(balance(b)) + " balance"
+	}
+	if b.GetMeter() {
+		return "counts by the " + periodName(b.GetPeriod())
 	}
 	says := every(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
 	if b.GetOwnLimit() {
@@ -76,6 +85,25 @@ func every(amount float64, period string) string {
 	}
 	return number(amount) + " a " + period
 }
+
+// periodName returns "month" for "month", and "period of 2 weeks" for "2 weeks".
+func periodName(period string) string {
+	if strings.Contains(period, " ") {
+		return "period of " + period
+	}
+	return period
+}
+
+// periodOf returns a period like "second" or "10 minutes".
+func periodOf(unit string, multiplier uint32) string {
+	if multiplier > 1 {
+		return fmt.Sprintf("%d %ss", multiplier, unit)
+	}
+	return unit
+}
+
+// isSpent reports whether nothing is left of a budget. It is false for a meter, and for a rate (nil).
+func isSpent(b *quoratev1.BudgetUsage) bool { return b != nil && !b.GetMeter() && left(b) == 0 }
 
 func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetBalanceMicrotokens())) }
 
@@ -115,6 +143,9 @@ func left(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetLeft
 
 // usedOf returns the part of a budget that is used.
 func usedOf(b *quoratev1.BudgetUsage) float64 {
+	if b.GetMeter() {
+		return 0
+	}
 	return tokens(b.GetUsedMicrotokens()) / max(tokens(b.GetLimitMicrotokens()), 1)
 }
 

@@ -8,7 +8,8 @@ import (
 )
 
 func TestWhyOfABudget(t *testing.T) {
-	const rest = "7,400 of 10,000 are used (74 %), and 2,600 are left until 1 Jan 2027, 00:00 UTC. Each region may spend this much without asking: eu 333, us 500."
+	const rest = "7,400 of 10,000 are used (74 %), and 2,600 are left until 1 Jan 2027, 00:00 UTC. " +
+		"Each region may spend this much without asking: eu 333, us 500."
 	for name, c := range map[string]struct {
 		overdrawn bool
 		reason    string
@@ -21,7 +22,8 @@ func TestWhyOfABudget(t *testing.T) {
 			reason: "coordinator_unreachable",
 			want:   "Perhaps in eu, which denies what is more than it may spend without asking. " + rest + " eu is away. What it spends meanwhile is counted when it is back.",
 		},
-		"overdrawn": {overdrawn: true, want: "Yes: its whole limit is used. 12,000 of 10,000 are used (120 %), and 0 are left until 1 Jan 2027, 00:00 UTC."},
+		"overdrawn": {overdrawn: true, want: "Yes: its whole limit is used. 12,000 of 10,000 are used (120 %), " +
+			"and 0 are left until 1 Jan 2027, 00:00 UTC."},
 	} {
 		l := &quoratev1.ExplainedLimit{
 			Budget: &quoratev1.BudgetUsage{LimitMicrotokens: 10_000e6, UsedMicrotokens: 7400e6, LeftMicrotokens: 2600e6, WindowEndUs: 1_798_761_600e6},

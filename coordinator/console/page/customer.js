@@ -1,4 +1,5 @@
-import { $, failed, fill, get, html, linkTo, say, showError } from './dom.js'
+import { $, failed, get, html, lines, linkTo, say, showError } from './dom.js'
+import { bar, drawOrganisation, labelled } from './organisation.js'
 import { pager } from './pager.js'
 import { time } from './words.js'
 
@@ -18,16 +19,6 @@ function warn(text, news = {}) {
   say($('problem'), text)
 }
 
-// lines shows a list. Only items that have changed are made anew, so that text can be selected.
-const lines = (id, items, create) => fill($(id), items.map((item, i) => ({ item, key: i + JSON.stringify(item) })), x => x.key, x => create(x.item))
-
-function bar(part, kind = '') {
-  const element = html('i', { class: 'used ' + kind })
-  element.style.setProperty('--used', part * 100 + '%')
-  return element
-}
-
-const labelled = (name, value) => html('div', { class: 'n' }, html('small', {}, name), ' ', value)
 const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))),
   ...(c.message ? [html('q', {}, c.message)] : []), html('p', {}, `${c.when}. ${c.by}`))
 
@@ -39,6 +30,9 @@ function standing(a) {
 
 function draw(a) {
   document.title = `${a.text} · quorate`
+  warn(a.nobody ?? '')
+  $('account').hidden = !!a.nobody
+  $('account').dataset.kind = a.kind
   say($('where'), a.where)
   say($('title'), a.text)
   say($('says'), a.says)
@@ -47,14 +41,20 @@ function draw(a) {
   $('standing').classList.toggle('warn', bad)
   $('blocked').hidden = !a.blocks.length
   lines('blocks', a.blocks, change)
+  const doubts = [...a.doubts, ...a.organisation.doubts, ...a.blocks_problem ? [a.blocks_problem] : []]
+  lines('doubts', doubts, text => html('li', { class: 'alert' }, text))
+  drawOrganisation(a.organisation)
+  if (a.kind) drawBudget(a)
+}
+
+function drawBudget(a) {
   lines('figures', a.figures, f => html('div', {}, html('dt', {}, f.name), html('dd', {}, html('b', {}, f.value), ' ', html('small', {}, f.note))))
   $('amount').hidden = a.used === null
   $('amount').style.setProperty('--used', a.used * 100 + '%')
-  lines('doubts', [...a.doubts, ...a.blocks_problem ? [a.blocks_problem] : []],
-    text => html('li', { class: 'alert' }, text))
   say($('as-of'), `Counted until ${a.as_of}.`)
   lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, p.open ? 'now' : 'closed'), bar(p.used)),
-    labelled('Charged', p.charged), labelled('From balance', p.from_balance), labelled('Limit', p.limit), ...(p.note ? [html('p', {}, p.note)] : [])))
+    labelled('Charged', p.charged), ...a.kind === 'meter' ? [] : [labelled('From balance', p.from_balance), labelled('Limit', p.limit)],
+    ...(p.note ? [html('p', {}, p.note)] : [])))
   say($('periods-say'), a.periods_say)
   lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
     html('span', {}, r.away ? `away since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? `at most ${r.may}` : r.may)))
@@ -62,7 +62,6 @@ function draw(a) {
     : 'A region spends this without asking. One that is connected asks for more, as long as something is left.')
   lines('edits', a.edits, change)
   say($('edits-say'), a.edits_say)
-  $('account').hidden = false
 }
 
 let timer, heard = null, following = keys.length > 0
@@ -74,7 +73,6 @@ async function follow() {
   document.body.classList.toggle('lost', !!news.problem)
   if (!news.problem) {
     heard = performance.now()
-    warn('')
     draw(news)
   } else if (heard !== null) {
     warn(`Below is what was known ${time((performance.now() - heard) / 1000)} ago. ${news.cause || sentence(news.problem)}`, news)
@@ -107,7 +105,8 @@ async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
   $('account').hidden = true
   $('found').hidden = !!news.problem
   lines('accounts', accounts, a => {
-    const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms), labelled('Left', a.left))
+    const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms))
+    if (a.left) link.append(labelled('Left', a.left))
     linkTo(link, a.customer)
     return html('li', {}, link)
   })

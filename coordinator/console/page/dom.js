@@ -29,6 +29,10 @@ export function fill(element, items, key, create, update = () => {}) {
   children.forEach((child, i) => { if (child !== element.children[i]) element.insertBefore(child, element.children[i] ?? null) })
 }
 
+// lines shows a list. Only items that have changed are made anew, so that text can be selected.
+export const lines = (id, items, create) =>
+  fill($(id), items.map((item, i) => ({ item, key: i + JSON.stringify(item) })), x => x.key, x => create(x.item))
+
 // get asks the server of the page, which also serves this file.
 export async function get(path, query = {}) {
   const answer = await fetch(new URL(path + '?' + new URLSearchParams(query), import.meta.url), { signal: AbortSignal.timeout(8000) })

@@ -74,7 +74,8 @@ export function drawList(state, now) {
     text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
     say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
-    say(used.lastChild, Math.round(k.used * 100) + ' %')
+    used.firstChild.hidden = !!k.meter
+    say(used.lastChild, k.meter ? 'no limit' : Math.round(k.used * 100) + ' %')
     say(denied.firstChild, number(k.denied))
     denied.firstChild.className = k.denied ? '' : 'zero'
   })

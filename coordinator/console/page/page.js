@@ -41,6 +41,7 @@ function show(news, now) {
   if (!limit) return empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
   say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  if (limit.meter) return meter(limit)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.seconds > 60 || !limit.rate) return slow(limit, state.regions.filter(absent).map(r => r.name))
   document.body.dataset.state = 'live'
@@ -114,6 +115,12 @@ function budget(limit, regions) {
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says}, for all regions together.`, '', limit.used)
   say($('happens'), (left ? `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.` : 'Nothing is left, so every region denies.')
     + (away.length ? ` What is spent in ${list(away)} is counted later.` : ''))
+}
+
+function meter(limit) {
+  say($('title'), 'One count for all regions')
+  say($('happens'), 'A meter never denies.')
+  blank('slow', limit.budget.says, 'in this period, in all regions together.')
 }
 
 // lost says why there are no new figures. The last ones stay, in grey, and the page says how old they are.
