@@ -54,6 +54,7 @@ func enrolAt(ctx context.Context, address string) error {
 		{Keys: customer("fabrikam"), Limit: new(uint32(100)), Anchor: daysAgo(25), Reason: "signed up for Free"},
 		{Keys: customer("tailspin"), Limit: new(uint32(5000)), Anchor: daysAgo(3), Reason: "signed up for Team"},
 		{Keys: map[string]string{"project": "atlas"}, Limit: new(uint32(2000)), Reason: "a second team has joined"},
+		boughtRate(),
 	} {
 		record.Domain = domain
 		if _, err := customers.SetCustomer(ctx, record); err != nil {

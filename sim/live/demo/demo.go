@@ -62,6 +62,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		}
 		lines(playing, o.Out, camera)
 	})
+	showing.Go(func() { callModels(playing, world) })
 	causes := newCauses()
 	counting, counted := context.WithCancel(context.WithoutCancel(ctx)) // until the last answer, also after Ctrl-C
 	showing.Go(func() { causes.follow(counting, script, track, watch) })

@@ -1,6 +1,7 @@
 // Package demo is the program behind `make demo`: one limit, three regions, and demand that moves
 // between them and exceeds the limit. Meanwhile there is a flash crowd, the leader is killed, and a
-// region is cut off and comes back. Beside that, a monthly budget meets a wiped Redis and a typo.
+// region is cut off and comes back. Beside that, a monthly budget meets a wiped Redis and a typo,
+// and an organisation calls language models with several API keys.
 //
 //	script ──► live.World ──► tallies ──► frame ──► view (terminal) or lines
 //	                                        └─────► Summary

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/quorate/quorate/coordinator/console/browsertest"
 )
@@ -21,11 +22,16 @@ func TestPage(t *testing.T) {
 	v.Await("the list has a customer with a balance", `/own 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
 	v.Picture("demo")
 	v.Do(chromedp.Click(`nav a:not([aria-current])`), chromedp.WaitVisible("#accounts a"))
-	v.Await("all records are listed", `document.querySelectorAll('#accounts a').length === 4`)
+	v.Await("all records are listed", `document.querySelectorAll('#accounts a').length === 5`)
 	v.Picture("demo-customers")
 	v.Do(chromedp.Click(`#accounts a[href$="tailspin"]`), chromedp.WaitVisible("#blocks li"))
 	v.Await("one customer is blocked", `document.getElementById('blocks').textContent.includes('card was declined')`)
 	v.Picture("demo-blocked")
+	v.Do(chromedp.SendKeys("#find", organisation+kb.Enter), chromedp.WaitVisible("#meters a"))
+	v.Await("the organisation has its rate, keys and models",
+		`document.querySelectorAll('#keys a, #meters a').length === 6 &&
+		/^requests=pro own 300 a minute.*Used now/.test(document.getElementById('rates').textContent)`)
+	v.Picture("demo-organisation")
 }
 
 // The picture of the README goes to $PICTURE. It shows a leader that was stopped, and a region that is cut off.
