@@ -50,7 +50,7 @@ tls_cert: /etc/quorate/coordinator-n1.crt
 tls_key: /etc/quorate/coordinator-n1.key
 tls_ca: /etc/quorate/ca.crt
 
-# For billing systems, see docs/selling.md: the HTTP API, and where the events of customers go.
+# For billing systems, see docs/billing.md: the HTTP API, and where the events of customers go.
 # Clients of the API check the host name, so issue the certificate with --host.
 # api_addr: ":7690"
 # webhook_url: https://billing.example.com/quorate

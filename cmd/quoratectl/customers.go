@@ -25,7 +25,7 @@ func (t *tool) customersCommand() *cobra.Command {
 		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp(),
 		t.customersRenew(), t.customersErase())
 	c.Long = "Keeps a record for each customer of a budget (a limit by the day or longer), apart from the rules: an own limit,\n" +
-		"the day on which their periods begin, and a balance. See docs/selling.md."
+		"the day on which their periods begin, and a balance. See docs/billing.md."
 	return c
 }
 

@@ -8,8 +8,8 @@ import (
 )
 
 // The page's commands run as those of the quick starts do.
-func TestSellingPlansDoesWhatItShows(t *testing.T) {
-	p, dir := readPage(t, "../docs/selling.md"), t.TempDir()
+func TestBillingDoesWhatItShows(t *testing.T) {
+	p, dir := readPage(t, "../docs/billing.md"), t.TempDir()
 	if err := os.Symlink(binaries(t), filepath.Join(dir, "bin")); err != nil {
 		t.Fatal(err)
 	}
