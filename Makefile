@@ -44,6 +44,7 @@ GATEWAYS        := .cache/gateways-$(ENVOY_VERSION)-$(CADDY_VERSION)-$(TRAEFIK_V
 LITELLM         := .cache/litellm-1.108.22
 SCHEMATHESIS    := .cache/schemathesis-4.32.5
 VALKEY          := .cache/valkey-9.1.0
+POSTGRESQL      := .cache/postgresql-17
 CLIENT_TOOLS    := .cache/clients
 CHART_TOOLS     := .cache/charts
 
@@ -325,6 +326,21 @@ test-clients: redis ## lint, build and install the three clients, and test them 
 	@$(MAKE) --no-print-directory -j 2 $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed
 	CLIENT_TOOLS=$(CURDIR)/$(CLIENT_TOOLS) $(GO) test -tags clients -count=1 -timeout 9m ./deployments/clients
 
+# Debian keeps the server's programs out of the PATH.
+WITH_POSTGRESQL = PATH="$$PATH$$(printf ':%s' /usr/lib/postgresql/*/bin):$(CURDIR)/$(POSTGRESQL)/bin"
+
+.PHONY: test-selling postgresql
+test-selling: postgresql $(CLIENT_TOOLS)/python/installed ## run the pages "Selling plans" and "Use by day", with FastAPI and PostgreSQL (installs them)
+	$(WITH_POSTGRESQL) CLIENT_TOOLS=$(CURDIR)/$(CLIENT_TOOLS) \
+		$(GO) test -tags clients -count=1 -timeout 9m -run '^Test(SellingPlans|UseByDay)' ./deployments
+
+# Root takes Debian's, because the server then runs as nobody, who may not be able to read this folder.
+postgresql:
+	@$(WITH_POSTGRESQL); if command -v initdb >/dev/null; then exit 0; fi; \
+	if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then $(call install,postgresql); exit 0; fi; \
+	command -v micromamba >/dev/null || { echo "The test needs PostgreSQL's initdb in the PATH, or micromamba to install it."; exit 1; }; \
+	micromamba create -y -q -p $(CURDIR)/$(POSTGRESQL) -c conda-forge postgresql=$(POSTGRESQL:.cache/postgresql-%=%)
+
 .PHONY: client-packages
 client-packages: ## build the release files of the Python and Node clients into bin/clients (needs pip and npm)
 	rm -rf bin/clients && mkdir -p bin/clients
@@ -413,7 +429,7 @@ chromium:
 	$(call install,chromium fonts-inter)
 
 .PHONY: tools proxies systemd
-tools: proxies systemd chromium $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(GATEWAYS)/installed $(LITELLM)/installed
+tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
 tools: $(APIDIFF) $(BUF) $(GOLANGCI_LINT) ## install all that the other targets would install (as root on Debian)
 
