@@ -27,7 +27,8 @@ func (t *term) sendEvents(ctx context.Context) {
 	}
 	endpoint, _ := webhook.NewEndpoint(n.cfg.WebhookURL, n.cfg.WebhookSecret) // checked by Validate
 	defer endpoint.Close()
-	tries, dropped := n.metrics.books.webhooks, t.events().Dropped
+	tries := n.metrics.books.webhooks
+	dropped := t.events().Dropped
 	var warned time.Time
 	sender := &webhook.Sender{
 		Types: n.cfg.WebhookEvents,
@@ -47,9 +48,11 @@ func (t *term) sendEvents(ctx context.Context) {
 		},
 		Mark: t.markDelivered,
 		Tried: func(o webhook.Outcome, err error) {
-			if tries.WithLabelValues(string(o)).Inc(); err != nil && time.Since(warned) >= warnEvery {
+			tries.WithLabelValues(string(o)).Inc()
+			if err != nil && time.Since(warned) >= warnEvery {
 				warned = time.Now()
-				n.log.Warn("the webhook does not take an event; each is tried for three days, and `quoratectl events` has them for seven", slog.Any("error", err))
+				n.log.Warn("the webhook does not take an event; each is tried for three days, "+
+					"and `quoratectl events` has them for seven", slog.Any("error", err))
 			}
 		},
 	}
@@ -96,8 +99,7 @@ func registerWebhookGauges(reg prometheus.Registerer, n *Node) {
 	oldest := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quorate_webhook_oldest_event_age_seconds",
 		Help: "Age of the oldest event that the webhook has not taken yet. It is 0 if none waits, or another node " +
-			"leads. " +
-			"An event that still fails after three days is dropped.",
+			"leads. An event that still fails after three days is dropped.",
 	}, func() float64 { return status().OldestAge.Seconds() })
 	reg.MustRegister(waiting, oldest)
 }

@@ -14,10 +14,10 @@ type account struct {
 	// limit counts the key. It follows from the rules, and is nil while none counts it. Then nothing changes what is used, so a rule
 	// that comes back finds it.
 	limit  *rules.Limit
-	chosen quota.Tokens // see Entry; it takes the place of the limit's number
-	used   quota.Tokens // at the time at, never below 0
-	at     quota.Micros
-	slots  []Slot // of a sliding window, the oldest first; their sum is used
+	chosen quota.Tokens // as in Entry; unless it is 0, it takes the place of the limit's number
+	used   quota.Tokens // counts against the limit at the time at; never below 0
+	at     quota.Micros // when used was last brought up to date
+	slots  []Slot       // of a sliding window, the oldest first; their sum is used
 	// customer is nil for most accounts. What its balance pays is not in used.
 	customer *Customer
 	// period has what is charged since the last one has closed. It is zero before quota.InvoiceVersion.
@@ -141,7 +141,9 @@ func (b *Books) use(a *account, amount quota.Tokens) (change quota.Tokens) {
 
 func (b *Books) useSlots(a *account, change quota.Tokens) {
 	part := a.limit.Window / slotsPerWindow
-	if last := len(a.slots) - 1; change > 0 && last >= 0 && a.slots[last].At/part == b.now/part {
+	last := len(a.slots) - 1
+	sharesLast := last >= 0 && a.slots[last].At/part == b.now/part
+	if change > 0 && sharesLast {
 		a.slots[last] = Slot{b.now, a.slots[last].Tokens + change}
 	} else if change > 0 {
 		a.slots = append(a.slots, Slot{b.now, change})
@@ -149,7 +151,9 @@ func (b *Books) useSlots(a *account, change quota.Tokens) {
 	for change < 0 { // a refund frees the newest slots
 		s := &a.slots[len(a.slots)-1]
 		freed := min(s.Tokens, -change)
-		if s.Tokens, change = s.Tokens-freed, change+freed; s.Tokens == 0 {
+		s.Tokens -= freed
+		change += freed
+		if s.Tokens == 0 {
 			a.slots = a.slots[:len(a.slots)-1]
 		}
 	}
@@ -161,7 +165,8 @@ func (b *Books) count(a *account, l *rules.Limit) {
 	if a.limit != nil && (l == nil || !a.limit.RenewsLike(l)) {
 		b.settle(a)
 	}
-	switch a.limit = l; {
+	a.limit = l
+	switch {
 	case l == nil:
 	case l.Window == 0:
 		a.slots = nil
@@ -177,11 +182,13 @@ func (b *Books) hint(k quota.Key, a *account) Hint {
 	}
 	a = b.rolled(a)
 	h := Hint{Key: k, Terms: b.terms(a)}
-	if h.Used = h.Terms.Total(a.capacity().Burst) - b.left(a); h.Used <= 0 {
+	h.Used = h.Terms.Total(a.capacity().Burst) - b.left(a)
+	if h.Used <= 0 {
 		return Hint{Key: k, Terms: h.Terms}
 	}
 	if a.of().Balance < 0 { // only a top-up pays it back
-		h.Lasts, h.Next = longest, longest
+		h.Lasts = longest
+		h.Next = longest
 		return h
 	}
 	switch a.limit.Algorithm {
@@ -192,9 +199,10 @@ func (b *Books) hint(k quota.Key, a *account) Hint {
 		h.Next = a.slots[b.expired(a)].At + a.limit.Window - b.now
 		h.Lasts = a.slots[len(a.slots)-1].At + a.limit.Window - b.now
 	default:
-		var ok bool
-		if h.Lasts, ok = (quota.Capacity{Rate: a.capacity().Rate}).TimeTo(-b.used(a), 0); !ok || h.Lasts > longest {
-			h.Lasts = longest
+		h.Lasts = longest
+		refill := quota.Capacity{Rate: a.capacity().Rate}
+		if lasts, ok := refill.TimeTo(-b.used(a), 0); ok {
+			h.Lasts = min(lasts, longest)
 		}
 	}
 	return h

@@ -133,7 +133,8 @@ func (a *account) matters() bool {
 
 // isSpare reports whether an account has nothing that must be kept.
 func (b *Books) isSpare(a *account) bool {
-	c, age := a.of(), b.now-a.at
+	c := a.of()
+	age := b.now - a.at
 	switch {
 	case len(c.Former) > 0 && age < keepIDs:
 		return false

@@ -49,19 +49,27 @@ func (p *Posting) Needs() quota.ClusterVersion {
 	if p.needsInvoices() {
 		return quota.InvoiceVersion
 	}
-	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 ||
-		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil }) {
+	if p.needsCustomers() {
 		return quota.CustomerVersion
 	}
 	return quota.BudgetVersion
+}
+
+func (p *Posting) needsCustomers() bool {
+	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 {
+		return true
+	}
+	return slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil })
 }
 
 func (p *Posting) needsInvoices() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
 		return true
 	}
-	return p.Turn != 0 || p.Restored || p.Erase != nil || len(p.Done) > 0 || len(p.Handed) > 0 ||
-		slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
+	if p.Turn != 0 || p.Restored || p.Erase != nil || len(p.Done) > 0 || len(p.Handed) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
 		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
 		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
 		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
@@ -70,7 +78,7 @@ func (p *Posting) needsInvoices() bool {
 // Booking is a batch with the allowances that the planner wishes for its line. A wish of None is for the default.
 type Booking struct {
 	Shard    int
-	ID, Prev uint64
+	ID, Prev uint64 // as in Batch; it is booked only if Prev is the line's last booked batch
 	Entries  []Entry
 	Wishes   Table
 	// Denied has, as Net, what requests needed that the region has denied.
@@ -110,12 +118,7 @@ func (b *Books) Post(p Posting) error {
 		b.publish() // a shard's events are sorted while they are in the processor's cache
 	}
 	for _, a := range p.Accounts {
-		if had := b.account(a.Key); had == nil || had.used == 0 && !had.matters() {
-			b.remove(a.Key)
-			b.insert(a.Key, a.opened())
-			b.recount(a.Key, b.account(a.Key))
-			b.shards[ShardOf(a.Key)].edits++
-		}
+		b.reopen(a)
 	}
 	for _, k := range p.Forgive {
 		b.forgive(cmp.Or(b.heirOf(k), k))
@@ -137,6 +140,17 @@ func (b *Books) Post(p Posting) error {
 	b.takeOver(r, p.Handed)
 	b.tidyErasures()
 	return nil
+}
+
+// reopen opens an account of a backup, unless the books have one for its key that has something.
+func (b *Books) reopen(a Account) {
+	if had := b.account(a.Key); had != nil && (had.used != 0 || had.matters()) {
+		return
+	}
+	b.remove(a.Key)
+	b.insert(a.Key, a.opened())
+	b.recount(a.Key, b.account(a.Key))
+	b.shards[ShardOf(a.Key)].edits++
 }
 
 func (b *Books) forgive(k quota.Key) {
@@ -176,16 +190,30 @@ func (b *Books) forget(k quota.Key) {
 }
 
 func (bk *Booking) valid() bool {
-	amount := func(n, least quota.Tokens) bool { return least <= n && n <= quota.MaxTokens }
-	return 0 <= bk.Shard && bk.Shard < Shards && bk.ID != 0 &&
-		!slices.ContainsFunc(bk.Denied, func(e Entry) bool { return !amount(e.Net, 1) || !amount(e.Chosen, 0) }) &&
-		!slices.ContainsFunc(bk.Entries, func(e Entry) bool {
-			return ShardOf(e.Key) != bk.Shard || !amount(e.Net, -quota.MaxTokens) || !amount(e.Chosen, 0)
-		}) &&
-		!slices.ContainsFunc(bk.Wishes.Defaults, func(w Allowance) bool { return !amount(w.Tokens, None) }) &&
-		!slices.ContainsFunc(bk.Wishes.Exceptions, func(w Allowance) bool {
-			return ShardOf(quota.Key(w.Name)) != bk.Shard || !amount(w.Tokens, None)
-		})
+	if bk.Shard < 0 || bk.Shard >= Shards || bk.ID == 0 {
+		return false
+	}
+	for _, e := range bk.Denied {
+		if outside(1, e.Net) || outside(0, e.Chosen) {
+			return false
+		}
+	}
+	for _, e := range bk.Entries {
+		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || outside(0, e.Chosen) {
+			return false
+		}
+	}
+	for _, w := range bk.Wishes.Defaults {
+		if outside(None, w.Tokens) {
+			return false
+		}
+	}
+	for _, w := range bk.Wishes.Exceptions {
+		if ShardOf(quota.Key(w.Name)) != bk.Shard || outside(None, w.Tokens) {
+			return false
+		}
+	}
+	return true
 }
 
 // longJump is a step of time after which a calendar may be more than one window further.
@@ -236,7 +264,11 @@ func (b *Books) begin(now quota.Micros) {
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts {
 			if a.at == 0 {
-				b.change(k, a, func() { a.at, a.slots = now, nil; b.count(a, a.limit) })
+				b.change(k, a, func() {
+					a.at = now
+					a.slots = nil
+					b.count(a, a.limit)
+				})
 			}
 		}
 	}
@@ -269,7 +301,8 @@ func (b *Books) book(r *region, bk *Booking) {
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}
-	p.last, p.at = bk.ID, b.now
+	p.last = bk.ID
+	p.at = b.now
 	p.defaults.turn()
 	p.exceptions.turn()
 	b.confirmErasures(p, first)
@@ -338,7 +371,8 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 			room = had
 		}
 		n := min(wish, room)
-		if grows = grows || n > had; n <= 0 {
+		grows = grows || n > had
+		if n <= 0 {
 			n = None
 		}
 		as.set(class, n)
@@ -366,7 +400,8 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 		return b.grantUncounted(p, k, a, wish)
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
-	usual, most := max(0, p.defaults.get(classes[0], present)), quota.Tokens(0)
+	usual := max(0, p.defaults.get(classes[0], present))
+	most := quota.Tokens(0)
 	for _, c := range classes {
 		most = max(most, p.defaults.get(c, present))
 	}

@@ -100,7 +100,8 @@ func (b *Books) defaultRoom(but *region, shard int, class string) (room quota.To
 
 // index computes what follows from the rules.
 func (b *Books) index() {
-	b.classes, b.own = map[string]rules.Budget{}, map[quota.Key]bool{}
+	b.classes = map[string]rules.Budget{}
+	b.own = map[quota.Key]bool{}
 	for _, c := range b.cfg.Rules.Budgets() {
 		b.classes[c.Limit.Class()] = c
 	}
@@ -144,7 +145,8 @@ func (b *Books) classesOf(dst []string, k quota.Key, a *account) []string {
 
 // room returns what is left of a key, less what all regions but one hold (R7).
 func (b *Books) room(but *region, k quota.Key, a *account) quota.Tokens {
-	classes, shard := b.classesOf(make([]string, 0, 4), k, a), ShardOf(k)
+	classes := b.classesOf(make([]string, 0, 4), k, a)
+	shard := ShardOf(k)
 	room := b.left(a)
 	for _, r := range b.regions {
 		if r != but {
@@ -185,7 +187,11 @@ func (b *Books) Hash() uint64 {
 		for i := range r.pages {
 			p := &r.pages[i]
 			h = later(h, int64(p.erasure.Told), int64(p.erasure.Confirmed))
-			if h = mix(mix(mix(mix(h, int64(p.last)), int64(p.at)), int64(p.defaults.sum)), int64(p.exceptions.sum)); p.stale {
+			h = mix(h, int64(p.last))
+			h = mix(h, int64(p.at))
+			h = mix(h, int64(p.defaults.sum))
+			h = mix(h, int64(p.exceptions.sum))
+			if p.stale {
 				h = mix(h, 1)
 			}
 		}

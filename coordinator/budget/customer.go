@@ -256,7 +256,8 @@ func (c *Customer) keep(p Period) {
 func (c *Customer) digest(h uint64) uint64 {
 	h = digest("", int64(h), int64(c.Balance), int64(c.Paid), int64(c.Waived), int64(c.Told), int64(c.ToldOf))
 	if r := c.Record; r != nil {
-		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded), int64(len(r.Edits)), int64(len(r.TopUps)))
+		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded),
+			int64(len(r.Edits)), int64(len(r.TopUps)))
 		h = later(h, int64(r.AnchorTime))
 	}
 	for _, p := range c.Closed {
@@ -270,21 +271,30 @@ func (c *Customer) digest(h uint64) uint64 {
 
 // invalid reports whether no books have such a customer.
 func (c *Customer) invalid() bool {
-	outside := func(least quota.Tokens, all ...quota.Tokens) bool {
-		return slices.Min(all) < least || slices.Max(all) > quota.MaxTokens
-	}
-	if r := c.Record; r != nil && (r.Version == 0 || !validLimit(r.Limit) || r.Anchor != 0 && !r.Anchor.Valid() || outside(-quota.MaxTokens, r.Funded)) {
+	if c.Record != nil && c.Record.invalid() {
 		return true
 	}
-	if c.Record != nil && !c.Record.AnchorTime.Valid() {
+	if outside(0, c.Paid, c.ToldOf) || outside(-quota.MaxTokens, c.Balance, c.Waived) {
 		return true
 	}
-	if slices.ContainsFunc(c.Corrections, func(x Correction) bool { return outside(0, x.Refunded, x.ToBalance) }) {
+	for _, x := range c.Corrections {
+		if outside(0, x.Refunded, x.ToBalance) {
+			return true
+		}
+	}
+	for _, p := range c.Closed {
+		if p.Start >= p.End || outside(0, p.Limit, p.Paid) || outside(-quota.MaxTokens, p.Charged) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *Record) invalid() bool {
+	if r.Anchor != 0 && !r.Anchor.Valid() || !r.AnchorTime.Valid() {
 		return true
 	}
-	return outside(0, c.Paid, c.ToldOf) || outside(-quota.MaxTokens, c.Balance, c.Waived) || slices.ContainsFunc(c.Closed, func(p Period) bool {
-		return p.Start >= p.End || outside(0, p.Limit, p.Paid) || outside(-quota.MaxTokens, p.Charged)
-	})
+	return r.Version == 0 || !validLimit(r.Limit) || outside(-quota.MaxTokens, r.Funded)
 }
 
 // Bytes returns about how large the customer is in a snapshot or a backup. It is 0 for nil.

@@ -115,7 +115,8 @@ func (m *Amendment) revise(c *Change, has *Customer) revision {
 }
 
 func (r *revision) setTerms(c *Change) {
-	limit, anchor := r.record.Limit, r.record.Anchored()
+	limit := r.record.Limit
+	anchor := r.record.Anchored()
 	if c.Limit != nil {
 		r.record.Limit = *c.Limit
 	}

@@ -15,8 +15,10 @@ const (
 	MaxRecords = 1 << 20
 	// MaxLimit is the largest limit of a record, as of a rule.
 	MaxLimit = math.MaxUint32 * quota.Token
-	// KeptEdits is how many of its edits a record keeps, and KeptTopUps how many ids.
-	KeptEdits, KeptTopUps = 10, 1000
+	// KeptEdits is how many of its edits a record keeps.
+	KeptEdits = 10
+	// KeptTopUps is how many ids of top-ups a record keeps.
+	KeptTopUps = 1000
 )
 
 // Amendment changes records, all or none. It names each key once.
@@ -90,7 +92,8 @@ func (c *Customer) HasTopUps() bool {
 
 // TopUp returns the one with an id, if the account remembers it.
 func (c *Customer) TopUp(id string) (t TopUp, had bool) {
-	all, want := c.topUps(), digest(id)
+	all := c.topUps()
+	want := digest(id)
 	if i := slices.IndexFunc(all, func(t TopUp) bool { return t.ID == want }); i >= 0 {
 		return all[i], true
 	}
@@ -112,21 +115,28 @@ var (
 func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
 
 func (c *Change) invalid() bool {
-	outside := func(n, least quota.Tokens) bool { return n < least || n > quota.MaxTokens }
-	if outside(c.Chosen, 0) || outside(c.Brought.Used, 0) || outside(c.Brought.Balance, -quota.MaxTokens) {
-		return true
-	}
 	hasDate := c.Anchor != nil && *c.Anchor != 0
-	if !c.AnchorTime.Valid() || c.AnchorTime != 0 && !hasDate || c.Remove && c.needsInvoices() {
+	switch {
+	case c.Key == "":
+		return true
+	case outside(0, c.Chosen, c.Brought.Used), outside(-quota.MaxTokens, c.Brought.Balance, c.TopUp):
+		return true
+	case c.Limit != nil && !validLimit(*c.Limit):
+		return true
+	case hasDate && !c.Anchor.Valid():
+		return true
+	case !c.AnchorTime.Valid(), c.AnchorTime != 0 && !hasDate:
+		return true
+	case c.Remove && c.needsInvoices():
 		return true
 	}
-	return c.Key == "" || c.Limit != nil && !validLimit(*c.Limit) || c.Anchor != nil && *c.Anchor != 0 && !c.Anchor.Valid() ||
-		c.TopUp < -quota.MaxTokens || c.TopUp > quota.MaxTokens || (c.ID == "") != (c.TopUp == 0)
+	return (c.ID == "") != (c.TopUp == 0) // a top-up has both
 }
 
 // Check returns why the books would refuse changes now.
 func (b *Books) Check(changes []Change) error {
-	records, seen := b.Records(), make(keys, len(changes))
+	records := b.Records()
+	seen := make(keys, len(changes))
 	for i := range changes {
 		c := &changes[i]
 		if _, twice := seen[c.Key]; twice || c.invalid() {

@@ -129,7 +129,8 @@ func (b *Books) erase(op *Erase) {
 	if op == nil {
 		return
 	}
-	s, e := op.Selector, Erasure{At: b.now}
+	s := op.Selector
+	e := Erasure{At: b.now}
 	for _, t := range s.Terms {
 		e.Marks = append(e.Marks, markOf(s.Domain, t.Key, t.Value), markOf(s.Domain, t.Key, t.Hidden))
 	}

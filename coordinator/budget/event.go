@@ -95,18 +95,30 @@ func (b *Books) publish() {
 	}
 	for _, e := range b.noted {
 		e.ID = max(q.Last()+1, uint64(b.now))
-		q.Events, b.sum = append(q.Events, e), b.sum+e.digest()
+		q.Events = append(q.Events, e)
+		b.sum += e.digest()
 	}
 	b.noted = nil
-	for len(q.Events) > MaxEvents || len(q.Events) > 0 && quota.Micros(q.Events[0].ID) < b.now-KeepEvents {
+	for q.mustDropOldest(b.now) {
 		e := q.stored(q.Events[0])
-		if q.Events, q.Gone, b.sum = q.Events[1:], e.ID, b.sum-e.digest(); q.Delivered > 0 && q.Awaits(e.ID) {
+		q.Events = q.Events[1:]
+		q.Gone = e.ID
+		b.sum -= e.digest()
+		if q.Delivered > 0 && q.Awaits(e.ID) {
 			q.Dropped++
 		}
 	}
 	if len(q.Events) == 0 {
 		q.Events = nil
 	}
+}
+
+// mustDropOldest reports whether the queue has too many events, or one that is too old.
+func (q Queue) mustDropOldest(now quota.Micros) bool {
+	if len(q.Events) == 0 {
+		return false
+	}
+	return len(q.Events) > MaxEvents || quota.Micros(q.Events[0].ID) < now-KeepEvents
 }
 
 func (e Event) digest() uint64 {

@@ -169,7 +169,8 @@ func (b *Books) renewsAlike(was, l *rules.Limit) bool {
 // recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard
 // (R8).
 func (b *Books) recount(k quota.Key, a *account) {
-	was, l := a.limit, b.limitFor(k, a)
+	was := a.limit
+	l := b.limitFor(k, a)
 	if b.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
 		a.limit = l
 		if was.Calendar() != l.Calendar() {

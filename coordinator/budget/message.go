@@ -3,6 +3,7 @@ package budget
 import (
 	"iter"
 	"math/bits"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -53,7 +54,8 @@ type Entry struct {
 // Batch is what a line has spent since its last batch. Ids are never 0.
 type Batch struct {
 	Shard int
-	ID    uint64
+	// ID stays the same when the batch is sent again, so it is booked once.
+	ID uint64
 	// Prev is the last booked batch that the line knows of, 0 in an empty store.
 	Prev uint64
 	// First says that the line has no hints, because its last answer was a break.
@@ -73,8 +75,8 @@ type Want struct {
 
 // Request is an agent's half of a round.
 type Request struct {
-	Batches []Batch
-	Wants   []Want // of keys in the shards of Batches
+	Batches []Batch // at most one for each line
+	Wants   []Want  // of keys in the shards of Batches
 	// Read asks for tables, without a booking. The agent does not reach these shards of its store.
 	Read Set
 	// Wall is the agent's clock, in Unix time. It confirms that of the leader.
@@ -149,11 +151,17 @@ func (a *Answer) bytes() (n int) {
 		}
 	}
 	for _, h := range a.Hints {
-		if n += keyBytes(h.Key); h.Terms != (Terms{}) {
+		n += keyBytes(h.Key)
+		if h.Terms != (Terms{}) {
 			n += keyBytes("")
 		}
 	}
 	return n
+}
+
+// outside reports whether one of some amounts is below least, or above the range of amounts.
+func outside(least quota.Tokens, amounts ...quota.Tokens) bool {
+	return slices.Min(amounts) < least || slices.Max(amounts) > quota.MaxTokens
 }
 
 // add returns a + b within the range of amounts.

@@ -72,7 +72,10 @@ func (a *account) isUnused() bool {
 
 // needsPeriod reports whether an account lacks the period that it should have.
 func (b *Books) needsPeriod(a *account) bool {
-	return !a.hasPeriod() && b.hasInvoices() && a.limit != nil && (a.limit.InFixedWindows() || a.limit.Prepaid())
+	if a.hasPeriod() || !b.hasInvoices() || a.limit == nil {
+		return false
+	}
+	return a.limit.InFixedWindows() || a.limit.Prepaid()
 }
 
 // dueAt returns the time from which roll may change an account.

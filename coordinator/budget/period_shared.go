@@ -44,10 +44,12 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 func (b *Books) closeShared(k quota.Key, a *account, w rules.Window) {
 	present := b.calendars.present(a.limit)
 	p := a.sharedPeriod(w, a.used)
-	if a.at >= present.Start || w.IsZero() && p.Charged == 0 && a.used == 0 {
+	isEmpty := p.Charged == 0 && a.used == 0
+	if a.at >= present.Start || w.IsZero() && isEmpty {
 		return
 	}
-	if w.IsZero() || a.used > 0 && a.at < w.Start {
+	usedEarlier := a.used > 0 && a.at < w.Start
+	if w.IsZero() || usedEarlier {
 		p.Window = rules.Window{Start: a.at - a.at%quota.Second, End: cmp.Or(w.Start, present.Start)}
 	}
 	a.used = 0

@@ -33,9 +33,9 @@ type State struct {
 type Account struct {
 	Key    quota.Key
 	Chosen quota.Tokens // as in Entry
-	Used   quota.Tokens
+	Used   quota.Tokens // counts against the limit at the time At; never below 0
 	At     quota.Micros
-	Slots  []Slot // of a sliding window
+	Slots  []Slot // of a sliding window, the oldest first; their sum is Used
 	// Customer is nil for most accounts.
 	Customer *Customer
 	// Running is zero for an account without a period of its own.
@@ -50,13 +50,18 @@ func (a Account) invalid() bool {
 	if a.Running.invalid() {
 		return true
 	}
+	if outside(0, a.Used, a.Chosen) || a.At < 0 {
+		return true
+	}
 	sum := quota.Tokens(0)
 	for i, s := range a.Slots {
-		if sum = add(sum, s.Tokens); s.Tokens <= 0 || s.Tokens > a.Used || i > 0 && s.At < a.Slots[i-1].At {
+		outOfOrder := i > 0 && s.At < a.Slots[i-1].At
+		if s.Tokens <= 0 || s.Tokens > a.Used || outOfOrder {
 			return true
 		}
+		sum = add(sum, s.Tokens)
 	}
-	return a.Used < 0 || a.Used > quota.MaxTokens || a.Chosen < 0 || a.Chosen > quota.MaxTokens || a.At < 0 || len(a.Slots) > 0 && sum != a.Used
+	return len(a.Slots) > 0 && sum != a.Used
 }
 
 func (r Running) invalid() bool {
@@ -72,9 +77,9 @@ func (r Running) invalid() bool {
 type Line struct {
 	Region string
 	Shard  int
-	Last   uint64
-	At     quota.Micros
-	Stale  bool
+	Last   uint64       // the last batch that is booked
+	At     quota.Micros // when that was
+	Stale  bool         // an edit may have left some account too little for its allowance
 	// Now is the whole table. Before has what the last batch has changed, as it was.
 	Now, Before Table
 	Erasure     ErasureProgress
@@ -139,7 +144,10 @@ func (b *Books) withoutAccounts() State {
 // Restore builds the books that s was taken from. cfg is the configuration that they followed last.
 func Restore(s State, cfg Config) (*Books, error) {
 	b := NewBooks()
-	b.now, b.cfg, b.absences, b.queue = s.Now, cfg, s.Absences, s.Queue
+	b.now = s.Now
+	b.cfg = cfg
+	b.absences = s.Absences
+	b.queue = s.Queue
 	b.queue.Events = slices.Clip(s.Queue.Events)
 	for _, e := range s.Queue.Events {
 		b.sum += e.digest()

@@ -88,11 +88,13 @@ func (b *Books) usage(k quota.Key, a *account) Usage {
 // Allowance returns what a region may spend of a key beyond what is booked, and what it holds: that is more until it has confirmed
 // a smaller allowance.
 func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
-	r, a := b.region(region), b.peek(k)
+	r := b.region(region)
+	a := b.peek(k)
 	if r == nil {
 		return 0, 0
 	}
-	p, classes := &r.pages[ShardOf(k)], b.classesOf(nil, k, &a)
+	p := &r.pages[ShardOf(k)]
+	classes := b.classesOf(nil, k, &a)
 	return p.allowance(k, classes[:1], present), p.held(k, classes)
 }
 

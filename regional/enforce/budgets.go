@@ -75,18 +75,23 @@ func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) -
 // ask returns what a is for the kernel, while a policy or none decides it.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	l := ac.limit
-	b := budget.Ask{Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a), Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens)}
+	b := budget.Ask{
+		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
+		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
+	}
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		b.Need = 1 // it denies looks, too
 	}
 	if policy == bucket.Allowed && b.Need <= l.Burst { // above the rule's number, only an allowance can speak for a customer
-		b.Need, b.Most = 0, quota.MaxTokens
+		b.Need = 0
+		b.Most = quota.MaxTokens
 	}
 	if ac.shadow {
 		b.Most = quota.MaxTokens
 	}
 	if l.IsMeter() {
-		b.Need, b.Most = 0, quota.MaxTokens
+		b.Need = 0
+		b.Most = quota.MaxTokens
 		b.Meter = true
 	}
 	if ac.reserved != 0 && a.Cost < 0 {
@@ -196,9 +201,10 @@ func (ac *account) alone(budgets Budgets, now quota.Micros, a *bucket.Ask, polic
 		return ac.hear(budget.Outcome{Alone: true}, holding)
 	}
 	ask := ac.ask(a, holding)
-	ask.Meter = false // the agent's memory keeps a cost also without a table
+	ask.Meter = false           // the agent's memory keeps a cost also without a table
 	if charge && ask.Need > 0 { // it has been admitted
-		ask.Need, ask.Most = 0, quota.MaxTokens
+		ask.Need = 0
+		ask.Most = quota.MaxTokens
 	}
 	return ac.hear(budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
 }
