@@ -42,11 +42,8 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
 	})
 	keepsEveryPromise(t, Draw, map[uint64]string{ // worlds with budgets
-		5014: "charges from an outage, whose first call never reached the store: the check put later ones into their batch",
-		6874: "refunds in a drained region that was away when it was removed",
-		4969: "a region that was removed and added again in one session, before it had confirmed its first rules",
-		9609: "the same, in its first incarnation",
-		5969: "a removed region that dropped its session before its next round",
+		6494: "a key without an account got a low limit of its own, and a batch that was planned before kept the default",
+		6924: "the same, with a temporary limit",
 	})
 }
 

@@ -60,8 +60,11 @@ func (b *Books) followSingles() map[quota.Key]bool {
 
 func (b *Books) recountSingles(single map[quota.Key]bool) {
 	for k := range single {
-		if b.own[k] {
-			b.open(k)
+		if b.own[k] && b.account(k) == nil {
+			a := b.open(k) // with the new limit, so recount sees no change
+			if b.hasInvoices() {
+				b.checkRoom(k, a)
+			}
 		}
 		if a := b.account(k); a != nil {
 			b.recount(k, a)
