@@ -94,6 +94,10 @@ func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 		b.recountAll()
 	}
 	b.checkDefaults()
+	if b.hasInvoices() {
+		b.checkLoneKeys(was.Rules)
+		b.checkLoneKeys(b.cfg.Rules)
+	}
 	b.calendars.keepThoseOf(b.cfg.Rules)
 }
 
@@ -153,6 +157,19 @@ func (b *Books) checkDefaults() {
 					r.pages[shard].stale = true
 				}
 			}
+		}
+	}
+}
+
+// checkLoneKeys opens the accounts of keys that have a rule to themselves in some set, if the regions hold too much of
+// them. When such a rule comes or goes, its key changes its class, and a region with older rules uses the old default.
+func (b *Books) checkLoneKeys(set *rules.Set) {
+	for _, c := range set.Budgets() {
+		if c.Only == "" || b.account(c.Only) != nil {
+			continue
+		}
+		if a := b.peek(c.Only); a.limit != nil && b.room(nil, c.Only, &a) < 0 {
+			b.checkRoom(c.Only, b.open(c.Only))
 		}
 	}
 }
