@@ -203,6 +203,8 @@ func manyRates(f firm) {
 	f.coordinators[0].start(f.t, "--restore", backup)
 	f.roundTrip("10001 customers: 0 new, 0 changed, 10001 as before")
 	f.run("customers get org=o77", "1077/hour")
+	f.run("customers erase org=o77 --yes")
+	f.roundTrip("10000 customers: 0 new, 0 changed, 10000 as before")
 }
 
 // keepAsking makes requests, which must all be admitted, until stop is called.
