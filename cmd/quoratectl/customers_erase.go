@@ -38,7 +38,7 @@ func (t *tool) customersErase() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "erase --domain DOMAIN key=value...",
 		Short: "Remove all data of a customer, and of all below them",
-		Long: "Removes all that has these keys, in any position: records, balances, use, closed periods, events, own rates,\n" +
+		Long: "Removes all that has these keys, in any position: records, balances, use, periods, events, own rates,\n" +
 			"temporary limits and blocks. It shows that first, and asks. It cannot be undone, so export the last invoice\n" +
 			"before. Revoke the customer's access first, because a new request is counted anew. A region that is away\n" +
 			"follows when it is back. It needs cluster version 5. docs/erasure.md says what remains.",

@@ -23,7 +23,8 @@ func toErase(m *ledgerv1.Erase) *budget.Erase {
 	terms := each(m.GetTerms(), func(t *ledgerv1.EraseTerm) budget.Term {
 		return budget.Term{Key: t.GetKey(), Value: t.GetValue(), Hidden: t.GetHidden()}
 	})
-	return &budget.Erase{Selector: budget.Selector{Domain: m.GetDomain(), Terms: terms}, Shards: budget.Set(m.GetShards())}
+	selector := budget.Selector{Domain: m.GetDomain(), Terms: terms}
+	return &budget.Erase{Selector: selector, Shards: budget.Set(m.GetShards())}
 }
 
 // erasures adds what the books remember of erasures. If the part is full, the keys of one go on in the next part.

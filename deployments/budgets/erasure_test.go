@@ -73,7 +73,7 @@ func TestErasure(t *testing.T) {
 	c.refusesToErase(t, "would erase: accounts")
 	c.refusesToErase(t, "at most 2 may", "--yes", "--max-accounts", "2")
 	answer := c.eraseByHTTP(t)
-	if want := "records 1, closed 1, events 2, limits 1, blocks 1, balance 70, pending [us]"; answer != want {
+	if want := "records 1, closed 1, events 2, limits 2, blocks 1, balance 70, pending [us]"; answer != want {
 		t.Errorf("the erasure has %s, want %s", answer, want)
 	}
 	if len(keysWith(t, us, leaver)) == 0 {
@@ -102,7 +102,8 @@ func TestErasure(t *testing.T) {
 func (c *cluster) serveOrganisation(t *testing.T, org string) {
 	t.Helper()
 	for _, command := range []string{
-		"customers set --limit 2000", "customers renew --id invoice-" + org, "limits set 900/second --for 1h",
+		"customers set --limit 2000 --rate 700/second", "customers renew --id invoice-" + org,
+		"limits set 900/second --for 1h",
 	} {
 		words := strings.Fields(command)
 		c.do(t, slices.Concat(words[:2], []string{"--domain", "api", "org=" + org}, words[2:])...)

@@ -109,7 +109,8 @@ func (e *Erasure) warn(set *rules.Set) {
 	for _, r := range set.Rules() {
 		if len(r.Limits) > 0 && e.Selector.Includes(r.Sample(0)) {
 			e.answer.Warnings = append(e.answer.Warnings, fmt.Sprintf(
-				"the rule %s has these values. If they name a plan, all its customers are meant. The rules stay as they are", r.ID))
+				"the rule %s has these values. If they name a plan, all its customers are meant. "+
+					"The rules stay as they are", r.ID))
 			break
 		}
 	}
