@@ -284,45 +284,45 @@ func (b *Books) close(k quota.Key) {
 func (b *Books) excepted(k quota.Key) bool {
 	shard := ShardOf(k)
 	return slices.ContainsFunc(b.regions, func(r *region) bool {
-		as := &r.pages[shard].exceptions
+		as := &r.lines[shard].exceptions
 		return as.get(string(k), present) != None || as.get(string(k), before) != None
 	})
 }
 
 // book is R6 and R8.
 func (b *Books) book(r *region, bk *Booking) {
-	p := &r.pages[bk.Shard]
-	if bk.Prev != p.last {
+	booked := &r.lines[bk.Shard]
+	if bk.Prev != booked.last {
 		return
 	}
-	bk = b.withoutErased(p, *bk)
-	first := p.at == 0
-	charged := b.chargeAll(bk.Entries, origin{region: r.name, after: p.at})
+	bk = b.withoutErased(booked, *bk)
+	first := booked.at == 0
+	charged := b.chargeAll(bk.Entries, origin{region: r.name, after: booked.at})
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}
-	p.last = bk.ID
-	p.at = b.now
-	p.defaults.turn()
-	p.exceptions.turn()
-	b.confirmErasures(p, first)
+	booked.last = bk.ID
+	booked.at = b.now
+	booked.defaults.turn()
+	booked.exceptions.turn()
+	b.confirmErasures(booked, first)
 	grows := b.setDefaults(r, bk)
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
 		b.allow(r, k, b.open(k), w.Tokens)
 	}
-	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, p.exceptions.get(string(k), present)) }
+	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, booked.exceptions.get(string(k), present)) }
 	for _, k := range charged {
 		if ShardOf(k) == bk.Shard {
 			recheck(k, b.account(k))
 		}
 	}
-	if grows || p.stale {
+	if grows || booked.stale {
 		for k, a := range b.shards[bk.Shard].accounts {
 			recheck(k, a)
 		}
 	}
-	p.stale = false
+	booked.stale = false
 }
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked.
@@ -363,7 +363,7 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry, from origin) []quota.Key
 // setDefaults gives a line the defaults that are wished, as far as keys without an account have room for them. It also cuts those that
 // an edit has left no room for. It reports whether one has grown.
 func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
-	as := &r.pages[bk.Shard].defaults
+	as := &r.lines[bk.Shard].defaults
 	set := func(class string, wish quota.Tokens) {
 		had := max(0, as.get(class, present))
 		room, ok := b.defaultRoom(r, bk.Shard, class)
@@ -380,7 +380,7 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 	for _, w := range bk.Wishes.Defaults {
 		set(w.Name, w.Tokens)
 	}
-	if r.pages[bk.Shard].stale {
+	if r.lines[bk.Shard].stale {
 		for _, d := range listOf(as.now) {
 			set(d.Name, d.Tokens)
 		}
@@ -390,20 +390,20 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 
 // allow gives a region the allowance that is wished for a key, or as much of it as there is room for.
 func (b *Books) allow(r *region, k quota.Key, a *account, wish quota.Tokens) {
-	r.pages[ShardOf(k)].exceptions.set(string(k), b.grant(r, k, a, wish))
+	r.lines[ShardOf(k)].exceptions.set(string(k), b.grant(r, k, a, wish))
 }
 
 // grant returns the exception that R7 makes of a wish, None if the default will do.
 func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
-	p := &r.pages[ShardOf(k)]
+	booked := &r.lines[ShardOf(k)]
 	if a.limit == nil {
-		return b.grantUncounted(p, k, a, wish)
+		return b.grantUncounted(booked, k, a, wish)
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
-	usual := max(0, p.defaults.get(classes[0], present))
+	usual := max(0, booked.defaults.get(classes[0], present))
 	most := quota.Tokens(0)
 	for _, c := range classes {
-		most = max(most, p.defaults.get(c, present))
+		most = max(most, booked.defaults.get(c, present))
 	}
 	if wish == None {
 		wish = usual

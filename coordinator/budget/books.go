@@ -52,7 +52,7 @@ type shard struct {
 
 type region struct {
 	name  string
-	pages [Shards]page
+	lines [Shards]bookedLine
 }
 
 // Config is what the books need of the cluster's configuration.
@@ -91,7 +91,7 @@ func (b *Books) defaultRoom(but *region, shard int, class string) (room quota.To
 	}
 	room = c.Limit.Burst
 	for _, r := range b.regions {
-		if as := &r.pages[shard].defaults; r != but {
+		if as := &r.lines[shard].defaults; r != but {
 			room = add(room, -max(0, as.get(class, present), as.get(class, before)))
 		}
 	}
@@ -120,8 +120,8 @@ func (b *Books) followRegions() {
 		r := b.region(name)
 		if r == nil {
 			r = &region{name: name}
-			for i := range r.pages {
-				r.pages[i].last = digest(name, int64(b.cfg.Version), int64(i)) | 1
+			for i := range r.lines {
+				r.lines[i].last = digest(name, int64(b.cfg.Version), int64(i)) | 1
 			}
 		}
 		all = append(all, r)
@@ -150,7 +150,7 @@ func (b *Books) room(but *region, k quota.Key, a *account) quota.Tokens {
 	room := b.left(a)
 	for _, r := range b.regions {
 		if r != but {
-			room = add(room, -r.pages[shard].held(k, classes))
+			room = add(room, -r.lines[shard].held(k, classes))
 		}
 	}
 	return room
@@ -184,14 +184,14 @@ func (b *Books) Hash() uint64 {
 	}
 	for _, r := range b.regions {
 		h = mix(h, int64(digest(r.name)))
-		for i := range r.pages {
-			p := &r.pages[i]
-			h = later(h, int64(p.erasure.Told), int64(p.erasure.Confirmed))
-			h = mix(h, int64(p.last))
-			h = mix(h, int64(p.at))
-			h = mix(h, int64(p.defaults.sum))
-			h = mix(h, int64(p.exceptions.sum))
-			if p.stale {
+		for i := range r.lines {
+			booked := &r.lines[i]
+			h = later(h, int64(booked.erasure.Told), int64(booked.erasure.Confirmed))
+			h = mix(h, int64(booked.last))
+			h = mix(h, int64(booked.at))
+			h = mix(h, int64(booked.defaults.sum))
+			h = mix(h, int64(booked.exceptions.sum))
+			if booked.stale {
 				h = mix(h, 1)
 			}
 		}

@@ -4,7 +4,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// amend applies an amendment that Check has passed. No page becomes stale: with thousands of changes a second every
+// amend applies an amendment that Check has passed. No line becomes stale: with thousands of changes a second every
 // batch would check its whole shard. The planner names the keys instead.
 func (b *Books) amend(m *Amendment) {
 	for i := range m.Changes {

@@ -150,19 +150,21 @@ func (b *Books) erase(op *Erase) {
 }
 
 // awaitsErasure reports whether a line has an erasure to confirm. One that was never booked has nothing to erase.
-func (b *Books) awaitsErasure(p *page) bool { return p.at > 0 && p.erasure.Confirmed < b.erasures.last }
+func (b *Books) awaitsErasure(booked *bookedLine) bool {
+	return booked.at > 0 && booked.erasure.Confirmed < b.erasures.last
+}
 
 // isErasing reports whether a line has yet to confirm the erasure of a key.
-func (b *Books) isErasing(p *page, k quota.Key) bool {
-	return b.awaitsErasure(p) && b.erasures.covers(k, p.erasure.Confirmed)
+func (b *Books) isErasing(booked *bookedLine, k quota.Key) bool {
+	return b.awaitsErasure(booked) && b.erasures.covers(k, booked.erasure.Confirmed)
 }
 
 // withoutErased returns a booking without what would bring erased keys back.
-func (b *Books) withoutErased(p *page, bk Booking) *Booking {
-	if !b.awaitsErasure(p) {
+func (b *Books) withoutErased(booked *bookedLine, bk Booking) *Booking {
+	if !b.awaitsErasure(booked) {
 		return &bk
 	}
-	erased := func(e Entry) bool { return b.isErasing(p, e.Key) }
+	erased := func(e Entry) bool { return b.isErasing(booked, e.Key) }
 	bk.Entries = slices.DeleteFunc(slices.Clone(bk.Entries), erased)
 	bk.Denied = slices.DeleteFunc(slices.Clone(bk.Denied), erased)
 	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w Allowance) bool {
@@ -173,18 +175,18 @@ func (b *Books) withoutErased(p *page, bk Booking) *Booking {
 
 // confirmErasures is called for a batch that is booked, after the line's table has turned. first says that the line
 // had none before.
-func (b *Books) confirmErasures(p *page, first bool) {
+func (b *Books) confirmErasures(booked *bookedLine, first bool) {
 	if first {
-		p.erasure.Told = b.erasures.last
+		booked.erasure.Told = b.erasures.last
 	}
-	if p.erasure.Confirmed < b.erasures.last {
-		for name := range p.exceptions.now {
+	if booked.erasure.Confirmed < b.erasures.last {
+		for name := range booked.exceptions.now {
 			if b.IsErased(quota.Key(name)) {
-				p.exceptions.set(name, None)
+				booked.exceptions.set(name, None)
 			}
 		}
 	}
-	p.erasure = ErasureProgress{Told: b.erasures.last, Confirmed: p.erasure.Told}
+	booked.erasure = ErasureProgress{Told: b.erasures.last, Confirmed: booked.erasure.Told}
 }
 
 // IsErased reports whether the books remember the erasure of a key, and it has no new account.
@@ -192,7 +194,7 @@ func (b *Books) IsErased(k quota.Key) bool { return b.erasures.covers(k, 0) && b
 
 // erasedHints returns the erased keys whose hints the answer to a line's last batch must replace.
 func (b *Books) erasedHints(r *region, shard int) (keys []quota.Key) {
-	progress := r.pages[shard].erasure
+	progress := r.lines[shard].erasure
 	unconfirmed := b.erasures.after(progress.Confirmed)
 	for _, e := range unconfirmed[:len(unconfirmed)-len(b.erasures.after(progress.Told))] {
 		for _, k := range e.Keys {
@@ -212,9 +214,9 @@ func (b *Books) tidyErasures() {
 	}
 	confirmed := es.last
 	for _, r := range b.regions {
-		for i := range r.pages {
-			if p := &r.pages[i]; b.awaitsErasure(p) {
-				confirmed = min(confirmed, p.erasure.Confirmed)
+		for i := range r.lines {
+			if booked := &r.lines[i]; b.awaitsErasure(booked) {
+				confirmed = min(confirmed, booked.erasure.Confirmed)
 			}
 		}
 	}
@@ -233,7 +235,7 @@ func (b *Books) tidyErasures() {
 // Erasing returns the regions that have not confirmed all erasures.
 func (b *Books) Erasing() (regions []string) {
 	for _, r := range b.regions {
-		if slices.ContainsFunc(r.pages[:], func(p page) bool { return b.awaitsErasure(&p) }) {
+		if slices.ContainsFunc(r.lines[:], func(booked bookedLine) bool { return b.awaitsErasure(&booked) }) {
 			regions = append(regions, r.name)
 		}
 	}
@@ -250,7 +252,7 @@ func (b *Books) ErasedIn(post *Posting) (dropped, reopened int) {
 	for _, bk := range slices.Concat(post.Bookings, post.Handed) {
 		for _, e := range bk.Entries {
 			k, _ := SplitLate(e.Key)
-			if b.isErasing(&r.pages[bk.Shard], k) {
+			if b.isErasing(&r.lines[bk.Shard], k) {
 				dropped++
 			} else if b.IsErased(k) {
 				reopened++

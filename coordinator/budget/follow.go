@@ -151,10 +151,10 @@ func (b *Books) recountAll() {
 // checkDefaults is the check of recount for the keys without an account.
 func (b *Books) checkDefaults() {
 	for _, r := range b.regions {
-		for shard := range r.pages {
-			for class := range r.pages[shard].defaults.now {
+		for shard := range r.lines {
+			for class := range r.lines[shard].defaults.now {
 				if room, ok := b.defaultRoom(nil, shard, class); ok && room < 0 {
-					r.pages[shard].stale = true
+					r.lines[shard].stale = true
 				}
 			}
 		}
@@ -225,7 +225,7 @@ func (b *Books) checkRoom(k quota.Key, a *account) {
 		return
 	}
 	for _, r := range b.regions {
-		r.pages[ShardOf(k)].stale = true
+		r.lines[ShardOf(k)].stale = true
 	}
 }
 

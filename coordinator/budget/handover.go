@@ -29,8 +29,8 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	}
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
-		from := origin{region: r.name, after: r.pages[bk.Shard].at}
-		for _, k := range b.chargeAll(b.withoutErased(&r.pages[bk.Shard], bk).Entries, from) {
+		from := origin{region: r.name, after: r.lines[bk.Shard].at}
+		for _, k := range b.chargeAll(b.withoutErased(&r.lines[bk.Shard], bk).Entries, from) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}
@@ -42,7 +42,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 // checkAgain has the next batch of each region check all accounts of a shard (R8).
 func (b *Books) checkAgain(shard int) {
 	for _, r := range b.regions {
-		r.pages[shard].stale = true
+		r.lines[shard].stale = true
 	}
 }
 
@@ -50,13 +50,13 @@ func (b *Books) checkAgain(shard int) {
 // check that is due is made in the copy.
 // Otherwise each new agent would admit again what the one before has handed over.
 func (b *Books) tableToRead(r *region, shard int) Table {
-	p := &r.pages[shard]
-	if !p.stale {
-		return p.table()
+	booked := &r.lines[shard]
+	if !booked.stale {
+		return booked.table()
 	}
 	var checked allowances
 	for k, a := range b.shards[shard].accounts {
-		checked.set(string(k), b.grant(r, k, a, p.exceptions.get(string(k), present)))
+		checked.set(string(k), b.grant(r, k, a, booked.exceptions.get(string(k), present)))
 	}
-	return Table{Defaults: listOf(p.defaults.now), Exceptions: listOf(checked.now)}
+	return Table{Defaults: listOf(booked.defaults.now), Exceptions: listOf(checked.now)}
 }

@@ -143,13 +143,13 @@ func (c *Customer) takeOver(bought Customer) {
 
 // grantUncounted is grant for a key that no rule counts. A region with older rules goes on with what it has, as long
 // as the key's heir has that much left.
-func (b *Books) grantUncounted(p *page, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
+func (b *Books) grantUncounted(booked *bookedLine, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
 	if to := b.heirOf(k); to != "" && len(b.cfg.Older) > 0 {
 		heir := b.peek(to)
 		left := max(0, b.left(&heir))
-		if left < p.allowance(k, b.classesOf(nil, k, a), present) {
+		if left < booked.allowance(k, b.classesOf(nil, k, a), present) {
 			return left
 		}
 	}
-	return min(wish, p.exceptions.get(string(k), present))
+	return min(wish, booked.exceptions.get(string(k), present))
 }

@@ -25,11 +25,11 @@ type peer struct {
 	leaving bool
 	// newsSent is when its lines with mere news were last due.
 	newsSent quota.Micros
-	lines    [Shards]agenda
+	lines    [Shards]plannedLine
 }
 
-// agenda is a line as the planner knows it: what waits for its next batch.
-type agenda struct {
+// plannedLine is a line as the planner knows it: what waits for its next batch.
+type plannedLine struct {
 	// named are the keys whose allowances the next batch would change.
 	named keys
 	// news are the keys whose hints the line lacks.
@@ -95,7 +95,7 @@ func (p *Planner) peer(r *region) *peer {
 // catchUp is for a region that may have missed something: it has been silent, or the term has begun.
 func (p *Planner) catchUp(r *region, pr *peer) {
 	for i := range pr.lines {
-		pr.lines[i].newsSince = r.pages[i].at - newsMargin
+		pr.lines[i].newsSince = r.lines[i].at - newsMargin
 	}
 	p.sweeper.due = All
 }
@@ -150,7 +150,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	for i := range req.Batches {
 		batch := &req.Batches[i]
 		bk := Booking{Shard: batch.Shard, ID: batch.ID} // which follows no batch, so the books ignore it
-		if batch.Prev == r.pages[batch.Shard].last {
+		if batch.Prev == r.lines[batch.Shard].last {
 			if batch.First { // the line has no hints
 				pr.lines[batch.Shard].newsSince = 0
 				p.sweeper.due |= Only(batch.Shard)
@@ -185,7 +185,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	for i := range req.Batches {
 		batch := &req.Batches[i]
-		booked := &r.pages[batch.Shard]
+		booked := &r.lines[batch.Shard]
 		if booked.last == batch.Prev || bytes > maxResponse { // the batch will be sent again
 			continue
 		}
@@ -205,7 +205,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
-			a := Answer{Shard: shard, Last: r.pages[shard].last, Table: b.tableToRead(r, shard)}
+			a := Answer{Shard: shard, Last: r.lines[shard].last, Table: b.tableToRead(r, shard)}
 			resp.Tables = append(resp.Tables, a)
 			bytes += a.bytes()
 		}
@@ -225,7 +225,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		p.spread(now, b, r, batch)
 		changed := slices.Collect(maps.Keys(planned.named))
 		planned.named = nil
-		for name := range r.pages[batch.Shard].exceptions.before {
+		for name := range r.lines[batch.Shard].exceptions.before {
 			changed = append(changed, quota.Key(name))
 		}
 		for _, k := range slices.Concat(changed, wanted, p.claimed(batch.Shard)) {
@@ -267,7 +267,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 	pr := p.hear(now, r)
 	wait = PollFor
 	for shard := range pr.lines {
-		at := pr.dueAt(b, &pr.lines[shard], &r.pages[shard])
+		at := pr.dueAt(b, &pr.lines[shard], &r.lines[shard])
 		if at > now {
 			wait = min(wait, at-now)
 			continue
@@ -282,7 +282,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 }
 
 // dueAt returns when a line of the region should send a batch.
-func (pr *peer) dueAt(b *Books, planned *agenda, booked *page) quota.Micros {
+func (pr *peer) dueAt(b *Books, planned *plannedLine, booked *bookedLine) quota.Micros {
 	at := never
 	switch {
 	case planned.urgent || booked.stale || b.awaitsErasure(booked):

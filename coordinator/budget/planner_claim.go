@@ -64,7 +64,7 @@ func (b *Books) isAboutToUseUp(r *region, e Entry) bool {
 // probably come there, too.
 func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
 	one := min(e.Net, quota.Token)
-	has := r.pages[ShardOf(e.Key)].exceptions.get(string(e.Key), present)
+	has := r.lines[ShardOf(e.Key)].exceptions.get(string(e.Key), present)
 	if has == None || has >= one || len(p.claims[e.Key]) > 0 {
 		return
 	}
@@ -123,7 +123,7 @@ func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota
 	classes := b.classesOf(nil, w.Key, &a)
 	for _, other := range b.regions {
 		if p.peer(other).silent(now) {
-			left -= other.pages[ShardOf(w.Key)].held(w.Key, classes)
+			left -= other.lines[ShardOf(w.Key)].held(w.Key, classes)
 		}
 	}
 	return left

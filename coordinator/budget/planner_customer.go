@@ -47,8 +47,8 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 			continue
 		}
 		var heard quota.Micros
-		for i := range r.pages {
-			heard = max(heard, r.pages[i].at)
+		for i := range r.lines {
+			heard = max(heard, r.lines[i].at)
 		}
 		if pr.heard > 0 {
 			heard = wall - (now - pr.heard)

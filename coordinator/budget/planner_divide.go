@@ -98,10 +98,10 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 	for _, r := range b.regions {
 		pt := party{region: r, silent: p.peer(r).silent(now)}
 		if pt.silent {
-			pt.has = r.pages[shard].held(k, classes)
+			pt.has = r.lines[shard].held(k, classes)
 			left -= pt.has
 		} else {
-			pt.has = r.pages[shard].allowance(k, classes, present)
+			pt.has = r.lines[shard].allowance(k, classes, present)
 			pt.due = shareOf(limit, a.funded(), r.name, b.cfg.Shares)
 		}
 		all = append(all, pt)

@@ -18,7 +18,7 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	claimWaits := slices.ContainsFunc(p.claims[k], func(c claim) bool {
 		r := b.region(c.region)
-		return r != nil && r.pages[shard].allowance(k, classes[:1], present) < max(c.least, c.ahead)
+		return r != nil && r.lines[shard].allowance(k, classes[:1], present) < max(c.least, c.ahead)
 	})
 	o := p.foresee(now, b, k, *a, Entry{}, make([]party, 0, usualRegions))
 	for _, r := range b.regions {
@@ -26,7 +26,7 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 		if pr.silent(now) {
 			continue
 		}
-		booked := &r.pages[shard]
+		booked := &r.lines[shard]
 		changes := b.grant(r, k, a, p.wish(b, r, &o)) != booked.exceptions.get(string(k), present)
 		if changes {
 			pr.lines[shard].named.add(k)
@@ -54,7 +54,7 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
 		planned := &pr.lines[shard]
-		defaults := &r.pages[shard].defaults
+		defaults := &r.lines[shard].defaults
 		for class, was := range defaults.before {
 			if was > defaults.get(class, present) {
 				planned.urgent = true

@@ -128,7 +128,7 @@ func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) {
 func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	s := &p.sweeper
 	edited := s.edits[shard] != b.shards[shard].edits
-	var lines []*agenda // of the regions that are not silent
+	var lines []*plannedLine // of the regions that are not silent
 	for _, r := range b.regions {
 		if pr := p.peer(r); !pr.silent(now) {
 			lines = append(lines, &pr.lines[shard])

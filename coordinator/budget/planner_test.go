@@ -170,7 +170,9 @@ func BenchmarkBooking(b *testing.B) {
 	for i := 0; i < b.N; i += batch {
 		r, shard := w.books.regions[i/batch%3], i/batch%Shards
 		from := w.rand.IntN(len(entries[shard]) - batch)
-		req := &Request{Batches: []Batch{{Shard: shard, ID: uint64(i + 1), Prev: r.pages[shard].last, Entries: entries[shard][from : from+batch]}}}
+		req := &Request{Batches: []Batch{{
+			Shard: shard, ID: uint64(i + 1), Prev: r.lines[shard].last, Entries: entries[shard][from : from+batch],
+		}}}
 		w.post(w.planner.Receive(w.now, began+w.now, w.books, r.name, req))
 		w.planner.Answer(w.now, w.books, r.name, req)
 	}

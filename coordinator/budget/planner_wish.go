@@ -44,7 +44,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 		}
 	}
 
-	exceptions := &r.pages[bk.Shard].exceptions
+	exceptions := &r.lines[bk.Shard].exceptions
 	parties := make([]party, 0, usualRegions)
 	for k, e := range concerned {
 		o := p.foresee(now, b, k, b.peek(k), e, parties)
@@ -73,7 +73,7 @@ func (b *Books) bringsAnotherLimit(w Want, e Entry) bool {
 // wish returns the exception that a region should have for a key, or None.
 func (p *Planner) wish(b *Books, r *region, o *outlook) quota.Tokens {
 	shard := ShardOf(o.key)
-	booked := &r.pages[shard]
+	booked := &r.lines[shard]
 	if o.account.limit == nil {
 		return wishUncounted(b, booked, o.key)
 	}
@@ -98,7 +98,7 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 		return None
 	}
 
-	wish := r.pages[ShardOf(o.key)].exceptions.get(string(o.key), present)
+	wish := r.lines[ShardOf(o.key)].exceptions.get(string(o.key), present)
 	if wish == None { // of a default it keeps one request, also when its share has been halved to nothing
 		wish = min(me.has, quota.Token)
 	}
@@ -131,7 +131,7 @@ func (p *Planner) isIdle(b *Books, o *outlook) bool {
 }
 
 // wishUncounted is wish for a key that no rule counts. Its exception stays while a region may have rules that do.
-func wishUncounted(b *Books, booked *page, k quota.Key) quota.Tokens {
+func wishUncounted(b *Books, booked *bookedLine, k quota.Key) quota.Tokens {
 	if len(b.cfg.Older) > 0 {
 		return booked.exceptions.get(string(k), present)
 	}
@@ -149,7 +149,7 @@ func (p *Planner) closing(b *Books, r *region) bool {
 
 // defaultWishes returns the defaults of a line that differ from the region's shares.
 func defaultWishes(b *Books, r *region, shard int) (all []Allowance) {
-	defaults := &r.pages[shard].defaults
+	defaults := &r.lines[shard].defaults
 	for _, c := range b.cfg.Rules.Budgets() {
 		var share quota.Tokens
 		if c.Only == "" || ShardOf(c.Only) == shard {

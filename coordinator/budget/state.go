@@ -129,12 +129,12 @@ func (b *Books) withoutAccounts() State {
 		return all
 	}
 	for _, r := range b.regions {
-		for i := range r.pages {
-			p := &r.pages[i]
+		for i := range r.lines {
+			booked := &r.lines[i]
 			s.Lines = append(s.Lines, Line{
-				Region: r.name, Shard: i, Last: p.last, At: p.at, Stale: p.stale, Erasure: p.erasure,
-				Now:    Table{list(p.defaults.now), list(p.exceptions.now)},
-				Before: Table{list(p.defaults.before), list(p.exceptions.before)},
+				Region: r.name, Shard: i, Last: booked.last, At: booked.at, Stale: booked.stale, Erasure: booked.erasure,
+				Now:    Table{list(booked.defaults.now), list(booked.exceptions.now)},
+				Before: Table{list(booked.defaults.before), list(booked.exceptions.before)},
 			})
 		}
 	}
@@ -181,10 +181,10 @@ func Restore(s State, cfg Config) (*Books, error) {
 		if r == nil || l.Shard < 0 || l.Shard >= Shards {
 			return nil, fmt.Errorf("restore books: there is no line %d of region %q", l.Shard, l.Region)
 		}
-		p := page{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure}
-		p.defaults.restore(l.Now.Defaults, l.Before.Defaults)
-		p.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
-		r.pages[l.Shard] = p
+		booked := bookedLine{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure}
+		booked.defaults.restore(l.Now.Defaults, l.Before.Defaults)
+		booked.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
+		r.lines[l.Shard] = booked
 	}
 	return b, nil
 }

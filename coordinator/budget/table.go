@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// page is a line as the books have it.
-type page struct {
+// bookedLine is a line as the books have it.
+type bookedLine struct {
 	last uint64       // the last batch that is booked
 	at   quota.Micros // when that was
 	// stale says that an edit may have left some account too little for its allowance.
@@ -105,26 +105,30 @@ func listOf(m map[string]quota.Tokens) (all []Allowance) {
 }
 
 // table returns the whole present table.
-func (p *page) table() Table { return Table{listOf(p.defaults.now), listOf(p.exceptions.now)} }
+func (booked *bookedLine) table() Table {
+	return Table{listOf(booked.defaults.now), listOf(booked.exceptions.now)}
+}
 
 // allowance returns what the region may spend of a key, whichever of some classes it takes the key for.
-func (p *page) allowance(k quota.Key, classes []string, e epoch) (n quota.Tokens) {
-	if n := p.exceptions.get(string(k), e); n != None {
+func (booked *bookedLine) allowance(k quota.Key, classes []string, e epoch) (n quota.Tokens) {
+	if n := booked.exceptions.get(string(k), e); n != None {
 		return n
 	}
 	for _, c := range classes {
-		n = max(n, p.defaults.get(c, e))
+		n = max(n, booked.defaults.get(c, e))
 	}
 	return n
 }
 
 // held returns the most that the region may be using of a key (R7).
-func (p *page) held(k quota.Key, classes []string) quota.Tokens {
-	return max(p.allowance(k, classes, present), p.allowance(k, classes, before))
+func (booked *bookedLine) held(k quota.Key, classes []string) quota.Tokens {
+	return max(booked.allowance(k, classes, present), booked.allowance(k, classes, before))
 }
 
 // unconfirmed reports whether the last batch has changed the table. The next one confirms that.
-func (p *page) unconfirmed() bool { return len(p.defaults.before)+len(p.exceptions.before) > 0 }
+func (booked *bookedLine) unconfirmed() bool {
+	return len(booked.defaults.before)+len(booked.exceptions.before) > 0
+}
 
 // digest is the part of a name with some numbers in the hash of the books. Snapshots have that hash, so it never changes.
 func digest[S ~string](name S, numbers ...int64) uint64 {

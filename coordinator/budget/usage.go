@@ -93,17 +93,20 @@ func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
 	if r == nil {
 		return 0, 0
 	}
-	p := &r.pages[ShardOf(k)]
+	booked := &r.lines[ShardOf(k)]
 	classes := b.classesOf(nil, k, &a)
-	return p.allowance(k, classes[:1], present), p.held(k, classes)
+	return booked.allowance(k, classes[:1], present), booked.held(k, classes)
 }
 
 // Holds reports whether a region may be using any allowance.
 func (b *Books) Holds(region string) bool {
 	r := b.region(region)
 	for i := 0; r != nil && i < Shards; i++ {
-		p := &r.pages[i]
-		for _, m := range []map[string]quota.Tokens{p.defaults.now, p.defaults.before, p.exceptions.now, p.exceptions.before} {
+		booked := &r.lines[i]
+		tables := []map[string]quota.Tokens{
+			booked.defaults.now, booked.defaults.before, booked.exceptions.now, booked.exceptions.before,
+		}
+		for _, m := range tables {
 			for _, n := range m {
 				if n > 0 {
 					return true

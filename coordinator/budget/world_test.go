@@ -160,7 +160,7 @@ func (w *world) post(p Posting) {
 	}
 	var booked []Booking
 	for _, bk := range p.Bookings {
-		if w.books.region(p.Region).pages[bk.Shard].last == bk.Prev {
+		if w.books.region(p.Region).lines[bk.Shard].last == bk.Prev {
 			booked = append(booked, bk)
 		}
 	}

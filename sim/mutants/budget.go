@@ -87,19 +87,19 @@ var budgetMutants = []Mutant{
 		Breaks: "R6: a batch that comes twice is booked twice.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "if bk.Prev != p.last {",
-			New:  "if bk.Prev != p.last && bk.ID != p.last {",
+			Old:  "if bk.Prev != booked.last {",
+			New:  "if bk.Prev != booked.last && bk.ID != booked.last {",
 		}},
 	}, {
 		Name:   "any-new-batch-is-booked",
 		Breaks: "R6: a new batch is booked whatever it follows, unless its store is empty.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "if bk.Prev != p.last {",
-			New:  "if bk.Prev == 0 || bk.ID == p.last {",
+			Old:  "if bk.Prev != booked.last {",
+			New:  "if bk.Prev == 0 || bk.ID == booked.last {",
 		}, {
 			File: "coordinator/budget/planner.go",
-			Old:  "batch.Prev == r.pages[batch.Shard].last {",
+			Old:  "batch.Prev == r.lines[batch.Shard].last {",
 			New:  "batch.Prev != 0 {",
 		}},
 	}, {
@@ -125,8 +125,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R7: a smaller allowance counts before the region has confirmed it.",
 		Edits: []Edit{{
 			File: "coordinator/budget/table.go",
-			Old:  "max(p.allowance(k, classes, present), p.allowance(k, classes, before))",
-			New:  "p.allowance(k, classes, present)",
+			Old:  "max(booked.allowance(k, classes, present), booked.allowance(k, classes, before))",
+			New:  "booked.allowance(k, classes, present)",
 		}},
 	}, {
 		Name:   "defaults-are-not-cut",
@@ -141,8 +141,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R8: a default grows without a look at the accounts.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "if grows || p.stale {",
-			New:  "if _ = grows; p.stale {",
+			Old:  "if grows || booked.stale {",
+			New:  "if _ = grows; booked.stale {",
 		}},
 	}, {
 		Name:   "keys-of-a-batch-unchecked",
@@ -157,7 +157,7 @@ var budgetMutants = []Mutant{
 		Breaks: "R8: after an edit nobody checks the accounts that it has left too little.",
 		Edits: []Edit{{
 			File: "coordinator/budget/follow.go",
-			Old:  "		r.pages[ShardOf(k)].stale = true\n",
+			Old:  "		r.lines[ShardOf(k)].stale = true\n",
 			New:  "		_ = r\n",
 		}},
 		Test: Test{"coordinator/budget", "TestALoweredLimitNeedsNoPlanner"},
@@ -179,7 +179,7 @@ var budgetMutants = []Mutant{
 		}, {
 			File: "coordinator/budget/books.go",
 			Old:  "int64(i)) | 1\n			}\n",
-			New:  "int64(i)) | 1\n				for _, old := range b.all {\n					if old.name == name {\n						r.pages[i].last = old.pages[i].last\n					}\n				}\n			}\n",
+			New:  "int64(i)) | 1\n				for _, old := range b.all {\n					if old.name == name {\n						r.lines[i].last = old.lines[i].last\n					}\n				}\n			}\n",
 		}, {
 			File: "coordinator/budget/books.go",
 			Old:  "	b.regions = all\n",
