@@ -42,12 +42,12 @@ func mostAdvance(it *item) quota.Tokens {
 }
 
 // mayAdvance reports whether only keys that can give an advance deny a request.
-func mayAdvance(t *task) bool {
+func (t *task) mayAdvance() bool {
 	return !slices.ContainsFunc(t.enforced.items, func(it *item) bool { return it.count.early != "" || it.over() && mostAdvance(it) == 0 })
 }
 
 // advance is the stage that asks the store again for a request that advances can admit.
-func advance(ctx context.Context, t *task) stage {
+func (t *task) advance(ctx context.Context) stage {
 	g := &t.enforced
 	before := map[*item]*question{}
 	for _, it := range g.items {
@@ -58,7 +58,7 @@ func advance(ctx context.Context, t *task) stage {
 		}
 	}
 	t.askAgain(g)
-	_, t.err = take(ctx, t, g)
+	_, t.err = t.take(ctx, g)
 	charged := chargedItems(g)
 	for it, q := range before {
 		if it.question = q; it.v.Uncharged > 0 {
@@ -76,7 +76,7 @@ func advance(ctx context.Context, t *task) stage {
 			c.charged = false
 		}
 	}
-	observe(t, g, false)
+	t.observe(g, false)
 	return stageShadow
 }
 

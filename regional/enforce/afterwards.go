@@ -33,7 +33,7 @@ func (c *count) dependsOnLooks() bool {
 }
 
 // tallied returns the descriptors of a request if it may call the store for tallies, and otherwise none.
-func tallied(t *task) []planned {
+func (t *task) tallied() []planned {
 	if t.req.LooksFirst && t.e.looks.store != nil && !t.e.outage.Down() {
 		return t.plan.descriptors
 	}
@@ -42,8 +42,8 @@ func tallied(t *task) []planned {
 
 // shareLooks tells the other agents of the looks of a request, if they need them. This comes before the answer, so that
 // they know when the charge comes.
-func shareLooks(ctx context.Context, t *task) {
-	for i, d := range tallied(t) {
+func (t *task) shareLooks(ctx context.Context) {
+	for i, d := range t.tallied() {
 		if d.claim >= 0 && t.req.looksAt(i) && t.counts[d.claim].dependsOnLooks() {
 			t.e.looks.publish(ctx, d.rule, t.now, t.e.agents())
 		}
@@ -51,8 +51,8 @@ func shareLooks(ctx context.Context, t *task) {
 }
 
 // learnSpent marks the costs of a group that were denied, and that the looks at other agents show to be spent.
-func learnSpent(ctx context.Context, t *task, g *group) {
-	for i, d := range tallied(t) {
+func (t *task) learnSpent(ctx context.Context, g *group) {
+	for i, d := range t.tallied() {
 		if d.claim < 0 || d.rule.Shadow != g.shadow || !t.req.statesCost(i) {
 			continue
 		}
@@ -63,7 +63,7 @@ func learnSpent(ctx context.Context, t *task, g *group) {
 }
 
 // denyOverdrawn denies what was spent beyond the rest of a bucket. It stays charged.
-func denyOverdrawn(t *task) {
+func (t *task) denyOverdrawn() {
 	for i := range t.items {
 		if it := &t.items[i]; it.count.isSpent() && it.count.charged && it.ask.Settle && it.tookMoreThanTheRest() {
 			it.state, it.v.Retry = overdrawn, 1

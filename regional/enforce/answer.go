@@ -8,15 +8,15 @@ import (
 )
 
 // answer is the stage that turns the outcome into the decision. It uses the memory of into.
-func answer(t *task, into *Decision) {
-	settles := restoreCosts(t) || t.plan.settles
+func (t *task) answer(into *Decision) {
+	settles := t.restoreCosts() || t.plan.settles
 	if t.req.LooksFirst {
-		denyOverdrawn(t)
+		t.denyOverdrawn()
 	}
 	for i := range t.items {
 		t.e.elsewhere.set(t.now, &t.items[i])
 	}
-	excuse(t)
+	t.excuse()
 	n := len(t.plan.descriptors)
 	d := Decision{
 		Over: t.over(), Degraded: t.degraded, Waited: t.resumed, Prefetched: t.pace == prefetched,
@@ -24,10 +24,10 @@ func answer(t *task, into *Decision) {
 		Statuses:      slices.Grow(into.Statuses[:0], n)[:n],
 	}
 	for i := range d.Statuses {
-		d.Statuses[i] = statusOf(t, &t.plan.descriptors[i], settles)
+		d.Statuses[i] = t.statusOf(&t.plan.descriptors[i], settles)
 	}
-	d.Limits = appendLimits(into.Limits[:0], t)
-	spare(t, d.Statuses)
+	d.Limits = t.appendLimits(into.Limits[:0])
+	t.spare(d.Statuses)
 	passes := !d.Over || t.e.cfg.ShadowMode
 	for i := range d.Statuses {
 		at := t.plan.descriptors[i].claim
@@ -56,7 +56,7 @@ func answer(t *task, into *Decision) {
 
 // excuse takes back the denials of limits that are not used up: their tokens are elsewhere, and the request has not
 // waited for them only because another limit denies it anyway. Clients then hear of that limit alone.
-func excuse(t *task) {
+func (t *task) excuse() {
 	if !slices.ContainsFunc(t.enforced.items, onlyLacksTokens) {
 		return
 	}
@@ -80,7 +80,7 @@ func onlyLacksTokens(it *item) bool {
 }
 
 // statusOf returns the status of a descriptor. settles says that a cost of the request is already spent.
-func statusOf(t *task, d *planned, settles bool) Status {
+func (t *task) statusOf(d *planned, settles bool) Status {
 	switch {
 	case d.rule == nil:
 		return Status{Reason: NoRule}
@@ -90,7 +90,7 @@ func statusOf(t *task, d *planned, settles bool) Status {
 		return Status{Rule: d.rule, Remaining: math.MaxUint32, Reason: Unlimited}
 	}
 	c := &t.counts[d.claim]
-	s := binding(t, c)
+	s := t.binding(c)
 	s.Rule = c.rule
 	for i := 0; settles && i < len(c.items); i++ {
 		s.Uncharged = max(s.Uncharged, c.items[i].v.Uncharged)
@@ -104,7 +104,7 @@ func statusOf(t *task, d *planned, settles bool) Status {
 
 // binding returns the status of the limit that denies. If several do, it is the one with the
 // longest wait. If none does, it is the one that the client reaches first.
-func binding(t *task, c *count) (bind Status) {
+func (t *task) binding(c *count) (bind Status) {
 	if c.early != "" {
 		return early(c.early, c.earlyBy)
 	}
@@ -132,7 +132,7 @@ func binding(t *task, c *count) (bind Status) {
 }
 
 // spare marks the statuses that deny nothing. Quota rules deny only together, until the first of them admits.
-func spare(t *task, all []Status) {
+func (t *task) spare(all []Status) {
 	var first *Status // will admit first
 	for i := range all {
 		s := &all[i]

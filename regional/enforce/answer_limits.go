@@ -1,7 +1,7 @@
 package enforce
 
 // appendLimits appends what Decision.Limits has.
-func appendLimits(all []Status, t *task) []Status {
+func (t *task) appendLimits(all []Status) []Status {
 	for i := range t.counts {
 		c := &t.counts[i]
 		if len(c.items) < 2 || c.rule.Shadow {

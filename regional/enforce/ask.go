@@ -9,34 +9,34 @@ import (
 )
 
 // ask is the stage that takes the tokens of the enforced rules.
-func ask(ctx context.Context, t *task) stage {
+func (t *task) ask(ctx context.Context) stage {
 	t.dateRefunds(ctx)
 	var end ending
-	end, t.err = takeOrCount(ctx, t, &t.enforced)
+	end, t.err = t.takeOrCount(ctx, &t.enforced)
 	switch {
 	case t.err != nil:
 		return stageDiagnose
 	case t.over() || end == paused:
 		return stageWait
 	}
-	observe(t, &t.enforced, false)
+	t.observe(&t.enforced, false)
 	return stageShadow
 }
 
 // shadow is the stage that does what cannot change the decision. Shadow rules are counted whatever the others said.
 // An error here does not fail the request. The tokens may have been charged, so do not try again.
-func shadow(ctx context.Context, t *task) stage {
+func (t *task) shadow(ctx context.Context) stage {
 	if g := &t.shadows; len(g.counts) > 0 {
-		if _, t.err = takeOrCount(ctx, t, g); t.err != nil {
+		if _, t.err = t.takeOrCount(ctx, g); t.err != nil {
 			t.e.cfg.Failed(t.err)
-		} else if keys, most := coldKeys(t, g); !t.over() && suspend(t, keys, most, stageShadow) {
-			observe(t, g, true)
+		} else if keys, most := t.coldKeys(g); !t.over() && t.suspend(keys, most, stageShadow) {
+			t.observe(g, true)
 			return stageSuspend
 		} else {
-			observe(t, g, false)
+			t.observe(g, false)
 		}
 	}
-	shareLooks(ctx, t)
+	t.shareLooks(ctx)
 	return stageAnswer
 }
 
@@ -50,48 +50,48 @@ const (
 )
 
 // takeOrCount is take, and then charges the costs that count although they were denied.
-func takeOrCount(ctx context.Context, t *task, g *group) (end ending, err error) {
+func (t *task) takeOrCount(ctx context.Context, g *group) (end ending, err error) {
 	if g.shadow || !t.over() { // else it is denied whatever the store would say
-		if end, err = take(ctx, t, g); err != nil {
+		if end, err = t.take(ctx, g); err != nil {
 			return end, err
 		}
 	}
-	return end, countDenied(ctx, t, g)
+	return end, t.countDenied(ctx, g)
 }
 
 // take asks for the open counts of a group. Only a request that the store has denied may wait, so it never ends with coldCopy.
-func take(ctx context.Context, t *task, g *group) (ending, error) {
-	end, err := takeOnce(ctx, t, g)
+func (t *task) take(ctx context.Context, g *group) (ending, error) {
+	end, err := t.takeOnce(ctx, g)
 	if end != coldCopy {
 		return end, err
 	}
 	t.askAgain(g)
-	return takeOnce(ctx, t, g)
+	return t.takeOnce(ctx, g)
 }
 
 // takeOnce asks for the open counts of a group. If some of them deny and the request can pass without them, it asks
 // again for the rest. Only the last call charges anything.
-func takeOnce(ctx context.Context, t *task, g *group) (ending, error) {
+func (t *task) takeOnce(ctx context.Context, g *group) (ending, error) {
 	if !g.shadow {
-		if owesAny(t) {
-			gather(t, g)
+		if t.owesAny() {
+			t.gather(g)
 			return decided, errNotAsked
 		}
-		if err := denyLate(ctx, t); err != nil || t.over() {
+		if err := t.denyLate(ctx); err != nil || t.over() {
 			return decided, err
 		}
 	}
-	for gather(t, g) {
-		t.last.patient = !g.shadow && needsStore(t)
+	for t.gather(g) {
+		t.last.patient = !g.shadow && t.needsStore()
 		res, err := t.send(ctx, &t.last)
 		if err != nil {
 			t.pace, t.blocked, t.last.asks = slow, res.Waited, nil // the store may still be reading the asks
 			return decided, err
 		}
-		if record(t, &res); res.Admitted {
+		if t.record(&res); res.Admitted {
 			break
 		}
-		switch cold := noteDenials(t, g); {
+		switch cold := t.noteDenials(g); {
 		case cold && res.Copied:
 			return coldCopy, nil
 		case g.shadow:
@@ -100,7 +100,7 @@ func takeOnce(ctx context.Context, t *task, g *group) (ending, error) {
 		case t.mayWait:
 			// Other quota rules admit the request. But first wait for the leases of those that deny, or the
 			// first request of a small quota would be charged to the others.
-			if keys, _ := coldKeys(t, g); len(keys) > 0 {
+			if keys, _ := t.coldKeys(g); len(keys) > 0 {
 				return paused, nil
 			}
 		}
@@ -109,7 +109,7 @@ func takeOnce(ctx context.Context, t *task, g *group) (ending, error) {
 }
 
 // gather makes the open counts of a group the next take. It reports whether there are any.
-func gather(t *task, g *group) bool {
+func (t *task) gather(g *group) bool {
 	t.last = t.last.emptied()
 	for _, c := range g.counts {
 		if !c.open() {
@@ -135,15 +135,15 @@ func gather(t *task, g *group) bool {
 
 // needsStore reports whether it is worth waiting longer for a slow store, because the next take may be denied without it.
 // A settlement is worth the wait, too: the fallback would charge it again.
-func needsStore(t *task) bool {
+func (t *task) needsStore() bool {
 	strict := func(it *item) bool {
 		return it.ask.Cost > 0 && !it.ask.Settle && it.limit.OnStoreFailure != rules.OnStoreFailureAllow && !it.count.meter
 	}
-	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || untilLocalTokens(t) > 0)
+	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || t.untilLocalTokens() > 0)
 }
 
 // record notes the answer to the last take.
-func record(t *task, res *TakeResult) {
+func (t *task) record(res *TakeResult) {
 	if !res.Copied {
 		t.pace = slow
 	} else if res.Admitted {

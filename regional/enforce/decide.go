@@ -74,29 +74,30 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 	for {
 		switch next {
 		case stageMatch:
-			next = match(t)
+			next = t.match()
 		case stageAsk:
-			next = ask(ctx, t)
+			next = t.ask(ctx)
 		case stageWait:
-			next = wait(ctx, t)
+			next = t.wait(ctx)
 		case stageAdvance:
-			next = advance(ctx, t)
+			next = t.advance(ctx)
 		case stageShadow:
-			next = shadow(ctx, t)
+			next = t.shadow(ctx)
 		case stageDiagnose:
-			next = diagnose(ctx, t)
+			next = t.diagnose(ctx)
 		case stageFallBack:
-			next = fallBack(ctx, t)
+			next = t.fallBack(ctx)
 		case stageAnswer:
 			t.chargeServed(ctx)
 			t.chargeMeters(ctx)
-			if answer(t, into); into.Prefetched {
+			t.answer(into)
+			if into.Prefetched {
 				t.snap.repeats.keep(t)
 			}
 			t.e.tasks.Put(t)
 			return nil, nil
 		case stageSuspend:
-			return t.wait, nil
+			return t.suspended, nil
 		case stageCancel:
 			*into = Decision{}
 			return nil, fmt.Errorf("decide: %w", ctx.Err())
@@ -112,10 +113,10 @@ type task struct {
 	plan    plan      // what is asked
 	outcome           // what was answered to plan
 
-	now     time.Duration // when the request came, or when its last wait ended
-	waited  time.Duration // all its waits together
-	mayWait bool
-	wait    *Wait // set for stageSuspend
+	now       time.Duration // when the request came, or when its last wait ended
+	waited    time.Duration // all its waits together
+	mayWait   bool
+	suspended *Wait // set for stageSuspend
 
 	err       error // why the last stage that needed the store has no answer, nil if it has one
 	refreshed bool  // its view was stale once since the last wait
@@ -128,8 +129,17 @@ type task struct {
 // newTask returns a task that has only the memory of an earlier one.
 func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 	t := e.tasks.Get().(*task)
-	t.e, t.req, t.snap, t.now, t.plan.plannedAt = e, *req, s, now, 0
-	t.waited, t.mayWait, t.wait, t.err, t.refreshed, t.outOfTime = 0, false, nil, nil, false, false
+	t.e = e
+	t.req = *req
+	t.snap = s
+	t.now = now
+	t.plan.plannedAt = 0
+	t.waited = 0
+	t.mayWait = false
+	t.suspended = nil
+	t.err = nil
+	t.refreshed = false
+	t.outOfTime = false
 	return t
 }
 

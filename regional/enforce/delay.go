@@ -88,7 +88,7 @@ func denyIfLate(it *item, most time.Duration) {
 // denyLate looks at the shaped buckets whose delays can be longer than the request's MaxDelay,
 // before anything is charged. It denies the counts that would wait too long, so that the store is
 // not asked for them.
-func denyLate(ctx context.Context, t *task) error {
+func (t *task) denyLate(ctx context.Context) error {
 	most := t.req.MaxDelay
 	if most <= 0 {
 		return nil
@@ -113,7 +113,7 @@ func denyLate(ctx context.Context, t *task) error {
 	for i, it := range s.items {
 		it.looked(&res.Verdicts[i], res.Now, basis)
 		if denyIfLate(it, most); it.over() {
-			it.prospect = prospectOf(t, it, false, false)
+			it.prospect = t.prospectOf(it, false, false)
 		}
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 
 // observe reports the store's answers to a group as demand. waits says that the request
 // waits for a lease and is decided later.
-func observe(t *task, g *group, waits bool) {
+func (t *task) observe(g *group, waits bool) {
 	cfg := &t.e.cfg
 	if cfg.Demand == nil {
 		return
@@ -34,7 +34,7 @@ func observe(t *task, g *group, waits bool) {
 }
 
 // observeBlind reports the answers of the fallback as demand.
-func observeBlind(t *task) {
+func (t *task) observeBlind() {
 	for _, it := range t.enforced.items {
 		c := it.count
 		if t.e.cfg.Demand == nil || c.early != "" || c.cost < 0 || !c.charged && !it.over() {

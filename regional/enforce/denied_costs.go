@@ -60,8 +60,8 @@ func goOnWithRest(it, spent *item) {
 }
 
 // countDenied charges the costs of a group that count although the last take has not charged them.
-func countDenied(ctx context.Context, t *task, g *group) error {
-	learnSpent(ctx, t, g)
+func (t *task) countDenied(ctx context.Context, g *group) error {
+	t.learnSpent(ctx, g)
 	denied := deniedCosts(g)
 	if len(denied) == 0 {
 		return nil
@@ -94,11 +94,11 @@ func countDenied(ctx context.Context, t *task, g *group) error {
 }
 
 // countDeniedLocally is countDenied while the store is away.
-func countDeniedLocally(t *task) {
+func (t *task) countDeniedLocally() {
 	for _, it := range deniedCosts(&t.enforced) {
-		if policyFor(t, it) == rules.OnStoreFailureLocal {
+		if t.policyFor(it) == rules.OnStoreFailureLocal {
 			spent := asSpent(it)
-			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { chargeLocally(t, b, spent) })
+			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.chargeLocally(b, spent) })
 			goOnWithRest(it, spent)
 		}
 	}
@@ -106,7 +106,7 @@ func countDeniedLocally(t *task) {
 
 // restoreCosts gives the items their whole costs again, for the answer. A client that comes back with the same cost before
 // it fits is charged again, so Retry must not end with the debt. It reports whether a denied cost was charged.
-func restoreCosts(t *task) (settled bool) {
+func (t *task) restoreCosts() (settled bool) {
 	for i := range t.items {
 		it := &t.items[i]
 		if it.question == it.planned {

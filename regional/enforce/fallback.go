@@ -17,14 +17,14 @@ var errNotAsked = errors.New("the store was not asked")
 
 // owesAny reports whether tokens for an enforced key were admitted while the store was away, and are not charged yet.
 // Its record still shows them.
-func owesAny(t *task) bool {
+func (t *task) owesAny() bool {
 	return t.e.outage.Owing() && slices.ContainsFunc(t.enforced.items, func(it *item) bool { return t.e.outage.Owes(it.ask.Key) })
 }
 
 // diagnose is the stage after the store's error on the enforced rules. If the view was
 // stale, nothing was charged, and the request starts again. After any other error it is unknown
 // whether the last call has charged its rates. What it has charged to budgets is undone.
-func diagnose(ctx context.Context, t *task) stage {
+func (t *task) diagnose(ctx context.Context) stage {
 	e, stale := t.e, errors.Is(t.err, ErrStale)
 	switch {
 	case stale && !t.refreshed && e.refresh(ctx, t.now, t.snap):
@@ -32,7 +32,7 @@ func diagnose(ctx context.Context, t *task) stage {
 		return stageMatch
 	case errors.Is(ctx.Err(), context.Canceled):
 		return stageCancel
-	case stale && untilLocalTokens(t) > 0 && waitForSession(t):
+	case stale && t.untilLocalTokens() > 0 && t.waitForSession():
 		return stageSuspend
 	}
 	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(t.err, ErrOutOfTime)
@@ -45,24 +45,24 @@ func diagnose(ctx context.Context, t *task) stage {
 
 // fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even after a
 // wait: it may have charged the request. Shadow rules are not counted.
-func fallBack(ctx context.Context, t *task) stage {
-	if ctx.Err() == nil && !t.outOfTime && waitForRefill(t) {
+func (t *task) fallBack(ctx context.Context) stage {
+	if ctx.Err() == nil && !t.outOfTime && t.waitForRefill() {
 		return stageSuspend
 	}
 	t.outOfTime = t.outOfTime || ctx.Err() != nil
 	t.degrade()
 	t.askAgain(&t.enforced)
-	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { takeLocally(t, b) })
-	observeBlind(t)
-	countDeniedLocally(t)
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.takeLocally(b) })
+	t.observeBlind()
+	t.countDeniedLocally()
 	return stageAnswer
 }
 
 // takeLocally decides the enforced rules by their policies. It charges all or none, as the store does.
-func takeLocally(t *task, b outage.Buckets) {
+func (t *task) takeLocally(b outage.Buckets) {
 	for _, it := range t.enforced.items {
 		if it.count.early == "" {
-			v := judgeLocally(t, b, it, policyFor(t, it))
+			v := t.judgeLocally(b, it, t.policyFor(it))
 			it.hear(&v, local)
 			denyIfLate(it, t.req.MaxDelay)
 		}
@@ -73,14 +73,14 @@ func takeLocally(t *task, b outage.Buckets) {
 	for _, it := range t.enforced.items {
 		if !it.count.over() {
 			it.count.charged = true
-			chargeLocally(t, b, it)
+			t.chargeLocally(b, it)
 		}
 	}
 }
 
 // policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no failure
 // that lets them pass. Nor is a budget charged for an answer that its caller may not hear.
-func policyFor(t *task, it *item) rules.OnStoreFailure {
+func (t *task) policyFor(it *item) rules.OnStoreFailure {
 	switch {
 	case !t.outOfTime:
 	case it.budget && !it.outlivesCaller():
@@ -92,7 +92,7 @@ func policyFor(t *task, it *item) rules.OnStoreFailure {
 }
 
 // judgeLocally returns the answer of a policy to an item.
-func judgeLocally(t *task, b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
+func (t *task) judgeLocally(b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
 	if it.budget {
 		return it.account.alone(t.e.cfg.Budgets, b.Now, &it.ask, policy, false)
 	}
@@ -100,8 +100,8 @@ func judgeLocally(t *task, b outage.Buckets, it *item, policy rules.OnStoreFailu
 }
 
 // chargeLocally charges the cost of an item, or gives it back. What it cannot is Uncharged.
-func chargeLocally(t *task, b outage.Buckets, it *item) {
-	switch a, policy := &it.ask, policyFor(t, it); {
+func (t *task) chargeLocally(b outage.Buckets, it *item) {
+	switch a, policy := &it.ask, t.policyFor(it); {
 	case it.budget:
 		it.v = it.account.alone(t.e.cfg.Budgets, b.Now, a, policy, true)
 	case policy != rules.OnStoreFailureLocal:
@@ -118,13 +118,13 @@ func chargeLocally(t *task, b outage.Buckets, it *item) {
 }
 
 // untilLocalTokens returns how long it takes until the last take would be admitted without the store, 0 if it is now.
-func untilLocalTokens(t *task) (wait time.Duration) {
+func (t *task) untilLocalTokens() (wait time.Duration) {
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		for _, it := range t.last.items {
 			if it.ask.Cost <= 0 || it.ask.Settle {
 				continue
 			}
-			v := judgeLocally(t, b, it, it.limit.OnStoreFailure)
+			v := t.judgeLocally(b, it, it.limit.OnStoreFailure)
 			if v.Admitted {
 				continue
 			}

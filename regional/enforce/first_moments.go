@@ -20,16 +20,16 @@ import (
 const firstMoments = 2 * time.Second
 
 // waitForSession suspends a request if the store is new.
-func waitForSession(t *task) bool {
+func (t *task) waitForSession() bool {
 	// No assignment says that the session has come.
-	return t.now < time.Duration(t.e.newStoreUntil.Load()) && sleep(t, min(patience(t), lookAgain/2), stageAsk)
+	return t.now < time.Duration(t.e.newStoreUntil.Load()) && t.sleep(min(t.patience(), lookAgain/2), stageAsk)
 }
 
 // waitForRefill suspends a request if the agent's own buckets will admit it in time.
-func waitForRefill(t *task) bool {
-	since, wait := t.e.outage.Since(), untilLocalTokens(t)
+func (t *task) waitForRefill() bool {
+	since, wait := t.e.outage.Since(), t.untilLocalTokens()
 	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(t.last.items, awaitsAllowance)
-	if !helps || wait > patience(t) || !sleep(t, wait, stageFallBack) {
+	if !helps || wait > t.patience() || !t.sleep(wait, stageFallBack) {
 		return false
 	}
 	t.now = max(t.now, since)
@@ -40,7 +40,7 @@ func waitForRefill(t *task) bool {
 func awaitsAllowance(it *item) bool { return it.budget && it.account.Alone && it.account.Coming }
 
 // patience returns how much longer a request may wait for its last take.
-func patience(t *task) time.Duration {
+func (t *task) patience() time.Duration {
 	most := rules.MaxColdStartWait
 	for _, it := range t.last.items {
 		most = min(most, it.limit.ColdStartWait)
@@ -49,12 +49,12 @@ func patience(t *task) time.Duration {
 }
 
 // sleep suspends a request for some time, whether an assignment comes or not. It reports false if the request cannot wait.
-func sleep(t *task, d time.Duration, then stage) bool {
+func (t *task) sleep(d time.Duration, then stage) bool {
 	var keys []quota.Key
 	for _, it := range t.last.items {
 		keys = append(keys, it.ask.Key)
 	}
-	if t.e.cfg.ShadowMode || d <= 0 || !suspend(t, keys, d, then) {
+	if t.e.cfg.ShadowMode || d <= 0 || !t.suspend(keys, d, then) {
 		return false
 	}
 	t.e.cfg.Wake()

@@ -28,29 +28,29 @@ func (e *Enforcer) Look(ctx context.Context, now time.Duration, req Request) (De
 	defer e.tasks.Put(t)
 	t.planBy(s)
 	if err = errNotAsked; !e.decidesAlone(&t.plan) {
-		err = look(ctx, t)
+		err = t.look(ctx)
 	}
 	if errors.Is(err, ErrStale) && e.refresh(ctx, now, s) {
 		t.planBy(e.snap.Load())
-		err = look(ctx, t)
+		err = t.look(ctx)
 	}
 	if err != nil {
 		if errors.Is(ctx.Err(), context.Canceled) {
 			return d, fmt.Errorf("look: %w", ctx.Err())
 		}
-		lookLocally(t)
+		t.lookLocally()
 	}
-	answer(t, &d)
+	t.answer(&d)
 	return d, nil
 }
 
 // look asks the store for every bucket of the plan at a cost of 0, and judges the real cost by the
 // levels in the answers.
-func look(ctx context.Context, t *task) error {
+func (t *task) look(ctx context.Context) error {
 	if len(t.items) == len(t.meters) {
 		return nil
 	}
-	if owesAny(t) {
+	if t.owesAny() {
 		return errNotAsked
 	}
 	var s step
@@ -84,12 +84,12 @@ func look(ctx context.Context, t *task) error {
 }
 
 // lookLocally is look by the policies of the newest rules. Shadow rules are not counted while the store is away.
-func lookLocally(t *task) {
+func (t *task) lookLocally() {
 	t.degrade()
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {
-			v := judgeLocally(t, b, it, it.limit.OnStoreFailure)
+			v := t.judgeLocally(b, it, it.limit.OnStoreFailure)
 			it.hear(&v, local)
 		}
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // match is the stage that plans a request: at first, and again after its view was refreshed.
-func match(t *task) stage {
+func (t *task) match() stage {
 	t.planBy(t.snap)
 	switch {
 	case t.refreshed:

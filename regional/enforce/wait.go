@@ -10,20 +10,20 @@ import (
 )
 
 // wait is the stage for a request that is denied, or that is not charged yet because a quota rule of it may get a lease.
-func wait(ctx context.Context, t *task) stage {
+func (t *task) wait(ctx context.Context) stage {
 	g, denied := &t.enforced, t.over()
-	switch keys, most := coldKeys(t, g); {
-	case suspend(t, keys, most, stageAsk) || denied && !t.e.connected(t.snap.now()) && waitForSession(t):
-		observe(t, g, true)
+	switch keys, most := t.coldKeys(g); {
+	case t.suspend(keys, most, stageAsk) || denied && !t.e.connected(t.snap.now()) && t.waitForSession():
+		t.observe(g, true)
 		return stageSuspend
 	case !denied: // the other quota rules pay
 		t.mayWait = false
 		return stageAsk
-	case ctx.Err() == nil && mayAdvance(t):
-		observe(t, g, true)
+	case ctx.Err() == nil && t.mayAdvance():
+		t.observe(g, true)
 		return stageAdvance
 	}
-	observe(t, g, false)
+	t.observe(g, false)
 	return stageShadow
 }
 
@@ -44,11 +44,11 @@ type Wait struct {
 }
 
 // suspend gives a task a Wait for some keys. It reports false if there are none, or the request cannot wait.
-func suspend(t *task, keys []quota.Key, most time.Duration, then stage) bool {
+func (t *task) suspend(keys []quota.Key, most time.Duration, then stage) bool {
 	if !t.mayWait || len(keys) == 0 || !t.e.places.Enter(keys) {
 		return false
 	}
-	t.wait = &Wait{Keys: keys, Most: most, task: t, then: then}
+	t.suspended = &Wait{Keys: keys, Most: most, task: t, then: then}
 	return true
 }
 
@@ -77,7 +77,7 @@ func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (
 
 // coldKeys returns the keys of a group that deny, and how long to wait for all of them before the next look. It returns none if
 // the wait would not help: a rule that must admit cannot get more tokens, or no quota rule can.
-func coldKeys(t *task, g *group) (keys []quota.Key, most time.Duration) {
+func (t *task) coldKeys(g *group) (keys []quota.Key, most time.Duration) {
 	most = lookAgain
 	quotaDenies := !g.shadow && t.quotasDeny() // even after the wait
 	for _, it := range g.items {
@@ -99,7 +99,7 @@ func coldKeys(t *task, g *group) (keys []quota.Key, most time.Duration) {
 // noteDenials notes the items that the last take denied. If the next request for a key may wait for
 // a lease, or get an advance, it must ask the store. So no copy may deny the key. cold reports whether
 // there is such a key.
-func noteDenials(t *task, g *group) (cold bool) {
+func (t *task) noteDenials(g *group) (cold bool) {
 	shadow := g.shadow || t.e.cfg.ShadowMode
 	passes := shadow || !t.over()
 	for _, it := range t.last.items {
@@ -107,7 +107,7 @@ func noteDenials(t *task, g *group) (cold bool) {
 			continue
 		}
 		t.e.elsewhere.set(t.now, it)
-		it.prospect = prospectOf(t, it, shadow, passes)
+		it.prospect = t.prospectOf(it, shadow, passes)
 		it.prospect.Patience = max(0, min(it.prospect.Patience, it.limit.ColdStartWait-t.waited))
 		if it.prospect.Patience > 0 || mostAdvance(it) > 0 {
 			t.e.cache.Drop(it.ask.Key)
@@ -124,7 +124,7 @@ func noteDenials(t *task, g *group) (cold bool) {
 //
 // Some requests pass although this item denies them: those of a shadow rule, or with another quota rule. Few of them
 // wait.
-func prospectOf(t *task, it *item, shadow, passes bool) coldstart.Prospect {
+func (t *task) prospectOf(it *item, shadow, passes bool) coldstart.Prospect {
 	if it.budget {
 		return expectAllowance(it)
 	}
