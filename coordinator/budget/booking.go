@@ -98,7 +98,7 @@ func (b *Books) Post(p Posting) error {
 	if slices.ContainsFunc(p.Accounts, Account.invalid) || p.Erase.invalid() {
 		return ErrPosting
 	}
-	if !b.queue.canFinish(p.Done) {
+	if !b.events.queue.canFinish(p.Done) {
 		return ErrPosting
 	}
 	if p.Amendment != nil {
@@ -133,7 +133,7 @@ func (b *Books) Post(p Posting) error {
 	if p.Amendment != nil {
 		b.amend(p.Amendment)
 	}
-	b.deliver(p.Delivered, p.Done)
+	b.events.deliver(p.Delivered, p.Done)
 	for i := range p.Bookings {
 		b.book(r, &p.Bookings[i])
 	}

@@ -10,20 +10,17 @@ import (
 // Books is the replicated half of the kernel: what each customer has used, and what each region may spend. The same calls of Follow
 // and Post give the same state on every node. It is not safe for concurrent use.
 type Books struct {
-	now       quota.Micros // Unix time
-	calendars calendars
-	shards    [Shards]shard
-	regions   []*region // sorted by name
-	sum       uint64    // of the digests of all accounts and events
+	periods
+	shards  [Shards]shard
+	regions []*region // sorted by name
+	sum     uint64    // of the digests of all accounts
 
 	absences Absences
-	queue    Queue
-	noted    []Event // by the present operation
+	events   eventLog
 
-	// These three are zero before quota.InvoiceVersion.
-	edited quota.Micros // when the rules last changed
-	moves  rules.Moves  // from classes that the rules do not have to classes that they have
-	lost   gap          // of the last restore
+	// moves lead from classes that the rules do not have to classes that they have. There are none before
+	// quota.InvoiceVersion.
+	moves rules.Moves
 
 	// handovers are the ids of the last ones, the oldest first. The list never changes.
 	handovers []uint64
@@ -76,7 +73,8 @@ func (b *Books) hasInvoices() bool { return b.cfg.Cluster >= quota.InvoiceVersio
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{calendars: calendars{windows: map[rules.Calendar]Window{}}, cells: newCells()}
+	b := &Books{cells: newCells()}
+	b.calendars.windows = map[rules.Calendar]Window{}
 	for i := range b.shards {
 		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}
 	}
@@ -167,7 +165,7 @@ func (b *Books) region(name string) *region {
 
 // Hash returns a hash of the state. It costs no time in the number of accounts.
 func (b *Books) Hash() uint64 {
-	h := mix(b.sum, int64(b.now)) + b.calendars.sum
+	h := mix(b.sum+b.events.sum, int64(b.now)) + b.calendars.sum
 	for _, x := range b.absences {
 		h += later(digest(x.Region, int64(x.At)), int64(x.Until))
 	}
@@ -179,7 +177,7 @@ func (b *Books) Hash() uint64 {
 	for _, m := range b.moves {
 		h += digest(m.From, int64(digest(m.To)))
 	}
-	if q := b.queue; q.Gone+q.Delivered > 0 {
+	if q := b.events.queue; q.Gone+q.Delivered > 0 {
 		h += digest("queue", int64(q.Gone), int64(q.Delivered), int64(q.Dropped))
 	}
 	for _, r := range b.regions {

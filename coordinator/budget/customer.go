@@ -200,7 +200,7 @@ func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
 }
 
 // terms returns what regions should know of the record of an account that is rolled.
-func (b *Books) terms(a *account) (t Terms) {
+func (ps *periods) terms(a *account) (t Terms) {
 	t.Balance = max(0, a.of().Balance)
 	if a.limit.TakesAnchor() {
 		t.Anchor = a.anchor().Date
@@ -213,7 +213,7 @@ func (b *Books) terms(a *account) (t Terms) {
 	if a.of().Record == nil || !a.inFixedWindows() || a.period.End == 0 {
 		return t
 	}
-	if a.anchor().Time != 0 || a.period.Window != b.calendars.present(a.limit) {
+	if a.anchor().Time != 0 || a.period.Window != ps.calendars.present(a.limit) {
 		t.Period = a.period.Window
 	}
 	return t

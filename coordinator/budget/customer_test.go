@@ -241,7 +241,7 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 	b := NewBooks()
 	post := func(p Posting, events int) {
 		for range events {
-			b.note(Event{Key: "k"})
+			b.events.note(Event{Key: "k"})
 		}
 		if err := b.Post(p); err != nil {
 			t.Fatal(err)

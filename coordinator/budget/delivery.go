@@ -103,14 +103,14 @@ func (q Queue) canFinish(spans []Span) bool {
 }
 
 // deliver notes that the webhook is done with all events up to an id, and with some later ones.
-func (b *Books) deliver(upTo uint64, done []Span) {
+func (l *eventLog) deliver(upTo uint64, done []Span) {
 	if upTo == 0 && len(done) == 0 {
 		return
 	}
-	b.sum -= digestSpans(b.queue.Done)
-	b.queue.Delivered = max(b.queue.Delivered, upTo)
-	b.queue = b.queue.Finish(done)
-	b.sum += digestSpans(b.queue.Done)
+	l.sum -= digestSpans(l.queue.Done)
+	l.queue.Delivered = max(l.queue.Delivered, upTo)
+	l.queue = l.queue.Finish(done)
+	l.sum += digestSpans(l.queue.Done)
 }
 
 // digestSpans is 0 for none, so the hash of books before quota.InvoiceVersion has no part of it.

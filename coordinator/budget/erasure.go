@@ -146,7 +146,7 @@ func (b *Books) erase(op *Erase) {
 	}
 	b.erasures.add(e)
 	b.publish()
-	b.eraseEvents(s)
+	b.events.erase(s)
 }
 
 // awaitsErasure reports whether a line has an erasure to confirm. One that was never booked has nothing to erase.

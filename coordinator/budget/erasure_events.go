@@ -8,9 +8,9 @@ import (
 // copy of a million would take too long for an entry of the log. So the queue only notes the ids, and a snapshot has
 // nothing else of these events.
 
-// eraseEvents erases those of a selector.
-func (b *Books) eraseEvents(s Selector) {
-	q := &b.queue
+// erase erases the events of a selector.
+func (l *eventLog) erase(s Selector) {
+	q := &l.queue
 	found := q.Below(s)
 	if len(found) == 0 {
 		return
@@ -18,7 +18,7 @@ func (b *Books) eraseEvents(s Selector) {
 	kept, _ := slices.BinarySearch(q.erased, q.Gone+1)
 	erased := slices.Clone(q.erased[kept:])
 	for _, e := range found {
-		b.sum += Event{ID: e.ID}.digest() - e.digest()
+		l.sum += Event{ID: e.ID}.digest() - e.digest()
 		erased = append(erased, e.ID)
 	}
 	slices.Sort(erased)

@@ -73,37 +73,66 @@ func (q Queue) Last() uint64 {
 
 // Queue returns the events.
 func (b *Books) Queue() Queue {
-	q := b.queue
+	q := b.events.queue
 	q.Events = slices.Clip(q.Events)
 	return q
 }
 
-// note adds an event when the operation ends.
-func (b *Books) note(e Event) { b.noted = append(b.noted, e) }
-
-// publish adds the events that are noted, at the latest when the operation ends. They were found in the order of maps, so it sorts them.
+// publish ends a step of an operation: its events get their ids, and old ones go.
 func (b *Books) publish() {
-	q := &b.queue
-	for i := range b.noted { // the ids keep the order of a key's events: a stable sort is too slow for the end of all periods
-		b.noted[i].ID = uint64(i)
+	b.events.appendNoted(b.now, b.Records())
+	b.events.dropOld(b.now)
+}
+
+// eventLog is the events of the books: those that readers see, and those of the present operation.
+type eventLog struct {
+	queue Queue
+	noted []Event // empty between two operations
+	sum   uint64  // of the digests of the queue's events, and of its Done
+}
+
+func restoreEvents(q Queue) eventLog {
+	q.Events = slices.Clip(q.Events)
+	l := eventLog{queue: q, sum: digestSpans(q.Done)}
+	for _, e := range q.Events {
+		l.sum += e.digest()
 	}
-	slices.SortFunc(b.noted, func(x, y Event) int {
+	return l
+}
+
+// note adds an event, at the latest when the operation ends.
+func (l *eventLog) note(e Event) { l.noted = append(l.noted, e) }
+
+// appendNoted moves the noted events to the queue. They were found in the order of maps, so it sorts them. If the queue
+// must grow, it gets room for so many spare events, so that it is copied once while all periods end.
+func (l *eventLog) appendNoted(now quota.Micros, spare int) {
+	// The ids keep the order of a key's events: a stable sort is too slow for the end of all periods.
+	for i := range l.noted {
+		l.noted[i].ID = uint64(i)
+	}
+	slices.SortFunc(l.noted, func(x, y Event) int {
 		return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID))
 	})
-	if cap(q.Events)-len(q.Events) < len(b.noted) { // so the queue is copied once while all periods end
-		q.Events = slices.Grow(q.Events, len(b.noted)+b.Records())
+	q := &l.queue
+	if cap(q.Events)-len(q.Events) < len(l.noted) {
+		q.Events = slices.Grow(q.Events, len(l.noted)+spare)
 	}
-	for _, e := range b.noted {
-		e.ID = max(q.Last()+1, uint64(b.now))
+	for _, e := range l.noted {
+		e.ID = max(q.Last()+1, uint64(now))
 		q.Events = append(q.Events, e)
-		b.sum += e.digest()
+		l.sum += e.digest()
 	}
-	b.noted = nil
-	for q.mustDropOldest(b.now) {
+	l.noted = nil
+}
+
+// dropOld drops the events that are not kept any more, and counts those that the webhook has missed.
+func (l *eventLog) dropOld(now quota.Micros) {
+	q := &l.queue
+	for q.mustDropOldest(now) {
 		e := q.stored(q.Events[0])
 		q.Events = q.Events[1:]
 		q.Gone = e.ID
-		b.sum -= e.digest()
+		l.sum -= e.digest()
 		if q.Delivered > 0 && q.Awaits(e.ID) {
 			q.Dropped++
 		}

@@ -46,7 +46,7 @@ func (b *Books) notify(k quota.Key, a *account) {
 		}
 		reached = percent
 		if percent > c.Told {
-			b.note(Event{Key: k, Percent: percent, Period: p, Balance: c.Balance, Occasion: b.threshold(a, p, percent)})
+			b.events.note(Event{Key: k, Percent: percent, Period: p, Balance: c.Balance, Occasion: b.threshold(a, p, percent)})
 		}
 	}
 	if reached > c.Told || anew && c.Told > 0 {
@@ -113,7 +113,7 @@ func (b *Books) refuse(denied Entry) {
 			return
 		}
 		p, _ := b.gauge(a)
-		b.note(Event{Key: k, Period: p, Balance: a.of().Balance, Needed: denied.Net, Occasion: next})
+		b.events.note(Event{Key: k, Period: p, Balance: a.of().Balance, Needed: denied.Net, Occasion: next})
 		a.own().Refused = next
 	})
 }

@@ -45,6 +45,16 @@ const (
 	firstDigest
 )
 
+// periods is the time of the books, with all that says which period an account is in. It changes no account.
+type periods struct {
+	now       quota.Micros // Unix time; it never goes back
+	calendars calendars
+
+	// These two are zero before quota.InvoiceVersion.
+	edited quota.Micros // when the rules last changed
+	lost   gap          // of the last restore
+}
+
 func (a *account) hasPeriod() bool { return a.period.Calendar != noPeriod }
 
 func (a *account) inFixedWindows() bool { return a.limit != nil && a.limit.InFixedWindows() }
@@ -90,18 +100,18 @@ func (b *Books) dueAt(a *account) quota.Micros {
 }
 
 // window returns the times of the running period, by the account's present calendar if the leader has named its window.
-func (b *Books) window(a *account) (w rules.Window, byCalendar bool) {
+func (ps *periods) window(a *account) (w rules.Window, byCalendar bool) {
 	w = a.period.Window
 	if !a.needsEnd() {
 		return w, false
 	}
 	// Each change of the account and each edit has rolled it first. So the calendar holds since the later of the two.
-	since := max(b.edited, a.at, w.Start)
+	since := max(ps.edited, a.at, w.Start)
 	takesWindow := w.Start == 0 || a.isUnused() && a.period.Calendar != noCalendar
 	if a.isUnused() && takesWindow {
-		since = b.now
+		since = ps.now
 	}
-	next, named := b.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
+	next, named := ps.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
 	switch {
 	case !named:
 		return w, false
@@ -112,21 +122,21 @@ func (b *Books) window(a *account) (w rules.Window, byCalendar bool) {
 }
 
 // hasEnded reports whether the running period is over, and waits to be closed.
-func (b *Books) hasEnded(a *account) bool {
-	w, byCalendar := b.window(a)
+func (ps *periods) hasEnded(a *account) bool {
+	w, byCalendar := ps.window(a)
 	if a.needsEnd() && !byCalendar { // the end of another calendar does not count
 		return false
 	}
-	return w.End != 0 && w.End <= b.now
+	return w.End != 0 && w.End <= ps.now
 }
 
 // running returns the running period of an account that is rolled.
-func (b *Books) running(a *account) Period {
+func (ps *periods) running(a *account) Period {
 	p := a.period.Period
 	if a.limit != nil {
 		p.Limit = a.capacity().Burst
 	}
-	p.Shortened = p.Shortened || b.lost.touches(p.Window)
+	p.Shortened = p.Shortened || ps.lost.touches(p.Window)
 	return p
 }
 
@@ -199,7 +209,7 @@ func (b *Books) endPeriod(k quota.Key, a *account, p Period) {
 	}
 	hasAmounts := p.Charged != 0 || e.Corrected != 0
 	if c.Record != nil || hasAmounts && a.notifies() {
-		b.note(e)
+		b.events.note(e)
 	}
 	a.closePeriod(p)
 	if a.limit == nil {
@@ -287,12 +297,12 @@ func (p *Period) add(net, paid quota.Tokens) {
 }
 
 // windowOf returns the times of the present period of an account that is rolled.
-func (b *Books) windowOf(a *account) rules.Window {
+func (ps *periods) windowOf(a *account) rules.Window {
 	switch {
 	case a.hasPeriod():
 		return a.period.Window
 	case a.limit != nil:
-		return b.calendars.present(a.limit)
+		return ps.calendars.present(a.limit)
 	}
 	return rules.Window{}
 }

@@ -56,7 +56,7 @@ func (b *Books) closeShared(k quota.Key, a *account, w rules.Window) {
 	c := a.own()
 	c.keep(p)
 	if c.Record != nil || p.Charged != 0 && a.notifies() {
-		b.note(Event{Key: k, Period: p, Balance: c.Balance})
+		b.events.note(Event{Key: k, Period: p, Balance: c.Balance})
 	}
 	charged := slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 })
 	if c.Record == nil && !charged && len(c.Former) == 0 {

@@ -67,7 +67,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	s.forgotten += len(s.forget)
 	s.forget = nil
 	s.close = nil
-	return post, b.Len()+len(b.queue.Events)+len(b.erasures.kept) > 0
+	return post, b.Len()+len(b.events.queue.Events)+len(b.erasures.kept) > 0
 }
 
 // sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick. So

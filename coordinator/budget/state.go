@@ -147,12 +147,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b.now = s.Now
 	b.cfg = cfg
 	b.absences = s.Absences
-	b.queue = s.Queue
-	b.queue.Events = slices.Clip(s.Queue.Events)
-	for _, e := range s.Queue.Events {
-		b.sum += e.digest()
-	}
-	b.sum += digestSpans(s.Queue.Done)
+	b.events = restoreEvents(s.Queue)
 	b.edited = s.Edited
 	b.moves = s.Moves
 	b.handovers = s.Handovers
