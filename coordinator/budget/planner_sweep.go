@@ -70,8 +70,8 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	return post, b.Len()+len(b.events.queue.Events)+len(b.erasures.kept) > 0
 }
 
-// sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick. So
-// it keeps up with a flood of new keys, and costs little in a quiet cluster.
+// sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick.
+// So it keeps up with a flood of new keys, and costs little in a quiet cluster.
 func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 	s := &p.sweeper
 	// A shard without accounts has only defaults to lose, so each Tick sweeps only one of them.
