@@ -41,9 +41,9 @@ type setup struct {
 	records bool   // each customer has a record
 }
 
-// The peer has two ways to serve three regions. As one server with one Redis it keeps one limit, and most requests share a
-// round trip, but two regions must call across the world. With a server and a Redis in each region it answers locally, as
-// quorate does, but admits the limit three times.
+// The peer has two ways to serve three regions. As one server with one Redis it keeps one limit, and most requests
+// share a round trip, but two regions must call across the world. With a server and a Redis in each region it
+// answers locally, as quorate does, but admits the limit three times.
 var (
 	inRegions     = setup{system: Quorate, regions: true}
 	withRecords   = setup{system: Quorate, regions: true, records: true}

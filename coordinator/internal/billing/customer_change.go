@@ -19,7 +19,8 @@ const (
 	// maxReason bounds the characters of a reason. Each of a million records keeps some.
 	maxReason = 200
 
-	needsAnchorRule = "it needs a limit by the week, the month or the year with `quota: {algorithm: fixed_window, align: calendar}`"
+	needsAnchorRule = "it needs a limit by the week, the month or the year " +
+		"with `quota: {algorithm: fixed_window, align: calendar}`"
 )
 
 // ErrHasBalance means that a record is not removed, because of its balance.
@@ -129,7 +130,9 @@ func (s *Service) setRecord(
 	}
 	c.Version = req.IfVersion
 	c.Revises = revised != ""
-	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) { return c, alters(c, has.Record), nil })
+	return s.changeOne(ctx, found, req.GetReason(), func(has budget.Customer) (budget.Change, bool, error) {
+		return c, alters(c, has.Record), nil
+	})
 }
 
 // removeRecord is RemoveCustomer without the rate.
@@ -160,10 +163,11 @@ func (s *Service) findToRemove(req *quoratev1.RemoveCustomerRequest) (foundCusto
 		return s.find(req.GetDomain(), req)
 	}
 	key := quota.Key(req.GetId())
-	if id, err := rules.DecodeBudgetKey(key); err != nil || id.Domain != req.GetDomain() || len(key) > maxRowBytes || len(req.GetKeys()) > 0 {
+	id, err := rules.DecodeBudgetKey(key)
+	if err != nil || id.Domain != req.GetDomain() || len(key) > maxRowBytes || len(req.GetKeys()) > 0 {
 		return foundCustomer{}, wrongf("give either keys, or the id of a customer of this domain as the list shows it")
 	}
-	_, _, err := s.config()
+	_, _, err = s.config()
 	return foundCustomer{Budget: Budget{Key: key, Single: key}}, err
 }
 
@@ -236,7 +240,8 @@ func (s *Service) changeOne(
 		return nil, err
 	}
 	if err := s.leader.Peek(func(v View) { found.showIn(v, resp, c) }); err != nil {
-		resp.Warnings = append(resp.Warnings, "the change is made, but the leader has changed since; get the customer to see it")
+		resp.Warnings = append(resp.Warnings,
+			"the change is made, but the leader has changed since; get the customer to see it")
 	}
 	return resp, nil
 }
@@ -250,7 +255,9 @@ func (f foundCustomer) showIn(v View, resp *quoratev1.CustomerChange, c budget.C
 	if why := resp.GetCustomer().GetNoEffect(); why != "" {
 		resp.Warnings = append(resp.Warnings, why)
 	} else if u.HasOwnLimit() && f.Rule != nil && f.Rule.Only != "" && hasTemporaryLimit(v.Ledger.Current(), f.Single) {
-		resp.Warnings = append(resp.Warnings, "the customer has a temporary limit, which has no effect beside an own limit; quoratectl limits rm removes it")
+		resp.Warnings = append(resp.Warnings,
+			"the customer has a temporary limit, which has no effect beside an own limit; "+
+				"quoratectl limits rm removes it")
 	}
 }
 
@@ -307,7 +314,8 @@ func BeatenByRecord(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit
 	for i := range rule.Limits {
 		u := led.Books().Usage(BudgetOfRule(rule, id.Domain, entries, i).Key)
 		if rule.Limits[i].Name == id.Limit && u.HasOwnLimit() {
-			return fmt.Sprintf("the customer's record has the limit %s, which counts instead; change it with quoratectl customers set, or top up", u.Limit)
+			return fmt.Sprintf("the customer's record has the limit %s, which counts instead; "+
+				"change it with quoratectl customers set, or top up", u.Limit)
 		}
 	}
 	return ""

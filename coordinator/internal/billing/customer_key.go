@@ -65,7 +65,8 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 		_, found.terms = set.BudgetOf(b.Key)
 	}
 	if len(readings) > 1 {
-		found.warnings = append(found.warnings, fmt.Sprintf("this is the customer as Envoy sends them; from a source like client:ip or request:path they are %s, which has a record of its own",
+		found.warnings = append(found.warnings, fmt.Sprintf("this is the customer as Envoy sends them; "+
+			"from a source like client:ip or request:path they are %s, which has a record of its own",
 			Shown(set, domain, readings[1])))
 	}
 	if strings.Contains(string(b.Key), "*") && b.Rule != nil && b.Rule.ShareThreshold {
@@ -106,7 +107,8 @@ func noBudget(k Descriptor, unmatched error) error {
 	if unmatched != nil {
 		return fmt.Errorf("%w: %s", ErrNoBudget, strings.TrimPrefix(unmatched.Error(), rules.ErrKeyLimit.Error()+": "))
 	}
-	return fmt.Errorf("%w: the rule %s has only rates, and the coordinators count only limits by the day or longer, without `shape` and `on_disconnect: hold`",
+	return fmt.Errorf("%w: the rule %s has only rates, and the coordinators count only limits by the day or longer, "+
+		"without `shape` and `on_disconnect: hold`",
 		ErrNoBudget, k.Rule.ID)
 }
 

@@ -10,7 +10,9 @@ import (
 )
 
 // ExportUsage is that of quoratev1.CustomersServer. It is ListUsage in the words of a billing system.
-func (s *Service) ExportUsage(ctx context.Context, req *quoratev1.ExportUsageRequest) (*quoratev1.ExportUsageResponse, error) {
+func (s *Service) ExportUsage(
+	ctx context.Context, req *quoratev1.ExportUsageRequest,
+) (*quoratev1.ExportUsageResponse, error) {
 	from, err := parsePageText(req.GetPage())
 	if err != nil {
 		return nil, err
@@ -24,7 +26,8 @@ func (s *Service) ExportUsage(ctx context.Context, req *quoratev1.ExportUsageReq
 		return nil, err
 	}
 	resp := &quoratev1.ExportUsageResponse{
-		NextPage: pageText(list.GetNextPage()), AsOf: Timestamp(quota.Micros(list.GetAsOfUs())), Warnings: list.GetWarnings(), KeyNames: list.GetKeyNames(),
+		NextPage: pageText(list.GetNextPage()), AsOf: Timestamp(quota.Micros(list.GetAsOfUs())),
+		Warnings: list.GetWarnings(), KeyNames: list.GetKeyNames(),
 	}
 	for _, a := range list.GetAway() {
 		resp.AwayRegions = append(resp.AwayRegions, a.GetRegion())

@@ -12,7 +12,9 @@ import (
 )
 
 // ListUsage is that of quoratev1.AccountsServer.
-func (s *Service) ListUsage(ctx context.Context, req *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
+func (s *Service) ListUsage(
+	ctx context.Context, req *quoratev1.ListUsageRequest,
+) (*quoratev1.ListUsageResponse, error) {
 	from, err := parseBookmark(req.GetPage())
 	if err != nil {
 		return nil, err
@@ -84,7 +86,9 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 }
 
 // usageOfCustomer answers with the budgets that some entries name, and those that their requests have brought.
-func (s *Service) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) error {
+func (s *Service) usageOfCustomer(
+	ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
+) error {
 	k, unmatched := Find(c, q.domain, q.entries)
 	all := k.budgets()
 	for _, entries := range c.Rules().Readings(q.domain, q.entries)[1:] {
@@ -115,7 +119,9 @@ func (s *Service) usageOfCustomer(ctx context.Context, c ledger.Config, q usageQ
 }
 
 // usageOfDomain answers with a page of the accounts of a domain.
-func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse) (err error) {
+func (s *Service) usageOfDomain(
+	ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
+) (err error) {
 	var fresh Freshness
 	if q.first && !q.bookedOnly {
 		if fresh, err = s.Freshen(ctx, budget.All); err != nil {
@@ -135,7 +141,8 @@ func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQues
 		}
 	})
 	if chosen.asOf = q.from.asOf; err == nil && q.first {
-		err = chosen.check(slices.DeleteFunc(slices.Clone(set.Budgets()), func(b rules.Budget) bool { return b.Rule.Domain != q.domain }))
+		elsewhere := func(b rules.Budget) bool { return b.Rule.Domain != q.domain }
+		err = chosen.check(slices.DeleteFunc(slices.Clone(set.Budgets()), elsewhere))
 	}
 	if err != nil {
 		return err
@@ -153,7 +160,9 @@ func (s *Service) usageOfDomain(ctx context.Context, set *rules.Set, q usageQues
 }
 
 // appendPeriods appends a message for each of the account's periods that are asked for.
-func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away budget.Absences) []*quoratev1.BudgetUsage {
+func appendPeriods(
+	dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usage, chosen *periods, away budget.Absences,
+) []*quoratev1.BudgetUsage {
 	for _, p := range chosen.of(u) {
 		m := BudgetUsage(rule, u)
 		m.AwayAtStart = away.At(p.Start)
@@ -171,7 +180,10 @@ func appendPeriods(dst []*quoratev1.BudgetUsage, rule *rules.Rule, u budget.Usag
 		}
 		if p.closed {
 			m.WindowStartUs, m.WindowEndUs, m.OwnLimit = int64(p.Start), int64(p.End), false
-			m.LimitMicrotokens, m.UsedMicrotokens, m.LeftMicrotokens, m.BalanceMicrotokens = int64(p.Limit), int64(p.Charged-p.Paid), 0, 0
+			m.LimitMicrotokens = int64(p.Limit)
+			m.UsedMicrotokens = int64(p.Charged - p.Paid)
+			m.LeftMicrotokens = 0
+			m.BalanceMicrotokens = 0
 			m.ChargedMicrotokens, m.FromBalanceMicrotokens = int64(p.Charged), int64(p.Paid)
 		}
 		dst = append(dst, m)

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// pageAccounts is the number of accounts, of any domain, from which a page reads no further shard. It holds the leader's lock meanwhile.
+	// pageAccounts is the number of accounts, of any domain, from which a page reads no further shard. It holds the
+	// leader's lock meanwhile.
 	pageAccounts = 4096
 	// pageBytes is about the size of the largest page.
 	pageBytes = 2 << 20
@@ -100,7 +101,8 @@ func copyAccounts(b *budget.Books, shard int, wanted func(budget.Usage) bool) (s
 	return shards
 }
 
-// cutPage returns as many of the copied accounts as fit a page, if each has so many rows, and where the next one begins.
+// cutPage returns as many of the copied accounts as fit a page, if each has so many rows, and where the next one
+// begins.
 func cutPage(from bookmark, shards [][]budget.Usage, most, rows int) (page []budget.Usage, next bookmark) {
 	room := pageBytes
 	for i, all := range shards {

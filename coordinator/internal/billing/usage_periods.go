@@ -37,7 +37,8 @@ type periods struct {
 	kind periodKind
 	text string
 	date time.Time // in UTC, for its year, month and day
-	// asOf is the time of the books at the first page. So all pages mean the same previous period, also if one ends meanwhile.
+	// asOf is the time of the books at the first page. So all pages mean the same previous period, also if one ends
+	// meanwhile.
 	asOf     quota.Micros
 	before   map[windowOf]rules.Window
 	warnings []string
@@ -61,7 +62,8 @@ func parsePeriods(text string) (*periods, error) {
 			return p, nil
 		}
 	}
-	return nil, wrongf("the period %.40q is none of current, previous, all, a date like 2026-01-17, or a month like 2026-01", text)
+	return nil, wrongf("the period %.40q is none of current, previous, all, a date like 2026-01-17, "+
+		"or a month like 2026-01", text)
 }
 
 // zones has the time zones of limits by their names, because loading one reads a file.
@@ -90,8 +92,8 @@ func (p *periods) warn(format string, args ...any) {
 	}
 }
 
-// test returns whether a date or a month chooses a window of a limit, and the first moment that it asks about. If two periods have a
-// part of a date, it means the later one.
+// test returns whether a date or a month chooses a window of a limit, and the first moment that it asks about. If
+// two periods have a part of a date, it means the later one.
 func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quota.Micros) {
 	zone, err := zoneOf(l)
 	if err != nil {
@@ -99,7 +101,8 @@ func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quo
 		p.warn("dates are taken in UTC: %v", err)
 	}
 	day := func(months, days int) quota.Micros {
-		return quota.Micros(time.Date(p.date.Year(), p.date.Month()+time.Month(months), p.date.Day()+days, 0, 0, 0, 0, zone).UnixMicro())
+		at := time.Date(p.date.Year(), p.date.Month()+time.Month(months), p.date.Day()+days, 0, 0, 0, 0, zone)
+		return quota.Micros(at.UnixMicro())
 	}
 	if from = day(0, 0); p.kind == periodsOfMonth {
 		to := day(1, 0)
@@ -170,8 +173,8 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 	return all
 }
 
-// check notes the budgets that lack the periods. The accounts cannot tell, because those of customers who have left are gone. It
-// returns ErrNotKept if no customer of these budgets can have one.
+// check notes the budgets that lack the periods. The accounts cannot tell, because those of customers who have left
+// are gone. It returns ErrNotKept if no customer of these budgets can have one.
 func (p *periods) check(all []rules.Budget) error {
 	if p.kind == currentPeriod || p.asOf == 0 {
 		return nil
@@ -195,7 +198,8 @@ func (p *periods) check(all []rules.Budget) error {
 		if !p.reachesBefore(l, oldest) {
 			continue
 		}
-		p.warn("the budget %s keeps %d closed periods, since %s, so some or all of %s is missing", name, budget.KeptPeriods, time.UnixMicro(int64(oldest)).UTC().Format(time.RFC3339), p.text)
+		p.warn("the budget %s keeps %d closed periods, since %s, so some or all of %s is missing",
+			name, budget.KeptPeriods, time.UnixMicro(int64(oldest)).UTC().Format(time.RFC3339), p.text)
 		if l.TakesAnchor() {
 			oldest = p.windowBefore(l, oldest).Start
 		}
