@@ -11,8 +11,8 @@ import (
 
 // account is what a customer has used. It knows no regions.
 type account struct {
-	// limit counts the key. It follows from the rules, and is nil while none counts it. Then nothing changes what is used, so a rule
-	// that comes back finds it.
+	// limit counts the key. It follows from the rules, and is nil while none counts it. Then nothing refills, so a rule
+	// that comes back finds what is used. Reported charges still count, and the period still ends.
 	limit  *rules.Limit
 	chosen quota.Tokens // as in Entry; unless it is 0, it takes the place of the limit's number
 	used   quota.Tokens // counts against the limit at the time at; never below 0

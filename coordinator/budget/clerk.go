@@ -81,7 +81,7 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 }
 
 // Take charges all asks or none. ok is false if the store is away: then Alone decides. The store may have charged the asks
-// all the same. Decisions do not use it: they ask for rates and budgets in one step.
+// all the same. Only dry runs use it, and decisions whose store has no budgets; others ask for both kinds in one step.
 func (c *Clerk) Take(ctx context.Context, now quota.Micros, asks []Ask) (all []Outcome, ok bool) {
 	lines := linesOf(asks)
 	if c.outage.covers(lines) {

@@ -46,9 +46,8 @@ const (
 	StrayLife = 600 * quota.Second
 )
 
-// Undo has the charges of a stray given back. They are refunds in this agent's memory at first, and reach the store as
-// what it counts without the store does: once.
-// There they cancel the second charge of a request that Alone has admitted.
+// Undo queues a stray. A later round refunds its charges in this agent's memory, and Store.Add delivers that once.
+// If Alone has admitted the same request, one charge remains.
 func (c *Clerk) Undo(now quota.Micros, s Stray) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -40,7 +40,8 @@ const (
 	maxClose = 20_000
 )
 
-// Tick returns the posting that moves the time of the books, and closes accounts. ok is false if they need none.
+// Tick returns the posting that moves the time of the books, ends periods (Turn) and deletes idle accounts (Close).
+// ok is false if the books need none.
 func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool) {
 	maps.DeleteFunc(p.regions, func(name string, _ *peer) bool { return b.region(name) == nil })
 	for k := range p.claims {

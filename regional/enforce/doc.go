@@ -23,7 +23,9 @@
 //   - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too, and then runs again.
 //   - diagnose says what follows an error of the store in ask or advance: new rules, a wait for a session, or the fallback.
 //   - fall back decides by each limit's on_store_failure. It may first suspend the request for a moment (first_moments.go).
-//   - answer turns the outcome into statuses (status.go, remaining.go, retry_after.go).
+//     If the caller's deadline has ended the call, budgets deny, so that nobody pays for an answer that comes too late.
+//   - answer charges shadow budgets and meters that the step has not charged (budgets_shadow.go, meters.go). Then it
+//     turns the outcome into statuses (status.go, remaining.go, retry_after.go).
 //
 // A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in fallback.go. The stories
 // in testdata show them at work: begin with first_lease.txt.

@@ -43,7 +43,7 @@ func (s *step) emptied() step {
 }
 
 // send has a step answered: by the cache if it can, and otherwise by one call of the store. Without an error, the
-// result has a verdict for each item. After an error no budget stays charged.
+// result has a verdict for each item. After an error a budget may be charged; the clerk undoes that in a later round.
 func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	if len(s.budgets) > 0 {
 		for i, c := range s.copies {

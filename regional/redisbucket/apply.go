@@ -134,7 +134,7 @@ func applyArgs(incarnation string, ask *bucket.ApplyAsk) []any {
 		incarnation, uint64(a.Session), uint64(a.Epoch),
 		int64(a.Lease.Rate.Tokens), int64(a.Lease.Rate.Per), int64(a.Lease.Burst), int64(a.Credit), flag(a.Release),
 		st.Config, string(a.Key),
-	}, bucket.ModeStanding, st)
+	}, st)
 }
 
 // flag encodes a bool for the scripts.

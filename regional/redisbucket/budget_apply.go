@@ -99,7 +99,7 @@ func termsWord(t *budget.Terms) (w word) {
 	if *t == (budget.Terms{}) {
 		return word{}
 	}
-	w = w.number(int64(flag(t.Own))).number(exact(t.Limit)).number(exact(t.Burst))
+	w = w.number(flag(t.Own)).number(exact(t.Limit)).number(exact(t.Burst))
 	w = w.number(exact(t.Balance)).number(int64(t.Anchor))
 	if !t.Period.IsZero() {
 		w = w.number(exact(t.Period.Start)).number(exact(t.Period.End))

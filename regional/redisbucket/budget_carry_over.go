@@ -143,7 +143,7 @@ func (b *budgetStore) move(ctx context.Context, incarnation string, names []stri
 			region = []any{incarnation}
 			share = v.onClockOf(shard, share)
 		}
-		argv := appendShare([]any{own, string(key), string(to.Key), exact(to.Chosen)}, bucket.ModeStanding, share)
+		argv := appendShare([]any{own, string(key), string(to.Key), exact(to.Chosen)}, share)
 		calls = append(calls, b.newCall(sc, shard, []any{b.markKey(shard), name, leased}, append(argv, region...)))
 	}
 	if err := b.send(ctx, sc, lengthy, calls); err != nil {

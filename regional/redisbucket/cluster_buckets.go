@@ -38,7 +38,7 @@ func (c *clustered) charge(ctx context.Context, incarnation string, charges []bu
 			argv := []any{v.parts[p].incarnation}
 			for i := range list[:n] {
 				keys = append(keys, c.bucketKey(list[i].Key))
-				argv = appendShare(append(argv, int64(list[i].Tokens)), bucket.ModeStanding, v.onClockOf(p, list[i].Standing))
+				argv = appendShare(append(argv, int64(list[i].Tokens)), v.onClockOf(p, list[i].Standing))
 			}
 			reply, err := c.run(ctx, c.s.scripts.charge, v, p, keys, argv...)
 			if err != nil {

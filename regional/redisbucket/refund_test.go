@@ -9,7 +9,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/bucket"
 )
 
 // Charges that are given back, late and in any order, never let a bucket admit more
@@ -76,7 +75,7 @@ func TestRefundsKeepTheBound(t *testing.T) {
 				c := open[i]
 				open = append(open[:i], open[i+1:]...)
 				was := take(t, s, of(st, ask(key, 0, share))).Verdicts[0].Level
-				argv := appendShare([]any{st.Incarnation, st.Config, int64(c.n), 0, int64(c.at), int64(c.before)}, bucket.ModeStanding, share)
+				argv := appendShare([]any{st.Incarnation, st.Config, int64(c.n), 0, int64(c.at), int64(c.before)}, share)
 				reply, err := runInts(ctx, s.client.Load(), give, append([]any{"eval", give.source, 2, s.names().state, s.bucketKey(key)},
 					argv...))
 				if err != nil {

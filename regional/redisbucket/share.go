@@ -55,7 +55,7 @@ func modeWord(mode bucket.Mode) string {
 }
 
 // appendShare appends a standing share to the arguments of a script other than take.
-func appendShare(argv []any, mode bucket.Mode, st bucket.Standing) []any {
-	sh := share{standing: st, mode: mode}
+func appendShare(argv []any, st bucket.Standing) []any {
+	sh := share{standing: st, mode: bucket.ModeStanding}
 	return append(argv, string(sh.append(nil, 0)))
 }

@@ -86,29 +86,29 @@ func tooLateForBudgets(ctx context.Context, t *enforce.Take) error {
 }
 
 // send lets a take join its lane, and waits for the answer.
-func (s *Store) send(ctx context.Context, t *enforce.Take, budget, more time.Duration) answer {
+func (s *Store) send(ctx context.Context, t *enforce.Take, timeout, more time.Duration) answer {
 	w, err := s.join(t)
 	if err != nil {
 		return answer{err: err}
 	}
-	return s.await(ctx, w, budget, more)
+	return s.await(ctx, w, timeout, more)
 }
 
-// await returns the answer to a request that has joined a lane. It waits for budget, and for up to
+// await returns the answer to a request that has joined a lane. It waits for timeout, and for up to
 // more beyond that if the server is slow but does not fail. If the caller cancels a request that was sent,
 // it still learns whether tokens were taken.
-func (s *Store) await(ctx context.Context, w *waiter, budget, more time.Duration) answer {
+func (s *Store) await(ctx context.Context, w *waiter, timeout, more time.Duration) answer {
 	late, ended := s.late, ctx.Done()
-	if left, ok := timeForBudgets(ctx, w); ok && left < budget {
-		budget = left
+	if left, ok := timeForBudgets(ctx, w); ok && left < timeout {
+		timeout = left
 		more = 0
 		late = enforce.ErrOutOfTime
 	}
-	w.budget.Reset(budget)
+	w.budget.Reset(timeout)
 	for {
 		select {
 		case <-w.done:
-			return s.release(w, budget)
+			return s.release(w, timeout)
 		case <-ended:
 			late = ctx.Err()
 			if sent := w.lane.leave(w); sent && errors.Is(late, context.Canceled) {
@@ -119,12 +119,14 @@ func (s *Store) await(ctx context.Context, w *waiter, budget, more time.Duration
 			if more > 0 && !s.failing(w.partition) {
 				if more = beforeDeadline(ctx, more); more > 0 {
 					w.budget.Reset(more)
-					budget, more, late = budget+more, 0, s.tooLate
+					timeout += more
+					more = 0
+					late = s.tooLate
 					continue
 				}
 			}
 		}
-		return s.giveUp(w, late, budget)
+		return s.giveUp(w, late, timeout)
 	}
 }
 
@@ -225,7 +227,7 @@ func (s *Store) Charge(ctx context.Context, incarnation string, charges []bucket
 		argv := []any{incarnation}
 		for _, c := range charges[:n] {
 			keys = append(keys, s.bucketKey(c.Key))
-			argv = appendShare(append(argv, int64(c.Tokens)), bucket.ModeStanding, c.Standing)
+			argv = appendShare(append(argv, int64(c.Tokens)), c.Standing)
 		}
 		reply, err := s.run(ctx, s.scripts.charge, keys, argv...)
 		if err != nil {

@@ -59,7 +59,7 @@ func TestRefundsOfPlacesKeepTheLimit(t *testing.T) {
 				c := open[i]
 				open = append(open[:i], open[i+1:]...)
 				was := take(t, s, of(st, ask(key, 0, share))).Verdicts[0].Level
-				argv := appendShare([]any{st.Incarnation, st.Config, int64(c.n), 0, int64(c.at), 0}, bucket.ModeStanding, share)
+				argv := appendShare([]any{st.Incarnation, st.Config, int64(c.n), 0, int64(c.at), 0}, share)
 				if _, err := runInts(ctx, s.client.Load(), give, append([]any{"eval", give.source, 2, s.names().state, s.bucketKey(key)},
 					argv...)); err != nil {
 					t.Fatal(err)
