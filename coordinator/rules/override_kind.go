@@ -8,30 +8,40 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Keeps reports whether a limit of a rule goes on counting beside the override, in a cluster of a version. From
-// quota.InvoiceVersion on, an override replaces only its own kind: one below a day the rates, and a longer one the
-// limits by the day or longer. Meters always count.
-func (o Override) Keeps(l *Limit, cluster quota.ClusterVersion) bool {
-	switch {
-	case cluster < quota.InvoiceVersion:
-		return false
-	case l.meter:
-		return true
-	case o.per < quota.MicrosOf(day):
-		return l.IsBudget()
-	}
-	return l.Rate.Per < quota.MicrosOf(day)
-}
-
-// Kept returns the indexes of the limits that go on counting beside the override. The rule may be nil.
+// Kept returns the indexes of a rule's limits that go on counting beside the override, in a cluster of a version. The
+// rule may be nil. From quota.InvoiceVersion on, an override below a day replaces only the rates. A longer one replaces
+// only the limits by the day or longer, or the rates if the rule has nothing else. Meters always count.
 func (o Override) Kept(r *Rule, cluster quota.ClusterVersion) (limits []int) {
-	for i := 0; r != nil && i < len(r.Limits); i++ {
-		if o.Keeps(&r.Limits[i], cluster) {
+	if r == nil || cluster < quota.InvoiceVersion {
+		return nil
+	}
+	for i := range r.Limits {
+		if o.keeps(r, &r.Limits[i]) {
 			limits = append(limits, i)
 		}
 	}
 	return limits
 }
+
+func (o Override) keeps(r *Rule, l *Limit) bool {
+	switch {
+	case l.meter:
+		return true
+	case o.per < quota.MicrosOf(day):
+		return l.IsBudget()
+	case l.isLong():
+		return false
+	}
+	for i := range r.Limits {
+		if r.Limits[i].isLong() {
+			return true
+		}
+	}
+	return false
+}
+
+// isLong reports whether a limit denies by the day or longer.
+func (l *Limit) isLong() bool { return !l.meter && l.Rate.Per >= quota.MicrosOf(day) }
 
 // ExplainKept returns a line that names the limits of Kept, or none.
 func (o Override) ExplainKept(r *Rule, cluster quota.ClusterVersion) (lines []string) {
