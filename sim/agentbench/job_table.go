@@ -8,7 +8,8 @@ import (
 const jobLegend = `
 A job counts the CPU time of all processes for one request, in microseconds. Servers are the agents, or the peer.
 The real job is 6000 a minute and 100,000 a month, in three regions with three coordinators; a rate alone has the same
-processes. The peer is one server with one Redis. Rates on a cluster have one agent and no coordinator.
+processes. The peer is one server with one Redis, or has both in each region. Rates on a cluster have one agent and no
+coordinator.
 `
 
 const jobColumns = "\trequests/s\tall us\tservers us\tredis us\tcoordinators us\tRaft entries/s" +
