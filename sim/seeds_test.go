@@ -42,6 +42,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		227:    "a region that did with nine tenths of its part, which was just worth no assignment",
 	})
 	keepsEveryPromise(t, Draw, map[uint64]string{ // worlds with budgets
+		4008: "charges that came after their rule had gone, and were deleted a hundred days later without an invoice",
 		6924: "a key without an account got a low temporary limit, and a batch that was planned before kept the default",
 		6494: "a key without an account lost its own rule, and a region with the old rules kept the default of that",
 	})

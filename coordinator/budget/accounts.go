@@ -142,7 +142,7 @@ func (b *Books) isSpare(a *account) bool {
 		return b.used(a) == 0 && !a.matters()
 	case c.Record != nil || c.Balance != 0:
 		return false
-	case a.period.End != 0 && a.period.Charged != 0: // its period is yet to be invoiced
+	case a.period.Charged != 0: // its period is yet to be invoiced, also if no calendar ends it
 		return false
 	}
 	return !a.matters() || age >= keepUninvoiced
