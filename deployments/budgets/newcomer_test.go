@@ -15,7 +15,7 @@ import (
 
 const newcomerRules = `domain: shop
 descriptors:
-  - {key: customer, rate_limit: {unit: month, requests_per_unit: 10000}}
+  - {key: customer, rate_limit: {unit: year, requests_per_unit: 10000, quota: {algorithm: fixed_window}}}
   - {key: address, rate_limit: {unit: second, requests_per_unit: 100}}
 `
 
@@ -60,9 +60,12 @@ func TestAnAgentStartsWithoutRedis(t *testing.T) {
 
 	must(t, c.eu.Restart(true))
 	must(t, retry(func() error {
-		ans, err := c.agent("us-1").check("domain=shop&customer=ann", 0)
-		if err == nil && ans.remaining != 10000-7 {
-			return fmt.Errorf("%d remain of the budget, after 7 of 10000 were spent", ans.remaining)
+		var usage struct {
+			Budgets []struct{ Used float64 }
+		}
+		err := c.read(&usage, "usage", "--domain", "shop", "customer=ann")
+		if err == nil && (len(usage.Budgets) != 1 || usage.Budgets[0].Used != 7) {
+			return fmt.Errorf("the books have %+v, after 7 were spent", usage.Budgets)
 		}
 		return err
 	}))
