@@ -102,7 +102,7 @@ func (c caller) check(t *testing.T) {
 	expect(t, "one of two is used up", r, !r.Allowed && !r.Never && r.RetryAfterMS >= 1000 && r.Headers["retry-after"] == fmt.Sprint(int(r.RetryAfterMS/1000)))
 	r = c.do(t, call{Word: "check", Descriptors: mine(t, "few"), Hits: 4})
 	expect(t, "more than the limit", r, !r.Allowed && r.Never)
-	r = c.do(t, call{Word: "check", Descriptors: mine(t, "few"), Hits: 4, Override: "700/minute"})
+	r = c.do(t, call{Word: "check", Descriptors: mine(t, "few"), Hits: 4, Override: "700/year"})
 	expect(t, "an override", r, r.Allowed && r.Headers["x-ratelimit-limit"] == "700")
 	r = c.do(t, call{Word: "check", Descriptors: mine(t, "misspelt"), Hits: 1})
 	expect(t, "no rule", r, r.Allowed && r.Reason == "no_rule" && r.Remaining == nil)
@@ -184,7 +184,7 @@ func (c caller) lists(t *testing.T) {
 	expect(t, "reserve", r, r.Allowed && r.Reservation != "" && len(r.Unmatched) == 0)
 	r = c.do(t, call{Word: "settle", Reservation: r.Reservation, Each: []int{1, 200}})
 	expect(t, "settle", r, r.Refunded == 700 && r.Charged == 0)
-	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{4, 5}, Overrides: []*string{new("70/hour"), nil}})
+	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{4, 5}, Overrides: []*string{new("70/year"), nil}})
 	policies := r.Headers["ratelimit-policy"]
 	hasBoth := strings.Contains(policies, "q=70;") && strings.Contains(policies, "q=1000;")
 	expect(t, "one override", r, r.Allowed && hasBoth)
