@@ -77,9 +77,31 @@ const (
 	frontPage    = "../README.md"
 )
 
+func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
+	if strings.Contains(f.text, "NOT CLEAN") || strings.Contains(f.text, "warm-up ended") {
+		t.Errorf("%s has rounds that do not measure their job: record it again", f.path)
+	}
+	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
+	us := func(job string, column int) float64 { return f.number(f.columns("\n"+job+":", "quorate")[column]) }
+	times := func(job, other string) float64 { return f.number(f.columns("", job+", to "+other)[0]) }
+	for _, row := range p.table(t, "The real job") {
+		job := row[0]
+		p.says(t, "| %s | %.0f | %.1f | %.1f |", job, us(job, all), times(job, "peer in each region"), times(job, "peer"))
+	}
+	const job = "real job"
+	p.says(t, "the agents take %.0f µs, Redis %.0f and the coordinators %.0f",
+		us(job, agents), us(job, redis), us(job, coordinators))
+	p.says(t, "make %.0f Raft entries a second", us("real job at 150 a second", entries))
+	p.says(t, "a request takes %.1f times the CPU", times("real job with records", "quorate, no records"))
+	p.says(t, "a rate takes %.1f times the CPU", times("rates on a cluster", "quorate, one Redis"))
+	readPage(t, frontPage).says(t, "take %.0f µs of CPU for a request with a rate and a budget. That is %.1f times",
+		us(job, all), times(job, "peer in each region"))
+}
+
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
-	const perCPU, server, redis, median, p99, toPeer = 1, 2, 3, 5, 6, 10
+	const perCPU, server, redis, p99, toPeer = 1, 2, 3, 6, 10
 	for _, row := range p.table(t, "What a decision costs") {
 		block := "\n" + strings.TrimSuffix(row[0], "s") + "s\n"
 		ours, exact := f.columns(block, "quorate"), f.columns(block, "quorate, exact")
@@ -88,12 +110,11 @@ func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 	for label, system := range map[string]string{"full load is": "quorate", "envoyproxy/ratelimit has": "peer", "the empty handler": "empty handler"} {
 		p.says(t, "%s %s and %s", label, f.columns("10k keys, at a tenth", system)[p99], f.columns("10k keys, at half", system)[p99])
 	}
-	many, alone := f.columns("10k keys, 50 callers", "quorate"), f.columns("10k keys, 1 callers", "quorate")
+	many := f.columns("10k keys, 50 callers", "quorate")
 	p.says(t, "takes %s µs in the agent and %s in Redis; an empty handler takes %s",
 		many[server], many[redis], f.columns("10k keys, 50 callers", "empty handler")[server])
 	p.says(t, "prefetched tokens takes %s ns", f.one(`with prefetched tokens +(\d+)`))
 	p.says(t, "`rate.Limiter` %s ns", f.one(`the sharded map, one key +(\d+)`))
-	readPage(t, frontPage).says(t, "makes %.1f times the decisions of envoyproxy/ratelimit; the median takes %s ms", f.number(many[toPeer]), alone[median])
 }
 
 func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
@@ -107,17 +128,12 @@ func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
 
 func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-budgets.txt")
-	const perCPU, cores, booking, renewal, ended = 1, 3, 5, 6, 7
+	const cores, booking, renewal, ended = 3, 5, 6, 7
 	p.says(t, "With %s accounts, one takes %s at a follower", grouped(f.one(`^(\d+) accounts`)), f.one(`takes (\d+ bytes at the leader and \d+) at a follower`))
 	p.says(t, "takes %s cores of the leader", f.columns("", "keys are active")[cores])
 	if f.columns("", "all nodes take a snapshot")[ended] != "0" || f.columns("", "the leader is killed")[ended] != "0" {
 		t.Errorf("%s says that no session ends, but %s has one", p.path, f.path)
 	}
-	f = results(t, "bench-agent.txt")
-	ratio := func(workload string) float64 {
-		return f.number(f.columns(workload, "quorate, exact")[perCPU]) / f.number(f.columns(workload, "quorate, budget")[perCPU])
-	}
-	p.says(t, "%.1f times the CPU of one on a rate with `exact` on a hot key, and %.1f times", ratio("hot key, 50 callers"), ratio("10k keys, 50 callers"))
 
 	f = results(t, "bench-customers.txt")
 	p.says(t, "| %s bytes; %s with a closed period", f.one(`one takes (\d+) bytes`), f.one(`its event (\d+)`))
