@@ -86,7 +86,8 @@ func (o options) readBackup(r io.Reader, log *slog.Logger) (*backup.Backup, erro
 	text := &meter{in: buffered, mostMiB: o.RestoreMaxMiB, log: log, told: time.Now()}
 	if start, _ := buffered.Peek(len(gzipMagic)); string(start) == gzipMagic {
 		var err error
-		if text.in, err = gzip.NewReader(buffered); err != nil {
+		text.in, err = gzip.NewReader(buffered)
+		if err != nil {
 			return nil, fmt.Errorf("its compression is damaged: %w. Use another copy", err)
 		}
 	}

@@ -90,7 +90,8 @@ func joinParts(
 		return nil, err
 	}
 	whole := &fetched{}
-	if whole.head, whole.unreadable = backup.Read(first.GetJson()); whole.unreadable != nil {
+	whole.head, whole.unreadable = backup.Read(first.GetJson())
+	if whole.unreadable != nil {
 		return whole, nil //nolint:nilerr // no other node is asked for this
 	}
 	var broken error // of the stream, with its status

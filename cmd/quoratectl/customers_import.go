@@ -179,7 +179,8 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 	if len(start.GetKeyNames())+len(start.GetRateKeyNames()) == 0 {
 		return cli.Usagef("the domain %s has no budget for each customer: a limit by the day or longer, on a key without a fixed value", im.domain)
 	}
-	if im.file, err = newCustomerFile(im.flags, start.GetKeyNames(), start.GetRateKeyNames()); err != nil {
+	im.file, err = newCustomerFile(im.flags, start.GetKeyNames(), start.GetRateKeyNames())
+	if err != nil {
 		return err
 	}
 	if err := im.check(ctx, file); err != nil {

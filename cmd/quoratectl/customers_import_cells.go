@@ -42,7 +42,8 @@ func newCellReader(f importFlags, meanings map[string]string) (*cellReader, erro
 			"year", f.dateOrder)
 	}
 	var err error
-	if r.dates.Zone, err = sheet.Zone(f.timeZone); err != nil {
+	r.dates.Zone, err = sheet.Zone(f.timeZone)
+	if err != nil {
 		return nil, cli.Usagef("--time-zone: %w", err)
 	}
 	for _, text := range f.plans {

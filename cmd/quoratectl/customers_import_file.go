@@ -48,20 +48,24 @@ type customerFile struct {
 // newCustomerFile takes the flags, and the keys of the domain's budgets and of its rates.
 func newCustomerFile(flags importFlags, keys, rateKeys []string) (f *customerFile, err error) {
 	f = &customerFile{budget: flags.budget, deciding: map[string]bool{}, digests: map[[16]byte]bool{}}
-	if f.columns, err = newColumns(keys, rateKeys, flags.renamed, flags.ignore); err != nil {
+	f.columns, err = newColumns(keys, rateKeys, flags.renamed, flags.ignore)
+	if err != nil {
 		return nil, err
 	}
-	if f.filter, err = newRowFilter(flags.where); err != nil {
+	f.filter, err = newRowFilter(flags.where)
+	if err != nil {
 		return nil, err
 	}
 	for _, c := range f.filter {
 		f.columns.expect("--where", c.header)
 	}
-	if f.cells, err = newCellReader(flags, f.columns.meanings); err != nil {
+	f.cells, err = newCellReader(flags, f.columns.meanings)
+	if err != nil {
 		return nil, err
 	}
 	f.options = sheet.Options{Known: f.columns.known, Paths: f.columns.paths()}
-	if f.options.Encoding, err = sheet.Encoding(flags.encoding); err != nil {
+	f.options.Encoding, err = sheet.Encoding(flags.encoding)
+	if err != nil {
 		return nil, cli.Usagef("--encoding: %w", err)
 	}
 	return f, nil

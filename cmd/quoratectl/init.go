@@ -38,7 +38,8 @@ func (t *tool) initCommand() *cobra.Command {
 		Long: initHelp, Example: initExample,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
-			if request.Dir, err = filepath.Abs(dir); err != nil {
+			request.Dir, err = filepath.Abs(dir)
+			if err != nil {
 				return cli.Fail(cli.Usage, err, "")
 			}
 			s, err := site.New(request)

@@ -27,7 +27,8 @@ func (t *task) ask(ctx context.Context) stage {
 // An error here does not fail the request. The tokens may have been charged, so do not try again.
 func (t *task) shadow(ctx context.Context) stage {
 	if g := &t.shadows; len(g.counts) > 0 {
-		if _, t.err = t.takeOrCount(ctx, g); t.err != nil {
+		_, t.err = t.takeOrCount(ctx, g)
+		if t.err != nil {
 			t.e.cfg.Failed(t.err)
 		} else if keys, most := t.coldKeys(g); !t.over() && t.suspend(keys, most, stageShadow) {
 			t.observe(g, true)

@@ -93,7 +93,8 @@ func (m *matcher) keepOtherKinds(d *planned, o rules.Override) {
 		return
 	}
 	matched := m.snap.Set.Match(m.req.Domain, d.entries)
-	if d.kept = o.Kept(matched, m.snap.Cluster); len(d.kept) > 0 {
+	d.kept = o.Kept(matched, m.snap.Cluster)
+	if len(d.kept) > 0 {
 		d.rule = matched
 	}
 }

@@ -237,7 +237,8 @@ func testRefunds(t *testing.T, c *redistest.Cluster) {
 	charge := func(n uint64) *portion {
 		t.Helper()
 		g := portions(new(of(st, ask("k", n, share))))[0]
-		if g.answer = s.send(t.Context(), &g.Take, patient, 0); !g.answer.admitted() {
+		g.answer = s.send(t.Context(), &g.Take, patient, 0)
+		if !g.answer.admitted() {
 			t.Fatalf("have %+v", g.answer)
 		}
 		return g

@@ -95,7 +95,8 @@ func (s *system) start(ctx context.Context, p programs) (err error) {
 		}
 	}
 	if s.name == onBudgets {
-		if s.world, err = startCoordinator(ctx, p.binaries); err != nil {
+		s.world, err = startCoordinator(ctx, p.binaries)
+		if err != nil {
 			return err
 		}
 		role.coordinator = s.world.Coordinator(0).GRPCAddr()

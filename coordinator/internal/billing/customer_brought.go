@@ -29,10 +29,12 @@ func luggageOf(row *quoratev1.CustomerRow, found foundCustomer) (l luggage, err 
 	l.listedFrom = quota.Key(row.GetAccount())
 	l.balance.given = row.Balance != nil
 	l.used.given = row.Used != nil
-	if l.balance.amount, err = amountOf("balance", row.GetBalance(), found.terms); err != nil {
+	l.balance.amount, err = amountOf("balance", row.GetBalance(), found.terms)
+	if err != nil {
 		return l, err
 	}
-	if l.used.amount, err = amountOf("use", row.GetUsed(), found.terms); err != nil {
+	l.used.amount, err = amountOf("use", row.GetUsed(), found.terms)
+	if err != nil {
 		return l, err
 	}
 	switch {
@@ -60,10 +62,12 @@ func (l luggage) brought(
 		}
 		return b, warnings, nil
 	}
-	if b.Balance, err = l.news(c, "balance", budget.BroughtBalance, l.balance, c.Balance); err != nil {
+	b.Balance, err = l.news(c, "balance", budget.BroughtBalance, l.balance, c.Balance)
+	if err != nil {
 		return b, nil, err
 	}
-	if b.Used, err = l.news(c, "use", budget.BroughtUsed, l.used, u.Used); err != nil {
+	b.Used, err = l.news(c, "use", budget.BroughtUsed, l.used, u.Used)
+	if err != nil {
 		return b, nil, err
 	}
 	if b.Balance != 0 && l.listedFrom == "" && c.HasTopUps() {

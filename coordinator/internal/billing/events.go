@@ -70,13 +70,19 @@ func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.
 	}
 	resp := &quoratev1.ListEventsResponse{Missed: !known || after < q.Gone}
 	after = max(after, q.Gone)
-	ours, most, room := inDomain(req.GetDomain()), pageSize(req.GetPageSize()), pageBytes
+	ours := inDomain(req.GetDomain())
+	most := pageSize(req.GetPageSize())
+	room := pageBytes
 	for _, e := range q.After(after) {
-		if resp.More = len(resp.GetEvents()) == most || room < 0; resp.GetMore() {
+		resp.More = len(resp.GetEvents()) == most || room < 0
+		if resp.GetMore() {
 			break
 		}
-		if after = e.ID; !q.IsErased(e) && (req.GetDomain() == "" || ours(budget.Usage{Key: e.Key})) {
-			resp.Events, room = append(resp.Events, EventMessage(e)), room-rowBytes(e.Key)
+		after = e.ID
+		wanted := req.GetDomain() == "" || ours(budget.Usage{Key: e.Key})
+		if wanted && !q.IsErased(e) {
+			resp.Events = append(resp.Events, EventMessage(e))
+			room -= rowBytes(e.Key)
 		}
 	}
 	resp.NextCursor = cursorOf(after)

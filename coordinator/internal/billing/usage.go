@@ -55,7 +55,8 @@ func (b Budget) Usage(v View) budget.Usage {
 	if !u.HasOwnLimit() {
 		u.Limit = b.Limit.Burst
 	}
-	if u.Counted = b.Limit; u.Customer.Record != nil {
+	u.Counted = b.Limit
+	if u.Customer.Record != nil {
 		u.Counted = b.Limit.AnchoredAt(u.Customer.Record.Anchor)
 	}
 	return u
@@ -102,7 +103,8 @@ type Freshness struct {
 
 // Freshen is Leader.Flush for those who read the books.
 func (s *Service) Freshen(ctx context.Context, lines budget.Set) (f Freshness, err error) {
-	if f.asOf = unixTime(); lines != 0 {
+	f.asOf = unixTime()
+	if lines != 0 {
 		err = s.leader.Flush(ctx, lines)
 	}
 	f.late = (unixTime() - f.asOf).Duration() >= FlushWithin

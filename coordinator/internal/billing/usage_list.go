@@ -140,7 +140,8 @@ func (s *Service) usageOfDomain(
 			q.from.asOf = books.Now()
 		}
 	})
-	if chosen.asOf = q.from.asOf; err == nil && q.first {
+	chosen.asOf = q.from.asOf
+	if err == nil && q.first {
 		elsewhere := func(b rules.Budget) bool { return b.Rule.Domain != q.domain }
 		err = chosen.check(slices.DeleteFunc(slices.Clone(set.Budgets()), elsewhere))
 	}

@@ -36,7 +36,8 @@ func (s *Site) addRedis(texts []string) error {
 	}
 	for i := range s.Agents {
 		a := &s.Agents[i]
-		if a.Redis = urls[a.Region]; a.Redis == "" {
+		a.Redis = urls[a.Region]
+		if a.Redis == "" {
 			a.Redis = ownRedis
 		}
 		for _, earlier := range s.Agents[:i] {
