@@ -7,8 +7,9 @@ import (
 )
 
 // A region knows its own charges at once, and those of other regions when they matter. So what it says is left of a key
-// is exact for a customer who stays in one region, and in the last tenth of a limit. Otherwise it can be too high: by a
-// part that the leader has not told, and for a second by a part that each other region has not booked.
+// is exact for a customer who stays in one region. In the last tenth of a limit it hears of each booking. Otherwise it
+// can be too high: by a part that the leader has not told, and for a second by a part that each other region has not
+// booked.
 const (
 	untoldParts   = 200
 	unbookedParts = 400
