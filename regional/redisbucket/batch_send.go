@@ -43,7 +43,7 @@ func (f *flusher) flush(s *Store, groups []*group) {
 		c.compose(s)
 		f.sent = append(f.sent, c)
 		f.partitions = append(f.partitions, c.partition)
-		f.cmds = append(f.cmds, newInts(ctx, c.args))
+		f.cmds = append(f.cmds, c.command(ctx))
 		requests += c.requests
 	}
 	if len(f.sent) == 0 {
@@ -53,7 +53,7 @@ func (f *flusher) flush(s *Store, groups []*group) {
 	s.metrics.calls.Add(float64(len(f.sent)))
 	s.sendCalls(ctx, "take", f.partitions, f.cmds)
 	for i, c := range f.sent {
-		if lost := c.deliver(f.cmds[i].(ints)); lost {
+		if lost := c.deliver(f.cmds[i]); lost {
 			f.receipts = 0
 		}
 	}
@@ -88,7 +88,7 @@ func (s *Store) sendCalls(ctx context.Context, op string, partitions []int, cmds
 	}
 	down := s.guard(ctx, op, func(c *redis.Client) error { return s.flush(ctx, c, s.scripts.take, cmds, 0) })
 	for _, cmd := range cmds {
-		if down != nil && cmd.Err() == nil && len(cmd.(ints).Val()) == 0 {
+		if down != nil && cmd.Err() == nil && !hasReply(cmd) {
 			cmd.SetErr(fmt.Errorf("%w: %w", errNotSent, down))
 		}
 	}
@@ -96,8 +96,8 @@ func (s *Store) sendCalls(ctx context.Context, op string, partitions []int, cmds
 
 // deliver gives the reply of a call to its waiters.
 // It reports whether the server may have charged budgets without saying so.
-func (c *call) deliver(cmd ints) (lost bool) {
-	reply, err := cmd.Result()
+func (c *call) deliver(cmd redis.Cmder) (lost bool) {
+	reply, err := c.read(cmd)
 	switch {
 	case elsewhere(err):
 		c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStale, errElsewhere), nil)
@@ -176,7 +176,7 @@ func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []r
 				loaded = append(loaded, missing)
 				words = append([]any{"eval", missing.source}, words[2:]...)
 			}
-			cmds[i] = newInts(ctx, words)
+			cmds[i] = withWords(ctx, cmd, words)
 			again = append(again, cmds[i])
 		}
 	}
@@ -191,7 +191,7 @@ func (s *Store) flush(ctx context.Context, c *redis.Client, sc *script, cmds []r
 func keepAnswers(cmds []redis.Cmder) {
 	cut := true
 	for i := len(cmds) - 1; i >= 0; i-- {
-		if cmd := cmds[i].(ints); len(cmd.Val()) > 0 {
+		if cmd := cmds[i]; hasReply(cmd) {
 			if !cut {
 				cmd.SetErr(nil)
 			}

@@ -73,7 +73,7 @@ func (b *budgetStore) sendAnswers(ctx context.Context, calls []lineCall) error {
 func (b *budgetStore) applyCall(a *budget.Answer, ends bool) lineCall {
 	var defaults, exceptions, ending []any
 	for _, d := range a.Table.Defaults {
-		defaults = append(defaults, defaultField(d.Name), exact(d.Tokens)) // None is 0: no script may delete a field
+		defaults = append(defaults, defaultPrefix+d.Name, exact(d.Tokens)) // None is 0: no script may delete a field
 	}
 	for _, e := range a.Table.Exceptions {
 		if e.Tokens == budget.None {

@@ -37,8 +37,8 @@ func (l *lineKeys) hint(k quota.Key) string { return l.hints.of(k) }
 
 func (b *budgetStore) line(shard int) *lineKeys { return &b.s.names().lines[shard] }
 
-// defaultField names the field of a line's head that has the default allowance of a class.
-func defaultField(class string) string { return "default:" + class }
+// defaultPrefix and a class name the field of a line's head that has the default allowance of that class.
+const defaultPrefix = "default:"
 
 // lineCall is a script call about one line, or on a single server about several.
 type lineCall struct {

@@ -116,7 +116,8 @@ func (c *clustered) send(
 	for i, cmd := range cmds {
 		if noScript(cmd.Err()) {
 			words := cmd.Args()
-			cmds[i] = newInts(ctx, append([]any{"eval", c.s.scripts.calledBy(words, sc).source}, words[2:]...))
+			words = append([]any{"eval", c.s.scripts.calledBy(words, sc).source}, words[2:]...)
+			cmds[i] = withWords(ctx, cmd, words)
 			again = append(again, cmds[i])
 		}
 	}

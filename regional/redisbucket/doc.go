@@ -75,8 +75,8 @@
 // deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
 //
 // The script that takes rates judges a request's budgets before it charges anything (budget_take.lua). A call reads
-// each line and each entry once, and equal requests cost it as much as one. A line whose exceptions were evicted begins
-// anew after its next batch.
+// each line and each entry once, and equal requests cost it as much as one. It returns hints as they are stored
+// (budget_hint.go). A line whose exceptions were evicted begins anew after its next batch.
 //
 // # Sentinels
 //

@@ -2,10 +2,10 @@ package redisbucket
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // callBudgets is the part of a call that budget_take.lua reads. It names each line, key and set of terms once.
@@ -19,6 +19,8 @@ type callBudgets struct {
 	lines   budget.Set
 	ofLine  [budget.Shards][]int // the places in keys, for each line in lines
 	hints   []word               // the names of the hints, in the order of the script
+	fields  []word               // of the defaults, by class
+	plan    word
 }
 
 // callAsk is an ask, as its places in keys and terms.
@@ -108,34 +110,49 @@ func (c *callBudgets) appendKeys(args []any, n *names) []any {
 	return args
 }
 
-// appendLists appends the defaults, the terms, the lines and the asks of each group to the ARGV of a call.
-// Pointers need no allocation.
-func (c *callBudgets) appendLists(args []any, groups []*group) []any {
-	args = append(args, len(c.classes))
-	for _, class := range c.classes {
-		args = append(args, defaultField(class))
+// appendNames appends the fields of the defaults and the keys to the ARGV of a call. Pointers need no allocation.
+func (c *callBudgets) appendNames(args []any) []any {
+	c.fields = slices.Grow(c.fields[:0], len(c.classes))[:len(c.classes)]
+	for i, class := range c.classes {
+		c.fields[i] = append(append(c.fields[i][:0], defaultPrefix...), class...)
+		args = append(args, &c.fields[i])
 	}
-	args = append(args, len(c.terms))
-	for i := range c.terms {
-		t := &c.terms[i]
-		args = append(args, t.class+1, &t.cost, &t.need, &t.most, &t.chosen, &t.expires, &t.limit, &t.aside)
-	}
-	args = append(args, c.lines.Len())
 	for shard := range c.lines.Each() {
-		args = append(args, len(c.ofLine[shard]))
 		for _, i := range c.ofLine[shard] {
 			args = append(args, (*string)(&c.keys[i].key))
 		}
 	}
+	return args
+}
+
+// writePlan returns the last word of budget_take.lua, which has all its numbers.
+func (c *callBudgets) writePlan(lastSet, receiptPlace int, groups []*group) *word {
+	c.plan = append(c.plan[:0], '[')
+	c.note(int64(lastSet), int64(receiptPlace), int64(len(c.classes)), int64(len(c.terms)))
+	for _, t := range c.terms {
+		c.note(int64(t.class+1), t.cost, t.need, t.most, t.chosen, t.expires, t.limit, t.aside)
+	}
+	c.note(int64(c.lines.Len()))
+	for shard := range c.lines.Each() {
+		c.note(int64(len(c.ofLine[shard])))
+	}
 	asks := c.asks
 	for _, g := range groups {
-		args = append(args, len(g.budgets))
+		c.note(int64(len(g.budgets)))
 		for _, a := range asks[:len(g.budgets)] {
-			args = append(args, c.keys[a.key].number, a.terms+1)
+			c.note(int64(c.keys[a.key].number), int64(a.terms+1))
 		}
 		asks = asks[len(g.budgets):]
 	}
-	return args
+	c.plan[len(c.plan)-1] = ']' // in the place of the last comma
+	return &c.plan
+}
+
+// note appends numbers to the plan, each with a comma.
+func (c *callBudgets) note(numbers ...int64) {
+	for _, n := range numbers {
+		c.plan = append(strconv.AppendInt(c.plan, n, 10), ',')
+	}
 }
 
 // repeatable reports whether several requests with these asks can be served as one run. That is so if each of them just
@@ -159,7 +176,6 @@ const (
 	verdictUnready
 	verdictEntryLost
 	verdictLineLost
-	verdictHasTerms
 )
 
 // answerBudgets reads the verdicts on the budgets of a group, of whose requests so many were admitted.
@@ -168,7 +184,7 @@ func (c *call) answerBudgets(r *takeReply, g *group, admitted int) {
 	all := make([]budget.Verdict, n*len(g.waiters)) // the waiters keep them
 	for i := range g.budgets {
 		a := &g.budgets[i]
-		all[i] = c.readVerdict(r, a.Key)
+		all[i] = c.readVerdict(r, a)
 		for place := 1; place < len(g.waiters); place++ {
 			all[place*n+i] = repeated(all[i], a, place, admitted)
 		}
@@ -178,24 +194,28 @@ func (c *call) answerBudgets(r *takeReply, g *group, admitted int) {
 	}
 }
 
-func (c *call) readVerdict(r *takeReply, key quota.Key) budget.Verdict {
+// readVerdict reads the verdict on an ask of a set's first request.
+func (c *call) readVerdict(r *takeReply, a *budget.Ask) budget.Verdict {
 	flags := r.next()
 	v := budget.Verdict{
 		Fits: flags&verdictFits != 0, Crowded: flags&verdictCrowded != 0, Unready: flags&verdictUnready != 0,
-		Allowance: r.tokens(), Room: r.tokens(), Used: r.tokens(), Uncharged: r.tokens(),
-		Age: r.micros(), Lasts: r.micros(), Next: r.micros(),
+		Allowance: r.tokens(), Used: r.tokens(),
 	}
-	if flags&verdictHasTerms != 0 {
-		v.Terms = budget.Terms{
-			Own: r.next() == 1, Limit: r.tokens(), Burst: r.tokens(), Balance: r.tokens(), Anchor: rules.Date(r.next()),
-			Period: rules.Window{Start: r.micros(), End: r.micros()},
-		}
+	v.Room = v.Allowance - v.Used
+	change := r.tokens()
+	if h, ok := parseHint(r.hint()); ok {
+		h.addTo(&v, r.clock)
+	}
+	v.Room = bounded(v.Room - change)
+	v.Used = bounded(v.Used + change)
+	if a.Meter || a.Need <= 0 {
+		v.Uncharged = r.tokens()
 	}
 	switch {
 	case flags&verdictLineLost != 0:
-		c.store.budgets.noteLostLine(budget.ShardOf(key))
+		c.store.budgets.noteLostLine(budget.ShardOf(a.Key))
 	case flags&verdictEntryLost != 0:
-		c.store.budgets.noteLostEntry(key, budget.ShardOf(key))
+		c.store.budgets.noteLostEntry(a.Key, budget.ShardOf(a.Key))
 	}
 	return v
 }

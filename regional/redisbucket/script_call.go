@@ -47,6 +47,22 @@ func (c values) Clone() redis.Cmder {
 	return values{c.SliceCmd.Clone().(*redis.SliceCmd)}
 }
 
+// withWords returns a new call of the same type as cmd, which is ints or values.
+func withWords(ctx context.Context, cmd redis.Cmder, words []any) redis.Cmder {
+	if _, ok := cmd.(values); ok {
+		return newValues(ctx, words)
+	}
+	return newInts(ctx, words)
+}
+
+// hasReply reports whether a call of the type ints or values has got a reply that is not empty.
+func hasReply(cmd redis.Cmder) bool {
+	if v, ok := cmd.(values); ok {
+		return len(v.Val()) > 0
+	}
+	return len(cmd.(ints).Val()) > 0
+}
+
 // processor is a client or one connection of it.
 type processor interface {
 	Process(ctx context.Context, cmd redis.Cmder) error

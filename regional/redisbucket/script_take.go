@@ -26,6 +26,10 @@ type call struct {
 	shares []share
 	words  []word // the keys of the buckets, then the sets, then the shares
 	args   []any  // point into words
+
+	// The words of a reply with budgets, by their type.
+	numbers []int64
+	hints   []string
 }
 
 // target is where a call goes: the server, or a partition of a cluster.
@@ -138,8 +142,9 @@ func (c *call) compose(s *Store) {
 	}
 	if c.budgetAsks > 0 {
 		lastSet := len(c.args) - beforeArgv
-		c.args = append(c.args, receiptPlace, &c.number, receiptLife)
-		c.args = append(c.budgets.appendLists(c.args, c.groups), lastSet)
+		c.args = append(c.args, &c.number, receiptLife)
+		c.args = c.budgets.appendNames(c.args)
+		c.args = append(c.args, c.budgets.writePlan(lastSet, receiptPlace, c.groups))
 	}
 	if c.to.region != "" && !c.groups[0].onlyBudgets() {
 		c.args = append(c.args, &c.to.region)

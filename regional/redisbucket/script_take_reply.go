@@ -1,6 +1,10 @@
 package redisbucket
 
 import (
+	"context"
+
+	"github.com/redis/go-redis/v9"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
@@ -9,6 +13,20 @@ import (
 type takeReply struct {
 	numbers []int64
 	misfit  bool // it was too short, or had something that the script never says
+	// Only a reply with budgets has these: a text for each ask, and the time on the server's clock.
+	hints []string
+	clock quota.Micros
+}
+
+// hint reads the text of one hint.
+func (r *takeReply) hint() string {
+	if len(r.hints) == 0 {
+		r.misfit = true
+		return ""
+	}
+	text := r.hints[0]
+	r.hints = r.hints[1:]
+	return text
 }
 
 // next reads one number, 0 if there is none.
@@ -69,10 +87,40 @@ func (r *takeReply) balance(st *bucket.Standing) bucket.Balance {
 	return b
 }
 
+// command returns the call as a command. Only a reply with budgets has texts, and one without them is cheaper to read.
+func (c *call) command(ctx context.Context) redis.Cmder {
+	if c.budgetAsks > 0 {
+		return newValues(ctx, c.args)
+	}
+	return newInts(ctx, c.args)
+}
+
+// read returns the numbers in the reply to the call's command. It keeps the texts for answer.
+func (c *call) read(cmd redis.Cmder) ([]int64, error) {
+	if c.budgetAsks == 0 {
+		return cmd.(ints).Result()
+	}
+	words, err := cmd.(values).Result()
+	c.numbers = c.numbers[:0]
+	c.hints = c.hints[:0]
+	for _, w := range words {
+		switch w := w.(type) {
+		case int64:
+			c.numbers = append(c.numbers, w)
+		case string:
+			c.hints = append(c.hints, w)
+		}
+	}
+	return c.numbers, err
+}
+
 // answer reads the reply of the script and answers all waiters. If the reply does not fit, it
 // answers nobody and returns false.
 func (c *call) answer(numbers []int64) bool {
 	r := takeReply{numbers: numbers}
+	if last := len(numbers) - 1; c.budgetAsks > 0 && last >= 0 {
+		r = takeReply{numbers: numbers[:last], hints: c.hints, clock: quota.Micros(numbers[last])}
+	}
 	r.expect(r.next() == 1)
 	now := r.micros()
 	balances := make([]bucket.Balance, c.buckets) // the waiters keep them
@@ -80,7 +128,7 @@ func (c *call) answer(numbers []int64) bool {
 		c.answerSet(&r, g, now, balances[:len(g.asks)])
 		balances = balances[len(g.asks):]
 	}
-	if r.misfit || len(r.numbers) > 0 {
+	if r.misfit || len(r.numbers)+len(r.hints) > 0 {
 		return false
 	}
 	c.notify()

@@ -47,8 +47,8 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		return s
 	}
 	sc.take = one(node, here, takeParts)
-	sc.takeBoth = one(node, here, "region refill budget_line budget_take", servingParts)
-	sc.takeBudgets = one("layout now budget_line budget_take take_budgets")
+	sc.takeBoth = one(node, here, "region refill budget_line budget_hint budget_take", servingParts)
+	sc.takeBudgets = one("layout now budget_line budget_hint budget_take take_budgets")
 	sc.refund = one(node, here, "region", "refill", bucketParts, "refund")
 	sc.receipt = one("layout", "receipt")
 	sc.charge = one(node, here, "region", "refill", bucketParts, "charge")

@@ -8,7 +8,7 @@ mark = type(mark) == 'string' and tonumber(mark)
 if mark and now - mark < REMEMBERED then return { 1, 0 } end
 local line = readLine(readOpen, 2)
 if line.last == '0' then return { 0, line.lost and 1 or 0 } end
-for a = 1, #ARGV, 3 do late(line, ARGV[a], ARGV[a + 1] + 0, ARGV[a + 2], now) end
+for a = 1, #ARGV, 3 do late(line, ARGV[a], ARGV[a + 1] + 0, ARGV[a + 2] + 0, now) end
 writeOpen(line)
 call('SET', KEYS[6], int(now), 'PX', int(REMEMBERED / 1000 + 1000))
 return { 1, 0 }

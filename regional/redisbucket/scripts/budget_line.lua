@@ -1,6 +1,6 @@
 -- A line of budgets, for the scripts that follow. budget.Lines is the reference, and doc.go has the
 -- layout. A line is four keys in a row in KEYS: its head, two hashes of entries, and its exceptions.
-local ENTRY = INTEGER .. ' ' .. INTEGER .. ' %s ' .. INTEGER -- net load chosen at
+local ENTRY = INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER -- net load chosen at
 local CHUNK = 2000 -- so many values are unpacked at once; Lua refuses 8000
 
 -- a + b within the range of amounts.
@@ -18,11 +18,15 @@ local function chunked(command, key, list, from, to)
   return sum
 end
 
+local lastText, lastAmount = false, 0 -- what amount has read last: most fields equal the one before
+
 -- The number in a field, 0 if there is no such field.
 local function amount(text)
   if not text then return 0 end
+  if text == lastText then return lastAmount end
   local n = tonumber(text) or tonumber((string.gsub(text, '^(%d)e', '%1.0e'))) -- the embedded server writes 1e+11, and reads 1.0e+11
   if not (n and n >= 0 and n <= MAX and n % 1 == 0) then error('UNREADABLE') end
+  lastText, lastAmount = text, n
   return n
 end
 
@@ -93,11 +97,23 @@ local function charge(line, entry, cost, chosen, now, expires)
   return entry.load - was
 end
 
--- Writes what charge has changed.
+local formatted, formattedText = false, '' -- the entry that textOf has formatted last, and its text
+
+-- The text of an entry that has changed now. First charges of equal costs all end alike, and formatting is dear.
+local function textOf(entry)
+  local like = formatted
+  if not (like and like.net == entry.net and like.load == entry.load and like.chosen == entry.chosen) then
+    formatted = entry
+    formattedText = format(ENTRY, entry.net, entry.load, entry.chosen, entry.at)
+  end
+  return formattedText
+end
+
+-- Writes what charge has changed. No charge may follow.
 local function writeOpen(line)
   local entry = line.changed
   while entry do
-    local text = format(ENTRY, entry.net, entry.load, entry.chosen, entry.at)
+    local text = textOf(entry)
     if entry.number then
       local count = int(line.count)
       local number = entry.number == line.count and count or int(entry.number)

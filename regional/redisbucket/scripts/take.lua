@@ -21,6 +21,7 @@
 --     how long the others wait;
 --   the verdicts on its budgets;
 --   with prefetching, for each bucket how much is prefetched, and for how long}.
+-- With budgets, the time on the server's clock follows the last set.
 if config ~= ARGV[2] then return { 0 } end
 
 -- A balance begins with its form.
@@ -142,7 +143,7 @@ local function serveWhileUsual()
     reply[replied] = admitted
     if chargeBudgets then replied = chargeBudgets(admitted, reply, replied) end
   end
-  if saveBudgets then saveBudgets() end
+  if saveBudgets then saveBudgets(reply, replied) end
   return true
 end
 

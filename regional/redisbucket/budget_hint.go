@@ -1,0 +1,72 @@
+package redisbucket
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// storedHint is a hint as a line has it. The script hands out its text, because Lua takes many times as long to read it.
+type storedHint struct {
+	used            quota.Tokens
+	lasts, next, at quota.Micros
+	terms           budget.Terms
+}
+
+// The numbers in the text of a hint: without terms, with them, and with their period.
+const plainHint, hintWithTerms, hintWithPeriod = 5, 10, 12
+
+// parseHint reads "era used lasts next at", and the terms that may follow. ok is false for any other text.
+func parseHint(text string) (h storedHint, ok bool) {
+	_, text, found := strings.Cut(text, " ") // the script has compared the era
+	if !found {
+		return h, false
+	}
+	var n [hintWithPeriod]int64
+	count := 1
+	for word := range strings.SplitSeq(text, " ") {
+		number, err := strconv.ParseUint(word, 10, 63)
+		if err != nil || count == len(n) {
+			return h, false
+		}
+		n[count] = exact(int64(number))
+		count++
+	}
+	h = storedHint{
+		used: quota.Tokens(n[1]), lasts: quota.Micros(n[2]), next: quota.Micros(n[3]), at: quota.Micros(n[4]),
+		terms: budget.Terms{
+			Own: n[5] == 1, Limit: quota.Tokens(n[6]), Burst: quota.Tokens(n[7]), Balance: quota.Tokens(n[8]),
+			Anchor: rules.Date(n[9]), Period: rules.Window{Start: quota.Micros(n[10]), End: quota.Micros(n[11])},
+		},
+	}
+	whole := count == plainHint || count == hintWithTerms || count == hintWithPeriod
+	return h, whole && n[5] <= 1
+}
+
+// addTo adds what the hint says now to a verdict that has only the region's own load, as budget.Lines does.
+func (h *storedHint) addTo(v *budget.Verdict, now quota.Micros) {
+	age := max(0, now-h.at)
+	if h.terms != (budget.Terms{}) {
+		v.Terms = h.terms
+		v.Age = age
+	}
+	if age >= h.lasts {
+		return
+	}
+	v.Age = age
+	v.Lasts = h.lasts - age
+	booked := h.used
+	if h.next == 0 { // it falls evenly
+		booked = quota.Tokens(math.Ceil(float64(h.used) * float64(v.Lasts) / float64(h.lasts)))
+	} else {
+		v.Next = h.next - age
+	}
+	v.Used = bounded(v.Used + booked)
+}
+
+// bounded brings a sum into the range of amounts.
+func bounded(sum quota.Tokens) quota.Tokens { return quota.Tokens(signed(sum)) }
