@@ -89,9 +89,14 @@ func TestK80RestartsLeadToTheSameHash(t *testing.T) {
 		c.leader()
 	}
 	c.agree()
-	resp, err := admin(t, c.leader()).GetRules(context.Background(), &quoratev1.GetRulesRequest{})
-	if err != nil || resp.GetRulesVersion() != 1 {
-		t.Errorf("have rules %v, %v, want version 1", resp.GetRulesVersion(), err)
+	var resp *quoratev1.GetRulesResponse
+	eventually(t, "a leader tells the rules", func() bool { // on a busy machine it may lose its lead meanwhile
+		var err error
+		resp, err = admin(t, c.leader()).GetRules(context.Background(), &quoratev1.GetRulesRequest{})
+		return err == nil
+	})
+	if resp.GetRulesVersion() != 1 {
+		t.Errorf("have rules %v, want version 1", resp.GetRulesVersion())
 	}
 }
 
