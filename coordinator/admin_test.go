@@ -104,6 +104,7 @@ func TestLargestRulesAreAppliedAndReadBack(t *testing.T) {
 }
 
 func TestRegionsComeAndGo(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules(document)
 	client, ctx := admin(t, c.members[0]), context.Background()
@@ -149,6 +150,7 @@ func TestRegionsComeAndGo(t *testing.T) {
 }
 
 func TestLeasesAreListedAndExplained(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules(document)
 	client, ctx := admin(t, c.members[0]), context.Background()
@@ -264,6 +266,7 @@ func TestEveryNodeSaysItsStatus(t *testing.T) {
 
 // A lowered limit is taken back from the regions that hold it.
 func TestLoweredLimitIsRecalled(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules(document)
 	eu, us := newAgent(t, c, "eu", "eu-1"), newAgent(t, c, "us", "us-1")
@@ -288,6 +291,7 @@ func TestLoweredLimitIsRecalled(t *testing.T) {
 // Of a limit that counts in windows the newest one with an account is explained: which
 // one the agents are in is not known to a coordinator.
 func TestOverridesAreExplained(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules("domain: api\ndescriptors:\n  - {key: user, rate_limit: {unit: hour, requests_per_unit: 100}}\n" +
 		"  - {key: fixed, allow_override: false, rate_limit: {unit: day, requests_per_unit: 100}}\n")
@@ -316,6 +320,7 @@ func TestOverridesAreExplained(t *testing.T) {
 }
 
 func TestARaisedLimitIsExplained(t *testing.T) {
+	t.Parallel()
 	perDay := func(n int) string {
 		return fmt.Sprintf("domain: api\ndescriptors:\n  - key: user\n    rate_limit: {unit: day, requests_per_unit: %d}\n", n)
 	}
@@ -347,6 +352,7 @@ func TestARaisedLimitIsExplained(t *testing.T) {
 func withoutBudgets(cfg *Config) { cfg.ClusterVersion = quota.DialectVersion }
 
 func TestWindowsAreExplained(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1, withoutBudgets)
 	c.rules(`domain: api
 descriptors:
@@ -401,6 +407,7 @@ func TestExplainTakesKeysInAnyOrder(t *testing.T) {
 
 // An edit waits for the rollout of the last one. If its caller gives up meanwhile, nothing changes.
 func TestAnEditThatIsGivenUpChangesNothing(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules(document)
 	client := admin(t, c.leader())

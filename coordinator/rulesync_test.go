@@ -219,6 +219,7 @@ func TestNextLeaderAppliesAChange(t *testing.T) {
 
 // The directories of the nodes differ. Only a change of the leader's files changes the rules.
 func TestChangeOfTheLeaderChangesNoRules(t *testing.T) {
+	t.Parallel()
 	const differs = "the rules of this node's source differ from those in force"
 	dirs, logs := map[string]string{}, map[string]*logBuffer{}
 	c := newCluster(t, 3, func(cfg *Config) {

@@ -373,6 +373,7 @@ func TestCasesOverEnvoysMessages(t *testing.T) {
 // Two agents of a region on a Redis Cluster: the limits hold across both, and a
 // request with keys on several nodes counts all of them or none.
 func TestTwoAgentsOnACluster(t *testing.T) {
+	t.Parallel()
 	c := startCoordinator(t, `
 domain: api
 descriptors:

@@ -30,6 +30,7 @@ descriptors:
 
 // One region has a Redis whose user has no +scan at first, and the other one has its store in memory.
 func TestCustomersKeepTheirCountsWhenTheClusterGetsBudgets(t *testing.T) {
+	t.Parallel()
 	l, redis := startLeader(t, func(c *node.Config) { c.ClusterVersion = quota.DialectVersion }), redistest.Run(t)
 	l.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: yearlyBudgets}}})
 	acl := func(line string) {

@@ -19,6 +19,7 @@ import (
 // Tokens are given back over /v1/settle, as JSON and over gRPC, and only by clients that prove who they
 // are: with the token or with a certificate.
 func TestGivingBackNeedsAProof(t *testing.T) {
+	t.Parallel()
 	c := startCoordinator(t, overrideDoc)
 	ca := identitytest.New(t)
 	const bearer = "Bearer s3cret"

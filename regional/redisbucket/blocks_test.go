@@ -9,6 +9,7 @@ import (
 
 // The rights of the sample are enough, on one server and in a cluster.
 func TestTheCopyOfBlocksChangesOnlyFromWhatWasRead(t *testing.T) {
+	t.Parallel()
 	one, many := redistest.Run(t), redistest.RunCluster(t, 3, false)
 	allowAgents(t, append([]*redistest.Server{one}, many.Nodes...)...)
 	if _, err := one.Do("SET", "quorate:blocks", "of another type"); err != nil {

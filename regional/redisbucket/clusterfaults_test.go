@@ -334,6 +334,7 @@ func TestAClockThatJumpedIsNoticed(t *testing.T) {
 }
 
 func TestADurableClusterGoesOnAfterAFailOver(t *testing.T) {
+	t.Parallel()
 	c := redistest.RunCluster(t, 3, true)
 	s := openAt(t, c.URL(), func(cfg *Config) { cfg.Durable, cfg.PoolSize = true, 8 })
 	st := connected(t, s)

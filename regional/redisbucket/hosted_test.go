@@ -207,6 +207,7 @@ func testNoNodeID(t *testing.T, c *redistest.Cluster) {
 }
 
 func TestAClusterOfOneNode(t *testing.T) {
+	t.Parallel()
 	c := redistest.RunCluster(t, 1, false)
 	r := c.Nodes[0]
 	t.Run("redis:// names redis+cluster://", func(t *testing.T) { testRefusal(t, r.URL(), "redis+cluster://") })
@@ -224,6 +225,7 @@ func TestAClusterOfOneNode(t *testing.T) {
 }
 
 func TestAClusterWithoutNodeIDsGoesBackInTime(t *testing.T) {
+	t.Parallel()
 	node := redistest.Run(t, strings.Fields("--cluster-enabled yes --cluster-announce-ip 127.0.0.1 --user default on nopass ~* +@all -cluster|myid")...)
 	succeed(t, second(node.Do("CLUSTER", "ADDSLOTSRANGE", "0", "16383")))
 	testStepBack(t, node, "redis+cluster://"+node.Addr())

@@ -209,6 +209,7 @@ func TestADurableServerGoesOn(t *testing.T) {
 // A primary takes a new replication id when its first replica comes, and when the last one has been gone for long. It
 // has lost nothing.
 func TestAReplicaComesAndGoes(t *testing.T) {
+	t.Parallel()
 	r := redistest.Run(t)
 	if _, err := r.Do("CONFIG", "SET", "repl-backlog-ttl", "1"); err != nil {
 		t.Fatal(err)
@@ -247,6 +248,7 @@ func replid(t *testing.T, r *redistest.Server) string {
 }
 
 func TestAReplicaComesToACluster(t *testing.T) {
+	t.Parallel()
 	c := redistest.RunCluster(t, 3, false)
 	s := openAt(t, c.URL(), func(cfg *Config) { cfg.CheckEvery, cfg.PoolSize = time.Millisecond, 8 })
 	first, id := connected(t, s), replid(t, c.Nodes[0])
