@@ -58,7 +58,7 @@ export GOFLAGS     := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpa
 BUILD = $(GO) build -ldflags '$(LDFLAGS)' -o bin/
 # The race detector needs a C compiler; without one the tests run all the same.
 RACE := $(if $(shell command -v $(firstword $(shell $(GO) env CC)) 2>/dev/null),-race)
-tests-with-race race: export CGO_ENABLED := $(if $(RACE),1,0)
+race: export CGO_ENABLED := $(if $(RACE),1,0)
 
 # Each tag hides tests that need more than Go and Redis, and that have a target of their own.
 TAGS := budgets,clients,compat,console,gateways,install,promtool,upgrade
@@ -99,43 +99,60 @@ reproducible: release ## make the release again from an empty cache in another f
 CONCURRENT := ./coordinator ./coordinator/fsm ./coordinator/raftnode ./coordinator/rpc ./coordinator/xds ./regional/...
 # These packages of CONCURRENT start no goroutine. Only their tests with Concurrent in the name run with the detector.
 SEQUENTIAL := ./regional/agentloop ./regional/bucket ./regional/caller ./regional/enforce/... ./regional/headers ./regional/lease
+# These packages take longest. They start first, so that no core is idle at the end.
+LONGEST := ./coordinator ./regional/redisbucket ./regional ./coordinator/raftnode ./coordinator/xds \
+	./deployments ./deployments/quoratetest ./cmd/quoratectl ./cmd/quorate-dev ./sim ./sim/report ./sim/fasttime
 
-# `make test` skips the tests in .ci/slow, and gives -short to the packages that ask for it; in others it
-# would only thin out property tests. `make test-slow` runs those tests, and the whole of those packages.
+# list gives the import paths of packages, and having the folders with tests that match a pattern.
+list   = $(shell $(GO) list -find $(1))
+having = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' $(or $(2),$(addprefix ./,$(wildcard */))))))
+
+# Each package is in one of three groups. Only SHORTENED gets -short, which elsewhere would thin out property tests.
+ALL       = $(call list,$(LONGEST) ./...)
+RACED     = $(filter $(filter-out $(call list,$(SEQUENTIAL)),$(call list,$(CONCURRENT))),$(ALL))
+SHORTENED = $(filter $(filter-out $(RACED),$(call list,$(call having,testing\.Short))),$(ALL))
+PLAIN     = $(filter-out $(RACED) $(SHORTENED),$(ALL))
+
+# `make test` skips the tests in .ci/slow. `make test-slow` runs them, and the whole of SHORTENED.
 SLOW      = ($(shell grep '^Test' .ci/slow | paste -sd '|' -))
-having    = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' $(or $(2),$(addprefix ./,$(wildcard */))))))
-SHORTENED = $(call having,testing\.Short)
-quick     = -skip '^$(SLOW)$$'
-short     = $(quick) -short
-slow      = -run '^$(SLOW)$$'
-HALVES    = --no-print-directory -k -j 2 tests-with-race tests-without-race
+WITH_SLOW = $(call list,$(call having,^func $(SLOW)\b))
 
-.PHONY: test-slow tests-with-race tests-without-race
+# Many tests only wait for real redis-servers, Raft nodes and processes. So two groups run at once, each with
+# several packages at a time, whatever the machine has. `make test` calls `go vet` itself.
+TEST      = $(GO) test -vet=off -count=1 -timeout 30m
+TEST_RACE = CGO_ENABLED=$(if $(RACE),1,0) $(TEST) $(RACE)
+AT_ONCE   = --no-print-directory -k -j 2
+
+.PHONY: test-slow quick-raced quick-plain quick-shortened quick-exceptions slow-raced slow-plain
 test: redis ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
 	$(GO) vet ./...
-	@$(MAKE) $(HALVES) ONLY=quick PKG='$(filter-out $(shell $(GO) list $(SHORTENED)),$(shell $(GO) list ./...))'
-	@$(MAKE) $(HALVES) ONLY=short PKG='$(SHORTENED)'
-	$(GO) test -vet=off -count=1 -run 'Move' ./coordinator/raftnode
-	CGO_ENABLED=$(if $(RACE),1,0) $(GO) test $(RACE) -vet=off -count=1 -run Concurrent $(call having,^func Test.*Concurrent,$(SEQUENTIAL:/...=))
+	@$(MAKE) $(AT_ONCE) quick-raced quick-plain quick-shortened quick-exceptions
 
+quick-raced:
+	@$(TEST_RACE) -p 3 -skip '^$(SLOW)$$' $(RACED)
+
+quick-plain:
+	@$(TEST) -p 3 -skip '^$(SLOW)$$' $(PLAIN)
+
+# This group mostly computes. It starts when another has ended, and uses the time in which the last one waits.
+quick-shortened:
+	@$(TEST) -p 3 -skip '^$(SLOW)$$' -short $(SHORTENED)
+
+# These tests need the detector although their package does not, or cannot run with it.
+quick-exceptions:
+	@$(TEST_RACE) -run Concurrent $(call having,^func Test.*Concurrent,$(SEQUENTIAL:/...=))
+	@$(TEST) -run Move ./coordinator/raftnode
+
+# SHORTENED comes last and alone, because its faults on real processes run in real time.
 test-slow: redis ## run what `make test` shortens or skips: random worlds, faults on real processes (minutes)
-	@$(MAKE) $(HALVES) ONLY=slow PKG='$(filter-out $(SHORTENED),$(call having,^func $(SLOW)\b))'
-	@$(MAKE) $(HALVES) PKG='$(SHORTENED)'
+	@$(MAKE) $(AT_ONCE) slow-raced slow-plain
+	@$(TEST) -p 2 $(SHORTENED)
 
-# Many tests only wait for real redis-servers, Raft nodes and processes, so both halves run at once, each
-# with two packages at a time, whatever the machine has. `make test` calls `go vet` itself.
-# tests runs those packages of PKG that grep with the flags $(1) finds in CONCURRENT, less SEQUENTIAL.
-define tests
-@set -e; packages=$$($(GO) list $(PKG)); concurrent=$$($(GO) list $(CONCURRENT) | grep -vxF "$$($(GO) list $(SEQUENTIAL))"); \
-packages=$$(echo "$$packages" | grep $(1) "$$concurrent") || exit 0; \
-$(GO) test $(2) -vet=off -count=1 -p 2 -timeout 30m $($(ONLY)) $$packages
-endef
+slow-raced:
+	@$(TEST_RACE) -p 2 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(RACED))
 
-tests-with-race:
-	$(call tests,-xF,$(RACE))
-
-tests-without-race:
-	$(call tests,-vxF)
+slow-plain:
+	@$(TEST) -p 2 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(PLAIN))
 
 # One package at a time: some of these tests judge how fast regions are served.
 long: redis ## run tests with many more seeds and stricter times, on a machine that does nothing else (long)
