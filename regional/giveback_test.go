@@ -14,12 +14,12 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // Tokens are given back over /v1/settle, as JSON and over gRPC, and only by clients that prove who they
 // are: with the token or with a certificate.
 func TestGivingBackNeedsAProof(t *testing.T) {
-	t.Parallel()
 	c := startCoordinator(t, overrideDoc)
 	ca := identitytest.New(t)
 	const bearer = "Bearer s3cret"
@@ -35,7 +35,7 @@ func TestGivingBackNeedsAProof(t *testing.T) {
 		{"the certificate of a reader", "", "", "reader/app", false},
 	} {
 		t.Run(tt.reason, func(t *testing.T) {
-			a := startAgent(t, Embedded, func(cfg *Config) {
+			a := startAgent(t, redistest.Run(t).URL(), func(cfg *Config) {
 				cfg.ClientToken = tt.token
 				if tt.certificate != "" {
 					cfg.ServerTLS, cfg.HTTPTLS = ca.Server("agent/eu/eu-1"), ca.Server("agent/eu/eu-1")
