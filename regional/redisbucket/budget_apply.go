@@ -14,19 +14,23 @@ import (
 // services refuse a command of 4,000.
 const partItems = 900
 
+// sharedItems is how many items the answers of one call have at most, unless it has only one. A call costs as much as
+// dozens of items, and the server does nothing else during it.
+const sharedItems = 100
+
 // Apply implements budget.Store. Of a long answer, all parts but the last one go ahead, in a round trip of their own.
 func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error {
-	var ahead, last []lineCall
-	for _, a := range answers {
-		for itemsOf(&a) > partItems {
-			ahead = append(ahead, b.applyCall(cutPart(&a), false))
+	var ahead []budget.Answer
+	last := slices.Clone(answers)
+	for i := range last {
+		for itemsOf(&last[i]) > partItems {
+			ahead = append(ahead, *cutPart(&last[i]))
 		}
-		last = append(last, b.applyCall(&a, true))
 	}
-	if err := b.sendAnswers(ctx, ahead); err != nil {
+	if err := b.sendAnswers(ctx, ahead, false); err != nil {
 		return err
 	}
-	return b.sendAnswers(ctx, last)
+	return b.sendAnswers(ctx, last, true)
 }
 
 func itemsOf(a *budget.Answer) int {
@@ -55,26 +59,69 @@ const (
 	exceptionsLost
 )
 
-func (b *budgetStore) sendAnswers(ctx context.Context, calls []lineCall) error {
+// sendAnswers applies answers, or parts of them, in one round trip. ends says that no part follows.
+func (b *budgetStore) sendAnswers(ctx context.Context, answers []budget.Answer, ends bool) error {
+	var calls []lineCall
+	var carried [][]budget.Answer // by call
+	for len(answers) > 0 {
+		together := cutFirst(&answers, b.shareACall(answers))
+		calls = append(calls, b.applyCall(together, ends))
+		carried = append(carried, together)
+	}
 	err := b.send(ctx, b.s.scripts.budgetApply, lengthy, calls)
-	for _, c := range calls {
-		switch {
-		case len(c.reply) != 1:
-		case c.reply[0] == lineLost:
-			b.noteLostLine(c.shard)
-		case c.reply[0] == exceptionsLost:
-			b.noteLostExceptions(c.shard)
+	for i, c := range calls {
+		for j := range min(len(c.reply), len(carried[i])) {
+			switch c.reply[j] {
+			case lineLost:
+				b.noteLostLine(carried[i][j].Shard)
+			case exceptionsLost:
+				b.noteLostExceptions(carried[i][j].Shard)
+			}
 		}
 	}
 	return err
 }
 
-// applyCall returns the call for an answer, or for a part of one. ends says that no part follows.
-func (b *budgetStore) applyCall(a *budget.Answer, ends bool) lineCall {
-	var defaults, exceptions, ending []any
-	for _, d := range a.Table.Defaults {
-		defaults = append(defaults, defaultPrefix+d.Name, exact(d.Tokens)) // None is 0: no script may delete a field
+// shareACall returns how many of the first answers go into one call, at least 1.
+func (b *budgetStore) shareACall(answers []budget.Answer) int {
+	if b.s.cluster != nil { // each line has a slot of its own
+		return 1
 	}
+	items := 0
+	for i := range answers {
+		items += max(1, itemsOf(&answers[i]))
+		if items > sharedItems {
+			return max(1, i)
+		}
+	}
+	return len(answers)
+}
+
+// applyCall returns the call for some answers.
+func (b *budgetStore) applyCall(answers []budget.Answer, ends bool) lineCall {
+	items := 0
+	for i := range answers {
+		items += itemsOf(&answers[i])
+	}
+	keys := make([]any, 0, 4*len(answers)+items)
+	argv := make([]any, 0, 8*len(answers)+3*items)
+	for i := range answers {
+		a := &answers[i]
+		line := b.line(a.Shard)
+		if i > 0 {
+			keys = append(keys, line.own[:]...)
+		}
+		for j := range a.Hints {
+			keys = append(keys, line.hint(a.Hints[j].Key))
+		}
+		argv = appendAnswer(argv, a, ends)
+	}
+	return b.newCall(b.s.scripts.budgetApply, answers[0].Shard, keys, argv)
+}
+
+// appendAnswer appends the ARGV of an answer.
+func appendAnswer(argv []any, a *budget.Answer, ends bool) []any {
+	var exceptions, ending []any
 	for _, e := range a.Table.Exceptions {
 		if e.Tokens == budget.None {
 			ending = append(ending, e.Name)
@@ -82,24 +129,31 @@ func (b *budgetStore) applyCall(a *budget.Answer, ends bool) lineCall {
 			exceptions = append(exceptions, exact(e.Tokens), e.Name)
 		}
 	}
-	hintKeys := make([]any, 0, len(a.Hints))
-	hints := make([]any, 0, 3*len(a.Hints))
+	first := len(argv)
+	argv = append(argv, nil, a.To, a.Last, flag(ends), len(a.Table.Defaults), len(exceptions)/2, len(ending), len(a.Hints))
+	for _, d := range a.Table.Defaults {
+		argv = append(argv, defaultPrefix+d.Name, exact(d.Tokens)) // None is 0: no script may delete a field
+	}
+	argv = append(argv, exceptions...)
+	argv = append(argv, ending...)
 	for i := range a.Hints {
 		h := &a.Hints[i]
-		usage := word(nil).number(exact(h.Used)).number(exact(h.Lasts)).number(exact(h.Next))[1:]
-		hintKeys = append(hintKeys, b.line(a.Shard).hint(h.Key))
-		hints = append(hints, []byte(usage), []byte(termsWord(&h.Terms)), hintLife(h))
+		usage := make(word, 0, usageBytes).number(exact(h.Used)).number(exact(h.Lasts)).number(exact(h.Next))
+		argv = append(argv, []byte(usage[1:]), string(termsWord(&h.Terms)), hintLife(h))
 	}
-	head := []any{a.To, a.Last, flag(ends), len(defaults) / 2, len(exceptions) / 2, len(ending)}
-	return b.newCall(b.s.scripts.budgetApply, a.Shard, hintKeys, slices.Concat(head, defaults, exceptions, ending, hints))
+	argv[first] = len(argv) - first
+	return argv
 }
+
+// usageBytes is room for three amounts in a word.
+const usageBytes = 3 * len(" 9007199254740991")
 
 // termsWord returns what follows the time in a stored hint.
 func termsWord(t *budget.Terms) (w word) {
 	if *t == (budget.Terms{}) {
 		return word{}
 	}
-	w = w.number(flag(t.Own)).number(exact(t.Limit)).number(exact(t.Burst))
+	w = make(word, 0, 2*usageBytes).number(flag(t.Own)).number(exact(t.Limit)).number(exact(t.Burst))
 	w = w.number(exact(t.Balance)).number(int64(t.Anchor))
 	if !t.Period.IsZero() {
 		w = w.number(exact(t.Period.Start)).number(exact(t.Period.End))

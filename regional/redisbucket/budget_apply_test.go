@@ -1,11 +1,14 @@
 package redisbucket
 
 import (
+	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 func TestALineThatHasLostItsExceptionsBeginsAnew(t *testing.T) {
@@ -59,9 +62,10 @@ func TestALongAnswerComesInParts(t *testing.T) {
 	}
 
 	rest := a
-	first := s.budgets.applyCall(cutPart(&rest), false)
-	if err := s.budgets.sendAnswers(t.Context(), []lineCall{first}); err != nil || len(first.words) >= 4000 {
-		t.Fatalf("a part of %d words: %v", len(first.words), err)
+	first := []budget.Answer{*cutPart(&rest)}
+	words := len(s.budgets.applyCall(first, false).words)
+	if err := s.budgets.sendAnswers(t.Context(), first, false); err != nil || words >= 4000 {
+		t.Fatalf("a part of %d words: %v", words, err)
 	}
 	if v := mustTake(t, lines, spend(key(0), 1))[0]; v.Fits || !v.Unready {
 		t.Errorf("with a part of its table, the line says %+v", v)
@@ -75,5 +79,49 @@ func TestALongAnswerComesInParts(t *testing.T) {
 	}
 	if v := mustTake(t, lines, spend("a#other", 1))[0]; v.Unready {
 		t.Error("the line has counted its exceptions wrongly")
+	}
+}
+
+// A sweep under light load answers many lines, each with a hint or two.
+func TestShortAnswersShareACall(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	var log bytes.Buffer
+	s := openAt(t, r.URL(), logInto(&log))
+	lines := s.Budgets()
+	giveTables(t, lines, 10)
+	if _, _, err := lines.Seal(t.Context(), budget.All, budget.All, 5); err != nil {
+		t.Fatal(err)
+	}
+	const stale, damaged = 3, 4
+	do(t, s, "SET", s.budgets.line(damaged).head, "x")
+	var answers []budget.Answer
+	for shard := range budget.Shards {
+		a := budget.Answer{Shard: shard, To: 5, Last: 5}
+		for _, k := range in(shard, 2) {
+			a.Hints = append(a.Hints, budget.Hint{Key: k, Used: quota.Tokens(shard), Lasts: day, Next: day})
+		}
+		answers = append(answers, a)
+	}
+	answers[stale].To = 4
+
+	before := executed(t, r)["evalsha"]
+	if err := lines.Apply(t.Context(), answers); err != nil {
+		t.Fatal(err)
+	}
+	if calls := executed(t, r)["evalsha"] - before; calls != 2 {
+		t.Errorf("128 hints take %d calls, want 2", calls)
+	}
+	for shard, a := range answers {
+		want := quota.Tokens(shard)
+		if shard == stale || shard == damaged {
+			want = 0
+		}
+		if v := mustTake(t, lines, spend(a.Hints[1].Key, 0))[0]; v.Used != want {
+			t.Errorf("line %d has %+v, want %d used", shard, v, want)
+		}
+	}
+	if text := log.String(); !strings.Contains(text, s.budgets.line(damaged).head) {
+		t.Errorf("the log does not name line %d:\n%s", damaged, text)
 	}
 }

@@ -1,11 +1,11 @@
--- Applies the answer to the sealed batch of a line (R4), and ignores any other. A long answer comes in parts, and only
+-- Applies answers to the sealed batches of some lines (R4), and ignores any other. A long answer comes in parts, and only
 -- the last one ends the batch. Until then each allowance is the old or the new one, and the books count the larger.
--- KEYS: state, the four keys of the line, the hints.
--- ARGV: what the first line names; then field and tokens of each default, tokens and key of each
---   exception, the key of each exception that ends; then for each hint "used lasts next", what
---   follows its time, and its lifetime in milliseconds, 0 to delete it.
--- Reply: {1 if the line was lost, 2 if it has lost exceptions, else 0}.
-local to, last, ends, defaults, exceptions, ending = unpack(ARGV, 1, 6)
+-- KEYS: state; then for each answer the four keys of its line, and its hints.
+-- ARGV: for each answer the number of its words, and what the first line of apply names; then field and tokens of each
+--   default, tokens and key of each exception, the key of each exception that ends; then for each hint
+--   "used lasts next", what follows its time, and its lifetime in milliseconds, 0 to delete it.
+-- Reply: for each answer 1 if the line was lost, 2 if it has lost exceptions, else 0.
+local at = ' ' .. int(clock())
 
 local function read(k)
   local turn, batch, era, broke, count = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'broke', 'exceptions'))
@@ -14,38 +14,51 @@ local function read(k)
   return { batch = id(batch), era = id(era), broke = id(broke), exceptions = amount(count), sealed = sealed }
 end
 
-local head, line = KEYS[2], readLine(read, 2)
-if line.batch == '0' or line.batch ~= to then return { line.lost and 1 or 0 } end
-if last ~= to and (line.era ~= to or line.broke ~= last) then
-  -- A break, of which no part has come yet. Nothing lists the hints, so a new era ends them.
-  for i = 2, 5 do delete(KEYS[i]) end
-  line.era, line.exceptions = to, 0
-  call('HSET', head, 'broke', last, 'era', to, 'sealed', to)
-elseif lacksExceptions(2, int(line.exceptions)) then
-  -- Only changes of the table come. So the line begins anew, now that its batch is booked, and gets all of it.
-  for i = 2, 5 do delete(KEYS[i]) end
-  return { 2 }
+-- Applies the answer that begins at KEYS[k] and ARGV[a], and returns its code.
+local function apply(k, a)
+  local to, last, ends, defaults, exceptions, ending, hints = unpack(ARGV, a + 1, a + 7)
+  local head, line = KEYS[k], readLine(read, k)
+  if line.batch == '0' or line.batch ~= to then return line.lost and 1 or 0 end
+  if last ~= to and (line.era ~= to or line.broke ~= last) then
+    -- A break, of which no part has come yet. Nothing lists the hints, so a new era ends them.
+    deleteLine(k)
+    line.era, line.exceptions = to, 0
+    call('HSET', head, 'broke', last, 'era', to, 'sealed', to)
+  elseif lacksExceptions(k, int(line.exceptions)) then
+    -- Only changes of the table come. So the line begins anew, now that its batch is booked, and gets all of it.
+    deleteLine(k)
+    return 2
+  end
+
+  a = a + 8
+  local function rest(command, key, words)
+    a = a + words
+    return chunked(command, key, ARGV, a - words, a - 1)
+  end
+  rest('HSET', head, 2 * defaults)
+  local added = rest('ZADD', KEYS[k + 3], 2 * exceptions)
+  local removed = rest('ZREM', KEYS[k + 3], ending + 0)
+  local count = int(max(0, line.exceptions + added - removed))
+  if ends == '1' then
+    delete(line.sealed)
+    call('HSET', head, 'exceptions', count, 'last', last, 'sealed', '0')
+  else
+    call('HSET', head, 'exceptions', count)
+  end
+
+  local era = line.era .. ' '
+  for i = k + 4, k + 3 + hints do
+    local life = ARGV[a + 2]
+    if life == '0' then delete(KEYS[i]) else call('SET', KEYS[i], era .. ARGV[a] .. at .. ARGV[a + 1], 'PX', life) end
+    a = a + 3
+  end
+  return 0
 end
 
-local a = 7
-local function rest(command, key, words)
-  a = a + words
-  return chunked(command, key, ARGV, a - words, a - 1)
+local reply, k, a = {}, 2, 1
+while a <= #ARGV do
+  reply[#reply + 1] = apply(k, a)
+  k = k + 4 + ARGV[a + 7]
+  a = a + ARGV[a]
 end
-rest('HSET', head, 2 * defaults)
-local added = rest('ZADD', KEYS[5], 2 * exceptions)
-local removed = rest('ZREM', KEYS[5], ending + 0)
-local count = int(max(0, line.exceptions + added - removed))
-if ends == '1' then
-  delete(line.sealed)
-  call('HSET', head, 'exceptions', count, 'last', last, 'sealed', '0')
-else
-  call('HSET', head, 'exceptions', count)
-end
-
-local era, at = line.era .. ' ', ' ' .. int(clock())
-for i = 6, #KEYS do
-  if ARGV[a + 2] == '0' then delete(KEYS[i]) else call('SET', KEYS[i], era .. ARGV[a] .. at .. ARGV[a + 1], 'PX', ARGV[a + 2]) end
-  a = a + 3
-end
-return { 0 }
+return reply

@@ -48,6 +48,10 @@ local function lacksExceptions(k, count)
   return count and count ~= '0' and #call('ZRANGE', KEYS[k + 3], '-' .. count, '-' .. count) == 0
 end
 
+local function deleteLine(k)
+  for i = k, k + 3 do delete(KEYS[i]) end
+end
+
 -- Returns read(k, ...), which must write nothing. If that cannot read the line at KEYS[k], the line
 -- is deleted, and has lost set: it begins anew, as in an empty Redis.
 local function readLine(read, k, ...)
@@ -55,7 +59,7 @@ local function readLine(read, k, ...)
   if ok then return line end
   local why = type(line) == 'table' and line.err or tostring(line)
   if not match(why, 'UNREADABLE') and not match(why, 'WRONGTYPE') then error(line) end
-  for i = k, k + 3 do delete(KEYS[i]) end
+  deleteLine(k)
   line = read(k, ...)
   line.lost = true
   return line
