@@ -37,22 +37,25 @@ const (
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
 // shebang, and tests insert their own clock. In a cluster a script works on one partition.
 func build(inCluster bool, edit func(source string) string) (sc scripts) {
-	node, here, arrive := "", "", ""
+	var node, place, here, arrive string
 	if inCluster {
-		node, here, arrive = "node", "here", "arrive"
+		node = "node"
+		place = "place"
+		here = "place here"
+		arrive = "arrive"
 	}
 	one := func(parts ...string) *script {
 		s := assemble(edit, parts...)
 		sc.all = append(sc.all, s)
 		return s
 	}
-	sc.take = one(node, here, takeParts)
-	sc.takeBoth = one(node, here, "region refill budget_line budget_hint budget_take", servingParts)
+	sc.take = one(node, place, takeParts)
+	sc.takeBoth = one(node, place, "region refill budget_line budget_hint budget_take", servingParts)
 	sc.takeBudgets = one("layout now budget_line budget_hint budget_take take_budgets")
-	sc.refund = one(node, here, "region", "refill", bucketParts, "refund")
+	sc.refund = one(node, place, "region", "refill", bucketParts, "refund")
 	sc.receipt = one("layout", "receipt")
-	sc.charge = one(node, here, "region", "refill", bucketParts, "charge")
-	sc.apply = one(node, here, "region", "refill", bucketParts, "apply")
+	sc.charge = one(node, place, "region", "refill", bucketParts, "charge")
+	sc.apply = one(node, place, "region", "refill", bucketParts, "apply")
 	sc.tidy = one("layout", node, here, "record", "tidy")
 	sc.incarnate = one("layout", node, "begin", arrive, "incarnate")
 	sc.witness = one("layout", node, "begin", "witness")
@@ -68,7 +71,7 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
 	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
 	sc.budgetMark = one("layout", "budget_mark")
-	sc.budgetMove = one(node, here, "region", "refill", bucketParts, "budget_line", "budget_late", "budget_move")
+	sc.budgetMove = one(node, place, "region", "refill", bucketParts, "budget_line", "budget_late", "budget_move")
 	if inCluster {
 		sc.part = one("layout", node, "part")
 		sc.seal = one("layout", node, "seal")

@@ -1,8 +1,5 @@
--- Runs before operations on a partition of a cluster (scripts.go). The partition's state counts only on the
--- node on which it has arrived, and in the incarnation of the region that the caller knows. The caller
--- adds that incarnation as the last argument; it is removed for the operation.
+-- Checks the place of a partition (place.lua) for the scripts without region.lua, which needs no call of its own for that.
 do
-  local here = redis.call('HMGET', KEYS[1], 'node', 'of')
-  if here[1] ~= node() then return redis.error_reply('ELSEWHERE the partition has not arrived') end -- see cluster_moves.go
-  if here[2] ~= table.remove(ARGV) then return redis.error_reply('ELSEWHERE the region has moved on from this partition') end
+  local refusal = misplaced(unpack(call('HMGET', KEYS[1], 'node', 'of')))
+  if refusal then return refusal end
 end

@@ -5,6 +5,7 @@ local format, match, gmatch = string.format, string.match, string.gmatch
 local call = redis.call
 local MAX = 9007199254740991
 local apart = false -- whether the keys of a request may be on different servers: see node.lua
+local misplaced = false -- a function in a cluster: see place.lua
 
 -- The layout that these scripts read and write, and their answer to data of another one: see layout.go.
 local LAYOUT = '1'

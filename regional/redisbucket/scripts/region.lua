@@ -1,6 +1,9 @@
 -- Reads the region, for the scripts that touch buckets. KEYS[1] is its state, and ARGV[1] the
 -- incarnation that the caller knows.
-local inc, session, deadline, config, hwm, layout = unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'cfg', 'hwm', 'layout'))
+local inc, session, deadline, config, hwm, layout, arrivedAt, sealedInto =
+  unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'cfg', 'hwm', 'layout', 'node', 'of'))
+local refusal = misplaced and misplaced(arrivedAt, sealedInto)
+if refusal then return refusal end
 if layout and layout ~= LAYOUT then return refuse(layout) end
 if inc ~= ARGV[1] then return { 0 } end
 local now = clock()
