@@ -68,6 +68,7 @@ func service() *grpc.ServiceDesc {
 
 // handle answers one request of an Envoy.
 func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
+	reserveStack(false)
 	s := srv.(*Server)
 	c := s.calls.Get().(*call)
 	defer s.done(c)
