@@ -77,7 +77,7 @@ type Timeouts struct {
 	// Default half of Heartbeat.
 	LeaderLease time.Duration
 	// Commit is how long a leader waits for another message before it sends followers the new
-	// commit index alone. Default 50 ms.
+	// commit index alone. It repeats that message while it is idle. Default a tenth of Heartbeat, at least 50 ms.
 	Commit time.Duration
 	// Apply is how long a proposal or a check may take before its outcome counts
 	// as unknown. Default 5 s.
@@ -100,7 +100,7 @@ func (t Timeouts) WithDefaults() Timeouts {
 	or(&t.Heartbeat, 2*time.Second)
 	or(&t.Election, t.Heartbeat)
 	or(&t.LeaderLease, t.Heartbeat/2)
-	or(&t.Commit, 50*time.Millisecond)
+	or(&t.Commit, max(t.Heartbeat/10, 50*time.Millisecond))
 	or(&t.Apply, 5*time.Second)
 	or(&t.Stall, max(5*t.Heartbeat, 10*time.Second))
 	or(&t.Transfer, 5*time.Second)
