@@ -15,10 +15,13 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
+// noView is the view of a take that has only budgets, which need none. Nothing changes it.
+var noView view
+
 // take is Store.Take for a cluster.
 // Requests wait in the lanes of their nodes, and share script calls with others for the same partition.
 func (c *clustered) take(ctx context.Context, t *enforce.Take) (res enforce.TakeResult, err error) {
-	v := new(view) // budgets need none
+	v := &noView
 	if len(t.Asks) > 0 {
 		if v, err = c.current(t.Incarnation); err != nil {
 			return res, fmt.Errorf("take in regional store: %w", err)
