@@ -15,12 +15,14 @@ local function readHint(text)
   used = min(used + 0, MAX)
   lasts = min(lasts + 0, MAX)
   local left = lasts - max(0, now - at)
-  if left <= 0 then return customer and 0, customer end
+  if left <= 0 and customer then return 0, customer end -- terms last until the next hint
+  if left <= 0 then return end
   if falls == '0' then return ceil(used * left / lasts), customer end
   return used, customer
 end
 
--- How much of a late cost a key can still take. load is what the region has spent of it, and has not booked.
+-- How much of a late cost a key can still take. load is what counted against its allowance before the request, and
+-- change what the request's earlier asks have added to that.
 local function roomForLate(hint, terms, load, change)
   local booked, customer = readHint(hint)
   local most = terms.most

@@ -59,14 +59,15 @@ do
       end
       local hint = redis.pcall('GET', KEYS[k + 3 + i])
       if hint and not hint.err and sub(hint, 1, #era) == era then budget.hint = hint end
-      budgets[from - lastDefault + i - 1] = budget
+      budgets[from + i - 1 - lastDefault] = budget -- its key has that place among the keys
     end
     if onDefault and lacksExceptions(k, int(amount(exceptions))) then line.ready = false end
     return line
   end
 
-  local p, allTerms = 4, {} -- all of the plan up to p is read, or is a length
-  for i = 1, plan[p] do
+  local p = 4 -- the last place of the plan that is read
+  local allTerms = {}
+  for i = 1, plan[4] do
     local default, cost, need, most, chosen, expires, limit, aside = unpack(plan, p + 1, p + 8)
     allTerms[i] = {
       default = 5 + default, cost = cost, need = need, most = most, chosen = chosen, expires = expires, limit = limit,
@@ -74,15 +75,17 @@ do
     }
     p = p + 8
   end
+
+  local k = receipt + 1 -- the next line in KEYS
+  local a = lastDefault -- the last word of ARGV that is read
   p = p + 1
-  local k, a = receipt + 1, lastDefault -- the next line in KEYS, and the last word that is read
   for i = 1, plan[p] do
-    local n = plan[p + i]
+    p = p + 1
+    local n = plan[p]
     lines[i] = readLine(read, k, a + 1, a + n)
     k = k + 4 + n
     a = a + n
   end
-  p = p + #lines
 
   -- The asks of the present set: how many there are, and for each its budget, its terms and what judge has found.
   local asks, asked, termsOf, flagsOf, allowanceOf, loadOf = 0, {}, {}, {}, {}, {}
@@ -100,13 +103,11 @@ do
   local function judge(i, n)
     local budget, terms = asked[i], termsOf[i]
     local line, cost, need = budget.line, terms.cost, terms.need
-    local flags, allowance, load = UNREADY, 0, terms.aside
-    if line.ready then
-      flags = 0
-      allowance = budget.exception or line.head[terms.default]
-    end
+    local allowance = line.ready and (budget.exception or line.head[terms.default]) or 0
+    local flags = line.ready and 0 or UNREADY
     if line.lost then flags = flags + LINE_LOST end
     if budget.lost then flags = flags + ENTRY_LOST end
+    local load = terms.aside
     if budget.at then load = add(load, loadAt(budget.load, budget.at, now, terms.expires)) end
     if budget.sealedAt then load = add(load, loadAt(budget.sealedLoad, budget.sealedAt, now, terms.expires)) end
     local room = allowance - load
@@ -154,7 +155,8 @@ do
     charged = charged or n > 0
     for i = 1, asks do
       local budget, terms = asked[i], termsOf[i]
-      local cost, isLate = terms.cost, terms.need <= 0
+      local isLate = terms.need <= 0
+      local cost = terms.cost
       if n > 0 and isLate then cost = lateCost(i) end
       if n > 0 and cost ~= 0 then
         local change = charge(budget.line, budget, cost * n, terms.chosen, now, terms.expires)
