@@ -3,6 +3,7 @@ package redisbucket
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"syscall"
@@ -47,6 +48,38 @@ func BenchmarkBudgetBesideRate(b *testing.B) {
 			})
 		})
 	}
+}
+
+// BenchmarkSweep is a second of a region with so many customers: a request of each, and the round that books them.
+func BenchmarkSweep(b *testing.B) {
+	for _, customers := range []int{50, 4000} {
+		b.Run(strconv.Itoa(customers), func(b *testing.B) {
+			lines := openAt(b, shared.URL(), nil).Budgets()
+			giveTables(b, lines, quota.MaxTokens)
+			asks := make([]budget.Ask, customers)
+			for i := range asks {
+				asks[i] = spend(quota.Key(fmt.Sprintf("api|user=%d#month", i)), 1)
+			}
+			measureCPU(b, 0, func(int) bool {
+				for together := range slices.Chunk(asks, 12) {
+					mustTake(b, lines, together...)
+				}
+				return lines.Apply(context.Background(), answersWithHints(sealAll(b, lines))) == nil
+			})
+		})
+	}
+}
+
+// answersWithHints books batches, and gives each of their keys a hint.
+func answersWithHints(batches []budget.Batch) (answers []budget.Answer) {
+	for _, b := range batches {
+		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
+		for _, e := range b.Entries {
+			a.Hints = append(a.Hints, budget.Hint{Key: e.Key, Used: 5000, Lasts: day, Next: day})
+		}
+		answers = append(answers, a)
+	}
+	return answers
 }
 
 // BenchmarkIdleSeal is what each agent does every two seconds.
