@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// storedHint is a hint as a line has it. The script hands out its text, because Lua takes many times as long to read it.
+// storedHint is a hint as a line has it. The script hands out its text, because Lua is slow at reading it.
 type storedHint struct {
 	used            quota.Tokens
 	lasts, next, at quota.Micros
