@@ -70,9 +70,11 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (
 	if err != nil {
 		return resp, err
 	}
-	for more := true; more; { // one line for each hold of the lock, because a line may need a sweep
-		t.with(func(now quota.Micros, l *ledger.Ledger) { more = t.books.Plan(now, rpc.UnixTime(), l.Books(), round) })
-	}
+	t.with(func(now quota.Micros, l *ledger.Ledger) { // in one hold of the lock, or sweeps would come between its lines
+		for more := true; more; {
+			more = t.books.Plan(now, rpc.UnixTime(), l.Books(), round)
+		}
+	})
 	if round.Writes() {
 		t.noteErased(&round.Posting)
 		err = t.post(ctx, round.Posting)

@@ -93,6 +93,7 @@ func (t *term) keepBooks(ctx context.Context) {
 			t.tickBooks(ctx)
 		case <-t.books.sweep:
 		}
+		t.turnBehind(ctx)
 		t.withBooks(func(now quota.Micros, b *budget.Books) {
 			if t.books.planner.Sweep(now, b) { // one shard for each hold of the lock
 				t.books.announce()

@@ -105,6 +105,6 @@ func registerWebhookGauges(reg prometheus.Registerer, n *Node) {
 }
 
 func (t *term) events() (q budget.Queue) {
-	t.withBooks(func(_ quota.Micros, b *budget.Books) { q = b.Queue() })
+	t.withBooks(func(_ quota.Micros, b *budget.Books) { q = b.Events() })
 	return q
 }

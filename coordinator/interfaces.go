@@ -102,8 +102,7 @@ func (n *Node) Edit(ctx context.Context, op ledger.Op, read func(rpc.View, ledge
 	if err != nil {
 		return err
 	}
-	res, err := t.commit(ctx, []ledger.Op{op})
-	t.scheduleNow()
+	res, err := t.edit(ctx, []ledger.Op{op})
 	if errors.Is(err, rpc.ErrNotApplied) && (n.draining.Load() || !n.raft.Leads(t.number)) {
 		err = fmt.Errorf("%w: %w", rpc.ErrNotLeader, err) // so the caller asks the next leader
 	}
@@ -124,8 +123,7 @@ func (n *Node) Propose(ctx context.Context, ops ...ledger.Op) ([]error, error) {
 	if err != nil {
 		return nil, err
 	}
-	res, err := t.commit(ctx, ops)
-	t.scheduleNow()
+	res, err := t.edit(ctx, ops)
 	return res.Errs, err
 }
 

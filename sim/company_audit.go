@@ -24,9 +24,16 @@ type companyAudit struct {
 	booked map[string]quota.Tokens
 	// cursor is the last event that the auditor has got.
 	cursor uint64
-	zones  map[string]*time.Location
+	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
+	foreseen map[eventName]bool
+	zones    map[string]*time.Location
 	// restoring says that a backup waits for its restore.
 	restoring bool
+}
+
+type eventName struct {
+	key      quota.Key
+	occasion uint64
 }
 
 type batchName struct {
@@ -40,6 +47,7 @@ func (a *companyAudit) begin(t tariff) {
 	*a = companyAudit{
 		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
 		booked: map[string]quota.Tokens{}, zones: map[string]*time.Location{}, last: map[string]quota.Key{},
+		foreseen: map[eventName]bool{},
 	}
 	a.follow(t)
 }
@@ -87,12 +95,31 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 	if !concerned {
 		return
 	}
-	c.readEvents(steps)
+	books := c.booksForBilling()
+	c.readEvents(books, steps)
 	for _, customer := range companyCustomers {
 		steps[customer].Heard = heard
-		c.complete(customer, steps[customer])
+		c.complete(books, customer, steps[customer])
 		c.audit.auditor.Step(customer, *steps[customer])
 	}
+}
+
+// booksForBilling returns the books as a call of the billing API would find them. It waits until all accounts have
+// caught up with the last edit, so a copy of the books does that here.
+func (c *company) booksForBilling() *budget.Books {
+	if !c.w.truth.BooksAreBehind() {
+		return c.w.truth.Books()
+	}
+	c.w.count("audits while accounts are behind")
+	copied, err := ledger.Restore(c.w.truth.Snapshot())
+	if err == nil {
+		err = copied.Books().Post(budget.Posting{Turn: copied.Books().Behind()})
+	}
+	if err != nil {
+		c.w.violate("Bill", "a copy of the books does not catch up: %v", err)
+		return c.w.truth.Books()
+	}
+	return copied.Books()
 }
 
 // readOrders notes what the company has asked for.
@@ -158,9 +185,21 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 	}
 }
 
-func (c *company) readEvents(steps map[string]*invoicecheck.Step) {
-	for _, e := range c.w.truth.Books().Queue().After(c.audit.cursor) {
-		c.audit.cursor = e.ID
+// readEvents notes the new events. A copy of the books can have some that the books get later.
+func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck.Step) {
+	lastReal := c.w.truth.Books().Events().Last()
+	for e := range books.Events().Since(c.audit.cursor) {
+		name := eventName{e.Key, e.Occasion}
+		foreseen := c.audit.foreseen[name]
+		if e.ID > lastReal {
+			c.audit.foreseen[name] = true
+		} else {
+			c.audit.cursor = e.ID
+			delete(c.audit.foreseen, name)
+		}
+		if foreseen {
+			continue
+		}
 		c.w.count("events of the type " + e.Type())
 		kinds := map[string]int{
 			budget.PeriodEnded: invoicecheck.Ended, budget.ThresholdReached: invoicecheck.Threshold,
@@ -178,8 +217,7 @@ func (c *company) readEvents(steps map[string]*invoicecheck.Step) {
 }
 
 // complete adds to a step what the rules say, and the customer's statement.
-func (c *company) complete(customer string, s *invoicecheck.Step) {
-	books := c.w.truth.Books()
+func (c *company) complete(books *budget.Books, customer string, s *invoicecheck.Step) {
 	key := c.tariff.account(customer)
 	u := books.Usage(key)
 	c.audit.last[customer] = key
@@ -224,6 +262,9 @@ func (c *company) finish() {
 		return
 	}
 	c.audit.auditor.Finish()
+	for name := range c.audit.foreseen {
+		c.w.violate("Tell", "an event of %s never came, which the account had when it caught up earlier", name.key)
+	}
 	if !c.exact {
 		return
 	}

@@ -34,17 +34,22 @@ type outstanding struct {
 	// OverdrawnAccounts is how many accounts have leases beyond the new limit. The regions have
 	// to give some of that back.
 	OverdrawnAccounts int64 `json:"overdrawn_accounts"`
+	// AccountsToUpdate is about how many accounts of budgets must still follow the edit, before regions get it.
+	AccountsToUpdate int64 `json:"accounts_to_update,omitempty"`
 }
 
 func toOutstanding(o *quoratev1.Outstanding) outstanding {
 	return outstanding{
 		Regions: append([]string{}, o.GetRegions()...), WithoutRedis: append([]string{}, o.GetWithoutRedis()...),
-		OverdrawnAccounts: o.GetOverdrawnAccounts(),
+		OverdrawnAccounts: o.GetOverdrawnAccounts(), AccountsToUpdate: o.GetAccountsToUpdate(),
 	}
 }
 
 func (o outstanding) String() string {
 	var waits []string
+	if o.AccountsToUpdate > 0 {
+		waits = append(waits, "the coordinators have about "+plural(int(o.AccountsToUpdate), "account")+" left to update")
+	}
 	old := slices.DeleteFunc(slices.Clone(o.Regions), func(r string) bool { return slices.Contains(o.WithoutRedis, r) })
 	if len(old) > 0 {
 		waits = append(waits, "not yet in force in "+strings.Join(old, ", "))

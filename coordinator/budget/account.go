@@ -22,6 +22,8 @@ type account struct {
 	customer *Customer
 	// period has what is charged since the last one has closed. It is zero before quota.InvoiceVersion.
 	period Running
+	// edition is Books.edition, unless the account is behind.
+	edition uint64
 }
 
 // Slot is what was booked of a sliding window, at the time of its last booking.

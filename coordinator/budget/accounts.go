@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // Accounts come, change and go only through this file. It keeps right all that follows from them: the hash, the tally,
@@ -10,6 +11,8 @@ import (
 // tally counts accounts of some kinds.
 type tally struct {
 	records int
+	// overrides are the accounts whose limits requests bring, also while the rules allow none.
+	overrides int
 	// uncounted are the accounts that no rule counts.
 	uncounted int
 	// stranded are the uncounted ones with a record or a balance, and strandedBalance is the sum of their balances.
@@ -18,10 +21,13 @@ type tally struct {
 }
 
 // count adds an account with sign 1, and takes it away with -1.
-func (t *tally) count(a *account, sign int) {
+func (t *tally) count(k quota.Key, a *account, sign int) {
 	c := a.of()
 	if c.Record != nil {
 		t.records += sign
+	}
+	if rules.IsOverrideAccount(k) {
+		t.overrides += sign
 	}
 	if a.limit != nil {
 		return
@@ -35,6 +41,9 @@ func (t *tally) count(a *account, sign int) {
 
 // Records returns the number of records.
 func (b *Books) Records() int { return b.tally.records }
+
+// HasOverrides reports whether there are accounts whose limits requests bring.
+func (b *Books) HasOverrides() bool { return b.tally.overrides > 0 }
 
 // Stranded returns how many accounts with a record or a balance no rule counts, and the sum of their balances.
 func (b *Books) Stranded() (accounts int, balance quota.Tokens) {
@@ -50,11 +59,13 @@ func (b *Books) peek(k quota.Key) account {
 	if a := b.account(k); a != nil {
 		return *a
 	}
-	return account{limit: b.limitOf(k), at: b.now}
+	return account{limit: b.limitOf(k), at: b.now, edition: b.edition}
 }
 
-// open returns the account of a key, and opens it if there is none.
+// open returns the account of a key, and opens it if there is none. It is not behind.
 func (b *Books) open(k quota.Key) *account {
+	b.fetch(k)
+	b.catchUp(k)
 	a := b.account(k)
 	if a == nil {
 		a = &account{at: b.now}
@@ -67,9 +78,8 @@ func (b *Books) open(k quota.Key) *account {
 
 // insert adds the account of a key that has none.
 func (b *Books) insert(k quota.Key, a *account) {
-	for _, c := range b.copies {
-		c.save(k, nil)
-	}
+	b.keepForCopies(k, nil)
+	a.edition = b.edition
 	b.shards[ShardOf(k)].accounts[k] = a
 	b.shards[ShardOf(k)].directory.add(k)
 	b.enter(k, a)
@@ -91,17 +101,22 @@ func (b *Books) change(k quota.Key, a *account, f func()) {
 	b.enter(k, a)
 }
 
-func (b *Books) leave(k quota.Key, a *account) {
+// keepForCopies is called before the account of a key changes. a is nil if there is none.
+func (b *Books) keepForCopies(k quota.Key, a *account) {
 	for _, c := range b.copies {
 		c.save(k, a)
 	}
+}
+
+func (b *Books) leave(k quota.Key, a *account) {
+	b.keepForCopies(k, a)
 	b.sum -= a.digest(k)
-	b.tally.count(a, -1)
+	b.tally.count(k, a, -1)
 }
 
 func (b *Books) enter(k quota.Key, a *account) {
 	b.sum += a.digest(k)
-	b.tally.count(a, 1)
+	b.tally.count(k, a, 1)
 	if due := b.dueAt(a); due != never {
 		s := &b.shards[ShardOf(k)]
 		s.due = min(s.due, due)

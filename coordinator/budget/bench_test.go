@@ -1,38 +1,73 @@
+//go:build linux
+
 package budget
 
 import (
 	"flag"
 	"fmt"
+	"runtime"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 var benchedRecords = flag.Int("records", 100_000, "the records in the benchmarks of the books")
 
-// longestStep finds the longest of the steps for which all entries of the log wait.
-type longestStep struct{ longest time.Duration }
+// longestStep finds the longest of the steps for which all entries of the log wait, by the CPU time of their thread.
+type longestStep struct {
+	longest, sum time.Duration
+	steps        int
+}
 
 func (l *longestStep) of(step func()) {
-	began := time.Now()
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	began := threadTime()
 	step()
-	l.longest = max(l.longest, time.Since(began))
+	took := threadTime() - began
+	l.longest = max(l.longest, took)
+	l.sum += took
+	l.steps++
+}
+
+func threadTime() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // which Linux always has
+	return time.Duration(t.Nano())
 }
 
 func (l *longestStep) report(b *testing.B) {
 	b.ReportMetric(l.longest.Seconds()*1000, "ms/longest-step")
+	b.ReportMetric(l.sum.Seconds()*1000/float64(l.steps), "ms/step")
+}
+
+// withClosedPeriods returns a world of the newest version, whose customers have as many closed periods as are kept.
+func withClosedPeriods(b *testing.B) *world {
+	w := withRecords(b, *benchedRecords, 28)
+	w.upgradeTo(quota.NewestVersion)
+	for range KeptPeriods {
+		w.now += 31 * day
+		w.turnAll(new(longestStep))
+	}
+	return w
 }
 
 func BenchmarkAnEditOfTheRules(b *testing.B) {
-	for name, edit := range map[string]func(i int) string{
+	w := withClosedPeriods(b)
+	edits := map[string]func(i int) string{
 		"raises":  func(i int) string { return limit(1001+i, "month", "algorithm: fixed_window") },
 		"lowers":  func(i int) string { return limit(999-i%900, "month", "algorithm: fixed_window") },
 		"renames": func(i int) string { return limit(1000, "month", fmt.Sprint("algorithm: fixed_window, counter: c", i)) },
 		"starts": func(i int) string {
 			return limit(1000, "month", fmt.Sprintf(`algorithm: fixed_window, starts: "0%d:00"`, 1+i%2))
 		},
-	} {
+	}
+	for _, name := range []string{"raises", "lowers", "starts", "renames"} {
+		edit := edits[name]
 		b.Run(name, func(b *testing.B) {
-			w := withRecords(b, *benchedRecords, 28)
 			var steps longestStep
 			for i := 0; b.Loop(); i++ {
 				steps.of(func() { w.edit(edit(i)) })
@@ -55,7 +90,7 @@ func (w *world) turnAll(steps *longestStep) {
 }
 
 func BenchmarkTheEndOfAllPeriods(b *testing.B) {
-	w := withRecords(b, *benchedRecords, 1)
+	w := withClosedPeriods(b)
 	var steps longestStep
 	for b.Loop() {
 		w.now += 31 * day
@@ -65,7 +100,7 @@ func BenchmarkTheEndOfAllPeriods(b *testing.B) {
 }
 
 func BenchmarkASnapshot(b *testing.B) {
-	w := withRecords(b, *benchedRecords, 28)
+	w := withClosedPeriods(b)
 	var steps longestStep
 	for b.Loop() {
 		var c *Copy

@@ -17,7 +17,7 @@ type Posting struct {
 	Windows []Window
 	// Absences are added to those that the books know.
 	Absences []Absence
-	// Turn has the shards in which all periods that have ended are closed.
+	// Turn has the shards whose accounts catch up with the last edit, and close the periods that have ended.
 	Turn Set
 	// Restored says that Now is the time of a backup, and that what was used since then is lost.
 	Restored bool
@@ -46,6 +46,9 @@ type Posting struct {
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
 func (p *Posting) Needs() quota.ClusterVersion {
+	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return bk.StaysStale }) {
+		return quota.ScaleVersion
+	}
 	if p.needsInvoices() {
 		return quota.InvoiceVersion
 	}
@@ -83,6 +86,8 @@ type Booking struct {
 	Wishes   Table
 	// Denied has, as Net, what requests needed that the region has denied.
 	Denied []Entry
+	// StaysStale leaves the check of the shard (R8) to a later batch, if the line is stale.
+	StaysStale bool
 }
 
 // ErrPosting means that a posting is not what a planner makes. Nothing is changed.
@@ -101,6 +106,7 @@ func (b *Books) Post(p Posting) error {
 	if !b.events.queue.canFinish(p.Done) {
 		return ErrPosting
 	}
+	b.catchUpFor(&p)
 	if p.Amendment != nil {
 		p.Amendment = b.forwarded(p.Amendment)
 		if err := b.Check(p.Amendment.Changes); err != nil {
@@ -173,6 +179,7 @@ func (b *Books) forgive(k quota.Key) {
 
 // forget drops all that an account without a record has used. What has to do with top-ups stays.
 func (b *Books) forget(k quota.Key) {
+	b.catchUp(k)
 	a := b.account(k)
 	if a == nil || a.of().Record != nil {
 		return
@@ -253,9 +260,7 @@ func (b *Books) nameWindows(windows []Window) {
 		return
 	}
 	b.calendars.review()
-	for i := range b.shards {
-		b.shards[i].edits++
-	}
+	b.editAllShards()
 	b.closeWindows(ended)
 }
 
@@ -275,6 +280,7 @@ func (b *Books) begin(now quota.Micros) {
 }
 
 func (b *Books) close(k quota.Key) {
+	b.catchUp(k)
 	if a := b.account(k); a != nil && b.isSpare(a) && !b.own[k] && !b.excepted(k) {
 		b.remove(k)
 	}
@@ -317,12 +323,12 @@ func (b *Books) book(r *region, bk *Booking) {
 			recheck(k, b.account(k))
 		}
 	}
-	if grows || booked.stale {
+	if grows || booked.stale && !bk.StaysStale {
 		for k, a := range b.shards[bk.Shard].accounts {
 			recheck(k, a)
 		}
+		booked.stale = false
 	}
-	booked.stale = false
 }
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked.
@@ -401,10 +407,7 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
-	most := quota.Tokens(0)
-	for _, c := range classes {
-		most = max(most, booked.defaults.get(c, present))
-	}
+	most := b.largestDefault(booked, classes)
 	if wish == None {
 		wish = usual
 	}
@@ -413,4 +416,18 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 		return n
 	}
 	return None
+}
+
+// largestDefault returns the most that a line admits of a key of some classes, if that has no exception. A key with a
+// rule to itself joins another class when the rule goes, and a region can learn of that before its next batch.
+func (b *Books) largestDefault(booked *bookedLine, classes []string) (most quota.Tokens) {
+	for _, c := range classes {
+		most = max(most, booked.defaults.get(c, present))
+	}
+	if b.cfg.Cluster >= quota.ScaleVersion && b.classes[classes[0]].Only != "" {
+		for _, n := range booked.defaults.now {
+			most = max(most, n)
+		}
+	}
+	return most
 }

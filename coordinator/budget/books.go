@@ -26,6 +26,12 @@ type Books struct {
 	handovers []uint64
 	erasures  erasures
 
+	// lag is zero before quota.ScaleVersion. former is lag.Former as a set.
+	lag    Lag
+	former *rules.Set
+	// edition grows when a lag begins. Nodes may differ in its number.
+	edition uint64
+
 	// The rest follows from the accounts and the configuration.
 	tally   tally
 	cfg     Config
@@ -65,6 +71,8 @@ type Config struct {
 	Regions []string
 	// Cluster is the cluster's version.
 	Cluster quota.ClusterVersion
+	// Sources are the documents of Rules.
+	Sources []quota.Source
 }
 
 func (b *Books) hasCustomers() bool { return b.cfg.Cluster >= quota.CustomerVersion }
@@ -92,6 +100,9 @@ func (b *Books) defaultRoom(but *region, shard int, class string) (room quota.To
 		if as := &r.lines[shard].defaults; r != but {
 			room = add(room, -max(0, as.get(class, present), as.get(class, before)))
 		}
+	}
+	if but != nil && b.lag.Shards != 0 { // an account that is behind may yet move to a key of the class
+		room = min(room, max(0, but.lines[shard].defaults.get(class, present)))
 	}
 	return room, true
 }
@@ -125,14 +136,22 @@ func (b *Books) followRegions() {
 		all = append(all, r)
 	}
 	b.regions = all
+	b.editAllShards()
+}
+
+// editAllShards has the planner look at all accounts again.
+func (b *Books) editAllShards() {
 	for i := range b.shards {
 		b.shards[i].edits++
 	}
 }
 
-// classesOf appends the classes that regions may take a key for. The first is that of the present rules, "" for none.
+// classesOf appends the classes that regions may take a key for. The first is that of its account, "" for none.
 func (b *Books) classesOf(dst []string, k quota.Key, a *account) []string {
 	dst = append(dst, a.limit.Class())
+	if b.isBehind(a) {
+		dst = append(dst, b.limitOf(k).Class())
+	}
 	for _, set := range b.cfg.Older {
 		if _, l := set.BudgetOf(k); l != nil {
 			dst = append(dst, l.Class())
@@ -170,6 +189,7 @@ func (b *Books) Hash() uint64 {
 		h += later(digest(x.Region, int64(x.At)), int64(x.Until))
 	}
 	h = later(h, int64(b.edited), int64(b.lost.Start), int64(b.lost.End))
+	h = later(h, int64(b.lag.Shards))
 	for _, id := range b.handovers {
 		h = mix(h, int64(id))
 	}

@@ -54,12 +54,7 @@ func (cs cells) lasting(l *rules.Limit) *rules.Limit {
 	return l
 }
 
-// HasOverrides reports whether there may be accounts whose limits requests bring.
-func (b *Books) HasOverrides() bool {
-	for _, c := range b.cells.byKey {
-		if c.limit.Override {
-			return true
-		}
-	}
-	return false
+func (cs cells) drop(k cellKey) {
+	delete(cs.byLimit, &cs.byKey[k].limit)
+	delete(cs.byKey, k)
 }

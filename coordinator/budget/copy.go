@@ -11,6 +11,8 @@ import (
 type Copy struct {
 	books *Books
 	state State
+	// edition is that of the books when the copy began.
+	edition uint64
 	// next is the first shard that is not in accounts.
 	next     int
 	accounts [Shards][]Account
@@ -20,7 +22,7 @@ type Copy struct {
 
 // BeginCopy begins a snapshot of the present state. It costs no time in the number of accounts.
 func (b *Books) BeginCopy() *Copy {
-	c := &Copy{books: b, state: b.withoutAccounts()}
+	c := &Copy{books: b, state: b.withoutAccounts(), edition: b.edition}
 	b.copies = append(b.copies, c)
 	return c
 }
@@ -34,7 +36,7 @@ func (c *Copy) Step() (more bool) {
 	all := make([]Account, 0, len(c.books.shards[c.next].accounts))
 	for k, a := range c.books.shards[c.next].accounts {
 		if _, changed := saved[k]; !changed {
-			all = append(all, a.stored(k))
+			all = append(all, a.stored(k, c.edition))
 		}
 	}
 	for _, a := range saved {
@@ -56,12 +58,12 @@ func (c *Copy) End() {
 // State returns what is copied, which is whole once Step has returned false. It does not touch the books.
 func (c *Copy) State() State {
 	s := c.state
-	s.Queue = s.Queue.withoutErased()
+	s.Queue = s.Queue.forSnapshot()
 	s.Accounts = slices.Concat(c.accounts[:]...)
 	return s
 }
 
-// save is called before the account of a key changes. a is nil if there is none.
+// save keeps an account as it is, unless the copy has it already. a is nil if the key has none.
 func (c *Copy) save(k quota.Key, a *account) {
 	shard := ShardOf(k)
 	if _, has := c.saved[shard][k]; has || shard < c.next {
@@ -72,6 +74,6 @@ func (c *Copy) save(k quota.Key, a *account) {
 	}
 	c.saved[shard][k] = nil
 	if a != nil {
-		c.saved[shard][k] = new(a.stored(k))
+		c.saved[shard][k] = new(a.stored(k, c.edition))
 	}
 }

@@ -81,8 +81,8 @@ func (q Queue) join(more []Span) []Span {
 
 // nothingBetween reports whether no event has an id above one number and below another.
 func (q Queue) nothingBetween(above, below uint64) bool {
-	next := q.After(above)
-	return len(next) == 0 || next[0].ID >= below
+	next, ok := q.Next(above)
+	return !ok || next.ID >= below
 }
 
 // spansAfter returns the spans that end after an id.

@@ -55,6 +55,13 @@
 //	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //
+// # Size
+//
+// From quota.ScaleVersion on, the leader makes no entry of the log that visits all accounts. An edit that lowers
+// nothing changes one cell for each class (cells.go). After other edits, and when periods end, the leader turns one
+// shard after the other (catch_up.go, period.go). A round checks few shards as a whole (planner_visits.go), and a
+// snapshot is copied in steps (copy.go).
+//
 // # Where things are
 //
 //	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo

@@ -27,9 +27,11 @@ func (l *eventLog) erase(s Selector) {
 
 // Below returns the events of a selector that are not erased.
 func (q Queue) Below(s Selector) (found []*Event) {
-	for i := range q.Events {
-		if e := &q.Events[i]; s.Includes(e.Key) && !q.IsErased(*e) {
-			found = append(found, e)
+	for piece := range q.piecesSince(0) {
+		for i := range piece {
+			if e := &piece[i]; s.Includes(e.Key) && !q.IsErased(*e) {
+				found = append(found, e)
+			}
 		}
 	}
 	return found
@@ -49,16 +51,17 @@ func (q Queue) stored(e Event) Event {
 	return e
 }
 
-// withoutErased returns the queue as a snapshot has it.
-func (q Queue) withoutErased() Queue {
+// forSnapshot returns the queue with all events in Events, and nothing but the ids of erased ones.
+func (q Queue) forSnapshot() Queue {
 	if len(q.erased) == 0 {
-		return q
+		return q.joined()
 	}
-	events := slices.Clone(q.Events)
-	for i, e := range events {
-		events[i] = q.stored(e)
+	events := make([]Event, 0, q.len())
+	for e := range q.Since(0) {
+		events = append(events, q.stored(e))
 	}
 	q.Events = events
+	q.blocks = nil
 	q.erased = nil
 	return q
 }

@@ -3,6 +3,7 @@ package budget
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -38,49 +39,9 @@ type Event struct {
 	Corrected, CorrectedToBalance quota.Tokens
 }
 
-// Queue is the events that the books keep. It shares nothing that changes with them.
-type Queue struct {
-	// Events are in the order of their ids.
-	Events []Event
-	// Gone is the id of the last event that is not kept any more.
-	Gone uint64
-	// Delivered is the id up to which the webhook is done with all events, and 0 if there never was a webhook.
-	Delivered uint64
-	// Done has the later events that it is done with. The spans are sorted and apart, and the list never changes.
-	Done []Span
-	// Dropped counts the events that were gone before that.
-	Dropped uint64
-	// erased has the ids of erased events that Events still has whole. It is sorted, and never changes.
-	erased []uint64
-}
-
-// After returns the events after an id.
-func (q Queue) After(id uint64) []Event {
-	i, has := slices.BinarySearchFunc(q.Events, id, func(e Event, id uint64) int { return cmp.Compare(e.ID, id) })
-	if has {
-		i++
-	}
-	return q.Events[i:]
-}
-
-// Last returns the id of the last event.
-func (q Queue) Last() uint64 {
-	if n := len(q.Events); n > 0 {
-		return q.Events[n-1].ID
-	}
-	return q.Gone
-}
-
-// Queue returns the events.
-func (b *Books) Queue() Queue {
-	q := b.events.queue
-	q.Events = slices.Clip(q.Events)
-	return q
-}
-
 // publish ends a step of an operation: its events get their ids, and old ones go.
 func (b *Books) publish() {
-	b.events.appendNoted(b.now, b.Records())
+	b.events.appendNoted(b.now)
 	b.events.dropOld(b.now)
 }
 
@@ -92,9 +53,10 @@ type eventLog struct {
 }
 
 func restoreEvents(q Queue) eventLog {
-	q.Events = slices.Clip(q.Events)
 	l := eventLog{queue: q, sum: digestSpans(q.Done)}
+	l.queue.Events = nil
 	for _, e := range q.Events {
+		l.queue.push(e)
 		l.sum += e.digest()
 	}
 	return l
@@ -103,51 +65,49 @@ func restoreEvents(q Queue) eventLog {
 // note adds an event, at the latest when the operation ends.
 func (l *eventLog) note(e Event) { l.noted = append(l.noted, e) }
 
-// appendNoted moves the noted events to the queue. They were found in the order of maps, so it sorts them. If the queue
-// must grow, it gets room for so many spare events, so that it is copied once while all periods end.
-func (l *eventLog) appendNoted(now quota.Micros, spare int) {
-	// The ids keep the order of a key's events: a stable sort is too slow for the end of all periods.
-	for i := range l.noted {
-		l.noted[i].ID = uint64(i)
+// appendNoted moves the noted events to the queue. They were found in the order of maps, so it sorts them by key.
+func (l *eventLog) appendNoted(now quota.Micros) {
+	order := make([]int, len(l.noted)) // which is quicker to sort than the events
+	for i := range order {
+		order[i] = i
 	}
-	slices.SortFunc(l.noted, func(x, y Event) int {
-		return cmp.Or(strings.Compare(string(x.Key), string(y.Key)), cmp.Compare(x.ID, y.ID))
+	slices.SortFunc(order, func(i, j int) int {
+		return cmp.Or(strings.Compare(string(l.noted[i].Key), string(l.noted[j].Key)), cmp.Compare(i, j))
 	})
-	q := &l.queue
-	if cap(q.Events)-len(q.Events) < len(l.noted) {
-		q.Events = slices.Grow(q.Events, len(l.noted)+spare)
-	}
-	for _, e := range l.noted {
-		e.ID = max(q.Last()+1, uint64(now))
-		q.Events = append(q.Events, e)
+	for _, i := range order {
+		e := l.noted[i]
+		e.ID = max(l.queue.Last()+1, uint64(now))
+		l.queue.push(e)
 		l.sum += e.digest()
 	}
 	l.noted = nil
 }
 
-// dropOld drops the events that are not kept any more, and counts those that the webhook has missed.
+// dropOld drops the events that are too old, and the oldest ones if there are too many.
 func (l *eventLog) dropOld(now quota.Micros) {
-	q := &l.queue
-	for q.mustDropOldest(now) {
-		e := q.stored(q.Events[0])
-		q.Events = q.Events[1:]
-		q.Gone = e.ID
-		l.sum -= e.digest()
-		if q.Delivered > 0 && q.Awaits(e.ID) {
-			q.Dropped++
+	for {
+		oldest := l.queue.oldest()
+		tooMany := l.queue.len() - MaxEvents
+		tooOld := sort.Search(len(oldest), func(i int) bool { return quota.Micros(oldest[i].ID) >= now-KeepEvents })
+		n := min(max(tooMany, tooOld), len(oldest))
+		if n == 0 {
+			return
 		}
-	}
-	if len(q.Events) == 0 {
-		q.Events = nil
+		for _, e := range oldest[:n] {
+			l.forget(e)
+		}
+		l.queue.cut(n)
 	}
 }
 
-// mustDropOldest reports whether the queue has too many events, or one that is too old.
-func (q Queue) mustDropOldest(now quota.Micros) bool {
-	if len(q.Events) == 0 {
-		return false
+// forget notes that the oldest event is gone, and counts it if the webhook has missed it.
+func (l *eventLog) forget(e Event) {
+	q := &l.queue
+	q.Gone = e.ID
+	l.sum -= q.stored(e).digest()
+	if q.Delivered > 0 && q.Awaits(e.ID) {
+		q.Dropped++
 	}
-	return len(q.Events) > MaxEvents || quota.Micros(q.Events[0].ID) < now-KeepEvents
 }
 
 func (e Event) digest() uint64 {

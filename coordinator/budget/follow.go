@@ -8,13 +8,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Follow takes the configuration. Call it after each change of it. An edit costs time in the number of accounts if it
-// lowers a budget, changes how one refills, or gives keys another class.
+// Follow takes the configuration. Call it after each change of it. Before quota.ScaleVersion, an edit costs time in the
+// number of accounts if it lowers a budget, changes how one refills, or gives keys another class.
 func (b *Books) Follow(cfg Config) {
 	was := b.cfg
 	edited := cfg.Version != was.Version && cfg.RulesVersion != was.RulesVersion
 	if edited && b.hasInvoices() {
-		b.turnAllDue() // periods that have ended keep the limit that they had
+		b.turnAllDue() // periods that have ended keep the limit that they had, and the last edit is finished
 	}
 	b.cfg = cfg
 	b.followRegions()
@@ -32,11 +32,8 @@ func (b *Books) Follow(cfg Config) {
 	} else {
 		b.recountSingles(single)
 	}
-	if !edited && slices.Equal(cfg.Shares, was.Shares) {
-		return
-	}
-	for i := range b.shards {
-		b.shards[i].edits++
+	if edited || !slices.Equal(cfg.Shares, was.Shares) {
+		b.editAllShards()
 	}
 }
 
@@ -50,7 +47,7 @@ func (b *Books) followSingles() map[quota.Key]bool {
 	}
 	maps.Copy(single, b.own)
 	for k := range single {
-		if a := b.account(k); a != nil {
+		if a := b.account(k); a != nil && !b.isBehind(a) {
 			b.change(k, a, func() { b.roll(k, a) })
 			a.limit = b.cells.lasting(a.limit)
 		}
@@ -59,6 +56,9 @@ func (b *Books) followSingles() map[quota.Key]bool {
 }
 
 func (b *Books) recountSingles(single map[quota.Key]bool) {
+	for _, k := range slices.Sorted(maps.Keys(single)) {
+		b.catchUp(k)
+	}
 	for k := range single {
 		if b.own[k] && b.account(k) == nil {
 			a := b.open(k) // with the new limit, so recount sees no change
@@ -82,10 +82,15 @@ func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 	}
 	moved := !slices.Equal(b.moves, earlierMoves)
 	b.calendars.needOnly(b.cfg.Rules)
-	if !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules) {
+	switch {
+	case !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules):
 		b.refillCells()
 		b.recountSingles(single)
-	} else {
+	case was.Cluster >= quota.ScaleVersion:
+		b.cells = newCells()
+		b.fallBehind(was, moved)
+		b.recountSingles(single)
+	default:
 		b.cells = newCells()
 		if moved {
 			b.moveAccounts()
@@ -101,30 +106,36 @@ func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 	b.calendars.keepThoseOf(b.cfg.Rules)
 }
 
-// cellsSuffice reports whether recount would only give each account the new limit of its class.
+// cellsSuffice reports whether recount would only give each account the new limit of its class. All nodes must agree on
+// that, so it does not look at the cells: a node keeps those of accounts that are gone.
 func (b *Books) cellsSuffice(old *rules.Set) bool {
-	if !rules.KeepsClasses(old, b.cfg.Rules) {
+	if b.HasOverrides() || !rules.KeepsClasses(old, b.cfg.Rules) {
 		return false
 	}
 	if b.tally.uncounted > 0 && !rules.KeepsClasses(b.cfg.Rules, old) { // a new budget may count them
 		return false
 	}
-	for k, c := range b.cells.byKey {
-		next, ok := b.classes[k.class] // which has no overrides
-		if !ok || next.Limit.Burst < c.limit.Burst || next.Limit.Cycle(c.anchor) != k.cycle {
-			return false
-		}
-		sameCycles := next.Limit.Unit == c.limit.Unit && next.Limit.Multiplier == c.limit.Multiplier &&
-			next.Limit.TakesAnchor() == c.limit.TakesAnchor()
-		if !sameCycles || !b.renewsAlike(&c.limit, next.Limit.AnchoredAtHour(c.anchor)) {
+	for _, c := range old.Budgets() {
+		was := c.Limit
+		next := b.classes[was.Class()].Limit
+		if !b.renewsAlike(was, next) || next.Burst < was.Burst || !sameCycles(was, next) {
 			return false
 		}
 	}
 	return true
 }
 
+// sameCycles reports whether two limits put the same anchors into one cell.
+func sameCycles(x, y *rules.Limit) bool {
+	return x.Unit == y.Unit && x.Multiplier == y.Multiplier && x.TakesAnchor() == y.TakesAnchor()
+}
+
 func (b *Books) refillCells() {
 	for k, c := range b.cells.byKey {
+		if c.limit.Override { // no account has it any more
+			b.cells.drop(k)
+			continue
+		}
 		was := c.limit.Calendar()
 		c.fill(b.classes[k.class].Limit)
 		b.calendars.need(c.limit.Calendar())

@@ -49,7 +49,7 @@ func (b *Books) moveAccounts() {
 	for i := range b.shards {
 		var leaving []quota.Key
 		for k, a := range b.shards[i].accounts {
-			if (a.limit == nil || b.moves.To(a.limit.Class()) != "") && !a.isBlank() {
+			if b.mayMove(a) {
 				leaving = append(leaving, k)
 			}
 		}
@@ -60,6 +60,11 @@ func (b *Books) moveAccounts() {
 			}
 		}
 	}
+}
+
+// mayMove reports whether an account that has its limit from before an edit may have an heir, and something to bring.
+func (b *Books) mayMove(a *account) bool {
+	return (a.limit == nil || b.moves.To(a.limit.Class()) != "") && !a.isBlank()
 }
 
 // isBlank reports whether an account has nothing that a new one would lack.

@@ -215,7 +215,6 @@ func (b *Books) endPeriod(k quota.Key, a *account, p Period) {
 	if a.limit == nil {
 		a.at = b.now // its invoice is kept from now on
 	}
-	b.shards[ShardOf(k)].edits++
 }
 
 // closePeriod keeps p as a closed period, and begins the next one at its end.
@@ -250,8 +249,12 @@ func (b *Books) renew(k quota.Key, a *account, limit quota.Tokens) {
 	b.endPeriod(k, a, p)
 }
 
-// turn rolls all accounts of a shard.
+// turn lets the accounts of a shard catch up, and rolls them.
 func (b *Books) turn(i int) {
+	b.catchUpShard(i)
+	if b.lag.Shards.Has(i) {
+		return
+	}
 	s := &b.shards[i]
 	s.due = never
 	for k, a := range s.accounts {
@@ -260,22 +263,52 @@ func (b *Books) turn(i int) {
 			s.due = min(s.due, due)
 			continue
 		}
-		was := a.period
 		b.change(k, a, func() { b.roll(k, a) })
-		if a.period != was {
-			s.edits++
-		}
 	}
+	s.edits++ // also for the periods that bookings have closed since the shard became due
 }
 
-// turnAllDue closes all periods that have ended. A shard that is not due would not change, so it does not matter that
+// turnAllDue brings all accounts up to date. A shard that is not due would not change, so it does not matter that
 // nodes may differ in which ones they visit.
 func (b *Books) turnAllDue() {
+	for i := range b.shards {
+		for b.lag.Shards.Has(i) {
+			b.catchUpShard(i)
+		}
+	}
 	for i := range b.shards {
 		if b.shards[i].due <= b.now {
 			b.turn(i)
 		}
 	}
+}
+
+// needsTurn reports whether a turn at some time may change a shard.
+func (b *Books) needsTurn(shard int, at quota.Micros) bool {
+	return b.hasInvoices() && b.shards[shard].due <= at || b.lag.Shards.Has(shard)
+}
+
+// NextTurn returns the first of some shards that need a turn: one, or as many as one entry should visit.
+func (b *Books) NextTurn(among Set) Set {
+	next, _ := b.nextTurn(among, 0, b.now)
+	return next
+}
+
+// nextTurn is NextTurn for some time. It begins with the shard first, and also returns where to begin the next time.
+func (b *Books) nextTurn(among Set, first int, at quota.Micros) (turn Set, next int) {
+	accounts := 0
+	for n := range Shards {
+		shard := (first + n) % Shards
+		if !among.Has(shard) || !b.needsTurn(shard, at) {
+			continue
+		}
+		accounts += len(b.shards[shard].accounts)
+		if turn != 0 && accounts > sweepAccounts {
+			return turn, shard
+		}
+		turn |= Only(shard)
+	}
+	return turn, first
 }
 
 // gap is the time between a backup and its restore. End is 0 until a region has reported after the restore.

@@ -25,13 +25,17 @@ type peer struct {
 	leaving bool
 	// newsSent is when its lines with mere news were last due.
 	newsSent quota.Micros
-	lines    [Shards]plannedLine
+	// planning and answering bound the work of its rounds. Each answer ends a round for both.
+	planning, answering visits
+	lines               [Shards]plannedLine
 }
 
 // plannedLine is a line as the planner knows it: what waits for its next batch.
 type plannedLine struct {
 	// named are the keys whose allowances the next batch would change.
 	named keys
+	// postponed says that the last batch was planned without them.
+	postponed bool
 	// news are the keys whose hints the line lacks.
 	news keys
 	// newsSince is a time of the books. The shard's next sweep adds all accounts that have changed since then to news. It
@@ -70,8 +74,8 @@ const (
 	tellEvery = 300 * millisecond
 	// newsMargin is how far before a line's last booking its hints may be missing, because that answer was lost.
 	newsMargin = 5 * quota.Second
-	// maxNews bounds the hints of an answer, besides those of its batch.
-	maxNews = 2048
+	// maxNews bounds the bytes of an answer's hints, besides those of its batch.
+	maxNews = 1 << 20
 	// maxResponse bounds the bytes of a response, unless its first answer has more.
 	maxResponse = 4 << 20
 )
@@ -151,15 +155,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 		batch := &req.Batches[i]
 		bk := Booking{Shard: batch.Shard, ID: batch.ID} // which follows no batch, so the books ignore it
 		if batch.Prev == r.lines[batch.Shard].last {
-			if batch.First { // the line has no hints
-				pr.lines[batch.Shard].newsSince = 0
-				p.sweeper.due |= Only(batch.Shard)
-			}
-			p.sweepIfDue(now, b, batch.Shard)
-			p.sweeper.booked += len(batch.Entries)
-			bk.Prev = batch.Prev
-			p.plan(now, b, r, &bk, batch.Entries, wants[batch.Shard])
-			bk.Denied = b.denials(batch.Entries, wants[batch.Shard])
+			p.takeBatch(now, b, r, &bk, batch, wants[batch.Shard])
 		}
 		post.Bookings = append(post.Bookings, bk)
 	}
@@ -175,6 +171,8 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	resp.Taken = len(req.Handed) > 0 && b.hasTaken(req.Handed[0].ID)
 	pr := p.peer(r)
+	pr.planning.endRound()
+	defer pr.answering.endRound()
 	bytes := 0
 	var wanted [Shards][]quota.Key
 	for _, w := range req.Wants {
@@ -221,14 +219,23 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		planned.booked = now
 		planned.nudged = 0
 		planned.urgent = false
-		planned.told = planned.news.take(maxNews)
-		p.spread(now, b, r, batch)
-		changed := slices.Collect(maps.Keys(planned.named))
-		planned.named = nil
-		for name := range r.lines[batch.Shard].exceptions.before {
-			changed = append(changed, quota.Key(name))
+		planned.told = nil
+		if p.peer(r).answering.allow(batch.Shard, len(planned.news)) {
+			planned.told = planned.news.take(maxNews)
 		}
-		for _, k := range slices.Concat(changed, wanted, p.claimed(batch.Shard)) {
+		p.spread(now, b, r, batch)
+		var changed keys
+		if !planned.postponed {
+			changed = planned.named
+			planned.named = nil
+		}
+		for name := range r.lines[batch.Shard].exceptions.before {
+			changed.add(quota.Key(name))
+		}
+		for _, k := range slices.Concat(wanted, p.claimed(batch.Shard)) {
+			changed.add(k)
+		}
+		for k := range changed {
 			p.review(now, b, k)
 		}
 		p.reviewDefaults(now, b, batch.Shard)
@@ -244,10 +251,14 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 	return hints
 }
 
-// take removes and returns the first n keys.
-func (ks *keys) take(n int) []quota.Key {
+// take removes and returns the first keys, as many as have hints of about so many bytes.
+func (ks *keys) take(bytes int) []quota.Key {
 	all := slices.Sorted(maps.Keys(*ks))
-	if len(all) <= n {
+	n := 0
+	for ; n < len(all) && bytes > 0; n++ {
+		bytes -= keyBytes(all[n])
+	}
+	if n == len(all) {
 		*ks = nil
 		return all
 	}

@@ -86,22 +86,8 @@ func (b *Books) outgrowsDefault(k quota.Key, a *account) bool {
 	return a.chosen != 0 || recordInUse || b.keepsShare(k, a)
 }
 
-// turn returns the next shards in which periods have ended by some time: one, or as many as have sweepAccounts.
+// turn returns the next shards that need a turn at some time. They take turns, because one can stay due.
 func (s *sweeper) turn(b *Books, at quota.Micros) (due Set) {
-	if !b.hasInvoices() {
-		return 0
-	}
-	accounts := 0
-	for range Shards {
-		shard := &b.shards[s.nextTurn]
-		if shard.due <= at {
-			accounts += len(shard.accounts)
-			if due != 0 && accounts > sweepAccounts {
-				break
-			}
-			due |= Only(s.nextTurn)
-		}
-		s.nextTurn = (s.nextTurn + 1) % Shards
-	}
+	due, s.nextTurn = b.nextTurn(All, s.nextTurn, at)
 	return due
 }

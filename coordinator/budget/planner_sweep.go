@@ -49,7 +49,9 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 			p.review(now, b, k)
 		}
 	}
-	p.sweepNext(now, b)
+	if b.Behind() == 0 {
+		p.sweepNext(now, b)
+	}
 
 	s := &p.sweeper
 	post, _ = p.clock.posting(now, wall, b)
@@ -68,7 +70,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	s.forgotten += len(s.forget)
 	s.forget = nil
 	s.close = nil
-	return post, b.Len()+len(b.events.queue.Events)+len(b.erasures.kept) > 0
+	return post, b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
 }
 
 // sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick.
@@ -113,15 +115,13 @@ func (p *Planner) meet(b *Books) {
 	}
 }
 
+// isDue reports whether a shard needs a sweep. Sweeps wait while accounts are behind, because each turn can move
+// accounts into all shards.
 func (s *sweeper) isDue(b *Books, shard int) bool {
-	return s.due.Has(shard) || s.edits[shard] != b.shards[shard].edits
-}
-
-func (p *Planner) sweepIfDue(now quota.Micros, b *Books, shard int) {
-	p.meet(b)
-	if p.sweeper.isDue(b, shard) {
-		p.sweep(now, b, shard)
+	if b.Behind() != 0 {
+		return false
 	}
+	return s.due.Has(shard) || s.edits[shard] != b.shards[shard].edits
 }
 
 // sweep looks at all accounts of a shard.

@@ -38,7 +38,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 			p.addClaim(w.Key, claim{region: r.name, least: w.Least, total: w.Total, until: now + claimFor})
 		}
 	}
-	for k := range planned.named {
+	for k := range p.namedNow(planned, bk.Shard) {
 		if _, ok := concerned[k]; !ok {
 			concerned[k] = Entry{}
 		}

@@ -53,7 +53,7 @@ func TestAnEditThatLowersNothingVisitsNoAccount(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		twin.cells.of(&rules.Limit{}, rules.Anchor{}) // no rules have this class, so the twin visits all accounts
+		twin.tally.overrides++ // so the twin visits all accounts
 		before := limitsOf(w.books)
 		w.edit("{domain: shop, descriptors: [" + descriptors + "]}")
 		twin.Follow(w.cfg)
@@ -75,12 +75,12 @@ func TestPeriodsCloseShardByShard(t *testing.T) {
 	w := withRecords(t, records, 1)
 	w.now += 21 * day
 	ticks := 0
-	for ; len(w.books.events.queue.Events) < records && ticks < 10; ticks++ {
-		before := len(w.books.events.queue.Events)
+	for ; w.books.events.queue.len() < records && ticks < 10; ticks++ {
+		before := w.books.events.queue.len()
 		post := Posting{Now: began + w.now, Windows: w.books.windowsAt(began+w.now, nil)}
 		post.Turn = w.planner.sweeper.turn(w.books, post.Now)
 		w.post(post)
-		if closed := len(w.books.events.queue.Events) - before; closed > sweepAccounts {
+		if closed := w.books.events.queue.len() - before; closed > sweepAccounts {
 			t.Fatalf("one posting has closed %d periods", closed)
 		}
 		if u := w.books.Usage(quota.Key(fmt.Sprintf("shop|user=%025d", ticks))); len(u.Customer.Closed) != 1 {
@@ -88,7 +88,7 @@ func TestPeriodsCloseShardByShard(t *testing.T) {
 		}
 	}
 	if ticks != 3 {
-		t.Errorf("it took %d ticks to close %d periods", ticks, len(w.books.events.queue.Events))
+		t.Errorf("it took %d ticks to close %d periods", ticks, w.books.events.queue.len())
 	}
 }
 

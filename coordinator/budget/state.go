@@ -27,6 +27,7 @@ type State struct {
 	// Erased counts all erasures, and Erasures are the last ones.
 	Erased   uint64
 	Erasures []Erasure
+	Lag      Lag
 }
 
 // Account is what a customer had used at a time.
@@ -40,6 +41,8 @@ type Account struct {
 	Customer *Customer
 	// Running is zero for an account without a period of its own.
 	Running Running
+	// Behind says that the rules of Lag.Former count the account.
+	Behind bool
 }
 
 // invalid reports whether no books have such an account.
@@ -90,7 +93,7 @@ func (b *Books) Accounts() []Account {
 	all := make([]Account, 0, b.Len())
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts {
-			all = append(all, a.stored(k))
+			all = append(all, a.stored(k, b.edition))
 		}
 	}
 	return all
@@ -100,7 +103,7 @@ func (b *Books) Accounts() []Account {
 // earlier restore has shortened their period.
 func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 	for k, a := range b.shards[shard].accounts {
-		stored := a.stored(k)
+		stored := a.stored(k, b.edition)
 		stored.Running.Shortened = a.hasPeriod() && b.running(a).Shortened
 		dst = append(dst, stored)
 	}
@@ -110,7 +113,7 @@ func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 // Snapshot returns a copy of the state. BeginCopy takes the same in steps.
 func (b *Books) Snapshot() State {
 	s := b.withoutAccounts()
-	s.Queue = s.Queue.withoutErased()
+	s.Queue = s.Queue.forSnapshot()
 	s.Accounts = b.Accounts()
 	return s
 }
@@ -118,9 +121,9 @@ func (b *Books) Snapshot() State {
 // withoutAccounts returns the rest of the state. It sorts only what is small, so that it may run between two entries.
 func (b *Books) withoutAccounts() State {
 	s := State{
-		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Queue(),
+		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Events(),
 		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost), Handovers: b.handovers,
-		Erased: b.erasures.last, Erasures: slices.Clone(b.erasures.kept),
+		Erased: b.erasures.last, Erasures: slices.Clone(b.erasures.kept), Lag: b.lag,
 	}
 	list := func(m map[string]quota.Tokens) (all []Allowance) {
 		for name, n := range m {
@@ -162,14 +165,11 @@ func Restore(s State, cfg Config) (*Books, error) {
 		b.calendars.name(w)
 	}
 	b.calendars.needOnly(cfg.Rules)
-	for _, a := range s.Accounts {
-		if a.invalid() {
-			return nil, fmt.Errorf("restore books: the account of %q is invalid", a.Key)
-		}
-		opened := a.opened()
-		opened.limit = b.limitFor(a.Key, opened)
-		b.remove(a.Key)
-		b.insert(a.Key, opened)
+	if err := b.restoreLag(s.Lag); err != nil {
+		return nil, err
+	}
+	if err := b.restoreAccounts(s.Accounts); err != nil {
+		return nil, err
 	}
 	for _, l := range s.Lines {
 		r := b.region(l.Region)
@@ -184,6 +184,27 @@ func Restore(s State, cfg Config) (*Books, error) {
 	return b, nil
 }
 
+func (b *Books) restoreAccounts(all []Account) error {
+	formerCells := newCells()
+	for _, a := range all {
+		if a.invalid() || a.Behind && !b.lag.Shards.Has(ShardOf(a.Key)) {
+			return fmt.Errorf("restore books: the account of %q is invalid", a.Key)
+		}
+		opened := a.opened()
+		if a.Behind {
+			opened.limit = b.formerLimit(formerCells, a.Key, opened)
+		} else {
+			opened.limit = b.limitFor(a.Key, opened)
+		}
+		b.remove(a.Key)
+		b.insert(a.Key, opened)
+		if a.Behind {
+			opened.edition = 0
+		}
+	}
+	return nil
+}
+
 // opened returns an account that has no limit yet.
 func (a Account) opened() *account {
 	return &account{
@@ -192,10 +213,11 @@ func (a Account) opened() *account {
 	}
 }
 
-func (a *account) stored(k quota.Key) Account {
+// stored returns an account as a snapshot has it. edition is that of the books at the time of the snapshot.
+func (a *account) stored(k quota.Key, edition uint64) Account {
 	return Account{
 		Key: k, Chosen: a.chosen, Used: a.used, At: a.at, Slots: slices.Clone(a.slots),
-		Customer: a.customer.clone(), Running: a.period,
+		Customer: a.customer.clone(), Running: a.period, Behind: a.edition < edition,
 	}
 }
 

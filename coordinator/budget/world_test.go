@@ -78,7 +78,8 @@ func limit(requests int, unit, block string) string {
 }
 
 func (w *world) edit(document string) {
-	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: document}})
+	w.cfg.Sources = []quota.Source{{Name: "shop.yaml", Text: document}}
+	set, err := rules.Parse(w.cfg.Sources)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -87,8 +88,10 @@ func (w *world) edit(document string) {
 	w.follow()
 }
 
-func (w *world) upgrade() {
-	w.cfg.Cluster = quota.InvoiceVersion
+func (w *world) upgrade() { w.upgradeTo(quota.InvoiceVersion) }
+
+func (w *world) upgradeTo(v quota.ClusterVersion) {
+	w.cfg.Cluster = v
 	w.follow()
 }
 

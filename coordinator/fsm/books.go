@@ -23,7 +23,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		NowUs: int64(s.Now), Windows: each(s.Windows, fromWindow), Absences: each(s.Absences, fromAbsence),
 		Gone: s.Queue.Gone, Delivered: s.Queue.Delivered, Dropped: s.Queue.Dropped,
 		EditedUs: int64(s.Edited), LostFromUs: int64(s.Lost.Start), LostUntilUs: int64(s.Lost.End),
-		Moves: each(s.Moves, fromMove), Handovers: s.Handovers, Erased: s.Erased,
+		Moves: each(s.Moves, fromMove), Handovers: s.Handovers, Erased: s.Erased, Lag: fromLag(s.Lag),
 	}}
 	for _, a := range s.Accounts {
 		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
@@ -105,6 +105,7 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		s.Moves = each(part.GetMoves(), toMove)
 		s.Handovers = part.GetHandovers()
 		s.Erased = part.GetErased()
+		s.Lag = toLag(part.GetLag())
 	}
 	s.Erasures = addErasures(s.Erasures, part.GetErasures())
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
@@ -124,4 +125,17 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		}
 	}
 	return s
+}
+
+func fromLag(lag budget.Lag) *ledgerv1.Lag {
+	if lag.Shards == 0 {
+		return nil
+	}
+	source := func(s quota.Source) *ledgerv1.FormerSource { return &ledgerv1.FormerSource{Name: s.Name, Text: s.Text} }
+	return &ledgerv1.Lag{Shards: uint64(lag.Shards), Former: each(lag.Former, source), Moves: lag.Moves}
+}
+
+func toLag(m *ledgerv1.Lag) budget.Lag {
+	source := func(s *ledgerv1.FormerSource) quota.Source { return quota.Source{Name: s.GetName(), Text: s.GetText()} }
+	return budget.Lag{Shards: budget.Set(m.GetShards()), Former: each(m.GetFormer(), source), Moves: m.GetMoves()}
 }

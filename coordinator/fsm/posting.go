@@ -33,7 +33,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 func fromBooking(b budget.Booking) *ledgerv1.Booking {
 	return &ledgerv1.Booking{
 		Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev,
-		Entries: each(b.Entries, fromCharge), Denied: each(b.Denied, fromCharge),
+		Entries: each(b.Entries, fromCharge), Denied: each(b.Denied, fromCharge), StaysStale: b.StaysStale,
 		Defaults: each(b.Wishes.Defaults, fromAllowance), Exceptions: each(b.Wishes.Exceptions, fromAllowance),
 	}
 }
@@ -41,7 +41,7 @@ func fromBooking(b budget.Booking) *ledgerv1.Booking {
 func toBooking(m *ledgerv1.Booking) budget.Booking {
 	return budget.Booking{
 		Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(),
-		Entries: each(m.GetEntries(), toCharge), Denied: each(m.GetDenied(), toCharge),
+		Entries: each(m.GetEntries(), toCharge), Denied: each(m.GetDenied(), toCharge), StaysStale: m.GetStaysStale(),
 		Wishes: budget.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
 	}
 }
@@ -78,6 +78,7 @@ func toWindow(m *ledgerv1.CalendarWindow) budget.Window {
 
 func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 	m := &ledgerv1.BudgetAccount{Key: []byte(a.Key), Chosen: int64(a.Chosen), Used: int64(a.Used), AtUs: int64(a.At), Customer: fromCustomer(a.Customer)}
+	m.Behind = a.Behind
 	if a.Running != (budget.Running{}) {
 		m.Running = fromPeriod(a.Running.Period)
 		m.Calendar = a.Running.Calendar
@@ -92,6 +93,7 @@ func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
 	a := budget.Account{Key: quota.Key(m.GetKey()), Chosen: quota.Tokens(m.GetChosen()), Used: quota.Tokens(m.GetUsed()), At: quota.Micros(m.GetAtUs())}
 	a.Customer = toCustomer(m.GetCustomer())
+	a.Behind = m.GetBehind()
 	a.Running = budget.Running{Period: toPeriod(m.GetRunning()), Calendar: m.GetCalendar()}
 	var at quota.Micros
 	for _, s := range m.GetSlots() {

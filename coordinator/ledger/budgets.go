@@ -27,6 +27,7 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 	cur := ro.current()
 	cfg := budget.Config{
 		Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.forBooks, Shares: cur.Shares, Cluster: cluster,
+		Sources: cur.Sources,
 	}
 	for i, c := range ro.configs {
 		if c.RulesVersion != cur.RulesVersion && (i == 0 || c.RulesVersion != ro.configs[i-1].RulesVersion) {
@@ -38,3 +39,6 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 	}
 	return cfg
 }
+
+// BooksAreBehind reports whether some accounts of budgets have not caught up with the last edit of the rules.
+func (l *Ledger) BooksAreBehind() bool { return l.books != nil && l.books.Behind() != 0 }

@@ -18,7 +18,7 @@ import (
 //	each TickEvery       Tick ──► commit its postings
 //	after each entry     Sweep, while it returns true
 //
-// Plan and Sweep do one line or one shard at a time, so that a driver can let others use the ledger in between.
+// Sweep does one shard at a time, so that a driver can let others use the ledger in between.
 type Bookkeeper struct{ *budget.Planner }
 
 // NewBookkeeper returns the bookkeeper of a term that begins.

@@ -13,6 +13,9 @@ import (
 // by it. If a region does not adopt one soon, the next one does not wait for it: perhaps it is the
 // edit that takes the first one back.
 
+// lookAtBooksEvery is how often an offer that waits for the books looks at them again.
+const lookAtBooksEvery = quota.Second / 10
+
 // rollout is how far one region is in these steps.
 type rollout struct {
 	offering           bool         // Offer is open
@@ -37,6 +40,8 @@ func (r *region) offerConfig(ops []ledger.Op, now quota.Micros, l *ledger.Ledger
 		return ops, never
 	case now < at:
 		return ops, at
+	case l.BooksAreBehind(): // accounts may still move to the keys of the new rules
+		return ops, now + lookAtBooksEvery
 	}
 	r.rollout.offering = true
 	return append(ops, ledger.Offer{Region: r.name, Version: v}), never

@@ -19,6 +19,8 @@ const (
 	// InvoiceVersion has each account keep its own period, and keeps closed periods and balances through refunds and
 	// edits.
 	InvoiceVersion
+	// ScaleVersion has the accounts of budgets follow an edit of the rules a few at a time.
+	ScaleVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -60,6 +62,9 @@ var versionChanges = [...][]string{
 		"The log remembers each event that the webhook has taken, so that a new leader does not send it again.",
 		"Customers can be erased, with `quoratectl customers erase`.",
 		"An agent that stops while its Redis is away hands what it has charged to the coordinators.",
+	},
+	ScaleVersion: {
+		"An edit that lowers or renames a budget updates its accounts in steps. Regions get the rules after the last one.",
 	},
 }
 

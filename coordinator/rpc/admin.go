@@ -5,12 +5,14 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/quorate/quorate/coordinator/activity"
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
@@ -254,6 +256,9 @@ func (a adminService) applyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 func outstanding(v View) *quoratev1.Outstanding {
 	l := v.Ledger
 	out := &quoratev1.Outstanding{OverdrawnAccounts: overdrawn(l)}
+	if b := l.Books(); b != nil {
+		out.AccountsToUpdate = int64(b.Len() * bits.OnesCount64(uint64(b.Behind())) / budget.Shards)
+	}
 	contacts := v.Term.Contacts(v.Now)
 	for _, r := range l.Regions() {
 		if r.Confirmed == l.Current().Version {

@@ -25,7 +25,8 @@ type Books interface {
 	// Amend changes records of customers, and has the regions told. It has the errors of Node.Edit and of budget.Books.Check, and
 	// ledger.ErrNeedsUpgrade in a cluster without records.
 	Amend(ctx context.Context, m *budget.Amendment) error
-	// Peek is Node.Read without the leadership check, for a change whose commit is one.
+	// Peek is Node.Read without the leadership check, for a change whose commit is one. It waits until
+	// all accounts have caught up with the last edit of the rules.
 	Peek(read func(View)) error
 }
 

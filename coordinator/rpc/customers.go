@@ -83,8 +83,23 @@ func (v View) forBilling() billing.View {
 	return billing.View{Ledger: v.Ledger, Budgets: v.Budgets, Now: v.Now}
 }
 
+// Read waits while accounts are behind, because the key of a customer may not have its account yet.
 func (l billingLeader) Read(ctx context.Context, read func(billing.View)) error {
-	return l.node.Read(ctx, func(v View) { read(v.forBilling()) })
+	for {
+		behind := false
+		err := l.node.Read(ctx, func(v View) {
+			behind = v.Ledger.BooksAreBehind()
+			if !behind {
+				read(v.forBilling())
+			}
+		})
+		if !behind || err != nil {
+			return err
+		}
+		if err := l.Peek(func(billing.View) {}); err != nil { // which does the waiting
+			return err
+		}
+	}
 }
 
 func (l billingLeader) Peek(read func(billing.View)) error {

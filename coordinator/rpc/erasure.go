@@ -65,7 +65,7 @@ func (s erasuresService) find(ctx context.Context, e *billing.Erasure) error {
 	err := s.node.Read(ctx, func(v View) {
 		config = *v.Ledger.Current()
 		blocks = v.Ledger.Blocks()
-		events = v.Ledger.Books().Queue()
+		events = v.Ledger.Books().Events()
 	})
 	if err != nil {
 		return err

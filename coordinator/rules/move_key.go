@@ -229,3 +229,6 @@ func twinOf(n, root *node) *node {
 func (n *node) matchesLike(o *node) bool {
 	return n.value == o.value && n.share == o.share && n.hash == o.hash && n.ranged == o.ranged
 }
+
+// IsOverrideAccount reports whether a key is that of a budget that requests bring, whatever the rules are.
+func IsOverrideAccount(k quota.Key) bool { return strings.Contains(string(k), overrideSpan) }

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -53,7 +52,7 @@ func (s *Service) ListEvents(
 		return nil, s.confirm(ctx, err)
 	}
 	var q budget.Queue
-	if err := s.leader.Read(ctx, func(v View) { q = v.Ledger.Books().Queue() }); err != nil {
+	if err := s.leader.Read(ctx, func(v View) { q = v.Ledger.Books().Events() }); err != nil {
 		return nil, err
 	}
 	resp, err := pageOfEvents(q, req)
@@ -73,7 +72,7 @@ func pageOfEvents(q budget.Queue, req *quoratev1.ListEventsRequest) (*quoratev1.
 	ours := inDomain(req.GetDomain())
 	most := pageSize(req.GetPageSize())
 	room := pageBytes
-	for _, e := range q.After(after) {
+	for e := range q.Since(after) {
 		resp.More = len(resp.GetEvents()) == most || room < 0
 		if resp.GetMore() {
 			break
@@ -100,7 +99,7 @@ func parseCursor(text string, q budget.Queue) (after uint64, known bool, err err
 	}
 	digits, prefixed := strings.CutPrefix(text, eventPrefix)
 	if name, err := hex.DecodeString(digits); prefixed && err == nil && len(name) == nameBytes {
-		for _, e := range slices.Backward(q.Events) {
+		for e := range q.Backward() {
 			if eventID(e) == text {
 				return e.ID, true, nil
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -107,7 +108,7 @@ func (s *Sender) Run(ctx context.Context) {
 	s.backlog = newBacklog()
 	s.queue = s.Queue()
 	s.queue.Delivered = max(1, s.queue.Delivered) // a mark tells the books that somebody waits for their events
-	s.admit(s.queue.After(s.queue.Delivered))
+	s.admit(s.queue.Since(s.queue.Delivered))
 	s.look(ctx)
 	ticker := time.NewTicker(lookEvery)
 	defer ticker.Stop()
@@ -130,14 +131,15 @@ func (s *Sender) Run(ctx context.Context) {
 func (s *Sender) look(ctx context.Context) {
 	books := s.Queue()
 	s.books = books
-	s.admit(books.After(s.queue.Last()))
+	s.admit(books.Since(s.queue.Last()))
 	if books.Gone > s.queue.Gone && s.awaitsUpTo(books.Gone) {
 		s.backlog.forget(books.Gone)
 	}
-	s.queue.Events = books.Events
-	s.queue.Gone = books.Gone
+	ours := books // with what this sender is done with
+	ours.Delivered = s.queue.Delivered
+	ours.Done = s.queue.Done
 	slices.SortFunc(s.finished, func(a, b budget.Span) int { return cmp.Compare(a.First, b.First) })
-	s.queue = s.queue.Finish(s.finished)
+	s.queue = ours.Finish(s.finished)
 	s.finished = nil
 	s.report()
 
@@ -150,13 +152,13 @@ func (s *Sender) look(ctx context.Context) {
 
 // awaitsUpTo reports whether an event that waits has an id up to this one.
 func (s *Sender) awaitsUpTo(id uint64) bool {
-	waiting := s.queue.After(s.queue.Delivered)
-	return len(waiting) > 0 && waiting[0].ID <= id
+	oldest, waits := s.queue.Next(s.queue.Delivered)
+	return waits && oldest.ID <= id
 }
 
 // admit adds events to the backlog, unless they are done or of a type that is not wanted.
-func (s *Sender) admit(events []budget.Event) {
-	for _, e := range events {
+func (s *Sender) admit(events iter.Seq[budget.Event]) {
+	for e := range events {
 		switch {
 		case !s.queue.Awaits(e.ID):
 		case len(s.Types) == 0 || slices.Contains(s.Types, e.Type()):
@@ -171,8 +173,8 @@ func (s *Sender) finish(id uint64) { s.finished = append(s.finished, budget.Span
 
 func (s *Sender) report() {
 	status := Status{Waiting: s.backlog.len() + s.flying, Paused: max(0, time.Until(s.brake.until))}
-	if waiting := s.queue.After(s.queue.Delivered); len(waiting) > 0 {
-		status.OldestAge = max(0, age(waiting[0]))
+	if oldest, waits := s.queue.Next(s.queue.Delivered); waits {
+		status.OldestAge = max(0, age(oldest))
 	} else {
 		s.problem = ""
 	}
@@ -194,7 +196,7 @@ func (s *Sender) send(ctx context.Context) {
 		if p.id <= s.queue.Gone {
 			continue // it was on its way when the books dropped it
 		}
-		e := s.queue.After(p.id - 1)[0]
+		e, _ := s.queue.Next(p.id - 1)
 		if s.books.IsErased(e) {
 			s.finish(e.ID)
 			continue

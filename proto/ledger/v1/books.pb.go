@@ -337,8 +337,10 @@ type BudgetAccount struct {
 	Slots    []*Slot   `protobuf:"bytes,5,rep,name=slots,proto3" json:"slots,omitempty"`
 	Customer *Customer `protobuf:"bytes,6,opt,name=customer,proto3" json:"customer,omitempty"`
 	// running is the account's period, and calendar the digest of the calendar that has its end. Both are from cluster version 5 on.
-	Running       *Period `protobuf:"bytes,7,opt,name=running,proto3" json:"running,omitempty"`
-	Calendar      uint64  `protobuf:"fixed64,8,opt,name=calendar,proto3" json:"calendar,omitempty"`
+	Running  *Period `protobuf:"bytes,7,opt,name=running,proto3" json:"running,omitempty"`
+	Calendar uint64  `protobuf:"fixed64,8,opt,name=calendar,proto3" json:"calendar,omitempty"`
+	// behind says that the former rules of the snapshot's lag count the account.
+	Behind        bool `protobuf:"varint,9,opt,name=behind,proto3" json:"behind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -429,6 +431,13 @@ func (x *BudgetAccount) GetCalendar() uint64 {
 	return 0
 }
 
+func (x *BudgetAccount) GetBehind() bool {
+	if x != nil {
+		return x.Behind
+	}
+	return false
+}
+
 type Slot struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// after_us is the time since the slot before, or the time itself for the first one.
@@ -492,7 +501,9 @@ type Booking struct {
 	Defaults   []*Allowance           `protobuf:"bytes,5,rep,name=defaults,proto3" json:"defaults,omitempty"`
 	Exceptions []*Allowance           `protobuf:"bytes,6,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
 	// denied has what denied requests needed, from cluster version 5 on.
-	Denied        []*Charge `protobuf:"bytes,7,rep,name=denied,proto3" json:"denied,omitempty"`
+	Denied []*Charge `protobuf:"bytes,7,rep,name=denied,proto3" json:"denied,omitempty"`
+	// stays_stale leaves the check of a stale line to a later batch, from cluster version 6 on.
+	StaysStale    bool `protobuf:"varint,8,opt,name=stays_stale,json=staysStale,proto3" json:"stays_stale,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -574,6 +585,13 @@ func (x *Booking) GetDenied() []*Charge {
 		return x.Denied
 	}
 	return nil
+}
+
+func (x *Booking) GetStaysStale() bool {
+	if x != nil {
+		return x.StaysStale
+	}
+	return false
 }
 
 type Charge struct {
@@ -716,8 +734,10 @@ type Books struct {
 	// done are the events after delivered that the webhook is done with. Any part can have some.
 	Done []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	// erased counts all erasures. erasures are the last ones, and any part can have some.
-	Erased        uint64     `protobuf:"varint,40,opt,name=erased,proto3" json:"erased,omitempty"`
-	Erasures      []*Erasure `protobuf:"bytes,41,rep,name=erasures,proto3" json:"erasures,omitempty"`
+	Erased   uint64     `protobuf:"varint,40,opt,name=erased,proto3" json:"erased,omitempty"`
+	Erasures []*Erasure `protobuf:"bytes,41,rep,name=erasures,proto3" json:"erasures,omitempty"`
+	// lag is from cluster version 6 on, and only in the first part.
+	Lag           *Lag `protobuf:"bytes,50,opt,name=lag,proto3" json:"lag,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -871,6 +891,130 @@ func (x *Books) GetErasures() []*Erasure {
 	return nil
 }
 
+func (x *Books) GetLag() *Lag {
+	if x != nil {
+		return x.Lag
+	}
+	return nil
+}
+
+// Lag says that some accounts have not caught up with the last edit of the rules.
+type Lag struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// shards has a bit for each shard that may have such accounts.
+	Shards uint64 `protobuf:"fixed64,1,opt,name=shards,proto3" json:"shards,omitempty"`
+	// former are the documents before the edit.
+	Former []*FormerSource `protobuf:"bytes,2,rep,name=former,proto3" json:"former,omitempty"`
+	// moves says that the edit moves accounts to other keys.
+	Moves         bool `protobuf:"varint,3,opt,name=moves,proto3" json:"moves,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Lag) Reset() {
+	*x = Lag{}
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Lag) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Lag) ProtoMessage() {}
+
+func (x *Lag) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Lag.ProtoReflect.Descriptor instead.
+func (*Lag) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Lag) GetShards() uint64 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
+}
+
+func (x *Lag) GetFormer() []*FormerSource {
+	if x != nil {
+		return x.Former
+	}
+	return nil
+}
+
+func (x *Lag) GetMoves() bool {
+	if x != nil {
+		return x.Moves
+	}
+	return false
+}
+
+// FormerSource is a document of rules, like Source in ledger.proto.
+type FormerSource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Text          string                 `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FormerSource) Reset() {
+	*x = FormerSource{}
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FormerSource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FormerSource) ProtoMessage() {}
+
+func (x *FormerSource) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FormerSource.ProtoReflect.Descriptor instead.
+func (*FormerSource) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *FormerSource) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *FormerSource) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 // Move says that the accounts of one class of budgets have become those of another.
 type Move struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -882,7 +1026,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -894,7 +1038,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -907,7 +1051,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Move) GetFrom() []byte {
@@ -947,7 +1091,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -959,7 +1103,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -972,7 +1116,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{10}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Line) GetRegion() string {
@@ -1064,7 +1208,7 @@ type Erase struct {
 
 func (x *Erase) Reset() {
 	*x = Erase{}
-	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1076,7 +1220,7 @@ func (x *Erase) String() string {
 func (*Erase) ProtoMessage() {}
 
 func (x *Erase) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1089,7 +1233,7 @@ func (x *Erase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erase.ProtoReflect.Descriptor instead.
 func (*Erase) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{11}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Erase) GetDomain() string {
@@ -1125,7 +1269,7 @@ type EraseTerm struct {
 
 func (x *EraseTerm) Reset() {
 	*x = EraseTerm{}
-	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	mi := &file_ledger_v1_books_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1137,7 +1281,7 @@ func (x *EraseTerm) String() string {
 func (*EraseTerm) ProtoMessage() {}
 
 func (x *EraseTerm) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	mi := &file_ledger_v1_books_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1150,7 +1294,7 @@ func (x *EraseTerm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseTerm.ProtoReflect.Descriptor instead.
 func (*EraseTerm) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{12}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *EraseTerm) GetKey() string {
@@ -1186,7 +1330,7 @@ type Erasure struct {
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	mi := &file_ledger_v1_books_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1198,7 +1342,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	mi := &file_ledger_v1_books_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1211,7 +1355,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{13}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Erasure) GetAtUs() int64 {
@@ -1266,7 +1410,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\bstart_us\x18\x02 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\x12\x1d\n" +
 	"\n" +
-	"earlier_us\x18\x04 \x01(\x03R\tearlierUs\"\x83\x02\n" +
+	"earlier_us\x18\x04 \x01(\x03R\tearlierUs\"\x9b\x02\n" +
 	"\rBudgetAccount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06chosen\x18\x02 \x01(\x03R\x06chosen\x12\x12\n" +
@@ -1275,10 +1419,11 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x05slots\x18\x05 \x03(\v2\x0f.ledger.v1.SlotR\x05slots\x12/\n" +
 	"\bcustomer\x18\x06 \x01(\v2\x13.ledger.v1.CustomerR\bcustomer\x12+\n" +
 	"\arunning\x18\a \x01(\v2\x11.ledger.v1.PeriodR\arunning\x12\x1a\n" +
-	"\bcalendar\x18\b \x01(\x06R\bcalendar\"9\n" +
+	"\bcalendar\x18\b \x01(\x06R\bcalendar\x12\x16\n" +
+	"\x06behind\x18\t \x01(\bR\x06behind\"9\n" +
 	"\x04Slot\x12\x19\n" +
 	"\bafter_us\x18\x01 \x01(\x03R\aafterUs\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\x83\x02\n" +
+	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\xa4\x02\n" +
 	"\aBooking\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x06R\x02id\x12\x12\n" +
@@ -1288,14 +1433,16 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
 	"exceptions\x18\x06 \x03(\v2\x14.ledger.v1.AllowanceR\n" +
 	"exceptions\x12)\n" +
-	"\x06denied\x18\a \x03(\v2\x11.ledger.v1.ChargeR\x06denied\"D\n" +
+	"\x06denied\x18\a \x03(\v2\x11.ledger.v1.ChargeR\x06denied\x12\x1f\n" +
+	"\vstays_stale\x18\b \x01(\bR\n" +
+	"staysStale\"D\n" +
 	"\x06Charge\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
 	"\x03net\x18\x02 \x01(\x12R\x03net\x12\x16\n" +
 	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xf0\x04\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\x92\x05\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1315,7 +1462,15 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\thandovers\x18\x14 \x03(\x06R\thandovers\x12(\n" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12\x16\n" +
 	"\x06erased\x18( \x01(\x04R\x06erased\x12.\n" +
-	"\berasures\x18) \x03(\v2\x12.ledger.v1.ErasureR\berasures\"*\n" +
+	"\berasures\x18) \x03(\v2\x12.ledger.v1.ErasureR\berasures\x12 \n" +
+	"\x03lag\x182 \x01(\v2\x0e.ledger.v1.LagR\x03lag\"d\n" +
+	"\x03Lag\x12\x16\n" +
+	"\x06shards\x18\x01 \x01(\x06R\x06shards\x12/\n" +
+	"\x06former\x18\x02 \x03(\v2\x17.ledger.v1.FormerSourceR\x06former\x12\x14\n" +
+	"\x05moves\x18\x03 \x01(\bR\x05moves\"6\n" +
+	"\fFormerSource\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\"*\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\"\xad\x03\n" +
@@ -1359,7 +1514,7 @@ func file_ledger_v1_books_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_books_proto_rawDescData
 }
 
-var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_ledger_v1_books_proto_goTypes = []any{
 	(*Post)(nil),           // 0: ledger.v1.Post
 	(*EventSpan)(nil),      // 1: ledger.v1.EventSpan
@@ -1370,51 +1525,55 @@ var file_ledger_v1_books_proto_goTypes = []any{
 	(*Charge)(nil),         // 6: ledger.v1.Charge
 	(*Allowance)(nil),      // 7: ledger.v1.Allowance
 	(*Books)(nil),          // 8: ledger.v1.Books
-	(*Move)(nil),           // 9: ledger.v1.Move
-	(*Line)(nil),           // 10: ledger.v1.Line
-	(*Erase)(nil),          // 11: ledger.v1.Erase
-	(*EraseTerm)(nil),      // 12: ledger.v1.EraseTerm
-	(*Erasure)(nil),        // 13: ledger.v1.Erasure
-	(*Absence)(nil),        // 14: ledger.v1.Absence
-	(*Amendment)(nil),      // 15: ledger.v1.Amendment
-	(*Customer)(nil),       // 16: ledger.v1.Customer
-	(*Period)(nil),         // 17: ledger.v1.Period
-	(*Event)(nil),          // 18: ledger.v1.Event
+	(*Lag)(nil),            // 9: ledger.v1.Lag
+	(*FormerSource)(nil),   // 10: ledger.v1.FormerSource
+	(*Move)(nil),           // 11: ledger.v1.Move
+	(*Line)(nil),           // 12: ledger.v1.Line
+	(*Erase)(nil),          // 13: ledger.v1.Erase
+	(*EraseTerm)(nil),      // 14: ledger.v1.EraseTerm
+	(*Erasure)(nil),        // 15: ledger.v1.Erasure
+	(*Absence)(nil),        // 16: ledger.v1.Absence
+	(*Amendment)(nil),      // 17: ledger.v1.Amendment
+	(*Customer)(nil),       // 18: ledger.v1.Customer
+	(*Period)(nil),         // 19: ledger.v1.Period
+	(*Event)(nil),          // 20: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
 	2,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
 	3,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
 	5,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	14, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
-	15, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	16, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	17, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
 	5,  // 5: ledger.v1.Post.handed:type_name -> ledger.v1.Booking
 	1,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
-	11, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
+	13, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
 	4,  // 8: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	16, // 9: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	17, // 10: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	18, // 9: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	19, // 10: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
 	6,  // 11: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
 	7,  // 12: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
 	7,  // 13: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
 	6,  // 14: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
 	2,  // 15: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
 	3,  // 16: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	10, // 17: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	14, // 18: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	18, // 19: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	9,  // 20: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	12, // 17: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	16, // 18: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	20, // 19: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	11, // 20: ledger.v1.Books.moves:type_name -> ledger.v1.Move
 	1,  // 21: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
-	13, // 22: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
-	7,  // 23: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	7,  // 24: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	7,  // 25: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	7,  // 26: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	12, // 27: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	15, // 22: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
+	9,  // 23: ledger.v1.Books.lag:type_name -> ledger.v1.Lag
+	10, // 24: ledger.v1.Lag.former:type_name -> ledger.v1.FormerSource
+	7,  // 25: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	7,  // 26: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	7,  // 27: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	7,  // 28: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	14, // 29: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
+	30, // [30:30] is the sub-list for method output_type
+	30, // [30:30] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -1429,7 +1588,7 @@ func file_ledger_v1_books_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_books_proto_rawDesc), len(file_ledger_v1_books_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

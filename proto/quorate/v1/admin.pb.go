@@ -709,9 +709,11 @@ type Outstanding struct {
 	OverdrawnAccounts int64 `protobuf:"varint,2,opt,name=overdrawn_accounts,json=overdrawnAccounts,proto3" json:"overdrawn_accounts,omitempty"`
 	// without_redis are those of the regions whose agents use the newest configuration already, but do
 	// not reach their Redis. Raised limits do not count there before it is back.
-	WithoutRedis  []string `protobuf:"bytes,4,rep,name=without_redis,json=withoutRedis,proto3" json:"without_redis,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	WithoutRedis []string `protobuf:"bytes,4,rep,name=without_redis,json=withoutRedis,proto3" json:"without_redis,omitempty"`
+	// accounts_to_update is about how many accounts of budgets must still follow the edit, before regions get it.
+	AccountsToUpdate int64 `protobuf:"varint,5,opt,name=accounts_to_update,json=accountsToUpdate,proto3" json:"accounts_to_update,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Outstanding) Reset() {
@@ -763,6 +765,13 @@ func (x *Outstanding) GetWithoutRedis() []string {
 		return x.WithoutRedis
 	}
 	return nil
+}
+
+func (x *Outstanding) GetAccountsToUpdate() int64 {
+	if x != nil {
+		return x.AccountsToUpdate
+	}
+	return 0
 }
 
 // KeyName is a single key, as a request names it. The order of the entries has no meaning.
@@ -4555,11 +4564,12 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\bEstimate\x12\x12\n" +
 	"\x04keys\x18\x01 \x01(\x03R\x04keys\x12\x16\n" +
 	"\x06denied\x18\x02 \x01(\x01R\x06denied\x12\x1a\n" +
-	"\badmitted\x18\x03 \x01(\x01R\badmitted\"\x81\x01\n" +
+	"\badmitted\x18\x03 \x01(\x01R\badmitted\"\xaf\x01\n" +
 	"\vOutstanding\x12\x18\n" +
 	"\aregions\x18\x01 \x03(\tR\aregions\x12-\n" +
 	"\x12overdrawn_accounts\x18\x02 \x01(\x03R\x11overdrawnAccounts\x12#\n" +
-	"\rwithout_redis\x18\x04 \x03(\tR\fwithoutRedisJ\x04\b\x03\x10\x04\"m\n" +
+	"\rwithout_redis\x18\x04 \x03(\tR\fwithoutRedis\x12,\n" +
+	"\x12accounts_to_update\x18\x05 \x01(\x03R\x10accountsToUpdateJ\x04\b\x03\x10\x04\"m\n" +
 	"\aKeyName\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x1d\n" +

@@ -1,0 +1,161 @@
+package budget
+
+import (
+	"iter"
+	"slices"
+	"sort"
+)
+
+// blockEvents is how many events the books keep in one piece of memory. A million in one piece would take an entry of
+// the log too long to copy when it must grow.
+const blockEvents = 1 << 13
+
+// Queue is the events that the books keep. It shares nothing that changes with them.
+type Queue struct {
+	// Events are in the order of their ids. In the result of Books.Events they are only the newest; read it with Since.
+	Events []Event
+	// Gone is the id of the last event that is not kept any more.
+	Gone uint64
+	// Delivered is the id up to which the webhook is done with all events, and 0 if there never was a webhook.
+	Delivered uint64
+	// Done has the later events that it is done with. The spans are sorted and apart, and the list never changes.
+	Done []Span
+	// Dropped counts the events that were gone before that.
+	Dropped uint64
+
+	// blocks have the events before Events, the oldest first. None is empty, and the list never changes.
+	blocks [][]Event
+	// erased has the ids of erased events that the queue still has whole. It is sorted, and never changes.
+	erased []uint64
+}
+
+// Events returns the queue. It costs no time in the number of events.
+func (b *Books) Events() Queue {
+	q := b.events.queue
+	q.Events = slices.Clip(q.Events)
+	return q
+}
+
+// Queue is Events with a copy of all events in Queue.Events.
+func (b *Books) Queue() Queue { return b.Events().joined() }
+
+// joined returns the queue without blocks.
+func (q Queue) joined() Queue {
+	if len(q.blocks) > 0 {
+		q.Events = slices.Concat(slices.Collect(q.piecesSince(0))...)
+		q.blocks = nil
+	}
+	return q
+}
+
+// piecesSince yields the events after an id, in one list or several.
+func (q Queue) piecesSince(id uint64) iter.Seq[[]Event] {
+	since := func(events []Event) []Event {
+		return events[sort.Search(len(events), func(i int) bool { return events[i].ID > id }):]
+	}
+	return func(yield func([]Event) bool) {
+		first := sort.Search(len(q.blocks), func(i int) bool { return lastID(q.blocks[i]) > id })
+		for _, block := range q.blocks[first:] {
+			if !yield(since(block)) {
+				return
+			}
+		}
+		yield(since(q.Events))
+	}
+}
+
+func lastID(events []Event) uint64 { return events[len(events)-1].ID }
+
+// Since yields the events after an id.
+func (q Queue) Since(id uint64) iter.Seq[Event] {
+	return func(yield func(Event) bool) {
+		for piece := range q.piecesSince(id) {
+			for _, e := range piece {
+				if !yield(e) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Backward yields all events, the newest first.
+func (q Queue) Backward() iter.Seq[Event] {
+	return func(yield func(Event) bool) {
+		for _, piece := range slices.Backward(slices.Collect(q.piecesSince(0))) {
+			for _, e := range slices.Backward(piece) {
+				if !yield(e) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// After is Since as a list, which may be a copy.
+func (q Queue) After(id uint64) []Event {
+	pieces := slices.Collect(q.piecesSince(id))
+	if len(pieces) == 1 {
+		return pieces[0]
+	}
+	return slices.Concat(pieces...)
+}
+
+// Next returns the first event after an id. ok is false if there is none.
+func (q Queue) Next(id uint64) (e Event, ok bool) {
+	for e := range q.Since(id) {
+		return e, true
+	}
+	return e, false
+}
+
+// Last returns the id of the last event.
+func (q Queue) Last() uint64 {
+	switch {
+	case len(q.Events) > 0:
+		return lastID(q.Events)
+	case len(q.blocks) > 0:
+		return lastID(q.blocks[len(q.blocks)-1])
+	}
+	return q.Gone
+}
+
+func (q Queue) len() int {
+	n := len(q.Events)
+	for _, block := range q.blocks {
+		n += len(block)
+	}
+	return n
+}
+
+// push adds an event. Copies of the queue do not change.
+func (q *Queue) push(e Event) {
+	if len(q.Events) >= blockEvents {
+		q.blocks = append(slices.Clip(q.blocks), q.Events)
+		q.Events = make([]Event, 0, blockEvents)
+	}
+	q.Events = append(q.Events, e)
+}
+
+// oldest returns the first block, or Events if there is none.
+func (q Queue) oldest() []Event {
+	if len(q.blocks) > 0 {
+		return q.blocks[0]
+	}
+	return q.Events
+}
+
+// cut drops the first n events of oldest. Copies of the queue do not change.
+func (q *Queue) cut(n int) {
+	rest := q.oldest()[n:]
+	switch {
+	case len(q.blocks) == 0 && len(rest) == 0:
+		q.Events = nil
+	case len(q.blocks) == 0:
+		q.Events = rest
+	case len(rest) == 0:
+		q.blocks = slices.Clone(q.blocks[1:])
+	default:
+		q.blocks = slices.Concat([][]Event{rest}, q.blocks[1:])
+	}
+}
