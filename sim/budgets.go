@@ -118,7 +118,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 		check.Posted(&post.Posting, booked, taken)
 		w.tracePosting(&post.Posting, booked)
 	}
-	check.Edited(w.truth.Current().Rules())
+	check.Edited(w.truth.Current().Rules(), w.truth.BooksAreBehind())
 	for _, r := range regions {
 		if w.truth.Region(r.Name) == nil {
 			w.budgets.explorer.forgotten(r.Name, away[r.Name])

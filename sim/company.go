@@ -196,6 +196,10 @@ func (c *company) backUp() {
 	if w.loop.Now()+in+down >= w.plan.Heal || books.Now() == 0 || c.audit.restoring {
 		return
 	}
+	if books.Behind() != 0 { // a backup waits for that
+		w.loop.After(quota.Second/10, c.backUp)
+		return
+	}
 	post := budget.Posting{Now: books.Now(), Windows: books.Windows(), Absences: books.Absences(), Restored: true}
 	for shard := range budget.Shards {
 		post.Accounts = books.AppendAccounts(post.Accounts, shard)

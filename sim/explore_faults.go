@@ -96,6 +96,10 @@ func (x *explorer) forgotten(name string, away bool) {
 // backUp takes a backup, and founds a new cluster from it later. No region reaches a coordinator until the sessions of the old one are over.
 func (x *explorer) backUp() {
 	w, c, books := x.w, x.w.truth.Current(), x.w.truth.Books()
+	if books.Behind() != 0 { // a backup waits for that
+		w.loop.After(quota.Second/10, x.backUp)
+		return
+	}
 	post, restored := ledger.Post{Posting: budget.Posting{Now: books.Now(), Accounts: books.Accounts()}}, w.budgets.check.Backup()
 	down, in := quota.MicrosOf(w.plan.Timing.TTL)+2*quota.Second, w.between(0, 8*quota.Second)
 	if w.loop.Now()+in+down >= w.plan.Heal {

@@ -141,8 +141,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R8: a default grows without a look at the accounts.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  "if grows || booked.stale {",
-			New:  "if _ = grows; booked.stale {",
+			Old:  "if grows || booked.stale && !bk.StaysStale {",
+			New:  "if _ = grows; booked.stale && !bk.StaysStale {",
 		}},
 	}, {
 		Name:   "keys-of-a-batch-unchecked",

@@ -10,6 +10,14 @@ var invoiceMutants = []Mutant{{
 		New:  "	return next, true\n",
 	}},
 }, {
+	Name:   "new-key-opened-before-its-account-moves",
+	Breaks: "V5: a charge opens the new key of an account that is behind, so the account is merged instead of moved.",
+	Edits: []Edit{{
+		File: "coordinator/budget/accounts.go",
+		Old:  "	b.fetch(k)\n",
+		New:  "",
+	}},
+}, {
 	Name:   "anchor-without-its-minutes",
 	Breaks: "V1: periods begin at the full hour before their anchor.",
 	Edits: []Edit{{

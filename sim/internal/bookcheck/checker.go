@@ -32,6 +32,8 @@ type Checker struct {
 type edit struct {
 	step  int
 	rules *rules.Set
+	// pending says that the books have announced the edit as not yet in force.
+	pending bool
 }
 
 // charge is what one request has added to one key.
@@ -85,12 +87,12 @@ func (c *Checker) of(k quota.Key) *history {
 	return h
 }
 
-// Edited tells the rules of the ledger, with the limits of single keys.
-func (c *Checker) Edited(set *rules.Set) {
-	if n := len(c.edits); n > 0 && c.edits[n-1].rules == set {
+// Edited tells the rules of the ledger, with the limits of single keys. pending says that they are not yet in force.
+func (c *Checker) Edited(set *rules.Set, pending bool) {
+	if n := len(c.edits); n > 0 && c.edits[n-1].rules == set && c.edits[n-1].pending == pending {
 		return
 	}
-	e := edit{c.next(), set}
+	e := edit{c.next(), set, pending}
 	c.edits = append(c.edits, e)
 	for _, h := range c.keys {
 		h.edit(e, c.now)

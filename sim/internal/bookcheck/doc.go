@@ -2,8 +2,9 @@
 // the books, and shares no arithmetic with them. It checks these promises:
 //
 //	Bound   In every span all regions together admit no more than the algorithm allows. The limit of a span is the highest one
-//	        since the books have checked the allowance of its last admission. Refunds are subtracted. Late costs, what agents admit
-//	        without their store, and what a fault has lost are left out. A reset, a restore and another algorithm end all spans.
+//	        since the books have checked the allowance of its last admission. A lower limit counts once the books say
+//	        that it is in force. Refunds are subtracted. Late costs, what agents admit without their store, and what a
+//	        fault has lost are left out. A reset, a restore and another algorithm end all spans.
 //	Booked  Each charge is booked once. Only a fault of its region loses one, and at most three allowances for each window.
 //	Time    The time of the books is never far ahead of the true time.
 //

@@ -19,6 +19,7 @@ type history struct {
 	span    int              // counts what ends all spans
 	refill  float64          // all that its bucket could regain so far
 	window  rules.Window     // the last one that was looked up
+	former  quota.Tokens     // the limit before an edit that is not yet in force, or 0
 	account
 }
 
@@ -41,6 +42,10 @@ type moment struct {
 // edit takes other rules.
 func (h *history) edit(e edit, now quota.Micros) {
 	h.advance(now)
+	h.former = 0
+	if e.pending && len(h.numbers) > 0 {
+		h.former = h.numbers[len(h.numbers)-1].tokens
+	}
 	_, l := e.rules.BudgetOf(h.key)
 	if h.count(l, now) {
 		h.span, h.window = h.span+1, rules.Window{}
@@ -53,7 +58,7 @@ func (h *history) note(step int) {
 	if h.limit != nil {
 		most = max(h.number(), h.limit.Burst) // an idle account forgets what was chosen
 	}
-	h.numbers = append(h.numbers, number{step, most})
+	h.numbers = append(h.numbers, number{step, max(most, h.former)})
 }
 
 func (h *history) advance(now quota.Micros) {
