@@ -68,7 +68,9 @@ func (b *billing) importRecords(ctx context.Context, first, end int, anchor stri
 	for ; first < end; first += part {
 		req := &quoratev1.ImportCustomersRequest{Domain: "bench", DryRun: dryRun}
 		for n := first; n < min(first+part, end); n++ {
-			req.Rows = append(req.Rows, &quoratev1.CustomerRow{Keys: keysOfCustomer(n), Limit: new(planOf(n)), Anchor: &anchor})
+			row := &quoratev1.CustomerRow{Keys: keysOfCustomer(n), Limit: new(planOf(n)), Anchor: &anchor}
+			row.Used = new(1.0) // without any use, a customer takes the periods of an edit, and closes none
+			req.Rows = append(req.Rows, row)
 		}
 		answer, err := ask(ctx, b, quoratev1.CustomersClient.ImportCustomers, req)
 		if err != nil {

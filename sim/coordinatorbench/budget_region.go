@@ -37,20 +37,26 @@ const (
 )
 
 // customers makes the keys of budgetRules.
-type customers struct{ rule *rules.Rule }
+type customers struct{ rule *atomic.Pointer[rules.Rule] }
 
 func newCustomers() (customers, error) {
-	set, err := rules.Parse([]quota.Source{{Name: "bench.yaml", Text: budgetRules}})
-	if err != nil {
-		return customers{}, err
+	c := customers{new(atomic.Pointer[rules.Rule])}
+	return c, c.decideBy(budgetRules)
+}
+
+// decideBy has all copies of c make the keys of another document.
+func (c customers) decideBy(document string) error {
+	set, err := rules.Parse([]quota.Source{{Name: "bench.yaml", Text: document}})
+	if err == nil {
+		c.rule.Store(set.Budgets()[0].Rule)
 	}
-	return customers{set.Budgets()[0].Rule}, nil
+	return err
 }
 
 func customerName(n int) string { return fmt.Sprintf("%0*d", valueBytes, n) }
 
 func (c customers) key(n int) []byte {
-	return c.rule.AppendBudgetKey(nil, "bench", []rules.Entry{{Key: "user", Value: customerName(n)}}, 0)
+	return c.rule.Load().AppendBudgetKey(nil, "bench", []rules.Entry{{Key: "user", Value: customerName(n)}}, 0)
 }
 
 // spender is a region that spends budgets. Its agent and its store are played here.

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -29,7 +28,7 @@ type CustomerConfig struct {
 // CustomerResult is what was measured of customers' records.
 type CustomerResult struct {
 	Records int `json:"records"`
-	// Bytes of the live heap for each record with its account, under load: after the import, and with a closed period and its event.
+	// Bytes of the live heap for each record with its account, under load: after the import, and with three closed periods and the event of the last.
 	LeaderBytes         float64 `json:"leader_bytes_per_record"`
 	FollowerBytes       float64 `json:"follower_bytes_per_record"`
 	LeaderBytesClosed   float64 `json:"leader_bytes_per_record_with_period"`
@@ -51,20 +50,19 @@ type CustomerResult struct {
 }
 
 const (
-	// customerRules is budgetRules with a time zone, and the time of day at which periods begin.
+	// customerRules is budgetRules with a name, a number, a time zone, and the time of day at which periods begin.
 	customerRules = `
 domain: bench
 descriptors:
 - key: user
   rate_limit:
+    name: %s
     unit: month
-    requests_per_unit: 100000
+    requests_per_unit: %d
     quota: {algorithm: fixed_window, align: calendar, time_zone: %s, starts: "%s", notify_at: [80%%, 100%%]}
 `
 	// callers is how many single changes are under way at a time.
 	callers = 64
-	// editPerRecord is more than an edit of the rule takes for each record.
-	editPerRecord = 15 * time.Microsecond
 )
 
 // customerBench is a running benchmark of customers.
@@ -73,6 +71,9 @@ type customerBench struct {
 	CustomerConfig
 	billing *billing
 	empty   heaps
+	// name and requests are those of the budget.
+	name     string
+	requests int
 	// end is when all periods end. It is about noon in its time zone, so its date is the anchor all the time.
 	end     time.Time
 	figures CustomerResult
@@ -88,6 +89,11 @@ func runCustomers(ctx context.Context, cfg Config) (result *CustomerResult, err 
 		return nil, err
 	}
 	b := &customerBench{budgetBench: budgetBench{bench: bench{Config: cfg}}, CustomerConfig: *cfg.Customers, end: time.Now().In(noon).Add(2 * time.Hour)}
+	b.name = "plan"
+	b.requests = 100_000
+	if err := customers.decideBy(b.document()); err != nil {
+		return nil, err
+	}
 	if b.world, err = startWorld(ctx, b.document()); err != nil {
 		return nil, err
 	}
@@ -113,7 +119,11 @@ func runCustomers(ctx context.Context, cfg Config) (result *CustomerResult, err 
 		s.until, b.spenders = time.Now(), append(b.spenders, s)
 		running.Go(func() { s.run(ctx, b.world) })
 	}
-	for _, step := range []func(context.Context) error{b.importAll, b.reach, b.changeMany, b.moveEnd, b.endPeriods, b.export, b.overfill} {
+	steps := []func(context.Context) error{
+		b.importAll, b.reach, b.changeMany, b.endEarlyPeriods, b.moveEnd, b.endPeriods, b.export,
+		b.raise, b.lower, b.rename, b.overfill,
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -123,7 +133,7 @@ func runCustomers(ctx context.Context, cfg Config) (result *CustomerResult, err 
 }
 
 func (b *customerBench) document() string {
-	return fmt.Sprintf(customerRules, b.end.Location(), b.end.Format(time.TimeOnly))
+	return fmt.Sprintf(customerRules, b.name, b.requests, b.end.Location(), b.end.Format(time.TimeOnly))
 }
 
 func (b *customerBench) anchor() string { return b.end.Format(time.DateOnly) }
@@ -231,53 +241,6 @@ func (b *customerBench) changeMany(ctx context.Context) error {
 		return errors.Join(problems...)
 	})
 	b.figures.Changes = float64(changes.Load()) / seconds
-	return err
-}
-
-// moveEnd edits the rule, so that all periods end soon. An edit that comes too late has closed nothing, and is made again.
-func (b *customerBench) moveEnd(ctx context.Context) error {
-	_, err := b.during(ctx, "the rule is edited", func(ctx context.Context) error {
-		for lead := 3*time.Second + time.Duration(b.Records)*editPerRecord; ; lead *= 2 {
-			b.end = time.Now().In(b.end.Location()).Add(lead).Truncate(time.Second)
-			if err := b.applyRule(ctx); err != nil {
-				return err
-			}
-			answer, err := b.billing.get(ctx, 0)
-			if err != nil {
-				return err
-			}
-			if len(answer.GetClosedPeriods()) > 0 || answer.GetCustomer().GetPeriod().GetEnd().AsTime().Equal(b.end) {
-				sleep(ctx, time.Until(b.end)-time.Second, nil)
-				return nil
-			}
-		}
-	})
-	return err
-}
-
-// applyRule is World.ApplyRules without its time-out: the leader looks at each account before it takes an edit.
-func (b *customerBench) applyRule(ctx context.Context) error {
-	req := &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "rules.yaml", Text: b.document()}}}
-	answer, err := ask(ctx, b.billing, func(_ quoratev1.CustomersClient, ctx context.Context, req *quoratev1.ApplyRulesRequest, _ ...grpc.CallOption) (*quoratev1.ApplyRulesResponse, error) {
-		return b.billing.leader.Load().Admin().ApplyRules(ctx, req)
-	}, req)
-	if err != nil {
-		return fmt.Errorf("edit the rule: %w", err)
-	}
-	return b.world.AwaitAdopted(ctx, answer.GetConfigVersion())
-}
-
-func (b *customerBench) endPeriods(ctx context.Context) (err error) {
-	if _, err := b.during(ctx, "all periods end", func(ctx context.Context) error {
-		sleep(ctx, time.Until(b.end)+b.Time/2, nil)
-		return b.await(ctx, func() (bool, error) {
-			answer, err := b.billing.get(ctx, b.Records-1)
-			return len(answer.GetClosedPeriods()) > 0, err
-		})
-	}); err != nil {
-		return err
-	}
-	b.figures.LeaderBytesClosed, b.figures.FollowerBytesClosed, err = b.weighRecords(ctx)
 	return err
 }
 
