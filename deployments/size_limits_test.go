@@ -16,75 +16,85 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// sizeLimits has the constants of each row, as DIR.NAME, and then the unit of the page if there is one.
-var sizeLimits = map[string][]string{
-	"all rule files; with aliases written out; their descriptors' full names": {
-		"coordinator/rules.MaxBytes MiB", "coordinator/rules.expandedBytes MiB", "coordinator/rules.idBytes MiB",
-	},
-	"limits; domains and descriptors; list items and keys; values from aliases": {
-		"coordinator/rules.limitCount", "coordinator/rules.descriptorCount",
-		"coordinator/rules/strictyaml.MaxSeparators", "coordinator/rules/strictyaml.MaxAliased",
-	},
-	"patterns that share their rarest part between stars": {"coordinator/rules.patternPairs pairs"},
-	"bytes of a name or key in rules; of a value":         {"coordinator/rules.maxName", "coordinator/rules.maxRuleValue"},
-	"levels of descriptors; limits in `rate_limits`":      {"coordinator/rules.MaxDepth", "coordinator/rules.MaxLimits"},
-	"`requests_per_unit`":                                 {"coordinator/quota.MaxWhole"},
-	"days of a period; of a temporary limit":              {"coordinator/rules.MaxPeriod days", "coordinator/rpc.maxLimitTime days"},
-	"temporary limits and resets":                         {"coordinator/ledger.MaxKeyLimits"},
-	"blocks; entries of one; a file of blocks":            {"coordinator/ledger.MaxBlocks", "coordinator/rules.maxBlockEntries", "cmd/quoratectl.maxBlockFile MiB"},
-	"customers' records":                                  {"coordinator/budget.MaxRecords"},
-	"own rates; their keys together": {
-		"coordinator/ledger.MaxOwnRates", "coordinator/ledger.maxOwnRateBytes MiB",
-	},
-	"characters of a reason; bytes of a top-up's id; of `Idempotency-Key`": {
-		"coordinator/internal/billing.maxReason", "coordinator/internal/billing.maxID", "regional/httpapi.maxKeyBytes",
-	},
-	"a body of the billing API; rows of one import call": {"coordinator/internal/webapi.maxBody MiB",
-		"coordinator/internal/billing.maxRows"},
-	"entries in `/v1/check`; seconds of `wait`": {"regional/httpapi.maxEntries", "regional/httpapi.maxWait"},
-	"descriptors in gRPC and `/json`; their entries; budgets of one request": {
-		"regional/enforce.MaxDescriptors", "regional/envoyrls.maxEntries", "regional/redisbucket.maxBudgetAsks",
-	},
-	"URL and headers; a body of `/v1/check` or `/v1/settle`; of `/json`; a reservation": {
-		"regional/httpapi.MaxHeaderBytes KiB", "regional/httpapi.maxBodyBytes KiB", "regional/httpapi.cfg.MaxBodyBytes MiB", "regional/httpapi.maxReservation KiB",
-	},
-	"a gRPC message to an agent; to a coordinator": {"regional/envoyrls.maxRequest MiB", "coordinator/rpc.maxRecvBytes MiB"},
-	"a file of settings; a secret; certificates; a sweep": {
-		"cmd/internal/smallfile.Settings MiB", "cmd/internal/smallfile.Secret KiB", "cmd/internal/smallfile.PEM MiB", "cmd/quorate-sim.maxSweep MiB",
-	},
-	"edits in the history, of rules and of regions": {"coordinator/ledger.MaxEdits"},
-	"keys with leases":   {"coordinator/ledger.MaxAccounts"},
-	"keys of one budget": {"coordinator/budget.MaxAccounts"},
-	"a customer's closed periods; top-up ids; edits":         {"coordinator/budget.KeptPeriods", "coordinator/budget.KeptTopUps", "coordinator/budget.KeptEdits"},
-	"days that usage outlives its rule; with closed periods": {"coordinator/budget.keepUncounted days", "coordinator/budget.keepUninvoiced days"},
-	"events; their age in days":                              {"coordinator/budget.MaxEvents", "coordinator/budget.KeepEvents days"},
-	"a request's value, in bytes":                            {"coordinator/rules.maxValue"},
-	"waiting requests of an agent":                           {"regional/internal/waiting.Places"},
-	"deferred settlements of an agent":                       {"regional/internal/once.maxDeferredBytes MiB"},
-	"values in metrics, of a rule; of all":                   {"regional.maxValues", "regional.maxAllValues"},
-	"limits with gauges before their first request":          {"regional.maxIdleLimits"},
-	"a line of an access log; an unreadable one":             {"sim/traffic/accesslog.maxLine MiB", "sim/traffic/accesslog.maxSkipped MiB"},
+// sizeLimits has the constant of each row, as DIR.NAME, and then the unit of the page if there is one.
+var sizeLimits = []struct{ what, constant string }{
+	{"all rule files together", "coordinator/rules.MaxBytes MiB"},
+	{"the same with YAML aliases written out", "coordinator/rules.expandedBytes MiB"},
+	{"the full names of all descriptors in the rules", "coordinator/rules.idBytes MiB"},
+	{"limits in the rules", "coordinator/rules.limitCount"},
+	{"domains and descriptors in the rules", "coordinator/rules.descriptorCount"},
+	{"list items and keys in the YAML", "coordinator/rules/strictyaml.MaxSeparators"},
+	{"values that YAML aliases stand for", "coordinator/rules/strictyaml.MaxAliased"},
+	{"similar patterns under one key, like `/a/*/b` and `/a/*/b*`",
+		"coordinator/rules.patternPairs pairs"},
+	{"bytes of a name or key in rules", "coordinator/rules.maxName"},
+	{"bytes of a value in rules", "coordinator/rules.maxRuleValue"},
+	{"levels of descriptors", "coordinator/rules.MaxDepth"},
+	{"limits in `rate_limits`", "coordinator/rules.MaxLimits"},
+	{"`requests_per_unit`", "coordinator/quota.MaxWhole"},
+	{"days of a period", "coordinator/rules.MaxPeriod days"},
+	{"days of a temporary limit", "coordinator/rpc.maxLimitTime days"},
+	{"temporary limits and resets", "coordinator/ledger.MaxKeyLimits"},
+	{"blocks", "coordinator/ledger.MaxBlocks"},
+	{"`key=value` pairs in one block", "coordinator/rules.maxBlockEntries"},
+	{"a file of blocks", "cmd/quoratectl.maxBlockFile MiB"},
+	{"customers' records", "coordinator/budget.MaxRecords"},
+	{"own rates", "coordinator/ledger.MaxOwnRates"},
+	{"the keys of all own rates together", "coordinator/ledger.maxOwnRateBytes MiB"},
+	{"characters of a reason", "coordinator/internal/billing.maxReason"},
+	{"bytes of a top-up's id", "coordinator/internal/billing.maxID"},
+	{"bytes of an `Idempotency-Key`", "regional/httpapi.maxKeyBytes"},
+	{"a body of the billing API", "coordinator/internal/webapi.maxBody MiB"},
+	{"rows of one import call", "coordinator/internal/billing.maxRows"},
+	{"`key=value` pairs in `/v1/check`", "regional/httpapi.maxEntries"},
+	{"seconds of `wait`", "regional/httpapi.maxWait"},
+	{"descriptors in gRPC and `/json`", "regional/enforce.MaxDescriptors"},
+	{"`key=value` pairs in gRPC and `/json`", "regional/envoyrls.maxEntries"},
+	{"budgets of one request", "regional/redisbucket.maxBudgetAsks"},
+	{"URL and headers", "regional/httpapi.MaxHeaderBytes KiB"},
+	{"a body of `/v1/check` or `/v1/settle`", "regional/httpapi.maxBodyBytes KiB"},
+	{"a body of `/json`", "regional/httpapi.cfg.MaxBodyBytes MiB"},
+	{"a reservation", "regional/httpapi.maxReservation KiB"},
+	{"a gRPC message to an agent", "regional/envoyrls.maxRequest MiB"},
+	{"a gRPC message to a coordinator", "coordinator/rpc.maxRecvBytes MiB"},
+	{"a file of settings", "cmd/internal/smallfile.Settings MiB"},
+	{"a file with a secret", "cmd/internal/smallfile.Secret KiB"},
+	{"a file of certificates", "cmd/internal/smallfile.PEM MiB"},
+	{"a result file of `quorate-sim sweep`", "cmd/quorate-sim.maxSweep MiB"},
+	{"edits in the history, of rules and of regions", "coordinator/ledger.MaxEdits"},
+	{"keys with leases", "coordinator/ledger.MaxAccounts"},
+	{"keys of one budget", "coordinator/budget.MaxAccounts"},
+	{"a customer's closed periods", "coordinator/budget.KeptPeriods"},
+	{"a customer's top-up ids", "coordinator/budget.KeptTopUps"},
+	{"the edits of a record", "coordinator/budget.KeptEdits"},
+	{"days that an account is kept after its rule is removed", "coordinator/budget.keepUncounted days"},
+	{"the same, if it has closed periods", "coordinator/budget.keepUninvoiced days"},
+	{"events", "coordinator/budget.MaxEvents"},
+	{"days that an event is kept", "coordinator/budget.KeepEvents days"},
+	{"a request's value, in bytes", "coordinator/rules.maxValue"},
+	{"waiting requests of an agent", "regional/internal/waiting.Places"},
+	{"deferred settlements of an agent", "regional/internal/once.maxDeferredBytes MiB"},
+	{"values of one rule in metrics", "regional.maxValues"},
+	{"values of all rules in metrics", "regional.maxAllValues"},
+	{"limits whose metrics exist from the start", "regional.maxIdleLimits"},
+	{"a line of an access log, for `quorate-sim`", "sim/traffic/accesslog.maxLine MiB"},
+	{"the same, for a much longer line", "sim/traffic/accesslog.maxSkipped MiB"},
 }
 
 // The tables of size limits have the values of the constants.
 func TestReferenceHasTheSizeLimits(t *testing.T) {
-	seen := map[string]bool{}
+	page := map[string]string{}
 	for _, row := range readPage(t, reference).table(t, "Size limits") {
-		seen[row[0]] = true
-		var want []string
-		for _, limit := range sizeLimits[row[0]] {
-			want = append(want, written(t, limit))
-		}
-		if len(want) == 0 {
-			t.Errorf("%s: name the constants of the size limit %q in this test", reference, row[0])
-		} else if all := strings.Join(want, "; "); row[1] != all {
-			t.Errorf("%s: %s is at most %s, not %s", reference, row[0], all, row[1])
-		}
+		page[row[0]] = row[1]
 	}
-	for what := range sizeLimits {
-		if !seen[what] {
-			t.Errorf("%s: add the size limit %q", reference, what)
+	for _, limit := range sizeLimits {
+		if want := written(t, limit.constant); page[limit.what] != want {
+			t.Errorf("%s: %s is at most %s, not %q", reference, limit.what, want, page[limit.what])
 		}
+		delete(page, limit.what)
+	}
+	for what := range page {
+		t.Errorf("%s: name the constant of the size limit %q in this test", reference, what)
 	}
 }
 
