@@ -72,10 +72,18 @@ func BenchmarkAnEditOfTheRules(b *testing.B) {
 			for i := 0; b.Loop(); i++ {
 				steps.of(func() { w.edit(edit(i)) })
 				w.turnAll(&steps)
+				steps.of(w.checkAShard)
 			}
 			steps.report(b)
 		})
 	}
+}
+
+// checkAShard books a batch that checks the allowances of all accounts of its shard.
+func (w *world) checkAShard() {
+	line := &w.books.region("eu").lines[0]
+	line.stale = true
+	w.post(Posting{Region: "eu", Bookings: []Booking{{ID: line.last + 1, Prev: line.last}}})
 }
 
 // turnAll posts the time and the turns of ticks, until no shard is due.

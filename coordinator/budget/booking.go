@@ -324,8 +324,12 @@ func (b *Books) book(r *region, bk *Booking) {
 		}
 	}
 	if grows || booked.stale && !bk.StaysStale {
+		// A default that grows is for keys that the rules count. After a rename, there can be as many others.
+		onlyCounted := !booked.stale && b.cfg.Cluster >= quota.ScaleVersion
 		for k, a := range b.shards[bk.Shard].accounts {
-			recheck(k, a)
+			if a.limit != nil || !onlyCounted {
+				recheck(k, a)
+			}
 		}
 		booked.stale = false
 	}

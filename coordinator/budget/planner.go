@@ -25,9 +25,8 @@ type peer struct {
 	leaving bool
 	// newsSent is when its lines with mere news were last due.
 	newsSent quota.Micros
-	// planning and answering bound the work of its rounds. Each answer ends a round for both.
-	planning, answering visits
-	lines               [Shards]plannedLine
+	work     workload
+	lines    [Shards]plannedLine
 }
 
 // plannedLine is a line as the planner knows it: what waits for its next batch.
@@ -171,8 +170,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	resp.Taken = len(req.Handed) > 0 && b.hasTaken(req.Handed[0].ID)
 	pr := p.peer(r)
-	pr.planning.endRound()
-	defer pr.answering.endRound()
+	defer pr.work.endRound()
 	bytes := 0
 	var wanted [Shards][]quota.Key
 	for _, w := range req.Wants {
@@ -220,7 +218,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		planned.nudged = 0
 		planned.urgent = false
 		planned.told = nil
-		if p.peer(r).answering.allow(batch.Shard, len(planned.news)) {
+		if p.peer(r).work.mayAnswer(batch.Shard, len(planned.news)) {
 			planned.told = planned.news.take(maxNews)
 		}
 		p.spread(now, b, r, batch)

@@ -49,7 +49,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 			p.review(now, b, k)
 		}
 	}
-	if b.Behind() == 0 {
+	if !p.sweepsWait(now, b) {
 		p.sweepNext(now, b)
 	}
 
@@ -96,6 +96,9 @@ func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 // after each Tick.
 func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
 	p.meet(b)
+	if p.sweepsWait(now, b) {
+		return false
+	}
 	for shard := range Shards {
 		if p.sweeper.isDue(b, shard) {
 			p.sweep(now, b, shard)
@@ -115,12 +118,18 @@ func (p *Planner) meet(b *Books) {
 	}
 }
 
-// isDue reports whether a shard needs a sweep. Sweeps wait while accounts are behind, because each turn can move
-// accounts into all shards.
-func (s *sweeper) isDue(b *Books, shard int) bool {
-	if b.Behind() != 0 {
-		return false
+// sweepsWait reports whether more urgent work visits all shards: accounts are behind, or lines wait for their checks.
+// Sweeps would slow that down, and it would make them due again.
+func (p *Planner) sweepsWait(now quota.Micros, b *Books) bool {
+	for _, pr := range p.regions {
+		if pr.work.awaitsChecks() && !pr.silent(now) {
+			return true
+		}
 	}
+	return b.Behind() != 0
+}
+
+func (s *sweeper) isDue(b *Books, shard int) bool {
 	return s.due.Has(shard) || s.edits[shard] != b.shards[shard].edits
 }
 

@@ -8,8 +8,8 @@ import (
 )
 
 // A batch can make the leader and the books visit many more accounts than it has: its shard may need a sweep, its line
-// may be stale or have many named keys or news, and a default may grow. The plan of a round visits about sweepAccounts
-// in these ways, and so does its answer. They leave the rest to later rounds, so that other entries need not wait.
+// may be stale or have many named keys or news, and a default may grow. A round visits about sweepAccounts
+// for each kind of such work. It leaves the rest to later rounds, so that other entries need not wait.
 
 // fewAccounts is how many accounts each line of each round may visit.
 const fewAccounts = 200
@@ -43,35 +43,85 @@ func (v *visits) allow(shard, accounts int) bool {
 
 func (v *visits) endRound() { *v = visits{from: v.next} }
 
+// workload bounds the work of a region's rounds.
+type workload struct {
+	// checking is for stale lines and defaults that grow. While lines wait for that, the two others get no room.
+	checking visits
+	// planning is for sweeps and named keys, and answering for news.
+	planning, answering visits
+}
+
+func (w *workload) mayPlan(shard, accounts int) bool {
+	return w.hasRoomFor(accounts) && w.planning.allow(shard, accounts)
+}
+
+func (w *workload) mayAnswer(shard, accounts int) bool {
+	return w.hasRoomFor(accounts) && w.answering.allow(shard, accounts)
+}
+
+func (w *workload) hasRoomFor(accounts int) bool {
+	return accounts <= fewAccounts || !w.awaitsChecks()
+}
+
+func (w *workload) awaitsChecks() bool { return w.checking.from != 0 }
+
+func (w *workload) endRound() {
+	w.checking.endRound()
+	w.planning.endRound()
+	w.answering.endRound()
+}
+
 // takeBatch fills the booking of a batch that follows its line's last one.
 func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, batch *Batch, wants []Want) {
-	pr := p.peer(r)
-	planned := &pr.lines[batch.Shard]
+	work := &p.peer(r).work
+	planned := &p.peer(r).lines[batch.Shard]
 	booked := &r.lines[batch.Shard]
 	accounts := len(b.shards[batch.Shard].accounts)
-	mayVisit := func(accounts int) bool { return pr.planning.allow(batch.Shard, accounts) }
-	checks := booked.stale && mayVisit(accounts)
-	if accounts > fewAccounts && b.cfg.Cluster >= quota.ScaleVersion {
-		bk.StaysStale = !checks // also if an edit overtakes the batch
-	}
 	if batch.First { // the line has no hints
 		planned.newsSince = 0
 		p.sweeper.due |= Only(batch.Shard)
 	}
 	p.meet(b)
-	if p.sweeper.isDue(b, batch.Shard) && mayVisit(accounts) {
+	if p.sweeper.isDue(b, batch.Shard) && !p.sweepsWait(now, b) && work.mayPlan(batch.Shard, accounts) {
 		p.sweep(now, b, batch.Shard)
 	}
 	p.sweeper.booked += len(batch.Entries)
-	planned.postponed = !mayVisit(len(planned.named))
+	planned.postponed = !work.mayPlan(batch.Shard, len(planned.named))
 
 	bk.Prev = batch.Prev
 	p.plan(now, b, r, bk, batch.Entries, wants)
 	bk.Denied = b.denials(batch.Entries, wants)
-	grows := func(w Allowance) bool { return w.Tokens > max(0, booked.defaults.get(w.Name, present)) }
-	if !checks && slices.ContainsFunc(bk.Wishes.Defaults, grows) && !mayVisit(accounts) {
+
+	grows := func(w Allowance) bool {
+		room, _ := b.defaultRoom(r, batch.Shard, w.Name)
+		return min(w.Tokens, room) > max(0, booked.defaults.get(w.Name, present))
+	}
+	needsCheck := booked.stale || slices.ContainsFunc(bk.Wishes.Defaults, grows)
+	checks := needsCheck && work.checking.allow(batch.Shard, accounts)
+	if !checks {
 		bk.Wishes.Defaults = slices.DeleteFunc(bk.Wishes.Defaults, grows)
 	}
+	if accounts > fewAccounts && b.cfg.Cluster >= quota.ScaleVersion {
+		bk.StaysStale = !checks // also if an edit overtakes the batch
+	}
+}
+
+// AwaitsDefaults reports whether some line of a region has no default yet for a new budget, and that takes many rounds.
+// With the new rules, each request for that budget would have to wait for a round of its own.
+func (b *Books) AwaitsDefaults(region string) bool {
+	r := b.region(region)
+	if r == nil || b.cfg.Cluster < quota.ScaleVersion || b.Len() <= sweepAccounts {
+		return false
+	}
+	for shard := range r.lines {
+		for _, w := range defaultWishes(b, r, shard) {
+			room, _ := b.defaultRoom(r, shard, w.Name)
+			if min(w.Tokens, room) > 0 && r.lines[shard].defaults.get(w.Name, present) == None {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // namedNow returns the named keys of a line that its batch is planned with. Those for which requests wait are never

@@ -13,8 +13,12 @@ import (
 // by it. If a region does not adopt one soon, the next one does not wait for it: perhaps it is the
 // edit that takes the first one back.
 
-// lookAtBooksEvery is how often an offer that waits for the books looks at them again.
-const lookAtBooksEvery = quota.Second / 10
+const (
+	// lookAtBooksEvery is how often an offer that waits for the books looks at them again.
+	lookAtBooksEvery = quota.Second / 10
+	// awaitDefaultsFor bounds the wait for the allowances of a new budget, in case the region books nothing.
+	awaitDefaultsFor = 60 * quota.Second
+)
 
 // rollout is how far one region is in these steps.
 type rollout struct {
@@ -26,6 +30,8 @@ type rollout struct {
 	// allConnectedAt is when all agents should have connected to a new leader. Before, an unknown
 	// one may decide by an older configuration.
 	allConnectedAt quota.Micros
+	// defaultsUntil is when the next offer stops waiting for allowances; 0 until it has begun to.
+	defaultsUntil quota.Micros
 }
 
 // offerConfig appends the offer of the newest configuration if it is due, else it returns when it
@@ -40,11 +46,28 @@ func (r *region) offerConfig(ops []ledger.Op, now quota.Micros, l *ledger.Ledger
 		return ops, never
 	case now < at:
 		return ops, at
-	case l.BooksAreBehind(): // accounts may still move to the keys of the new rules
+	case r.awaitsBooks(now, l):
 		return ops, now + lookAtBooksEvery
 	}
+	r.rollout.defaultsUntil = 0
 	r.rollout.offering = true
 	return append(ops, ledger.Offer{Region: r.name, Version: v}), never
+}
+
+// awaitsBooks reports whether an offer waits for the books. Accounts may still move to the keys of the new rules, and
+// then the region needs allowances for these keys.
+func (r *region) awaitsBooks(now quota.Micros, l *ledger.Ledger) bool {
+	if l.Books() == nil {
+		return false
+	}
+	if l.BooksAreBehind() {
+		return true
+	}
+	if r.rollout.defaultsUntil == 0 {
+		r.rollout.defaultsUntil = now + awaitDefaultsFor
+	}
+	hasRules := l.Region(r.name).Offered > 0 // without them, its agents ask for no allowances
+	return hasRules && now < r.rollout.defaultsUntil && l.Books().AwaitsDefaults(r.name)
 }
 
 // pushConfig appends the configuration that the region may adopt, once for each agent. Otherwise

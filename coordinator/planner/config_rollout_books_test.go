@@ -34,3 +34,44 @@ func TestRulesAreOfferedWhenAllAccountsHaveCaughtUp(t *testing.T) {
 		t.Error("eu is not offered the rules after the last turn")
 	}
 }
+
+func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) {
+	const second = ", {key: org, rate_limit: {unit: day, requests_per_unit: 1000}}"
+	rulesWith := func(more string) []quota.Source {
+		text := "{domain: api, descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 1000}}" + more + "]}"
+		return []quota.Source{{Name: "api.yaml", Text: text}}
+	}
+	for _, books := range []bool{true, false} {
+		d := newDesk(t, rulesWith(""), "eu")
+		post := budget.Posting{Now: 1}
+		for n := range 21_000 {
+			post.Accounts = append(post.Accounts, budget.Account{Key: quota.Key(fmt.Sprint("api|user=", n)), At: 1})
+		}
+		d.commit(ledger.Upgrade{Version: quota.ScaleVersion}, ledger.Post{Posting: post})
+		d.commit(ledger.SetRules{Sources: rulesWith(second)})
+		offered := d.l.Region("eu").Offered
+		keeper := NewBookkeeper()
+		seconds := 0
+		for ; d.l.Region("eu").Offered == offered && seconds < 100; seconds++ {
+			d.sync("eu", func(r *quota.SyncRequest) { r.Config = offered })
+			if books && seconds >= 5 {
+				bookAllLines(d, keeper, uint64(seconds))
+			}
+			d.wait(time.Second)
+		}
+		if want := map[bool]int{true: 7, false: 61}[books]; seconds != want {
+			t.Errorf("the region books: %v; it is offered the rules after %d s, want %d", books, seconds, want)
+		}
+	}
+}
+
+// bookAllLines runs a round with an empty batch for each line of eu.
+func bookAllLines(d *desk, keeper Bookkeeper, id uint64) {
+	b := d.l.Books()
+	req := &budget.Request{}
+	for _, line := range keeper.Planner.Answer(d.at(), b, "eu", &budget.Request{Read: budget.All}).Tables {
+		req.Batches = append(req.Batches, budget.Batch{Shard: line.Shard, ID: id, Prev: line.Last})
+	}
+	d.commit(ledger.Post{Posting: keeper.Receive(d.at(), 1, b, "eu", req)})
+	keeper.Planner.Answer(d.at(), b, "eu", req)
+}
