@@ -77,8 +77,8 @@ var sizeLimits = []struct{ what, constant string }{
 	{"values of one rule in metrics", "regional.maxValues"},
 	{"values of all rules in metrics", "regional.maxAllValues"},
 	{"limits whose metrics exist from the start", "regional.maxIdleLimits"},
-	{"a line of an access log, for `quorate-sim`", "sim/traffic/accesslog.maxLine MiB"},
-	{"the same, for a much longer line", "sim/traffic/accesslog.maxSkipped MiB"},
+	{"a line of an access log that `quorate-sim` reads", "sim/traffic/accesslog.maxLine MiB"},
+	{"a line that `quorate-sim` can skip", "sim/traffic/accesslog.maxSkipped MiB"},
 }
 
 // The tables of size limits have the values of the constants.
