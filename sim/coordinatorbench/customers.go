@@ -28,7 +28,8 @@ type CustomerConfig struct {
 // CustomerResult is what was measured of customers' records.
 type CustomerResult struct {
 	Records int `json:"records"`
-	// Bytes of the live heap for each record with its account, under load: after the import, and with three closed periods and the event of the last.
+	// Bytes of the live heap for each record with its account, under load: after the import, and with three closed
+	// periods and an event.
 	LeaderBytes         float64 `json:"leader_bytes_per_record"`
 	FollowerBytes       float64 `json:"follower_bytes_per_record"`
 	LeaderBytesClosed   float64 `json:"leader_bytes_per_record_with_period"`

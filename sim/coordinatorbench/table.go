@@ -46,7 +46,9 @@ func (r *BudgetResult) write(w io.Writer) {
 }
 
 func (r *CustomerResult) write(w io.Writer) {
-	fmt.Fprintf(w, "\n%d records of customers. With its account, one takes %.0f bytes at the leader and %.0f at a follower; with three closed periods and an event %.0f and %.0f.\n",
+	fmt.Fprintf(w, "\n%d records of customers. "+
+		"With its account, one takes %.0f bytes at the leader and %.0f at a follower; "+
+		"with three closed periods and an event %.0f and %.0f.\n",
 		r.Records, r.LeaderBytes, r.FollowerBytes, r.LeaderBytesClosed, r.FollowerBytesClosed)
 	fmt.Fprintf(w, "An import of %d takes %.1f s, with its dry run. %d callers make %.0f single changes a second.\n", r.Imported, r.ImportSeconds, callers, r.Changes)
 	fmt.Fprintf(w, "A change is in all regions after %.2f s in the median, and %.2f s at most.\n", r.ReachMedian, r.ReachLongest)
