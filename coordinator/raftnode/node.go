@@ -147,6 +147,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	// Ignore write errors from now on, because the stores are being closed.
 	n.fail(nil)
+	n.verifier.close(n.cfg.Timeouts.Heartbeat)
 	shutdown := n.raft.Shutdown()
 	// The shutdown waits for answers of other nodes. Closing the connections ends this.
 	n.stream.Close()

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // Check is a proof of leadership: this node led Term at some moment after
@@ -20,6 +22,35 @@ type verifier struct {
 	mu      sync.Mutex
 	running bool
 	next    *pendingCheck
+	// asking counts the questions that raft has not answered. No new one begins once closed is set.
+	asking sync.WaitGroup
+	closed bool
+}
+
+// askRaft starts raft's own check, and returns a channel for its answer.
+func (n *Node) askRaft() <-chan error {
+	v := &n.verifier
+	answer := make(chan error, 1)
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.closed {
+		answer <- raft.ErrRaftShutdown
+		return answer
+	}
+	v.asking.Go(func() { answer <- n.raft.VerifyLeader().Error() })
+	return answer
+}
+
+// close waits for raft's answers, but no longer than patience. Raft never answers a question that it has not taken
+// before its shutdown, so that goroutine would stay.
+func (v *verifier) close(patience time.Duration) {
+	v.mu.Lock()
+	v.closed = true
+	v.mu.Unlock()
+	_ = within(patience, func() error { // the shutdown goes on in any case
+		v.asking.Wait()
+		return nil
+	})
 }
 
 type pendingCheck struct {
@@ -78,8 +109,7 @@ func (n *Node) check() (Check, error) {
 	if !n.Leads(c.Term) {
 		return Check{}, fmt.Errorf("verify leadership: %w", ErrNotLeader)
 	}
-	asked := make(chan error, 1)
-	go func() { asked <- n.raft.VerifyLeader().Error() }() // ends when raft answers
+	asked := n.askRaft()
 	for asked != nil {
 		select {
 		case err := <-asked:
