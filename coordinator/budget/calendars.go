@@ -73,6 +73,14 @@ func (cs *calendars) needOnly(set *rules.Set) {
 	cs.review()
 }
 
+// needAllNamed needs each calendar that has a window. An account that is behind may have any of them, and must not find
+// a window that is out of date when it catches up.
+func (cs *calendars) needAllNamed() {
+	for c := range cs.windows {
+		cs.need(c)
+	}
+}
+
 // review computes until.
 func (cs *calendars) review() {
 	cs.until = never

@@ -231,6 +231,22 @@ func TestAnOverrideIsCountedAgainWhenItsRuleAllowsIt(t *testing.T) {
 	}
 }
 
+func TestTheCalendarsOfAccountsThatAreBehindStayNamed(t *testing.T) {
+	w := withRecords(t, 10, 5)
+	w.upgradeTo(quota.ScaleVersion)
+	want := w.books.Calendars()
+	w.edit(plans[1])
+	restored, err := Restore(w.books.Snapshot(), w.cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range []*Books{w.books, restored} {
+		if have := b.Calendars(); !slices.Equal(have, want) || len(have) < 5 {
+			t.Errorf("the leader would name %v, want %v", have, want)
+		}
+	}
+}
+
 func TestEveryLineGetsItsTurnToVisit(t *testing.T) {
 	var v visits
 	var served Set

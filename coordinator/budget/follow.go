@@ -104,6 +104,9 @@ func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 		b.checkLoneKeys(b.cfg.Rules)
 	}
 	b.calendars.keepThoseOf(b.cfg.Rules)
+	if b.lag.Shards != 0 {
+		b.calendars.needAllNamed()
+	}
 }
 
 // cellsSuffice reports whether recount would only give each account the new limit of its class. All nodes must agree on

@@ -100,7 +100,7 @@ func (b *Books) Accounts() []Account {
 }
 
 // AppendAccounts appends the accounts of a shard for a backup, in no particular order. They say themselves whether an
-// earlier restore has shortened their period.
+// earlier restore has shortened their running period. Turn the shard first, or later periods lack that mark.
 func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 	for k, a := range b.shards[shard].accounts {
 		stored := a.stored(k, b.edition)
@@ -165,6 +165,9 @@ func Restore(s State, cfg Config) (*Books, error) {
 		b.calendars.name(w)
 	}
 	b.calendars.needOnly(cfg.Rules)
+	if s.Lag.Shards != 0 {
+		b.calendars.needAllNamed()
+	}
 	if err := b.restoreLag(s.Lag); err != nil {
 		return nil, err
 	}
