@@ -196,7 +196,7 @@ func (c *company) backUp() {
 	if w.loop.Now()+in+down >= w.plan.Heal || books.Now() == 0 || c.audit.restoring {
 		return
 	}
-	if books.Behind() != 0 { // a backup waits for that
+	if books.NextTurn(budget.All) != 0 { // a backup waits for the turns
 		w.loop.After(quota.Second/10, c.backUp)
 		return
 	}

@@ -77,11 +77,34 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 	if err := s.flush(ctx, budget.All); err != nil {
 		return nil, err
 	}
+	if err := s.turnAll(ctx); err != nil {
+		return nil, s.toStatus(err)
+	}
 	for {
 		b, whole, err := s.tryBackup(ctx)
 		if whole || err != nil {
 			return b, s.toStatus(err)
 		}
+	}
+}
+
+// turnAll closes the periods that have ended, which readers see as closed already.
+func (s *Server) turnAll(ctx context.Context) error {
+	for left := budget.All; ; {
+		var turn budget.Set
+		err := s.node.Read(ctx, func(v View) {
+			if books := v.Ledger.Books(); books != nil {
+				turn = books.NextTurn(left)
+			}
+		})
+		if turn == 0 || err != nil {
+			return err
+		}
+		post := ledger.Post{Posting: budget.Posting{Turn: turn}}
+		if err := s.node.Edit(ctx, post, func(View, ledger.Result) {}); err != nil {
+			return err
+		}
+		left &^= turn
 	}
 }
 
