@@ -18,6 +18,8 @@ type Store struct {
 	agents map[string]*[budget.Shards]line // what they have counted without the store
 	// added has the batches of agents that the store has ever added.
 	added map[uint64]bool
+	// unrefused counts the calls for each batch that the store has not refused: it has added them, or may yet.
+	unrefused map[uint64]int
 	// handed has the charges that each agent has sent to the leader itself.
 	handed map[string][]*charge
 	faults int
@@ -42,6 +44,7 @@ func (c *Checker) Store(region string) *Store {
 	}
 	if c.stores[region] == nil {
 		c.stores[region] = &Store{c: c, region: region, agents: map[string]*[budget.Shards]line{}, added: map[uint64]bool{}}
+		c.stores[region].unrefused = map[uint64]int{}
 		c.stores[region].handed = map[string][]*charge{}
 	}
 	return c.stores[region]
@@ -153,7 +156,11 @@ func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.M
 	own := &s.memory(agent)[b.Shard]
 	own.seal(b.ID)
 	charges := own.sealed
+	s.unrefused[b.ID]++
 	return func(now quota.Micros, added bool) (twice bool) {
+		if !added {
+			s.unrefused[b.ID]--
+		}
 		l := &s.lines[b.Shard]
 		if at, again := l.added[b.ID]; !added || again && now-at < addedFor {
 			return false
@@ -177,6 +184,7 @@ func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.M
 
 // Handing tells that an agent hands some batches to the leader. A batch that the agent has tried to add before has only
 // its refunds: its costs may be in the store, or are waived.
+// It may keep them if the store has refused every call.
 func (s *Store) Handing(agent string, handed []budget.Batch) {
 	for i := 0; s != nil && i < len(handed); i++ {
 		b := &handed[i]
@@ -200,7 +208,7 @@ func (s *Store) waive(tried []*charge, b *budget.Batch) (instead []*charge) {
 		ch.excused = true
 	}
 	for _, e := range b.Entries {
-		if e.Net > 0 {
+		if e.Net > 0 && s.unrefused[b.ID] > 0 {
 			s.c.violate("Paid", "an agent of %s hands over %v of %s, which its store may have", s.region, e.Net, e.Key)
 		}
 		if ch := s.charge(&budget.Ask{Key: e.Key, Cost: e.Net}, new(budget.Verdict)); ch != nil {
