@@ -45,6 +45,8 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		4008: "charges that came after their rule had gone, and were deleted a hundred days later without an invoice",
 		6924: "a key without an account got a low temporary limit, and a batch that was planned before kept the default",
 		6494: "a key without an account lost its own rule, and a region with the old rules kept the default of that",
+		154:  "a spent key lost its own rule, and a region with the new rules gave it the default of the other keys",
+		3809: "a handover of costs that the store had refused: the check took them for ones that it may have",
 	})
 }
 
