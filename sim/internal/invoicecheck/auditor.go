@@ -18,6 +18,9 @@ type Auditor struct {
 
 // customer is what the auditor remembers of one.
 type customer struct {
+	// shortenedBefore is the start of a period that an earlier restore had shortened when the last backup was taken.
+	shortenedBefore int64
+
 	name string
 	last Statement
 	// calendar is that of the last step.
@@ -69,6 +72,9 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.corrected = maps.Clone(c.corrected)
 		copied.ids = maps.Clone(c.ids)
 		copied.told = c.told.clone()
+		if c.last.Running.Shortened {
+			copied.shortenedBefore = c.last.Running.Start
+		}
 		saved[name] = &copied
 	}
 	return func() {
@@ -106,7 +112,8 @@ func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
 		}
 	}
 	for _, p := range append(slices.Clone(ended), s.After.Running) {
-		if p.Start != 0 && p.Shortened != a.isShortened(p) && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
+		lacksUse := a.isShortened(p) || p.Start == c.shortenedBefore
+		if p.Start != 0 && p.Shortened != lacksUse && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
 			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %d to %d", p, a.lostFrom, a.lostUntil)
 		}
 	}
