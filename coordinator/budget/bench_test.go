@@ -45,8 +45,8 @@ func (l *longestStep) report(b *testing.B) {
 }
 
 // withClosedPeriods returns a world of the newest version, whose customers have as many closed periods as are kept.
-func withClosedPeriods(b *testing.B) *world {
-	w := withRecords(b, *benchedRecords, 28)
+func withClosedPeriods(b *testing.B, anchors int) *world {
+	w := withRecords(b, *benchedRecords, anchors)
 	w.upgradeTo(quota.NewestVersion)
 	for range KeptPeriods {
 		w.now += 31 * day
@@ -56,7 +56,7 @@ func withClosedPeriods(b *testing.B) *world {
 }
 
 func BenchmarkAnEditOfTheRules(b *testing.B) {
-	w := withClosedPeriods(b)
+	w := withClosedPeriods(b, 28)
 	edits := map[string]func(i int) string{
 		"raises":  func(i int) string { return limit(1001+i, "month", "algorithm: fixed_window") },
 		"lowers":  func(i int) string { return limit(999-i%900, "month", "algorithm: fixed_window") },
@@ -98,17 +98,19 @@ func (w *world) turnAll(steps *longestStep) {
 }
 
 func BenchmarkTheEndOfAllPeriods(b *testing.B) {
-	w := withClosedPeriods(b)
+	w := withClosedPeriods(b, 1)
 	var steps longestStep
 	for b.Loop() {
-		w.now += 31 * day
+		w.now += KeepEvents + day // events go at the pace at which they came, and not in one step as here
+		w.post(Posting{Now: began + w.now})
+		w.now += 23 * day
 		w.turnAll(&steps)
 	}
 	steps.report(b)
 }
 
 func BenchmarkASnapshot(b *testing.B) {
-	w := withClosedPeriods(b)
+	w := withClosedPeriods(b, 28)
 	var steps longestStep
 	for b.Loop() {
 		var c *Copy
