@@ -48,6 +48,7 @@ func TestSeedsThatOnceBrokeAPromise(t *testing.T) {
 		154:  "a spent key lost its own rule, and a region with the new rules gave it the default of the other keys",
 		3809: "a handover of costs that the store had refused: the check took them for ones that it may have",
 		8518: "a period that ended at the time of a second backup: the auditor had forgotten the first restore",
+		1098: "the same, and both restores lost only later times: the auditor expected the mark all the same",
 	})
 }
 

@@ -19,6 +19,7 @@ type Auditor struct {
 // customer is what the auditor remembers of one.
 type customer struct {
 	// shortenedBefore is the start of a period that an earlier restore had shortened when the last backup was taken.
+	// It may keep that mark. It need not, because it can end before the time that was lost.
 	shortenedBefore int64
 
 	name string
@@ -112,7 +113,8 @@ func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
 		}
 	}
 	for _, p := range append(slices.Clone(ended), s.After.Running) {
-		lacksUse := a.isShortened(p) || p.Start == c.shortenedBefore
+		keepsMark := p.Shortened && p.Start == c.shortenedBefore
+		lacksUse := a.isShortened(p) || keepsMark
 		if p.Start != 0 && p.Shortened != lacksUse && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
 			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %d to %d", p, a.lostFrom, a.lostUntil)
 		}
