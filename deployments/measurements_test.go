@@ -107,8 +107,11 @@ func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 		ours, exact := f.columns(block, "quorate"), f.columns(block, "quorate, exact")
 		p.says(t, "| %s | %s | %.1f | %.1f |", row[0], grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
 	}
-	for label, system := range map[string]string{"full load is": "quorate", "envoyproxy/ratelimit has": "peer", "the empty handler": "empty handler"} {
-		p.says(t, "%s %s and %s", label, f.columns("10k keys, at a tenth", system)[p99], f.columns("10k keys, at half", system)[p99])
+	systems := map[string]string{"quorate": "quorate", "envoyproxy/ratelimit": "peer", "an empty handler": "empty handler"}
+	for label, system := range systems {
+		tenth := f.columns("10k keys, at a tenth", system)[p99]
+		half := f.columns("10k keys, at half", system)[p99]
+		p.says(t, "| %s | %s | %s |", label, tenth, half)
 	}
 	many := f.columns("10k keys, 50 callers", "quorate")
 	p.says(t, "takes %s µs in the agent and %s in Redis; an empty handler takes %s",
@@ -128,22 +131,33 @@ func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
 
 func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-budgets.txt")
-	const cores, booking, renewal, ended = 3, 5, 6, 7
-	p.says(t, "With %s accounts, one takes %s at a follower", grouped(f.one(`^(\d+) accounts`)), f.one(`takes (\d+ bytes at the leader and \d+) at a follower`))
+	const cores, booking, ended = 3, 5, 7
+	p.says(t, "has %s accounts without records", grouped(f.one(`^(\d+) accounts`)))
 	p.says(t, "takes %s cores of the leader", f.columns("", "keys are active")[cores])
 	if f.columns("", "all nodes take a snapshot")[ended] != "0" || f.columns("", "the leader is killed")[ended] != "0" {
 		t.Errorf("%s says that no session ends, but %s has one", p.path, f.path)
 	}
 
 	f = results(t, "bench-customers.txt")
-	p.says(t, "| %s bytes; %s with a closed period", f.one(`one takes (\d+) bytes`), f.one(`its event (\d+)`))
+	p.says(t, "| %s bytes; %s with three closed periods", f.one(`one takes (\d+) bytes`), f.one(`an event (\d+)`))
 	p.says(t, "import of %s | %s s |", grouped(f.one(`import of (\d+)`)), f.one(`import of \d+ takes (\S+) s`))
 	p.says(t, "| %s a second |", grouped(f.one(`(\d+) single changes a second`)))
 	p.says(t, "| %s s at most |", f.one(`(\S+) s at most`))
 	p.says(t, "export of all | %s s", f.one(`export of all takes (\S+) s`))
-	p.says(t, "at once | bookings pause for %s s", f.columns("", "all periods end")[booking])
-	edit := f.columns("", "the rule is edited")
-	p.says(t, "pause for %s s, and sessions' renewals for %s s", edit[booking], edit[renewal])
+	events := []string{"all periods end", "the limit is raised", "the limit is lowered", "the budget is renamed"}
+	for _, event := range events {
+		c := f.columns("", event)
+		p.says(t, "| %s | %.1f |", event, f.number(c[booking]))
+		if c[ended] != "0" {
+			t.Errorf("%s says that no region loses its leases, but in %q a session ends", p.path, event)
+		}
+	}
+
+	f = results(t, "bench-steps.txt")
+	longest := func(name string) float64 { return f.number(f.one(name + `.* (\S+) ms/longest-step`)) }
+	p.says(t, "%.0f ms of CPU for a raise, %.0f for a lower limit, %.0f for a rename, %.0f for the end of all periods, "+
+		"and %.0f for a snapshot",
+		longest("raises"), longest("lowers"), longest("renames"), longest("EndOfAllPeriods"), longest("ASnapshot"))
 }
 
 func TestComparisonIsTheRecordedOne(t *testing.T) {
@@ -204,8 +218,14 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "sweep.txt")
 	whole := func(n float64) string { return grouped(fmt.Sprintf("%.0f", n)) }
 	worlds := whole(f.sum(`^sweep +(\d+) random worlds`))
-	if f.sum(`^overshoot +(\S+) tokens`) != 0 || len(f.all(`^promises +every promise kept`)) != len(f.all(`^sweep `)) {
-		t.Errorf("%s says that nothing exceeded the Bound, but %s has a broken promise", p.path, f.path)
+	if f.sum(`^overshoot +(\S+) tokens`) != 0 {
+		t.Errorf("%s says that no limit was exceeded, but %s has an overshoot", p.path, f.path)
+	}
+	replayed := readPage(t, "../sim/seeds_test.go").text
+	for _, m := range regexp.MustCompile(`(?m)^seed (\d+); see how`).FindAllStringSubmatch(f.text, -1) {
+		if !strings.Contains(replayed, "\t"+m[1]+":") {
+			t.Errorf("%s has a broken promise for seed %s, and no test shows that it is mended", f.path, m[1])
+		}
 	}
 	p.says(t, "In %s worlds with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
 	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)

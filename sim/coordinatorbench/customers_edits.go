@@ -20,8 +20,7 @@ const (
 	closePerRecord = 70 * time.Microsecond
 )
 
-// applyRule is World.ApplyRules without its time-out: the leader looks at each account before it takes an edit. It
-// returns when all regions have the edit.
+// applyRule is World.ApplyRules without its time-out: the leader looks at each account before it takes an edit.
 func (b *customerBench) applyRule(ctx context.Context) error {
 	type request = quoratev1.ApplyRulesRequest
 	apply := func(
@@ -109,7 +108,7 @@ func (b *customerBench) rename(ctx context.Context) error {
 	return b.edit(ctx, "the budget is renamed")
 }
 
-// edit has a phase until an edit is in force, and one in which the allowances follow.
+// edit has a phase until an edit is applied, and one in which accounts and allowances follow.
 func (b *customerBench) edit(ctx context.Context, name string) error {
 	if _, err := b.during(ctx, name, b.applyRule); err != nil {
 		return err
