@@ -60,7 +60,7 @@
 // From quota.ScaleVersion on, the leader makes no entry of the log that visits all accounts. An edit that lowers
 // nothing changes one cell for each class (cells.go). After other edits, and when periods end, the leader turns one
 // shard after the other (catch_up.go, period.go). A round checks few shards as a whole (planner_visits.go), and a
-// snapshot is copied in steps (copy.go).
+// snapshot is copied in steps (copy.go). The one exception is an erasure that an edit overtakes.
 //
 // # Where things are
 //
