@@ -21,6 +21,9 @@ const (
 	InvoiceVersion
 	// ScaleVersion has the accounts of budgets follow an edit of the rules a few at a time.
 	ScaleVersion
+	// EnforcementVersion lets each rate choose how regions enforce it, gives rates generations, and has each entry of
+	// the books say when it was made.
+	EnforcementVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -65,6 +68,9 @@ var versionChanges = [...][]string{
 	},
 	ScaleVersion: {
 		"An edit that lowers or renames a budget updates its accounts in steps. Regions get the rules after the last one.",
+	},
+	EnforcementVersion: {
+		"Rates may use `enforcement`, with which regions admit the whole limit without waiting for each other.",
 	},
 }
 
