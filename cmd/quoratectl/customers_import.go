@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -229,7 +230,7 @@ func (im *importer) progress(format string, args ...any) {
 // leaderDropsBalances reports whether the leader is of a release that would skip these fields without a word.
 func (im *importer) leaderDropsBalances(ctx context.Context) bool {
 	s := im.t.askAll(ctx)
-	return slices.ContainsFunc(s.Nodes, func(n node) bool {
+	return slices.ContainsFunc(s.Nodes, func(n health.Node) bool {
 		return n.Reachable && n.Node == s.Leader && n.Protocol < uint32(quota.InvoiceVersion)
 	})
 }

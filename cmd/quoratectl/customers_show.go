@@ -99,8 +99,6 @@ func toTime(m *timestamppb.Timestamp) *time.Time {
 }
 
 // notNull returns a list that JSON does not show as null.
-func notNull(list []string) []string { return append([]string{}, list...) }
-
 func toCustomer(m *quoratev1.Customer) customer {
 	c := customer{
 		Account: m.GetId(), Domain: m.GetDomain(), Keys: m.GetKeys(), Budget: m.GetBudget(), Version: m.GetVersion(), Anchor: m.GetAnchor(),

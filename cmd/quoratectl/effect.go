@@ -6,6 +6,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -16,7 +17,7 @@ type keysEffect struct {
 	// Estimate is null after an edit, and if nothing can be said.
 	Estimate *estimate `json:"estimate"`
 	// Stranded is null if all records and balances are still counted.
-	Stranded *stranded `json:"stranded"`
+	Stranded *show.Stranded `json:"stranded"`
 }
 
 // estimate is how many requests of the last 2 minutes the edit would have denied, or admitted, and were not. It knows
@@ -28,7 +29,8 @@ type estimate struct {
 }
 
 func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
-	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys(), Stranded: toStranded(a.GetStranded())}
+	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys()}
+	out.Stranded = show.ToStranded(a.GetStranded())
 	if e := a.GetEstimate(); e != nil {
 		out.Estimate = &estimate{e.GetKeys(), math.Round(e.GetDenied()), math.Round(e.GetAdmitted())}
 	}

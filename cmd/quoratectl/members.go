@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -137,7 +138,7 @@ func (t *tool) changeMembers(c *cobra.Command, wait time.Duration, change func(c
 const electionTime = 20 * time.Second
 
 // leader returns the leader's status, as soon as there is one.
-func (t *tool) leader(ctx context.Context) (node, error) {
+func (t *tool) leader(ctx context.Context) (health.Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, electionTime)
 	defer cancel()
 	for {
@@ -147,19 +148,20 @@ func (t *tool) leader(ctx context.Context) (node, error) {
 				return n, nil
 			}
 		}
-		if !slices.ContainsFunc(nodes, func(n node) bool { return n.Reachable }) { // no election helps a caller without permission
+		// No election helps a caller without permission.
+		if !slices.ContainsFunc(nodes, func(n health.Node) bool { return n.Reachable }) {
 			if _, err := ask(ctx, t, reads, quoratev1.AdminClient.NodeStatus, &quoratev1.NodeStatusRequest{}); cli.CodeOf(err) == cli.NotPermitted {
-				return node{}, err
+				return health.Node{}, err
 			}
 		}
 		if !sleep(ctx, 200*time.Millisecond) {
-			return node{}, t.unreachable(errNoLeader)
+			return health.Node{}, t.unreachable(errNoLeader)
 		}
 	}
 }
 
 // until asks the leader until ok, or until ctx ends.
-func (t *tool) until(ctx context.Context, what string, ok func(leader node) bool) error {
+func (t *tool) until(ctx context.Context, what string, ok func(leader health.Node) bool) error {
 	for {
 		leader, err := t.leader(ctx)
 		switch {
@@ -173,24 +175,21 @@ func (t *tool) until(ctx context.Context, what string, ok func(leader node) bool
 	}
 }
 
-// members returns the members with the name of a node, or with an id.
-func (n node) members(name string) []member {
-	return slices.DeleteFunc(slices.Clone(n.Members), func(m member) bool { return m.Node != name && m.ID != name })
-}
-
 // admit admits a waiting node, and returns when it votes. lost is the id of the member that it replaces.
 func (t *tool) admit(ctx context.Context, name, lost string) error {
-	asks := func(l node) bool {
-		return slices.ContainsFunc(l.Waiting, func(w waiting) bool { return w.Node == name })
+	asks := func(l health.Node) bool {
+		return slices.ContainsFunc(l.Waiting, func(w health.Waiting) bool { return w.Node == name })
 	}
-	votes := func(l node) bool {
-		return slices.ContainsFunc(l.members(name), func(m member) bool { return m.ID != lost && m.Voter && m.Answers })
+	votes := func(l health.Node) bool {
+		return slices.ContainsFunc(l.MembersCalled(name), func(m health.Member) bool {
+			return m.ID != lost && m.Voter && m.Answers
+		})
 	}
 	leader, err := t.leader(ctx)
 	if err != nil {
 		return err
 	}
-	if lost == "" && asks(leader) && len(leader.members(name)) > 0 {
+	if lost == "" && asks(leader) && len(leader.MembersCalled(name)) > 0 {
 		return cli.Fail(cli.No, fmt.Errorf("there is a member %s already, with another data directory", name),
 			fmt.Sprintf("If that directory is lost, use quoratectl cluster replace %s.", name))
 	}
@@ -209,7 +208,7 @@ func (t *tool) admit(ctx context.Context, name, lost string) error {
 	if _, err := ask(ctx, t, changes, quoratev1.AdminClient.AddNode, &quoratev1.AddNodeRequest{Node: name}); err != nil {
 		return err
 	}
-	return t.until(ctx, name+" has not caught up yet", func(l node) bool { return !asks(l) && votes(l) })
+	return t.until(ctx, name+" has not caught up yet", func(l health.Node) bool { return !asks(l) && votes(l) })
 }
 
 // replace admits a new node, and removes the lost one when the new one votes.
@@ -218,13 +217,14 @@ func (t *tool) replace(ctx context.Context, lost, by string) error {
 	if err != nil {
 		return err
 	}
-	old := leader.members(lost)
-	old = slices.DeleteFunc(old, func(m member) bool { return lost == by && len(old) > 1 && m.Answers }) // an earlier try was interrupted
+	old := leader.MembersCalled(lost)
+	// An earlier try may have been interrupted.
+	old = slices.DeleteFunc(old, func(m health.Member) bool { return lost == by && len(old) > 1 && m.Answers })
 	if len(old) != 1 {
 		return cli.Fail(cli.No, fmt.Errorf("there is no member %s to replace", lost), "See quoratectl cluster status.")
 	}
-	asks := slices.ContainsFunc(leader.Waiting, func(w waiting) bool { return w.Node == by })
-	if lost != by && !asks && len(leader.members(by)) > 0 {
+	asks := slices.ContainsFunc(leader.Waiting, func(w health.Waiting) bool { return w.Node == by })
+	if lost != by && !asks && len(leader.MembersCalled(by)) > 0 {
 		return cli.Fail(cli.No, fmt.Errorf("%s is a member already, so it cannot replace %s", by, lost),
 			fmt.Sprintf("If it was admitted for this, or if you want fewer nodes, use quoratectl cluster remove %s.", lost))
 	}
@@ -241,8 +241,8 @@ func (t *tool) remove(ctx context.Context, name string) error {
 		return err
 	}
 	// A lost member can have the leader's name. It does not answer.
-	leads := func(m member) bool { return m.Node == leader.Node && m.Answers }
-	if slices.ContainsFunc(leader.members(name), leads) {
+	leads := func(m health.Member) bool { return m.Node == leader.Node && m.Answers }
+	if slices.ContainsFunc(leader.MembersCalled(name), leads) {
 		if err := t.stepDown(ctx, leader.Node); err != nil {
 			return err
 		}
@@ -256,5 +256,5 @@ func (t *tool) stepDown(ctx context.Context, old string) error {
 	if _, err := ask(ctx, t, changes, quoratev1.AdminClient.StepDown, &quoratev1.StepDownRequest{}); err != nil {
 		return err
 	}
-	return t.until(ctx, old+" still leads", func(l node) bool { return l.Node != old && l.Ready })
+	return t.until(ctx, old+" still leads", func(l health.Node) bool { return l.Node != old && l.Ready })
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -77,7 +78,7 @@ func (t *tool) regionsRm() *cobra.Command {
 				if r == nil {
 					return ""
 				}
-				if awaitsBooking(r) {
+				if health.AwaitsBooking(r) {
 					return "region " + name + " may have spent budgets that are not booked: one of its agents must run"
 				}
 				return "region " + name + " can use its leases until its session ends"
@@ -96,9 +97,6 @@ func (t *tool) regionsRm() *cobra.Command {
 	c.Flags().BoolVar(&force, "force", false, "remove a region that is not drained, because it is lost or all its agents have stopped; agents that still run deny all requests")
 	return c
 }
-
-// awaitsBooking reports whether a removed region is listed only because it may have charges that are not booked.
-func awaitsBooking(r *quoratev1.Region) bool { return r.GetRemoved() && r.GetSession() == 0 }
 
 // findRegion returns a region, nil if there is none with this name.
 func (t *tool) findRegion(ctx context.Context, name string) (*quoratev1.Region, error) {
@@ -126,7 +124,7 @@ func (t *tool) awaitRegion(c *cobra.Command, name string, wait time.Duration, mi
 		if what == "" {
 			return r, nil
 		}
-		if r.GetSession() == 0 && !awaitsBooking(r) { // nothing comes of waiting
+		if r.GetSession() == 0 && !health.AwaitsBooking(r) { // nothing comes of waiting
 			return nil, cli.Fail(cli.No, errors.New(what), fmt.Sprintf(forceHint, name))
 		}
 		if what != last || time.Since(printed) >= 10*time.Second {

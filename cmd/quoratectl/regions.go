@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -51,7 +52,7 @@ func toRegion(r *quoratev1.Region) region {
 		state += ", without Redis"
 	}
 	switch {
-	case awaitsBooking(r):
+	case health.AwaitsBooking(r):
 		state += ", removed, charges not booked yet"
 	case r.GetRemoved():
 		state += ", removed"

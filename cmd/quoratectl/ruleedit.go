@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/suggest"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -216,8 +217,8 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 	if err != nil || o.dryRun {
 		return a, err
 	}
-	if s := toStranded(a.GetStranded()); guarded && s != nil {
-		return nil, s.refusal()
+	if s := show.ToStranded(a.GetStranded()); guarded && s != nil {
+		return nil, s.Refusal()
 	}
 	if !asks {
 		return nil, nil

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -150,8 +151,8 @@ func (t *tool) oldLeader(ctx context.Context) error {
 
 // leaderIsBehind returns an error if the leader finds nothing to do only because it is not upgraded yet, while other
 // nodes are. known is the newest version that it knows.
-func leaderIsBehind(nodes []node, known uint32) error {
-	if !slices.ContainsFunc(nodes, func(n node) bool { return n.Protocol > known }) {
+func leaderIsBehind(nodes []health.Node, known uint32) error {
+	if !slices.ContainsFunc(nodes, func(n health.Node) bool { return n.Protocol > known }) {
 		return nil
 	}
 	var old []string
@@ -207,32 +208,4 @@ func (u upgrade) draw(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-// clusterVersion is what `cluster status` and `doctor` say about the version. Scripts depend on the JSON names.
-type clusterVersion struct {
-	// ClusterVersion is 0 if no node with a cluster answers.
-	ClusterVersion uint32 `json:"cluster_version"`
-	// UpgradeTo is a later version that all nodes which answer know, 0 if there is none.
-	UpgradeTo uint32 `json:"upgrade_to"`
-}
-
-func versionOf(nodes []node) (v clusterVersion) {
-	var protocols []uint32
-	for _, n := range nodes {
-		if n.Cluster != "" {
-			v.ClusterVersion, protocols = max(v.ClusterVersion, n.ClusterVersion), append(protocols, n.Protocol)
-		}
-	}
-	if len(protocols) > 0 && slices.Min(protocols) > v.ClusterVersion {
-		v.UpgradeTo = slices.Min(protocols)
-	}
-	return v
-}
-
-func (v clusterVersion) describe() string {
-	if v.UpgradeTo == 0 {
-		return fmt.Sprintf("version %d", v.ClusterVersion)
-	}
-	return fmt.Sprintf("version %d, and %d is available: see quoratectl cluster upgrade --dry-run", v.ClusterVersion, v.UpgradeTo)
 }

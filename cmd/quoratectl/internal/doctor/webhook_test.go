@@ -1,15 +1,16 @@
-package main
+package doctor
 
 import (
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 func TestDoctorWatchesTheOldestEvent(t *testing.T) {
-	if have := checkWebhook([]node{{}}); have != nil {
+	if have := checkWebhook([]health.Node{{}}); have != nil {
 		t.Errorf("without a webhook: have %v", have)
 	}
 	for _, tt := range []struct {
@@ -27,7 +28,7 @@ func TestDoctorWatchesTheOldestEvent(t *testing.T) {
 		{"many periods have ended", 9000, time.Minute, 0, "", true, "9000 events"},
 		{"it is too slow", 9000, time.Hour, 0, "", false, "the oldest for 1h0m0s"},
 	} {
-		have := checkWebhook([]node{{}, {webhook: &quoratev1.WebhookStatus{
+		have := checkWebhook([]health.Node{{}, {Webhook: &quoratev1.WebhookStatus{
 			Waiting: tt.waiting, OldestAgeUs: tt.age.Microseconds(), PausedUs: tt.paused.Microseconds(),
 			Problem: tt.problem,
 		}}})

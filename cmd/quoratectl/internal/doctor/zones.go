@@ -1,14 +1,16 @@
-package main
+package doctor
 
 import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 )
 
 // checkZones says which time zone data the nodes have. Different data is wrong if it gives a zone of the rules other
 // clocks, because periods would then end as the leader of the day thinks. Releases up to 0.2.0 get no check.
-func checkZones(nodes []node) []check {
+func checkZones(nodes []health.Node) []check {
 	by := map[string][]string{}
 	digests := map[string]string{}
 	disputed := map[string]bool{}
@@ -16,7 +18,7 @@ func checkZones(nodes []node) []check {
 		if n.TimeZoneData != "" {
 			by[n.TimeZoneData] = append(by[n.TimeZoneData], n.Node)
 		}
-		for zone, digest := range n.zones {
+		for zone, digest := range n.Zones {
 			if other, seen := digests[zone]; seen && other != digest {
 				disputed[zone] = true
 			}

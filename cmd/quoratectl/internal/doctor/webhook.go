@@ -1,9 +1,11 @@
-package main
+package doctor
 
 import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -15,10 +17,10 @@ const (
 )
 
 // checkWebhook returns a check if the leader has a webhook.
-func checkWebhook(nodes []node) []check {
+func checkWebhook(nodes []health.Node) []check {
 	for _, n := range nodes {
-		if n.webhook != nil {
-			return []check{judgeWebhook(n.webhook)}
+		if n.Webhook != nil {
+			return []check{judgeWebhook(n.Webhook)}
 		}
 	}
 	return nil
@@ -31,7 +33,7 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 	}
 	age := time.Duration(s.GetOldestAgeUs()) * time.Microsecond
 	paused := time.Duration(s.GetPausedUs()) * time.Microsecond
-	found := fmt.Sprintf("%s not delivered, the oldest for %v", plural(int(s.GetWaiting()), "event"),
+	found := fmt.Sprintf("%s not delivered, the oldest for %v", show.Plural(int(s.GetWaiting()), "event"),
 		age.Round(time.Second))
 	failing := s.GetProblem() != ""
 	if failing {

@@ -1,4 +1,4 @@
-package main
+package doctor
 
 import quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 

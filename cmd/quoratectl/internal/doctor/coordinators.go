@@ -1,0 +1,36 @@
+package doctor
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+)
+
+func checkTolerance(s health.Status) check {
+	var problems []string
+	if s.FailureTolerance < 1 {
+		problems = []string{"no coordinator may fail"}
+	}
+	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems,
+		"Start the missing nodes, or add one: quoratectl cluster add NODE")
+}
+
+func checkVersions(nodes []health.Node) check {
+	by := map[string][]string{}
+	for _, n := range nodes {
+		if n.Reachable {
+			by[n.Version] = append(by[n.Version], n.Node)
+		}
+	}
+	var found []string
+	for _, v := range slices.Sorted(maps.Keys(by)) {
+		found = append(found, strings.Join(by[v], ", ")+": "+v)
+	}
+	if len(by) < 2 {
+		return result("versions", strings.Join(found, ""), nil, "")
+	}
+	return result("versions", "", found, "Finish the upgrade")
+}

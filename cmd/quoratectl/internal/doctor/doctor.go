@@ -1,0 +1,102 @@
+// Package doctor has the checks of `quoratectl doctor`. They only look at Facts, and ask nobody.
+//
+// A new check is a function that returns a check through result, and a line in Examine.
+package doctor
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// Facts are what quoratectl has found out about a deployment.
+type Facts struct {
+	Now       time.Time
+	Endpoints []string
+	HasTLS    bool
+	// Expiry has the ends of the certificates on this machine, by file.
+	Expiry map[string]time.Time
+	Status health.Status
+	// Regions is nil if the leader has not answered, and RegionsError says why.
+	Regions      *quoratev1.ListRegionsResponse
+	RegionsError error
+	// Rules is nil if the leader has not answered.
+	Rules *quoratev1.GetRulesResponse
+}
+
+// Report is the result of all checks. Scripts depend on the JSON names.
+type Report struct {
+	Healthy bool    `json:"healthy"`
+	Checks  []check `json:"checks"`
+}
+
+// check is one line of `doctor`. Scripts depend on the JSON names.
+type check struct {
+	Check  string `json:"check"`
+	OK     bool   `json:"ok"`
+	Found  string `json:"found"`
+	Advice string `json:"advice"` // empty if all is well
+}
+
+// result returns a check that is OK if there are no problems. Then good says what was found.
+func result(name, good string, problems []string, advice string) check {
+	if len(problems) == 0 {
+		return check{Check: name, OK: true, Found: good}
+	}
+	return check{Check: name, Found: strings.Join(problems, "; "), Advice: advice}
+}
+
+// Examine makes all checks.
+func Examine(f Facts) Report {
+	s := f.Status
+	all := []check{
+		result("coordinators", fmt.Sprintf("%s, %s leads", show.Plural(s.Voters, "voter"), s.Leader), s.Problems,
+			"Start the missing nodes, or look at their logs"),
+		checkTolerance(s), checkVersions(s.Nodes),
+	}
+	all = append(all, checkZones(s.Nodes)...)
+	if s.ClusterVersion > 0 {
+		all = append(all, result("cluster", s.Describe(), nil, ""))
+	}
+	all = append(all, askedOfLeader(f)...)
+	all = append(all, checkWebhook(s.Nodes)...)
+	all = append(all, checkTLS(f), checkCertificates(f.Now, f.Expiry, s.Nodes, f.Regions.GetCertificates()))
+	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}
+}
+
+// askedOfLeader makes the checks that need an answer of the leader.
+func askedOfLeader(f Facts) []check {
+	if f.RegionsError != nil {
+		problems := []string{"unknown yet: " + f.RegionsError.Error()}
+		return []check{result("regions", "", problems, "Repair the coordinators first")}
+	}
+	regions, nodes := f.Regions, f.Status.Nodes
+	// Nothing is wrong with agents that wait for the first rules.
+	regions.Refused = slices.DeleteFunc(regions.GetRefused(), func(a *quoratev1.RefusedAgent) bool {
+		return slices.ContainsFunc(nodes, func(n health.Node) bool { return n.RulesProblem == a.GetReason() })
+	})
+	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
+	all = append(all, checkEviction(regions.GetRegions())...)
+	all = append(all, checkStranded(f.Rules)...)
+	return all
+}
+
+// Draw prints a line for each check.
+func (r Report) Draw(w io.Writer) error {
+	var rows [][]string
+	for _, c := range r.Checks {
+		if c.OK {
+			rows = append(rows, []string{c.Check, "ok", c.Found})
+		} else {
+			rows = append(rows, []string{c.Check, "WRONG", c.Found + ". " + c.Advice})
+		}
+	}
+	return output.Columns(w, []string{"CHECK", "STATE", "FOUND"}, rows)
+}

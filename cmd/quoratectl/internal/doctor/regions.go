@@ -1,0 +1,60 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func checkRegions(regions []*quoratev1.Region) check {
+	if len(regions) == 0 {
+		return result("regions", "", []string{"there are no regions"}, "Add them: quoratectl regions add NAME")
+	}
+	var away, unknown []string
+	for _, r := range regions {
+		switch {
+		case r.GetDraining() && r.GetNotDrained() == "":
+		case health.AwaitsBooking(r):
+			away = append(away, r.GetName()+" is removed, and may have charges that are not booked")
+		case r.GetWithoutRedis():
+			away = append(away, "agents of "+r.GetName()+" do not reach its Redis")
+		case r.GetSession() != 0 && r.GetHeardUs() < 0:
+			unknown = append(unknown, r.GetName()+" is unknown yet, because the leader is new")
+		case r.GetSession() == 0 || r.GetSilent() || len(r.GetAgents()) == 0:
+			away = append(away, r.GetName()+" has no agent that is connected")
+		}
+	}
+	if len(away) == 0 {
+		return result("regions", show.Plural(len(regions), "region"), unknown, "Ask again in 15 seconds")
+	}
+	return result("regions", "", append(away, unknown...), "Look at the logs of its agents, and at its Redis")
+}
+
+// checkAgents finds agents that are connected and refused. Agents of a region that are refused for the same reason are
+// one problem.
+func checkAgents(a *quoratev1.ListRegionsResponse) check {
+	connected := 0
+	for _, r := range a.GetRegions() {
+		connected += len(r.GetAgents())
+	}
+	var problems []string
+	all := a.GetRefused()
+	for len(all) > 0 {
+		first := all[0]
+		var names []string
+		all = slices.DeleteFunc(all, func(r *quoratev1.RefusedAgent) bool {
+			same := r.GetRegion() == first.GetRegion() && r.GetReason() == first.GetReason()
+			if same {
+				names = append(names, r.GetAgent())
+			}
+			return same
+		})
+		problems = append(problems, fmt.Sprintf("the coordinators refuse %s of region %s: %s",
+			strings.Join(names, ", "), first.GetRegion(), first.GetReason()))
+	}
+	return result("agents", show.Plural(connected, "agent"), problems, "Stop agents that nobody needs any more")
+}
