@@ -14,8 +14,7 @@ const keptAbsences = 4096
 type Absence struct {
 	At     quota.Micros `json:"at_us"`
 	Region string       `json:"region"`
-	// Until is set from quota.InvoiceVersion on, where periods end at any time. Then the absence concerns all ends after
-	// At, up to Until. Otherwise it concerns the end At.
+	// The absence concerns all ends of periods after At, up to Until. If Until is 0, it concerns only the end At.
 	Until quota.Micros `json:"until_us,omitempty"`
 }
 

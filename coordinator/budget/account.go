@@ -20,7 +20,7 @@ type account struct {
 	slots  []Slot       // of a sliding window, the oldest first; their sum is used
 	// customer is nil for most accounts. What its balance pays is not in used.
 	customer *Customer
-	// period has what is charged since the last one has closed. It is zero before quota.InvoiceVersion.
+	// period has what is charged since the last one has closed.
 	period Running
 	// edition is Books.edition, unless the account is behind.
 	edition uint64
@@ -108,7 +108,7 @@ func (b *Books) settle(a *account) {
 // charge books an entry.
 func (b *Books) charge(a *account, e Entry, from origin) {
 	b.roll(e.Key, a)
-	b.billUncounted(a)
+	a.billUncounted()
 	b.settle(a)
 	if e.Chosen > 0 {
 		a.chosen = e.Chosen
@@ -119,8 +119,7 @@ func (b *Books) charge(a *account, e Entry, from origin) {
 		net = -b.refundable(a, -net, from)
 	}
 	paid := a.pay(net)
-	counted := b.use(a, net-paid)
-	b.waive(a, net-paid-counted)
+	b.use(a, net-paid)
 	if a.hasPeriod() {
 		a.period.add(net, paid)
 	}

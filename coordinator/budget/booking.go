@@ -44,40 +44,6 @@ type Posting struct {
 	Handed []Booking
 }
 
-// Needs returns the oldest version of a cluster that has all parts of the posting.
-func (p *Posting) Needs() quota.ClusterVersion {
-	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return bk.StaysStale }) {
-		return quota.ScaleVersion
-	}
-	if p.needsInvoices() {
-		return quota.InvoiceVersion
-	}
-	if p.needsCustomers() {
-		return quota.CustomerVersion
-	}
-	return quota.BudgetVersion
-}
-
-func (p *Posting) needsCustomers() bool {
-	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 {
-		return true
-	}
-	return slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil })
-}
-
-func (p *Posting) needsInvoices() bool {
-	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
-		return true
-	}
-	if p.Turn != 0 || p.Restored || p.Erase != nil || len(p.Done) > 0 || len(p.Handed) > 0 {
-		return true
-	}
-	return slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
-		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
-		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
-		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
-}
-
 // Booking is a batch with the allowances that the planner wishes for its line. A wish of None is for the default.
 type Booking struct {
 	Shard    int
@@ -114,8 +80,7 @@ func (b *Books) Post(p Posting) error {
 		}
 	}
 	defer b.publish()
-	b.advance(&p)
-	b.nameWindows(p.Windows)
+	b.conduct.passTime(b, &p)
 	for _, x := range p.Absences {
 		b.absences = b.absences.with(x)
 	}
@@ -137,7 +102,7 @@ func (b *Books) Post(p Posting) error {
 	}
 	b.erase(p.Erase)
 	if p.Amendment != nil {
-		b.amend(p.Amendment)
+		b.conduct.amend(b, p.Amendment)
 	}
 	b.events.deliver(p.Delivered, p.Done)
 	for i := range p.Bookings {
@@ -164,17 +129,19 @@ func (b *Books) forgive(k quota.Key) {
 	if a == nil {
 		return
 	}
-	b.change(k, a, func() {
-		b.roll(k, a)
-		b.waive(a, b.used(a))
-		a.used = 0
-		a.slots = nil
-		a.at = b.now
-		if a.customer != nil {
-			b.tell(a.customer, 0)
-		}
-	})
+	b.change(k, a, func() { b.conduct.forgive(b, k, a) })
 	b.shards[ShardOf(k)].edits++
+}
+
+// forgive sets what an account has used to 0. Its period keeps the charges.
+func (today) forgive(b *Books, k quota.Key, a *account) {
+	b.roll(k, a)
+	a.used = 0
+	a.slots = nil
+	a.at = b.now
+	if a.customer != nil {
+		a.customer.tell(0)
+	}
 }
 
 // forget drops all that an account without a record has used. What has to do with top-ups stays.
@@ -226,9 +193,9 @@ func (bk *Booking) valid() bool {
 // longJump is a step of time after which a calendar may be more than one window further.
 const longJump = 3600 * quota.Second
 
-// advance is R10.
-func (b *Books) advance(p *Posting) {
-	if b.hasInvoices() && p.Now-b.now > longJump {
+// passTime takes the time and the windows of a posting.
+func (today) passTime(b *Books, p *Posting) {
+	if p.Now-b.now > longJump {
 		b.turnAllDue() // readers have seen these periods closed by the windows that are about to go
 	}
 	switch {
@@ -236,18 +203,25 @@ func (b *Books) advance(p *Posting) {
 		b.lost = gap{Start: p.Now}
 	case b.lost.isOpen() && len(p.Bookings) > 0: // only now has a region confirmed the time
 		b.lost.End = max(b.now, p.Now)
-	case b.hasInvoices() && !b.lost.isOpen():
+	case !b.lost.isOpen():
 		b.noteLeaderless(p.Now)
 	}
+	b.advance(p)
+	b.nameWindows(p.Windows)
+}
+
+// advance is R10.
+func (b *Books) advance(p *Posting) {
 	if b.now == 0 && p.Now > 0 {
 		b.begin(p.Now)
 	}
 	b.now = max(b.now, p.Now)
 }
 
-// nameWindows takes those of some windows that have begun, and are newer than the ones that the books have.
-func (b *Books) nameWindows(windows []Window) {
-	ended := map[rules.Calendar]rules.Window{}
+// nameWindows takes those of some windows that have begun, and are newer than the ones that the books have. It
+// returns the windows that their calendars had until now.
+func (b *Books) nameWindows(windows []Window) (ended map[rules.Calendar]rules.Window) {
+	ended = map[rules.Calendar]rules.Window{}
 	for _, w := range windows {
 		old, had := b.calendars.windows[w.Calendar]
 		isNext := w.Start <= b.now && (!had || w.Start > old.Start)
@@ -256,12 +230,11 @@ func (b *Books) nameWindows(windows []Window) {
 			ended[w.Calendar] = old.Window
 		}
 	}
-	if len(ended) == 0 {
-		return
+	if len(ended) > 0 {
+		b.calendars.review()
+		b.editAllShards()
 	}
-	b.calendars.review()
-	b.editAllShards()
-	b.closeWindows(ended)
+	return ended
 }
 
 // begin gives the first time to the accounts that were opened without one. Otherwise all years since 1970 would refill them.
@@ -303,7 +276,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 	bk = b.withoutErased(booked, *bk)
 	first := booked.at == 0
-	charged := b.chargeAll(bk.Entries, origin{region: r.name, after: booked.at})
+	charged := b.conduct.chargeAll(b, bk.Entries, origin{region: r.name, after: booked.at})
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}
@@ -324,10 +297,8 @@ func (b *Books) book(r *region, bk *Booking) {
 		}
 	}
 	if grows || booked.stale && !bk.StaysStale {
-		// A default that grows is for keys that the rules count. After a rename, there can be as many others.
-		onlyCounted := !booked.stale && b.cfg.Cluster >= quota.ScaleVersion
 		for k, a := range b.shards[bk.Shard].accounts {
-			if a.limit != nil || !onlyCounted {
+			if b.conduct.rechecks(booked, a) {
 				recheck(k, a)
 			}
 		}
@@ -335,12 +306,16 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 }
 
+// rechecks reports whether the check of a whole shard concerns an account. A default that grows is only for keys that
+// the rules count. After a rename, there can be as many others.
+func (today) rechecks(booked *bookedLine, a *account) bool { return booked.stale || a.limit != nil }
+
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked.
-func (b *Books) chargeAll(entries []Entry, from origin) []quota.Key {
+func (today) chargeAll(b *Books, entries []Entry, from origin) []quota.Key {
 	charged := make([]quota.Key, 0, len(entries))
 	var late []Entry
 	for _, e := range entries {
-		if b.hasInvoices() && IsLate(e.Key) {
+		if IsLate(e.Key) {
 			late = append(late, e)
 		} else {
 			charged = b.chargeOne(charged, e, from)
@@ -411,7 +386,7 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
-	most := b.largestDefault(booked, classes)
+	most := b.conduct.largestDefault(b, booked, classes)
 	if wish == None {
 		wish = usual
 	}
@@ -424,14 +399,20 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 
 // largestDefault returns the most that a line admits of a key of some classes, if that has no exception. A key with a
 // rule to itself joins another class when the rule goes, and a region can learn of that before its next batch.
-func (b *Books) largestDefault(booked *bookedLine, classes []string) (most quota.Tokens) {
-	for _, c := range classes {
-		most = max(most, booked.defaults.get(c, present))
-	}
-	if b.cfg.Cluster >= quota.ScaleVersion && b.classes[classes[0]].Only != "" {
+func (today) largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens {
+	most := booked.largestDefault(classes)
+	if b.classes[classes[0]].Only != "" {
 		for _, n := range booked.defaults.now {
 			most = max(most, n)
 		}
+	}
+	return most
+}
+
+// largestDefault returns the largest one of some classes.
+func (l *bookedLine) largestDefault(classes []string) (most quota.Tokens) {
+	for _, c := range classes {
+		most = max(most, l.defaults.get(c, present))
 	}
 	return most
 }

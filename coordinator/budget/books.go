@@ -18,15 +18,14 @@ type Books struct {
 	absences Absences
 	events   eventLog
 
-	// moves lead from classes that the rules do not have to classes that they have. There are none before
-	// quota.InvoiceVersion.
+	// moves lead from classes that the rules do not have to classes that they have.
 	moves rules.Moves
 
 	// handovers are the ids of the last ones, the oldest first. The list never changes.
 	handovers []uint64
 	erasures  erasures
 
-	// lag is zero before quota.ScaleVersion. former is lag.Former as a set.
+	// former is lag.Former as a set.
 	lag    Lag
 	former *rules.Set
 	// edition grows when a lag begins. Nodes may differ in its number.
@@ -35,6 +34,7 @@ type Books struct {
 	// The rest follows from the accounts and the configuration.
 	tally   tally
 	cfg     Config
+	conduct conduct
 	classes map[string]rules.Budget
 	cells   cells
 	// own has the keys with limits of their own. They always have accounts.
@@ -75,13 +75,9 @@ type Config struct {
 	Sources []quota.Source
 }
 
-func (b *Books) hasCustomers() bool { return b.cfg.Cluster >= quota.CustomerVersion }
-
-func (b *Books) hasInvoices() bool { return b.cfg.Cluster >= quota.InvoiceVersion }
-
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{cells: newCells()}
+	b := &Books{cells: newCells(), conduct: conductOf(0)}
 	b.calendars.windows = map[rules.Calendar]Window{}
 	for i := range b.shards {
 		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}

@@ -13,7 +13,7 @@ import (
 type Window struct {
 	Calendar rules.Calendar `json:"calendar"`
 	rules.Window
-	// Earlier is the start of the window before, from quota.InvoiceVersion on.
+	// Earlier is the start of the window before.
 	Earlier quota.Micros `json:"earlier_us,omitempty"`
 }
 

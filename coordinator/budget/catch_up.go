@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Some edits concern each single account: one that lowers a budget, renames it, or changes how it refills. From
-// quota.ScaleVersion on, such an edit only notes that all accounts are behind. An account that is behind has its limit
-// from the former rules. It catches up when it is next charged, or when the leader turns its shard.
+// Some edits concern each single account: one that lowers a budget, renames it, or changes how it refills. Such an
+// edit only notes that all accounts are behind. An account that is behind has its limit from the former rules. It
+// catches up when it is next charged, or when the leader turns its shard.
 //
 //	edit ──► turn, turn, ... turn ──► regions get the new rules
 //

@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Customer is what an account has besides its count, from quota.CustomerVersion on. Most accounts have none. What it points to never
-// changes, so copies may share that. Backups have it as JSON.
+// Customer is what an account has besides its count. Most accounts have none. What it points to never changes, so
+// copies may share that. Backups have it as JSON.
 type Customer struct {
 	// Record is nil unless somebody has set one.
 	Record *Record `json:"record,omitempty"`
@@ -25,8 +25,6 @@ type Customer struct {
 	ToldOf quota.Tokens `json:"told_of,omitempty"`
 	// Closed are the last periods, the oldest first.
 	Closed []Period `json:"closed,omitempty"`
-
-	// The rest is zero before quota.InvoiceVersion.
 
 	// Corrections are those that came in the running period, or in one of Closed.
 	Corrections []Correction `json:"corrections,omitempty"`

@@ -6,7 +6,7 @@ import (
 
 // amend applies an amendment that Check has passed. No line becomes stale: with thousands of changes a second every
 // batch would check its whole shard. The planner names the keys instead.
-func (b *Books) amend(m *Amendment) {
+func (today) amend(b *Books, m *Amendment) {
 	for i := range m.Changes {
 		c := &m.Changes[i]
 		a := b.open(c.Key)
@@ -18,14 +18,14 @@ func (b *Books) amend(m *Amendment) {
 			b.roll(c.Key, a)
 			b.settle(a)
 			if c.Remove {
-				b.removeRecord(a)
+				a.removeRecord()
 			} else {
 				b.setRecord(c, a, r)
 			}
 			b.count(a, b.limitFor(c.Key, a))
 			b.roll(c.Key, a)
 			if r.used > 0 {
-				b.billUncounted(a)
+				a.billUncounted()
 				b.use(a, r.used)
 			}
 			b.notify(c.Key, a)
@@ -39,7 +39,7 @@ func (b *Books) setRecord(c *Change, a *account, r revision) {
 	own.Record = r.record
 	own.Former = nil
 	own.Balance = r.balance
-	if r.funding != 0 && b.hasInvoices() {
+	if r.funding != 0 {
 		own.Funding = r.funding
 	}
 	if c.Renewal != "" {
@@ -51,11 +51,9 @@ func (b *Books) setRecord(c *Change, a *account, r revision) {
 }
 
 // removeRecord removes a record with its balance. What the balance has paid stays charged.
-func (b *Books) removeRecord(a *account) {
+func (a *account) removeRecord() {
 	c := a.customer
-	if b.hasInvoices() {
-		c.Former = c.Record.TopUps
-	}
+	c.Former = c.Record.TopUps
 	if !a.hasPeriod() && !a.inFixedWindows() {
 		c.Paid = 0
 	}

@@ -37,14 +37,11 @@ type Change struct {
 	// Limit is None, and Anchor 0, to go by the rule again.
 	Limit  *quota.Tokens
 	Anchor *rules.Date
-	// TopUp is added to the balance, if there is an ID. Below 0 it takes as much as is left; before
-	// quota.InvoiceVersion, the books refuse it if that is too little.
+	// TopUp is added to the balance, if there is an ID. Below 0 it takes as much as is left.
 	ID    string
 	TopUp quota.Tokens
 	// Remove removes the record, with its balance.
 	Remove bool
-
-	// The rest needs quota.InvoiceVersion.
 
 	// AnchorTime belongs to Anchor.
 	AnchorTime rules.TimeOfDay
@@ -71,10 +68,6 @@ const (
 	BroughtUsed    = " used"
 	renewalPrefix  = " renewal "
 )
-
-func (c *Change) needsInvoices() bool {
-	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
-}
 
 // topUps returns the last ones of the account, with or without a record.
 func (c *Customer) topUps() []TopUp {
@@ -147,7 +140,7 @@ func (b *Books) Check(changes []Change) error {
 		if a := b.account(c.Key); a != nil {
 			has = a.of()
 		}
-		if err := c.check(has, b.hasInvoices()); err != nil {
+		if err := b.conduct.check(c, has); err != nil {
 			return err
 		}
 		if has.Record == nil {
@@ -160,15 +153,14 @@ func (b *Books) Check(changes []Change) error {
 	return nil
 }
 
-// check returns why a customer does not take the change. takesWhatIsLeft allows taking back more than the balance.
-func (c *Change) check(has *Customer, takesWhatIsLeft bool) error {
+// check returns why a customer does not take the change.
+func (today) check(c *Change, has *Customer) error {
 	var version uint64
 	if has.Record != nil {
 		version = has.Record.Version
 	}
 	earlier, repeated := has.TopUp(c.ID)
 	_, renewed := has.TopUp(renewalPrefix + c.Renewal)
-	overdraws := c.TopUp < 0 && has.Balance+c.TopUp < 0
 	switch {
 	case repeated && earlier.Tokens == c.TopUp, renewed:
 		return ErrRepeated
@@ -178,8 +170,12 @@ func (c *Change) check(has *Customer, takesWhatIsLeft bool) error {
 		return fmt.Errorf("%w: it is %d, not %d", ErrRecordVersion, version, *c.Version)
 	case c.Remove && has.Record == nil:
 		return ErrNoRecord
-	case overdraws && !takesWhatIsLeft, has.Balance+c.TopUp > quota.MaxTokens:
-		return fmt.Errorf("%w: it is %s, and may be from 0 to %d", ErrBalance, has.Balance, quota.MaxWhole)
+	case has.Balance+c.TopUp > quota.MaxTokens:
+		return outOfRange(has.Balance)
 	}
 	return nil
+}
+
+func outOfRange(balance quota.Tokens) error {
+	return fmt.Errorf("%w: it is %s, and may be from 0 to %d", ErrBalance, balance, quota.MaxWhole)
 }

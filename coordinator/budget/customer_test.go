@@ -48,7 +48,7 @@ func (p *play) sell(verb string, args []string) bool {
 				p.Say("  corrects %s by %s, %s to the balance", dateOf(x.Of.Start), x.Refunded, x.ToBalance)
 			}
 		}
-		if u.Customer.Balance != 0 && w.books.hasInvoices() {
+		if u.Customer.Balance != 0 && w.books.cfg.Cluster >= quota.InvoiceVersion {
 			p.Say("balance %s", u.Customer.Balance)
 		}
 		return true
@@ -152,7 +152,7 @@ func (c *company) step() {
 	case what < 45:
 		c.request(s, a)
 	case what < 50:
-		if c.books.hasInvoices() { // which refund no more than was charged; the simulator's auditor knows that
+		if c.books.cfg.Cluster >= quota.InvoiceVersion { // which refund no more than was charged; the simulator's auditor knows that
 			return
 		}
 		if a.Cost, a.Need = -a.Cost, 0; s.take(a).Fits {

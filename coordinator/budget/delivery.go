@@ -113,7 +113,7 @@ func (l *eventLog) deliver(upTo uint64, done []Span) {
 	l.sum += digestSpans(l.queue.Done)
 }
 
-// digestSpans is 0 for none, so the hash of books before quota.InvoiceVersion has no part of it.
+// digestSpans is 0 for none, so the hash of books without spans has no part of it.
 func digestSpans(spans []Span) (h uint64) {
 	for _, s := range spans {
 		h = mix(mix(h, int64(s.First)), int64(s.Last))

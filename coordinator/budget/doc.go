@@ -44,8 +44,8 @@
 //
 // # Invoices
 //
-// A customer's record changes only what is left: it has a limit, an anchor for the periods, and a balance. From
-// quota.InvoiceVersion on, the books keep these rules:
+// A customer's record changes only what is left: it has a limit, an anchor for the periods, and a balance. The
+// books keep these rules:
 //
 //	V1 Tile    An account's next period begins where the last one ends. A new calendar moves only that end (period.go).
 //	V2 Bill    Each charge is in exactly one period, whatever becomes of its rule or record.
@@ -57,7 +57,7 @@
 //
 // # Size
 //
-// From quota.ScaleVersion on, the leader makes no entry of the log that visits all accounts. An edit that lowers
+// The leader makes no entry of the log that visits all accounts. An edit that lowers
 // nothing changes one cell for each class (cells.go). After other edits, and when periods end, the leader turns one
 // shard after the other (catch_up.go, period.go). A round checks few shards as a whole (planner_visits.go), and a
 // snapshot is copied in steps (copy.go). The one exception is an erasure that an edit overtakes.
@@ -67,6 +67,7 @@
 //	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
+//	frozen_*.go  what only older cluster versions do; version.go chooses among them
 //	the rest     the books, which every coordinator has; begin with books.go and booking.go
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell

@@ -28,8 +28,6 @@ type Event struct {
 	Period  Period
 	Balance quota.Tokens
 
-	// The rest is zero before quota.InvoiceVersion.
-
 	// Occasion tells the event from all others of its key. It follows from the period and the type, so it is the same if
 	// the event happens again after a restore.
 	Occasion uint64

@@ -50,14 +50,14 @@ func (b *Books) notify(k quota.Key, a *account) {
 		}
 	}
 	if reached > c.Told || anew && c.Told > 0 {
-		b.tell(a.own(), reached)
+		a.own().tell(reached)
 		a.own().ToldOf = p.Limit
 	}
 }
 
 // tell sets the highest threshold that has had its event. If that falls, the higher ones happen in a new round.
-func (b *Books) tell(c *Customer, percent uint32) {
-	if percent < c.Told && b.hasInvoices() {
+func (c *Customer) tell(percent uint32) {
+	if percent < c.Told {
 		c.Round++
 	}
 	c.Told = percent
@@ -65,9 +65,6 @@ func (b *Books) tell(c *Customer, percent uint32) {
 
 // threshold returns the occasion of a threshold's event.
 func (b *Books) threshold(a *account, p Period, percent uint32) uint64 {
-	if !b.hasInvoices() {
-		return 0
-	}
 	var when int64
 	switch c := a.of(); {
 	case a.limit.InFixedWindows():
@@ -84,7 +81,7 @@ func (b *Books) threshold(a *account, p Period, percent uint32) uint64 {
 // for each period and top-up. A bucket or a sliding window has one for each stretch of its period's length.
 func (b *Books) refusal(a *account) uint64 {
 	c := a.of()
-	if !b.hasInvoices() || !a.notifies() {
+	if !a.notifies() {
 		return 0
 	}
 	if c.Record == nil && a.capacity().Burst == 0 { // anybody who is no customer

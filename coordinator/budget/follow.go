@@ -8,20 +8,16 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Follow takes the configuration. Call it after each change of it. Before quota.ScaleVersion, an edit costs time in the
-// number of accounts if it lowers a budget, changes how one refills, or gives keys another class.
+// Follow takes the configuration. Call it after each change of it.
 func (b *Books) Follow(cfg Config) {
 	was := b.cfg
 	edited := cfg.Version != was.Version && cfg.RulesVersion != was.RulesVersion
-	if edited && b.hasInvoices() {
+	if edited {
 		b.turnAllDue() // periods that have ended keep the limit that they had, and the last edit is finished
 	}
 	b.cfg = cfg
 	b.followRegions()
-	if b.hasInvoices() && was.Cluster < quota.InvoiceVersion {
-		b.givePeriods()
-		edited = true // counters are stricter about their keys from now on
-	}
+	edited = b.upgrade(was) || edited
 	if cfg.Version == was.Version {
 		return
 	}
@@ -61,10 +57,7 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 	}
 	for k := range single {
 		if b.own[k] && b.account(k) == nil {
-			a := b.open(k) // with the new limit, so recount sees no change
-			if b.hasInvoices() {
-				b.checkRoom(k, a)
-			}
+			b.conduct.openSingle(b, k)
 		}
 		if a := b.account(k); a != nil {
 			b.recount(k, a)
@@ -73,40 +66,42 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 	}
 }
 
+// openSingle opens the account of a key that has got a limit of its own. It has the new limit, so recount would see no
+// change.
+func (today) openSingle(b *Books, k quota.Key) { b.checkRoom(k, b.open(k)) }
+
 // followRules follows an edit of the documents. Overwriting the cells gives the same state as visiting all accounts.
 func (b *Books) followRules(was Config, single map[quota.Key]bool) {
-	earlierMoves := b.moves
-	if b.hasInvoices() {
-		b.edited = b.now
-		b.moves = b.moves.Then(was.Rules, b.cfg.Rules)
-	}
-	moved := !slices.Equal(b.moves, earlierMoves)
+	moved := b.conduct.noteEdit(b, was.Rules)
 	b.calendars.needOnly(b.cfg.Rules)
-	switch {
-	case !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules):
+	if !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules) {
 		b.refillCells()
 		b.recountSingles(single)
-	case was.Cluster >= quota.ScaleVersion:
+	} else {
 		b.cells = newCells()
-		b.fallBehind(was, moved)
-		b.recountSingles(single)
-	default:
-		b.cells = newCells()
-		if moved {
-			b.moveAccounts()
-		}
-		b.recountSingles(single)
-		b.recountAll()
+		conductOf(was.Cluster).recountAll(b, was, moved, single)
 	}
 	b.checkDefaults()
-	if b.hasInvoices() {
-		b.checkLoneKeys(was.Rules)
-		b.checkLoneKeys(b.cfg.Rules)
-	}
+	b.conduct.checkLoneKeys(b, was.Rules)
+	b.conduct.checkLoneKeys(b, b.cfg.Rules)
 	b.calendars.keepThoseOf(b.cfg.Rules)
 	if b.lag.Shards != 0 {
 		b.calendars.needAllNamed()
 	}
+}
+
+// noteEdit notes the time of an edit, and where it takes accounts. It reports whether it takes any to other keys.
+func (today) noteEdit(b *Books, was *rules.Set) (moved bool) {
+	earlier := b.moves
+	b.edited = b.now
+	b.moves = b.moves.Then(was, b.cfg.Rules)
+	return !slices.Equal(b.moves, earlier)
+}
+
+// recountAll has all accounts follow an edit: those of single keys now, and the others when they catch up.
+func (today) recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool) {
+	b.fallBehind(was, moved)
+	b.recountSingles(single)
 }
 
 // cellsSuffice reports whether recount would only give each account the new limit of its class. All nodes must agree on
@@ -121,7 +116,7 @@ func (b *Books) cellsSuffice(old *rules.Set) bool {
 	for _, c := range old.Budgets() {
 		was := c.Limit
 		next := b.classes[was.Class()].Limit
-		if !b.renewsAlike(was, next) || next.Burst < was.Burst || !sameCycles(was, next) {
+		if !b.conduct.renewsAlike(was, next) || next.Burst < was.Burst || !sameCycles(was, next) {
 			return false
 		}
 	}
@@ -154,14 +149,6 @@ func (b *Books) makeAllDue() {
 	}
 }
 
-func (b *Books) recountAll() {
-	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
-			b.recount(k, a)
-		}
-	}
-}
-
 // checkDefaults is the check of recount for the keys without an account.
 func (b *Books) checkDefaults() {
 	for _, r := range b.regions {
@@ -177,7 +164,7 @@ func (b *Books) checkDefaults() {
 
 // checkLoneKeys opens the accounts of keys that have a rule to themselves in some set, if the regions hold too much of
 // them. When such a rule comes or goes, its key changes its class, and a region with older rules uses the old default.
-func (b *Books) checkLoneKeys(set *rules.Set) {
+func (today) checkLoneKeys(b *Books, set *rules.Set) {
 	for _, c := range set.Budgets() {
 		if c.Only == "" || b.account(c.Only) != nil {
 			continue
@@ -190,14 +177,11 @@ func (b *Books) checkLoneKeys(set *rules.Set) {
 
 // renewsAlike reports whether an account can change from one limit to another without being settled. An account with
 // its own period finds the new end when it is next rolled.
-func (b *Books) renewsAlike(was, l *rules.Limit) bool {
-	if was == nil || l == nil {
+func (today) renewsAlike(was, l *rules.Limit) bool {
+	if was == nil || l == nil || was.Prepaid() != l.Prepaid() {
 		return false
 	}
-	if b.hasInvoices() && was.Prepaid() != l.Prepaid() {
-		return false
-	}
-	return was.RenewsLike(l) || b.hasInvoices() && was.InFixedWindows() && l.InFixedWindows()
+	return was.RenewsLike(l) || was.InFixedWindows() && l.InFixedWindows()
 }
 
 // recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard
@@ -205,7 +189,7 @@ func (b *Books) renewsAlike(was, l *rules.Limit) bool {
 func (b *Books) recount(k quota.Key, a *account) {
 	was := a.limit
 	l := b.limitFor(k, a)
-	if b.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
+	if b.conduct.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
 		a.limit = l
 		if was.Calendar() != l.Calendar() {
 			b.shards[ShardOf(k)].due = 0
@@ -227,8 +211,8 @@ func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
 	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
 		a.period = Running{}
 	}
-	if l != nil && b.hasCustomers() && !a.hasPeriod() {
-		b.closeShared(k, a, rules.Window{})
+	if l != nil && !a.hasPeriod() {
+		b.conduct.closeIdle(b, k, a)
 	}
 	b.roll(k, a)
 }
@@ -262,11 +246,9 @@ func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
 }
 
 // limitOf returns the limit of the rules that counts a key, or nil.
-func (b *Books) limitOf(k quota.Key) (l *rules.Limit) {
-	if b.hasInvoices() {
-		_, l = b.cfg.Rules.Counting(k)
-	} else {
-		_, l = b.cfg.Rules.BudgetOf(k)
-	}
+func (b *Books) limitOf(k quota.Key) *rules.Limit { return b.conduct.limitOf(b.cfg.Rules, k) }
+
+func (today) limitOf(set *rules.Set, k quota.Key) *rules.Limit {
+	_, l := set.Counting(k)
 	return l
 }

@@ -8,11 +8,8 @@ import "slices"
 // keptHandovers is how many handovers the books remember. An agent repeats one for some seconds at most.
 const keptHandovers = 1024
 
-// handedBy returns the part of a posting for what a request hands over. Older clusters have no such part.
-func (b *Books) handedBy(req *Request) (all []Booking) {
-	if !b.hasInvoices() {
-		return nil
-	}
+// handedBy returns the part of a posting for what a request hands over.
+func handedBy(req *Request) (all []Booking) {
 	for _, batch := range req.Handed {
 		all = append(all, Booking{Shard: batch.Shard, ID: batch.ID, Entries: batch.Entries})
 	}
@@ -30,7 +27,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
 		from := origin{region: r.name, after: r.lines[bk.Shard].at}
-		for _, k := range b.chargeAll(b.withoutErased(&r.lines[bk.Shard], bk).Entries, from) {
+		for _, k := range b.conduct.chargeAll(b, b.withoutErased(&r.lines[bk.Shard], bk).Entries, from) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}

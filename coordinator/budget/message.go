@@ -84,7 +84,7 @@ type Request struct {
 	// Leaving says that the agent stops.
 	Leaving bool
 	// Handed is what an agent that stops has counted of lines whose store is away. These batches follow none. They are
-	// booked together and once, by the id of the first one, from quota.InvoiceVersion on.
+	// booked together and once, by the id of the first one.
 	Handed []Batch
 }
 

@@ -44,24 +44,6 @@ func (b *Books) forwarded(m *Amendment) *Amendment {
 	return &out
 }
 
-// moveAccounts moves the accounts that have an heir. They still have the limits from before the edit.
-func (b *Books) moveAccounts() {
-	for i := range b.shards {
-		var leaving []quota.Key
-		for k, a := range b.shards[i].accounts {
-			if b.mayMove(a) {
-				leaving = append(leaving, k)
-			}
-		}
-		slices.Sort(leaving) // several can have the same heir
-		for _, k := range leaving {
-			if heir := b.heirByRules(k); heir != "" {
-				b.move(k, heir)
-			}
-		}
-	}
-}
-
 // mayMove reports whether an account that has its limit from before an edit may have an heir, and something to bring.
 func (b *Books) mayMove(a *account) bool {
 	return (a.limit == nil || b.moves.To(a.limit.Class()) != "") && !a.isBlank()

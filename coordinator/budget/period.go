@@ -5,7 +5,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// From quota.InvoiceVersion on, an account has its own running period, and the next one begins where it ends:
+// An account has its own running period, and the next one begins where it ends:
 //
 //	|── closed ──|── closed ──|── running ───────|
 //	                          Start     now      End: the next boundary of the account's calendar
@@ -50,7 +50,6 @@ type periods struct {
 	now       quota.Micros // Unix time; it never goes back
 	calendars calendars
 
-	// These two are zero before quota.InvoiceVersion.
 	edited quota.Micros // when the rules last changed
 	lost   gap          // of the last restore
 }
@@ -81,8 +80,8 @@ func (a *account) isUnused() bool {
 }
 
 // needsPeriod reports whether an account lacks the period that it should have.
-func (b *Books) needsPeriod(a *account) bool {
-	if a.hasPeriod() || !b.hasInvoices() || a.limit == nil {
+func (today) needsPeriod(a *account) bool {
+	if a.hasPeriod() || a.limit == nil {
 		return false
 	}
 	return a.limit.InFixedWindows() || a.limit.Prepaid()
@@ -91,7 +90,7 @@ func (b *Books) needsPeriod(a *account) bool {
 // dueAt returns the time from which roll may change an account.
 func (b *Books) dueAt(a *account) quota.Micros {
 	switch {
-	case b.needsPeriod(a), a.hasPeriod() && a.needsEnd():
+	case b.conduct.needsPeriod(a), a.hasPeriod() && a.needsEnd():
 		return 0
 	case a.period.End == 0:
 		return never
@@ -166,7 +165,7 @@ func (b *Books) rolled(a *account) *account {
 
 // align gives an account a period if it needs one, and that period its end. It reports whether the end has passed.
 func (b *Books) align(a *account) (ended bool) {
-	if b.needsPeriod(a) {
+	if b.conduct.needsPeriod(a) {
 		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
 	}
 	if !a.hasPeriod() {
@@ -185,8 +184,8 @@ func (b *Books) align(a *account) (ended bool) {
 
 // billUncounted gives a period to an account that no rule counts, before it is charged. So the export has the charges
 // that regions report after their rule has gone.
-func (b *Books) billUncounted(a *account) {
-	if a.limit == nil && !a.hasPeriod() && a.used == 0 && b.hasInvoices() {
+func (a *account) billUncounted() {
+	if a.limit == nil && !a.hasPeriod() && a.used == 0 {
 		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
 	}
 }
@@ -277,7 +276,7 @@ func (b *Books) turnAllDue() {
 		}
 	}
 	for i := range b.shards {
-		if b.shards[i].due <= b.now {
+		if b.needsTurn(i, b.now) {
 			b.turn(i)
 		}
 	}
@@ -285,8 +284,11 @@ func (b *Books) turnAllDue() {
 
 // needsTurn reports whether a turn at some time may change a shard.
 func (b *Books) needsTurn(shard int, at quota.Micros) bool {
-	return b.hasInvoices() && b.shards[shard].due <= at || b.lag.Shards.Has(shard)
+	return b.conduct.isDue(&b.shards[shard], at) || b.lag.Shards.Has(shard)
 }
+
+// isDue reports whether a period of a shard may have ended at some time, or may lack its end.
+func (today) isDue(s *shard, at quota.Micros) bool { return s.due <= at }
 
 // NextTurn returns the first of some shards that need a turn: one, or as many as one entry should visit.
 func (b *Books) NextTurn(among Set) Set {

@@ -127,6 +127,10 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 
 // Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix time.
 func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
+	return b.conduct.restrict(p.receive(now, wall, b, region, req))
+}
+
+func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
 	p.clock.witness(now, region, req.Wall)
 	post, doubtful := p.clock.posting(now, wall, b)
 	r := b.region(region)
@@ -135,7 +139,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	}
 	if len(req.Handed) > 0 {
 		post.Region = region
-		post.Handed = b.handedBy(req)
+		post.Handed = handedBy(req)
 	}
 	if len(req.Batches) == 0 {
 		return post

@@ -79,12 +79,8 @@ func (b *Books) windowsAt(at quota.Micros, more []rules.Calendar) (all []Window)
 		if err != nil { // without its time zone, a leader lets the window go on
 			continue
 		}
-		named := Window{Calendar: c, Window: w}
-		if b.hasInvoices() {
-			before, _ := c.At(w.Start - 1) // the time zone is there
-			named.Earlier = before.Start
-		}
-		all = append(all, named)
+		before, _ := c.At(w.Start - 1) // the time zone is there
+		all = append(all, Window{Calendar: c, Window: w, Earlier: before.Start})
 	}
 	return all
 }

@@ -27,7 +27,7 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting 
 	}
 	post, _ := p.clock.posting(now, wall, b, calendars...)
 	post.Amendment = m
-	return post
+	return b.conduct.restrict(post)
 }
 
 // Amended tells the regions of changed records. A new leader finds them by its first sweep.
@@ -38,12 +38,11 @@ func (p *Planner) Amended(now quota.Micros, b *Books, m *Amendment) {
 	}
 }
 
-// absences returns the regions that are silent. Before quota.InvoiceVersion, it returns only those that have been since
-// before a present window began, and of which the books do not know that.
+// absences returns the regions that are silent.
 func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
-		if !b.hasCustomers() || !pr.silent(now) || !b.Holds(r.name) {
+		if !pr.silent(now) || !b.Holds(r.name) {
 			continue
 		}
 		var heard quota.Micros
@@ -53,20 +52,18 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 		if pr.heard > 0 {
 			heard = wall - (now - pr.heard)
 		}
-		if b.hasInvoices() {
-			if 0 < heard && heard < wall {
-				all = append(all, Absence{At: heard, Region: r.name, Until: wall})
-			}
-			continue
-		}
-		for _, w := range b.calendars.windows {
-			if heard < w.Start && !slices.Contains(b.AbsentAt(w.Start), r.name) {
-				all = append(all, Absence{At: w.Start, Region: r.name})
-			}
-		}
+		all = append(all, b.conduct.absences(b, r.name, heard, wall)...)
 	}
 	slices.SortFunc(all, Absence.compare)
 	return slices.Compact(all)
+}
+
+// absences returns what the books should note of a silent region that was last heard at some time.
+func (today) absences(_ *Books, region string, heard, wall quota.Micros) []Absence {
+	if heard <= 0 || heard >= wall {
+		return nil
+	}
+	return []Absence{{At: heard, Region: region, Until: wall}}
 }
 
 // keepsShare reports whether the regions keep their shares of a key that is not in use, because no default stands in for them.

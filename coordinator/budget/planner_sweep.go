@@ -59,18 +59,14 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	post.Turn = s.turn(b, at)
 	post.Absences = p.absences(now, at, b)
 	post.Close = slices.Concat(s.close, s.forget)
-	if b.hasCustomers() {
-		post.Forget = s.forget
-	} else {
-		post.Forgive = s.forget
-	}
+	post.Forget = s.forget
 	for _, k := range s.forget { // or their hints would fill the stores
 		p.tellAll(now, b, k)
 	}
 	s.forgotten += len(s.forget)
 	s.forget = nil
 	s.close = nil
-	return post, b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
+	return b.conduct.restrict(post), b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
 }
 
 // sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick.

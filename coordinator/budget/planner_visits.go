@@ -101,7 +101,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	if !checks {
 		bk.Wishes.Defaults = slices.DeleteFunc(bk.Wishes.Defaults, grows)
 	}
-	if accounts > fewAccounts && b.cfg.Cluster >= quota.ScaleVersion {
+	if accounts > fewAccounts {
 		bk.StaysStale = !checks // also if an edit overtakes the batch
 	}
 }
@@ -110,9 +110,11 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 // With the new rules, each request for that budget would have to wait for a round of its own.
 func (b *Books) AwaitsDefaults(region string) bool {
 	r := b.region(region)
-	if r == nil || b.cfg.Cluster < quota.ScaleVersion || b.Len() <= sweepAccounts {
-		return false
-	}
+	return r != nil && b.Len() > sweepAccounts && b.conduct.awaitsDefaults(b, r)
+}
+
+// awaitsDefaults reports whether a line of a region lacks a default that it could get.
+func (today) awaitsDefaults(b *Books, r *region) bool {
 	for shard := range r.lines {
 		for _, w := range defaultWishes(b, r, shard) {
 			room, _ := b.defaultRoom(r, shard, w.Name)

@@ -28,7 +28,7 @@ const lateMark = "#%t"
 
 // LateKey returns the key under which a region reports the refund of a reservation that may be older than the running
 // period. reserved is its Unix time. The key has the shard of k, and no allowance: so the refund makes no room in the
-// region before the books have seen it. It needs quota.InvoiceVersion.
+// region before the books have seen it.
 func LateKey(k quota.Key, reserved quota.Micros) quota.Key {
 	return k + lateMark + quota.Key(strconv.FormatInt(int64(reserved), 10))
 }

@@ -149,6 +149,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b := NewBooks()
 	b.now = s.Now
 	b.cfg = cfg
+	b.conduct = conductOf(cfg.Cluster)
 	b.absences = s.Absences
 	b.events = restoreEvents(s.Queue)
 	b.edited = s.Edited

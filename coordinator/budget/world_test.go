@@ -139,7 +139,7 @@ func (w *world) restore(backup Posting) {
 func (w *world) backup() Posting {
 	return Posting{
 		Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts(),
-		Restored: w.books.hasInvoices(),
+		Restored: w.books.cfg.Cluster >= quota.InvoiceVersion,
 	}
 }
 

@@ -54,8 +54,8 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V2: a reset takes the charges off the invoice.",
 	Edits: []Edit{{
 		File: "coordinator/budget/booking.go",
-		Old:  "		b.waive(a, b.used(a))\n",
-		New:  "		a.period.add(-b.used(a), 0)\n",
+		Old:  "	b.roll(k, a)\n	a.used = 0\n",
+		New:  "	b.roll(k, a)\n	a.period.add(-b.used(a), 0)\n	a.used = 0\n",
 	}},
 }, {
 	Name:   "late-refund-makes-room",
@@ -102,8 +102,8 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V4: a top-up counts again after its record was removed.",
 	Edits: []Edit{{
 		File: "coordinator/budget/customer_amend.go",
-		Old:  "		c.Former = c.Record.TopUps\n",
-		New:  "		c.Former = nil\n",
+		Old:  "	c.Former = c.Record.TopUps\n",
+		New:  "	c.Former = nil\n",
 	}},
 }, {
 	Name:   "take-back-overdraws",
@@ -126,8 +126,8 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V5: accounts do not follow a budget that is renamed.",
 	Edits: []Edit{{
 		File: "coordinator/budget/follow.go",
-		Old:  "			b.moveAccounts()\n",
-		New:  "			_ = moved\n",
+		Old:  "	b.fallBehind(was, moved)\n",
+		New:  "	b.fallBehind(was, moved && false)\n",
 	}},
 }, {
 	Name:   "former-keys-are-lost",

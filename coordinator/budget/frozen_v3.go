@@ -1,0 +1,29 @@
+package budget
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// Frozen: logs of cluster version 3 must keep their meaning.
+
+// version3 only counts. It keeps no records, no closed periods and no absences.
+type version3 struct{ version4 }
+
+func (version3) passTime(b *Books, p *Posting) {
+	b.advance(p)
+	b.nameWindows(p.Windows)
+}
+
+func (version3) chargeAll(b *Books, entries []Entry, _ origin) []quota.Key {
+	return b.chargeShared(entries, func(*account, quota.Tokens) {})
+}
+
+func (v version3) forgive(b *Books, k quota.Key, a *account) { v.version5.forgive(b, k, a) }
+
+func (version3) closeIdle(*Books, quota.Key, *account) {}
+
+func (version3) absences(*Books, string, quota.Micros, quota.Micros) []Absence { return nil }
+
+func (v version3) restrict(p Posting) Posting {
+	p.Forgive = p.Forget
+	p.Forget = nil
+	return v.version4.restrict(p)
+}

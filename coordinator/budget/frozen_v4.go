@@ -1,0 +1,176 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Frozen: logs of cluster version 4 and older must keep their meaning.
+
+// version4 gives no account a period of its own. An account's period is the window of its calendar, which is closed
+// for all accounts at once, when the next one is named. Accounts never move, and events have no occasions.
+type version4 struct{ version5 }
+
+func (version4) needsPeriod(*account) bool { return false }
+
+func (version4) isDue(*shard, quota.Micros) bool { return false }
+
+func (version4) passTime(b *Books, p *Posting) {
+	b.advance(p)
+	b.closeWindows(b.nameWindows(p.Windows))
+}
+
+// closeWindows closes the periods of some calendars, which had these windows until now. A calendar that is new had the
+// zero Window.
+func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
+	if len(ended) == 0 {
+		return
+	}
+	for _, w := range ended {
+		if w.IsZero() || b.now-w.End <= silentAfter {
+			continue
+		}
+		for _, r := range b.regions { // there was no leader to book anything
+			b.absences = b.absences.with(Absence{At: w.End, Region: r.name})
+		}
+	}
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts {
+			if a.limit == nil || a.used == 0 && a.customer == nil {
+				continue
+			}
+			if w, ok := ended[a.limit.Calendar()]; ok {
+				b.change(k, a, func() { b.closeShared(k, a, w) })
+			}
+		}
+		b.publish() // a shard's events are sorted while they are in the processor's cache
+	}
+}
+
+// givePeriods makes the shared period of each account its own, when the cluster is upgraded.
+func (b *Books) givePeriods() {
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts {
+			if !b.conduct.needsPeriod(a) {
+				continue
+			}
+			b.change(k, a, func() {
+				a.used = b.used(a)
+				a.beginPeriods(b.calendars.present(a.limit))
+				if a.period.End != 0 {
+					a.period.Calendar = a.calendar()
+				}
+			})
+		}
+	}
+}
+
+func (version4) chargeAll(b *Books, entries []Entry, _ origin) []quota.Key {
+	return b.chargeShared(entries, (*account).waive)
+}
+
+// chargeShared is chargeAll. waive gets the part of each refund that is more than was used, below 0.
+func (b *Books) chargeShared(entries []Entry, waive func(*account, quota.Tokens)) (charged []quota.Key) {
+	defer b.events.dropOccasions(len(b.events.noted))
+	for _, e := range entries {
+		charged = append(charged, e.Key)
+		a := b.open(e.Key)
+		b.change(e.Key, a, func() {
+			b.settle(a)
+			if e.Chosen > 0 {
+				a.chosen = e.Chosen
+			}
+			b.notify(e.Key, a)
+			unpaid := e.Net - a.pay(e.Net)
+			waive(a, unpaid-b.use(a, unpaid))
+			b.notify(e.Key, a)
+			a.dropLaterFields()
+		})
+	}
+	return charged
+}
+
+// waive keeps an amount for the invoice that does not count against the limit.
+func (a *account) waive(n quota.Tokens) {
+	if n != 0 && a.inFixedWindows() {
+		a.own().Waived = add(a.own().Waived, n)
+	}
+}
+
+// dropOccasions takes the occasions out of the events that are noted, but for the first ones.
+func (l *eventLog) dropOccasions(first int) {
+	for i := first; i < len(l.noted); i++ {
+		l.noted[i].Occasion = 0
+	}
+}
+
+// dropLaterFields takes out of an account what only later versions keep.
+func (a *account) dropLaterFields() {
+	if c := a.customer; c != nil {
+		c.Round = 0
+		c.Funding = 0
+		c.Former = nil
+	}
+}
+
+func (v version4) forgive(b *Books, k quota.Key, a *account) {
+	a.waive(b.used(a))
+	v.version5.forgive(b, k, a)
+	a.dropLaterFields()
+}
+
+// check refuses to take back more than the balance has.
+func (v version4) check(c *Change, has *Customer) error {
+	err := v.version5.check(c, has)
+	if err == nil && c.TopUp < 0 && has.Balance+c.TopUp < 0 {
+		return outOfRange(has.Balance)
+	}
+	return err
+}
+
+func (v version4) amend(b *Books, m *Amendment) {
+	defer b.events.dropOccasions(len(b.events.noted))
+	v.version5.amend(b, m)
+	for _, c := range m.Changes {
+		a := b.account(c.Key)
+		b.change(c.Key, a, a.dropLaterFields)
+	}
+}
+
+func (version4) limitOf(set *rules.Set, k quota.Key) *rules.Limit {
+	_, l := set.BudgetOf(k)
+	return l
+}
+
+func (version4) noteEdit(*Books, *rules.Set) (moved bool) { return false }
+
+func (version4) renewsAlike(was, l *rules.Limit) bool {
+	return was != nil && l != nil && was.RenewsLike(l)
+}
+
+func (version4) openSingle(b *Books, k quota.Key) { b.open(k) }
+
+func (version4) checkLoneKeys(*Books, *rules.Set) {}
+
+// absences has one for each present window that began while the region was silent, unless the books know of it.
+func (version4) absences(b *Books, region string, heard, _ quota.Micros) (all []Absence) {
+	for _, w := range b.calendars.windows {
+		if heard < w.Start && !slices.Contains(b.AbsentAt(w.Start), region) {
+			all = append(all, Absence{At: w.Start, Region: region})
+		}
+	}
+	return all
+}
+
+func (v version4) restrict(p Posting) Posting {
+	p.Handed = nil
+	for i := range p.Windows {
+		p.Windows[i].Earlier = 0
+	}
+	for i := range p.Bookings {
+		p.Bookings[i].Denied = nil
+	}
+	return v.version5.restrict(p)
+}

@@ -1,0 +1,57 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Frozen: logs of cluster version 5 and older must keep their meaning.
+
+// version5 visits all accounts in one entry of the log.
+type version5 struct{ today }
+
+func (version5) recountAll(b *Books, _ Config, moved bool, single map[quota.Key]bool) {
+	if moved {
+		b.moveAccounts()
+	}
+	b.recountSingles(single)
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts {
+			b.recount(k, a)
+		}
+	}
+}
+
+// moveAccounts moves the accounts that have an heir. They still have the limits from before the edit.
+func (b *Books) moveAccounts() {
+	for i := range b.shards {
+		var leaving []quota.Key
+		for k, a := range b.shards[i].accounts {
+			if b.mayMove(a) {
+				leaving = append(leaving, k)
+			}
+		}
+		slices.Sort(leaving) // several can have the same heir
+		for _, k := range leaving {
+			if heir := b.heirByRules(k); heir != "" {
+				b.move(k, heir)
+			}
+		}
+	}
+}
+
+func (version5) rechecks(*bookedLine, *account) bool { return true }
+
+func (version5) largestDefault(_ *Books, booked *bookedLine, classes []string) quota.Tokens {
+	return booked.largestDefault(classes)
+}
+
+func (version5) awaitsDefaults(*Books, *region) bool { return false }
+
+func (v version5) restrict(p Posting) Posting {
+	for i := range p.Bookings {
+		p.Bookings[i].StaysStale = false
+	}
+	return v.today.restrict(p)
+}

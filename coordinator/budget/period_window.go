@@ -1,0 +1,48 @@
+package budget
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// An account has no period of its own until a limit with fixed windows counts it. What it has used until then belongs
+// to a window of that limit's calendar.
+
+// closeIdle closes what an account has used before the present window of a limit that begins to count it.
+func (today) closeIdle(b *Books, k quota.Key, a *account) { b.closeShared(k, a, rules.Window{}) }
+
+// closeShared closes the period of an account that has not changed in the present window. If that period is not known,
+// because no rule has counted the account meanwhile, it is taken to last from the last change until the next window
+// that is.
+func (b *Books) closeShared(k quota.Key, a *account, w rules.Window) {
+	present := b.calendars.present(a.limit)
+	p := a.sharedPeriod(w, a.used)
+	isEmpty := p.Charged == 0 && a.used == 0
+	if a.at >= present.Start || w.IsZero() && isEmpty {
+		return
+	}
+	usedEarlier := a.used > 0 && a.at < w.Start
+	if w.IsZero() || usedEarlier {
+		p.Window = rules.Window{Start: a.at - a.at%quota.Second, End: cmp.Or(w.Start, present.Start)}
+	}
+	a.used = 0
+	c := a.own()
+	c.keep(p)
+	if c.Record != nil || p.Charged != 0 && a.notifies() {
+		b.events.note(Event{Key: k, Period: p, Balance: c.Balance})
+	}
+	charged := slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 })
+	if c.Record == nil && !charged && len(c.Former) == 0 {
+		a.customer = nil
+	}
+}
+
+// sharedPeriod returns the present period of an account that has none of its own, of which so much counts against the
+// limit.
+func (a *account) sharedPeriod(w rules.Window, used quota.Tokens) Period {
+	c := a.of()
+	return Period{Window: w, Limit: a.capacity().Burst, Charged: add(add(used, c.Paid), c.Waived), Paid: c.Paid}
+}

@@ -1,0 +1,116 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Only this file knows the cluster's version. It chooses the conduct of the books when that version changes.
+//
+//	today ◄── version5 ◄── version4 ◄── version3
+//
+// The methods of today stand beside their callers. Each older conduct is the next one, but for what its file
+// frozen_*.go overrides. Those files serve clusters that are not upgraded, and old logs. Nobody else needs to read them.
+
+// conduct is all that the books do differently in some cluster version. The methods of today say what each is for.
+type conduct interface {
+	postingConduct
+	editConduct
+	plannerConduct
+}
+
+type postingConduct interface {
+	passTime(b *Books, p *Posting)
+	needsPeriod(a *account) bool
+	chargeAll(b *Books, entries []Entry, from origin) []quota.Key
+	forgive(b *Books, k quota.Key, a *account)
+	check(c *Change, has *Customer) error
+	amend(b *Books, m *Amendment)
+	largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens
+	rechecks(booked *bookedLine, a *account) bool
+}
+
+type editConduct interface {
+	limitOf(set *rules.Set, k quota.Key) *rules.Limit
+	noteEdit(b *Books, was *rules.Set) (moved bool)
+	renewsAlike(was, l *rules.Limit) bool
+	recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool)
+	closeIdle(b *Books, k quota.Key, a *account)
+	openSingle(b *Books, k quota.Key)
+	checkLoneKeys(b *Books, set *rules.Set)
+}
+
+type plannerConduct interface {
+	isDue(s *shard, at quota.Micros) bool
+	absences(b *Books, region string, heard, wall quota.Micros) []Absence
+	awaitsDefaults(b *Books, r *region) bool
+	restrict(p Posting) Posting
+}
+
+// today is the conduct of the newest version.
+type today struct{}
+
+// restrict takes out of a planner's posting what the cluster's version does not have.
+func (today) restrict(p Posting) Posting { return p }
+
+func conductOf(v quota.ClusterVersion) conduct {
+	switch {
+	case v >= quota.ScaleVersion:
+		return today{}
+	case v == quota.InvoiceVersion:
+		return version5{}
+	case v == quota.CustomerVersion:
+		return version4{}
+	}
+	return version3{}
+}
+
+// upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.
+func (b *Books) upgrade(was Config) (edited bool) {
+	b.conduct = conductOf(b.cfg.Cluster)
+	if was.Cluster >= quota.InvoiceVersion || b.cfg.Cluster < quota.InvoiceVersion {
+		return false
+	}
+	b.givePeriods()
+	return true // counters are stricter about their keys from now on
+}
+
+// Needs returns the oldest version of a cluster that has all parts of the posting.
+func (p *Posting) Needs() quota.ClusterVersion {
+	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return bk.StaysStale }) {
+		return quota.ScaleVersion
+	}
+	if p.needsInvoices() {
+		return quota.InvoiceVersion
+	}
+	if p.needsCustomers() {
+		return quota.CustomerVersion
+	}
+	return quota.BudgetVersion
+}
+
+func (p *Posting) needsCustomers() bool {
+	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 {
+		return true
+	}
+	return slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil })
+}
+
+func (p *Posting) needsInvoices() bool {
+	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
+		return true
+	}
+	if p.Turn != 0 || p.Restored || p.Erase != nil || len(p.Done) > 0 || len(p.Handed) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(p.Windows, func(w Window) bool { return w.Earlier != 0 }) ||
+		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
+		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
+		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
+}
+
+func (c *Change) needsInvoices() bool {
+	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
+}
