@@ -286,6 +286,9 @@ func (b *Books) book(r *region, bk *Booking) {
 	booked.exceptions.turn()
 	b.confirmErasures(booked, first)
 	grows := b.setDefaults(r, bk)
+	if grows {
+		b.openLoneKeys(bk.Shard)
+	}
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
 		b.allow(r, k, b.open(k), w.Tokens)

@@ -55,6 +55,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	slices.SortFunc(bk.Wishes.Exceptions, func(x, y Allowance) int { return cmp.Compare(x.Name, y.Name) })
 	if planned.settled != b.cfg.Version {
 		bk.Wishes.Defaults = defaultWishes(b, r, bk.Shard)
+		wishForLoneKeys(b, bk)
 	}
 }
 
