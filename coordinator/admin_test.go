@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -69,7 +70,7 @@ func TestRuleEdits(t *testing.T) {
 func TestLargestRulesAreAppliedAndReadBack(t *testing.T) {
 	// One node, so that no other one takes it for dead while it parses 4 MiB under
 	// the race detector.
-	c := newCluster(t, 1, func(cfg *Config) { cfg.RaftTimeouts.Apply = 20 * time.Second })
+	c := newCluster(t, 1)
 	sources := []*quoratev1.Source{{Name: "a.yaml", Text: domain("a")}, {Name: "b.yaml", Text: domain("b")}}
 	const line = "# Why this limit is what it is, and whom to ask before it is raised.\n"
 	free := rules.MaxBytes - len(sources[0].Text) - len(sources[1].Text)
@@ -233,7 +234,9 @@ func TestLeasesAreListedAndExplained(t *testing.T) {
 	})
 }
 
-func TestEveryNodeSaysItsStatus(t *testing.T) {
+func TestEveryNodeSaysItsStatus(t *testing.T) { bubbletest.Run(t, testEveryNodeSaysItsStatus) }
+
+func testEveryNodeSaysItsStatus(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -407,7 +410,10 @@ func TestExplainTakesKeysInAnyOrder(t *testing.T) {
 
 // An edit waits for the rollout of the last one. If its caller gives up meanwhile, nothing changes.
 func TestAnEditThatIsGivenUpChangesNothing(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testAnEditThatIsGivenUpChangesNothing)
+}
+
+func testAnEditThatIsGivenUpChangesNothing(t *testing.T) {
 	c := newCluster(t, 1)
 	c.rules(document)
 	client := admin(t, c.leader())

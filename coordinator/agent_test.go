@@ -68,7 +68,7 @@ func (a *agent) close() {
 
 func (a *agent) connect(endpoint string) error {
 	a.close()
-	conn, err := grpc.NewClient(endpoint, grpc.WithTransportCredentials(orInsecure(a.creds)), grpc.WithDisableRetry())
+	conn, err := newClient(endpoint, a.creds)
 	if err != nil {
 		return err
 	}

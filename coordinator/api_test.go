@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
@@ -30,6 +31,12 @@ const (
 
 // withAPI serves the HTTP API in the place of the admin port.
 func withAPI(cfg *Config) { cfg.APIAddr, cfg.AdminAddr = cfg.AdminAddr, "" }
+
+// steady is for several nodes in real time, whose API needs sockets. They bear pauses as long as by default.
+func steady(cfg *Config) {
+	cfg.RaftTimeouts.Heartbeat = 2 * time.Second
+	cfg.RaftTimeouts.LeaderLease = 2 * time.Second
+}
 
 // callAPI sends a GET, or a POST if there is a body. It returns the status, and the answer without spaces.
 func callAPI(t *testing.T, transport *http.Transport, url, body string, header ...string) (int, string) {
@@ -56,7 +63,7 @@ func callAPI(t *testing.T, transport *http.Transport, url, body string, header .
 
 func TestAFollowerServesTheHTTPAPI(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, withAPI)
+	c := newCluster(t, 3, steady, withAPI)
 	c.rules(monthly)
 	old := c.leader()
 	follower := c.followers(old)[0]
@@ -88,7 +95,7 @@ func TestAFollowerServesTheHTTPAPI(t *testing.T) {
 func TestTheRoleBillingMayDoNothingElse(t *testing.T) {
 	t.Parallel()
 	ca := identitytest.New(t)
-	c := newCluster(t, 3, withAPI, func(cfg *Config) {
+	c := newCluster(t, 3, steady, withAPI, func(cfg *Config) {
 		cfg.ServerTLS, cfg.ClientTLS = ca.Server("coordinator/"+cfg.Node), ca.Client("coordinator/"+cfg.Node)
 	})
 	for _, m := range c.members {

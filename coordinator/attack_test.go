@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -91,10 +92,13 @@ func (a *attacked) confirm() (accepted bool, spendable quota.Tokens) {
 
 // Three attacks that have worked. They still do without TLS, which shows that this test can see them.
 func TestAnAgentHarmsOnlyItsOwnRegion(t *testing.T) {
-	for name, ca := range map[string]*identitytest.CA{"without TLS": nil, "with TLS": identitytest.New(t)} {
-		t.Run(name, func(t *testing.T) {
+	for name, harmed := range map[string]bool{"without TLS": true, "with TLS": false} {
+		bubbletest.Subtest(t, name, func(t *testing.T) {
+			var ca *identitytest.CA
+			if !harmed {
+				ca = identitytest.New(t)
+			}
 			a := newAttacked(t, ca)
-			harmed := ca == nil
 
 			accepted, spendable := a.confirm()
 			if accepted != harmed || (spendable > 100*quota.Token) != harmed {

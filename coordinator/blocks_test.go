@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -39,7 +40,10 @@ func (c *cluster) blocks() (all *quoratev1.ListBlocksResponse) {
 }
 
 func TestBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testBlocksOutliveTheirLeaderAndTheirCluster)
+}
+
+func testBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
 	old := newCluster(t, 3)
 	old.rules(document)
 	eventually(t, "block", func() bool {

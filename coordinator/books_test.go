@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -33,7 +34,7 @@ func budgetCluster(t *testing.T, size int) *cluster {
 
 func dial(t *testing.T, m *member) *grpc.ClientConn {
 	t.Helper()
-	conn, err := grpc.NewClient(m.cfg.GRPCAddr, grpc.WithTransportCredentials(orInsecure(nil)), grpc.WithDisableRetry())
+	conn, err := newClient(m.cfg.GRPCAddr, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +74,10 @@ func (c *cluster) used(k quota.Key) (used int) {
 }
 
 func TestABatchIsBookedOnceAcrossLeaders(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testABatchIsBookedOnceAcrossLeaders)
+}
+
+func testABatchIsBookedOnceAcrossLeaders(t *testing.T) {
 	c := budgetCluster(t, 3)
 	req := c.spending(7)
 	for range 2 {
@@ -94,7 +98,10 @@ func TestABatchIsBookedOnceAcrossLeaders(t *testing.T) {
 }
 
 func TestALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testALeaderThatIsCutOffAnswersNoRound)
+}
+
+func testALeaderThatIsCutOffAnswersNoRound(t *testing.T) {
 	for _, reads := range []bool{true, false} { // each needs a leader that has not noticed yet
 		c := budgetCluster(t, 3)
 		req, old := c.spending(7), c.leader()

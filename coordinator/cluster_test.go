@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -70,7 +71,7 @@ func (n *network) dialer(from string) func(string, string, time.Duration) (net.C
 		if dead {
 			return nil, errors.New("wire is cut")
 		}
-		c, err := net.DialTimeout(network, to, timeout)
+		c, err := bubbletest.DialTimeout(network, to, timeout)
 		if err != nil {
 			return nil, err
 		}
@@ -123,11 +124,19 @@ var ports = struct {
 	next int
 }{next: 21000}
 
-// brief is for tests in which a session has to end. Elsewhere it outlives whatever a
-// busy machine takes for an election.
-func brief(cfg *Config) { cfg.Timing.TTL = 2 * time.Second }
+// patient bounds what must not time out. Nothing takes so long, not on a busy machine either.
+const patient = 2 * time.Minute
 
-// newCluster starts nodes n1…nN with the regions eu and us.
+// brief is for tests in virtual time in which a session has to end. Elsewhere it outlives whatever a
+// busy machine takes for an election.
+func brief(cfg *Config) {
+	cfg.Timing.TTL = 2 * time.Second
+	cfg.Timing.Answer = time.Second
+}
+
+// newCluster starts nodes n1…nN with the regions eu and us. A single node leads however slow the machine is.
+// Several keep their leader only in virtual time, see package bubbletest.
+// In real time, expect an election at any moment.
 func newCluster(t *testing.T, size int, change ...func(*Config)) *cluster {
 	t.Helper()
 	ports.Lock()
@@ -139,7 +148,7 @@ func newCluster(t *testing.T, size int, change ...func(*Config)) *cluster {
 	host := func(i int) string { return fmt.Sprintf("127.%d.%d.%d", 1+pid>>8&0x7f, pid&0xff, 101+i) }
 	timing := quota.Timing{
 		TTL: time.Minute, Guard: 300 * time.Millisecond, Delta: 50 * time.Millisecond, RhoPPM: 10_000,
-		Answer: time.Second, Tick: 200 * time.Millisecond, WakeAfter: 2 * time.Minute,
+		Answer: 20 * time.Second, Tick: 200 * time.Millisecond, WakeAfter: 2 * time.Minute,
 	}
 	c := &cluster{t: t, timing: timing, network: &network{cut: map[string]bool{}, conns: map[*wire]bool{}}}
 	var list []string
@@ -154,9 +163,10 @@ func newCluster(t *testing.T, size int, change ...func(*Config)) *cluster {
 			RaftAddr: raftAddr, GRPCAddr: fmt.Sprintf("%s:%d", host(i), port+1), AdminAddr: fmt.Sprintf("%s:%d", host(i), port+2),
 			InitialCluster: strings.Join(list, ","), Regions: map[string]int64{"eu": 1, "us": 1},
 			Timing: timing, RaftTimeouts: RaftTimeouts{
-				Heartbeat: 200 * time.Millisecond, Commit: 10 * time.Millisecond, Apply: time.Second, Transfer: 2 * time.Second,
+				Heartbeat: 200 * time.Millisecond, Commit: 10 * time.Millisecond,
+				Apply: patient, Stall: patient, Transfer: patient,
 			},
-			Drain: time.Second, DialRaft: c.network.dialer(raftAddr), Version: "test",
+			Drain: time.Second, DialRaft: c.network.dialer(raftAddr), Listen: bubbletest.Listen, Version: "test",
 			Logger: slog.New(slog.NewTextHandler(testWriter{t}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		}}
 		for _, f := range change {
@@ -235,10 +245,10 @@ func (c *cluster) endpoints() (all []string) {
 // eventually polls until ok, and fails the test after a while.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(time.Minute)
+	deadline := time.Now().Add(patient)
 	for !ok() {
 		if time.Now().After(deadline) {
-			t.Fatalf("%s: not within a minute", what)
+			t.Fatalf("%s: not within %v", what, patient)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
@@ -281,10 +291,16 @@ func orInsecure(c credentials.TransportCredentials) credentials.TransportCredent
 	return c
 }
 
+// newClient returns a client of an address that works in virtual time, too. Without credentials it uses no TLS.
+func newClient(address string, creds credentials.TransportCredentials) (*grpc.ClientConn, error) {
+	return grpc.NewClient(address, grpc.WithTransportCredentials(orInsecure(creds)),
+		grpc.WithDisableRetry(), grpc.WithContextDialer(bubbletest.Dial))
+}
+
 // admin returns a client of one node's Admin service.
 func admin(t *testing.T, m *member) quoratev1.AdminClient {
 	t.Helper()
-	conn, err := grpc.NewClient(m.cfg.GRPCAddr, grpc.WithTransportCredentials(orInsecure(m.operator)), grpc.WithDisableRetry())
+	conn, err := newClient(m.cfg.GRPCAddr, m.operator)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -19,6 +20,10 @@ import (
 
 // K72: a lease outlives its leader.
 func TestK72LeasesSurviveTheLeader(t *testing.T) {
+	bubbletest.Run(t, testK72LeasesSurviveTheLeader)
+}
+
+func testK72LeasesSurviveTheLeader(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -34,7 +39,9 @@ func TestK72LeasesSurviveTheLeader(t *testing.T) {
 	c.agree()
 }
 
-func TestFollowerKillIsNotNoticed(t *testing.T) {
+func TestFollowerKillIsNotNoticed(t *testing.T) { bubbletest.Run(t, testFollowerKillIsNotNoticed) }
+
+func testFollowerKillIsNotNoticed(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -51,6 +58,10 @@ func TestFollowerKillIsNotNoticed(t *testing.T) {
 }
 
 func TestMajorityLossEndsServiceAndReturnResumes(t *testing.T) {
+	bubbletest.Run(t, testMajorityLossEndsServiceAndReturnResumes)
+}
+
+func testMajorityLossEndsServiceAndReturnResumes(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -73,6 +84,10 @@ func TestMajorityLossEndsServiceAndReturnResumes(t *testing.T) {
 
 // K80: after restarts the state is what it was.
 func TestK80RestartsLeadToTheSameHash(t *testing.T) {
+	bubbletest.Run(t, testK80RestartsLeadToTheSameHash)
+}
+
+func testK80RestartsLeadToTheSameHash(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -90,7 +105,7 @@ func TestK80RestartsLeadToTheSameHash(t *testing.T) {
 	}
 	c.agree()
 	var resp *quoratev1.GetRulesResponse
-	eventually(t, "a leader tells the rules", func() bool { // on a busy machine it may lose its lead meanwhile
+	eventually(t, "a leader tells the rules", func() bool {
 		var err error
 		resp, err = admin(t, c.leader()).GetRules(context.Background(), &quoratev1.GetRulesRequest{})
 		return err == nil
@@ -102,6 +117,10 @@ func TestK80RestartsLeadToTheSameHash(t *testing.T) {
 
 // K77: a rolling restart costs no agent its session.
 func TestK77RollingRestartIsNotNoticed(t *testing.T) {
+	bubbletest.Run(t, testK77RollingRestartIsNotNoticed)
+}
+
+func testK77RollingRestartIsNotNoticed(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -137,6 +156,10 @@ func TestK77RollingRestartIsNotNoticed(t *testing.T) {
 
 // K76: a proposal whose outcome is unknown is made again; it is applied once.
 func TestK76UnknownOutcomeRetriedIsOneGrant(t *testing.T) {
+	bubbletest.Run(t, testK76UnknownOutcomeRetriedIsOneGrant)
+}
+
+func testK76UnknownOutcomeRetriedIsOneGrant(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -187,6 +210,10 @@ func TestK76UnknownOutcomeRetriedIsOneGrant(t *testing.T) {
 // request on; what its region held comes back and is given away only after the
 // region has stopped using it.
 func TestK79IsolatedLeaderRenewsNothing(t *testing.T) {
+	bubbletest.Run(t, testK79IsolatedLeaderRenewsNothing)
+}
+
+func testK79IsolatedLeaderRenewsNothing(t *testing.T) {
 	c := newCluster(t, 3, brief, func(cfg *Config) {
 		// Raft itself goes on believing for a second.
 		cfg.RaftTimeouts.Heartbeat, cfg.RaftTimeouts.LeaderLease = time.Second, time.Second
@@ -230,6 +257,10 @@ func TestK79IsolatedLeaderRenewsNothing(t *testing.T) {
 // Two of three nodes have acknowledged an edit. One of them loses its data
 // directory, the other is down: the third must not lead without the edit.
 func TestAcknowledgedEditOutlivesALostDirectory(t *testing.T) {
+	bubbletest.Run(t, testAcknowledgedEditOutlivesALostDirectory)
+}
+
+func testAcknowledgedEditOutlivesALostDirectory(t *testing.T) {
 	const edited = "domain: edited"
 	c := newCluster(t, 3)
 	c.rules(document)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
@@ -49,8 +50,7 @@ func TestAClusterOf271c4cdGoesOnWithItsRulesAndRegions(t *testing.T) {
 		{"three, of which one is behind", three, 3, map[string]string{"n1": "three/n1", "n2": "three/n2", "n3": "three/n3"}, 4},
 		{"three, of which one is behind and one is empty", three, 3, map[string]string{"n1": "three/n1", "n3": "three/n3"}, 4},
 	} {
-		t.Run(tt.reason, func(t *testing.T) {
-			t.Parallel()
+		bubbletest.Subtest(t, tt.reason, func(t *testing.T) {
 			c := newCluster(t, tt.size, formerData(t, tt.samples))
 			for _, m := range c.members { // any of them could be the first leader
 				if text, err := m.node.raft.Imported(); err != nil || !strings.Contains(string(text), "plans.yaml") {

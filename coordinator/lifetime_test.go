@@ -3,6 +3,7 @@ package coordinator
 import (
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -53,6 +54,10 @@ func (c *cluster) replace(old *member) *member {
 // K71: what a silent session has left is remembered across every leader change,
 // not only across the first two.
 func TestK71EveryLeaderRemembersTheSilence(t *testing.T) {
+	bubbletest.Run(t, testK71EveryLeaderRemembersTheSilence)
+}
+
+func testK71EveryLeaderRemembersTheSilence(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -97,8 +102,7 @@ func TestK74SessionsEndAfterRestarts(t *testing.T) {
 		{"the leader of three", 3, func(c *cluster) []*member { return []*member{c.leader()} }},
 		{"all three, from what is on disk", 3, func(c *cluster) []*member { return c.members }},
 	} {
-		t.Run(tt.reason, func(t *testing.T) {
-			t.Parallel() // it mostly waits
+		bubbletest.Subtest(t, tt.reason, func(t *testing.T) {
 			c := newCluster(t, tt.size, brief)
 			c.rules(document)
 			eu := newAgent(t, c, "eu", "eu-1")
@@ -147,6 +151,10 @@ func TestK74SessionsEndAfterRestarts(t *testing.T) {
 // step on the leader does is in cmd/internal/arch: no line of the coordinator
 // reads a wall clock.
 func TestK81ClockStepCostsOneRegionItsSession(t *testing.T) {
+	bubbletest.Run(t, testK81ClockStepCostsOneRegionItsSession)
+}
+
+func testK81ClockStepCostsOneRegionItsSession(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu, us := newAgent(t, c, "eu", "eu-1"), newAgent(t, c, "us", "us-1")

@@ -192,7 +192,7 @@ func (o *operator) until(t *testing.T, c call) (a answer) {
 	t.Helper()
 	eventually(t, c.String()+" is answered", func() (ok bool) {
 		for node := range o.nodes {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), patient/4)
 			a, ok = o.do(ctx, node, c)
 			cancel()
 			if ok && !a.unknown {

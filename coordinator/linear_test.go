@@ -58,7 +58,7 @@ func linearizable(t *testing.T, seed uint64) {
 	watcher := h.operator(t, c.endpoints()...)
 	first := watcher.look(t)
 
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*patient)
 	defer cancel()
 	began := time.Now()
 	var working sync.WaitGroup

@@ -5,18 +5,18 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
@@ -24,6 +24,10 @@ import (
 )
 
 func TestAgentsGetSessionsConfigurationAndLeases(t *testing.T) {
+	bubbletest.Run(t, testAgentsGetSessionsConfigurationAndLeases)
+}
+
+func testAgentsGetSessionsConfigurationAndLeases(t *testing.T) {
 	c := newCluster(t, 3)
 	c.rules(document)
 	eu, us := newAgent(t, c, "eu", "eu-1"), newAgent(t, c, "us", "us-1")
@@ -54,6 +58,10 @@ func TestANodeThatDoesNotRunYetDoesNotLead(t *testing.T) {
 
 // K75: a follower decides nothing from its own view, it says where to ask.
 func TestK75FollowersSayWhereTheLeaderIs(t *testing.T) {
+	bubbletest.Run(t, testK75FollowersSayWhereTheLeaderIs)
+}
+
+func testK75FollowersSayWhereTheLeaderIs(t *testing.T) {
 	c := newCluster(t, 3)
 	l := c.leader()
 	for _, f := range c.followers(l) {
@@ -76,7 +84,9 @@ func TestK75FollowersSayWhereTheLeaderIs(t *testing.T) {
 
 // K73: a session that is not renewed lives as long as it was promised, and then ends.
 // How soon after it is in the tests of sim/fasttime, in virtual time.
-func TestK73SessionEndsInTime(t *testing.T) {
+func TestK73SessionEndsInTime(t *testing.T) { bubbletest.Run(t, testK73SessionEndsInTime) }
+
+func testK73SessionEndsInTime(t *testing.T) {
 	c := newCluster(t, 3, brief)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -144,7 +154,9 @@ func TestRefusalsNameTheReason(t *testing.T) {
 }
 
 // The log of a steady cluster grows by its ticks, whatever the leases.
-func TestSteadyStateWritesTicksOnly(t *testing.T) {
+func TestSteadyStateWritesTicksOnly(t *testing.T) { bubbletest.Run(t, testSteadyStateWritesTicksOnly) }
+
+func testSteadyStateWritesTicksOnly(t *testing.T) {
 	c := newCluster(t, 1)
 	c.rules(document)
 	eu := newAgent(t, c, "eu", "eu-1")
@@ -173,11 +185,16 @@ func TestSteadyStateWritesTicksOnly(t *testing.T) {
 	}
 }
 
-func TestHealthAndDrain(t *testing.T) {
+func TestHealthAndDrain(t *testing.T) { bubbletest.Run(t, testHealthAndDrain) }
+
+func testHealthAndDrain(t *testing.T) {
 	c := newCluster(t, 3)
 	l := c.leader()
+	client := &http.Client{Transport: &http.Transport{
+		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) { return bubbletest.Dial(ctx, address) },
+	}}
 	get := func(path string) (int, string) {
-		resp, err := http.Get("http://" + l.cfg.AdminAddr + path)
+		resp, err := client.Get("http://" + l.cfg.AdminAddr + path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,7 +202,7 @@ func TestHealthAndDrain(t *testing.T) {
 		body, _ := io.ReadAll(resp.Body)
 		return resp.StatusCode, string(body)
 	}
-	defer http.DefaultClient.CloseIdleConnections()
+	defer client.CloseIdleConnections()
 	for _, path := range []string{"/livez", "/healthz", "/readyz", "/debug/pprof/cmdline"} {
 		if code, body := get(path); code != http.StatusOK {
 			t.Errorf("%s: have %d %s", path, code, body)
@@ -213,9 +230,13 @@ func TestHealthAndDrain(t *testing.T) {
 
 // A client that stays connected keeps the server of a leader from stopping, but not another node from leading.
 func TestLeaderHandsOverBeforeItWaitsForClients(t *testing.T) {
+	bubbletest.Run(t, testLeaderHandsOverBeforeItWaitsForClients)
+}
+
+func testLeaderHandsOverBeforeItWaitsForClients(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *Config) { cfg.Drain = time.Hour })
 	l := c.leader()
-	conn, err := grpc.NewClient(l.cfg.GRPCAddr, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	conn, err := newClient(l.cfg.GRPCAddr, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

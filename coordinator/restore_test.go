@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -89,7 +90,10 @@ func interrupted(t *testing.T, b *backup.Backup) *cluster {
 }
 
 func TestTheNextLeaderFinishesARestoreBeforeItServes(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testTheNextLeaderFinishesARestoreBeforeItServes)
+}
+
+func testTheNextLeaderFinishesARestoreBeforeItServes(t *testing.T) {
 	b := largeBackup()
 	c := interrupted(t, b)
 	m := c.members[0]

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -51,6 +52,24 @@ func write(t *testing.T, path, text string) {
 
 // rulesIn is a directory of rules that is read often.
 func rulesIn(dir string) RuleSource { return rulefiles.Dir{Path: dir, Poll: 200 * time.Millisecond} }
+
+// polled is a directory of rules for virtual time, which the wait for the kernel's events would stop.
+type polled struct{ RuleSource }
+
+func (polled) Watch(ctx context.Context, _ *slog.Logger) <-chan struct{} {
+	changed := make(chan struct{}, 1)
+	go func() {
+		defer close(changed)
+		for ctx.Err() == nil {
+			time.Sleep(200 * time.Millisecond)
+			select {
+			case changed <- struct{}{}:
+			default:
+			}
+		}
+	}()
+	return changed
+}
 
 func domain(name string) string {
 	return "domain: " + name + "\ndescriptors:\n  - key: user\n    rate_limit: {unit: second, requests_per_unit: 100}\n"
@@ -206,10 +225,12 @@ func TestEmptyDirectoryKeepsTheRules(t *testing.T) {
 }
 
 // A change that no leader could take is not lost: the next leader finds it in its own directory.
-func TestNextLeaderAppliesAChange(t *testing.T) {
+func TestNextLeaderAppliesAChange(t *testing.T) { bubbletest.Run(t, testNextLeaderAppliesAChange) }
+
+func testNextLeaderAppliesAChange(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "a.yaml"), domain("a"))
-	c := newCluster(t, 3, func(cfg *Config) { cfg.Rules = rulesIn(dir) })
+	c := newCluster(t, 3, func(cfg *Config) { cfg.Rules = polled{rulesIn(dir)} })
 	old := c.leader()
 	inForce(t, old.node, "a")
 	c.kill(old)
@@ -219,13 +240,15 @@ func TestNextLeaderAppliesAChange(t *testing.T) {
 
 // The directories of the nodes differ. Only a change of the leader's files changes the rules.
 func TestChangeOfTheLeaderChangesNoRules(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testChangeOfTheLeaderChangesNoRules)
+}
+
+func testChangeOfTheLeaderChangesNoRules(t *testing.T) {
 	const differs = "the rules of this node's source differ from those in force"
 	dirs, logs := map[string]string{}, map[string]*logBuffer{}
 	c := newCluster(t, 3, func(cfg *Config) {
 		dir := t.TempDir()
-		cfg.Rules = rulesIn(dir)
-		cfg.RaftTimeouts.Heartbeat = time.Second // no election but the one below, also on a busy machine
+		cfg.Rules = polled{rulesIn(dir)}
 		dirs[cfg.Node], logs[cfg.Node] = filepath.Join(dir, "a.yaml"), &logBuffer{}
 		cfg.Logger = slog.New(slog.NewTextHandler(logs[cfg.Node], nil))
 		write(t, dirs[cfg.Node], domain("first-of-"+cfg.Node))

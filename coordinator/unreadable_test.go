@@ -42,7 +42,7 @@ func idle(t *testing.T, m *member) *Node {
 // runUntilItStops returns the error with which a node stops by itself.
 func runUntilItStops(t *testing.T, m *member) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patient)
 	defer cancel()
 	return idle(t, m).Run(ctx)
 }

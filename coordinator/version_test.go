@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -20,7 +20,7 @@ func atFirstVersion(cfg *Config) { cfg.ClusterVersion = quota.FirstVersion }
 
 // upgrade asks the leader for an upgrade, once.
 func (c *cluster) upgrade(version quota.ClusterVersion) (*quoratev1.UpgradeResponse, error) {
-	conn, err := grpc.NewClient(c.leader().cfg.GRPCAddr, grpc.WithTransportCredentials(orInsecure(nil)))
+	conn, err := newClient(c.leader().cfg.GRPCAddr, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,10 @@ func (c *cluster) blocked(agents []*agent, want ...string) {
 }
 
 func TestAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testAnUpgradeWaitsForAllAndThenRefusesOldAgents)
+}
+
+func testAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 	c := newCluster(t, 3, atFirstVersion, func(cfg *Config) { cfg.Regions["drained"] = 0 })
 	c.rules(document)
 	eu, old, us := newAgent(t, c, "eu", "e1"), newAgent(t, c, "eu", "e2"), newAgent(t, c, "us", "u1")

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 // asked lets a test wait until a node has asked another one, some times.
@@ -71,7 +73,10 @@ func lose(t *testing.T, m *member) {
 }
 
 func TestFirstStartWaitsForTheLastNode(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testFirstStartWaitsForTheLastNode)
+}
+
+func testFirstStartWaitsForTheLastNode(t *testing.T) {
 	c := plan(t, 3)
 	first, second, late := c.members[0], c.members[1], c.members[2]
 	calls := watch(first)
@@ -91,7 +96,10 @@ func TestFirstStartWaitsForTheLastNode(t *testing.T) {
 
 // Nothing is lost by emptying a directory while the first start still waits.
 func TestDirectoriesMayBeEmptiedBeforeTheFirstStartIsOver(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testDirectoriesMayBeEmptiedBeforeTheFirstStartIsOver)
+}
+
+func testDirectoriesMayBeEmptiedBeforeTheFirstStartIsOver(t *testing.T) {
 	c := plan(t, 3)
 	first, second, late := c.members[0], c.members[1], c.members[2]
 	opened := opening(t.Context(), first)
@@ -130,7 +138,7 @@ func TestFirstStartGoesOnAfterACrash(t *testing.T) {
 			}
 		}},
 	} {
-		t.Run(tt.reason, func(t *testing.T) {
+		bubbletest.Subtest(t, tt.reason, func(t *testing.T) {
 			c := plan(t, 3)
 			// The others reach this node, so they can begin; it reaches nobody.
 			m := c.members[2]
@@ -159,7 +167,10 @@ func TestFirstStartGoesOnAfterACrash(t *testing.T) {
 
 // Two empty nodes do not begin a new cluster while the third one may have data, and they do not elect it.
 func TestTwoLostDirectoriesDoNotBegin(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testTwoLostDirectoriesDoNotBegin)
+}
+
+func testTwoLostDirectoriesDoNotBegin(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	keeps := c.members[2]
@@ -198,7 +209,7 @@ func TestDifferentListsAreRefusedAtTheFirstStart(t *testing.T) {
 		},
 		"give all nodes the same --regions and --restore": func(c *Config) { c.Founding = "a backup" },
 	} {
-		t.Run(want, func(t *testing.T) { refusesToBegin(t, change, want) })
+		bubbletest.Subtest(t, want, func(t *testing.T) { refusesToBegin(t, change, want) })
 	}
 }
 

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -108,7 +110,7 @@ func (n *network) dialer(from string) func(string, string, time.Duration) (net.C
 		if dead {
 			return nil, errors.New("wire is cut")
 		}
-		c, err := net.DialTimeout(network, to, timeout)
+		c, err := bubbletest.DialTimeout(network, to, timeout)
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +162,15 @@ type cluster struct {
 	members []*member
 }
 
-var short = Timeouts{Heartbeat: 200 * time.Millisecond, Apply: time.Second, Transfer: 2 * time.Second, Commit: 10 * time.Millisecond}
+// patient bounds what must not time out. Nothing takes so long, not on a busy machine either.
+const patient = 2 * time.Minute
+
+// With these timeouts, a single node leads however slow the machine is. Several keep their leader only in
+// virtual time, see package bubbletest.
+var short = Timeouts{
+	Heartbeat: 200 * time.Millisecond, Commit: 10 * time.Millisecond,
+	Apply: patient, Stall: patient, Transfer: patient,
+}
 
 var ports = struct {
 	sync.Mutex
@@ -191,7 +201,7 @@ func plan(t *testing.T, size int, change ...func(*Config)) *cluster {
 	for _, s := range servers {
 		m := &member{cfg: Config{
 			Node: s.Node, DataDir: filepath.Join(dir, s.Node), Bind: s.Address, InitialCluster: servers, Timeouts: short,
-			Cluster: func() string { return c.id }, Dial: c.network.dialer(s.Address),
+			Cluster: func() string { return c.id }, Dial: c.network.dialer(s.Address), Listen: bubbletest.Listen,
 			SnapshotThreshold: 20, SnapshotInterval: 100 * time.Millisecond,
 			Logger: slog.New(slog.NewTextHandler(testWriter{t}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		}}
@@ -268,10 +278,10 @@ func (c *cluster) kill(m *member) {
 // eventually polls until ok, and fails the test after a while.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(time.Minute)
+	deadline := time.Now().Add(patient)
 	for !ok() {
 		if time.Now().After(deadline) {
-			t.Fatalf("%s: not within a minute", what)
+			t.Fatalf("%s: not within %v", what, patient)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}

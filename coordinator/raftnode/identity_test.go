@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func TestParseCluster(t *testing.T) {
@@ -51,7 +52,10 @@ func TestTimeoutsNameTheirProblems(t *testing.T) {
 }
 
 func TestContradictionsAreRefusedAtStart(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testContradictionsAreRefusedAtStart)
+}
+
+func testContradictionsAreRefusedAtStart(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	for _, tt := range []struct {
@@ -88,7 +92,7 @@ func TestNodesOfAnotherClusterAndOtherDirectoriesAreRefused(t *testing.T) {
 		cfg := c.members[0].cfg
 		cfg.Cluster = func() string { return cluster }
 		s := &stream{cfg: cfg, directories: &directories{}, ctx: t.Context()}
-		conn, err := s.Dial(memberAddress(member, address), time.Second)
+		conn, err := s.Dial(memberAddress(member, address), patient)
 		if err == nil {
 			conn.Close()
 		}
@@ -112,7 +116,7 @@ func TestNodesOfAnotherClusterAndOtherDirectoriesAreRefused(t *testing.T) {
 	}
 	defer conn.Close()
 	fmt.Fprintf(conn, "GET / HTTP/1.1\r\n\r\n")
-	conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+	conn.SetReadDeadline(time.Now().Add(patient))
 	if n, err := conn.Read(make([]byte, 1)); err == nil {
 		t.Errorf("a browser: have %d bytes, want the connection closed", n)
 	}
@@ -146,7 +150,7 @@ func TestMutualTLS(t *testing.T) {
 		cfg := c.members[1].cfg
 		cfg.Advertise, cfg.ClientTLS = cfg.Bind, ca.Client("coordinator/n2")
 		tt.change(&cfg)
-		conn, err := (&stream{cfg: cfg, directories: &directories{}, ctx: t.Context()}).Dial(memberAddress(c.members[0].node.id, address), time.Second)
+		conn, err := (&stream{cfg: cfg, directories: &directories{}, ctx: t.Context()}).Dial(memberAddress(c.members[0].node.id, address), patient)
 		if err == nil {
 			conn.Close()
 		}

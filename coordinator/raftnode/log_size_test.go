@@ -6,11 +6,16 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 // Far fewer entries than SnapshotThreshold have ten times SnapshotBytes. A follower that misses them gets a snapshot.
 func TestLargeEntriesDoNotFillTheDisk(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testLargeEntriesDoNotFillTheDisk)
+}
+
+func testLargeEntriesDoNotFillTheDisk(t *testing.T) {
 	const entryBytes, snapshotBytes = 64 << 10, 1 << 20
 	c := newCluster(t, 3, func(cfg *Config) {
 		cfg.SnapshotBytes, cfg.SnapshotThreshold, cfg.SnapshotInterval = snapshotBytes, 4096, time.Hour

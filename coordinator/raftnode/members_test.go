@@ -3,11 +3,12 @@ package raftnode
 import (
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 // newcomer adds a node to the plan that was not there at the first start.
@@ -51,7 +52,10 @@ func (c *cluster) ids(node string) (out []string) {
 }
 
 func TestThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testThreeNodesBecomeFiveAndThreeAgain)
+}
+
+func testThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
 	c := newCluster(t, 3)
 	for _, m := range c.members {
 		m.cfg.Advertise = m.cfg.Bind
@@ -84,8 +88,9 @@ func TestThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
 	c.agree(fmt.Sprint(append(want, "five", "three")))
 }
 
-func TestARemovedNodeEnds(t *testing.T) {
-	t.Parallel()
+func TestARemovedNodeEnds(t *testing.T) { bubbletest.Run(t, testARemovedNodeEnds) }
+
+func testARemovedNodeEnds(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()
@@ -120,6 +125,7 @@ func TestARemovedNodeEnds(t *testing.T) {
 }
 
 // Each of two operators sees that the others can go on without the node that he removes. Without both they could not.
+// It runs in real time, because the second removal waits for a mutex.
 func TestTwoNodesAreRemovedAtOnce(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -128,11 +134,15 @@ func TestTwoNodesAreRemovedAtOnce(t *testing.T) {
 	c.start(fourth)
 	c.admit(fourth)
 	l := c.leader()
-	others := c.followers(l)
-	c.kill(others[0])
-	eventually(t, "the leader misses it", func() bool { _, answer := Voters(l.node.Status().Members); return answer == 3 })
+	away := c.followers(l)[0]
+	c.kill(away)
+	eventually(t, "the leader misses it", func() bool {
+		l = c.leader()
+		_, answer := Voters(l.node.Status().Members)
+		return answer == 3
+	})
 	removed := make(chan error)
-	for _, m := range others[1:] {
+	for _, m := range slices.DeleteFunc(c.followers(l), func(m *member) bool { return m == away }) {
 		go func() { removed <- l.node.Remove(m.cfg.Node) }()
 	}
 	one, two := <-removed, <-removed
@@ -144,8 +154,9 @@ func TestTwoNodesAreRemovedAtOnce(t *testing.T) {
 
 // A node with an empty directory under its old name and address has no vote, so what was acknowledged
 // stays. It gets the vote when somebody admits it.
-func TestALostDirectoryIsReplaced(t *testing.T) {
-	t.Parallel()
+func TestALostDirectoryIsReplaced(t *testing.T) { bubbletest.Run(t, testALostDirectoryIsReplaced) }
+
+func testALostDirectoryIsReplaced(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	leader := c.leader()
@@ -184,8 +195,9 @@ func TestALostDirectoryIsReplaced(t *testing.T) {
 	}
 }
 
-func TestStepDown(t *testing.T) {
-	t.Parallel()
+func TestStepDown(t *testing.T) { bubbletest.Run(t, testStepDown) }
+
+func testStepDown(t *testing.T) {
 	c := newCluster(t, 3)
 	l := c.leader()
 	if err := c.followers(l)[0].node.StepDown(); !errors.Is(err, ErrNotLeader) {
@@ -203,8 +215,9 @@ func TestStepDown(t *testing.T) {
 	}
 }
 
-func TestTheLastNodeGoesOnAlone(t *testing.T) {
-	t.Parallel()
+func TestTheLastNodeGoesOnAlone(t *testing.T) { bubbletest.Run(t, testTheLastNodeGoesOnAlone) }
+
+func testTheLastNodeGoesOnAlone(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	c.agree("[a]")
@@ -242,13 +255,16 @@ func TestTheLastNodeGoesOnAlone(t *testing.T) {
 
 // If somebody answers at the address of a member and cannot be asked, the member may run.
 func TestNobodyGoesOnAloneBesideAStranger(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testNobodyGoesOnAloneBesideAStranger)
+}
+
+func testNobodyGoesOnAloneBesideAStranger(t *testing.T) {
 	c := newCluster(t, 2)
 	c.propose("a")
 	keeps, other := c.members[0], c.members[1]
 	c.stop(keeps)
 	c.stop(other)
-	l, err := net.Listen("tcp", other.cfg.Bind)
+	l, err := bubbletest.Listen("tcp", other.cfg.Bind)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,10 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func TestANodeMovesToAnotherAddress(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testANodeMovesToAnotherAddress)
+}
+
+func testANodeMovesToAnotherAddress(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	m := c.followers(c.leader())[0]
@@ -28,8 +33,9 @@ func TestANodeMovesToAnotherAddress(t *testing.T) {
 
 // All machines get new addresses while they are off, and the operator writes these into the settings. No leader can tell the
 // nodes, because there is none before they find each other.
-func TestAllNodesMoveAtOnce(t *testing.T) {
-	t.Parallel()
+func TestAllNodesMoveAtOnce(t *testing.T) { bubbletest.Run(t, testAllNodesMoveAtOnce) }
+
+func testAllNodesMoveAtOnce(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	var servers []Server

@@ -12,10 +12,13 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
-func TestEntriesReachAllNodes(t *testing.T) {
-	t.Parallel()
+func TestEntriesReachAllNodes(t *testing.T) { bubbletest.Run(t, testEntriesReachAllNodes) }
+
+func testEntriesReachAllNodes(t *testing.T) {
 	c := newCluster(t, 3)
 	l := c.leader()
 	res, err := l.node.Propose(context.Background(), []byte("a"))
@@ -64,7 +67,10 @@ func TestK80RestartsLeadToTheSameState(t *testing.T) {
 }
 
 func TestAnotherNodeLeadsWhenTheLeaderDies(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testAnotherNodeLeadsWhenTheLeaderDies)
+}
+
+func testAnotherNodeLeadsWhenTheLeaderDies(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	old := c.leader()
@@ -89,8 +95,9 @@ func (l listener) Write(line []byte) (int, error) {
 }
 
 // A stopped leader hands over, so that nobody waits for an election timeout.
-func TestStoppedLeaderHandsOver(t *testing.T) {
-	t.Parallel()
+func TestStoppedLeaderHandsOver(t *testing.T) { bubbletest.Run(t, testStoppedLeaderHandsOver) }
+
+func testStoppedLeaderHandsOver(t *testing.T) {
 	var silences atomic.Int64 // of a leader that a follower noticed by itself
 	c := newCluster(t, 3, func(cfg *Config) {
 		cfg.Timeouts.Heartbeat, cfg.Timeouts.Apply, cfg.Timeouts.Transfer = 3*time.Second, 5*time.Second, time.Minute
@@ -111,7 +118,10 @@ func TestStoppedLeaderHandsOver(t *testing.T) {
 }
 
 func TestMajorityLossStopsAndReturnResumes(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testMajorityLossStopsAndReturnResumes)
+}
+
+func testMajorityLossStopsAndReturnResumes(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()
@@ -136,7 +146,10 @@ func TestMajorityLossStopsAndReturnResumes(t *testing.T) {
 // K79: a leader that is cut off cannot prove that it leads, from the first
 // question on, though it may not have noticed.
 func TestK79IsolatedLeaderCannotVerify(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testK79IsolatedLeaderCannotVerify)
+}
+
+func testK79IsolatedLeaderCannotVerify(t *testing.T) {
 	// A lease so long that raft itself goes on believing.
 	c := newCluster(t, 3, func(cfg *Config) {
 		cfg.Timeouts.Heartbeat, cfg.Timeouts.LeaderLease = time.Second, time.Second
@@ -155,8 +168,9 @@ func TestK79IsolatedLeaderCannotVerify(t *testing.T) {
 	c.agree("[a]")
 }
 
-func TestVerifyStartsAfterTheCall(t *testing.T) {
-	t.Parallel()
+func TestVerifyStartsAfterTheCall(t *testing.T) { bubbletest.Run(t, testVerifyStartsAfterTheCall) }
+
+func testVerifyStartsAfterTheCall(t *testing.T) {
 	c := newCluster(t, 3)
 	l := c.leader()
 	term := l.node.Status().Term
@@ -216,8 +230,9 @@ func TestSingleNodeLeads(t *testing.T) {
 }
 
 // A leader whose log cannot be written ends instead of leading on.
-func TestWriteErrorEndsTheNode(t *testing.T) {
-	t.Parallel()
+func TestWriteErrorEndsTheNode(t *testing.T) { bubbletest.Run(t, testWriteErrorEndsTheNode) }
+
+func testWriteErrorEndsTheNode(t *testing.T) {
 	c := newCluster(t, 3)
 	c.propose("a")
 	l := c.leader()
@@ -258,11 +273,19 @@ func (s *stuck) Apply(log *raft.Log) any {
 // The canary: a leader that hears its followers but gets nothing done ends, so
 // that another one leads.
 func TestLeaderThatGetsNothingDoneEnds(t *testing.T) {
+	bubbletest.Run(t, testLeaderThatGetsNothingDoneEnds)
+}
+
+func testLeaderThatGetsNothingDoneEnds(t *testing.T) {
 	f := &stuck{release: make(chan struct{})}
 	addr := host(20) + ":19999"
 	timeouts := short
+	timeouts.Apply = time.Second
 	timeouts.Stall, timeouts.Transfer = 500*time.Millisecond, 100*time.Millisecond
-	n, err := Open(t.Context(), Config{Node: "n1", DataDir: t.TempDir(), Bind: addr, InitialCluster: []Server{{"n1", addr}}, Timeouts: timeouts, FSM: f})
+	n, err := Open(t.Context(), Config{
+		Node: "n1", DataDir: t.TempDir(), Bind: addr, InitialCluster: []Server{{"n1", addr}},
+		Timeouts: timeouts, FSM: f, Listen: bubbletest.Listen,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,10 +6,15 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func TestANodeThatIsTooOldTakesNoPart(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testANodeThatIsTooOldTakesNoPart)
+}
+
+func testANodeThatIsTooOldTakesNoPart(t *testing.T) {
 	var version atomic.Uint32
 	version.Store(1)
 	c := plan(t, 3, func(cfg *Config) { cfg.Protocol, cfg.Version = 2, version.Load })

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 // silence stands for stopped processes: what is sent to their addresses is never answered, and no connection breaks.
@@ -38,7 +40,10 @@ func (s *silence) configure(cfg *Config) {
 }
 
 func TestStepDownPassesOverASilentFollower(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testStepDownPassesOverASilentFollower)
+}
+
+func testStepDownPassesOverASilentFollower(t *testing.T) {
 	var s silence
 	c := newCluster(t, 3, s.configure)
 	c.propose("a")
@@ -47,7 +52,7 @@ func TestStepDownPassesOverASilentFollower(t *testing.T) {
 	silent := c.followers(old)[0] // raft's own choice among equal logs
 	s.addresses.Store(silent.cfg.Bind, true)
 	err := old.node.StepDown()
-	if err != nil && !errors.Is(err, ErrMember) && !errors.Is(err, ErrNotLeader) { // a busy machine can make it give up
+	if err != nil && !errors.Is(err, ErrMember) && !errors.Is(err, ErrNotLeader) {
 		t.Errorf("have %v", err)
 	}
 	if next, ok := old.node.successor(askTimeout); ok && next.ID == silent.node.id {
@@ -65,7 +70,10 @@ func TestStepDownPassesOverASilentFollower(t *testing.T) {
 }
 
 func TestStepDownWithoutAnAnswerChangesNothing(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testStepDownWithoutAnAnswerChangesNothing)
+}
+
+func testStepDownWithoutAnAnswerChangesNothing(t *testing.T) {
 	var s silence
 	c := newCluster(t, 2, s.configure)
 	old := c.leader()

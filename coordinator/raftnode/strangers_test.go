@@ -36,7 +36,7 @@ func TestStrangersDoNotDelayAnElection(t *testing.T) {
 	time.Sleep(time.Second)
 	c.kill(l)
 	start := time.Now()
-	for time.Since(start) < 30*time.Second {
+	for time.Since(start) < patient {
 		for _, m := range c.followers(l) {
 			if now, _ := m.node.Leadership(); now.Leading {
 				if _, err := m.node.Verify(ctx); err == nil {
@@ -46,5 +46,5 @@ func TestStrangersDoNotDelayAnElection(t *testing.T) {
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	t.Error("no leader for 30 s")
+	t.Errorf("no leader for %v", patient)
 }
