@@ -51,8 +51,10 @@ func startLeader(t *testing.T, edits ...func(*node.Config)) leader {
 	raft, addr := open(), open()
 	cfg := node.Config{
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: addr, DataDir: t.TempDir(), Regions: map[string]int64{"eu": 1, "us": 1},
-		RaftTimeouts: node.RaftTimeouts{Heartbeat: 50 * time.Millisecond, Stall: patience},
-		Listen:       func(_, addr string) (net.Listener, error) { return ports[addr], nil }, Logger: slog.New(slog.DiscardHandler),
+		RaftTimeouts: node.RaftTimeouts{
+			Heartbeat: 50 * time.Millisecond, Apply: patience, Stall: patience, Transfer: patience,
+		},
+		Listen: func(_, addr string) (net.Listener, error) { return ports[addr], nil }, Logger: slog.New(slog.DiscardHandler),
 	}
 	for _, edit := range edits {
 		edit(&cfg)

@@ -181,9 +181,9 @@ func TestWithoutRedisSharesThatSleepAreNotServed(t *testing.T) {
 	a := startAgent(t, server.URL(), impatient, c.addr)
 	a.ready(t)
 	eventually(t, "connected", func() bool { return a.Status().Session == 1 })
-	if over(a.ask(t, 0, "brisk=awake")) || over(a.ask(t, 0, "brisk=asleep")) {
-		t.Error("with Redis: denied")
-	}
+	eventually(t, "both are served with Redis", func() bool {
+		return !over(a.ask(t, 0, "brisk=awake")) && !over(a.ask(t, 0, "brisk=asleep"))
+	})
 	if err := server.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -53,12 +53,13 @@ func TestCasesOfWindows(t *testing.T) {
 				t.Errorf("a cost of %d was denied", hits)
 			}
 		}
+		most := time.Until(end) + time.Second
 		resp := a.ask(t, 1, "year=14")
 		retry, _ := strconv.Atoi(header(resp, headers.RetryAfter))
 		left := time.Until(end)
 		// The region has all of the limit that it will ever get, so the wait is for the
 		// next window, rounded up.
-		if !over(resp) || (time.Duration(retry)*time.Second-left).Abs() > 2*time.Second || time.Duration(retry)*time.Second < left {
+		if !over(resp) || time.Duration(retry)*time.Second > most || time.Duration(retry)*time.Second < left {
 			t.Errorf("have %v to wait for the end, want %v rounded up: %v", retry, left, resp)
 		}
 		if have := header(resp, headers.Policy); !strings.HasSuffix(have, fmt.Sprintf(";q=20;w=%d", length)) {
@@ -68,6 +69,7 @@ func TestCasesOfWindows(t *testing.T) {
 	t.Run("K29EachCalendarHasItsOwnReset", func(t *testing.T) {
 		now := time.Now()
 		resp := a.ask(t, 0, "month=a", "block=a")
+		slack := time.Since(now) + time.Second // the reset is rounded up
 		berlin, err := time.LoadLocation("Europe/Berlin")
 		if err != nil {
 			t.Fatal(err)
@@ -77,19 +79,21 @@ func TestCasesOfWindows(t *testing.T) {
 		const block = 30 * 24 * time.Hour
 		next := time.Unix(0, 0).Add((now.Sub(time.Unix(0, 0))/block + 1) * block)
 		for i, want := range []time.Time{first, next} {
-			if have := now.Add(resp.Statuses[i].DurationUntilReset.AsDuration()); have.Sub(want).Abs() > 5*time.Second {
+			if have := now.Add(resp.Statuses[i].DurationUntilReset.AsDuration()); have.Sub(want).Abs() > slack {
 				t.Errorf("have the reset at %v, want %v", have, want)
 			}
 		}
 	})
 	t.Run("K50TheRecordLivesUntilTheEnd", func(t *testing.T) {
+		most := time.Until(end) + 75*time.Second
 		a.ask(t, 0, "year=50")
 		reply, err := redis.Do("PTTL", fmt.Sprintf("quorate:b:{api|year=50##%d+%d}", start.Unix(), length))
 		if err != nil {
 			t.Fatal(err)
 		}
 		ms, err := strconv.ParseInt(reply, 10, 64)
-		if left := time.Until(end); err != nil || time.Duration(ms)*time.Millisecond < left || time.Duration(ms)*time.Millisecond > left+75*time.Second {
+		lives := time.Duration(ms) * time.Millisecond
+		if left := time.Until(end); err != nil || lives < left || lives > most {
 			t.Errorf("the record lives %d ms more, want %v and a minute: %q", ms, left, reply)
 		}
 	})

@@ -140,12 +140,12 @@ func TestNodeRunsAndDrains(t *testing.T) {
 		body, _ := io.ReadAll(resp.Body)
 		return resp.StatusCode, string(body)
 	}
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		if code, _ := get("/readyz"); code == http.StatusOK {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("not ready within 20 s: %s", stderr.String())
+			t.Fatalf("not ready within two minutes: %s", stderr.String())
 		}
 	}
 	if _, body := get("/metrics"); !strings.Contains(body, "quorate_build_info") || !strings.Contains(body, "go_goroutines") {

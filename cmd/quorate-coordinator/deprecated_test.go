@@ -57,7 +57,7 @@ func addRegion(t *testing.T, address string, creds credentials.TransportCredenti
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	_, err = quoratev1.NewAdminClient(conn).AddRegion(ctx, &quoratev1.AddRegionRequest{Name: "us", Weight: 1})
 	return status.Code(err)

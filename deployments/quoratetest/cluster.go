@@ -130,6 +130,8 @@ const ClientToken = "test"
 const (
 	// heartbeat is short, because the only node elects itself after one or two of them.
 	heartbeat = 50 * time.Millisecond
+	// patience is how long the coordinator may take for a write, or to stop. Tests often share a busy machine.
+	patience = time.Minute
 	// drain bounds each step of Close.
 	drain = time.Second
 	// pollInterval is the pause between two questions to the coordinator.
@@ -197,7 +199,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 	}
 	if err := c.startCoordinator(coordinator.Config{
 		Node: "n1", InitialCluster: "n1=" + raft, RaftAddr: raft, GRPCAddr: grpc, Regions: weights, Listen: p.listen,
-		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Stall: time.Minute, Transfer: drain},
+		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Apply: patience, Stall: patience, Transfer: patience},
 		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version, WhyNoRules: cfg.WhyNoRules,
 		APIAddr: api, WebhookURL: cfg.WebhookURL, WebhookSecret: cfg.WebhookSecret, WebhookEvents: cfg.WebhookEvents,
 	}); err != nil {

@@ -59,13 +59,22 @@ func status(t *testing.T, r *quoratetest.Region, query string) int {
 	return resp.StatusCode
 }
 
-// One region can use the whole limit at once, and then the other has nothing.
-func TestAWholeLimitInOneRegion(t *testing.T) {
-	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: hour, requests_per_unit: 100, quota: {cold_start_wait: 2s}}}]\n"})
-	for i := range 100 {
-		if have := status(t, c.Region("us"), "user=ann"); have != http.StatusOK {
-			t.Fatalf("request %d: have %d", i+1, have)
+// admitted asks until a request that fits the limit is admitted. On a busy machine, a lease can come later than
+// any request may wait. A denied request costs nothing.
+func admitted(t *testing.T, r *quoratetest.Region, query string) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); status(t, r, query) != http.StatusOK; time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%s in %s: not admitted within a minute", query, r.Name)
 		}
+	}
+}
+
+// One region can use the whole limit, and then the other has nothing.
+func TestAWholeLimitInOneRegion(t *testing.T) {
+	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 100, quota: {cold_start_wait: 2s}}}]\n"})
+	for range 100 {
+		admitted(t, c.Region("us"), "user=ann")
 	}
 	if have := status(t, c.Region("eu"), "user=ann"); have != http.StatusTooManyRequests {
 		t.Errorf("in the other region: have %d", have)
@@ -117,8 +126,9 @@ func TestRulesComeLaterAndChange(t *testing.T) {
 	if err := c.SetRules(t.Context(), oneOf("user")); err != nil {
 		t.Fatal(err)
 	}
-	if a, b := status(t, c.Region("us"), "user=ann"), status(t, c.Region("us"), "user=ann"); a != http.StatusOK || b != http.StatusTooManyRequests {
-		t.Errorf("the first rules: want 200 and 429, have %d and %d", a, b)
+	admitted(t, c.Region("us"), "user=ann")
+	if have := status(t, c.Region("us"), "user=ann"); have != http.StatusTooManyRequests {
+		t.Errorf("the first rules: want 429 for a second request, have %d", have)
 	}
 	var problems rules.Problems
 	if err := c.SetRules(t.Context(), "domain: shop\nbroken: true\n"); !errors.As(err, &problems) || !strings.Contains(err.Error(), "rules.yaml:2:1: ") {

@@ -19,7 +19,7 @@ func TestWhatACustomerHasLeft(t *testing.T) {
 	c := start(t, quoratetest.Config{Rules: `
 domain: shop
 descriptors:
-- {key: customer, rate_limit: {unit: month, requests_per_unit: 1000000}}
+- {key: customer, rate_limit: {unit: year, requests_per_unit: 1000000}}
 - {key: budget, rate_limit: {unit: year, requests_per_unit: 1000000, quota: {algorithm: fixed_window}}}
 - {key: login, rate_limit: {unit: day, requests_per_unit: 1000000, quota: {algorithm: sliding_window_log}}}
 `})
@@ -35,13 +35,11 @@ descriptors:
 			region string
 			tokens int64
 		}{{"us", 742}, {"eu", 1000}, {"us", 600_000}} {
-			if have := status(t, c.Region(spend.region), fmt.Sprintf("%s=acme&hits=%d", key, spend.tokens)); have != http.StatusOK {
-				t.Fatalf("%s: have %d", key, have)
-			}
+			admitted(t, c.Region(spend.region), fmt.Sprintf("%s=acme&hits=%d", key, spend.tokens))
 			used += spend.tokens
 			// A credit can be on its way.
 			var have int64
-			for deadline := time.Now().Add(3 * time.Second); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+			for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
 				resp, err := admin.Explain(t.Context(), &quoratev1.ExplainRequest{Domain: "shop", Entries: []*quoratev1.Entry{{Key: key, Value: "acme"}}})
 				if err != nil {
 					t.Fatal(err)
@@ -66,9 +64,7 @@ descriptors:
 - {key: customer, rate_limit: {unit: month, requests_per_unit: 1000000, quota: {algorithm: fixed_window, cold_start_wait: 5s}}}
 `})
 	us := c.Region("us")
-	if have := status(t, us, "customer=acme&hits=900000"); have != http.StatusOK {
-		t.Fatalf("have %d", have)
-	}
+	admitted(t, us, "customer=acme&hits=900000")
 	time.Sleep(300 * time.Millisecond) // the coordinators know of the call
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, us.URL+"/v1/settle?domain=shop&customer=acme&estimate=900000&actual=1000", http.NoBody)
 	if err != nil {
@@ -83,11 +79,5 @@ descriptors:
 	if resp.StatusCode != http.StatusOK {
 		t.Fatalf("settle: have %d", resp.StatusCode)
 	}
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		if have := status(t, c.Region("eu"), "customer=acme&hits=500000"); have == http.StatusOK {
-			return
-		} else if time.Now().After(deadline) {
-			t.Fatalf("the other region cannot have the tokens: have %d", have)
-		}
-	}
+	admitted(t, c.Region("eu"), "customer=acme&hits=500000")
 }

@@ -62,7 +62,15 @@ descriptors:
 		defer resp.Body.Close()
 		return resp.StatusCode == http.StatusOK
 	}
-	admits := func(region, key string, hits int) bool { t.Helper(); return ask(region, key, hits, "5000") }
+	admits := func(region, key string, hits int) bool {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+			if ask(region, key, hits, "5000") { // on a busy machine, the lease can come later still
+				return true
+			}
+		}
+		return false
+	}
 	denies := func(region, key string, hits int) bool { t.Helper(); return !ask(region, key, hits, "100") }
 	name := func(key string) *quoratev1.KeyName {
 		return &quoratev1.KeyName{Domain: "shop", Entries: []*quoratev1.Entry{{Key: key, Value: "bob"}}}

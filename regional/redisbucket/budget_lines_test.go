@@ -320,7 +320,7 @@ func TestLinesGoOnAfterARestartWithoutScripts(t *testing.T) {
 
 func TestLinesGoOnAfterAFailOver(t *testing.T) {
 	w := redistest.RunSentinels(t, 1, 1)
-	s := openAt(t, w.URL(), func(c *Config) { c.Timeout, c.DialTimeout = time.Second, time.Second })
+	s := openAt(t, w.URL(), nil)
 	lines := s.Budgets()
 	giveTables(t, lines, 10)
 	mustTake(t, lines, spend("a#day", 3))

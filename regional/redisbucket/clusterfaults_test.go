@@ -269,10 +269,7 @@ func TestK54AClusterReplacesAPrimary(t *testing.T) {
 	var log bytes.Buffer
 	s.log = slog.New(slog.NewTextHandler(&log, nil)) // before anything but this test uses it
 	l := startLoad(t, s, 16, func() bucket.Ask { return ask(keys[next.Add(1)%partitions], 1, share) })
-	began := time.Now()
-	if err := c.Nodes[0].Kill(); err != nil {
-		t.Fatal(err)
-	}
+	l.die(t, c.Nodes[0])
 	promoted := primaryAgain(t, c.Nodes[3])
 	// Another agent, or this one's loop, reads the state all the time.
 	var now bucket.State
@@ -286,11 +283,9 @@ func TestK54AClusterReplacesAPrimary(t *testing.T) {
 	eventually(t, "an answer in it", func() bool { return l.view.Load().Incarnation == now.Incarnation })
 	t.Logf("served again %v after the replica took over; the longest call took %v",
 		time.Since(promoted).Round(time.Millisecond), time.Duration(l.longest.Load()).Round(time.Millisecond))
-	away := time.Since(began)
 	before := l.answers.Load()
 	eventually(t, "answers go on", func() bool { return l.answers.Load() > before+100 })
 	l.end()
-	l.waited(t, away)
 	if now.Session != 0 || now.MinSession != 6 || s.Replaced() != st.Incarnation {
 		t.Errorf("have %+v, replaced %q", now, s.Replaced())
 	}

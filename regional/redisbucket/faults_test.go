@@ -172,7 +172,7 @@ func TestAPausedServerFailsFastAndRecovers(t *testing.T) {
 	s := openAt(t, r.URL(), func(c *Config) { c.Timeout, c.DialTimeout = 250*time.Millisecond, 0 })
 	st := state(t, s)
 	t1 := of(st, ask("k", 1, full(per(1000, quota.Second, 1000))))
-	take(t, s, t1)
+	repeat(t, func() error { _, err := s.Take(t.Context(), t1); return err })
 	if err := r.Pause(); err != nil {
 		t.Fatal(err)
 	}

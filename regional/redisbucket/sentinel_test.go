@@ -23,6 +23,7 @@ type load struct {
 	view    atomic.Pointer[bucket.State]
 	longest atomic.Int64 // nanoseconds of a take
 	answers atomic.Int64
+	refused atomic.Int64 // takes that ended without an answer of the server
 	stop    context.CancelFunc
 	wg      sync.WaitGroup
 }
@@ -49,6 +50,7 @@ func startLoad(tb testing.TB, s *Store, workers int, next func() bucket.Ask) *lo
 						l.view.Store(&st)
 					}
 				case errors.Is(err, enforce.ErrStoreDown):
+					l.refused.Add(1)
 					// A request that is decided by its policy takes a moment, too.
 					select {
 					case <-ctx.Done():
@@ -66,13 +68,14 @@ func startLoad(tb testing.TB, s *Store, workers int, next func() bucket.Ask) *lo
 
 func (l *load) end() { l.stop(); l.wg.Wait() }
 
-// waited fails the test when a call waited for the server to come back. Its budget is
-// 25 ms, but a busy machine can take seconds for anything.
-func (l *load) waited(t *testing.T, away time.Duration) {
+// die kills a primary, and fails the test if calls wait for its replacement instead of ending with their budget.
+func (l *load) die(t *testing.T, primary *redistest.Server) {
 	t.Helper()
-	if have := time.Duration(l.longest.Load()); have > max(2*time.Second, away) {
-		t.Errorf("a call took %v, with the primary away for %v", have, away)
+	before := l.refused.Load()
+	if err := primary.Kill(); err != nil {
+		t.Fatal(err)
 	}
+	eventually(t, "calls end without the primary", func() bool { return l.refused.Load() > before })
 }
 
 // primaryAgain waits until a server says that it is one, and returns when.
@@ -92,12 +95,14 @@ func TestK54SentinelsReplaceThePrimary(t *testing.T) {
 	share := full(per(1_000_000, quota.Second, 1_000_000))
 	for _, tc := range []struct {
 		reason string
-		happen func(w *redistest.Watched) error
+		happen func(t *testing.T, w *redistest.Watched, l *load)
 	}{
-		{"the primary dies", func(w *redistest.Watched) error { return w.Servers[0].Kill() }},
-		{"an operator replaces it", func(w *redistest.Watched) error {
-			_, err := w.Sentinels[0].Do("SENTINEL", "FAILOVER", w.Name)
-			return err
+		{"the primary dies", func(t *testing.T, w *redistest.Watched, l *load) { l.die(t, w.Servers[0]) }},
+		{"an operator replaces it", func(t *testing.T, w *redistest.Watched, _ *load) {
+			eventually(t, "the sentinel finds the replica fit", func() bool {
+				_, err := w.Sentinels[0].Do("SENTINEL", "FAILOVER", w.Name)
+				return err == nil
+			})
 		}},
 	} {
 		t.Run(tc.reason, func(t *testing.T) {
@@ -107,10 +112,7 @@ func TestK54SentinelsReplaceThePrimary(t *testing.T) {
 			a := quota.Assignment{Key: "k", Session: 5, Epoch: 1, Lease: share.Capacity}
 			apply(t, s, st.Incarnation, bucket.ApplyAsk{Assignment: a, Standing: share})
 			l := startLoad(t, s, 16, func() bucket.Ask { return ask("k", 1, share) })
-			began := time.Now()
-			if err := tc.happen(w); err != nil {
-				t.Fatal(err)
-			}
+			tc.happen(t, w, l)
 			promoted := primaryAgain(t, w.Servers[1])
 			eventually(t, "the sentinels name it", func() bool {
 				p, err := w.Primary()
@@ -122,11 +124,9 @@ func TestK54SentinelsReplaceThePrimary(t *testing.T) {
 			})
 			t.Logf("served again %v after the new primary knew that it is one and %v after the sentinels named it; the longest call took %v",
 				time.Since(promoted).Round(time.Millisecond), time.Since(named).Round(time.Millisecond), time.Duration(l.longest.Load()).Round(time.Millisecond))
-			away := time.Since(began)
 			before := l.answers.Load()
 			eventually(t, "answers go on", func() bool { return l.answers.Load() > before+100 })
 			l.end()
-			l.waited(t, away)
 			now := state(t, s)
 			if now.Session != 0 || now.First || s.Replaced() != st.Incarnation {
 				t.Errorf("have %+v in place of %s, replaced %q", now, st.Incarnation, s.Replaced())

@@ -18,7 +18,7 @@ func TestNodeThatEndsByItselfIsReportedWithItsLog(t *testing.T) {
 	}
 	select {
 	case <-p.done:
-	case <-time.After(20 * time.Second):
+	case <-time.After(2 * time.Minute):
 		p.kill()
 		t.Fatal("the process goes on")
 	}

@@ -65,7 +65,7 @@ func dial(t *testing.T, l *Link) net.Conn {
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	// A test that hangs is one that fails, with this as its reason.
-	if err := c.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(2 * time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -94,7 +94,7 @@ func silent(t *testing.T, c net.Conn, while time.Duration) {
 	if n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("have %d bytes, %v, want silence", n, err)
 	}
-	_ = c.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(2 * time.Minute))
 }
 
 func TestRoundTripTakesTwoDelaysPerMessage(t *testing.T) {

@@ -61,6 +61,9 @@ func StartCluster(primaries int, replicas bool) (c *Cluster, err error) {
 	if err := c.Settle(total); err != nil {
 		return c, err
 	}
+	if !replicas {
+		return c, c.bearPauses()
+	}
 	for i := primaries; i < total; i++ {
 		id, err := c.Nodes[i-primaries].Do("CLUSTER", "MYID")
 		if err != nil {
@@ -79,6 +82,17 @@ func StartCluster(primaries int, replicas bool) (c *Cluster, err error) {
 		}
 	}
 	return c, c.Settle(total)
+}
+
+// bearPauses keeps a cluster without replicas from going down because a busy machine has delayed a ping.
+func (c *Cluster) bearPauses() error {
+	for _, s := range c.Nodes {
+		timeout := strconv.FormatInt(ready.Milliseconds(), 10)
+		if _, err := s.Do("CONFIG", "SET", "cluster-node-timeout", timeout); err != nil {
+			return err
+		}
+	}
+	return c.Settle(len(c.Nodes))
 }
 
 func busOf(s *Server) string { return strconv.Itoa(s.bus.Number) }

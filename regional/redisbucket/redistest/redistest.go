@@ -57,7 +57,7 @@ type Server struct {
 }
 
 // ready bounds the time a server may take to answer, on a busy machine.
-const ready = 15 * time.Second
+const ready = time.Minute
 
 // Start starts a server and returns when it answers.
 func Start(opts Options) (*Server, error) {
@@ -271,12 +271,12 @@ func exited(proc *os.Process) bool {
 // Do sends one command on a connection of its own and returns the reply as text:
 // enough to arrange a scene without a client.
 func (s *Server) Do(words ...string) (reply string, err error) {
-	c, err := net.DialTimeout("tcp", s.Addr(), time.Second)
+	c, err := net.DialTimeout("tcp", s.Addr(), ready)
 	if err != nil {
 		return "", fmt.Errorf("dial redis: %w", err)
 	}
 	defer c.Close() //nolint:errcheck // the reply is read
-	if err := c.SetDeadline(time.Now().Add(5 * time.Second)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(ready)); err != nil {
 		return "", fmt.Errorf("set deadline: %w", err)
 	}
 	var b strings.Builder
