@@ -122,11 +122,17 @@ WITH_SLOW = $(call list,$(call having,^func $(SLOW)\b))
 TEST      = $(GO) test -vet=off -count=1 -timeout 30m
 TEST_RACE = CGO_ENABLED=$(if $(RACE),1,0) $(TEST) $(RACE)
 AT_ONCE   = --no-print-directory -k -j 2
+WORKING   = .ci/working
 
 .PHONY: test-slow quick-raced quick-plain quick-shortened quick-exceptions slow-raced slow-plain
-test: redis ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
-	$(GO) vet ./...
-	@$(MAKE) $(AT_ONCE) quick-raced quick-plain quick-shortened quick-exceptions
+test: ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
+	@echo "== Four steps: Redis, modules, vet, tests. With empty caches, Go compiles for several minutes in the last two."
+	@$(MAKE) --no-print-directory redis
+	@echo "== Downloading the Go modules that are missing"
+	@$(GO) list -deps -test ./... >/dev/null
+	@$(WORKING) "Compiling and vetting all packages" $(GO) vet ./...
+	@$(WORKING) "Compiling and running the tests; each package prints a line when it ends" \
+		$(MAKE) $(AT_ONCE) quick-raced quick-plain quick-shortened quick-exceptions
 
 quick-raced:
 	@$(TEST_RACE) -p 3 -skip '^$(SLOW)$$' $(RACED)
