@@ -17,6 +17,7 @@ import (
 var releases = map[string]string{
 	"2816024":  "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
 	"1369d76a": "e1d3508e160a9ad203a098d728e8ca055c85bdb6f144eb41de46b69aeda784c7",
+	"5409220f": "a1649383cff332d28b6bce602bdea22620fd5edfb689c823a78571ed2535187d",
 }
 
 // corpus returns the documents of a release, and their meaning.
@@ -93,6 +94,18 @@ func budgetsOf(set *Set) string {
 	return b.String()
 }
 
+// invoicesOf writes what release 5409220f has added to the meaning of rules.
+func invoicesOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		fmt.Fprintf(&b, "%q: strict domain %v\n", r.ID, set.IsStrict(r.Domain))
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: meter %v, renamed %v from %q\n", r.ID, i, l.IsMeter(), l.renamed, l.was)
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -100,8 +113,8 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		if err != nil {
 			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
 		}
-		// The meaning of 2816024 ends before that of budgets.
-		have := strings.Split(meaningOf(set)+budgetsOf(set), "\n")
+		// The meaning of a release ends before what later ones have added.
+		have := strings.Split(meaningOf(set)+budgetsOf(set)+invoicesOf(set), "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
 				t.Fatalf("rules of %s mean something else:\nhave %s\nwant %s", release, have[min(i, len(have)-1)], line)

@@ -84,8 +84,8 @@ func repeatTopUps(t *testing.T, conn grpc.ClientConnInterface, payers []payer) {
 
 func records(a answers) (lines []string) {
 	for _, c := range a.Books.Records.m.GetCustomers() {
-		lines = append(lines, fmt.Sprintf("record %s of %v: version %d, limit %s, anchor %q, balance %v",
-			c.GetId(), c.GetKeys(), c.GetVersion(), ownLimit(c.OwnLimit), c.GetAnchor(), c.GetBalance()))
+		lines = append(lines, fmt.Sprintf("record %s of %v: version %d, limit %s, anchor %q, balance %v, rate %q",
+			c.GetId(), c.GetKeys(), c.GetVersion(), ownLimit(c.OwnLimit), c.GetAnchor(), c.GetBalance(), c.GetRate()))
 	}
 	return lines
 }
@@ -102,9 +102,9 @@ func use(a answers) (lines []string) {
 func edits(a answers) (lines []string) {
 	for _, p := range a.Books.Payers {
 		for _, e := range p.Answer.m.GetEdits() {
-			lines = append(lines, fmt.Sprintf("%v at %v by %s for %q: limit %s, anchor %q, top-up %q of %v", p.Keys,
-				e.GetTime().AsTime(), e.GetWho(), e.GetReason(), ownLimit(e.OwnLimit), e.GetAnchor(),
-				e.GetTopUpId(), e.GetTopUp()))
+			lines = append(lines, fmt.Sprintf("%v at %v by %s for %q: limit %s, anchor %q, top-up %q of %v, renewal %q",
+				p.Keys, e.GetTime().AsTime(), e.GetWho(), e.GetReason(), ownLimit(e.OwnLimit), e.GetAnchor(),
+				e.GetTopUpId(), e.GetTopUp(), e.GetRenewalId()))
 		}
 	}
 	return lines
@@ -146,8 +146,13 @@ func blocks(a answers) (lines []string) {
 }
 
 func period(p *quoratev1.CustomerPeriod) string {
-	return fmt.Sprintf("%v to %v, limit %v, charged %v, of which %v from the balance",
+	text := fmt.Sprintf("%v to %v, limit %v, charged %v, of which %v from the balance",
 		p.GetStart().AsTime(), p.GetEnd().AsTime(), p.GetLimit(), math.Ceil(p.GetCharged()), p.GetFromBalance())
+	for _, c := range p.GetCorrections() {
+		text += fmt.Sprintf(", refunds %v for the period from %v, of which %v to the balance",
+			c.GetRefunded(), c.GetPeriodStart().AsTime(), c.GetToBalance())
+	}
+	return text
 }
 
 func ownLimit(limit *uint32) string {

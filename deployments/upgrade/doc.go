@@ -21,7 +21,8 @@
 //	redis/cluster.json   the same of a region with a Redis Cluster
 //
 // From 0.2.0 on, the samples have budgets: records, balances, top-up ids, closed periods, events and blocks,
-// and in Redis charges that no coordinator has booked.
+// and in Redis charges that no coordinator has booked. From 0.3.0 on, they also have meters, own rates, renewals,
+// corrections, erasures and renamed budgets.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary
@@ -32,7 +33,7 @@
 //
 // # Adding the samples of a release
 //
-// Let the story in freeze_test.go and freeze_books_test.go use what the release has added. Then run
+// Let the story in the files freeze_*_test.go use what the release has added. Then run
 //
 //	go test -tags upgrade -run TestFreeze ./deployments/upgrade -freeze COMMIT
 //

@@ -74,6 +74,7 @@ func (s *story) firstPayers(t *testing.T) {
 	s.block(t, "customer=fraud", nil)
 	s.block(t, "bucket=noisy", timestamppb.New(time.Now().Add(72*time.Hour)))
 
+	time.Sleep(time.Until(s.dayEnds)) // each question is an entry, and many would make a snapshot too early
 	eventually(t, "the day is closed", func() error {
 		if len(closedPeriods(answers{Books: askBooks(t, s.conn, s.listPayers())})) < 2 {
 			return errors.New("not yet")
@@ -184,7 +185,7 @@ func (s *story) spendUnbooked(t *testing.T, region string, b *books) (all []regi
 				have.Allowance = r.GetAllowance()
 			}
 		}
-		if have.Allowance < unbooked {
+		if have.Allowance < unbooked || c.GetMeter() {
 			continue
 		}
 		path := fmt.Sprintf("/v1/check?domain=shop&%s=%s&hits=%d", have.Key, have.Value, unbooked)

@@ -61,6 +61,8 @@ type story struct {
 	payers  map[string]*account // of budgets, by key=value
 	conn    *grpc.ClientConn    // to the coordinator
 	dayEnds time.Time           // when the first period of the rule daily ends
+	edited  string              // the present limit of the rule edited
+	more    string              // rules that the story has added
 }
 
 // TestFreeze writes the archive of a release: see the package comment.
@@ -74,6 +76,7 @@ func TestFreeze(t *testing.T) {
 	}
 	s := &story{release: released(t, *freeze), out: t.TempDir(), agents: map[string]string{}, left: map[string]int64{}}
 	s.payers = map[string]*account{}
+	s.edited = limitAtFirst
 	s.cluster = startCluster(t, live.Options{
 		Binaries: string(s.release), Coordinators: 1,
 		Regions: []live.RegionSpec{{Name: "eu", Store: live.StoreNone}, {Name: "us", Store: live.StoreNone}},
@@ -85,12 +88,16 @@ func TestFreeze(t *testing.T) {
 	s.closingCustomers(t)
 	s.firstCustomers(t)
 	s.firstPayers(t)
+	s.invoices(t, "")
+	s.editLimit(t, limitRenamed, 0)
 	s.keepCoordinator(t, "log")
 	must(t, s.ReplaceCoordinator(t.Context(), s.Coordinator(0), string(s.release)))
 
 	s.awaitSnapshot(t)
 	s.laterCustomers(t)
 	s.laterPayers(t)
+	s.invoices(t, "-later")
+	s.editLimit(t, limitLowered, 200)
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -119,7 +126,7 @@ func (s *story) found(t *testing.T, stores map[string]string) {
 	operate(t, s.admin().DrainRegion, &quoratev1.DrainRegionRequest{Name: "ap"})
 	operate(t, s.admin().RemoveRegion, &quoratev1.RemoveRegionRequest{Name: "ap", Force: true})
 	s.dayEnds = time.Now().UTC().Add(80 * time.Second).Truncate(time.Minute)
-	s.applyRules(t, "")
+	s.applyRules(t)
 	token := filepath.Join(t.TempDir(), "token")
 	must(t, os.WriteFile(token, []byte(clientToken), 0o600))
 	for region, url := range stores {
@@ -156,7 +163,8 @@ func (s *story) firstCustomers(t *testing.T) {
 	s.setLimit(t, "window=mistake", 2000)
 	operate(t, s.admin().RemoveLimit, &quoratev1.RemoveLimitRequest{Key: keyName("window=mistake")})
 	delete(s.left, "window=mistake")
-	s.applyRules(t, "  - {key: health, rate_limit: {unlimited: true}}\n")
+	s.more = "  - {key: health, rate_limit: {unlimited: true}}\n"
+	s.applyRules(t)
 	s.awaitRegions(t)
 	s.spend(t, "eu", "bucket=forgiven", 3)
 	s.spend(t, "us", "window=sale", 1200)
@@ -219,11 +227,14 @@ func (s *story) setLimit(t *testing.T, who string, requests int64) {
 	s.left[who] = requests
 }
 
-// applyRules applies the rules of the story, and more.
-func (s *story) applyRules(t *testing.T, more string) {
+// applyRules applies the rules of the story.
+func (s *story) applyRules(t *testing.T) {
 	t.Helper()
-	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04")) + more
-	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}}})
+	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
+	text += fmt.Sprintf(frozenInvoices, s.edited) + s.more
+	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
+		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
+	})
 }
 
 // awaitRegions waits until all regions decide by the newest configuration.
@@ -245,21 +256,31 @@ const clientToken = "the-token-of-the-story"
 // try sends a request to the agent of a region.
 func (s *story) try(t *testing.T, region, path, body string, want int) error {
 	t.Helper()
+	_, err := s.send(t, region, path, body, want)
+	return err
+}
+
+// send is try, and returns the body of the answer.
+func (s *story) send(t *testing.T, region, path, body string, want int) ([]byte, error) {
+	t.Helper()
 	method := http.MethodPost
-	if strings.HasPrefix(path, "/v1/check") {
+	if strings.HasPrefix(path, "/v1/check?") {
 		method = http.MethodGet
 	}
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+s.agents[region]+path, strings.NewReader(body))
 	must(t, err)
+	if body != "" {
+		req.Header.Set("Content-Type", "application/json")
+	}
 	req.Header.Set("Authorization", "Bearer "+clientToken)
 	resp, err := http.DefaultClient.Do(req)
 	must(t, err)
 	text, err := io.ReadAll(resp.Body)
 	must(t, errors.Join(err, resp.Body.Close()))
 	if resp.StatusCode != want {
-		return fmt.Errorf("%s in %s: %s: %s", path, region, resp.Status, text)
+		return nil, fmt.Errorf("%s in %s: %s: %s", path, region, resp.Status, text)
 	}
-	return nil
+	return text, nil
 }
 
 func (s *story) call(t *testing.T, region, path, body string, want int) {
@@ -327,6 +348,7 @@ func (s *story) keepCoordinator(t *testing.T, name string) (a answers) {
 	})
 	a.Books = books
 	s.Coordinator(0).Kill()
+	t.Logf("%s: the coordinator has ended at entry %d", name, a.Status.m.GetAppliedIndex())
 	must(t, os.CopyFS(filepath.Join(s.out, name, "data"), os.DirFS(filepath.Join(s.Dir(), "n1"))))
 	s.keep(t, name+"/answers.json", a)
 	return a

@@ -30,6 +30,7 @@ import (
 var frozen = map[string]string{
 	"2816024":  "97906c8de2053dfbc02ac03299cbb23747338261c9f9dd647d516c3556371577",
 	"1369d76a": "175bb66cc5fe2dd0c6f1a4c7c0d6d875d94510a571c520a40566c772061f36ac",
+	"5409220f": "8b99d6eeb4852411c6e7771b1d41fa7e480cf80f69bd3b525ff8b132383c9baa",
 }
 
 // eachRelease runs a test on the archive of each release.

@@ -27,6 +27,7 @@ type release struct {
 var releases = []release{
 	{name: "0.1.0", commit: "2816024"},
 	{name: "0.2.0", commit: "1369d76a", sells: true},
+	{name: "0.3.0", commit: "5409220f", sells: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
