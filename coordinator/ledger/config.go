@@ -42,6 +42,15 @@ func (c *Config) Rules() *rules.Set {
 	return c.rules
 }
 
+// leasedLimitOf returns the limit of a key and its rule, if regions get leases of it. The ledger knows no others.
+func (c *Config) leasedLimitOf(k quota.Key) (*rules.Rule, *rules.Limit) {
+	rule, limit := c.Rules().LimitOf(k)
+	if limit == nil || limit.Whole {
+		return nil, nil
+	}
+	return rule, limit
+}
+
 // KeyLimits returns the limits of single keys without what is only for people, and without the own rates for which a
 // temporary limit stands in.
 func (c *Config) KeyLimits() (all []quota.KeyLimit) {

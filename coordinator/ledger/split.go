@@ -114,7 +114,7 @@ func (t *splits) branch(k quota.Key, known counts) (*branch, counts) {
 		if i >= 0 {
 			all = append(all, known[i])
 		} else {
-			rule, limit := c.Rules().LimitOf(k)
+			rule, limit := c.leasedLimitOf(k)
 			all = append(all, counted{c, rule, limit})
 		}
 	}
@@ -140,7 +140,7 @@ func (t *splits) branch(k quota.Key, known counts) (*branch, counts) {
 func (t *splits) find(k quota.Key) *split {
 	b := &t.root
 	for _, c := range t.roster.configs {
-		_, limit := c.Rules().LimitOf(k)
+		_, limit := c.leasedLimitOf(k)
 		if b = b.next[limit]; b == nil {
 			return nil
 		}

@@ -3,6 +3,7 @@ package planner
 import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // A reset gives a key a new name, and so a new bucket. When the reset ends, the old bucket counts again, and by
@@ -36,5 +37,15 @@ func (r resets) unused(now quota.Micros, l *ledger.Ledger, k quota.Key) bool {
 	}
 	fill, _ := limit.TimeTo(0, limit.Burst)
 	wait := max(fill, limit.Rate.Per)
+	if limit.Enforcement == rules.EnforcementLocalFirst {
+		wait = longestDebt(l, wait)
+	}
 	return now-used >= wait+wait/50+reportsLate
+}
+
+// longestDebt returns how long a local-first bucket needs at most to be full, if each region has admitted all it can.
+// fill is how long an empty one needs.
+func longestDebt(l *ledger.Ledger, fill quota.Micros) quota.Micros {
+	const unheard = 3 * quota.Second // for so long, a region may not know what the others admit
+	return quota.Micros(len(l.Regions())+1) * (fill + unheard)
 }

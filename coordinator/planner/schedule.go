@@ -144,7 +144,7 @@ func limitOf(l *ledger.Ledger, k quota.Key) quota.Limit {
 	if a := l.Account(k); a != nil {
 		return a.Limit()
 	}
-	if _, limit := l.Current().Rules().LimitOf(k); limit != nil {
+	if _, limit := l.Current().Rules().LimitOf(k); limit != nil && !limit.Whole {
 		return limit.Limit
 	}
 	return quota.Limit{}

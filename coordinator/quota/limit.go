@@ -21,6 +21,8 @@ type Limit struct {
 	// rate. Its burst is how much is admitted in any window. A token is a slot, which is free again
 	// one window after its use.
 	Window Micros
+	// Whole says that the limit is not divided: it is the standing share of each region, and there are no leases.
+	Whole bool
 }
 
 // PPM is one whole, in parts per million.

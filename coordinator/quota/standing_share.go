@@ -51,6 +51,9 @@ func (l Limit) WeightOf(region string, table Shares) (weight, total int64) {
 // coordinators. It has f = floor(standing * weight/total * burst) whole tokens of burst, and the
 // same fraction of the rate, rounded down. docs/guarantees.md explains standing shares.
 func (l Limit) StandingShare(region string, table Shares) Capacity {
+	if l.Whole {
+		return l.Capacity
+	}
 	none := Capacity{Rate: Rate{Per: l.Rate.Per}}
 	weight, total := l.WeightOf(region, table)
 	standing := l.Standing

@@ -207,8 +207,11 @@ func (l Limit) facts() []fact {
 		{"limit", l.String()}, {"burst", l.Burst.String()}, {"max_debt", debt}, {"settle", settle}, {"hits_per_request", hits},
 		{"standing_share", strconv.FormatFloat(float64(l.Standing)/1e6, 'f', -1, 64)},
 		{"algorithm", l.Algorithm.String()}, {"shape", yes(l.Shape)}, {"on_disconnect", l.OnDisconnect.String()},
-		{"on_store_failure", l.OnStoreFailure.String()}, {"cold_start_wait", l.ColdStartWait.String()},
-		{"on_cold_start", l.OnColdStart.String()},
+		{"on_store_failure", l.storeFailureText()}, {"cold_start_wait", l.ColdStartWait.String()},
+		{"on_cold_start", l.OnColdStart.String()}, {"enforcement", l.Enforcement.String()},
+	}
+	if l.Whole { // it has none of leaseKeys, so they read as if they were left out
+		f[slices.IndexFunc(f, func(f fact) bool { return f.name == "cold_start_wait" })].value = DefaultColdStartWait.String()
 	}
 	if l.phase != (phase{}) {
 		f = append(f, fact{"starts", l.startsText()})
@@ -263,7 +266,9 @@ func (f fact) notable() bool {
 	case "on_disconnect":
 		return f.value != "" && f.value != OnDisconnectStanding.String()
 	case "on_store_failure":
-		return f.value != "" && f.value != OnStoreFailureLocal.String()
+		return f.value != "" && f.value != OnStoreFailureLocal.String() && f.value != defaultText
+	case "enforcement":
+		return f.value != "" && f.value != EnforcementStrict.String()
 	case "on_cold_start":
 		return f.value != "" && f.value != OnColdStartDeny.String()
 	}
@@ -342,7 +347,7 @@ func beginsAnew(d changedFact) bool {
 	switch d.name {
 	case "algorithm":
 		return d.old != "" && d.now != "" && (windows(d.old) || windows(d.now))
-	case "align", "time_zone":
+	case "align", "time_zone", "enforcement":
 		return d.old != "" && d.now != ""
 	}
 	return false

@@ -39,7 +39,7 @@ var (
 	quotaKeys = []string{
 		"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect",
 		"on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts",
-		"prepaid", "notify_at", "was", "meter",
+		"prepaid", "notify_at", "was", "meter", "enforcement",
 	}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
@@ -155,6 +155,7 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	}
 	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {
 		l.prepay(q, unit, requests, multiplier)
+		b.checkStoreFailure(l, q)
 		b.notify(q.Get("notify_at"), l)
 		b.was(q.Get("was"), l)
 		return parsed, true
@@ -187,6 +188,8 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 		b.fixedWindow(q.Get("time_zone"), multiplier, l)
 	}
 	l.check(q)
+	b.chooseEnforcement(l, q)
+	b.checkStoreFailure(l, q)
 	b.starts(q.Get("starts"), l)
 	b.notify(q.Get("notify_at"), l)
 	b.counter(rule, l, q)

@@ -209,7 +209,11 @@ func (r *Rule) override(o Override) *Limit {
 	if i := slices.IndexFunc(r.Limits, func(o Limit) bool { return !o.meter }); i >= 0 {
 		first := &r.Limits[i]
 		l.OnDisconnect, l.OnStoreFailure = first.OnDisconnect, first.OnStoreFailure
+		l.storeFailureWritten = first.storeFailureWritten
 		l.ColdStartWait, l.OnColdStart = first.ColdStartWait, first.OnColdStart
+		if first.Whole { // it never waits, but a budget that the request brings may
+			l.ColdStartWait = DefaultColdStartWait
+		}
 		l.Weights, l.MaxDebt, l.HitsPerRequest = first.Weights, first.MaxDebt, first.HitsPerRequest
 		l.Settle, l.AsksFirst = first.Settle, first.AsksFirst
 		if first.Algorithm == LeakyBucket {
@@ -223,5 +227,6 @@ func (r *Rule) override(o Override) *Limit {
 	l.MaxDebt = min(l.MaxDebt, mostDebt(l.Rate))
 	l.Settle = l.Settle && l.MaxDebt > 0
 	l.CountsDenied = r.dialect.countsDenied(l)
+	r.enforceOverride(l)
 	return l
 }

@@ -133,9 +133,10 @@ type builder struct {
 	inForce  *Set
 	file     string // the present one
 	// noOverride and documentDialect are the document's defaults for rules without allow_override and dialect.
-	noOverride      bool
-	documentDialect Dialect
-	counters        map[Entry]counted // by domain and name
+	noOverride          bool
+	documentDialect     Dialect
+	documentEnforcement enforcementChoice
+	counters            map[Entry]counted // by domain and name
 }
 
 // checkSources checks the names and the total size of the files before they are parsed.
@@ -182,7 +183,7 @@ func (b *builder) source(src quota.Source) {
 }
 
 // documentKeys are the keys of a document. The name has no meaning; Envoy Gateway writes it.
-var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "strict", "descriptors"}
+var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "strict", "enforcement", "descriptors"}
 
 // document reads one domain.
 func (b *builder) document(doc field) {
@@ -207,6 +208,7 @@ func (b *builder) document(doc field) {
 	if !fields.Get("dialect").Exists() && b.outer == DialectEnvoyproxy {
 		b.imply(quota.DialectVersion, doc, "dialect", b.outer.String())
 	}
+	b.documentEnforcement = b.enforcement(fields)
 	fields.Get("name").Text()
 	b.strict(fields.Get("strict"), domain)
 	root := b.root(&node{key: domain, file: b.file, line: at.Line}, named, b.merges(doc, fields))
@@ -215,6 +217,9 @@ func (b *builder) document(doc field) {
 	}
 	if root.unmatched == nil {
 		root.unmatched = &Rule{ID: root.id(domain) + "#override", Domain: domain, File: b.file, Line: at.Line, node: root, dialect: b.documentDialect}
+	}
+	if b.documentEnforcement.written {
+		root.unmatched.enforcement = b.documentEnforcement.Enforcement
 	}
 	root.unmatched.NoOverride = root.unmatched.NoOverride || b.noOverride
 }

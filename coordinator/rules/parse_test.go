@@ -111,6 +111,8 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 		have.Limits = slices.Clone(have.Limits)
 		for i := range have.Limits {
 			have.Limits[i].windows, have.Limits[i].class, have.Limits[i].calendar = nil, "", ""
+			have.Limits[i].enforcementWritten = false
+			have.Limits[i].storeFailureWritten = false
 		}
 		if !reflect.DeepEqual(have, want[i]) {
 			t.Errorf("rule %d:\nhave %+v\nwant %+v", i, have, want[i])

@@ -97,9 +97,11 @@ const (
 	OnStoreFailureDeny
 	// OnStoreFailureAllow admits everything.
 	OnStoreFailureAllow
+	// OnStoreFailureLocalFull is OnStoreFailureLocal with a part that begins full, and is at least one request.
+	OnStoreFailureLocalFull
 )
 
-var onStoreFailureNames = []string{"local", "deny", "allow"}
+var onStoreFailureNames = []string{"local", "deny", "allow", "local_full"}
 
 // String returns the policy as the document writes it.
 func (o OnStoreFailure) String() string { return nameOf(onStoreFailureNames, int(o)) }

@@ -44,10 +44,11 @@ type Rule struct {
 	File string
 	Line int
 
-	node      *node
-	dialect   Dialect
-	encodings []encoding // by depth; nil if no descriptor has a pattern or hash_value
-	metric    []bool     // by depth, whether metrics show the value; nil if they show none
+	node        *node
+	dialect     Dialect
+	enforcement Enforcement // of the document
+	encodings   []encoding  // by depth; nil if no descriptor has a pattern or hash_value
+	metric      []bool      // by depth, whether metrics show the value; nil if they show none
 }
 
 // encoding is how the key has the value of an entry: as the pattern if it is shared, as a digest if it
@@ -86,10 +87,13 @@ type Limit struct {
 	HitsPerRequest int64
 	Algorithm      Algorithm
 	// Align and TimeZone say where the windows of FixedWindow begin.
-	Align          Align
-	TimeZone       string
-	OnDisconnect   OnDisconnect
+	Align        Align
+	TimeZone     string
+	OnDisconnect OnDisconnect
+	// OnStoreFailure is as written, and OnStoreFailureLocal without the key. StoreFailureAt knows the default.
 	OnStoreFailure OnStoreFailure
+	// Enforcement is EnforcementStrict unless Whole is set.
+	Enforcement Enforcement
 	// ColdStartWait is how long a request may wait for the region's first lease of the key
 	// if the standing share is spent. With 0, requests do not wait.
 	ColdStartWait time.Duration
@@ -115,6 +119,9 @@ type Limit struct {
 	// renamed says that the budget takes the accounts of the limit or the counter that was called was.
 	renamed bool
 	was     string
+
+	// These say that the document has the key, for this limit.
+	enforcementWritten, storeFailureWritten bool
 
 	windows *windows // nil without windows
 	// reset renames a key, see quota.KeyLimit. If the limit has fixed windows, it renames that of

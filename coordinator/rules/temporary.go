@@ -93,6 +93,9 @@ func (l *Limit) Renamed(k quota.Key) quota.Key {
 	return Renamed(k, l.reset)
 }
 
+// IsReset reports whether the limit is that of a single key which was reset.
+func (l *Limit) IsReset() bool { return l.reset > 0 }
+
 // Knows reports whether the limit has had the last reset of a key. If it has not, nothing was counted under this key.
 func (l *Limit) Knows(k quota.Key) bool { return ResetOf(k) <= l.reset }
 

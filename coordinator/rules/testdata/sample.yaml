@@ -7,6 +7,7 @@ domain: shop
 allow_override: true            # default; false: limits that requests bring are ignored, unless a rule allows them
 merge: false                    # default; true: the descriptors are added to those of other documents of this domain
 strict: false                   # default; true: a request is denied if no rule matches one of its descriptors
+enforcement: strict             # default; local_first, per_region: for all rates that can have it. Also in `quota`
 
 # YAML anchors may be defined where they are first used and merged with `<<`.
 descriptors:
@@ -25,7 +26,7 @@ descriptors:
         hits_per_request: 1     # 10 … 1000000: so many hits count as one request
         standing_share: 0.25    # 0 … 1, default 0.9: what the regions have without asking
         on_disconnect: standing # standing, hold, deny, allow: without the coordinator
-        on_store_failure: local # local, deny, allow: without Redis
+        on_store_failure: local # local_full (default), local, deny, allow: without Redis
         cold_start_wait: 100ms  # 0s … 5s, default 500ms
         on_cold_start: deny     # deny, admit: when a region's first lease does not come in time
         weights:                # instead of the share table's, for this limit

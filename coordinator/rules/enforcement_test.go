@@ -1,0 +1,101 @@
+package rules
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// ruleUnder parses a document with one rule. head has further keys of the document.
+func ruleUnder(t *testing.T, head, limit string) *Set {
+	t.Helper()
+	text := "domain: a\n" + head + "\ndescriptors:\n- {key: ip, rate_limit: {" + limit + "}}\n"
+	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: text}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+const (
+	tenAMinute = "unit: minute, requests_per_unit: 10"
+	window     = tenAMinute + ", quota: {algorithm: fixed_window}"
+	monthly    = "unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window}"
+)
+
+func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
+	const localFirst, perRegion = "enforcement: local_first", "enforcement: per_region"
+	for reason, c := range map[string]struct {
+		head, limit    string
+		want, override Enforcement
+	}{
+		"strict by default":        {"", tenAMinute, EnforcementStrict, EnforcementStrict},
+		"its own":                  {"", tenAMinute + ", quota: {" + localFirst + "}", EnforcementLocalFirst, EnforcementLocalFirst},
+		"that of the document":     {perRegion, tenAMinute, EnforcementPerRegion, EnforcementPerRegion},
+		"its own wins":             {localFirst, tenAMinute + ", quota: {enforcement: strict}", EnforcementStrict, EnforcementStrict},
+		"a window stays strict":    {localFirst, window, EnforcementStrict, EnforcementStrict},
+		"a window for each region": {perRegion, window, EnforcementPerRegion, EnforcementPerRegion},
+		"a budget stays strict":    {localFirst, monthly, EnforcementStrict, EnforcementLocalFirst},
+	} {
+		set := ruleUnder(t, c.head, c.limit)
+		if l := set.Rules()[0].Limits[0]; l.Enforcement != c.want || l.Whole != (c.want != EnforcementStrict) {
+			t.Errorf("%s: have %s, want %s", reason, l.Enforcement, c.want)
+		}
+		for unit, want := range map[Unit]Enforcement{UnitHour: c.override, UnitDay: EnforcementStrict} {
+			o, _ := NewOverride(5, unit)
+			_, l, k := set.Overridden("a", []Entry{{"ip", "1"}}, o)
+			if _, found := set.LimitOf(k); l.Enforcement != want || found.Enforcement != want {
+				t.Errorf("%s: an override by the %s is %s, want %s", reason, unit, l.Enforcement, want)
+			}
+		}
+		if named := strings.Contains(c.head+c.limit, "enforcement"); named != (set.Needs() == quota.EnforcementVersion) {
+			t.Errorf("%s: it needs version %d", reason, set.Needs())
+		}
+	}
+}
+
+func TestTheDefaultOfOnStoreFailure(t *testing.T) {
+	const local, full = OnStoreFailureLocal, OnStoreFailureLocalFull
+	for reason, c := range map[string]struct {
+		limit         string
+		before, after OnStoreFailure
+	}{
+		"a token bucket":           {tenAMinute, local, full},
+		"a written local":          {tenAMinute + ", quota: {on_store_failure: local}", local, local},
+		"a written deny":           {tenAMinute + ", quota: {on_store_failure: deny}", OnStoreFailureDeny, OnStoreFailureDeny},
+		"a limit of 0":             {"unit: minute, requests_per_unit: 0", local, local},
+		"a strict window":          {window, local, local},
+		"a window for each region": {tenAMinute + ", quota: {algorithm: fixed_window, enforcement: per_region}", full, full},
+		"a budget":                 {"unit: day, requests_per_unit: 10, quota: {algorithm: token_bucket}", local, local},
+	} {
+		l := ruleUnder(t, "", c.limit).Rules()[0].Limits[0]
+		before, after := l.StoreFailureAt(quota.ScaleVersion), l.StoreFailureAt(quota.EnforcementVersion)
+		if before != c.before || after != c.after {
+			t.Errorf("%s: have %s and then %s, want %s and %s", reason, before, after, c.before, c.after)
+		}
+	}
+}
+
+func TestSmallShares(t *testing.T) {
+	three := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
+	for reason, c := range map[string]struct {
+		head, limit string
+		regions     quota.Shares
+		want        string
+	}{
+		"a small bucket":       {"", tenAMinute, three, "leaves the region ap 3 of 10 per minute"},
+		"a window":             {"", window, three, "`quota: {algorithm: token_bucket, enforcement: local_first}`"},
+		"a large bucket":       {"", "unit: second, requests_per_unit: 100", three, ""},
+		"strict on purpose":    {"enforcement: strict", tenAMinute, three, ""},
+		"local first":          {"enforcement: local_first", tenAMinute, three, ""},
+		"a budget":             {"", monthly, three, ""},
+		"one region":           {"", tenAMinute, three[:1], ""},
+		"a region that drains": {"", "unit: second, requests_per_unit: 100", append(three[:3:3], quota.Share{Region: "za"}), ""},
+	} {
+		have := ruleUnder(t, c.head, c.limit).SmallShares(c.regions)
+		if (len(have) > 0) != (c.want != "") || len(have) > 0 && !strings.Contains(have[0].Message, c.want) {
+			t.Errorf("%s: have %v, want %q", reason, have, c.want)
+		}
+	}
+}
