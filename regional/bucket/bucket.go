@@ -48,6 +48,9 @@ type Standing struct {
 	// Sliding says that the bucket is a sliding window. Its length is the period of Capacity. Only
 	// Base of its slots were free at Since. The others are free one window later. From is not used.
 	Sliding bool
+	// Whole says that the share is the whole limit, and that there are no leases. A fixed window then has all that the
+	// region has not spent, also after the limit was raised.
+	Whole bool
 	// Config is the version of the configuration that this share is from. It is set to apply an
 	// assignment: only the configuration in force knows what the share was before. It is also set if the
 	// region has not adopted that configuration.
@@ -77,6 +80,23 @@ type Charge struct {
 	Key      quota.Key
 	Tokens   quota.Tokens
 	Standing Standing
+	// Ceiling lowers a token bucket further, if it is not zero.
+	Ceiling Ceiling
+}
+
+// Ceiling is the most that a bucket had at some time, on the store's clock. It has refilled since.
+type Ceiling struct {
+	Level quota.Tokens
+	At    quota.Micros
+}
+
+// lower returns the level of a bucket at a time, or that of the ceiling if it is less.
+func (c Ceiling) lower(level quota.Tokens, capacity quota.Capacity, at quota.Micros) quota.Tokens {
+	if c.At == 0 {
+		return level
+	}
+	most, _ := capacity.Refill(c.Level, at-c.At)
+	return min(level, most)
 }
 
 // ApplyAsk is one assignment to apply, with the key's standing share.

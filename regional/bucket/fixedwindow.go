@@ -32,6 +32,9 @@ func (r Region) fixedBalance(time, high quota.Micros, rec Record, found bool, st
 		if !kept { // others may have the rest, also if the share was larger before
 			b.Level = min(b.Level, st.Burst+back)
 		}
+		if st.Whole {
+			b.Level = st.Burst - rec.Spent
+		}
 	}
 	switch {
 	case !live && mode == ModeDeny:

@@ -225,6 +225,7 @@ func (s *Store) Charge(now quota.Micros, incarnation string, charges []Charge) e
 		rec, found := s.find(c.Key)
 		b, at := s.region.balance(now, high, rec, found, c.Standing, ModeStanding)
 		rec.Level, rec.At = max(b.Level-c.Tokens, Debt), at-b.Unspent
+		rec.Level = c.Ceiling.lower(rec.Level, b.Capacity, rec.At)
 		if c.Standing.Lasts > 0 {
 			rec.Spent = spend(b.Spent, b.Level, rec.Level)
 		}

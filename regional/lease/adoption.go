@@ -174,6 +174,9 @@ func (a *Adoption) computeLimits() {
 //
 // In all cases the bucket was empty when the region last lost its buckets.
 func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) bucket.Standing {
+	if l.Whole {
+		return a.whole(l)
+	}
 	if a.ahead {
 		return a.smaller(key, l)
 	}

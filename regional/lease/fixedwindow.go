@@ -39,6 +39,11 @@ const (
 //
 // A window that is over is empty: its record may be forgotten.
 func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now, wall quota.Micros) bucket.Standing {
+	if l.Whole {
+		st := a.whole(l)
+		st.Lasts = lasts(w, wall)
+		return st
+	}
 	if a.ahead {
 		return a.smaller(key, l)
 	}

@@ -20,6 +20,15 @@ func (v *view) onClockOf(p int, st bucket.Standing) bucket.Standing {
 	return st
 }
 
+// chargeOnClockOf returns a charge with its times on the clock of partition p.
+func (v *view) chargeOnClockOf(p int, c bucket.Charge) bucket.Charge {
+	c.Standing = v.onClockOf(p, c.Standing)
+	if c.Ceiling.At != 0 {
+		c.Ceiling.At += v.parts[p].high
+	}
+	return c
+}
+
 // charge is Store.Charge for a cluster.
 func (c *clustered) charge(ctx context.Context, incarnation string, charges []bucket.Charge) error {
 	v, err := c.current(incarnation)
@@ -38,7 +47,7 @@ func (c *clustered) charge(ctx context.Context, incarnation string, charges []bu
 			argv := []any{v.parts[p].incarnation}
 			for i := range list[:n] {
 				keys = append(keys, c.bucketKey(list[i].Key))
-				argv = appendShare(append(argv, int64(list[i].Tokens)), v.onClockOf(p, list[i].Standing))
+				argv = appendCharge(argv, v.chargeOnClockOf(p, list[i]))
 			}
 			reply, err := c.run(ctx, c.s.scripts.charge, v, p, keys, argv...)
 			if err != nil {

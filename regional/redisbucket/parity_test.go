@@ -163,6 +163,10 @@ func (w *twins) step() {
 		st := w.standing(key)
 		other := w.key()
 		charges := []bucket.Charge{{Key: key, Tokens: tokens, Standing: st}, {Key: other, Tokens: 1, Standing: w.standing(other)}}
+		if !st.Sliding && st.Lasts == 0 && rapid.Bool().Draw(w.t, "ceiling") {
+			at := max(1, w.now+quota.Micros(rapid.Int64Range(-1e9, 1e6).Draw(w.t, "ceiling at")))
+			charges[0].Ceiling = bucket.Ceiling{Level: w.tokens("ceiling") - w.tokens("below zero"), At: at}
+		}
 		inc := w.incarnation()
 		w.same("charge", nil, nil, w.ref.Charge(w.now, inc, charges), w.real.Charge(w.ctx, inc, charges))
 	case 11, 12, 13:

@@ -20,6 +20,8 @@ func (sh *share) append(w word, later quota.Micros) word {
 	switch {
 	case st.Sliding:
 		w = append(w, "sliding"...)
+	case st.Lasts > 0 && st.Whole:
+		w = append(w, "whole"...)
 	case st.Lasts > 0:
 		w = append(w, "fixed"...)
 	default:
@@ -58,4 +60,10 @@ func modeWord(mode bucket.Mode) string {
 func appendShare(argv []any, st bucket.Standing) []any {
 	sh := share{standing: st, mode: bucket.ModeStanding}
 	return append(argv, string(sh.append(nil, 0)))
+}
+
+// appendCharge appends the arguments of charge.lua for one bucket.
+func appendCharge(argv []any, c bucket.Charge) []any {
+	argv = append(argv, int64(c.Tokens), int64(c.Ceiling.Level), int64(c.Ceiling.At))
+	return appendShare(argv, c.Standing)
 }

@@ -227,7 +227,7 @@ func (s *Store) Charge(ctx context.Context, incarnation string, charges []bucket
 		argv := []any{incarnation}
 		for _, c := range charges[:n] {
 			keys = append(keys, s.bucketKey(c.Key))
-			argv = appendShare(append(argv, int64(c.Tokens)), c.Standing)
+			argv = appendCharge(argv, c)
 		}
 		reply, err := s.run(ctx, s.scripts.charge, keys, argv...)
 		if err != nil {

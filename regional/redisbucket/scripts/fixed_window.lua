@@ -20,6 +20,7 @@ local function fixedWindow()
       end
       if record.at <= share.since then b.level = min(b.level, share.base + returned) end
       b.level = min(b.level, share.burst + returned)
+      if share.whole then b.level = share.burst - b.spent end
     end
     useShare(b, share)
     if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
