@@ -52,6 +52,7 @@ type agent struct {
 	// reported has the keys that the agent has reported since it last got quota.Elsewhere.
 	reported []quota.Key
 	waits    bool // for quota.Elsewhere, which is pushed to it
+	use      countedUse
 }
 
 // flight says where an assignment in flight was sent, and what the region has answered.

@@ -35,6 +35,7 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	if s := lr.Session; s != nil && s.Incarnation == req.Incarnation.ID {
 		config = req.Config
 	}
+	t.countUse(now, r, req)
 	if req.Leaving {
 		r.removeAgent(req.Agent)
 	} else {
@@ -234,5 +235,6 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 	}
 	resp.Assignments = t.assignmentsFor(now, l, r, req.Agent)
 	resp.Elsewhere = t.schedule.elsewhere(now, l, t.regions, r, req.Agent)
+	resp.Use = t.answerUse(now, l, r, req)
 	return resp
 }

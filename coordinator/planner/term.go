@@ -17,6 +17,7 @@ type Term struct {
 	schedule   schedule
 	sleep      sleepClock
 	resetsUsed resets
+	localFirst localFirst
 	ticked     quota.Micros // when the last entry was proposed
 	version    uint64       // of the newest configuration
 	versions   uint64       // a sum that changes when a region's configuration does
@@ -33,6 +34,7 @@ func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: resets{},
 	}
 	t.sleep = sleepClock{timing: timing, regions: t.regions}
+	t.SetLocalFirst(quota.UseSecret{}, DefaultLocalFirstKeys)
 	t.observe(now, l)
 	for _, lr := range l.Regions() {
 		if s := lr.Session; s != nil && s.Silent {
@@ -98,6 +100,7 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 // advances the ledger's clock. No operation is proposed again before Done has reported its outcome.
 func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again quota.Micros, propose bool) {
 	t.observe(now, l)
+	t.localFirst.buckets.Tidy(now)
 	ops = []ledger.Op{}
 	again = never
 	for _, lr := range l.Regions() {

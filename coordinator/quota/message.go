@@ -146,6 +146,10 @@ type SyncRequest struct {
 	Applied   []Applied
 	Activity  *Activity // nil in most messages
 	Levels    []Level   // answer Look
+	// Use is nil if nothing was admitted of local-first rates. Uncounted is the part of that use which the leader has
+	// not counted in the last minute or two, in parts per million. It is for people.
+	Use       *UseReport
+	Uncounted int64
 	// Age is how long the agent had run when it sent the message. It is for people, as Activity is.
 	Age time.Duration
 	// Obstacle says why the cluster should not get budgets yet, and what an operator can do about it.
@@ -192,6 +196,8 @@ type SyncResponse struct {
 	Elsewhere []Elsewhere
 	// Look asks how much the region has left of some keys, for people.
 	Look []Key
+	// Use is nil in a push, and before EnforcementVersion.
+	Use *UseAnswer
 	// Asleep answers StoreAway, nil is no answer.
 	Asleep *Asleep
 	// Refusal says why there is no session. Everything else is then empty, except that a region that the

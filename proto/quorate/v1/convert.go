@@ -32,6 +32,7 @@ func FromRequest(r quota.SyncRequest) *SyncRequest {
 		Stored: r.Stored, StoreAway: r.StoreAway, Epoch: uint64(r.Epoch), AgeUs: r.Age.Microseconds(),
 		Protocol: uint32(quota.NewestVersion), Obstacle: r.Obstacle, Eviction: r.Eviction,
 		Agents: fromAgents(r.Agents), Newcomer: r.Newcomer, BlockSums: r.BlockSums,
+		Use: fromUseReport(r.Use), UncountedPpm: fromCount(r.Uncounted),
 	}
 	for _, u := range r.Usage {
 		m.Usage = append(m.Usage, FromUsage(u))
@@ -93,6 +94,10 @@ func ToRequest(m *SyncRequest) (quota.SyncRequest, error) {
 	if r.Levels, err = each("levels", m.GetLevels(), toLevel); err != nil {
 		return quota.SyncRequest{}, err
 	}
+	if r.Use, err = toUseReport(m.GetUse()); err != nil {
+		return quota.SyncRequest{}, err
+	}
+	r.Uncounted = min(int64(m.GetUncountedPpm()), quota.PPM)
 	r.Activity, r.Age = toActivity(m.GetActivity()), time.Duration(min(max(m.GetAgeUs(), 0), math.MaxInt64/1000))*time.Microsecond
 	return r, nil
 }
@@ -129,6 +134,7 @@ func FromResponse(r quota.SyncResponse) *SyncResponse {
 		Seq: r.Seq, Cluster: r.Cluster, Session: uint64(r.Session), TtlUs: r.TTL.Microseconds(), TrustUs: r.Trust.Microseconds(), Receipt: r.Receipt,
 		First: r.First, Agents: int32(min(max(r.Agents, 0), math.MaxInt32)), Protocol: uint32(quota.NewestVersion),
 	}
+	m.Use = fromUseAnswer(r.Use)
 	if r.Config != nil {
 		m.Config = FromConfig(*r.Config)
 	}
@@ -183,6 +189,9 @@ func ToResponse(m *SyncResponse) (quota.SyncResponse, error) {
 		return quota.SyncResponse{}, err
 	}
 	if r.Look, err = each("look", m.GetLook(), ToKey); err != nil {
+		return quota.SyncResponse{}, err
+	}
+	if r.Use, err = toUseAnswer(m.GetUse()); err != nil {
 		return quota.SyncResponse{}, err
 	}
 	if m.GetAsleep() != nil {

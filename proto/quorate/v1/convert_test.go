@@ -20,10 +20,12 @@ var (
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
 		}},
-		Applied:  []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
-		Age:      time.Hour,
-		Obstacle: "it lacks a right",
-		Eviction: "allkeys-lru", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
+		Applied:   []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
+		Age:       time.Hour,
+		Use:       &quota.UseReport{Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}}},
+		Uncounted: 17,
+		Obstacle:  "it lacks a right",
+		Eviction:  "allkeys-lru", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
 		Levels: []quota.Level{{Key: "api|user=1", Tokens: -15}},
 		Activity: &quota.Activity{
 			Window: time.Second, Answer: time.Millisecond, Version: "v1",
@@ -43,8 +45,12 @@ var (
 		}},
 		Elsewhere: []quota.Elsewhere{{Key: "api|user=1", Tokens: 12, NextFree: time.Second}},
 		Look:      []quota.Key{"api|user=3"},
-		Asleep:    &quota.Asleep{Session: 3, Epoch: 5, Keys: []quota.Key{"api|user=2"}, More: true, Agents: 3, Joins: true},
-		Refusal:   &quota.Refusal{Code: quota.RefusedSecondStore, Message: "two stores"},
+		Use: &quota.UseAnswer{
+			Term: 2, Now: 3, Secret: quota.UseSecret{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},
+			Counted: true, Forgotten: 4, Behind: []quota.KeyBehind{{Index: 5, Full: 6}},
+		},
+		Asleep:  &quota.Asleep{Session: 3, Epoch: 5, Keys: []quota.Key{"api|user=2"}, More: true, Agents: 3, Joins: true},
+		Refusal: &quota.Refusal{Code: quota.RefusedSecondStore, Message: "two stores"},
 	}
 )
 

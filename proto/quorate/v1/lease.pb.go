@@ -752,7 +752,11 @@ type SyncRequest struct {
 	// part of the standing shares yet.
 	Newcomer bool `protobuf:"varint,32,opt,name=newcomer,proto3" json:"newcomer,omitempty"`
 	// block_sums are those of FollowRequest, from a newcomer without a config.
-	BlockSums     []uint64 `protobuf:"fixed64,33,rep,packed,name=block_sums,json=blockSums,proto3" json:"block_sums,omitempty"`
+	BlockSums []uint64   `protobuf:"fixed64,33,rep,packed,name=block_sums,json=blockSums,proto3" json:"block_sums,omitempty"`
+	Use       *UseReport `protobuf:"bytes,40,opt,name=use,proto3" json:"use,omitempty"`
+	// uncounted_ppm is the part of the agent's recent use of local-first rates that the leader has not
+	// counted. It is for people.
+	UncountedPpm  uint32 `protobuf:"varint,41,opt,name=uncounted_ppm,json=uncountedPpm,proto3" json:"uncounted_ppm,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -948,6 +952,199 @@ func (x *SyncRequest) GetBlockSums() []uint64 {
 	return nil
 }
 
+func (x *SyncRequest) GetUse() *UseReport {
+	if x != nil {
+		return x.Use
+	}
+	return nil
+}
+
+func (x *SyncRequest) GetUncountedPpm() uint32 {
+	if x != nil {
+		return x.UncountedPpm
+	}
+	return 0
+}
+
+// UseReport is what an agent has admitted of local-first rates since its last report. The three
+// lists have one item for each key.
+type UseReport struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// term is that of the UseAnswer from which the agent has the secret and the clock.
+	Term uint64 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	// since_us is when the oldest use was, on that clock.
+	SinceUs      int64    `protobuf:"zigzag64,2,opt,name=since_us,json=sinceUs,proto3" json:"since_us,omitempty"`
+	Fingerprints []uint64 `protobuf:"fixed64,3,rep,packed,name=fingerprints,proto3" json:"fingerprints,omitempty"`
+	// used_us is the time in which the limit refills what was admitted, less refunds.
+	UsedUs []int64 `protobuf:"zigzag64,4,rep,packed,name=used_us,json=usedUs,proto3" json:"used_us,omitempty"`
+	// full_us is how long the region's bucket needs to be full.
+	FullUs        []int64 `protobuf:"varint,5,rep,packed,name=full_us,json=fullUs,proto3" json:"full_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UseReport) Reset() {
+	*x = UseReport{}
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UseReport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UseReport) ProtoMessage() {}
+
+func (x *UseReport) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UseReport.ProtoReflect.Descriptor instead.
+func (*UseReport) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *UseReport) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *UseReport) GetSinceUs() int64 {
+	if x != nil {
+		return x.SinceUs
+	}
+	return 0
+}
+
+func (x *UseReport) GetFingerprints() []uint64 {
+	if x != nil {
+		return x.Fingerprints
+	}
+	return nil
+}
+
+func (x *UseReport) GetUsedUs() []int64 {
+	if x != nil {
+		return x.UsedUs
+	}
+	return nil
+}
+
+func (x *UseReport) GetFullUs() []int64 {
+	if x != nil {
+		return x.FullUs
+	}
+	return nil
+}
+
+// UseAnswer answers a UseReport, and has what the agent needs for the next one.
+type UseAnswer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Term  uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	NowUs int64                  `protobuf:"varint,2,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
+	// secret has 16 bytes, and is part of each fingerprint.
+	Secret  []byte `protobuf:"bytes,3,opt,name=secret,proto3" json:"secret,omitempty"`
+	Counted bool   `protobuf:"varint,4,opt,name=counted,proto3" json:"counted,omitempty"`
+	// forgotten is how many buckets the leader has forgotten before they were full, to make room.
+	Forgotten uint32 `protobuf:"varint,5,opt,name=forgotten,proto3" json:"forgotten,omitempty"`
+	// indexes are those of the keys in the report of which other regions have used more than this one
+	// knows. full_us says for each how long its bucket needs at least, from when the report was sent.
+	Indexes       []uint32 `protobuf:"varint,6,rep,packed,name=indexes,proto3" json:"indexes,omitempty"`
+	FullUs        []int64  `protobuf:"varint,7,rep,packed,name=full_us,json=fullUs,proto3" json:"full_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UseAnswer) Reset() {
+	*x = UseAnswer{}
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UseAnswer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UseAnswer) ProtoMessage() {}
+
+func (x *UseAnswer) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UseAnswer.ProtoReflect.Descriptor instead.
+func (*UseAnswer) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *UseAnswer) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *UseAnswer) GetNowUs() int64 {
+	if x != nil {
+		return x.NowUs
+	}
+	return 0
+}
+
+func (x *UseAnswer) GetSecret() []byte {
+	if x != nil {
+		return x.Secret
+	}
+	return nil
+}
+
+func (x *UseAnswer) GetCounted() bool {
+	if x != nil {
+		return x.Counted
+	}
+	return false
+}
+
+func (x *UseAnswer) GetForgotten() uint32 {
+	if x != nil {
+		return x.Forgotten
+	}
+	return 0
+}
+
+func (x *UseAnswer) GetIndexes() []uint32 {
+	if x != nil {
+		return x.Indexes
+	}
+	return nil
+}
+
+func (x *UseAnswer) GetFullUs() []int64 {
+	if x != nil {
+		return x.FullUs
+	}
+	return nil
+}
+
 // Level is what the region's bucket has left of a key, for people.
 type Level struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -959,7 +1156,7 @@ type Level struct {
 
 func (x *Level) Reset() {
 	*x = Level{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -971,7 +1168,7 @@ func (x *Level) String() string {
 func (*Level) ProtoMessage() {}
 
 func (x *Level) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -984,7 +1181,7 @@ func (x *Level) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Level.ProtoReflect.Descriptor instead.
 func (*Level) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Level) GetKey() []byte {
@@ -1015,7 +1212,7 @@ type Assignment struct {
 
 func (x *Assignment) Reset() {
 	*x = Assignment{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1027,7 +1224,7 @@ func (x *Assignment) String() string {
 func (*Assignment) ProtoMessage() {}
 
 func (x *Assignment) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1040,7 +1237,7 @@ func (x *Assignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assignment.ProtoReflect.Descriptor instead.
 func (*Assignment) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Assignment) GetKey() []byte {
@@ -1100,7 +1297,7 @@ type Elsewhere struct {
 
 func (x *Elsewhere) Reset() {
 	*x = Elsewhere{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1112,7 +1309,7 @@ func (x *Elsewhere) String() string {
 func (*Elsewhere) ProtoMessage() {}
 
 func (x *Elsewhere) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1125,7 +1322,7 @@ func (x *Elsewhere) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Elsewhere.ProtoReflect.Descriptor instead.
 func (*Elsewhere) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Elsewhere) GetKey() []byte {
@@ -1170,7 +1367,7 @@ type Asleep struct {
 
 func (x *Asleep) Reset() {
 	*x = Asleep{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1182,7 +1379,7 @@ func (x *Asleep) String() string {
 func (*Asleep) ProtoMessage() {}
 
 func (x *Asleep) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1195,7 +1392,7 @@ func (x *Asleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Asleep.ProtoReflect.Descriptor instead.
 func (*Asleep) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Asleep) GetSession() uint64 {
@@ -1250,7 +1447,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1262,7 +1459,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1275,7 +1472,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Source) GetName() string {
@@ -1302,7 +1499,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1314,7 +1511,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1327,7 +1524,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Share) GetRegion() string {
@@ -1360,7 +1557,7 @@ type Config struct {
 
 func (x *Config) Reset() {
 	*x = Config{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1372,7 +1569,7 @@ func (x *Config) String() string {
 func (*Config) ProtoMessage() {}
 
 func (x *Config) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1385,7 +1582,7 @@ func (x *Config) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Config.ProtoReflect.Descriptor instead.
 func (*Config) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Config) GetVersion() uint64 {
@@ -1445,7 +1642,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1457,7 +1654,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1470,7 +1667,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1511,7 +1708,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1523,7 +1720,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1536,7 +1733,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Refusal) GetCode() RefusalCode {
@@ -1578,14 +1775,15 @@ type SyncResponse struct {
 	// it in stored.
 	Receipt uint64 `protobuf:"varint,14,opt,name=receipt,proto3" json:"receipt,omitempty"`
 	// protocol is the newest cluster version that the coordinator knows. Absent means 1.
-	Protocol      uint32 `protobuf:"varint,15,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	Protocol      uint32     `protobuf:"varint,15,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	Use           *UseAnswer `protobuf:"bytes,40,opt,name=use,proto3" json:"use,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1597,7 +1795,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1610,7 +1808,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SyncResponse) GetSeq() uint64 {
@@ -1718,6 +1916,13 @@ func (x *SyncResponse) GetProtocol() uint32 {
 	return 0
 }
 
+func (x *SyncResponse) GetUse() *UseAnswer {
+	if x != nil {
+		return x.Use
+	}
+	return nil
+}
+
 var File_quorate_v1_lease_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_lease_proto_rawDesc = "" +
@@ -1771,7 +1976,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\rBudgetDenials\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12)\n" +
-	"\x10last_microtokens\x18\x03 \x01(\x03R\x0flastMicrotokens\"\xc2\x05\n" +
+	"\x10last_microtokens\x18\x03 \x01(\x03R\x0flastMicrotokens\"\x90\x06\n" +
 	"\vSyncRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x16\n" +
@@ -1798,7 +2003,23 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x06agents\x18\x1f \x01(\rR\x06agents\x12\x1a\n" +
 	"\bnewcomer\x18  \x01(\bR\bnewcomer\x12\x1d\n" +
 	"\n" +
-	"block_sums\x18! \x03(\x06R\tblockSums\";\n" +
+	"block_sums\x18! \x03(\x06R\tblockSums\x12'\n" +
+	"\x03use\x18( \x01(\v2\x15.quorate.v1.UseReportR\x03use\x12#\n" +
+	"\runcounted_ppm\x18) \x01(\rR\funcountedPpm\"\x90\x01\n" +
+	"\tUseReport\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x19\n" +
+	"\bsince_us\x18\x02 \x01(\x12R\asinceUs\x12\"\n" +
+	"\ffingerprints\x18\x03 \x03(\x06R\ffingerprints\x12\x17\n" +
+	"\aused_us\x18\x04 \x03(\x12R\x06usedUs\x12\x17\n" +
+	"\afull_us\x18\x05 \x03(\x03R\x06fullUs\"\xb9\x01\n" +
+	"\tUseAnswer\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x15\n" +
+	"\x06now_us\x18\x02 \x01(\x03R\x05nowUs\x12\x16\n" +
+	"\x06secret\x18\x03 \x01(\fR\x06secret\x12\x18\n" +
+	"\acounted\x18\x04 \x01(\bR\acounted\x12\x1c\n" +
+	"\tforgotten\x18\x05 \x01(\rR\tforgotten\x12\x18\n" +
+	"\aindexes\x18\x06 \x03(\rR\aindexes\x12\x17\n" +
+	"\afull_us\x18\a \x03(\x03R\x06fullUs\";\n" +
 	"\x05Level\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\"\xc3\x01\n" +
@@ -1842,7 +2063,7 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\freset_number\x18\x04 \x01(\x04R\vresetNumber\"P\n" +
 	"\aRefusal\x12+\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x17.quorate.v1.RefusalCodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xf4\x03\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\x9d\x04\n" +
 	"\fSyncResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x18\n" +
@@ -1859,7 +2080,8 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\telsewhere\x18\f \x03(\v2\x15.quorate.v1.ElsewhereR\telsewhere\x12\x12\n" +
 	"\x04look\x18\r \x03(\fR\x04look\x12\x18\n" +
 	"\areceipt\x18\x0e \x01(\x04R\areceipt\x12\x1a\n" +
-	"\bprotocol\x18\x0f \x01(\rR\bprotocol*\xd7\x01\n" +
+	"\bprotocol\x18\x0f \x01(\rR\bprotocol\x12'\n" +
+	"\x03use\x18( \x01(\v2\x15.quorate.v1.UseAnswerR\x03use*\xd7\x01\n" +
 	"\vRefusalCode\x12\x1c\n" +
 	"\x18REFUSAL_CODE_UNSPECIFIED\x10\x00\x12\x1f\n" +
 	"\x1bREFUSAL_CODE_UNKNOWN_REGION\x10\x01\x12\x1d\n" +
@@ -1884,7 +2106,7 @@ func file_quorate_v1_lease_proto_rawDescGZIP() []byte {
 }
 
 var file_quorate_v1_lease_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_quorate_v1_lease_proto_goTypes = []any{
 	(RefusalCode)(0),      // 0: quorate.v1.RefusalCode
 	(*LeaderHint)(nil),    // 1: quorate.v1.LeaderHint
@@ -1897,16 +2119,18 @@ var file_quorate_v1_lease_proto_goTypes = []any{
 	(*Activity)(nil),      // 8: quorate.v1.Activity
 	(*BudgetDenials)(nil), // 9: quorate.v1.BudgetDenials
 	(*SyncRequest)(nil),   // 10: quorate.v1.SyncRequest
-	(*Level)(nil),         // 11: quorate.v1.Level
-	(*Assignment)(nil),    // 12: quorate.v1.Assignment
-	(*Elsewhere)(nil),     // 13: quorate.v1.Elsewhere
-	(*Asleep)(nil),        // 14: quorate.v1.Asleep
-	(*Source)(nil),        // 15: quorate.v1.Source
-	(*Share)(nil),         // 16: quorate.v1.Share
-	(*Config)(nil),        // 17: quorate.v1.Config
-	(*KeyLimit)(nil),      // 18: quorate.v1.KeyLimit
-	(*Refusal)(nil),       // 19: quorate.v1.Refusal
-	(*SyncResponse)(nil),  // 20: quorate.v1.SyncResponse
+	(*UseReport)(nil),     // 11: quorate.v1.UseReport
+	(*UseAnswer)(nil),     // 12: quorate.v1.UseAnswer
+	(*Level)(nil),         // 13: quorate.v1.Level
+	(*Assignment)(nil),    // 14: quorate.v1.Assignment
+	(*Elsewhere)(nil),     // 15: quorate.v1.Elsewhere
+	(*Asleep)(nil),        // 16: quorate.v1.Asleep
+	(*Source)(nil),        // 17: quorate.v1.Source
+	(*Share)(nil),         // 18: quorate.v1.Share
+	(*Config)(nil),        // 19: quorate.v1.Config
+	(*KeyLimit)(nil),      // 20: quorate.v1.KeyLimit
+	(*Refusal)(nil),       // 21: quorate.v1.Refusal
+	(*SyncResponse)(nil),  // 22: quorate.v1.SyncResponse
 }
 var file_quorate_v1_lease_proto_depIdxs = []int32{
 	2,  // 0: quorate.v1.Capacity.rate:type_name -> quorate.v1.Rate
@@ -1916,24 +2140,26 @@ var file_quorate_v1_lease_proto_depIdxs = []int32{
 	5,  // 4: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
 	6,  // 5: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
 	8,  // 6: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
-	11, // 7: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
-	3,  // 8: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
-	15, // 9: quorate.v1.Config.sources:type_name -> quorate.v1.Source
-	16, // 10: quorate.v1.Config.shares:type_name -> quorate.v1.Share
-	18, // 11: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
-	0,  // 12: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
-	17, // 13: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
-	12, // 14: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
-	19, // 15: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
-	14, // 16: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
-	13, // 17: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
-	10, // 18: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
-	20, // 19: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
-	19, // [19:20] is the sub-list for method output_type
-	18, // [18:19] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	13, // 7: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
+	11, // 8: quorate.v1.SyncRequest.use:type_name -> quorate.v1.UseReport
+	3,  // 9: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
+	17, // 10: quorate.v1.Config.sources:type_name -> quorate.v1.Source
+	18, // 11: quorate.v1.Config.shares:type_name -> quorate.v1.Share
+	20, // 12: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
+	0,  // 13: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
+	19, // 14: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
+	14, // 15: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
+	21, // 16: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
+	16, // 17: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
+	15, // 18: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
+	12, // 19: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
+	10, // 20: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
+	22, // 21: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
+	21, // [21:22] is the sub-list for method output_type
+	20, // [20:21] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_lease_proto_init() }
@@ -1947,7 +2173,7 @@ func file_quorate_v1_lease_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_lease_proto_rawDesc), len(file_quorate_v1_lease_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   20,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

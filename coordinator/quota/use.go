@@ -1,0 +1,50 @@
+package quota
+
+// Regions decide local-first rates alone, and report their use afterwards. A bucket is one number here: how long it
+// needs to be full. So the leader needs no rules, and knows a key only by a fingerprint.
+
+// MaxUseAge is how old use may be when the leader counts it. After a stall, older use would arrive in a heap, and count
+// as if it were new. The leader's answers leave out the same time, so that nobody pays for the lateness of reports.
+const MaxUseAge = 2 * Second
+
+// UseReport is what an agent has admitted since its last report. It is never sent again.
+type UseReport struct {
+	// Term is that of the UseAnswer from which the agent has the secret and the clock.
+	Term uint64
+	// Since is when the oldest use was, on that clock.
+	Since Micros
+	Keys  []KeyUse
+}
+
+// KeyUse is what an agent has admitted of one key.
+type KeyUse struct {
+	// Fingerprint is a hash of the key and its limit, with the secret of the term.
+	Fingerprint uint64
+	// Used is the time in which the limit refills what was admitted, less refunds. It can be below 0.
+	Used Micros
+	// Full is how long the region's bucket needs to be full, as the agent saw it last.
+	Full Micros
+}
+
+// UseAnswer comes with each answer to a sync, from EnforcementVersion on.
+type UseAnswer struct {
+	// Term, Now and Secret are for the next report. Now is the leader's clock.
+	Term   uint64
+	Now    Micros
+	Secret UseSecret
+	// Counted says that the leader has counted the report of the sync.
+	Counted bool
+	// Forgotten is how many buckets the leader has forgotten before they were full, to make room for the report.
+	Forgotten int
+	// Behind has the keys of the report of which other regions have used more than this one knows.
+	Behind []KeyBehind
+}
+
+// UseSecret keeps clients from choosing a value that has the fingerprint of somebody else.
+type UseSecret [16]byte
+
+// KeyBehind says how long the bucket of a key needs at least to be full, from when the report was sent.
+type KeyBehind struct {
+	Index int // in UseReport.Keys
+	Full  Micros
+}
