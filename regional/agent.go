@@ -111,6 +111,7 @@ func (a *Agent) assemble() error {
 	clerk.serve(&decisions)
 	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })
+	registerUncounted(a.registry, a.enforcer)
 	if cfg.EnvoyproxyMetrics {
 		a.metrics.envoyproxy = newEnvoyproxyMetrics(a.registry)
 	}

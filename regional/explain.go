@@ -53,6 +53,7 @@ type LimitExplanation struct {
 	Key            string             `json:"key"`
 	Limit          string             `json:"limit"`
 	Algorithm      string             `json:"algorithm"`
+	Enforcement    string             `json:"enforcement,omitempty"` // empty for strict
 	Shape          bool               `json:"shape,omitempty"`
 	MaxDebt        string             `json:"max_debt,omitempty"`
 	Settle         bool               `json:"settle,omitempty"`
@@ -192,6 +193,9 @@ func describeLimit(l *rules.Limit, key quota.Key, share quota.Capacity) LimitExp
 		Algorithm: l.Algorithm.String(), Shape: l.Shape, Settle: l.Settle, StandingShare: capacityOf(l, share),
 		OnDisconnect: l.OnDisconnect.String(), OnStoreFailure: l.OnStoreFailure.String(),
 	}
+	if l.Whole {
+		x.Enforcement = l.Enforcement.String()
+	}
 	if l.MaxDebt > 0 {
 		x.MaxDebt = l.MaxDebt.String()
 	}
@@ -201,6 +205,7 @@ func describeLimit(l *rules.Limit, key quota.Key, share quota.Capacity) LimitExp
 func (a *Agent) explainLimit(ctx context.Context, ad *lease.Adoption, l *rules.Limit, key quota.Key, s bucket.State) LimitExplanation {
 	st := ad.StandingAt(key, s.Now, wall())
 	x := describeLimit(l, key, st.Capacity)
+	x.OnStoreFailure = l.StoreFailureAt(ad.Cluster).String()
 	if s.Incarnation == "" {
 		return x // the store does not answer
 	}
@@ -266,6 +271,9 @@ func (a *Agent) rulesText() (string, bool) {
 			}
 			if l.Algorithm != rules.TokenBucket {
 				fmt.Fprintf(&b, " algorithm=%s", l.Algorithm)
+			}
+			if l.Whole {
+				fmt.Fprintf(&b, " enforcement=%s", l.Enforcement)
 			}
 			if l.Shape {
 				b.WriteString(" shape")

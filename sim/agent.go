@@ -166,7 +166,7 @@ func (a *agent) watch() {
 
 // reportSoon lets the sync loop notice if there is usage to report.
 func (a *agent) reportSoon() {
-	if a.demand.Changed() > 0 {
+	if _, used := a.enforcer.UseDue(a.now()); used || a.demand.Changed() > 0 {
 		a.pollSoon()
 	}
 }

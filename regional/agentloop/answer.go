@@ -101,6 +101,7 @@ func (s *applying) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 		l.applyAll(ctx, e.Incarnation, e.Apply)
 		l.cfg.Local.Elsewhere(e.Elsewhere)
 		l.look(ctx, s.message.Look)
+		l.hearUse(ctx, s)
 	}
 	return l.resume(s), 0
 }

@@ -38,6 +38,7 @@ type Loop struct {
 	keeper *lease.Keeper
 	state  state
 	outbox outbox
+	use    useReporter
 	// seen is the region's state as it was read for the last sync, with the renewals since.
 	seen bucket.State
 	// config is the configuration that decisions used when the loop last looked.
@@ -72,12 +73,14 @@ type Status struct {
 // New returns a loop whose first step begins a sync.
 func New(cfg Config) *Loop {
 	cfg.Demand.Collect(cfg.Clocks().Mono) // the first report is about the time from now on
-	return &Loop{cfg: cfg, keeper: lease.New(cfg.Keeper), state: resting{}, outbox: outbox{applied: map[quota.Key]quota.Applied{}}}
+	l := &Loop{cfg: cfg, keeper: lease.New(cfg.Keeper), state: resting{}, use: useReporterOf(cfg.Local)}
+	l.outbox.applied = map[quota.Key]quota.Applied{}
+	return l
 }
 
 // Step does the next thing that is due, and returns when to call it again: 0 for at once. Call it sooner when the link has
-// a message or has ended, and after Urgent; and soon after Demand or Local.Config has changed. A call that is too early
-// does no harm. If ctx has ended, a sync that would have to wait fails.
+// a message or has ended, and after Urgent; and soon after Demand or Local.Config has changed, or a local-first rate was
+// used. A call that is too early does no harm. If ctx has ended, a sync that would have to wait fails.
 func (l *Loop) Step(ctx context.Context) (wait quota.Micros) {
 	l.state, wait = l.state.step(ctx, l)
 	return wait
@@ -108,7 +111,7 @@ type resting struct{}
 func (resting) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 	now := l.cfg.Clocks()
 	l.followConfig(now.Mono)
-	later := l.outbox.ripen(now.Mono)
+	later := min(l.outbox.ripen(now.Mono), l.ripenUse())
 	wait := l.keeper.NextSync(now, l.outbox.forSync(l.cfg.Demand))
 	if wait == 0 {
 		return l.begin(ctx), 0

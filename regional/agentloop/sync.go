@@ -24,6 +24,8 @@ const (
 type exchange struct {
 	began quota.Micros
 	req   quota.SyncRequest
+	// state is the region's state as it was read for req.
+	state bucket.State
 	// early is the usage that was reported beside req.
 	early []quota.Usage
 	// storeErr says why the store could not be read. If it is set, req reports nothing.
@@ -96,6 +98,8 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 		Usage: l.cfg.Demand.Collect(r.at.Mono), Applied: l.outbox.unconfirmed(),
 		Replaces: l.cfg.Store.Replaced(), Config: l.cfg.Local.Config(),
 	})
+	l.use.reportUse(&x.req)
+	x.state = r.state
 	l.seen = r.state
 	l.cfg.Local.Saw(l.seen, l.status.Agents)
 	if x.req.Drop {

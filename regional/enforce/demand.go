@@ -68,6 +68,8 @@ func demandOf(it *item, charged bool) (o demand.Observation, wanted bool) {
 	switch {
 	case it.budget:
 		return o, false
+	case it.limit.Whole && !it.limit.IsReset(): // there is no lease to ask for, but a reset lasts while its key is used
+		return o, false
 	case a.Cost < 0:
 		o.Owed = a.Cost
 	case a.Cost == 0:

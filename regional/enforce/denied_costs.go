@@ -96,7 +96,7 @@ func (t *task) countDenied(ctx context.Context, g *group) error {
 // countDeniedLocally is countDenied while the store is away.
 func (t *task) countDeniedLocally() {
 	for _, it := range deniedCosts(&t.enforced) {
-		if t.policyFor(it) == rules.OnStoreFailureLocal {
+		if p := t.policyFor(it); p == rules.OnStoreFailureLocal || p == rules.OnStoreFailureLocalFull {
 			spent := asSpent(it)
 			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.chargeLocally(b, spent) })
 			goOnWithRest(it, spent)

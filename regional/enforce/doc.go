@@ -31,16 +31,19 @@
 // in testdata show them at work: begin with first_lease.txt.
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no task: cache has
-// prefetched tokens and recent denials, coldstart the keys that are worth a wait, and outage the agent's own buckets and their debts.
+// prefetched tokens and recent denials, coldstart the keys that are worth a wait, outage the agent's own buckets and their debts,
+// and uses what was admitted of local-first rates.
 //
-// Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, and look.go is a dry run.
+// Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, local_first.go
+// reports to the leader, and look.go is a dry run.
 //
 // # Invariant
 //
 // Tokens from the store pay for every admitted request, in one step for all its keys, or
 // prefetched tokens do. While the store is away, a local bucket pays. It has this agent's part of
 // the region's standing share, and owes the tokens to the store. The only exceptions are the
-// policies on_disconnect: allow, on_store_failure: allow and on_cold_start: admit. A store call
+// policies on_disconnect: allow, on_store_failure: allow and on_cold_start: admit, and the keys
+// for which on_store_failure: local_full has no room. A store call
 // is never sent again. If the request does not wait for its answer, its budgets are given back (budget.Stray). Its
 // rates count as spent, unless the store gives them back when the answer comes.
 package enforce

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce/internal/cache"
 	"github.com/quorate/quorate/regional/enforce/internal/coldstart"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
+	"github.com/quorate/quorate/regional/enforce/internal/uses"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -50,7 +51,7 @@ type Config struct {
 	// WakeAfter is quota.Timing.WakeAfter.
 	WakeAfter time.Duration
 	// MaxLocalKeys is the largest number of keys that the fallback admits requests for while the
-	// store is away. It denies further keys. Default 65,536.
+	// store is away. It denies further keys, or admits them uncounted with local_full. Default 65,536.
 	MaxLocalKeys int
 	// Owes is called when Settle is needed soon: after the first debt, and when the store answers
 	// again. The store is not asked for a key until the key's debt is charged. Owes must not block.
@@ -123,6 +124,10 @@ type Enforcer struct {
 	places *coldstart.Places
 	looks  looks
 
+	// What is admitted of local-first rates.
+	tally    uses.Tally
+	reporter uses.Reporter
+
 	refreshing chan struct{} // holds a token while a refresh runs
 	refreshed  atomic.Int64  // when a refresh last changed nothing, 0 for never
 }
@@ -153,6 +158,7 @@ func New(cfg Config) *Enforcer {
 		places:     coldstart.NewPlaces(cfg.MaxWaiting),
 		refreshing: make(chan struct{}, 1),
 	}
+	e.reporter.Tally = &e.tally
 	e.looks.store, _ = cfg.Store.(TallyStore)
 	e.looks.failed = cfg.Failed
 	if cfg.Copies {
@@ -192,6 +198,7 @@ func (e *Enforcer) Adoption() *lease.Adoption {
 // says how many agents share the standing share when the store is away.
 func (e *Enforcer) SetView(v View) {
 	was := e.view.Swap(&v)
+	e.outage.Forget(v.At)
 	if id := was.Region.Incarnation; id != "" && id != v.Region.Incarnation {
 		e.newStoreUntil.Store(int64(v.At + firstMoments))
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
@@ -18,7 +19,12 @@ var errNotAsked = errors.New("the store was not asked")
 // owesAny reports whether tokens for an enforced key were admitted while the store was away, and are not charged yet.
 // Its record still shows them.
 func (t *task) owesAny() bool {
-	return t.e.outage.Owing() && slices.ContainsFunc(t.enforced.items, func(it *item) bool { return t.e.outage.Owes(it.ask.Key) })
+	return t.e.outage.Owing() && slices.ContainsFunc(t.enforced.items, t.owes)
+}
+
+// owes is owesAny for one item. A bucket that began full keeps only its refunds from the store, which was not charged.
+func (t *task) owes(it *item) bool {
+	return t.e.outage.Owes(it.ask.Key) || it.ask.Cost < 0 && t.e.outage.OwesFull(it.ask.Key)
 }
 
 // diagnose is the stage after the store's error on the enforced rules. If the view was
@@ -85,16 +91,26 @@ func (t *task) policyFor(it *item) rules.OnStoreFailure {
 	case !t.outOfTime:
 	case it.budget && !it.outlivesCaller():
 		return rules.OnStoreFailureDeny
+	case it.limit.OnStoreFailure == rules.OnStoreFailureAllow && !it.budget && t.snap.Cluster >= quota.EnforcementVersion:
+		return rules.OnStoreFailureLocalFull
 	case it.limit.OnStoreFailure == rules.OnStoreFailureAllow:
 		return rules.OnStoreFailureLocal
 	}
-	return it.limit.OnStoreFailure
+	return t.onStoreFailure(it)
+}
+
+// onStoreFailure returns the policy of an item's limit.
+func (t *task) onStoreFailure(it *item) rules.OnStoreFailure {
+	return it.limit.StoreFailureAt(t.snap.Cluster)
 }
 
 // judgeLocally returns the answer of a policy to an item.
 func (t *task) judgeLocally(b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
 	if it.budget {
 		return it.account.alone(t.e.cfg.Budgets, b.Now, &it.ask, policy, false)
+	}
+	if policy == rules.OnStoreFailureLocalFull {
+		return b.JudgeFull(&it.ask, &it.limit.Limit)
 	}
 	return b.Judge(&it.ask, policy)
 }
@@ -104,6 +120,8 @@ func (t *task) chargeLocally(b outage.Buckets, it *item) {
 	switch a, policy := &it.ask, t.policyFor(it); {
 	case it.budget:
 		it.v = it.account.alone(t.e.cfg.Budgets, b.Now, a, policy, true)
+	case policy == rules.OnStoreFailureLocalFull:
+		t.chargeFull(b, it)
 	case policy != rules.OnStoreFailureLocal:
 		if a.Settle && (a.Cost < 0 || policy == rules.OnStoreFailureDeny) {
 			it.v.Uncharged = max(a.Cost, -a.Cost)
@@ -117,6 +135,20 @@ func (t *task) chargeLocally(b outage.Buckets, it *item) {
 	}
 }
 
+// chargeFull is chargeLocally for local_full.
+func (t *task) chargeFull(b outage.Buckets, it *item) {
+	switch a := &it.ask; {
+	case a.Cost > 0:
+		it.v = b.ChargeFull(a, &it.limit.Limit)
+	case a.Cost < 0:
+		it.v.Uncharged = -a.Cost
+		if errors.Is(t.err, errNotAsked) { // else the store may have done it
+			it.v = b.RefundFull(*a, &it.limit.Limit, it.v)
+		}
+	}
+	t.e.noteUse(t.now, it.limit, &it.ask, &it.v)
+}
+
 // untilLocalTokens returns how long it takes until the last take would be admitted without the store, 0 if it is now.
 func (t *task) untilLocalTokens() (wait time.Duration) {
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
@@ -124,7 +156,7 @@ func (t *task) untilLocalTokens() (wait time.Duration) {
 			if it.ask.Cost <= 0 || it.ask.Settle {
 				continue
 			}
-			v := t.judgeLocally(b, it, it.limit.OnStoreFailure)
+			v := t.judgeLocally(b, it, t.onStoreFailure(it))
 			if v.Admitted {
 				continue
 			}

@@ -41,9 +41,15 @@ func awaitsAllowance(it *item) bool { return it.budget && it.account.Alone && it
 
 // patience returns how much longer a request may wait for its last take.
 func (t *task) patience() time.Duration {
-	most := rules.MaxColdStartWait
+	most, anyWaits := rules.MaxColdStartWait, false
 	for _, it := range t.last.items {
-		most = min(most, it.limit.ColdStartWait)
+		if !it.limit.Whole { // such a rate needs no wait, and does not forbid that of another limit
+			most = min(most, it.limit.ColdStartWait)
+			anyWaits = true
+		}
+	}
+	if !anyWaits {
+		return 0
 	}
 	return most - t.waited
 }

@@ -89,7 +89,7 @@ func (t *task) lookLocally() {
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {
-			v := t.judgeLocally(b, it, it.limit.OnStoreFailure)
+			v := t.judgeLocally(b, it, t.onStoreFailure(it))
 			it.hear(&v, local)
 		}
 	})

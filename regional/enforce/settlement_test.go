@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
 const costRules = `
@@ -314,7 +315,7 @@ func TestARefundWithoutTheStoreLeavesNoNegativeDebt(t *testing.T) {
 	w.now += 10 * time.Second
 	w.fail = nil
 	w.read()
-	for _, c := range w.e.outage.BeginCharges(w.e.Adoption(), w.time(), w.wall(), chargeBatch) {
+	for _, c := range w.e.outage.BeginCharges(w.e.Adoption(), outage.Clocks{Store: w.time(), Wall: w.wall()}, chargeBatch) {
 		if c.Tokens < 0 {
 			t.Errorf("%s owes %v", c.Key, c.Tokens)
 		}

@@ -53,6 +53,9 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	q := cache.Query{At: t.now, Asks: s.asks, Copies: s.copies}
 	t.verdicts = slices.Grow(t.verdicts[:0], len(s.items))[:len(s.copies)]
 	if a := t.e.cache.Answer(&q, t.verdicts); a != cache.Miss {
+		if a == cache.Paid {
+			t.noteUses(s, t.verdicts)
+		}
 		return TakeResult{Admitted: a == cache.Paid, Verdicts: t.forEachItem(s, t.verdicts), Copied: true}, nil
 	}
 
@@ -65,6 +68,9 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 		res, err = t.e.take(ctx, take)
 	}
 	t.e.cache.Learn(&q, res.Verdicts, err == nil)
+	if err == nil && res.Admitted {
+		t.noteUses(s, res.Verdicts)
+	}
 	if err == nil {
 		res.Verdicts = t.forEachItem(s, res.Verdicts)
 	}

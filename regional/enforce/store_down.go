@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -132,11 +133,11 @@ func (e *Enforcer) Settle(ctx context.Context) error {
 		return nil
 	}
 	for e.outage.Owing() {
-		var wall quota.Micros
+		clocks := outage.Clocks{Mono: e.view.Load().At, Store: s.now()}
 		if e.cfg.Wall != nil {
-			wall = e.cfg.Wall()
+			clocks.Wall = e.cfg.Wall()
 		}
-		charges := e.outage.BeginCharges(s.Adoption, s.now(), wall, chargeBatch)
+		charges := e.outage.BeginCharges(s.Adoption, clocks, chargeBatch)
 		if len(charges) == 0 {
 			return nil // another call is charging them
 		}
@@ -152,3 +153,7 @@ func (e *Enforcer) Settle(ctx context.Context) error {
 // Owing returns the number of keys with a debt: they were admitted while the store was away, and
 // are not charged yet.
 func (e *Enforcer) Owing() int { return e.outage.Debts() }
+
+// Untracked returns how many requests on_store_failure: local_full has admitted without counting them, because the
+// agent had Config.MaxLocalKeys keys.
+func (e *Enforcer) Untracked() int64 { return e.outage.Untracked() }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
 const fallbackRules = `
@@ -164,12 +165,12 @@ func TestFallbackSettlesABusyKey(t *testing.T) {
 	w.now += 500 * time.Millisecond
 	w.decide(1, d("user=a"))
 	w.fail = nil
-	charges := w.e.outage.BeginCharges(w.e.Adoption(), w.time(), 0, 10)
+	charges := w.e.outage.BeginCharges(w.e.Adoption(), outage.Clocks{Store: w.time()}, 10)
 	dec := w.want("under way", true, w.decide(1, d("user=a")))
 	if dec.Retry <= 0 {
 		t.Errorf("have %+v", dec)
 	}
-	if again := w.e.outage.BeginCharges(w.e.Adoption(), w.time(), 0, 10); len(again) != 0 {
+	if again := w.e.outage.BeginCharges(w.e.Adoption(), outage.Clocks{Store: w.time()}, 10); len(again) != 0 {
 		t.Errorf("taken twice: %+v", again)
 	}
 	w.e.outage.EndCharges(charges, true)

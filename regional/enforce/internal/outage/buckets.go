@@ -53,9 +53,7 @@ func (b Buckets) Charge(a *bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 		// A request with several new keys may exceed the maximum by their number.
 		d = &debt{since: b.Now}
 		o.debts[a.Key] = d
-		if !o.owing.Swap(true) {
-			o.owes()
-		}
+		o.startOwing()
 	}
 	d.setLevel(b.Now, &v, balance.Capacity.Burst)
 	if d.sliding = a.Standing.Sliding; d.sliding {
@@ -84,7 +82,7 @@ func (b Buckets) Refund(a bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	}
 	if d.owed += a.Cost; d.owed == 0 {
 		delete(o.debts, a.Key)
-		o.owing.Store(len(o.debts) > 0)
+		o.updateOwing()
 	}
 	return v
 }

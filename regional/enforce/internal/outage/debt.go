@@ -45,7 +45,16 @@ func (d *debt) tooEarly(k quota.Key, a *lease.Adoption) bool {
 // Owing reports whether any key has a debt.
 func (o *Outage) Owing() bool { return o.owing.Load() }
 
-// Owes reports whether a key has a debt.
+// startOwing notes that a key has got a debt, and updateOwing that one has lost it. The caller holds the lock.
+func (o *Outage) startOwing() {
+	if !o.owing.Swap(true) {
+		o.owes()
+	}
+}
+
+func (o *Outage) updateOwing() { o.owing.Store(len(o.debts)+len(o.full.owing) > 0) }
+
+// Owes reports whether a key has a debt, unless its bucket began full.
 func (o *Outage) Owes(k quota.Key) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -56,7 +65,7 @@ func (o *Outage) Owes(k quota.Key) bool {
 func (o *Outage) Debts() int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.debts)
+	return len(o.debts) + len(o.full.owing)
 }
 
 // Reduce reduces the debts while the region has no session. renewed is how long ago a session was last
@@ -73,17 +82,30 @@ func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, d := range o.debts {
-		age := quota.MicrosOf(now) - d.since
-		age -= age / 50 // two clocks
-		if !d.charging && !d.sliding && age <= renewed {
+		if !d.charging && !d.sliding && leastAge(quota.MicrosOf(now), d.since) <= renewed {
 			d.owed = min(d.owed, max(0, d.burst-d.level))
 		}
 	}
+	for _, f := range o.full.owing {
+		f.reduce(quota.MicrosOf(now), renewed)
+	}
 }
 
-// BeginCharges returns the charges for up to n debts, which do not change until EndCharges. a is what the region has adopted, now is
-// the store's clock, and wall the clock of fixed windows.
-func (o *Outage) BeginCharges(a *lease.Adoption, now, wall quota.Micros, n int) []bucket.Charge {
+// leastAge returns the time since then, less what two clocks can differ by.
+func leastAge(now, then quota.Micros) quota.Micros {
+	age := now - then
+	return age - age/50
+}
+
+// Clocks are readings of the agent's monotonic clock, of the store's clock, and of the clock of fixed windows.
+type Clocks struct {
+	Mono        time.Duration
+	Store, Wall quota.Micros
+}
+
+// BeginCharges returns the charges for up to n debts, which do not change until EndCharges. a is what the region has
+// adopted.
+func (o *Outage) BeginCharges(a *lease.Adoption, c Clocks, n int) []bucket.Charge {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var charges []bucket.Charge
@@ -93,10 +115,10 @@ func (o *Outage) BeginCharges(a *lease.Adoption, now, wall quota.Micros, n int) 
 		}
 		if !d.charging && !d.tooEarly(k, a) {
 			d.charging = true
-			charges = append(charges, bucket.Charge{Key: k, Tokens: d.due(), Standing: a.StandingAt(k, now, wall)})
+			charges = append(charges, bucket.Charge{Key: k, Tokens: d.due(), Standing: a.StandingAt(k, c.Store, c.Wall)})
 		}
 	}
-	return charges
+	return o.beginFullCharges(charges, a, c, n)
 }
 
 // EndCharges forgets the debts if they were charged.
@@ -104,11 +126,15 @@ func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, c := range charges {
+		if d := o.debts[c.Key]; d == nil || !d.charging {
+			o.endFullCharge(c.Key, o.full.owing[c.Key], charged)
+			continue
+		}
 		o.debts[c.Key].charging = false
 		if charged {
 			// Nothing was added meanwhile: refusesDebt prevents it.
 			delete(o.debts, c.Key)
 		}
 	}
-	o.owing.Store(len(o.debts) > 0)
+	o.updateOwing()
 }

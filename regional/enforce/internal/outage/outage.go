@@ -14,6 +14,8 @@
 // 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
 // would be denied waits longer for a slow store.
 //
+// That is on_store_failure: local. full.go has local_full, whose buckets begin full.
+//
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
 package outage
 
@@ -41,6 +43,7 @@ type Outage struct {
 
 	mu     sync.Mutex
 	debts  map[quota.Key]*debt
+	full   fullBuckets
 	asleep sleepingShares
 	part   part
 }
@@ -48,7 +51,9 @@ type Outage struct {
 // New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
 // owes is called after the first debt, and when an outage ends with debts. It must not block.
 func New(maxKeys int, wake time.Duration, owes func()) *Outage {
-	return &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: make(map[quota.Key]*debt)}
+	o := &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: make(map[quota.Key]*debt)}
+	o.full = fullBuckets{byKey: map[quota.Key]*fullBucket{}, owing: map[quota.Key]*fullBucket{}}
+	return o
 }
 
 // Down reports whether there is an outage.

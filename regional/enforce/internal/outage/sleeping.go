@@ -95,6 +95,11 @@ func (s *sleepingShares) awakeAt(k quota.Key) time.Duration {
 	return s.awakeFrom
 }
 
+// isLent reports whether the coordinator has said that others use a share now.
+func (s *sleepingShares) isLent(k quota.Key, now time.Duration) bool {
+	return (s.keys[k] || s.alone) && now < s.awakeFrom
+}
+
 // Asleep returns what is known of sleeping shares, so that the coordinator can be asked for the rest.
 func (o *Outage) Asleep() quota.Asleep {
 	o.mu.Lock()
