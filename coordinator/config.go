@@ -80,6 +80,9 @@ type Config struct {
 	// Reflection lets gRPC tools list the services.
 	Reflection bool
 
+	// LocalFirstKeys is how many keys of local-first rates the leader remembers. Default planner.DefaultLocalFirstKeys.
+	LocalFirstKeys int
+
 	// Timing has the times of the lease protocol. The agents must have the same. Zero means
 	// quota.DefaultTiming().
 	Timing       quota.Timing
@@ -156,6 +159,9 @@ func (c Config) Validate() error {
 		if err := errors.Join(ledger.New().Apply(1, ledger.Batch{Ops: c.founding()}).Errs...); err != nil {
 			bad("restore: %w", err)
 		}
+	}
+	if c.LocalFirstKeys < 0 {
+		bad("local-first-keys: %d is below 0, give the number of keys that the leader may remember", c.LocalFirstKeys)
 	}
 	if c.Timing != (quota.Timing{}) {
 		if err := c.Timing.Validate(); err != nil {

@@ -115,7 +115,9 @@ var (
 	descAsleep      = desc("quorate_region_shares_asleep", "Standing shares of the region, of one key each, that sleep: other regions may use them, because this one does not.", "region")
 	descRate        = desc("quorate_rule_leased_tokens_per_second", "Refill rate that regions hold as leases, by rule and region, over all keys of the rule.", "rule", "region")
 	descKeys        = desc("quorate_planner_keys", "Keys in the leader's demand book.")
-	descHeadroom    = desc("quorate_worst_headroom_tokens", "Smallest distance between what regions reported as admitted and the Bound, over all accounts, in this term; at the leader only. Below zero the Bound was broken: alert on it. It allows for the delay of reports, so small overshoots are not seen.")
+	descLocalFirst  = desc("quorate_local_first_keys", "Keys of local-first rates that the leader remembers. "+
+		"Near the setting local_first_keys, it forgets use before it is repaid.")
+	descHeadroom = desc("quorate_worst_headroom_tokens", "Smallest distance between what regions reported as admitted and the Bound, over all accounts, in this term; at the leader only. Below zero the Bound was broken: alert on it. It allows for the delay of reports, so small overshoots are not seen.")
 )
 
 // Describe implements prometheus.Collector.
@@ -123,7 +125,7 @@ func (s state) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		descReady, descDisk, descLeading, descTerm, descCommit, descApplied, descVoters, descAnswering, descTolerance, descClock, descRegions,
 		descSessions, descSilent, descAccounts, descUsed, descOverdrawn, descConfig, descRules, descOutstanding, descRulesOK,
-		descSilence, descAgents, descFlights, descLeased, descAsleep, descRate, descKeys, descHeadroom,
+		descSilence, descAgents, descFlights, descLeased, descAsleep, descRate, descKeys, descHeadroom, descLocalFirst,
 	} {
 		ch <- d
 	}
@@ -161,13 +163,15 @@ func (s state) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	var contacts []planner.Contact
-	var keys int
+	var keys, localFirst int
 	var room headroom
 	t.with(func(now quota.Micros, _ *ledger.Ledger) {
 		contacts, keys = t.planner.Contacts(now), t.planner.Keys()
+		localFirst = t.planner.LocalFirstKeys()
 		room.worst, room.seen = t.headroom.worst, t.headroom.seen
 	})
 	gauge(descKeys, float64(keys))
+	gauge(descLocalFirst, float64(localFirst))
 	if room.seen {
 		gauge(descHeadroom, float64(room.worst)/1e6)
 	}

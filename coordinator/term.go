@@ -1,7 +1,9 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -49,6 +51,9 @@ func newTerm(n *Node, number uint64) *term {
 func (t *term) startPlanner() {
 	t.start = time.Now()
 	t.with(func(_ quota.Micros, l *ledger.Ledger) { t.planner = planner.NewTerm(t.number, l, t.node.cfg.Timing) })
+	var secret quota.UseSecret
+	rand.Read(secret[:]) //nolint:errcheck,gosec // it never fails
+	t.planner.SetLocalFirst(secret, cmp.Or(t.node.cfg.LocalFirstKeys, planner.DefaultLocalFirstKeys))
 }
 
 // now returns the time since start, on the monotonic clock.

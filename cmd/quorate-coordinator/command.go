@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -43,6 +44,8 @@ type options struct {
 	Dialect        string           `key:"dialect" usage:"dialect of the documents in rules that name none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
 	MergeDomains   bool             `key:"merge_domains" usage:"join the documents of the directory that have the same domain, as merge: true in each does"`
 	RulesShared    bool             `key:"rules_shared" usage:"all nodes have the same directory of rules, like a ConfigMap: then it counts also if it has changed while they did not run"`
+
+	LocalFirstKeys int `key:"local_first_keys" usage:"keys of local-first rates that the leader remembers, 46 bytes each"`
 
 	RaftAddr      string   `key:"raft_addr" usage:"address to listen on for the other nodes"`
 	RaftAdvertise string   `key:"raft_advertise" usage:"address at which the other nodes reach this one (default: the one in initial_cluster, or raft_addr)"`
@@ -76,6 +79,7 @@ func defaults() options {
 	return options{
 		RaftAddr: ":7601", GRPCAddr: ":7600", AdminAddr: "127.0.0.1:7680", Reflection: true, RestoreMaxMiB: 2048,
 		Heartbeat: 2 * time.Second, Apply: 5 * time.Second, Drain: 5 * time.Second, Log: logging.Default(),
+		LocalFirstKeys: planner.DefaultLocalFirstKeys,
 	}
 }
 
@@ -157,7 +161,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
 		APIAddr:      o.APIAddr, WebhookURL: o.WebhookURL, WebhookSecret: o.WebhookSecret,
-		WebhookEvents: o.WebhookEvents,
+		WebhookEvents: o.WebhookEvents, LocalFirstKeys: o.LocalFirstKeys,
 	}
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
 		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown, give one from %d to %d", o.ClusterVersion, quota.FirstVersion, quota.NewestVersion))

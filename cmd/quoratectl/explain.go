@@ -23,6 +23,8 @@ type explained struct {
 	// Algorithm is empty if there is no limit, or if the server is too old to send it.
 	Algorithm string `json:"algorithm"`
 	Shape     bool   `json:"shape"`
+	// Enforcement is absent for a strict limit.
+	Enforcement string `json:"enforcement,omitempty"`
 	// AccountOpen says that the key has an account: the standing shares were not enough.
 	AccountOpen bool     `json:"account_open"`
 	Account     *account `json:"account"` // null when unlimited
@@ -59,6 +61,7 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 		Algorithm: l.GetAlgorithm(), Shape: l.GetShape(), Temporary: []temporaryLimit{}, Away: toAway(l.GetAway()),
 	}
 	e.Budget = toBudget(l.GetBudget())
+	e.Enforcement = l.GetEnforcement()
 	for _, one := range l.GetTemporary() {
 		e.Temporary = append(e.Temporary, toTemporaryLimit(one))
 	}
@@ -249,6 +252,9 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	}
 	if e.Budget != nil {
 		return e.drawBudget(w, head)
+	}
+	if e.Enforcement != "" {
+		return e.drawWhole(w, head)
 	}
 	a := e.Account
 	pool := a.Pool.of(a.Limit) + ", level " + a.PoolLevel.String()

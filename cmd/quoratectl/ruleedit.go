@@ -100,6 +100,9 @@ func warnOfDoubts(c *cobra.Command, given *rules.Set) {
 // cluster.
 func (t *tool) warnOfRegions(c *cobra.Command, given *rules.Set) error {
 	warnOfDoubts(c, given)
+	if err := t.warnOfShares(c, given); err != nil {
+		return err
+	}
 	weighed := map[string]string{} // region -> ID of a rule
 	for _, r := range given.Rules() {
 		for _, l := range r.Limits {

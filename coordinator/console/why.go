@@ -63,7 +63,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	}
 	l := x.GetLimits()[0]
 	for _, one := range x.GetLimits() { // the one that denies
-		if denials(one) > denials(l) || denials(l) == 0 && isSpent(one.GetBudget()) {
+		if denials(one) > denials(l) || denials(l) == 0 && (isSpent(one.GetBudget()) || isWholeAndSpent(one)) {
 			l = one
 		}
 	}
@@ -170,6 +170,8 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 		out.Says = []string{"No: the rule says unlimited."}
 	case l.GetBudget() != nil:
 		out.Says = sayOfBudget(l, a.GetChart())
+	case l.GetEnforcement() != "":
+		return reason{Text: out.Text, Says: sayOfWhole(l), Details: out.Details}
 	case k == nil:
 		out.Says = []string{"It is not known yet."}
 	case k.GetShadow():
@@ -394,6 +396,9 @@ func details(l *quoratev1.ExplainedLimit) []detail {
 	}
 	if l.GetAlgorithm() != "" {
 		all = append(all, detail{"algorithm", l.GetAlgorithm()})
+	}
+	if l.GetEnforcement() != "" {
+		all = append(all, detail{"enforcement", l.GetEnforcement()})
 	}
 	for _, d := range l.GetDemand() {
 		if d.GetReason() != "" {

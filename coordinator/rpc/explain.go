@@ -155,6 +155,10 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 
 // countLeft adds what the regions have said to an explained limit. left is what they have left, by region.
 func countLeft(v View, m *quoratev1.ExplainedLimit, k quota.Key, left map[string]map[quota.Key]quota.Tokens) {
+	if m.GetEnforcement() != "" {
+		countLeftOfWhole(m, k, left)
+		return
+	}
 	acct := v.Ledger.Account(k)
 	if acct == nil {
 		acct = v.Ledger.Opening(k)
@@ -188,6 +192,10 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 		for _, one := range limitsOf(v.Ledger.Current(), k) {
 			m.Temporary = append(m.Temporary, temporaryLimit(v.Ledger, one))
 		}
+	}
+	if l.Whole {
+		explainWhole(v, m, l, k)
+		return m
 	}
 	acct := v.Ledger.Account(k)
 	shown := acct

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -44,13 +45,14 @@ type stream struct {
 	id     agentID // known after the first request
 	region string  // that it counts for, "" if unknown
 	// refused says why the last sync was refused, empty if it was not.
-	refused  string
-	protocol quota.ClusterVersion // of the agent, known with id
-	obstacle string               // of the agent's last request: see quota.SyncRequest
-	eviction string               // likewise
-	expires  time.Time            // of the agent's certificate, zero without TLS
-	out      *outbox
-	cancel   context.CancelCauseFunc
+	refused   string
+	protocol  quota.ClusterVersion // of the agent, known with id
+	obstacle  string               // of the agent's last request: see quota.SyncRequest
+	eviction  string               // likewise
+	uncounted atomic.Uint32        // see streams.uncounted
+	expires   time.Time            // of the agent's certificate, zero without TLS
+	out       *outbox
+	cancel    context.CancelCauseFunc
 }
 
 func (s *streams) add(st *stream) {

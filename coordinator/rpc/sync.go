@@ -167,6 +167,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 		l.metrics.syncs.WithLabelValues("reported").Inc()
 		return nil, l.node.Report(req)
 	}
+	st.uncounted.Store(m.GetUncountedPpm())
 	started := time.Now()
 	answerCtx, cancel := context.WithTimeout(ctx, l.cfg.AnswerTimeout)
 	defer cancel()

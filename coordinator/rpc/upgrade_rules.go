@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -12,25 +13,41 @@ import (
 const namedRules = 200
 
 // changedRules says which rules mean something else from a version on, in the form of ClusterVersion.Changes.
-func changedRules(set *rules.Set, v quota.ClusterVersion) (changes []string) {
-	if v != quota.InvoiceVersion {
+func changedRules(set *rules.Set, v quota.ClusterVersion) []string {
+	switch v {
+	case quota.InvoiceVersion:
+		minute, _ := rules.NewOverride(1, rules.UnitMinute) // which fails only for other units
+		day, _ := rules.NewOverride(1, rules.UnitDay)
+		const counts = "of these rules now count, and can deny, beside an override"
+		return slices.Concat(
+			naming("The budgets "+counts+" below a day", set.KeepingLimits(minute, v)),
+			naming("The rates "+counts+" of a day or more", set.KeepingLimits(day, v)),
+		)
+	case quota.EnforcementVersion:
+		return naming("These rules get `on_store_failure: local_full`", withNewStoreFailure(set, v))
+	default:
 		return nil
 	}
-	for _, kind := range []struct {
-		unit rules.Unit
-		text string
-	}{
-		{rules.UnitMinute, "The budgets of these rules now count, and can deny, beside an override below a day: %s."},
-		{rules.UnitDay, "The rates of these rules now count, and can deny, beside an override of a day or more: %s."},
-	} {
-		o, _ := rules.NewOverride(1, kind.unit) // which fails only for other units
-		ids := set.KeepingLimits(o, v)
-		if more := len(ids) - namedRules; more > 0 {
-			ids = append(ids[:namedRules], fmt.Sprintf("and %d more", more))
-		}
-		if len(ids) > 0 {
-			changes = append(changes, fmt.Sprintf(kind.text, strings.Join(ids, ", ")))
+}
+
+// withNewStoreFailure returns the IDs of the rules that have another on_store_failure from a version on.
+func withNewStoreFailure(set *rules.Set, v quota.ClusterVersion) (ids []string) {
+	changes := func(l rules.Limit) bool { return l.StoreFailureAt(v-1) != l.StoreFailureAt(v) }
+	for _, r := range set.Rules() {
+		if slices.ContainsFunc(r.Limits, changes) {
+			ids = append(ids, r.ID)
 		}
 	}
-	return changes
+	return ids
+}
+
+// naming returns a sentence that names some rules, and none without rules.
+func naming(text string, ids []string) []string {
+	if len(ids) == 0 {
+		return nil
+	}
+	if more := len(ids) - namedRules; more > 0 {
+		ids = append(ids[:namedRules], fmt.Sprintf("and %d more", more))
+	}
+	return []string{text + ": " + strings.Join(ids, ", ") + "."}
 }

@@ -53,11 +53,22 @@ func newSieve(set *rules.Set, regions []string) *sieve {
 		for i := range rule.Limits {
 			for region, name := range regions {
 				l := &rule.Limits[i]
-				s.parts[part{l, region}] = paceOf(l, l.StandingShare(name, shares))
+				s.parts[part{l, region}] = paceOf(l, certainShare(l, name, shares))
 			}
 		}
 	}
 	return s
+}
+
+// certainShare returns what a region can use of a limit, whatever the others do. Their use counts against a local-first
+// rate, so that is an equal part of it.
+func certainShare(l *rules.Limit, region string, shares quota.Shares) quota.Capacity {
+	divided := l.Limit
+	if l.Enforcement == rules.EnforcementLocalFirst {
+		divided.Whole = false
+		divided.Standing = quota.PPM
+	}
+	return divided.StandingShare(region, shares)
 }
 
 // paceOf returns the pace of half of a share, or of one request if that is more. A window does not

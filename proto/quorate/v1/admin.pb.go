@@ -1391,7 +1391,10 @@ type Region struct {
 	// without_redis is set if an agent has just said that it does not reach the region's Redis.
 	WithoutRedis bool `protobuf:"varint,14,opt,name=without_redis,json=withoutRedis,proto3" json:"without_redis,omitempty"`
 	// eviction is the maxmemory-policy of the region's Redis, if an agent has seen one that may evict keys.
-	Eviction      string `protobuf:"bytes,15,opt,name=eviction,proto3" json:"eviction,omitempty"`
+	Eviction string `protobuf:"bytes,15,opt,name=eviction,proto3" json:"eviction,omitempty"`
+	// uncounted_ppm is the part of the recent use of local-first rates that counts in this region only, at the agent
+	// that has most of it.
+	UncountedPpm  uint32 `protobuf:"varint,40,opt,name=uncounted_ppm,json=uncountedPpm,proto3" json:"uncounted_ppm,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1529,6 +1532,13 @@ func (x *Region) GetEviction() string {
 		return x.Eviction
 	}
 	return ""
+}
+
+func (x *Region) GetUncountedPpm() uint32 {
+	if x != nil {
+		return x.UncountedPpm
+	}
+	return 0
 }
 
 // AgentCertificate tells when the certificate expires that an agent has shown the leader.
@@ -2537,8 +2547,11 @@ type ExplainedLimit struct {
 	LeftMicrotokens *int64 `protobuf:"varint,10,opt,name=left_microtokens,json=leftMicrotokens,proto3,oneof" json:"left_microtokens,omitempty"`
 	// budget is set if the coordinators count the limit. Then the lease of each holder of the account is its allowance,
 	// and the pool has the rest. left_microtokens is always present; what the regions in away have spent is not taken off.
-	Budget        *BudgetUsage  `protobuf:"bytes,11,opt,name=budget,proto3" json:"budget,omitempty"`
-	Away          []*AwayRegion `protobuf:"bytes,12,rep,name=away,proto3" json:"away,omitempty"`
+	Budget *BudgetUsage  `protobuf:"bytes,11,opt,name=budget,proto3" json:"budget,omitempty"`
+	Away   []*AwayRegion `protobuf:"bytes,12,rep,name=away,proto3" json:"away,omitempty"`
+	// enforcement is local_first or per_region, and empty for a strict limit. With it, each region has the whole limit,
+	// and there is no pool. left_microtokens is then the least that a region has left, and absent for per_region.
+	Enforcement   string `protobuf:"bytes,40,opt,name=enforcement,proto3" json:"enforcement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2655,6 +2668,13 @@ func (x *ExplainedLimit) GetAway() []*AwayRegion {
 		return x.Away
 	}
 	return nil
+}
+
+func (x *ExplainedLimit) GetEnforcement() string {
+	if x != nil {
+		return x.Enforcement
+	}
+	return ""
 }
 
 // BudgetUsage is what a customer has used of one budget.
@@ -4616,7 +4636,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\"H\n" +
 	"\x12ListLimitsResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.TemporaryLimitR\x06limits\"\x14\n" +
-	"\x12ListRegionsRequest\"\xbd\x03\n" +
+	"\x12ListRegionsRequest\"\xe2\x03\n" +
 	"\x06Region\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06weight\x18\x02 \x01(\x03R\x06weight\x12\x18\n" +
@@ -4634,7 +4654,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"notDrained\x12\x18\n" +
 	"\aremoved\x18\r \x01(\bR\aremoved\x12#\n" +
 	"\rwithout_redis\x18\x0e \x01(\bR\fwithoutRedis\x12\x1a\n" +
-	"\beviction\x18\x0f \x01(\tR\beviction\"]\n" +
+	"\beviction\x18\x0f \x01(\tR\beviction\x12#\n" +
+	"\runcounted_ppm\x18( \x01(\rR\funcountedPpm\"]\n" +
 	"\x10AgentCertificate\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05agent\x18\x02 \x01(\tR\x05agent\x12\x1b\n" +
@@ -4711,7 +4732,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"reportedUs\x12\x16\n" +
 	"\x06reason\x18\a \x01(\tR\x06reason\x12,\n" +
 	"\x12level_before_lease\x18\b \x01(\bR\x10levelBeforeLease\x123\n" +
-	"\x15allowance_microtokens\x18\t \x01(\x03R\x14allowanceMicrotokens\"\xf5\x03\n" +
+	"\x15allowance_microtokens\x18\t \x01(\x03R\x14allowanceMicrotokens\"\x97\x04\n" +
 	"\x0eExplainedLimit\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x1d\n" +
 	"\n" +
@@ -4726,7 +4747,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x10left_microtokens\x18\n" +
 	" \x01(\x03H\x00R\x0fleftMicrotokens\x88\x01\x01\x12/\n" +
 	"\x06budget\x18\v \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12*\n" +
-	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04awayB\x13\n" +
+	"\x04away\x18\f \x03(\v2\x16.quorate.v1.AwayRegionR\x04away\x12 \n" +
+	"\venforcement\x18( \x01(\tR\venforcementB\x13\n" +
 	"\x11_left_microtokens\"\xec\a\n" +
 	"\vBudgetUsage\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1e\n" +

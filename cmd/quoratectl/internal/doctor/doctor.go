@@ -84,6 +84,8 @@ func askedOfLeader(f Facts) []check {
 	})
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
 	all = append(all, checkEviction(regions.GetRegions())...)
+	all = append(all, checkUncounted(regions.GetRegions())...)
+	all = append(all, checkShares(f.Rules, regions.GetRegions())...)
 	all = append(all, checkStranded(f.Rules)...)
 	return all
 }
@@ -92,10 +94,13 @@ func askedOfLeader(f Facts) []check {
 func (r Report) Draw(w io.Writer) error {
 	var rows [][]string
 	for _, c := range r.Checks {
-		if c.OK {
-			rows = append(rows, []string{c.Check, "ok", c.Found})
-		} else {
+		switch {
+		case !c.OK:
 			rows = append(rows, []string{c.Check, "WRONG", c.Found + ". " + c.Advice})
+		case c.Advice != "":
+			rows = append(rows, []string{c.Check, "warning", c.Found + ". " + c.Advice})
+		default:
+			rows = append(rows, []string{c.Check, "ok", c.Found})
 		}
 	}
 	return output.Columns(w, []string{"CHECK", "STATE", "FOUND"}, rows)

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// drawWhole prints a limit that each region has whole, and what each has left of it. head has the first lines.
+func (e explained) drawWhole(w io.Writer, head [][]string) error {
+	counts := "each region counts by itself"
+	if e.Enforcement == rules.EnforcementLocalFirst.String() {
+		counts = "a region learns of the use in others a second after its own"
+	}
+	head = append(head,
+		[]string{"key", e.Account.Key},
+		[]string{"limit", e.Account.Limit.String() + e.algorithm()},
+		[]string{"enforcement", e.Enforcement + ": " + counts})
+	if err := output.Columns(w, nil, append(head, e.temporaryLines()...)); err != nil {
+		return err
+	}
+	fmt.Fprintln(w)
+	var rows [][]string
+	for _, d := range e.Demand {
+		rows = append(rows, []string{d.Region, e.leftIn(d), d.Reason})
+	}
+	return output.Columns(w, []string{"REGION", "LEFT", "DENIES BECAUSE"}, rows)
+}
+
+// leftIn says what a region has left of such a limit, or what it has to repay.
+func (e explained) leftIn(d demand) string {
+	level := quota.Tokens(d.Level)
+	limit := e.Account.Limit
+	switch {
+	case d.ReportedMS == nil:
+		return "unknown: it has not answered"
+	case level >= 0 || limit.Rate <= 0:
+		return fmt.Sprint(max(0, level.Floor()))
+	}
+	periods := float64(quota.Token-level) / float64(limit.Rate)
+	next := time.Duration(periods * float64(limit.PeriodMS) * float64(time.Millisecond))
+	return fmt.Sprintf("0, and a debt of %d; the next request passes in %s", -level.Floor(), next.Round(time.Second))
+}

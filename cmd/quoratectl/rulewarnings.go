@@ -1,0 +1,24 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/doctor"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// warnOfShares prints the rates under which ordinary visitors wait for another region.
+func (t *tool) warnOfShares(c *cobra.Command, given *rules.Set) error {
+	regions, err := ask(c.Context(), t, reads, quoratev1.AdminClient.ListRegions, &quoratev1.ListRegionsRequest{})
+	if err != nil {
+		return err
+	}
+	node, err := ask(c.Context(), t, reads, quoratev1.AdminClient.NodeStatus, &quoratev1.NodeStatusRequest{})
+	if err != nil {
+		return err
+	}
+	output.Warnings(c.ErrOrStderr(), doctor.SmallShares(given, regions.GetRegions(), node.GetClusterVersion()))
+	return nil
+}
