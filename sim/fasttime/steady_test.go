@@ -9,7 +9,8 @@ import (
 )
 
 // document is the rule of these tests: some requests a second, of which each of
-// the three regions owns a twenty-fifth for ever.
+// the three regions owns a twenty-fifth for ever. With `local`, the Bound has
+// no term for outages of the store.
 func document(perSecond int, onDisconnect string) string {
 	return fmt.Sprintf(`
 domain: api
@@ -18,7 +19,7 @@ descriptors:
     rate_limit:
       unit: second
       requests_per_unit: %d
-      quota: {standing_share: 0.12, on_disconnect: %s}
+      quota: {standing_share: 0.12, on_store_failure: local, on_disconnect: %s}
 `, perSecond, onDisconnect)
 }
 

@@ -1,0 +1,50 @@
+package fasttime
+
+import (
+	"testing"
+	"time"
+)
+
+func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
+	for _, enforcement := range []string{"strict", "local_first", "per_region"} {
+		runVisitors(t, 3, visitorRules(enforcement, "unit: minute, requests_per_unit: 60"), func(w *world, _ []string) {
+			w.addAgent("eu")
+			time.Sleep(20 * time.Second)
+			visitor := 0
+			page := func(int) {
+				visitor++
+				w.wantVisits(enforcement, 8, 8, "eu", visitor)
+			}
+			w.regions["eu"].redis.stop()
+			every(50*time.Millisecond, 5*time.Second, page)
+			w.regions["eu"].redis.restore()
+			every(50*time.Millisecond, 5*time.Second, page)
+		})
+	}
+}
+
+// By default, an outage adds the agent's part to the Bound: here a burst of 30, however often the store goes away.
+func TestAStoreThatComesAndGoesAddsOnePartToTheBound(t *testing.T) {
+	const doc = `
+domain: api
+descriptors:
+- {key: service, rate_limit: {unit: second, requests_per_unit: 100}}
+`
+	for _, losesData := range []bool{false, true} {
+		run(t, doc, func(w *world) {
+			w.loads()
+			time.Sleep(10 * time.Second)
+			eu := w.regions["eu"].redis
+			every(300*time.Millisecond, 12*time.Second, func(int) {
+				eu.stop()
+				time.Sleep(300 * time.Millisecond)
+				if losesData {
+					eu.restart()
+				} else {
+					eu.restore()
+				}
+			})
+			w.bound(capacity(100, 100+30), 0)
+		})
+	}
+}
