@@ -92,7 +92,14 @@ static_resources:
     - name: quorate_agent
       # Write all agents of the region into `endpoints`. Without these checks, Envoy also asks one that is gone, and lets
       # the request pass.
-      health_checks: [{interval: 1s, timeout: 1s, unhealthy_threshold: 1, healthy_threshold: 1, grpc_health_check: {}}]
+      health_checks:
+        - grpc_health_check: {}
+          interval: 1s
+          # By default, a new Envoy waits 60 s after its first check, and misses an agent that drains meanwhile.
+          no_traffic_interval: 1s
+          timeout: 1s
+          unhealthy_threshold: 1
+          healthy_threshold: 1
       # By default, Envoy asks about 1024 requests at a time, and lets all others pass.
       circuit_breakers: {thresholds: [{max_requests: 1000000, max_pending_requests: 1000000}]}
       type: STATIC
