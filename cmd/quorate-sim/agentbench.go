@@ -42,7 +42,12 @@ func agentBenchCommand() *cobra.Command {
 		Long: `bench-agent first measures jobs, in which the CPU time of all processes counts. The "real job"
 has a rate and a monthly budget for each customer, in three regions with three coordinators.
 The others are "real job at 150 a second", "rate alone", "real job with records" and "rates on
-a cluster". A round with a denied request or a decision without Redis is marked NOT CLEAN.
+a cluster". "visitors" are ever new addresses under a small limit with local_first, beside
+"strict visitors"; both also have a job "… at 500 a second". "pages over distance" and "real
+job over distance" show how long a decision takes in the farthest region, with round trips of
+80 to 240 ms.
+
+A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Give --binaries for figures that you publish: this program's own coordinators log more.
 
 Then it sends requests over gRPC and HTTP to one real agent with a real redis-server or

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/sim/agentbench/internal/load"
 	"github.com/quorate/quorate/sim/live"
+	"github.com/quorate/quorate/sim/netproxy"
 )
 
 // deployment is all processes of a setup. As a load.Client it has an equal part of the callers in each region.
@@ -15,36 +16,36 @@ type deployment struct {
 	world   *live.World    // its coordinators, nil for none
 	servers systems        // one for each region
 	warm    map[limits]int // how many customers have asked before the first round
+	// Only a setup that is far has these.
+	leader *live.Coordinator
+	links  []*netproxy.Link
 }
 
 // start returns when all servers are ready. After an error, stop ends what runs.
 func (d *deployment) start(ctx context.Context, p programs, customers int) error {
 	if !d.regions {
 		d.servers = systems{{name: d.system, layout: d.layout}}
-		return d.servers.start(ctx, p)
+		if err := d.servers.start(ctx, p); err != nil || !d.far {
+			return err
+		}
+		return d.callFromAfar()
 	}
-	names := []string{"ap", "eu", "us"}
+	names := []string{farthest, "eu", centre}
 	if d.system == Peer {
 		for range names {
 			d.servers = append(d.servers, &system{name: d.system, layout: d.layout})
 		}
 		return d.servers.start(ctx, p)
 	}
-	opts := live.Options{Coordinators: 3, Binaries: p.binaries, Rules: jobRules}
-	for _, name := range names {
-		opts.Regions = append(opts.Regions, live.RegionSpec{Name: name, Store: live.StoreNone})
-	}
-	world, err := live.Start(ctx, opts)
-	if err != nil {
+	if err := d.startCoordinators(ctx, p.binaries, names); err != nil {
 		return err
 	}
-	d.world = world
-	var addrs []string
-	for _, c := range world.Coordinators() {
-		addrs = append(addrs, c.GRPCAddr())
-	}
 	for _, name := range names {
-		s := &system{name: d.system, layout: d.layout, region: name, coordinators: strings.Join(addrs, ",")}
+		coordinators, err := d.coordinatorsOf(name)
+		if err != nil {
+			return err
+		}
+		s := &system{name: d.system, layout: d.layout, region: name, coordinators: coordinators}
 		d.servers = append(d.servers, s)
 	}
 	if err := d.servers.start(ctx, p); err != nil {
@@ -53,14 +54,44 @@ func (d *deployment) start(ctx context.Context, p programs, customers int) error
 	if !d.records {
 		return nil
 	}
-	if err := importRecords(ctx, world, customers); err != nil {
+	if err := importRecords(ctx, d.world, customers); err != nil {
 		return err
 	}
 	return d.awaitRecords(ctx)
 }
 
+func (d *deployment) startCoordinators(ctx context.Context, binaries string, regions []string) (err error) {
+	opts := live.Options{Coordinators: 3, Rules: jobRules + addressRule(d.enforcement)}
+	if !d.far { // only this program's own coordinators have links between them
+		opts.Binaries = binaries
+	}
+	for _, name := range regions {
+		opts.Regions = append(opts.Regions, live.RegionSpec{Name: name, Store: live.StoreNone})
+	}
+	d.world, err = live.Start(ctx, opts)
+	if err != nil || !d.far {
+		return err
+	}
+	return d.spreadCoordinators(ctx)
+}
+
+// coordinatorsOf returns the addresses that the agent of a region gets, with commas between them.
+func (d *deployment) coordinatorsOf(region string) (string, error) {
+	if d.far {
+		return d.reach(region, d.leader.GRPCAddr())
+	}
+	var addrs []string
+	for _, c := range d.world.Coordinators() {
+		addrs = append(addrs, c.GRPCAddr())
+	}
+	return strings.Join(addrs, ","), nil
+}
+
 func (d *deployment) stop() error {
 	err := d.servers.stop()
+	for _, link := range d.links {
+		link.Close()
+	}
 	if d.world != nil {
 		err = errors.Join(err, d.world.Close())
 	}
@@ -70,6 +101,9 @@ func (d *deployment) stop() error {
 // Ask implements load.Client.
 func (d *deployment) Ask(ctx context.Context, caller int, r load.Request) (load.Answer, error) {
 	regions := len(d.servers)
+	if d.far {
+		regions = 1 // the first is the farthest
+	}
 	return d.servers[caller%regions].clients[byGRPC].Ask(ctx, caller/regions, r)
 }
 

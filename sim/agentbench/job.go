@@ -19,8 +19,8 @@ descriptors:
   rate_limit: {unit: minute, requests_per_unit: 6000}
 `
 
-// peerRules are Rules and jobRules for envoyproxy/ratelimit. It has one limit for a descriptor, so a customer
-// takes two.
+// peerRules are Rules, jobRules and addressRule for envoyproxy/ratelimit. It has one limit for a descriptor, so a
+// customer takes two.
 const peerRules = `
 domain: bench
 descriptors:
@@ -31,6 +31,7 @@ descriptors:
 - {key: customer_minute, rate_limit: {unit: minute, requests_per_unit: 6000}}
 - {key: customer_month, rate_limit: {unit: month, requests_per_unit: 100000}}
 - {key: visitor, rate_limit: {unit: minute, requests_per_unit: 6000}}
+- {key: remote_address, rate_limit: {unit: minute, requests_per_unit: 10}}
 `
 
 // setup is a way to run a rate limiter.
@@ -39,6 +40,9 @@ type setup struct {
 	layout  layout // of each Redis
 	regions bool   // three regions, and for quorate three coordinators; otherwise one server without any
 	records bool   // each customer has a record
+	far     bool   // there are distances between the regions: see distance.go
+	// enforcement is that of addressRule.
+	enforcement string
 }
 
 // The peer has two ways to serve three regions. As one server with one Redis it keeps one limit, and most requests
@@ -67,6 +71,7 @@ const (
 	rateAndBudget limits = "customer"
 	rateAlone     limits = "visitor"
 	endlessRate   limits = "user"
+	smallRate     limits = "remote_address" // its keys are ever new
 )
 
 // request returns the request of a customer to a system.
@@ -80,12 +85,14 @@ func (l limits) request(system string, customer int) load.Request {
 
 // job is a load on several setups. The first is what the job is about, and is compared with each of the others.
 type job struct {
-	name     string
-	limits   limits
-	keys     int // 0 for JobConfig.Customers
-	callers  int
-	rate     float64 // requests a second, 0 for as many as are answered
-	entrants []entrant
+	name    string
+	limits  limits
+	keys    int // 0 for JobConfig.Customers
+	callers int
+	rate    float64 // requests a second, 0 for as many as are answered
+	// repeats and together are those of load.Plan.
+	repeats, together int
+	entrants          []entrant
 }
 
 // jobs returns all of them. Those that share a setup are neighbours, so that it need not run idle for long.
@@ -93,7 +100,7 @@ func jobs() []job {
 	ours := entrant{Quorate, inRegions}
 	peer := entrant{Peer, onePeer}
 	all := []entrant{ours, {"peer in each region", threePeers}, peer}
-	return []job{
+	customers := []job{
 		{name: "real job", limits: rateAndBudget, callers: 150, entrants: all},
 		{name: "real job at 150 a second", limits: rateAndBudget, callers: 150, rate: 150, entrants: all},
 		{name: "rate alone", limits: rateAlone, callers: 150, entrants: all},
@@ -104,6 +111,7 @@ func jobs() []job {
 			{Quorate, agentCluster}, {"quorate, one Redis", oneAgent}, {Peer, peerOnCluster},
 		}},
 	}
+	return slices.Concat(customers, visitorJobs(), farJobs())
 }
 
 // Jobs returns the names of the jobs that RunJobs knows, in the order in which it measures them.

@@ -53,7 +53,8 @@ func (r JobRound) flaws() string {
 type JobResult struct {
 	Job    string `json:"job"`
 	System string `json:"system"`
-	// Keys is the number of customers, of whom WarmKeys have made a request before the first round.
+	// Keys is the number of customers, of whom WarmKeys have made a request before the first round. It is 0 if the
+	// keys are ever new.
 	Keys     int `json:"keys"`
 	WarmKeys int `json:"warm_keys"`
 	Callers  int `json:"callers"`

@@ -39,7 +39,7 @@ type JobConfig struct {
 func (cfg JobConfig) plan() (plan []job) {
 	for _, j := range jobs() {
 		j.entrants = slices.DeleteFunc(j.entrants, func(e entrant) bool { return !cfg.measures(e.system) })
-		if j.keys == 0 {
+		if j.keys == 0 && j.limits != smallRate {
 			j.keys = cfg.Customers
 		}
 		if slices.Contains(cfg.Jobs, j.name) && len(j.entrants) > 0 {
@@ -120,7 +120,8 @@ func (b *jobBench) run(ctx context.Context, j job) (rows []JobResult, err error)
 		}
 		served = append(served, d)
 		rows = append(rows, JobResult{
-			Job: j.name, System: e.name, Keys: j.keys, WarmKeys: d.warm[j.limits], Callers: j.callers, Rate: j.rate,
+			Job: j.name, System: e.name, Keys: j.keys, WarmKeys: d.warm[j.limits], Callers: j.callers,
+			Rate: j.rate * float64(max(1, j.together)),
 		})
 	}
 	for round := range b.cfg.Rounds {
@@ -135,6 +136,9 @@ func (b *jobBench) run(ctx context.Context, j job) (rows []JobResult, err error)
 		}
 	}
 	summarize(rows)
+	if len(served) > 0 && served[0].far {
+		rows[0].Ratios = nil // it is about waiting, and the CPU time of the links is not counted
+	}
 	return rows, b.finish(ctx, j, served)
 }
 
@@ -180,15 +184,23 @@ func (b *jobBench) prepare(ctx context.Context, j job, s setup) (*deployment, er
 
 // load returns the requests of this round. They are from the same customers for each deployment.
 func (b *jobBench) load(j job, d *deployment) load.Plan {
-	return load.Plan{
-		Callers: j.callers, Rate: j.rate, Time: b.cfg.Time, Seed: b.seed,
+	plan := load.Plan{
+		Callers: j.callers, Rate: j.rate, Time: b.cfg.Time, Seed: b.seed, Repeats: j.repeats, Together: j.together,
 		Draw: func(r *rand.Rand) load.Request { return j.limits.request(d.system, r.IntN(j.keys)) },
 	}
+	if j.limits == smallRate {
+		plan.Draw = newAddress
+	}
+	return plan
 }
 
-// finish checks that budgets were booked, and takes the profiles of the job's first deployment.
+// finish checks that distances have held and that budgets were booked. Then it takes the profiles of the
+// job's first deployment.
 func (b *jobBench) finish(ctx context.Context, j job, served []*deployment) error {
 	for _, d := range served {
+		if err := d.checkDistances(ctx); err != nil {
+			return err
+		}
 		if j.limits != rateAndBudget || d.world == nil {
 			continue
 		}

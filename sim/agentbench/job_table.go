@@ -3,13 +3,16 @@ package agentbench
 import (
 	"fmt"
 	"io"
+	"strconv"
 )
 
 const jobLegend = `
 A job counts the CPU time of all processes for one request, in microseconds. Servers are the agents, or the peer.
 The real job is 6000 a minute and 100,000 a month, in three regions with three coordinators; a rate alone has the same
 processes. The peer is one server with one Redis, or has both in each region. Rates on a cluster have one agent and no
-coordinator.
+coordinator. Visitors are ever new addresses under 10 a minute with local_first, who make three requests each.
+Over distance, the round trips between us, eu and ap are 80, 160 and 240 ms, also for Raft. The leader and the central
+peer are in us, and all requests come from ap, 160 ms away. A page is eight requests at once from a new address.
 `
 
 const jobColumns = "\trequests/s\tall us\tservers us\tredis us\tcoordinators us\tRaft entries/s" +
@@ -23,7 +26,7 @@ func writeJobs(w io.Writer, rows []JobResult) {
 	fmt.Fprint(w, jobLegend)
 	for i, x := range rows {
 		if i == 0 || x.Job != rows[i-1].Job {
-			fmt.Fprintf(w, "\n%s: %d keys, %d callers\n%s", x.Job, x.Keys, x.Callers, jobColumns)
+			fmt.Fprintf(w, "\n%s: %s keys, %d callers\n%s", x.Job, x.countOfKeys(), x.Callers, jobColumns)
 		}
 		fmt.Fprintf(w, "%s\t%.0f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f\t%.3f\t%.2f\t%.2f\t%.2f\t%s\n",
 			x.System, x.PerSecond, x.AllUS, x.ServersUS, x.RedisUS, x.CoordinatorsUS, x.RaftEntries,
@@ -44,6 +47,13 @@ func writeJobs(w io.Writer, rows []JobResult) {
 			head = ""
 		}
 	}
+}
+
+func (r JobResult) countOfKeys() string {
+	if r.Keys == 0 {
+		return "ever new"
+	}
+	return strconv.Itoa(r.Keys)
 }
 
 func mark(clean bool) string {

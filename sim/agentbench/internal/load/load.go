@@ -50,6 +50,11 @@ type Plan struct {
 	// Draw returns a request. Each caller has its own source, which follows from Seed.
 	Draw func(*rand.Rand) Request
 	Seed uint64
+	// Repeats is how often a caller sends a request before it draws another. 0 means once.
+	Repeats int
+	// Together is how many copies of a request are sent at once, each time. 0 means one. Callers and Rate count
+	// them as one request.
+	Together int
 }
 
 // Answers are the results of a run. There is at least one.
@@ -101,14 +106,34 @@ func Run(ctx context.Context, c Client, p Plan) (Answers, error) {
 func (p Plan) call(ctx context.Context, c Client, caller int, starts iter.Seq[time.Time]) (own Answers, err error) {
 	source := rand.New(rand.NewPCG(p.Seed, uint64(caller)))
 	next := p.Draw(source)
-	for start := range starts {
-		answer, err := c.Ask(ctx, caller, next)
-		if err != nil {
-			return own, fmt.Errorf("ask: %w", err)
+	var mu sync.Mutex // guards own and err
+	ask := func(start time.Time) {
+		answer, failure := c.Ask(ctx, caller, next)
+		took := time.Since(start)
+		mu.Lock()
+		defer mu.Unlock()
+		if failure != nil {
+			err = fmt.Errorf("ask: %w", failure)
+			return
 		}
-		own.Took = append(own.Took, time.Since(start))
+		own.Took = append(own.Took, took)
 		own.Count[answer]++
-		next = p.Draw(source)
+	}
+	var copies sync.WaitGroup
+	sent := 0
+	for start := range starts {
+		for range p.Together - 1 {
+			copies.Go(func() { ask(start) })
+		}
+		ask(start)
+		copies.Wait()
+		if err != nil {
+			return own, err
+		}
+		sent++
+		if sent%max(1, p.Repeats) == 0 {
+			next = p.Draw(source)
+		}
 	}
 	return own, nil
 }

@@ -3,10 +3,13 @@ package load
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -42,6 +45,33 @@ func TestAnOpenLoopSendsNothingEarly(t *testing.T) {
 	_, err := Run(t.Context(), asker(func() (Answer, error) { return Admitted, nil }), Plan{Callers: 4, Rate: 1000, Time: 20 * time.Millisecond, Draw: nothing})
 	if took := time.Since(began); err != nil || took < 19*time.Millisecond {
 		t.Errorf("20 requests, one each millisecond, took %s: %v", took, err)
+	}
+}
+
+// tally counts the requests by their domain.
+type tally struct {
+	asker
+	mu   sync.Mutex
+	seen map[string]int
+}
+
+func (t *tally) Ask(_ context.Context, _ int, r Request) (Answer, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.seen[r.Domain]++
+	return Admitted, nil
+}
+
+func TestARequestIsRepeatedAndCopied(t *testing.T) {
+	server := &tally{seen: map[string]int{}}
+	draw := func(r *rand.Rand) Request { return Request{Domain: fmt.Sprint(r.Uint64())} }
+	plan := Plan{Callers: 1, Rate: 1000, Time: 12 * time.Millisecond, Draw: draw, Repeats: 3, Together: 2}
+	have, err := Run(t.Context(), server, plan)
+	if err != nil || have.Count[Admitted] != 24 || len(have.Took) != 24 {
+		t.Fatalf("want 24 answers, have %+v, %v", have, err)
+	}
+	if counts := slices.Collect(maps.Values(server.seen)); !slices.Equal(counts, []int{6, 6, 6, 6}) {
+		t.Errorf("want four requests, each six times, have %v", counts)
 	}
 }
 
