@@ -51,7 +51,10 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	camera := &camera{options: o, world: world, track: track, watch: watch, script: script, page: page.URL}
+	visitors := new(visitors)
+	camera := &camera{
+		options: o, world: world, track: track, watch: watch, script: script, visitors: visitors, page: page.URL,
+	}
 	var showing sync.WaitGroup
 	var shown error
 	showing.Go(func() {
@@ -63,6 +66,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		lines(playing, o.Out, camera)
 	})
 	showing.Go(func() { callModels(playing, world) })
+	showing.Go(func() { visitors.come(playing, world) })
 	causes := newCauses()
 	counting, counted := context.WithCancel(context.WithoutCancel(ctx)) // until the last answer, also after Ctrl-C
 	showing.Go(func() { causes.follow(counting, script, track, watch) })
@@ -80,5 +84,6 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	showing.Wait()
 	summary := summarize(o, world, took, track.Tally(), track.Audit(), watch.Sight(), script.history(), script.faults.cuts())
 	summary.Budget, summary.Causes = told, causes.summary()
+	summary.Visitors = visitors.summary()
 	return summary, shown
 }

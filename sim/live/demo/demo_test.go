@@ -58,7 +58,8 @@ func scene() frame {
 			Counts: live.Counts{Offered: quota.Whole(32_000), Admitted: quota.Whole(15_500)},
 			Ideal:  quota.Whole(16_000), Headroom: quota.Whole(50),
 		},
-		events: []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
+		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
+		events:   []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
 	}
 }
 
@@ -102,7 +103,8 @@ func TestSummaryIsWritten(t *testing.T) {
 		Offered: 48_000, Admitted: 23_600, Denied: 24_390, WrongDenials: 120, Failed: 10, Ideal: 24_200, Utilization: 0.9752,
 		OvershootPossibleTokens: 1.5, LeaderChanges: 1, Partitions: 1, DecisionP50US: 840, DecisionP99US: 5120,
 		Pace: 1.5, Causes: []CauseSummary{{frankfurt, "while it was cut off, and had only its own part", 100}, {tokyo, "just after the start", 20}},
-		Budget: &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 6000},
+		Budget:   &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 6000},
+		Visitors: VisitorSummary{Pages: 119, Admitted: 944, Failed: 8, PageP50US: 2400},
 	}
 	var b bytes.Buffer
 	s.Write(&b)

@@ -1,7 +1,8 @@
 // Package demo is the program behind `make demo`: one limit, three regions, and demand that moves
 // between them and exceeds the limit. Meanwhile there is a flash crowd, the leader is killed, and a
 // region is cut off and comes back. Beside that, a monthly budget meets a wiped Redis and a typo,
-// and an organisation calls language models with several API keys.
+// and an organisation calls language models with several API keys. That one limit is strict. Visitors with
+// ever new addresses have a small limit with local_first, and never wait.
 //
 //	script ──► live.World ──► tallies ──► frame ──► view (terminal) or lines
 //	                                        └─────► Summary

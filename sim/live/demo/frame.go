@@ -17,6 +17,7 @@ type frame struct {
 	tally             live.Tally
 	// overshoot is what the last audit has proven.
 	overshoot quota.Tokens
+	visitors  VisitorSummary
 	events    []Event
 	page      string // the address of the web page
 }
@@ -32,13 +33,14 @@ type row struct {
 // camera takes frames. It keeps the tallies of the last second, so that rates are always measured
 // over a second.
 type camera struct {
-	options Options
-	world   *live.World
-	track   *live.Track
-	watch   *live.Watch
-	script  *script
-	page    string
-	past    []live.Tally
+	options  Options
+	world    *live.World
+	track    *live.Track
+	watch    *live.Watch
+	script   *script
+	visitors *visitors
+	page     string
+	past     []live.Tally
 	// An audit reads all admissions, so it is done only now and then.
 	overshoot quota.Tokens
 	nextAudit time.Time
@@ -80,7 +82,7 @@ func (c *camera) take() frame {
 	f := frame{
 		elapsed: min(time.Since(c.script.start), c.options.length()), duration: c.options.Duration,
 		limit: c.options.limit(), sight: c.watch.Sight(), tally: now, events: c.script.history(), page: c.page,
-		overshoot: c.audit(),
+		overshoot: c.audit(), visitors: c.visitors.summary(),
 	}
 	seconds := max((now.At - before.At).Duration().Seconds(), 0.001)
 	for _, r := range c.world.Regions() {

@@ -38,6 +38,7 @@ func (f frame) line() string {
 	for _, r := range f.rows {
 		fmt.Fprintf(&b, "  | %s %.0f of %.0f, %s", r.name, r.admitted, r.demand, r.holds())
 	}
+	fmt.Fprintf(&b, "  | %d visitors, %d denials", f.visitors.Pages, f.visitors.Denied)
 	fmt.Fprintf(&b, "  | %s", f.leader())
 	return b.String()
 }

@@ -56,6 +56,8 @@ type Summary struct {
 
 	// Budget is nil if the demo has ended before that story.
 	Budget *BudgetSummary `json:"budget,omitempty"`
+	// Visitors have a limit of their own, and are in none of the figures above.
+	Visitors VisitorSummary `json:"visitors"`
 
 	PerRegion []RegionSummary `json:"per_region"`
 	Events    []EventSummary  `json:"events"`
@@ -136,7 +138,7 @@ func (s Summary) Write(out io.Writer) {
 		name  string
 		value string
 	}{
-		{"limit", fmt.Sprintf("%d/s, burst %d", s.LimitPerS, s.Burst)},
+		{"limit", fmt.Sprintf("%d/s, burst %d, strict", s.LimitPerS, s.Burst)},
 		{"offered", fmt.Sprint(s.Offered)},
 		{"admitted", fmt.Sprint(s.Admitted)},
 		{"denied", fmt.Sprint(s.Denied)},
@@ -147,6 +149,7 @@ func (s Summary) Write(out io.Writer) {
 		{"bound", fmt.Sprintf("%s: worst overshoot %g tokens proven, %g possible between asking and answer%s", verdict, s.OvershootTokens, s.OvershootPossibleTokens, clock)},
 		{"on the way", fmt.Sprintf("%d leader changes, %d partitions", s.LeaderChanges, s.Partitions)},
 		{"decisions", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", float64(s.DecisionP50US)/1000, float64(s.DecisionP99US)/1000)},
+		{"visitors", s.Visitors.text()},
 	} {
 		fmt.Fprintf(out, "  %-13s %s\n", line.name, line.value)
 	}

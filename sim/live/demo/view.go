@@ -78,7 +78,7 @@ func (f frame) draw(width int) string {
 	if f.duration > 0 {
 		time += " of " + clock(f.duration)
 	}
-	fmt.Fprintf(&b, "%s  limit %.0f/s, burst %d   %s   %s, term %d\n", bold.Render("quorate live"),
+	fmt.Fprintf(&b, "%s  strict limit %.0f/s, burst %d   %s   %s, term %d\n", bold.Render("quorate live"),
 		f.limit.Rate.PerSecond(), f.limit.Burst.Floor(), time, f.leader(), f.sight.Term)
 	fmt.Fprintf(&b, "open %s to see it, and to cause faults yourself\n\n", bold.Render(f.page))
 	fmt.Fprintln(&b, faint.Render("region     demand/s  may admit  admitted/s  denied/s  failed/s"))
@@ -96,6 +96,7 @@ func (f frame) draw(width int) string {
 	fmt.Fprintf(&b, "left      %s %d more could be admitted at once\n", bar(space, left), f.headroom().Floor())
 	fmt.Fprintf(&b, "so far    %d admitted, %.1f %% of what one central bucket would have, %d denied without need\n\n",
 		f.tally.Counts.Admitted.Floor(), 100*f.tally.Utilization(), f.tally.WrongDenials.Floor())
+	fmt.Fprintf(&b, "visitors  %s\n\n", f.visitors.text())
 	const most = 8
 	for _, e := range f.events[max(0, len(f.events)-most):] {
 		fmt.Fprintf(&b, "%s  %s\n", clock(e.At), e.Text)
