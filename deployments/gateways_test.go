@@ -394,7 +394,7 @@ func TestGatewayOfThePage(t *testing.T) {
 	for _, b := range readme(t).blocks() {
 		switch {
 		case b.language == "yaml":
-			rules = strings.ReplaceAll(b.text, "}", ", quota: {cold_start_wait: 5s}}")
+			rules = strings.ReplaceAll(b.text, "3}", "3, quota: {cold_start_wait: 5s}}")
 		case strings.HasPrefix(b.text, "python3 "):
 			keepRunning(t, t.TempDir(), strings.Replace(b.text, "9000", app, 1))
 		case b.language == "console":

@@ -8,10 +8,14 @@ descriptors:
       requests_per_unit: 1000
 
   # 3000 requests a minute per client address. Many users can share one.
+  # With local_first, no request waits for another region. An address that uses
+  # several regions can get more for a moment, and repays it.
   - key: remote_address
     rate_limit:
       unit: minute
       requests_per_unit: 3000
+      quota:
+        enforcement: local_first
 
   # A million requests a calendar month per account, at any pace.
   - key: account
@@ -34,4 +38,3 @@ descriptors:
         # even when no other region and no coordinator can be reached.
         standing_share: 0.9
         on_disconnect: standing
-        on_store_failure: local
