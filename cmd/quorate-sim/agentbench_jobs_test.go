@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
@@ -36,5 +37,34 @@ func TestBenchAgentRealJob(t *testing.T) {
 		if info, err := os.Stat(filepath.Join(profiles, name)); err != nil || info.Size() == 0 {
 			t.Errorf("want the profile %s, have %v", name, err)
 		}
+	}
+}
+
+// The times have only lower bounds here, which hold on any machine.
+func TestBenchAgentOnVisitors(t *testing.T) {
+	t.Parallel()
+	code, stdout, stderr := run(t.Context(), "bench-agent", "--workload", "visitors", "--workload", "pages over distance",
+		"--rounds", "1", "--job-time", "400ms", "-o", "json")
+	var have agentbench.Report
+	if err := json.Unmarshal([]byte(stdout), &have); code != cli.OK || err != nil {
+		t.Fatalf("have code %d, stderr %q, %v", code, stderr, err)
+	}
+	var systems []string
+	for _, row := range have.Jobs {
+		systems = append(systems, row.System)
+		round := row.Rounds[0]
+		if row.Keys != 0 || round.Requests == 0 || round.Unlimited > 0 {
+			t.Errorf("%s: want requests of new addresses under a limit, have %+v", row.System, row)
+		}
+		if row.System != "strict" && round.Denied > 0 {
+			t.Errorf("%s: %d requests were denied", row.System, round.Denied)
+		}
+		const roundTripMS = 160
+		if row.System == "strict" && row.P99MS < roundTripMS {
+			t.Errorf("a page needs more than its region's share, and yet 99 %% took at most %v ms", row.P99MS)
+		}
+	}
+	if want := []string{"quorate", "local_first", "per_region", "strict"}; !slices.Equal(systems, want) {
+		t.Errorf("have the rows %v, want %v", systems, want)
 	}
 }
