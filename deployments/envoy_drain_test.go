@@ -15,14 +15,16 @@ import (
 	"time"
 )
 
+// agentEndpoints is the place in Envoy's samples after which a test can put secondAgent, which has the port 8080.
+const (
+	agentEndpoints = "cluster_name: quorate_agent\n        endpoints:\n          - lb_endpoints:\n"
+	secondAgent    = "              - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: 8080}}}\n"
+)
+
 // An agent begins to drain just after Envoy has started. Envoy must stop asking it before the 60 s that it would
 // wait by default between its first two health checks.
 func TestGatewayEnvoyNoticesADrainJustAfterItsStart(t *testing.T) {
-	const (
-		agents   = "cluster_name: quorate_agent\n        endpoints:\n          - lb_endpoints:\n"
-		second   = "              - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: 8080}}}\n"
-		patience = 45 * time.Second
-	)
+	const patience = 45 * time.Second
 	bin := binaries(t)
 	for file, rules := range map[string]string{"envoy/envoy.yaml": "api", "envoy/models.yaml": "models"} {
 		t.Run(file, func(t *testing.T) {
@@ -40,7 +42,9 @@ func TestGatewayEnvoyNoticesADrainJustAfterItsStart(t *testing.T) {
 
 			envoy := samples[0]
 			envoy.files = []string{file}
-			envoy.edit = append([]string{agents, agents + second, "timeout: 1s", "timeout: 30s"}, envoy.edit...)
+			envoy.edit = append([]string{
+				agentEndpoints, agentEndpoints + secondAgent, "timeout: 1s", "timeout: 30s",
+			}, envoy.edit...)
 			app := application(t, func(http.ResponseWriter, *http.Request) {})
 			url := envoy.start(t, stays.GRPCAddr, leaves.grpc, app) // in the places of 8080 and 8081
 			one := from(t, "127.0.60.1")
