@@ -92,6 +92,7 @@ func TestALateAnswerMakesNobodyWaitLonger(t *testing.T) {
 		_, sent := w.report()
 		w.now += late
 		w.hear(behind(66*quota.Second), sent)
+		w.hear(behind(66*quota.Second), sent) // an answer that comes twice counts once
 		have := w.want("in debt", true, w.decide(1, d("bucket=a"))).Retry
 		if (late + have).Round(time.Millisecond) != 12*time.Second {
 			t.Errorf("an answer after %v: retry in %v, want at 12 s", late, have)

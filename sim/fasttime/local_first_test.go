@@ -262,3 +262,17 @@ func TestLocalFirstBucketsBeginFullAfterALossOfData(t *testing.T) {
 		every(100*time.Millisecond, 10*time.Second, func(i int) { w.wantVisits("a page", 8, 8, "eu", i) })
 	})
 }
+
+// By the leader's clock, the client takes 36 seconds of refill too many in that hour.
+func TestAFastClockPilesUpNoDebt(t *testing.T) {
+	runVisitors(t, 3, visitorRules("local_first", fivePerSecond), func(w *world, names []string) {
+		w.regions["us"].redis.runFast()
+		every(time.Second/2, time.Hour, func(int) { w.visits(4, "us", "a") })
+		const gap = time.Second / 5
+		denied := 0
+		every(gap, time.Minute, func(i int) { denied += 1 - w.visits(1, names[i%2], "a") })
+		if time.Duration(denied)*gap > time.Second {
+			t.Errorf("%d requests are denied, want those of a second at most", denied)
+		}
+	})
+}

@@ -24,6 +24,8 @@ type redis struct {
 	lines *budget.Lines
 	lives int
 	down  bool
+	// fastSince is when its clock began to run 1 % fast, 0 if it has not.
+	fastSince quota.Micros
 }
 
 func newRedis(name string) *redis {
@@ -38,6 +40,21 @@ var epoch = time.Now()
 // now is the time of all clocks: a bubble's, or the real one, without its steps.
 func now() quota.Micros {
 	return quota.Micros(epoch.UnixMicro()) + quota.MicrosOf(time.Since(epoch))
+}
+
+// now reads the store's clock. The caller holds the lock.
+func (r *redis) now() quota.Micros {
+	if r.fastSince == 0 {
+		return now()
+	}
+	return now() + (now()-r.fastSince)/100
+}
+
+// runFast lets the store's clock run 1 % fast from now on.
+func (r *redis) runFast() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.fastSince = now()
 }
 
 // restart loses everything: what follows is another incarnation.
@@ -116,7 +133,7 @@ func (c *client) kill() {
 
 func (c *client) State(ctx context.Context) (st bucket.State, err error) {
 	err = c.do(ctx, func(s *bucket.Store) error {
-		st = s.State(now())
+		st = s.State(c.redis.now())
 		if st.Incarnation != c.seen {
 			if c.seen != "" && (c.held || c.replaced == "") {
 				c.replaced = c.seen
@@ -140,22 +157,22 @@ func (c *client) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResu
 		if !s.Current(t.Incarnation, t.Config) {
 			return enforce.ErrStale
 		}
-		admitted, verdicts := s.Take(now(), t.Asks)
-		res = enforce.TakeResult{Now: now(), Admitted: admitted, Verdicts: verdicts}
+		admitted, verdicts := s.Take(c.redis.now(), t.Asks)
+		res = enforce.TakeResult{Now: c.redis.now(), Admitted: admitted, Verdicts: verdicts}
 		return nil
 	})
 	return res, err
 }
 
 func (c *client) Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error {
-	return c.do(ctx, func(s *bucket.Store) error { return s.Charge(now(), incarnation, charges) })
+	return c.do(ctx, func(s *bucket.Store) error { return s.Charge(c.redis.now(), incarnation, charges) })
 }
 
 func (c *client) Apply(ctx context.Context, incarnation string, asks []bucket.ApplyAsk) (done []quota.Applied, err error) {
 	err = c.do(ctx, func(s *bucket.Store) error {
 		var refused error
 		for _, a := range asks {
-			applied, err := s.Apply(now(), incarnation, a)
+			applied, err := s.Apply(c.redis.now(), incarnation, a)
 			if err != nil {
 				refused = errors.Join(refused, err)
 				continue
@@ -168,7 +185,7 @@ func (c *client) Apply(ctx context.Context, incarnation string, asks []bucket.Ap
 }
 
 func (c *client) Renew(ctx context.Context, incarnation string, session quota.SessionID, deadline, trust quota.Micros) error {
-	return c.do(ctx, func(s *bucket.Store) error { return s.Renew(now(), incarnation, session, deadline, trust) })
+	return c.do(ctx, func(s *bucket.Store) error { return s.Renew(c.redis.now(), incarnation, session, deadline, trust) })
 }
 
 func (c *client) MarkFirst(ctx context.Context, incarnation string) error {
@@ -180,7 +197,7 @@ func (c *client) Drop(ctx context.Context, session quota.SessionID) error {
 }
 
 func (c *client) Adopt(ctx context.Context, incarnation string, version uint64, blob []byte) error {
-	return c.do(ctx, func(s *bucket.Store) error { return s.Adopt(now(), incarnation, version, blob) })
+	return c.do(ctx, func(s *bucket.Store) error { return s.Adopt(c.redis.now(), incarnation, version, blob) })
 }
 
 func (c *client) Config(ctx context.Context) (current, prev bucket.Adopted, err error) {

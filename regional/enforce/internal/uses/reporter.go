@@ -14,7 +14,7 @@ const (
 	// reportAfter is how long use waits for its report, unless a sync leaves before.
 	reportAfter = time.Second
 	// maxReported is how many keys a report has, in about 0.6 MB.
-	maxReported = maxKeys / 2
+	maxReported = 32_768
 	// shareSpan is the shortest time that UncountedShare looks back.
 	shareSpan = time.Minute
 )
