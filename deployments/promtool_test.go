@@ -50,6 +50,8 @@ quorate_webhook_oldest_event_age_seconds{instance="c1"}        120x480
 quorate_settlements_once_total{instance="us-1",outcome="dropped"}  9x480
 quorate_settlements_once_total{instance="us-1",outcome="deferred"} 0+1x480
 quorate_store_unreadable_records_total{instance="us-1"}        9x480
+quorate_local_first_requests_total{instance="us-1",counted="everywhere"} 0+100x480
+quorate_local_first_requests_total{instance="us-1",counted="region"}     0+5x480
 quorate_data_dir_free_bytes{instance="c1"}                     5000000000x480
 quorate_clock_timestamp_seconds{instance="us-1"}               2+15x480
 `
@@ -91,6 +93,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateEventsLate", `quorate_webhook_oldest_event_age_seconds{instance="c1"}`, "0+15x480"},
 		{"QuorateEventsDropped", `quorate_webhook_events_total{instance="c1",outcome="dropped"}`, "0x300 1x179"},
 		{"QuorateSettlementsDropped", `quorate_settlements_once_total{instance="us-1",outcome="dropped"}`, "0x300 1x179"},
+		{"QuorateLocalFirstUncounted", `quorate_local_first_requests_total{instance="us-1",counted="region"}`, "0+50x480"},
 		{"QuorateUnreadableRecords", `quorate_store_unreadable_records_total{instance="us-1"}`, "0x300 1x179"},
 		{"QuorateDiskNearlyFull", `quorate_data_dir_free_bytes{instance="c1"}`, "900000000x480"},
 		{"QuorateClockWrong", `quorate_clock_timestamp_seconds{instance="us-1"}`, "-60+15x480"},

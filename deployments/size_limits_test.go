@@ -35,6 +35,8 @@ var sizeLimits = []struct{ what, constant string }{
 	{"days of a period", "coordinator/rules.MaxPeriod days"},
 	{"days of a temporary limit", "coordinator/rpc.maxLimitTime days"},
 	{"temporary limits and resets", "coordinator/ledger.MaxKeyLimits"},
+	{"keys of local-first rates at the leader", "coordinator/planner.DefaultLocalFirstKeys"},
+	{"keys in an agent's report of local-first rates", "regional/enforce/internal/uses.maxReported"},
 	{"blocks", "coordinator/ledger.MaxBlocks"},
 	{"`key=value` pairs in one block", "coordinator/rules.maxBlockEntries"},
 	{"a file of blocks", "cmd/quoratectl.maxBlockFile MiB"},

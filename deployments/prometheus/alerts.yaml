@@ -140,6 +140,15 @@ groups:
         annotations:
           summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was away for too long. These users have paid their estimates, not their real costs."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratesettlementsdropped
+      - alert: QuorateLocalFirstUncounted
+        expr: >-
+          sum by (instance) (rate(quorate_local_first_requests_total{counted="region"}[5m]))
+          > 0.25 * sum by (instance) (rate(quorate_local_first_requests_total[5m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader misses much of what agent {{ $labels.instance }} admits under local-first rates. Clients can have these limits once in each region."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratelocalfirstuncounted
       - alert: QuorateUnreadableRecords
         expr: increase(quorate_store_unreadable_records_total[1h]) > 0
         labels: {severity: warning}
