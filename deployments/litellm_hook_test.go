@@ -35,3 +35,21 @@ descriptors:
 		t.Errorf("%v\n%s", err, out)
 	}
 }
+
+// The workers of a preloading server, and several event loops in each, get the answers to their own calls.
+func TestLiteLLMHookAfterAFork(t *testing.T) {
+	c := cluster(t, `
+domain: budgets
+descriptors:
+  - {key: user, value: paying, rate_limit: {unlimited: true}}
+  - {key: user, value: blocked, rate_limit: {unit: minute, requests_per_unit: 0}}
+`)
+	server := exec.CommandContext(t.Context(), "python", "-B", "litellm/testdata/preloaded.py")
+	server.Env = []string{
+		"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PYTHONPATH=litellm", "LITELLM_LOCAL_MODEL_COST_MAP=True",
+		"QUORATE_URL=" + c.Regions[0].URL, "QUORATE_CLIENT_TOKEN=" + quoratetest.ClientToken,
+	}
+	if out, err := server.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

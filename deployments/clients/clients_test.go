@@ -13,6 +13,7 @@ descriptors:
   - {key: few, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
   - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
   - {key: closed, rate_limit: {unit: minute, requests_per_unit: 0}}
+  - {key: open, rate_limit: {unlimited: true}}
   - {key: paced, rate_limit: {unit: second, requests_per_unit: 1, quota: {standing_share: 1}}}
   - {key: shaped, rate_limit: {unit: second, requests_per_unit: 10, quota: {algorithm: leaky_bucket, shape: true, burst: 100, standing_share: 1}}}
 `
@@ -45,11 +46,13 @@ func TestClients(t *testing.T) {
 	each("normal", testNormalForms, "python/normal", "node/normal", "go/normal")
 	python, node := projects["python"], projects["node"]
 	for name, test := range map[string]func(*testing.T){
-		"scenes/python": func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "scenes.py") },
-		"scenes/node":   func(t *testing.T) { run(t, node.dir, "env", "AGENT="+us, "node", "scenes.cjs") },
-		"stream/python": func(t *testing.T) { testStreamOfTheManual(t, python, us, "python", "chat.py", pythonChat) },
-		"stream/node":   func(t *testing.T) { testStreamOfTheManual(t, node, us, "js", "chat.js", nodeChat) },
-		"generated":     func(t *testing.T) { testGeneratedClients(t, us, api) },
+		"scenes/python":  func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "scenes.py") },
+		"scenes/node":    func(t *testing.T) { run(t, node.dir, "env", "AGENT="+us, "node", "scenes.cjs") },
+		"stream/python":  func(t *testing.T) { testStreamOfTheManual(t, python, us, "python", "chat.py", pythonChat) },
+		"stream/node":    func(t *testing.T) { testStreamOfTheManual(t, node, us, "js", "chat.js", nodeChat) },
+		"sharing/python": func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "sharing.py") },
+		"preloaded":      func(t *testing.T) { testPreloadingServer(t, python, us) },
+		"generated":      func(t *testing.T) { testGeneratedClients(t, us, api) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -81,7 +81,10 @@ func installPython(t *testing.T, dir string) project {
 	run(t, dir, append(pip, "--python", "venv/bin/python", "install", "--no-compile", "--no-index",
 		"--find-links", "built", "--find-links", tool(t, "python/wheels"), "quorate-client", "fastapi", "uvicorn",
 		"httpx", "websockets")...)
+	wantLicence(t, filepath.Join(dir, "venv/lib/*/site-packages/quorate_client-*/licenses/LICENSE"))
 	write(t, dir, "scenes.py", read(t, "testdata/scenes.py"))
+	write(t, dir, "sharing.py", read(t, "testdata/sharing.py"))
+	write(t, dir, "preloaded.py", read(t, "testdata/preloaded.py"))
 	write(t, dir, "program.py", read(t, "testdata/program.py"))
 	run(t, dir, append(mypy, "--python-executable", "venv/bin/python", "program.py")...) // the wheel brings its types
 	return project{dir, func(program, port string) []string {
@@ -92,10 +95,7 @@ func installPython(t *testing.T, dir string) project {
 // installNode checks and packs a copy of the folder, and installs the archive.
 func installNode(t *testing.T, dir string) project {
 	t.Helper()
-	source := t.TempDir()
-	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "tsconfig.cjs.json", "README.md",
-		"eslint.config.js", source)
-	must(t, os.Symlink(tool(t, "node/node_modules"), filepath.Join(source, "node_modules")))
+	source := copyOfNodeFolder(t)
 	run(t, source, "npm", "run", "lint")
 	run(t, source, "npm", "pack", "--pack-destination", dir)
 
@@ -113,11 +113,42 @@ func installNode(t *testing.T, dir string) project {
 	}
 	write(t, dir, "package.json", `{"type": "module"}`)
 	run(t, dir, install...)
+	wantLicence(t, filepath.Join(dir, "node_modules/quorate-client/LICENSE"))
 	write(t, dir, "program.ts", read(t, "testdata/program.ts"))
 	write(t, dir, "scenes.cts", read(t, "testdata/scenes.cts"))
 	run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext",
 		"--types", "node", "program.ts", "scenes.cts")
 	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
+}
+
+// copyOfNodeFolder returns the Node client as a checkout has it, with the compiler at hand.
+func copyOfNodeFolder(t *testing.T) string {
+	t.Helper()
+	source := t.TempDir()
+	run(t, "node", "cp", "-R", "src", "package.json", "tsconfig.json", "tsconfig.cjs.json", "README.md", "LICENSE",
+		"eslint.config.js", source)
+	must(t, os.Symlink(tool(t, "node/node_modules"), filepath.Join(source, "node_modules")))
+	return source
+}
+
+func TestNodeClientWorksWhenInstalledFromItsFolder(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	write(t, dir, "package.json", "{}")
+	run(t, dir, "npm", "install", "--offline", "--cache", tool(t, "node/npm"), "--no-audit", copyOfNodeFolder(t))
+	const use = `new Client({url: "http://127.0.0.1:8080", domain: "shop", onFailure: "deny"})`
+	run(t, dir, "node", "--eval", `const { Client } = require("quorate-client"); `+use)
+	run(t, dir, "node", "--input-type=module", "--eval", `import { Client } from "quorate-client"; `+use)
+}
+
+// wantLicence wants the one file that fits a pattern to be the project's licence.
+func wantLicence(t *testing.T, pattern string) {
+	t.Helper()
+	found, err := filepath.Glob(pattern)
+	must(t, err)
+	if len(found) != 1 || read(t, found[0]) != read(t, "../../LICENSE") {
+		t.Errorf("%s: have %q, want one copy of the project's LICENSE", pattern, found)
+	}
 }
 
 // installGo gets the client as a module, from a folder that is laid out like a proxy. It builds the

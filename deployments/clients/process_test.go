@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -61,9 +62,10 @@ func launch(t *testing.T, dir string, variables []string, command ...string) {
 	var log strings.Builder
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, append([]string{"HOME=" + dir}, variables...), &log, &log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that its workers end with it
 	must(t, cmd.Start())
 	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 		_ = cmd.Wait()
 		if t.Failed() {
 			t.Logf("%s ends with:\n%s", command[0], log.String()[max(0, log.Len()-2000):])

@@ -12,7 +12,7 @@ import os
 import re
 import time
 import uuid
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
@@ -131,6 +131,37 @@ class Reply:
     body: Fields
 
 
+class Connector(aiohttp.TCPConnector):
+    """Only its own process closes it. A child shares the parent's epoll, and would take the sockets out of that."""
+
+    def __init__(self) -> None:
+        self.process = os.getpid()
+        super().__init__(limit=0)  # calls that queue for a connection would time out
+
+    def __del__(self, *args: Any) -> None:  # noqa: ANN401
+        if self.process == os.getpid():
+            super().__del__(*args)
+
+
+class Link:
+    """The connections of one event loop in one process. Whoever shared them would read the answers of others."""
+
+    def __init__(self, headers: dict[str, str]) -> None:
+        self.connector = Connector()
+        timeout = aiohttp.ClientTimeout(total=TIMEOUT)
+        self.session = aiohttp.ClientSession(connector=self.connector, headers=headers, timeout=timeout)  # no proxy
+        self.keeper = self.keep()
+        self.checks = 0  # in flight
+
+    async def keep(self) -> AsyncGenerator[None, None]:
+        """Closes the session with its event loop: before a loop ends, it closes the generators that it has started."""
+        try:
+            yield
+        finally:
+            if self.connector.process == os.getpid():
+                await self.session.close()
+
+
 class Agent:
     """The region's agent. A mistake in its settings stops the proxy, because every call would pass."""
 
@@ -142,37 +173,39 @@ class Agent:
         if not (token and token.isascii() and token.isprintable()):
             raise ValueError("quorate: QUORATE_CLIENT_TOKEN must be the agent's client_token: one line of ASCII")
         self.headers = {"Authorization": "Bearer " + token}
-        self.session: aiohttp.ClientSession | None = None
-        self.opener = self.open()
-        self.checks = 0  # in flight
+        self.links: dict[tuple[int, asyncio.AbstractEventLoop], Link] = {}  # by process and loop
         self.answered_at = 0.0
         self.away = False  # a call has failed, and no other was answered since it began
 
-    async def open(self) -> AsyncIterator[aiohttp.ClientSession]:
-        """Yields the session. The event loop closes its generators before it ends, and so the session."""
-        # It ignores HTTP_PROXY. It has no bound on connections, because calls that queue for one would time out.
-        async with aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(limit=0), headers=self.headers, timeout=aiohttp.ClientTimeout(total=TIMEOUT)
-        ) as session:
-            yield session
+    async def link(self) -> Link:
+        """Returns the connections that the caller may use."""
+        here = (os.getpid(), asyncio.get_running_loop())
+        if here not in self.links:
+            for process, loop in list(self.links):
+                if loop.is_closed():
+                    self.links.pop((process, loop), None)
+            self.links[here] = Link(self.headers)
+            await anext(self.links[here].keeper)
+        return self.links[here]
 
     async def check(self, question: Fields) -> Reply | None:
-        if self.checks >= IN_FLIGHT:
+        link = await self.link()
+        if link.checks >= IN_FLIGHT:
             if self.away:  # an agent that hangs fills all places, too
                 return None
             raise Refusal(503, "service_unavailable", "quorate: too many calls at once", {"Retry-After": "1"})
-        self.checks += 1
+        link.checks += 1
         try:
             return await self.ask("/v1/check", question)
         finally:
-            self.checks -= 1
+            link.checks -= 1
 
     async def ask(self, path: str, body: Fields, headers: dict[str, str] | None = None) -> Reply | None:
         """Returns the agent's answer, or None if no agent answers."""
-        self.session = self.session or await anext(self.opener)
+        session = (await self.link()).session
         began = time.monotonic()
         try:
-            async with self.session.post(self.url + path, json=body, headers=headers, allow_redirects=False) as answer:
+            async with session.post(self.url + path, json=body, headers=headers, allow_redirects=False) as answer:
                 text = await answer.text(errors="replace")
         except (aiohttp.ClientError, asyncio.TimeoutError) as error:
             # Not repr(): that of some errors has the header fields of the request, and so the token.

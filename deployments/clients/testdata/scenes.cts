@@ -2,6 +2,7 @@
 
 import assert = require("node:assert/strict");
 import events = require("node:events");
+import http = require("node:http");
 import net = require("node:net");
 import quorate = require("quorate-client");
 
@@ -37,9 +38,51 @@ async function hangingAgent(): Promise<void> {
   assert.deepEqual(await burst(client, 5), { "no_agent true": 5 });
 }
 
+/** The answer to a call that was given up must not reach the next one, whether it is late or cut in two. */
+async function lateAnswers(): Promise<void> {
+  for (const begins of [false, true]) {
+    let finish: (() => void) | undefined;
+    const server = http.createServer((_, response) => {
+      if (finish) {
+        finish();
+        response.writeHead(429).end('{"reason": "mine", "retry_after_s": 1}');
+        return;
+      }
+      if (begins) response.write('{"allowed":');
+      finish = () => response.end(begins ? "true}" : '{"allowed":true}');
+      giveUp.abort();
+    });
+    await events.once(server.listen(0, "127.0.0.1"), "listening");
+    let giveUp = new AbortController();
+    const client = new quorate.Client({
+      ...settings,
+      url: `http://127.0.0.1:${(server.address() as net.AddressInfo).port}`,
+      fetch: (url, init) => fetch(url, { ...init, signal: giveUp.signal }),
+    });
+    assert.deepEqual(await burst(client, 1), { "no_agent true": 1 });
+    giveUp = new AbortController();
+    assert.deepEqual(await burst(client, 3), { "mine false": 3 });
+  }
+}
+
+/** Like the fetch of some frameworks, this one repeats answers unless it is told not to. */
+async function cachingFetch(): Promise<void> {
+  const kept = new Map<unknown, Response>();
+  const caching = async (url: string, init: RequestInit) => {
+    if (init.cache === "no-store" || !kept.has(init.body)) kept.set(init.body, await fetch(url, init));
+    return (kept.get(init.body) as Response).clone();
+  };
+  const client = new quorate.Client({ ...settings, fetch: caching });
+  const allowed: boolean[] = [];
+  for (let i = 0; i < 4; i++) allowed.push((await client.check({ few: "behind a cache" })).allowed);
+  assert.deepEqual(allowed, [true, true, true, false]);
+}
+
 assert.match(require.resolve("quorate-client"), /cjs/); // newer versions of Node could also require the other build
 assert.throws(() => new quorate.Client({ ...settings, url: "http://ann:hush@127.0.0.1" }), /no user or password$/);
 void stalledLoop()
   .then(flood)
   .then(hangingAgent)
+  .then(lateAnswers)
+  .then(cachingFetch)
   .then(() => process.exit(0));

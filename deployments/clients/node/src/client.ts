@@ -127,6 +127,7 @@ export class Client {
       },
       body,
       redirect: "manual",
+      cache: "no-store", // frameworks like Next.js replace fetch by one that would repeat an earlier answer
       signal,
     });
     const { status, headers } = response;

@@ -15,6 +15,7 @@ from urllib3.util import Url, parse_url
 
 from . import _wire
 from ._flight import Flight, log
+from ._process import PerProcess
 from ._transport import Awaited, Blocking, Silence
 from ._wire import Answer, Decision, Descriptors, Fields, Hits, InvalidError, Override, Settlement
 
@@ -66,7 +67,7 @@ class _Base(ABC):
         self._domain = domain
         self._allow = on_failure == "allow"
         self._timeout = timeout
-        self._flight = Flight(max_in_flight)
+        self._flights = PerProcess(lambda: Flight(max_in_flight))
         self._url = address._replace(auth=None).url.rstrip("/")  # errors show it
         self._headers = {"Content-Type": "application/json"}
         if address.auth:
@@ -76,6 +77,10 @@ class _Base(ABC):
         elif token:
             self._headers["Authorization"] = "Bearer " + token
         self._open(tls)
+
+    @property
+    def _flight(self) -> Flight:
+        return self._flights.get()
 
     @abstractmethod
     def _open(self, tls: ssl.SSLContext | None) -> None: ...
@@ -109,7 +114,7 @@ def _settlement(reply: Reply) -> Settlement:
 
 
 class Client(_Base):
-    """Asks an agent. Threads can share one client. Its timeout holds for connecting, and for the answer."""
+    """Asks an agent. Threads and forks can share one client. Its timeout holds for connecting, and for the answer."""
 
     def _open(self, tls: ssl.SSLContext | None) -> None:
         self._http = Blocking(tls)
@@ -168,7 +173,7 @@ class Client(_Base):
 
 
 class AsyncClient(_Base):
-    """Client, for async code. Event loops can share one."""
+    """Client, for async code. Event loops and forks can share one."""
 
     def _open(self, tls: ssl.SSLContext | None) -> None:
         self._http = Awaited(tls)

@@ -2,18 +2,22 @@
 
 Neither obeys HTTP_PROXY, because a proxy for the internet does not reach the agent, and must not see the token.
 Neither bounds its connections, because a call that queued for one would time out and pass uncounted.
+A connection carries one call at a time, belongs to one process, and is closed if its call ends without an answer.
 """
 
 import asyncio
 import errno
+import os
 import ssl
 from collections.abc import AsyncGenerator, Mapping
 from dataclasses import dataclass
+from typing import Any
 
 import aiohttp
 import anyio
 import urllib3
 
+from ._process import PerProcess
 from ._wire import Answer
 
 IDLE_CONNECTIONS = 100  # that threads keep open
@@ -47,17 +51,18 @@ class Blocking:
     """Threads can share it. The timeout holds for connecting, and for the answer."""
 
     def __init__(self, tls: ssl.SSLContext | None) -> None:
-        self._pool = urllib3.PoolManager(maxsize=IDLE_CONNECTIONS, ssl_context=tls, retries=False)
+        self._pools = PerProcess(lambda: urllib3.PoolManager(maxsize=IDLE_CONNECTIONS, ssl_context=tls, retries=False))
 
     def post(self, url: str, headers: dict[str, str], body: bytes, seconds: float) -> Answer | Silence:
+        pool = self._pools.get()
         try:
-            response = self._pool.urlopen("POST", url, redirect=False, body=body, headers=headers, timeout=seconds)
+            response = pool.urlopen("POST", url, redirect=False, body=body, headers=headers, timeout=seconds)
         except urllib3.exceptions.HTTPError as error:
             return _silence(error)
         return _answer(response.status, response.headers, response.data)
 
     def close(self) -> None:
-        self._pool.clear()
+        self._pools.get().clear()
 
 
 class _Patience:
@@ -82,15 +87,33 @@ class _Patience:
         self._timer.cancel()
 
 
+class _Connector(aiohttp.TCPConnector):
+    """Only its own process closes it. A child shares the parent's epoll, and would take the sockets out of that."""
+
+    def __init__(self, tls: ssl.SSLContext | None) -> None:
+        self._process = os.getpid()
+        super().__init__(limit=0, ssl=tls or True)
+
+    @property
+    def inherited(self) -> bool:
+        return self._process != os.getpid()
+
+    def __del__(self, *args: Any) -> None:  # noqa: ANN401
+        if not self.inherited:
+            super().__del__(*args)
+
+
 Keeper = AsyncGenerator[None, None]
+Sessions = dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, Keeper]]
 
 
-async def _keep(session: aiohttp.ClientSession) -> Keeper:
+async def _keep(session: aiohttp.ClientSession, connector: _Connector) -> Keeper:
     """Closes a session with its event loop: before a loop ends, it closes the generators that it has started."""
     try:
         yield
     finally:
-        await session.close()
+        if not connector.inherited:
+            await session.close()
 
 
 class Awaited:
@@ -98,7 +121,7 @@ class Awaited:
 
     def __init__(self, tls: ssl.SSLContext | None) -> None:
         self._tls = tls
-        self._sessions: dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, Keeper]] = {}
+        self._sessions: PerProcess[Sessions] = PerProcess(dict)
         self._in_threads = Blocking(tls)  # for Trio, on which aiohttp does not run
 
     async def post(self, url: str, headers: dict[str, str], body: bytes, seconds: float) -> Answer | Silence:
@@ -118,18 +141,20 @@ class Awaited:
         return Silence(f"no answer within {seconds:g} s")
 
     async def _session(self, loop: asyncio.AbstractEventLoop) -> aiohttp.ClientSession:
-        if known := self._sessions.get(loop):
+        sessions = self._sessions.get()
+        if known := sessions.get(loop):
             return known[0]
-        for other in list(self._sessions):
+        for other in list(sessions):
             if other.is_closed():
-                self._sessions.pop(other, None)
+                sessions.pop(other, None)
+        connector = _Connector(self._tls)
         session = aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(limit=0, ssl=self._tls or True),
+            connector=connector,
             cookie_jar=aiohttp.DummyCookieJar(),
             timeout=aiohttp.ClientTimeout(total=None),
         )
-        keeper = _keep(session)
-        self._sessions[loop] = (session, keeper)
+        keeper = _keep(session, connector)
+        sessions[loop] = (session, keeper)
         await anext(keeper)
         return session
 
@@ -137,7 +162,7 @@ class Awaited:
         """Closes the connections of this loop. Those of others end with them."""
         self._in_threads.close()
         loop = _running_loop()
-        if loop and (known := self._sessions.pop(loop, None)):
+        if loop and (known := self._sessions.get().pop(loop, None)):
             await known[1].aclose()
 
 
