@@ -10,6 +10,7 @@ package bubbletest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"sync"
@@ -17,15 +18,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"google.golang.org/grpc/test/bufconn"
-)
-
-const (
-	// window is how many bytes may be under way in one direction before a writer waits.
-	window = 256 << 10
-	// delay is how long each read takes. Without it, an answer would bear the same time as its question.
-	delay = 100 * time.Microsecond
 )
 
 // Run runs a test in a bubble, in parallel with other tests.
@@ -60,7 +52,7 @@ func Listen(network, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &listener{pipes: bufconn.Listen(window), at: at}
+	l := &listener{at: at, calls: make(chan net.Conn), closed: make(chan struct{})}
 	if _, taken := listeners.LoadOrStore(at.String(), l); taken {
 		return nil, fmt.Errorf("listen on %s: %w", address, syscall.EADDRINUSE)
 	}
@@ -78,11 +70,14 @@ func Dial(ctx context.Context, address string) (net.Conn, error) {
 	if !ok {
 		return nil, refused
 	}
-	c, err := l.pipes.DialContext(ctx)
-	if err != nil {
-		return nil, refused
+	client, server := pipe()
+	select {
+	case l.calls <- server:
+		return client, nil
+	case <-l.closed:
+	case <-ctx.Done():
 	}
-	return conn{c}, nil
+	return nil, errors.Join(refused, client.Close(), server.Close())
 }
 
 // DialTimeout is Dial in the form of net.DialTimeout.
@@ -93,31 +88,25 @@ func DialTimeout(_, address string, timeout time.Duration) (net.Conn, error) {
 }
 
 type listener struct {
-	pipes *bufconn.Listener
-	at    net.Addr
+	at     net.Addr
+	calls  chan net.Conn
+	closed chan struct{}
 }
 
 func (l *listener) Accept() (net.Conn, error) {
-	c, err := l.pipes.Accept()
-	if err != nil {
+	select {
+	case c := <-l.calls:
+		return c, nil
+	case <-l.closed:
 		return nil, net.ErrClosed
 	}
-	return conn{c}, nil
 }
 
 func (l *listener) Close() error {
-	listeners.CompareAndDelete(l.at.String(), l)
-	return l.pipes.Close()
+	if listeners.CompareAndDelete(l.at.String(), l) { // only the first call does
+		close(l.closed)
+	}
+	return nil
 }
 
 func (l *listener) Addr() net.Addr { return l.at }
-
-type conn struct{ net.Conn }
-
-func (c conn) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	if n > 0 {
-		time.Sleep(delay)
-	}
-	return n, err
-}
