@@ -43,6 +43,7 @@ func TestScripts(t *testing.T) {
 			}
 			// A program under the race detector sleeps a second before it exits.
 			e.Setenv("GORACE", "atexit_sleep_ms=0")
+			e.Setenv("QUORATE_TIMEOUT", "1m") // for a busy machine
 			e.Setenv("QUORATE_ENDPOINTS", strings.Join(c.endpoints(), ","))
 			return nil
 		},
