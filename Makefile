@@ -44,6 +44,7 @@ GATEWAYS        := .cache/gateways-$(ENVOY_VERSION)-$(CADDY_VERSION)-$(TRAEFIK_V
 LITELLM         := .cache/litellm-1.108.22
 SCHEMATHESIS    := .cache/schemathesis-4.32.5
 VALKEY          := .cache/valkey-9.1.0
+REDIS8          := .cache/redis-8.8.0
 POSTGRESQL      := .cache/postgresql-17
 CLIENT_TOOLS    := .cache/clients
 CHART_TOOLS     := .cache/charts
@@ -231,11 +232,11 @@ test-budgets: redis ## check on real processes that monthly budgets are exact af
 	$(GO) test -tags budgets -count=1 -timeout 30m ./deployments/budgets
 
 # What depends on the server: scripts, rights, identity, clusters and sentinels.
-ON_VALKEY := Hosted|Anonymous|TestCluster$$|WhatAServerLacks|FillsUp|Option|SentinelsReplaceThePrimary|MinimalRights|LostContinuity|ADurableServer|EqualReference|FrozenSamples
+ON_OTHER_SERVERS := Hosted|Anonymous|TestCluster$$|WhatAServerLacks|FillsUp|Option|SentinelsReplaceThePrimary|MinimalRights|LostContinuity|ADurableServer|EqualReference|FrozenSamples|AtomicSlotMigration
 
 .PHONY: test-valkey
 test-valkey: $(VALKEY)/installed ## run the store's tests on Valkey (installs it into .cache/ with micromamba)
-	PATH=$(CURDIR)/$(VALKEY)/bin:$$PATH $(GO) test -short -count=1 -run '$(ON_VALKEY)' ./regional/redisbucket -rapid.checks 25
+	PATH=$(CURDIR)/$(VALKEY)/bin:$$PATH $(GO) test -short -count=1 -run '$(ON_OTHER_SERVERS)' ./regional/redisbucket -rapid.checks 25
 
 # The package has Valkey also under the name redis-server, which the tests look for.
 $(VALKEY)/installed:
@@ -243,6 +244,17 @@ $(VALKEY)/installed:
 	rm -rf $(VALKEY)
 	micromamba create -y -q -p $(CURDIR)/$(VALKEY) -c conda-forge valkey-server=$(VALKEY:.cache/valkey-%=%)
 	$(VALKEY)/bin/redis-server --version | grep Valkey
+	@touch $@
+
+.PHONY: test-redis8
+test-redis8: $(REDIS8)/installed ## run the store's tests on Redis 8 (installs it into .cache/ with micromamba)
+	PATH=$(CURDIR)/$(REDIS8)/bin:$$PATH $(GO) test -short -count=1 -run '$(ON_OTHER_SERVERS)' ./regional/redisbucket -rapid.checks 25
+
+$(REDIS8)/installed:
+	@command -v micromamba >/dev/null || { echo "Redis 8 comes from conda-forge, which needs micromamba, for example: brew install micromamba"; exit 1; }
+	rm -rf $(REDIS8)
+	micromamba create -y -q -p $(CURDIR)/$(REDIS8) -c conda-forge redis-server=$(REDIS8:.cache/redis-%=%)
+	$(REDIS8)/bin/redis-server --version | grep v=8
 	@touch $@
 
 # A tool is compiled once, into a file that has its version in the name.
@@ -452,7 +464,7 @@ chromium:
 	$(call install,chromium fonts-inter)
 
 .PHONY: tools proxies systemd
-tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(GATEWAYS)/installed $(LITELLM)/installed
+tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
 tools: $(APIDIFF) $(BUF) $(GOLANGCI_LINT) ## install all that the other targets would install (as root on Debian)
 
