@@ -153,7 +153,8 @@ func TestRedisUsersLoad(t *testing.T) {
 		t.Error("everybody can do everything without a password")
 	}
 	s, err := redisbucket.New(redisbucket.Config{
-		URL: strings.Replace(r.URL(), "//", "//quorate@", 1), Access: redisbucket.Access{Password: "PASSWORD"}, Timeout: time.Minute,
+		URL: strings.Replace(r.URL(), "//", "//quorate@", 1), Access: redisbucket.Access{Password: "PASSWORD"},
+		Timeout: time.Minute,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -150,7 +150,8 @@ func TestMutualTLS(t *testing.T) {
 		cfg := c.members[1].cfg
 		cfg.Advertise, cfg.ClientTLS = cfg.Bind, ca.Client("coordinator/n2")
 		tt.change(&cfg)
-		conn, err := (&stream{cfg: cfg, directories: &directories{}, ctx: t.Context()}).Dial(memberAddress(c.members[0].node.id, address), patient)
+		s := &stream{cfg: cfg, directories: &directories{}, ctx: t.Context()}
+		conn, err := s.Dial(memberAddress(c.members[0].node.id, address), patient)
 		if err == nil {
 			conn.Close()
 		}

@@ -53,13 +53,13 @@ func scene() frame {
 			{name: "Frankfurt", demand: 300, lease: 13.3, admitted: 13, denied: 287, cut: true},
 			{name: "Virginia", demand: 420, lease: 250, admitted: 248, denied: 171, failed: 1},
 		},
-		total: row{name: "all", demand: 840, lease: 388.7, admitted: 380.6, denied: 458, failed: 1},
+		total:    row{name: "all", demand: 840, lease: 388.7, admitted: 380.6, denied: 458, failed: 1},
+		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
 		tally: live.Tally{
 			Counts: live.Counts{Offered: quota.Whole(32_000), Admitted: quota.Whole(15_500)},
 			Ideal:  quota.Whole(16_000), Headroom: quota.Whole(50),
 		},
-		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
-		events:   []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
+		events: []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
 	}
 }
 
