@@ -125,26 +125,3 @@ func decodeBlock(k quota.Key, dst []Part) (domain string, parts []Part, ok bool)
 	domain, parts, _, _, ok = decodeKey(string(k), dst)
 	return domain, parts, ok && len(parts) > 0 && EntriesOf(k) == string(k) && !slices.ContainsFunc(parts, func(p Part) bool { return p.Pattern })
 }
-
-// BlockDoubts says why blocks with these lists of entries may not do what was meant, each reason once.
-func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
-	if !s.HasDomain(domain) {
-		return nil
-	}
-	root, all, known := s.domains[domain], slices.Concat(blocks...), map[string]bool{}
-	for _, e := range all {
-		if known[e.Key] = known[e.Key] || root.hasKey(e.Key); !known[e.Key] {
-			doubts = append(doubts, fmt.Sprintf("no rule of the domain has the key %s, so requests may not have it either%s", quoted(e.Key), didYouMean(e.Key, root.keys())))
-			break
-		}
-	}
-	if slices.ContainsFunc(all, func(e Entry) bool { return strings.Contains(e.Value, "*") && DigestIn(e.Value) == "" }) {
-		doubts = append(doubts, "a `*` in a block is no pattern, and matches only itself. To deny a pattern, use a rule with a limit of 0")
-	}
-	return doubts
-}
-
-// hasKey reports whether some descriptor below n has a key.
-func (n *node) hasKey(key string) bool {
-	return len(n.byKey[key]) > 0 || slices.ContainsFunc(n.children, func(c *node) bool { return c.hasKey(key) })
-}

@@ -88,7 +88,7 @@ func (s *Set) Doubts() Problems {
 	if s == nil {
 		return nil
 	}
-	return s.doubts
+	return slices.Concat(s.doubts, s.literalDoubts())
 }
 
 func (b *builder) doubt(n *node, format string, args ...any) {

@@ -1,0 +1,120 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func setWith(t testing.TB, descriptors string) *Set {
+	t.Helper()
+	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
+	for entry, want := range map[string]string{
+		`path=/v2/.*`:                       "a regular expression, but is compared as text; write `value: \"/v2/*\"`",
+		`path=/v2.*`:                        `"/v2*"`,
+		`path=^/sign-?in$`:                  `"/signin", "/sign-in"`,
+		`path=/orders/\d+/items`:            `"/orders/*/items"`,
+		`path=/orders/[0-9a-f]{8}`:          `"/orders/*"`,
+		`path=~* ^/(cart|pay)/`:             `"/cart/", "/pay/"`,
+		`agent=(?i).*crawler.*`:             `"*crawler*"`,
+		`host=.+\.shop\.test`:               `"*.shop.test"`,
+		`path=^/broken(`:                    "or a pattern with `*`",
+		`path=/orders/{order_id}/pay`:       "a route template, but is compared as text; write `value: \"/orders/*/pay\"`",
+		`path=/orders/{id:[0-9]{4}}`:        `"/orders/*"`,
+		`path=/a/:team/b/<int:id>/[...all]`: `"/a/*/b/*/*"`,
+		`method=PATCH, DELETE`:              "a list, but is compared as text; write one descriptor for each `value`: \"PATCH\"",
+		`method=GET|HEAD`:                   `"GET", "HEAD"`,
+		`method=GET HEAD`:                   `"GET", "HEAD"`,
+		`plan=["gold", "team"]`:             `"gold", "team"`,
+		`path=/{cart,pay}/x`:                `"/cart/x", "/pay/x"`,
+		`ip=10.0.0.1 10.0.0.2`:              `"10.0.0.1", "10.0.0.2"`,
+		`ip=10.0.0.4-10.0.0.8`:              "one descriptor for each `range`: \"10.0.0.4/30\", \"10.0.0.8/32\"",
+		`ip=10.0.0.0/255.255.0.0`:           "`range: \"10.0.0.0/16\"`",
+		`remote_address=10.0.0.0/8`:         "`range: 10.0.0.0/8`",
+		`status=500-599`:                    `"5*"`,
+		`tenant=${TENANT:-x}`:               "envsubst",
+		`tenant=eu-$TENANT`:                 "envsubst",
+		`tenant={{ .Values.tenant }}`:       "envsubst",
+		`$(KEY)=a`:                          "the name `$(KEY)`",
+		`plan=!free`:                        "a negation",
+		"plan=free\u200b":                   "`value: \"free\"`",
+		`plan=free `:                        "`value: \"free\"`",
+	} {
+		key, value, _ := strings.Cut(entry, "=")
+		set := setWith(t, fmt.Sprintf("- {key: %q, value: %q}", key, value))
+		if have := set.Doubts(); len(have) != 1 || have[0].Line != 3 || !strings.Contains(have[0].Message, want) {
+			t.Errorf("%s: have %v, want %s", entry, have, want)
+		}
+	}
+}
+
+func TestOrdinaryValuesGetNoWarning(t *testing.T) {
+	for _, entry := range []string{
+		"path=/files/*", "path=/img/*.png", "path=/api/**", "path=/v1/jobs:batchGet", "path=/odata/$metadata",
+		"path=/search?q=a", "path=/caf%C3%A9%C3%A9", "path=/.well-known/*", "host=api.*", "host=*.shop.test",
+		"ip=10.9.*", "ip=10.*", "ip=10.9.0.0/16", "ip=[fd00::1]:80", "topic=orders.*", "user=auth0|17ab", "user=a+b@shop.test",
+		`user=CORP\dave`, "org=Lee, Inc.", "org=Smith & Sons (UK)", "subject=CN=a,O=b", "month=2026-01", "region=eu-west-1",
+		"agent=Mozilla/5.0 (X11; Linux) (KHTML, like Gecko)", "id=123e4567-e89b-12d3-a456-426614174000", "token=YWI=",
+		"route=GET /orders", "method=/shop.Orders/List", "price=$5",
+	} {
+		key, value, _ := strings.Cut(entry, "=")
+		if have := setWith(t, fmt.Sprintf("- {key: %q, value: %q}", key, value)).Doubts(); len(have) > 0 {
+			t.Errorf("%s: have %v", entry, have)
+		}
+	}
+}
+
+func TestAWarningShowsNoSecret(t *testing.T) {
+	have := setWith(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`).Doubts()
+	if len(have) != 1 || strings.Contains(have[0].Message, "s3cret") {
+		t.Errorf("have %v", have)
+	}
+}
+
+func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
+	set := setWith(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
+	for blocks, want := range map[string]string{
+		"user=a plan=b; ip=10.0.0.0/8; ip=fd00::1": "",
+		"user=a; usr=b; usr=c":                     "has the key `usr`",
+		"user=a ip=10.0.0.1":                       `the keys "user", "ip" together`,
+		"ip=10.0.0.256; ip=nobody":                 "`10.0.0.256` is no address",
+		"ip=10.0.0.4-7":                            `block "10.0.0.4/30"`,
+		"user=a,b":                                 `block "a", "b"`,
+		"user=${NAME}":                             "envsubst",
+		"user=bot-*":                               "no pattern",
+	} {
+		var all [][]Entry
+		for block := range strings.SplitSeq(blocks, "; ") {
+			var entries []Entry
+			for pair := range strings.FieldsSeq(block) {
+				key, value, _ := strings.Cut(pair, "=")
+				entries = append(entries, Entry{key, value})
+			}
+			all = append(all, entries)
+		}
+		have := set.BlockDoubts("shop", all)
+		if len(have) != min(len(want), 1) || !strings.Contains(strings.Join(have, ""), want) {
+			t.Errorf("%s: have %q, want %q", blocks, have, want)
+		}
+	}
+}
+
+func FuzzLooks(f *testing.F) {
+	for _, seed := range []string{`^/(a|b)?/[0-9]+$`, "/{a,b}/:c", "10.0.0.1-9", "a, b", "!"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, value string) {
+		if look := lookOf("path", value); look.notation == regularExpression && len(look.meant) > maxPatterns {
+			t.Errorf("have %q", look.meant)
+		}
+	})
+}
