@@ -39,7 +39,7 @@ var sizeLimits = []struct{ what, constant string }{
 	{"keys in an agent's report of local-first rates", "regional/enforce/internal/uses.maxReported"},
 	{"blocks", "coordinator/ledger.MaxBlocks"},
 	{"`key=value` pairs in one block", "coordinator/rules.maxBlockEntries"},
-	{"a file of blocks", "cmd/quoratectl.maxBlockFile MiB"},
+	{"a file of blocks", "cmd/quoratectl/internal/blocklist.maxFile MiB"},
 	{"customers' records", "coordinator/budget.MaxRecords"},
 	{"own rates", "coordinator/ledger.MaxOwnRates"},
 	{"the keys of all own rates together", "coordinator/ledger.maxOwnRateBytes MiB"},

@@ -11,12 +11,13 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/blocklist"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 const blockFileHelp = "A file has one key on each line, written as on the command line. With --key it has only values, like a list of\n" +
-	"addresses or one column of a spreadsheet. Empty lines and those that begin with # are skipped. If a line is\n" +
-	"wrong, nothing changes.\n" +
+	"addresses or a table with a column of that name. Empty lines and those that begin with # are skipped. If a line\n" +
+	"is wrong, nothing changes. See docs/operate.md#block-a-list.\n" +
 	"With certificates, this needs the role support or operator."
 
 // blockFlags are the flags of block and unblock.
@@ -39,15 +40,12 @@ func (f *blockFlags) keys(c *cobra.Command, args []string) ([]*quoratev1.BlockKe
 	case f.domain == "" || (len(args) == 0) == (f.file == ""):
 		return nil, cli.Fail(cli.Usage, errors.New("want --domain, and either key=value or --file"), "See "+c.CommandPath()+" --help.")
 	case f.file != "":
-		return readBlockFile(f.file, c.InOrStdin(), f.key)
+		return readBlockFile(c, f.file, f.key)
 	case f.key != "":
 		return nil, cli.Usagef("--key is for the values in --file; here write %s=VALUE", f.key)
 	}
-	key, err := toBlockKey(args)
-	if err != nil {
-		return nil, cli.Fail(cli.Usage, err, "")
-	}
-	return []*quoratev1.BlockKey{key}, nil
+	entries, err := blockEntries(args)
+	return toBlockKeys(blocklist.Expand(entries)...), err
 }
 
 func (t *tool) blockCommand() *cobra.Command {
@@ -110,6 +108,11 @@ func (t *tool) unblockCommand() *cobra.Command {
 			}
 			q := &quoratev1.RemoveBlocksRequest{Domain: f.domain, Keys: keys, Reason: f.reason, DryRun: f.dryRun}
 			a, err := askService(c.Context(), t, changes, quoratev1.NewBlocksClient, quoratev1.BlocksClient.RemoveBlocks, q)
+			if typed, _ := blockEntries(args); err == nil && a.GetChanged() == 0 && blocklist.HasRange(typed) {
+				q.Keys = toBlockKeys(typed) // the API blocks the text of a range, and so did earlier releases
+				a, err = askService(c.Context(), t, changes, quoratev1.NewBlocksClient,
+					quoratev1.BlocksClient.RemoveBlocks, q)
+			}
 			if err == nil {
 				err = t.printBlocksChange(c, &f, a, nil)
 			}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -82,29 +83,6 @@ func (f *customerFlags) read(t *tool, c *cobra.Command, args []string) error {
 	return err
 }
 
-// byRule is the word for a limit or an anchor that the rule decides.
-const byRule = "rule"
-
-// setLimit and setAnchor give a row the value of a cell.
-func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
-	if row.ClearLimit = c.Is(byRule); row.GetClearLimit() {
-		return nil
-	}
-	n, err := c.Number(math.MaxUint32)
-	if err != nil && c.Is("unlimited", "none", "default", "inf", "-1") {
-		return fmt.Errorf("%s is no number; write `%s` for the rule's limit, or up to %d", c, byRule, uint32(math.MaxUint32))
-	}
-	row.Limit = new(uint32(n))
-	return err
-}
-
-func setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) (err error) {
-	if row.Anchor = new(""); !c.Is(byRule) {
-		*row.Anchor, err = c.Date()
-	}
-	return err
-}
-
 func (t *tool) customersSet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
@@ -122,14 +100,14 @@ func (t *tool) customersSet() *cobra.Command {
 			if err := f.read(t, c, args); err != nil {
 				return err
 			}
-			terms := []string{limitColumn, anchorColumn, rateColumn}
+			terms := []string{"limit", "anchor", "rate"}
 			if !slices.ContainsFunc(terms, c.Flags().Changed) {
 				return cli.Fail(cli.Usage, errors.New("want --limit, --anchor or --rate"), "See "+c.CommandPath()+" --help.")
 			}
 			row := &quoratev1.CustomerRow{}
 			for _, name := range terms {
 				if flag := c.Flag(name); flag.Changed {
-					if err := setTerm(row, name, sheet.Typed(flag.Value.String())); err != nil {
+					if err := customerlist.SetTerm(row, name, sheet.Typed(flag.Value.String())); err != nil {
 						return cli.Usagef("--%s: %w", name, err)
 					}
 				}
@@ -149,9 +127,9 @@ func (t *tool) customersSet() *cobra.Command {
 		},
 	}
 	f.add(c, changes)
-	c.Flags().String(limitColumn, "", "the customer's requests in a period, or \"rule\" for those of the rule")
-	c.Flags().String(rateColumn, "", "the customer's rate like 5000/minute, or \"rule\" for that of the rule")
-	c.Flags().String(anchorColumn, "",
+	c.Flags().String("limit", "", "the customer's requests in a period, or \"rule\" for those of the rule")
+	c.Flags().String("rate", "", "the customer's rate like 5000/minute, or \"rule\" for that of the rule")
+	c.Flags().String("anchor", "",
 		"a date like 2026-01-17 or a time like 2026-01-17T09:30:00Z at which a period begins, or \"rule\"")
 	return c
 }

@@ -1,16 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -27,8 +23,6 @@ import (
 const (
 	// chunkRows and chunkBytes bound what an import sends at once. The leader holds its lock while it applies a chunk.
 	chunkRows, chunkBytes = 2000, 256 << 10
-	// namedLines is how many wrong rows an import names, and how many warnings.
-	namedLines = 100
 	// progressEvery is how often an import says how far it is.
 	progressEvery = time.Second
 )
@@ -38,7 +32,7 @@ func (t *tool) customersImport() *cobra.Command {
 	c := &cobra.Command{
 		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON",
 		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table\n" +
-			"of psql or mysql. The columns are the keys of the descriptor, and at least one of limit, anchor,\n" +
+			"of a database's shell. The columns are the keys of the descriptor, and at least one of limit, anchor,\n" +
 			"rate, balance and used; budget names one of several budgets. Other columns are named and ignored.\n" +
 			"An empty cell leaves the record as it is, and \"rule\" goes back to the rule. Balance and used are\n" +
 			"added once. Customers that the file lacks stay as they are. All rows are checked first, and nothing\n" +
@@ -52,15 +46,12 @@ func (t *tool) customersImport() *cobra.Command {
 			if im.domain == "" || len(args) != 1 {
 				return cli.Fail(cli.Usage, errors.New("want --domain and one file"), "See "+c.CommandPath()+" --help.")
 			}
-			file := c.InOrStdin()
-			if im.name = "standard input"; args[0] != "-" {
-				f, err := os.Open(args[0])
-				if err != nil {
-					return cli.Fail(cli.Usage, err, "")
-				}
-				defer f.Close()
-				file, im.name = f, args[0]
+			file, name, err := openList(c, args[0])
+			if err != nil {
+				return err
 			}
+			defer file.Close()
+			im.name = name
 			im.stderr, im.said = c.ErrOrStderr(), time.Now()
 			if err := im.run(c.Context(), file); err != nil {
 				return err
@@ -70,23 +61,23 @@ func (t *tool) customersImport() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&im.domain, "domain", "", "domain of the budgets")
-	f.StringVar(&im.flags.budget, "budget", "", "name of the limit or the counter, for the rows that name none")
+	f.StringVar(&im.flags.Budget, "budget", "", "name of the limit or the counter, for the rows that name none")
 	f.StringVar(&im.reason, "reason", "", "why, for customers get and the log of the coordinators")
 	f.BoolVar(&im.result.DryRun, "dry-run", false, "only check the file, and say what would change")
-	f.StringArrayVar(&im.flags.renamed, "column", nil,
+	f.StringArrayVar(&im.flags.Columns, "column", nil,
 		"NAME=HEADER reads the column HEADER as a key, limit, anchor, rate, budget, balance or used; can be repeated")
-	f.StringArrayVar(&im.flags.ignore, "ignore", nil,
+	f.StringArrayVar(&im.flags.Ignore, "ignore", nil,
 		"header of a column that must not be read although its name has a meaning; can be repeated")
-	f.StringArrayVar(&im.flags.where, "where", nil,
+	f.StringArrayVar(&im.flags.Where, "where", nil,
 		"HEADER=A,B takes only the rows with one of these values, and HEADER!=A,B only the others; can be repeated")
-	f.StringArrayVar(&im.flags.plans, "plan", nil,
+	f.StringArrayVar(&im.flags.Plans, "plan", nil,
 		"NAME=LIMIT gives the limit for the name of a plan in the column limit; can be repeated")
-	f.StringVar(&im.flags.dateOrder, "date-order", "", "how to read a date like 3/4/26: dmy, mdy or ymd")
-	f.StringVar(&im.flags.decimalMark, "decimal-mark", "",
+	f.StringVar(&im.flags.DateOrder, "date-order", "", "how to read a date like 3/4/26: dmy, mdy or ymd")
+	f.StringVar(&im.flags.DecimalMark, "decimal-mark", "",
 		"how to read a number like 20.000: the sign before decimals, . or ,")
-	f.StringVar(&im.flags.timeZone, "time-zone", "",
+	f.StringVar(&im.flags.TimeZone, "time-zone", "",
 		"zone of the times that name none, like UTC (default that of the rule)")
-	f.StringVar(&im.flags.encoding, "encoding", "", "encoding of the file, unless it is UTF-8, UTF-16 or Windows-1252")
+	f.StringVar(&im.flags.Encoding, "encoding", "", "encoding of the file, unless it is UTF-8, UTF-16 or Windows-1252")
 	return c
 }
 
@@ -116,57 +107,24 @@ func (r importResult) draw(w io.Writer) error {
 	return nil
 }
 
-// lineNotes are what an import says about lines of its file.
-type lineNotes struct {
-	first []lineNote
-	count int
-}
-
-type lineNote struct {
-	line int
-	text string
-}
-
-// add keeps the first lines, though the notes on a chunk come after those that reading it has found.
-func (n *lineNotes) add(line int, text string) {
-	n.count++
-	i, _ := slices.BinarySearchFunc(n.first, line+1, func(x lineNote, line int) int { return cmp.Compare(x.line, line) })
-	n.first = slices.Insert(n.first, i, lineNote{line, text})
-	n.first = n.first[:min(len(n.first), namedLines)]
-}
-
-func (n *lineNotes) text(file string) string {
-	var b strings.Builder
-	for _, note := range n.first {
-		fmt.Fprintln(&b, output.Line(fmt.Sprintf("%s:%d: %s", file, note.line, note.text)))
-	}
-	if more := n.count - len(n.first); more > 0 {
-		fmt.Fprintf(&b, "and %d more\n", more)
-	}
-	return b.String()
-}
-
 // importer checks a file chunk by chunk, and then applies the chunks. It keeps them encoded meanwhile, about 40 bytes a row: a
 // second reading could find another file, and standard input has none.
 type importer struct {
 	t                    *tool
 	domain, reason, name string
-	flags                importFlags
+	flags                customerlist.Flags
 	stderr               io.Writer
 	said                 time.Time
-	file                 *customerFile
+	file                 *customerlist.File
 
 	rows  []*quoratev1.CustomerRow // of the next chunk
 	lines []int
 	bytes int
 
-	checked   [][]byte
-	lineOf    map[string]int // by the ids of customers
-	withLimit int
-	// brought counts the rows with a balance or use, and foreignBalance sums the balances that quoratectl has not
-	// listed.
-	brought        int
-	foreignBalance float64
+	checked [][]byte
+	lineOf  map[string]int // by the ids of customers
+	// brought counts the rows with a balance or use.
+	brought int
 	// withRate counts the rows with a rate, and ratesAdded how many more own rates there will be.
 	withRate, ratesAdded int
 	result               importResult
@@ -180,7 +138,7 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 	if len(start.GetKeyNames())+len(start.GetRateKeyNames()) == 0 {
 		return cli.Usagef("the domain %s has no budget for each customer: a limit by the day or longer, on a key without a fixed value", im.domain)
 	}
-	im.file, err = newCustomerFile(im.flags, start.GetKeyNames(), start.GetRateKeyNames())
+	im.file, err = customerlist.New(im.flags, start.GetKeyNames(), start.GetRateKeyNames())
 	if err != nil {
 		return err
 	}
@@ -188,11 +146,11 @@ func (im *importer) run(ctx context.Context, file io.Reader) error {
 		return err
 	}
 	im.report()
-	switch room, problems := int(start.GetRoom()), im.file.problems; {
-	case problems.count > 0:
-		err := fmt.Errorf("nothing is changed, because of %s:\n%s", plural(problems.count, "wrong row"),
-			problems.text(im.name))
-		return cli.Fail(cli.Usage, err, im.file.hint())
+	switch room, problems := int(start.GetRoom()), &im.file.Problems; {
+	case problems.Len() > 0:
+		err := fmt.Errorf("nothing is changed, because of %s:\n%s", plural(problems.Len(), "wrong row"),
+			problems.Text(im.name))
+		return cli.Fail(cli.Usage, err, im.file.Hint())
 	case im.result.Rows == 0 && im.result.Filtered > 0:
 		return cli.Usagef("nothing is changed, because --where leaves out all rows")
 	case im.brought > 0 && im.leaderDropsBalances(ctx):
@@ -237,37 +195,19 @@ func (im *importer) leaderDropsBalances(ctx context.Context) bool {
 
 // report says what of the file is left out, and what may not be read as it was meant.
 func (im *importer) report() {
-	f, r := im.file, &im.result
-	r.IgnoredColumns = f.columns.ignored
-	r.Filtered = f.filtered
-	r.Repeated = f.repeated
-	say := func(when bool, format string, args ...any) {
-		if when {
-			fmt.Fprintln(im.stderr, output.Line(fmt.Sprintf(format, args...)))
-		}
-	}
-	withoutLimit := r.Rows - im.withLimit
-	say(len(r.IgnoredColumns) > 0, "columns that are ignored: %s", strings.Join(r.IgnoredColumns, ", "))
-	say(r.Filtered > 0, "rows that --where leaves out: %d", r.Filtered)
-	say(r.Repeated > 0, "rows that repeat an earlier one: %d", r.Repeated)
-	say(im.withLimit > 0 && withoutLimit > 0 && f.problems.count == 0,
-		"rows without a limit, which leave it as it is: %d", withoutLimit)
-	say(im.foreignBalance != 0,
-		"the column %s brings balances of %s requests in all; if it is money, give --ignore '%[1]s'",
-		f.columns.nameOf(balanceColumn), strconv.FormatFloat(math.Round(im.foreignBalance*1e6)/1e6, 'f', -1, 64))
-	for _, text := range slices.Concat(f.columns.warnings(), f.filter.warnings()) {
-		say(true, "warning: %s", text)
-	}
-	fmt.Fprint(im.stderr, f.warnings.text("warning: "+im.name))
+	im.result.IgnoredColumns = im.file.IgnoredColumns()
+	im.result.Filtered = im.file.Filtered
+	im.result.Repeated = im.file.Repeated
+	im.file.Report(im.stderr, im.name)
 }
 
 // check reads the whole file, and notes its wrong rows.
 func (im *importer) check(ctx context.Context, file io.Reader) error {
-	if err := im.file.load(file); err != nil {
+	if err := im.file.Load(file); err != nil {
 		return cli.Usagef("%s: %s", im.name, output.Line(err.Error()))
 	}
 	im.lineOf = map[string]int{}
-	err := im.file.records(func(line int, m *quoratev1.CustomerRow) error {
+	err := im.file.Records(func(line int, m *quoratev1.CustomerRow) error {
 		if im.result.Rows == budget.MaxRecords {
 			return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has more than %d rows, "+
 				"and a cluster has at most so many records", budget.MaxRecords), "")
@@ -287,17 +227,11 @@ func (im *importer) check(ctx context.Context, file io.Reader) error {
 // take adds a row to the next chunk.
 func (im *importer) take(line int, m *quoratev1.CustomerRow) {
 	im.result.Rows++
-	if m.Limit != nil || m.GetClearLimit() {
-		im.withLimit++
-	}
 	if m.Balance != nil || m.Used != nil {
 		im.brought++
 	}
 	if m.Rate != nil {
 		im.withRate++
-	}
-	if m.GetAccount() == "" {
-		im.foreignBalance += m.GetBalance()
 	}
 	im.rows = append(im.rows, m)
 	im.lines = append(im.lines, line)
@@ -330,10 +264,10 @@ func (im *importer) checkChunk(ctx context.Context) error {
 		}
 	}
 	for i, text := range wrong {
-		im.file.problems.add(im.lines[i], text)
+		im.file.Problems.Add(im.lines[i], text)
 	}
 	for _, p := range a.GetWarnings() {
-		im.file.warnings.add(im.lines[p.GetRow()], p.GetMessage())
+		im.file.Warnings.Add(im.lines[p.GetRow()], p.GetMessage())
 	}
 	im.result.count(a)
 	im.ratesAdded += int(a.GetRatesAdded())
@@ -360,3 +294,9 @@ func (im *importer) apply(ctx context.Context) error {
 	}
 	return nil
 }
+
+// The header of an export must not give a key a name that an import reads as something else.
+var (
+	termColumns = customerlist.TermColumns
+	plainName   = customerlist.PlainName
+)

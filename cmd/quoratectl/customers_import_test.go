@@ -79,6 +79,18 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 		{"a later number settles", "org;limit\no1;35.000\no2;2.000.000\n", "", "2 new", "o1 35000 / o2 2000000"},
 		{"no number settles", "org;limit\no1;35.000\n", "", "--decimal-mark ,", ""},
 		{"the decimal mark", "org;limit\no1;35.000\n", "--decimal-mark ,", "1 new", "o1 35000"},
+		{
+			"zones in brackets", "org,anchor\no1,2025-03-31 10:00 (GMT-5)\no2,2025-03-31 11:00 (EDT)\n", "",
+			"--time-zone America/New_York", "",
+		},
+		{
+			"the zone that was asked for", "org,anchor\no1,2025-03-31 10:00 (GMT-5)\no2,2025-03-31 11:00 (EDT)\n",
+			"--time-zone America/New_York", "2 new", "o1  2025-04-01 / o2  2025-04-01",
+		},
+		{"placeholders", "org,limit\no1,4\nn/a,5\n", "", ":3: org: `n/a` stands for a missing value", ""},
+		{"a space in JSON", `{"org":"o1 ","limit":4}`, "", `the org "o1 " is imported with a space`, "o1  4"},
+		{"aligned columns", "org  limit\n---  -----\no1   4,000\n", "", "1 new", "o1 4000"},
+		{"another format", "- org: o1\n  limit: 4\n", "", "export the list as CSV", ""},
 		{"equal rows", "org,limit,item\no1,4000,a\no1,\"4,000\",b\n", "", "repeat an earlier one: 1", "o1 4000"},
 		{"rows that differ", "org,limit\no1,4\no1,5\n", "", "line 2 has the same customer, with other values", ""},
 		{

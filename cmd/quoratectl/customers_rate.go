@@ -1,31 +1,11 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"maps"
-	"strings"
 
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
-	"github.com/quorate/quorate/coordinator/rules/typed"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// setRate gives a row the rate in a cell. Only the leader knows whether the rule has one with its period.
-func setRate(row *quoratev1.CustomerRow, c sheet.Cell) error {
-	if c.Is(byRule, "none") {
-		row.Rate = new("")
-		return nil
-	}
-	for one := range strings.SplitSeq(c.Plain(), ", ") {
-		if _, _, err := typed.Rate(one); err != nil {
-			return fmt.Errorf("%w; `%s` removes an own rate", err, byRule)
-		}
-	}
-	row.Rate = new(c.Plain())
-	return nil
-}
 
 // hasNoBudget reports whether an own rate is all that the customer can have.
 func (c customer) hasNoBudget() bool { return c.Per == "" && c.Version == 0 }

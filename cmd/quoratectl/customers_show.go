@@ -98,7 +98,6 @@ func toTime(m *timestamppb.Timestamp) *time.Time {
 	return new(m.AsTime().Truncate(time.Second))
 }
 
-// notNull returns a list that JSON does not show as null.
 func toCustomer(m *quoratev1.Customer) customer {
 	c := customer{
 		Account: m.GetId(), Domain: m.GetDomain(), Keys: m.GetKeys(), Budget: m.GetBudget(), Version: m.GetVersion(), Anchor: m.GetAnchor(),
@@ -345,7 +344,7 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 		},
 	}
 	if t.format == csvFormat {
-		columns := []string{budgetColumn, limitColumn, anchorColumn, "balance", "version", "account", "used", rateColumn}
+		columns := []string{"budget", "limit", "anchor", "balance", "version", "account", "used", "rate"}
 		list.header = t.csv.header(keys, columns)
 		list.cells = func(c customer) []string {
 			return append(t.csv.keyCells(keys, c.allKeys()), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,

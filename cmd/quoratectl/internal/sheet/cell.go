@@ -57,6 +57,15 @@ func newCell(name, text string, k kind) Cell {
 // Typed returns a cell with a text that somebody has typed.
 func Typed(text string) Cell { return Cell{text: text} }
 
+// With returns a cell of the same column and file that has a part of the text.
+func (c Cell) With(part string) Cell {
+	c.text = part
+	return c
+}
+
+// InUTF8 reports whether the file has the cell in UTF-8, or in an encoding that was named.
+func (c Cell) InUTF8() bool { return c.flaw != western && c.flaw != foreign }
+
 // Blank reports whether the cell has nothing but space.
 func (c Cell) Blank() bool { return strings.TrimSpace(c.text) == "" }
 

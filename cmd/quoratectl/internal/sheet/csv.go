@@ -33,8 +33,8 @@ func findLayout(head string, known func(string) bool) layout {
 	var at layout
 	for ; at.lines <= maxTitle && at.bytes < len(head); at.lines++ {
 		line, bytes := firstLine(head[at.bytes:])
-		for _, at.separator = range separators {
-			r, _ := nextRecord(head[at.bytes:], at.separator, 0) // a title need not be CSV
+		for _, at.separator = range append(slices.Clip(separators), bySpaces) {
+			r := headerAt(head[at.bytes:], at.separator)
 			cells := len(r.texts)
 			at.known = len(slices.DeleteFunc(r.texts, func(text string) bool { return !known(nameOf(text)) }))
 			isBetter := at.known > best.known || at.known == best.known && at.lines == best.lines && cells > bestCells
@@ -47,9 +47,19 @@ func findLayout(head string, known func(string) bool) layout {
 	return best
 }
 
+// headerAt returns the first record of a text, as far as it can be read: a title need not be CSV.
+func headerAt(text, separator string) (r record) {
+	if separator != bySpaces {
+		r, _ = nextRecord(text, separator, 0)
+	} else if a := alignmentOf(text); len(a.columns) > 1 {
+		r, _ = a.split(text)
+	}
+	return r
+}
+
 // nameOf returns the name in a cell of the header. In files that were joined, a byte order mark can come before it.
 func nameOf(text string) string {
-	return strings.TrimSpace(toUTF8(strings.TrimPrefix(text, "\ufeff")))
+	return strings.TrimSpace(WithoutColours(toUTF8(strings.TrimPrefix(text, "\ufeff"))))
 }
 
 // window is the next part of a file. It has more than maxRow bytes, unless the file ends before.
@@ -82,6 +92,8 @@ type table struct {
 	names     []string // nil before the header
 	// drawnHeader is the line of the header if it has bars and a rule below it, and otherwise empty.
 	drawnHeader string
+	isMarkdown  bool
+	aligned     alignment // if the separator is bySpaces
 	// rows counts those since the header, or since the last footer.
 	rows int
 }
@@ -96,6 +108,9 @@ func csvRows(text io.Reader, head string, known func(string) bool, yield func(Ro
 	}
 	_, _ = io.CopyN(io.Discard, text, int64(l.bytes)) // the head has them
 	t := table{window: window{file: text}, separator: l.separator, line: 1 + l.lines}
+	if l.separator == bySpaces {
+		t.aligned = alignmentOf(head[l.bytes:])
+	}
 	for {
 		if err := t.fill(); err != nil || t.text == "" {
 			return err
@@ -154,10 +169,18 @@ func (t *table) record(line, rest string) (record, error) {
 	if t.names == nil && strings.ContainsAny(t.separator, "|│") {
 		if below, _ := firstLine(rest); rule.MatchString(below) {
 			t.drawnHeader = line
+			t.isMarkdown = markdownRule.MatchString(below)
 		}
 	}
+	if t.separator == bySpaces {
+		return t.aligned.split(t.text)
+	}
 	if t.drawnHeader != "" {
-		return splitDrawn(t.text, t.drawnHeader, t.separator)
+		r, err := splitDrawn(t.text, t.drawnHeader, t.separator)
+		for i := 0; t.isMarkdown && i < len(r.texts); i++ {
+			r.texts[i] = Rendered(r.texts[i])
+		}
+		return r, err
 	}
 	return nextRecord(t.text, t.separator, len(t.names))
 }

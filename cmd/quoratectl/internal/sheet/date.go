@@ -39,7 +39,7 @@ type Dates struct {
 	// possible has the orders that fit all numeric dates of a form, by its separator and the length of its last part.
 	possible map[string][]Order
 	// headers has what the name of each column says about the zone.
-	headers map[string]headerZone
+	headers map[string]namedZone
 }
 
 // numericDate is a match of numeric.
@@ -93,7 +93,7 @@ func calendarDate(year, month, day string) string {
 func (d *Dates) Observe(c Cell) {
 	if d.possible == nil {
 		d.possible = map[string][]Order{}
-		d.headers = map[string]headerZone{}
+		d.headers = map[string]namedZone{}
 	}
 	if _, seen := d.headers[c.Name]; !seen {
 		d.headers[c.Name] = zoneInHeader(c.Name)
@@ -118,6 +118,10 @@ func (c Cell) Date() (string, error) { return new(Dates).Date(c) }
 func (d *Dates) Date(c Cell) (string, error) {
 	text := c.Plain()
 	if m := unixTime.FindStringSubmatch(text); m != nil {
+		if isPackedTime(m[1]) {
+			return "", fmt.Errorf("%s can be a Unix time, or a date with its hour; "+
+				"write it like 2026-01-17T09:30:00Z", c)
+		}
 		n, _ := strconv.ParseInt(m[1], 10, 64) // the pattern has digits only
 		if len(m[1]) > 10 {
 			n /= 1000
@@ -130,6 +134,12 @@ func (d *Dates) Date(c Cell) (string, error) {
 		return date, err
 	}
 	return d.moment(c, date, at)
+}
+
+// isPackedTime reports whether digits are like 202601170930, or like that without the minutes.
+func isPackedTime(digits string) bool {
+	_, err := time.Parse("200601021504"[:min(len(digits), 12)], digits)
+	return err == nil && strings.HasPrefix(digits, "20")
 }
 
 // day returns the date of a cell's text without its time.

@@ -11,7 +11,7 @@ var (
 	// rule is a line that a database or Markdown draws around the header and the rows.
 	rule = regexp.MustCompile(`^[ \t+|:,;\x{2500}-\x{257f}]*[-=─═━]{2}[-= \t+|:,;\x{2500}-\x{257f}]*$`)
 	// footer ends the table of psql in any language, or of mysql. One of its groups has the number of rows.
-	footer = regexp.MustCompile(`^(?:\((\d+) ?[\pL ]+\)|(\d+) rows? in set.*)$`)
+	footer = regexp.MustCompile(`^(?:\((\d+) ?[\pL ]+\)|(\d+) rows? (?:in set|selected).*)$`)
 	// chatter is what else these programs print after a table, or the end of a block of code in Markdown.
 	chatter = regexp.MustCompile(`^(?:Time: [\d.,]+ ms.*|Bye|` + "```" + `|\w+(?:=\*?[#>]| \[.*\]>|>) *)$`)
 	// vertical begins a record that has a line for each column.
@@ -22,6 +22,9 @@ var (
 	errVertical = errors.New(`it has a line for each cell; print it without \x in psql, or without \G in mysql`)
 	errWrapped  = errors.New("a cell goes on in the next line; print the table with psql --csv")
 )
+
+// IsRule reports whether a line is one that tables have around their header.
+func IsRule(line string) bool { return rule.MatchString(line) }
 
 // splitDrawn returns the first record of a text in a drawn table, which has no quotes. A cell may have a bar, because
 // the real ones stand below those of the header.

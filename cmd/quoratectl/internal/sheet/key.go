@@ -2,18 +2,7 @@ package sheet
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
-)
-
-var (
-	// rounded is a long number as a spreadsheet shows and saves it.
-	rounded = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$`)
-	// doubtful is what programs put into a column of names: errors, missing values, sums, and numbers in another form.
-	doubtful = regexp.MustCompile(
-		`^(?i:#[\pL/0]+[!?]|#n/?[av]|##+|null|nan|\\n|(grand |sub)?totals?:?|sum|\d+[.,]0+|\d{1,3}(,\d{3})+)$`)
-	// garbled is UTF-8 that was read as Windows-1252 and saved again, or a letter that a conversion has lost.
-	garbled = regexp.MustCompile(`[ÃÂ][\x{80}-\x{bf}Ÿœ„–]|â€|\x{fffd}`)
 )
 
 // Keys judges a column of keys as a whole. Observe all its cells before you read any. The zero value judges each alone.
@@ -43,20 +32,48 @@ func (k Keys) Value(c Cell) (string, error) {
 		return "", fmt.Errorf("%s is not in UTF-8, and does not look like Windows-1252; "+
 			"save the file as CSV UTF-8, or name its --encoding", c)
 	case c.kind == exactText:
-		return c.text, nil
+		return c.exactValue()
 	case c.kind == jsonOther, c.kind == jsonNumber && !isDigits(strings.TrimPrefix(text, "-")):
 		return "", fmt.Errorf("%s is no text and no whole number; write the value in quotes", c)
 	}
 	if inner, ok := cutFormula(text); ok {
 		return inner, nil
 	}
+	if why := stray(text); why != "" {
+		return "", c.doubted(why)
+	}
 	if rest, ok := strings.CutPrefix(strings.TrimLeft(c.text, " "), "'"); ok {
 		return k.afterApostrophe(c, rest)
 	}
 	if why := c.doubt(text); why != "" {
-		return "", fmt.Errorf("%s %s, or write %s if that is the value", c, why, c.Exactly())
+		return "", c.doubted(why)
 	}
 	return unmarkInside(text), nil
+}
+
+func (c Cell) doubted(why string) error {
+	if Unseen(strings.TrimSpace(c.text)) != "" { // a message cannot show it as it must be written
+		return fmt.Errorf(`%s %s, or write ="…" around it if that is the value`, c, why)
+	}
+	return fmt.Errorf("%s %s, or write %s if that is the value", c, why, c.Exactly())
+}
+
+// exactValue returns a text of JSON. No spreadsheet has touched it, but it can have come from a list with placeholders
+// or stray characters. Only such a text has a text guard.
+func (c Cell) exactValue() (string, error) {
+	doubt := func(text string) string {
+		if text != "" && isPlaceholder(text) {
+			return missingValue
+		}
+		return stray(text)
+	}
+	if inner, ok := cutFormula(c.text); ok && doubt(inner) != "" {
+		return inner, nil
+	}
+	if why := doubt(c.text); why != "" {
+		return "", c.doubted(why)
+	}
+	return c.text, nil
 }
 
 // afterApostrophe returns the value of a cell that begins with one. That is a text guard if the rest needs one, or if
@@ -79,23 +96,6 @@ func (k Keys) afterApostrophe(c Cell, rest string) (string, error) {
 			"or write %s if it belongs to the value", c, c.Exactly())
 	}
 	return unmarkInside(text[1:]), nil
-}
-
-// doubt says why a text may not be the key that was meant, and what to do. It returns "" for most.
-func (c Cell) doubt(text string) string {
-	switch {
-	case c.flaw == misquoted:
-		return "begins with a quote that does not enclose it; correct it"
-	case rounded.MatchString(text):
-		return "is a number that a spreadsheet has rounded; export the column as text"
-	case doubtful.MatchString(text):
-		return "looks like a sum, an error or a number that a program has rewritten; correct it"
-	case garbled.MatchString(text):
-		return "has letters that another encoding has garbled; export the file again as CSV UTF-8"
-	case c.kind == betweenTabs && strings.Contains(text, `\\`):
-		return "has a backslash that a database may have doubled; export it as CSV"
-	}
-	return ""
 }
 
 // Exactly returns how to write the text of a cell so that Value has no doubts about it.

@@ -45,22 +45,38 @@ var monthOf = func() map[string]string {
 }()
 
 var (
-	wordOrNumber = regexp.MustCompile(`\pL+|\d+`)
+	// datePart is a word, a number, or a sign that does not separate the parts of a date.
+	datePart = regexp.MustCompile(`\pL+|\d+|[^\s\x{a0}\x{202f},./'’-]`)
 	// fillers can stand between the parts of a date: 17th of January, 17 de enero.
-	fillers = strings.Fields("st nd rd th of de del er º")
+	fillers  = strings.Fields("st nd rd th of de del er º the feira")
+	weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday sunday " +
+		"montag dienstag mittwoch donnerstag freitag samstag sonnabend sonntag " +
+		"lundi mardi mercredi jeudi vendredi samedi dimanche lunes martes miércoles jueves viernes sábado domingo " +
+		"lunedì martedì mercoledì giovedì venerdì sabato domenica segunda terça quarta quinta sexta " +
+		"maandag dinsdag woensdag donderdag vrijdag zaterdag zondag")
 )
+
+// isWeekday reports whether a word is the name of one, or two or more of its first letters.
+func isWeekday(word string) bool {
+	return len(word) > 1 && slices.ContainsFunc(weekdays, func(name string) bool { return strings.HasPrefix(name, word) })
+}
 
 // namedDate returns the parts of a date that has the name of its month, and may begin with a weekday. Of two short
 // numbers the day is the first, unless the order says otherwise.
 func namedDate(text string, o Order) (year, month, day string, ok bool) {
 	var numbers []string
-	for i, word := range wordOrNumber.FindAllString(strings.ToLower(text), -1) {
+	words := datePart.FindAllString(strings.ToLower(text), -1)
+	isMonth := func(word string) bool { return monthOf[word] != "" }
+	if len(words) > 0 && isWeekday(words[0]) && slices.ContainsFunc(words[1:], isMonth) { // "mar" is both
+		words = words[1:]
+	}
+	for _, word := range words {
 		switch {
 		case isDigits(word):
 			numbers = append(numbers, word)
-		case monthOf[word] != "":
-			month = monthOf[word] // the last one, because "mar" is also a weekday
-		case i > 0 && !slices.Contains(fillers, word):
+		case isMonth(word) && month == "":
+			month = monthOf[word]
+		case !slices.Contains(fillers, word):
 			return "", "", "", false
 		}
 	}

@@ -1,8 +1,10 @@
-// Package sheet reads tables as billing systems, databases and spreadsheets save them: CSV, the tables that psql and
-// mysql draw, and JSON. It also writes CSV whose cells a spreadsheet takes as text.
+// Package sheet reads tables as billing systems, databases and spreadsheets save them: CSV, the tables that their
+// shells and Markdown draw, and JSON. It also writes CSV whose cells a spreadsheet takes as text. The lists of
+// customers and of blocks are both read through it.
 //
 // It never guesses at a value that has two meanings. Dates, Numbers and Keys judge a column as a whole, so that one
-// cell can settle the others. An error names the text and says how to write it.
+// cell can settle the others. It drops no part of a cell that it does not understand.
+// An error names the text and says how to write it.
 package sheet
 
 import (
@@ -64,6 +66,15 @@ func Rows(file io.Reader, o Options) iter.Seq2[Row, error] {
 		}
 	}
 }
+
+// Text returns a file in UTF-8, with a line feed at the end of its lines. Bytes that are not UTF-8 stay as they are.
+func Text(file io.Reader) (io.Reader, error) {
+	text, _, err := decode(file, nil)
+	return text, err
+}
+
+// IsJSON reports whether Rows reads a text as objects of JSON.
+func IsJSON(text string) bool { return isJSON([]byte(text[:min(len(text), headBytes)])) }
 
 func skipSpace(text []byte) int { return len(text) - len(bytes.TrimLeft(text, " \t\r\n")) }
 

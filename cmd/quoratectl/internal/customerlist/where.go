@@ -1,4 +1,4 @@
-package main
+package customerlist
 
 import (
 	"fmt"
@@ -41,7 +41,7 @@ func newRowFilter(flags []string) (f rowFilter, err error) {
 }
 
 func (c condition) reads(name string) bool {
-	plain := plainName(c.header)
+	plain := PlainName(c.header)
 	return flagName(name, func(p string) bool { return p == plain }) == plain
 }
 
@@ -81,7 +81,7 @@ func (f rowFilter) warnings() (all []string) {
 }
 
 var (
-	// These match the plainName of a column that says whether a subscription has ended.
+	// These match the PlainName of a column that says whether a subscription has ended.
 	statusColumn = regexp.MustCompile(`status|statut|state$|estado|stato$|zustand`)
 	activeColumn = regexp.MustCompile(`^(?:is)?(?:active|aktiv|enabled)$`)
 	endedColumn  = regexp.MustCompile(`^(?:is)?(?:cancell?ed|ended|deleted|churned)(?:at|on|date)?(?:utc)?$`)
@@ -93,13 +93,13 @@ var (
 
 // tellsEnd reports whether a column may say that a subscription has ended.
 func tellsEnd(name string) bool {
-	plain := plainName(name)
+	plain := PlainName(name)
 	return statusColumn.MatchString(plain) || activeColumn.MatchString(plain) || endedColumn.MatchString(plain)
 }
 
 // endedBy returns the flag that leaves out a row whose cell says that its subscription has ended, and otherwise "".
 func endedBy(c sheet.Cell) string {
-	plain := plainName(c.Name)
+	plain := PlainName(c.Name)
 	switch {
 	case c.Missing():
 		return ""

@@ -1,4 +1,4 @@
-package main
+package customerlist
 
 import (
 	"errors"
@@ -28,25 +28,25 @@ type cellReader struct {
 	hints map[string]bool
 }
 
-func newCellReader(f importFlags, meanings map[string]string) (*cellReader, error) {
+func newCellReader(f Flags, meanings map[string]string) (*cellReader, error) {
 	r := &cellReader{
 		meanings: meanings, plans: map[string]sheet.Cell{}, keys: map[string]*sheet.Keys{}, hints: map[string]bool{},
-		numbers: sheet.Numbers{Mark: f.decimalMark},
-		dates:   sheet.Dates{Order: sheet.Order(strings.ToLower(f.dateOrder))},
+		numbers: sheet.Numbers{Mark: f.DecimalMark},
+		dates:   sheet.Dates{Order: sheet.Order(strings.ToLower(f.DateOrder))},
 	}
-	if !slices.Contains([]string{"", ".", ","}, f.decimalMark) {
-		return nil, cli.Usagef("--decimal-mark %q: write . for numbers like 1,234.5, or , for 1.234,5", f.decimalMark)
+	if !slices.Contains([]string{"", ".", ","}, f.DecimalMark) {
+		return nil, cli.Usagef("--decimal-mark %q: write . for numbers like 1,234.5, or , for 1.234,5", f.DecimalMark)
 	}
 	if !slices.Contains([]sheet.Order{"", sheet.DayFirst, sheet.MonthFirst, sheet.YearFirst}, r.dates.Order) {
 		return nil, cli.Usagef("--date-order %q: write dmy if the day is first, mdy for the month, ymd for the "+
-			"year", f.dateOrder)
+			"year", f.DateOrder)
 	}
 	var err error
-	r.dates.Zone, err = sheet.Zone(f.timeZone)
+	r.dates.Zone, err = sheet.Zone(f.TimeZone)
 	if err != nil {
 		return nil, cli.Usagef("--time-zone: %w", err)
 	}
-	for _, text := range f.plans {
+	for _, text := range f.Plans {
 		i := strings.LastIndexByte(text, '=')
 		if i < 1 {
 			return nil, cli.Usagef("--plan %s: write NAME=LIMIT, like pro=50000", text)
@@ -66,6 +66,11 @@ func (r *cellReader) observe(meaning string, c sheet.Cell) {
 		r.dates.Observe(c)
 	case meaning == limitColumn, meaning == balanceColumn, meaning == usedColumn:
 		r.numbers.Observe(c, meaning == limitColumn)
+	case meaning == rateColumn:
+		requests, _ := ratesIn(c)
+		for _, part := range requests {
+			r.numbers.Observe(part, true)
+		}
 	case strings.HasPrefix(meaning, sheet.KeyPrefix):
 		if r.keys[meaning] == nil {
 			r.keys[meaning] = &sheet.Keys{}
@@ -107,7 +112,11 @@ func (r *cellReader) account(cells []sheet.Cell) string {
 		if r.meanings[c.Name] != accountColumn {
 			continue
 		}
-		if id, _ := c.Value(); strings.Contains(id, "|") && strings.Contains(id, "=") {
+		id, err := c.Value()
+		if err != nil { // it has the key, with all that is doubtful about that
+			id = c.Plain()
+		}
+		if strings.Contains(id, "|") && strings.Contains(id, "=") {
 			return id
 		}
 	}
@@ -129,7 +138,9 @@ func (r *cellReader) set(row *quoratev1.CustomerRow, meaning string, c sheet.Cel
 	case anchorColumn:
 		return r.setAnchor(row, c)
 	case rateColumn:
-		if err = setRate(row, c); err != nil {
+		if err = setRate(row, c, r.numbers); err != nil {
+			requests, _ := ratesIn(c)
+			r.hintAtMark(requests[0], true)
 			r.hints["If the column is no rate of requests, give --ignore '"+c.Name+"'."] = true
 		}
 	case budgetColumn:
@@ -173,8 +184,8 @@ func (r *cellReader) setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) error {
 	if _, ok := errors.AsType[*sheet.OrderError](err); ok {
 		r.hints["Say how to read the dates: --date-order dmy if the day is first, or mdy if the month is."] = true
 	}
-	if _, ok := errors.AsType[*sheet.ZoneError](err); ok {
-		r.hints["Name the zone of the times, like --time-zone America/Chicago."] = true
+	if e, ok := errors.AsType[*sheet.ZoneError](err); ok {
+		r.hints["Name the zone of the times, like --time-zone "+e.Place()+"."] = true
 	}
 	row.Anchor = &date
 	return err

@@ -1,12 +1,12 @@
-package main
+// Package customerlist turns the file of `quoratectl customers import` into records. Package sheet reads its cells;
+// this one knows what the columns mean, and which rows are wanted.
+package customerlist
 
 import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -15,16 +15,16 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// importFlags say how to read the file of an import.
-type importFlags struct {
-	renamed, ignore, where, plans    []string
-	dateOrder, decimalMark, timeZone string
-	encoding, budget                 string
+// Flags say how to read the file of an import.
+type Flags struct {
+	Columns, Ignore, Where, Plans    []string
+	DateOrder, DecimalMark, TimeZone string
+	Encoding, Budget                 string
 }
 
-// customerFile turns the file of an import into records, in two passes: load judges the columns and keeps their cells,
-// and records reads these.
-type customerFile struct {
+// File turns the file of an import into records, in two passes: Load judges the columns and keeps their cells,
+// and Records reads these.
+type File struct {
 	budget  string
 	options sheet.Options
 	columns *columns
@@ -40,19 +40,22 @@ type customerFile struct {
 	// saidEncoding says that a warning has named Windows-1252.
 	saidEncoding bool
 
-	// filtered counts the rows that --where has left out, and repeated those that equal an earlier one.
-	filtered, repeated int
-	problems, warnings lineNotes
+	// Filtered counts the rows that --where has left out, and Repeated those that equal an earlier one.
+	Filtered, Repeated int
+	Problems, Warnings sheet.Notes
+	// withLimit and withoutLimit count the records, and foreignBalance sums the balances that quoratectl did not list.
+	withLimit, withoutLimit int
+	foreignBalance          float64
 }
 
-// newCustomerFile takes the flags, and the keys of the domain's budgets and of its rates.
-func newCustomerFile(flags importFlags, keys, rateKeys []string) (f *customerFile, err error) {
-	f = &customerFile{budget: flags.budget, deciding: map[string]bool{}, digests: map[[16]byte]bool{}}
-	f.columns, err = newColumns(keys, rateKeys, flags.renamed, flags.ignore)
+// New takes the flags, and the keys of the domain's budgets and of its rates.
+func New(flags Flags, keys, rateKeys []string) (f *File, err error) {
+	f = &File{budget: flags.Budget, deciding: map[string]bool{}, digests: map[[16]byte]bool{}}
+	f.columns, err = newColumns(keys, rateKeys, flags.Columns, flags.Ignore)
 	if err != nil {
 		return nil, err
 	}
-	f.filter, err = newRowFilter(flags.where)
+	f.filter, err = newRowFilter(flags.Where)
 	if err != nil {
 		return nil, err
 	}
@@ -64,20 +67,20 @@ func newCustomerFile(flags importFlags, keys, rateKeys []string) (f *customerFil
 		return nil, err
 	}
 	f.options = sheet.Options{Known: f.columns.known, Paths: f.columns.paths()}
-	f.options.Encoding, err = sheet.Encoding(flags.encoding)
+	f.options.Encoding, err = sheet.Encoding(flags.Encoding)
 	if err != nil {
 		return nil, cli.Usagef("--encoding: %w", err)
 	}
 	return f, nil
 }
 
-// load reads the whole file. An error is about the file, not about some of its rows.
-func (f *customerFile) load(file io.Reader) error {
+// Load reads the whole file. An error is about the file, not about some of its rows.
+func (f *File) Load(file io.Reader) error {
 	for row, err := range sheet.Rows(file, f.options) {
 		switch {
 		case err != nil:
 		case row.Problem != nil:
-			f.problems.add(row.Line, row.Problem.Error())
+			f.Problems.Add(row.Line, row.Problem.Error())
 		case row.Header:
 			err = f.checkHeader(row)
 		default:
@@ -90,7 +93,7 @@ func (f *customerFile) load(file io.Reader) error {
 	return f.columns.checkFlags()
 }
 
-func (f *customerFile) checkHeader(row sheet.Row) error {
+func (f *File) checkHeader(row sheet.Row) error {
 	_, problem := f.columns.bind(row.Cells)
 	if err := cmp.Or(f.columns.checkFlags(), problem); err != nil {
 		return fmt.Errorf("line %d: %w", row.Line, err)
@@ -99,13 +102,13 @@ func (f *customerFile) checkHeader(row sheet.Row) error {
 }
 
 // keep puts the cells of a row that the second pass needs into the spool.
-func (f *customerFile) keep(row sheet.Row) error {
+func (f *File) keep(row sheet.Row) error {
 	meanings, problem := f.columns.bind(row.Cells)
 	if problem != nil {
 		if f.filter.passes(row.Cells) {
-			f.problems.add(row.Line, problem.Error())
+			f.Problems.Add(row.Line, problem.Error())
 		} else {
-			f.filtered++
+			f.Filtered++
 		}
 		return nil
 	}
@@ -120,7 +123,7 @@ func (f *customerFile) keep(row sheet.Row) error {
 }
 
 // decidesOnRow reports whether a column without a meaning says if a row belongs into the import.
-func (f *customerFile) decidesOnRow(name string) bool {
+func (f *File) decidesOnRow(name string) bool {
 	decides, known := f.deciding[name]
 	if known {
 		return decides
@@ -129,12 +132,12 @@ func (f *customerFile) decidesOnRow(name string) bool {
 	if len(f.deciding) == mostNames {
 		clear(f.deciding)
 	}
-	f.deciding[name] = f.filter.reads(name) || tellsEnd(name) && !f.columns.isGiven(plainName(name))
+	f.deciding[name] = f.filter.reads(name) || tellsEnd(name) && !f.columns.isGiven(PlainName(name))
 	return f.deciding[name]
 }
 
-// records passes each record that is wanted and right to take, once. It notes the wrong rows.
-func (f *customerFile) records(take func(line int, m *quoratev1.CustomerRow) error) error {
+// Records passes each record that is wanted and right to take, once. It notes the wrong rows.
+func (f *File) Records(take func(line int, m *quoratev1.CustomerRow) error) error {
 	for row := range f.spool.Drain() {
 		m, problem := f.cells.row(row.Cells)
 		wanted := f.filter.passes(row.Cells)
@@ -147,20 +150,21 @@ func (f *customerFile) records(take func(line int, m *quoratev1.CustomerRow) err
 		})
 		switch {
 		case !wanted:
-			f.filtered++
+			f.Filtered++
 		case problem != nil:
-			f.problems.add(row.Line, problem.Error())
+			f.Problems.Add(row.Line, problem.Error())
 		case f.isRepeated(m):
-			f.repeated++
+			f.Repeated++
 		default:
-			f.warnOf(row)
+			f.count(m)
+			f.warnOf(row, m)
 			if err := take(row.Line, m); err != nil {
 				return err
 			}
 		}
 	}
 	for _, e := range f.sums.Found() {
-		f.problems.add(e.Line, fmt.Sprintf("%s: %s looks like a sum of the other rows; remove the row, "+
+		f.Problems.Add(e.Line, fmt.Sprintf("%s: %s looks like a sum of the other rows; remove the row, "+
 			"or write %s if it is a customer", e.Key.Name, e.Key, e.Key.Exactly()))
 	}
 	f.digests = nil
@@ -172,7 +176,7 @@ func setsSomething(m *quoratev1.CustomerRow) bool {
 }
 
 // isRepeated reports whether an earlier row has said the same, as an export with a row for each item does.
-func (f *customerFile) isRepeated(m *quoratev1.CustomerRow) bool {
+func (f *File) isRepeated(m *quoratev1.CustomerRow) bool {
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
 	if err != nil {
 		return false // it fails again when it is sent
@@ -182,30 +186,4 @@ func (f *customerFile) isRepeated(m *quoratev1.CustomerRow) bool {
 	seen := f.digests[digest]
 	f.digests[digest] = true
 	return seen
-}
-
-// warnOf notes why a row that is imported may not be what was meant.
-func (f *customerFile) warnOf(row sheet.Row) {
-	key := f.cells.firstKey(row.Cells)
-	if key.InWindows1252() && !f.saidEncoding {
-		f.saidEncoding = true
-		f.warnings.add(row.Line, fmt.Sprintf("the file is read as Windows-1252; if %s is misspelt, name its "+
-			"--encoding", key))
-	}
-	for _, c := range row.Cells {
-		if f.columns.meanings[c.Name] != "" {
-			continue
-		}
-		if flag := endedBy(c); flag != "" && !f.filter.asksFor(c) {
-			text := fmt.Sprintf("%s is imported although its %s is %s; %s leaves such rows out", key, c.Name, c, flag)
-			f.warnings.add(row.Line, text)
-			return
-		}
-	}
-}
-
-// hint says what may mend the wrong rows.
-func (f *customerFile) hint() string {
-	hints := slices.Concat(f.cells.sortedHints(), []string{f.columns.hint()})
-	return strings.TrimSpace(strings.Join(hints, " "))
 }

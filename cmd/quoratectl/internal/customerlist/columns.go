@@ -1,4 +1,4 @@
-package main
+package customerlist
 
 import (
 	"errors"
@@ -11,7 +11,6 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/rules"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // The columns of an import besides the keys.
@@ -28,8 +27,8 @@ const (
 )
 
 var (
-	// termColumns have their meaning even if a key has their name. broughtColumns then leave it to the key.
-	termColumns    = []string{limitColumn, anchorColumn, budgetColumn}
+	// TermColumns have their meaning even if a key has their name. broughtColumns then leave it to the key.
+	TermColumns    = []string{limitColumn, anchorColumn, budgetColumn}
 	broughtColumns = []string{balanceColumn, usedColumn, accountColumn, rateColumn}
 	// settingColumns are those of which a file needs one.
 	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn, rateColumn}
@@ -43,9 +42,9 @@ type columns struct {
 	keys []string
 	// rateKeys are those of the domain's rates. They are keys only in a file with a column for the rate.
 	rateKeys []string
-	// given has the meanings that flags give, by plainName. That of a column to ignore is "".
+	// given has the meanings that flags give, by PlainName. That of a column to ignore is "".
 	given map[string]string
-	// unseen has the flags that name a column which the file has not shown yet, by the column's plainName.
+	// unseen has the flags that name a column which the file has not shown yet, by the column's PlainName.
 	unseen map[string]columnFlag
 	// meanings has those of the columns that the file has shown, and ignored the names of the others.
 	meanings map[string]string
@@ -72,18 +71,18 @@ func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
 		name, header, _ := strings.Cut(text, "=")
 		meaning := cs.byName(strings.TrimSpace(name), []string{rateColumn})
 		if header == "" || meaning == "" {
-			names := slices.Concat(keys, termColumns, []string{balanceColumn, usedColumn, rateColumn})
+			names := slices.Concat(keys, TermColumns, []string{balanceColumn, usedColumn, rateColumn})
 			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text,
 				strings.Join(names, ", "))
 		}
-		if other, twice := given[plainName(header)]; twice && other != meaning {
+		if other, twice := given[PlainName(header)]; twice && other != meaning {
 			return nil, cli.Usagef("--column %s: another --column reads that column already", text)
 		}
-		given[plainName(header)] = meaning
+		given[PlainName(header)] = meaning
 		cs.expect("--column", header)
 	}
 	for _, header := range ignore {
-		given[plainName(header)] = ""
+		given[PlainName(header)] = ""
 		cs.expect("--ignore", header)
 	}
 	cs.given = given
@@ -92,7 +91,7 @@ func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
 
 // expect notes that a flag names a column.
 func (cs *columns) expect(flag, header string) {
-	cs.unseen[plainName(header)] = columnFlag{flag, header}
+	cs.unseen[PlainName(header)] = columnFlag{flag, header}
 }
 
 // paths returns the headers of flags that lead into objects, if the file is JSON.
@@ -106,8 +105,9 @@ func (cs *columns) paths() (all []string) {
 	return all
 }
 
-// plainName returns the name of a column without case, space and punctuation: "Customer ID" and customer_id are the same.
-func plainName(name string) string {
+// PlainName returns the name of a column without case, space and punctuation: "Customer ID" and customer_id are the
+// same.
+func PlainName(name string) string {
 	plain := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)
@@ -120,14 +120,14 @@ func plainName(name string) string {
 	return plain
 }
 
-// flagName returns the plainName by which flags know a column. They may leave out the prefix of a key.
+// flagName returns the PlainName by which flags know a column. They may leave out the prefix of a key.
 func flagName(name string, flags func(plain string) bool) string {
 	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
-	isOwnName := slices.Contains(termColumns, key) || slices.Contains(broughtColumns, key)
-	if prefixed && !isOwnName && !flags(plainName(name)) {
-		return plainName(key)
+	isOwnName := slices.Contains(TermColumns, key) || slices.Contains(broughtColumns, key)
+	if prefixed && !isOwnName && !flags(PlainName(name)) {
+		return PlainName(key)
 	}
-	return plainName(name)
+	return PlainName(name)
 }
 
 func (cs *columns) isGiven(plain string) bool {
@@ -154,19 +154,19 @@ func (cs *columns) byName(name string, others []string) string {
 	if strings.HasPrefix(name, sheet.KeyPrefix) {
 		return name
 	}
-	plain := plainName(name)
+	plain := PlainName(name)
 	keys := cs.keys
 	if len(keys) == 0 || slices.Contains(others, rateColumn) {
 		keys = slices.Concat(keys, cs.rateKeys)
 	}
 	key := slices.Index(keys, name)
 	if key < 0 {
-		key = slices.IndexFunc(keys, func(k string) bool { return plainName(k) == plain })
+		key = slices.IndexFunc(keys, func(k string) bool { return PlainName(k) == plain })
 	}
 	switch {
 	case name == limitColumn && slices.Contains(others, ownLimitColumn):
 		return ""
-	case slices.Contains(termColumns, plain):
+	case slices.Contains(TermColumns, plain):
 		return plain
 	case key >= 0 && !slices.Contains(others, sheet.KeyPrefix+keys[key]):
 		return sheet.KeyPrefix + keys[key]
@@ -183,7 +183,7 @@ func (cs *columns) byName(name string, others []string) string {
 // isAnchorWithZone reports whether a name is like "Anchor (Europe/Rome)" or anchor_utc.
 func isAnchorWithZone(name string) bool {
 	before, _, _ := strings.Cut(name, "(")
-	return strings.TrimSuffix(plainName(before), "utc") == anchorColumn && sheet.NamesZone(name)
+	return strings.TrimSuffix(PlainName(before), "utc") == anchorColumn && sheet.NamesZone(name)
 }
 
 func (cs *columns) known(name string) bool { return cs.lookUp(name, nil) != "" }
@@ -282,7 +282,7 @@ func (cs *columns) warnings() (all []string) {
 		header := cs.unseen[plain].header
 		all = append(all, fmt.Sprintf("--ignore names the column %q, which the file does not have", header))
 	}
-	isFlagged := func(name string) bool { return cs.isGiven(plainName(name)) }
+	isFlagged := func(name string) bool { return cs.isGiven(PlainName(name)) }
 	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), isFlagged)
 	for _, meaning := range []string{limitColumn, anchorColumn} {
 		if near := nearestColumn(meaning, unflagged); near != "" && cs.nameOf(meaning) == "" {
@@ -323,7 +323,7 @@ func nearestColumn(wanted string, names []string) string {
 		return near
 	}
 	for _, name := range names {
-		if strings.Contains(plainName(name), plainName(wanted)) {
+		if strings.Contains(PlainName(name), PlainName(wanted)) {
 			return name
 		}
 	}
@@ -335,24 +335,15 @@ func listColumns(names []string) string {
 }
 
 func missingColumn(wanted, names []string) error {
+	if len(names) < 2 {
+		return fmt.Errorf("it has no header with columns like %s, but %.80q; export the list as CSV", wanted[0],
+			strings.Join(names, ""))
+	}
 	like := "HEADER"
 	if near := nearestColumn(wanted[0], names); near != "" {
 		like = near
 	}
-	return fmt.Errorf("no column is called %s; %s. Rename one, or give --column '%s=%.200s'",
+	return fmt.Errorf("no column is called %s; %s. Rename one, or give --column '%s=%.200s'; "+
+		"if the file is no table, export it as CSV",
 		strings.Join(wanted, " or "), listColumns(names), wanted[0], like)
-}
-
-// setTerm gives a row the value of a cell in one of termColumns.
-func setTerm(row *quoratev1.CustomerRow, column string, c sheet.Cell) (err error) {
-	switch column {
-	case limitColumn:
-		return setLimit(row, c)
-	case anchorColumn:
-		return setAnchor(row, c)
-	case rateColumn:
-		return setRate(row, c)
-	}
-	row.Budget, err = c.Value()
-	return err
 }

@@ -1,0 +1,159 @@
+package blocklist
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
+)
+
+// outcome returns the blocks in a text with "; " between and then its warnings, or "! " and its problems.
+func outcome(text, key string) string {
+	l, err := Read(strings.NewReader(text), key)
+	switch {
+	case err != nil:
+		return "! " + err.Error()
+	case l.Problems.Len() > 0:
+		return "! " + l.Problems.Text("")
+	}
+	var blocks []string
+	for _, entries := range l.Keys {
+		var pairs []string
+		for _, e := range entries {
+			pairs = append(pairs, strings.TrimPrefix(e.Key+"="+e.Value, key+"="))
+		}
+		blocks = append(blocks, strings.Join(pairs, " "))
+	}
+	return strings.Join(blocks, "; ") + strings.TrimSpace(l.Warnings.Text(" ~"))
+}
+
+// check wants the blocks of each text, with the beginning of a warning after "~", or for "! text" a problem.
+func check(t *testing.T, key string, cases map[string]string) {
+	t.Helper()
+	for text, want := range cases {
+		have := outcome(text, key)
+		part, fails := strings.CutPrefix(want, "! ")
+		warns := strings.Contains(want, "~") && strings.HasPrefix(have, want)
+		if have != want && !warns && (!fails || have[0] != '!' || !strings.Contains(have, part)) {
+			t.Errorf("%.200q: have %q, want %q", text, have, want)
+		}
+	}
+}
+
+func TestListsOfAddresses(t *testing.T) {
+	const both = "10.1.1.1; 10.2.0.0/16"
+	const request = ` - bo [03/Feb/2025:12:00:00 +0000] "GET /a#b HTTP/1.1" 200 5 "-" "Chrome/130.0.0.0"`
+	for _, text := range []string{
+		"# bots\n  deny 10.1.1.1;  # since May\ndeny 10.2.0.0/16;",
+		"Deny from 10.1.1.1 10.2.0.0/255.255.0.0",
+		"Require not ip 10.1.1.1\nRequire not ip 10.2.0.0/16",
+		"-A INPUT -s 10.1.1.1/32 -j DROP\nsudo ufw deny from 10.2.0.0/16 to any",
+		"     12 10.1.1.1\n1234567 10.2.0.0/16",
+		"10.1.1.1,310\n10.2.0.0/16 1;",
+		"• 10.1.1.1:8443\n2. `10.2.0.0/16`",
+		"---\n- \"10.1.1.1\"\n- '10.2.*.*'",
+		"; a feed\n10[.]1.1[.]1 ; case 7\n10.2.0.0 - 10.2.255.255 // a hoster",
+		"\x1b[31m10.1.1.1\x1b[0m\n10.2.0.0 255.255.0.0\u200b",
+		"[\n  \"10.1.1.1\",\n  \"10.2.0.0/16\"\n]",
+		"10.1.1.1, 10.2.0.0/16",
+		"```\n10.1.1.1" + request + " \"-\"\n10.2.0.0/16\n```",
+		"2025/02/03 12:00:00 [error] 7#7: *1 limiting requests by zone \"one\", client: 10.1.1.1, server: a\n10.2.0.0/16",
+		"[Mon Feb 03 12:00:00 2025] [auth:error] [pid 7] [client 10.1.1.1:5000] denied\n10.2.0.0/16",
+	} {
+		check(t, "ip", map[string]string{text: both})
+		check(t, "caller", map[string]string{text: both})
+	}
+	check(t, "ip", map[string]string{
+		"IP Address\r\n10.1.1.1\r\n[fd00::1]:443":             "10.1.1.1; fd00::1",
+		"\xff\xfe:\x00:\x001\x00\r\x00\n\x00":                 "::1",
+		"10.1.1.4-8":                                          "10.1.1.4/30; 10.1.1.8",
+		"hits,client_ip\n7,10.1.1.1":                          `10.1.1.1~:1: only the column "client_ip" is read`,
+		"    ip\n----------\n 10.1.1.1\n(1 row)":              "10.1.1.1",
+		`{"ip": "10.1.1.1"}`:                                  "10.1.1.1",
+		"=\"unknown\"\n=" + strings.Repeat("0a", 16):          "unknown; =" + strings.Repeat("0a", 16),
+		"10.1.1.1\n10.1.1.256\nshop.test":                     "! :2: `10.1.1.256` is no address",
+		"10.1.1.1\n010.1.1.2":                                 "! :2:",
+		"10.1.1.9-10.1.1.1":                                   "! is no address",
+		"allow 10.1.1.1;\ndeny all;":                          "! :1: `allow 10.1.1.1;` lets addresses in",
+		"Require ip 10.1.1.1":                                 "! lets addresses in",
+		"Deny from 10.1":                                      "! is no address",
+		"-A INPUT -s 10.1.1.1 -p tcp --dport 22 -j DROP":      "! more than an address",
+		"10.1.1.1,10.1.1.9\n10.2.1.1,10.2.1.9":                "! more than an address",
+		"10.1.1.1 is ours\n!10.1.1.2":                         "! more than an address",
+		"10.1.1.0 255.0.255.0":                                "! more than an address",
+		"10.1.1.64 26":                                        "! may be no count",
+		"10.1.1.1 0;":                                         "! may be no count",
+		"10.9.9.9" + request + ` "10.1.1.1, 10.9.9.8"`:        "! one may be your proxy",
+		"ip,netmask\n10.1.1.0,255.255.255.0":                  "! may belong to the address",
+		"ip,action\n10.1.1.1,block\n10.1.1.2,Allow":           "! :3: its action is `Allow`",
+		"ip,note\n,none\n10.1.1.1,x":                          "! :2:",
+		"ip=10.1.1.1":                                         "! leave out --key",
+		strings.Repeat("fd00::1-fd00::ffff:ffff:fffe\n", 600): "! at most 50000",
+	})
+}
+
+func TestListsOfNames(t *testing.T) {
+	check(t, "user", map[string]string{
+		"\ufeffUser\r\nann\r\n\"Lee, \"\"Bo\"\"\"\r\n": `ann; Lee, "Bo"`,
+		"a;;\n;;\n\"b,\",\n":                           "a; b,",
+		"a\rYWI=":                                      "a; YWI=",
+		"- a\n- `b_1`":                                 "a; b_1",
+		"     31 a\n      2 17":                        "a; 17",
+		`["a", 17]`:                                    "a; 17",
+		"a\nuser\n10.1.1.1":                            "a; user; 10.1.1.1",
+		"=\"NA\"\n\"7 Eleven\"":                        "NA; 7 Eleven",
+		"a\nann lee":                                   "a; ann lee~:2: `ann lee` is one value",
+		"| User |\n|---|\n| **a** |":                   "a",
+		"Fraud\nuser;why\na;card":                      "a~:1: `Fraud` is above the header",
+		"a\n- b":                                       "! :2: `- b` begins with a bullet",
+		"31 a\n2 b":                                    "! :1: `31 a` begins with a bullet or a number",
+		"user=a":                                       "! :1: it begins with user=",
+		"user: a":                                      "! :1: it begins with user:",
+		"a\nb;fraud":                                   "! :2: it has several columns",
+		"a (fraud)":                                    "! several columns",
+		`"a","b"`:                                      "! several columns",
+		"a\n'b',":                                      "! :2: `'b'` is a part of a program's list",
+		"E-Mail\na@shop.test":                          "! :1: `E-Mail` looks like a heading",
+		"a\nb\ndeny 10.1.1.1;":                         "! :3: `deny 10.1.1.1` has an address",
+		"a\nJos\xe9":                                   "! :2: it is not in UTF-8",
+		"ann\u200b":                                    "! U+200B",
+		"a\nNone\n4.1E+12":                             "! :2: `None` stands for a missing value",
+		"user\n":                                       "! it has no keys",
+		"PK\x03\x04":                                   "! workbook",
+		strings.Repeat("#", maxFile+1):                 "! more than 4 MiB",
+	})
+	check(t, "host", map[string]string{"10.1.1.1:8080": "10.1.1.1:8080"})
+}
+
+func TestListsOfPairs(t *testing.T) {
+	check(t, "", map[string]string{
+		"# fraud\n\nuser=a\n  team=red, user=b \n": "user=a; team=red user=b",
+		"plan=free ip=10.1.1.1-2":                  "plan=free ip=10.1.1.1; plan=free ip=10.1.1.2",
+		`user=="a;" version=2.1.*`:                 "user=a; version=2.1.*",
+		"user=a\n10.1.1.1":                         "! :2: want key=value",
+		`"user=a"`:                                 "! want key=value",
+		`user="a"`:                                 "! has quotes or a separator",
+		"user=a,team=b":                            "! has quotes or a separator",
+		"ip=10.1.1":                                "! is no address",
+		"user=":                                    "! :1: the key cannot be blocked",
+	})
+}
+
+func FuzzLists(f *testing.F) {
+	for _, seed := range []string{"a=b c=d\n#\n", "ip,n\n10.1.1.1,2", "- deny 10.1.1.1-9; # x", `["::1", null]`} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		outcome(text, "")
+		outcome(text, "user")
+		l, err := Read(strings.NewReader(text), "ip")
+		if err != nil || strings.Contains(text, "=") {
+			return
+		}
+		for _, entries := range l.Keys {
+			if _, ok := normal.ParseNetwork(entries[0].Value); !ok {
+				t.Errorf("have %q", entries)
+			}
+		}
+	})
+}

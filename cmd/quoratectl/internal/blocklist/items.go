@@ -1,0 +1,155 @@
+package blocklist
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	"github.com/quorate/quorate/coordinator/rules/normal"
+)
+
+var (
+	// These match the name of a column in lower case, without spaces, dashes and underscores.
+	addressHeading = regexp.MustCompile(`^(?:client|source|src|remote|blocked|banned)?` +
+		`(?:ip(?:v[46])?s?(?:addr(?:ess|esses|esse)?)?|addr(?:ess|esses)?|cidrs?|networks?)$`)
+	// extentHeading is a column that says how far an address reaches.
+	extentHeading = regexp.MustCompile(`mask|^prefix|^bits$|^cidr$|^(?:end|last|to)(?:ip|addr(?:ess)?)?$`)
+	// otherHeading is a first line that is more likely a heading than a value.
+	otherHeading = regexp.MustCompile(`(?i)^(?:id|name|key|value|e-?mail|login|(?:user|customer|account|tenant|client|` +
+		`org|api)[ _-]?(?:id|name|key)?)s?$|^\w+:$`)
+)
+
+func squeezed(name string) string {
+	return strings.NewReplacer(" ", "", "-", "", "_", "").Replace(strings.ToLower(name))
+}
+
+// isHeading reports whether a name is that of the column with the values of a key.
+func isHeading(name, key string) bool {
+	name = squeezed(strings.TrimPrefix(name, sheet.KeyPrefix))
+	return name == squeezed(key) || normal.IsAddressKey(key) && addressHeading.MatchString(name)
+}
+
+// itemsOf finds the values in a file: in the column of a table that is called like the key, in a list of JSON, or one
+// in each line.
+func (l *List) itemsOf(lines []string, key string) ([]item, error) {
+	text := strings.Join(lines, "\n")
+	if items, ok := listOfJSON(text); ok {
+		return items, nil
+	}
+	options := sheet.Options{Known: func(name string) bool { return isHeading(name, key) }}
+	if sheet.IsJSON(text) || hasHeader(text, lines, options) {
+		return l.column(text, lines, key, options)
+	}
+	items := slices.DeleteFunc(wholeLines(lines), func(it item) bool { return it.text() == "---" }) // of YAML
+	if len(items) > 0 && isHeading(strings.Trim(items[0].text(), `":,;`), key) {
+		return items[1:], nil
+	}
+	if len(items) > 1 && otherHeading.MatchString(items[0].text()) {
+		c := items[0].cell
+		l.Problems.Add(items[0].line, fmt.Sprintf("%s looks like a heading; remove it, or write %s if it is a value",
+			c, c.Exactly()))
+		return items[1:], nil
+	}
+	return items, nil
+}
+
+// hasHeader reports whether a text is a table with the wanted column, and with others or a rule below.
+func hasHeader(text string, lines []string, o sheet.Options) bool {
+	for row := range sheet.Rows(strings.NewReader(text), o) {
+		isWanted := func(c sheet.Cell) bool { return o.Known(c.Name) }
+		isRuled := row.Line < len(lines) && sheet.IsRule(lines[row.Line])
+		return row.Header && slices.ContainsFunc(row.Cells, isWanted) && (len(row.Cells) > 1 || isRuled)
+	}
+	return false
+}
+
+// column returns the cells of a table in the column of the key.
+func (l *List) column(text string, lines []string, key string, o sheet.Options) (items []item, err error) {
+	isFirst := true
+	for row, err := range sheet.Rows(strings.NewReader(text), o) {
+		if err != nil {
+			return nil, err
+		}
+		c, problem := cellOf(row, key)
+		switch {
+		case problem != nil && row.Header:
+			return nil, fmt.Errorf("line %d: %w", row.Line, problem)
+		case problem != nil:
+			l.Problems.Add(row.Line, problem.Error())
+		case !row.Header:
+			items = append(items, item{line: row.Line, cell: c})
+		}
+		if isFirst && problem == nil {
+			isFirst = false
+			l.warnOfTheRest(row, c.Name, lines)
+		}
+	}
+	return items, nil
+}
+
+// cellOf returns the cell with the value of a key. The other cells must not change what it means.
+func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
+	if row.Problem != nil {
+		return found, row.Problem
+	}
+	for _, c := range row.Cells {
+		switch isWanted := isHeading(c.Name, key); {
+		case isWanted && found.Name != "":
+			return found, fmt.Errorf("the columns %q and %q can both be meant; remove one", found.Name, c.Name)
+		case isWanted:
+			found = c
+		case normal.IsAddressKey(key) && extentHeading.MatchString(squeezed(c.Name)):
+			return found, fmt.Errorf("the column %q may belong to the address; "+
+				"write both in one cell, like 203.0.113.0/24", c.Name)
+		case !row.Header && permission.MatchString(c.Plain()):
+			return found, fmt.Errorf("its %s is %s; remove the rows that must not be blocked", c.Name, c)
+		}
+	}
+	if found.Name == "" {
+		return found, fmt.Errorf("nothing in it is called %s; export the values as one column of CSV", key)
+	}
+	return found, nil
+}
+
+// warnOfTheRest names what of a table is not read, by its first row.
+func (l *List) warnOfTheRest(first sheet.Row, name string, lines []string) {
+	var others []string
+	for _, c := range first.Cells {
+		if c.Name != name && c.Name != "" {
+			others = append(others, c.Name)
+		}
+	}
+	if len(others) > 0 {
+		l.Warnings.Add(first.Line, fmt.Sprintf("only the column %q is read, not %.200q", name, others))
+	}
+	for _, it := range wholeLines(lines[:first.Line-1]) {
+		if first.Header && !sheet.IsRule(it.text()) {
+			l.Warnings.Add(it.line, fmt.Sprintf("%s is above the header, and is skipped", it.cell))
+		}
+	}
+}
+
+// listOfJSON returns the items of a text like ["a", "b"]. ok is false if it is none.
+func listOfJSON(text string) (items []item, ok bool) {
+	var raw []json.RawMessage
+	if !strings.HasPrefix(strings.TrimSpace(text), "[") || json.Unmarshal([]byte(text), &raw) != nil {
+		return nil, false
+	}
+	line := 1
+	for _, value := range raw {
+		if bytes.IndexAny(value, "{[") == 0 {
+			return nil, false
+		}
+		before, after, _ := strings.Cut(text, string(value))
+		line += strings.Count(before, "\n")
+		text = after
+		plain := string(value)
+		_ = json.Unmarshal(value, &plain) // a number stays as it is written
+		items = append(items, item{line: line, cell: sheet.Typed(plain)})
+	}
+	return items, true
+}

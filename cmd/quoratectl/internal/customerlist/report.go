@@ -1,0 +1,82 @@
+package customerlist
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// count adds a record to what Report says.
+func (f *File) count(m *quoratev1.CustomerRow) {
+	if m.Limit != nil || m.GetClearLimit() {
+		f.withLimit++
+	} else {
+		f.withoutLimit++
+	}
+	if m.GetAccount() == "" {
+		f.foreignBalance += m.GetBalance()
+	}
+}
+
+// warnOf notes why a row that is imported may not be what was meant.
+func (f *File) warnOf(row sheet.Row, m *quoratev1.CustomerRow) {
+	for _, name := range slices.Sorted(maps.Keys(m.GetKeys())) {
+		if what := sheet.Unseen(m.GetKeys()[name]); what != "" && m.GetAccount() == "" {
+			f.Warnings.Add(row.Line, fmt.Sprintf("the %s %.60q is imported with %s", name, m.GetKeys()[name], what))
+		}
+	}
+	key := f.cells.firstKey(row.Cells)
+	if key.InWindows1252() && !f.saidEncoding {
+		f.saidEncoding = true
+		f.Warnings.Add(row.Line, fmt.Sprintf("the file is read as Windows-1252; if %s is misspelt, name its "+
+			"--encoding", key))
+	}
+	for _, c := range row.Cells {
+		if f.columns.meanings[c.Name] != "" {
+			continue
+		}
+		if flag := endedBy(c); flag != "" && !f.filter.asksFor(c) {
+			text := fmt.Sprintf("%s is imported although its %s is %s; %s leaves such rows out", key, c.Name, c, flag)
+			f.Warnings.Add(row.Line, text)
+			return
+		}
+	}
+}
+
+// Hint says what may mend the wrong rows.
+func (f *File) Hint() string {
+	hints := slices.Concat(f.cells.sortedHints(), []string{f.columns.hint()})
+	return strings.TrimSpace(strings.Join(hints, " "))
+}
+
+// IgnoredColumns returns the names of those that have no meaning.
+func (f *File) IgnoredColumns() []string { return f.columns.ignored }
+
+// Report says what of the file is left out, and what may not be read as it was meant.
+func (f *File) Report(w io.Writer, name string) {
+	say := func(when bool, format string, args ...any) {
+		if when {
+			fmt.Fprintln(w, output.Line(fmt.Sprintf(format, args...)))
+		}
+	}
+	say(len(f.columns.ignored) > 0, "columns that are ignored: %s", strings.Join(f.columns.ignored, ", "))
+	say(f.Filtered > 0, "rows that --where leaves out: %d", f.Filtered)
+	say(f.Repeated > 0, "rows that repeat an earlier one: %d", f.Repeated)
+	say(f.withLimit > 0 && f.withoutLimit > 0 && f.Problems.Len() == 0,
+		"rows without a limit, which leave it as it is: %d", f.withoutLimit)
+	say(f.foreignBalance != 0,
+		"the column %s brings balances of %s requests in all; if it is money, give --ignore '%[1]s'",
+		f.columns.nameOf(balanceColumn), strconv.FormatFloat(math.Round(f.foreignBalance*1e6)/1e6, 'f', -1, 64))
+	for _, text := range slices.Concat(f.columns.warnings(), f.filter.warnings()) {
+		say(true, "warning: %s", text)
+	}
+	fmt.Fprint(w, f.Warnings.Text("warning: "+name))
+}
