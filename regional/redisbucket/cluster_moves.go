@@ -20,8 +20,15 @@ type primaries struct {
 	lives map[string]string // by node
 }
 
-// life is the run and the replication id, as arrive.lua looks for them.
-func (sv server) life() string { return sv.run + ":" + sv.replid }
+// life is the run and the replication id, as arrive.lua looks for them. A server that was never a replica has one life
+// under all its ids: it takes a new one when it begins to send its writes to a replica, or to the target of an atomic
+// slot migration.
+func (sv server) life() string {
+	if sv.neverReplica() {
+		return sv.run + ":*"
+	}
+	return sv.run + ":" + sv.replid
+}
 
 // sources lists, between spaces, the lives from which a partition reaches the node to without loss.
 func (now primaries) sources(before primaries, to server) string {

@@ -5,7 +5,9 @@ do
   local inc, was, run, repl, owner = unpack(call('HMGET', KEYS[1], 'inc', 'node', 'run', 'repl', 'region'))
   if owner == ARGV[5] and was ~= node() then
     if ARGV[6] ~= '2' and not ARGV[7] then return { inc, 3, '', 0 } end
-    if string.find(ARGV[7] or '', ' ' .. run .. ':' .. repl .. ' ', 1, true) then ARGV[6] = '2' end
+    for _, id in ipairs({ repl, '*' }) do
+      if string.find(ARGV[7] or '', ' ' .. run .. ':' .. id .. ' ', 1, true) then ARGV[6] = '2' end
+    end
     call('HSET', KEYS[1], 'node', (node()))
   end
 end
