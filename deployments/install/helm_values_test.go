@@ -49,9 +49,10 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		"--set", "region=us,coordinators={a:7600},settings.redis.name=redis,settings.redis.key=url")
 	placed := []string{
 		"imagePullSecrets: - name: registry", "serviceAccountName: limiter", "priorityClassName: high", "pool: core",
-		"tolerations: - key: core", "key: spot", `prometheus.io/scrape: "true"`, "team: platform",
+		"tolerations: - key: core", `prometheus.io/scrape: "true"`, "team: platform",
 	}
 	extras := []string{
+		"key: spot",
 		"OTEL_SERVICE_NAME", "QUORATE_LOG_FORMAT value: text", "mountPath: /zones", "configMap: name: zones",
 	}
 	for _, tt := range []struct {
@@ -102,6 +103,10 @@ func TestValuesThatCannotWorkAreRefused(t *testing.T) {
 		{"coordinator", "regions.us=1,backup.schedule=@hourly", "name a claim"},
 		{"coordinator", "regions.us=1,settings.webhook_secret.name=hook", "key"},
 		{"agent", "region=us,coordinators={a:7600}", "name the URL"},
+		{"coordinator", "regions.false=1", "put it in quotes"},
+		{"coordinator", "regions.us=1,settings.node=false", "put it in quotes"},
+		{"agent", "region=us,coordinators={a:7600},redis=built-in,settings.admin_hosts={a,true}", "put it in quotes"},
+		{"agent", "region=us,coordinators={a:7600},redis=built-in,settings.drain=5", "has no unit"},
 	} {
 		chart := released(t, tt.chart+"_chart.tgz")
 		out, err := exec.Command("helm", "template", chart, "--set", tt.values).CombinedOutput()

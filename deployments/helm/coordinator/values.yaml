@@ -51,6 +51,7 @@ backup:
   #  image: amazon/aws-cli
   #  args: [s3, sync, /backups, "s3://my-backups/quorate"]
   volumes: []      # for the volumeMounts of that container
+  affinity: {}     # the backup's pod does not get that of the coordinators
   resources:
     requests: {cpu: 250m, memory: 128Mi}
 
@@ -62,6 +63,7 @@ restore: false
 settings:
   # api_addr: ":7690"     # the billing API, behind the service RELEASE-api
   # webhook_url: https://billing.example.com/quorate
+  # webhook_events: [threshold.reached, customer.refused]
   # webhook_secret: {name: quorate-webhook, key: secret}
   log_format: json
 

@@ -1,11 +1,12 @@
-{{- if not (or .Values.redis (get (.Values.settings | default dict) "redis")) }}{{ fail "redis: name the URL of the region's Redis, or `built-in`" }}{{ end }}
+{{- $settings := .Values.settings | default dict }}
+{{- if not (or .Values.redis $settings.redis $settings.redis_file) }}{{ fail "redis: name the URL of the region's Redis, or `built-in`" }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: &labels
     app.kubernetes.io/name: quorate-agent
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ quote .Release.Name }}
 spec:
   replicas: {{ .Values.replicas }}
   selector: {matchLabels: *labels}
@@ -13,15 +14,18 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: quorate-agent
-        app.kubernetes.io/instance: {{ .Release.Name }}
+        app.kubernetes.io/instance: {{ quote .Release.Name }}
         {{- range $key, $value := omit (.Values.podLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
-        {{ $key }}: {{ $value | quote }}
+        {{ quote $key }}: {{ $value | quote }}
         {{- end }}
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}
     spec:
       {{- include "quorate-agent.placement" . | trim | nindent 6 }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       enableServiceLinks: false   # its variables also begin with QUORATE_
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -35,8 +39,15 @@ spec:
         - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods}
       containers:
         - name: agent
-          image: {{ include "quorate-agent.image" . }}
-          command: [quorate-agent]
+          image: {{ include "quorate-agent.image" . | quote }}
+          command:
+            - quorate-agent
+            {{- /* Only a flag can close a port: an empty variable counts as not set. */}}
+            {{- range $key := list "grpc_addr" "http_addr" }}
+            {{- if and (hasKey $settings $key) (eq (toString (get $settings $key)) "") }}
+            - --{{ replace "_" "-" $key }}=
+            {{- end }}
+            {{- end }}
           env:
             {{- $own := include "quorate-agent.variables" . | fromYamlArray }}
             {{- include "quorate-agent.env" (dict "Values" .Values "own" $own) | trim | nindent 12 }}
@@ -60,7 +71,7 @@ spec:
             {{- end }}
       volumes:
         {{- if .Values.certificates }}
-        - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
+        - {name: certificates, secret: {secretName: {{ quote .Values.certificates }}, defaultMode: 0440}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

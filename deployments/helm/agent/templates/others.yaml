@@ -1,8 +1,8 @@
-{{- $labels := printf "{app.kubernetes.io/name: quorate-agent, app.kubernetes.io/instance: %s}" .Release.Name }}
+{{- $labels := printf "{app.kubernetes.io/name: quorate-agent, app.kubernetes.io/instance: %q}" .Release.Name }}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: {{ $labels }}
 spec:
   selector: {{ $labels }}
@@ -13,13 +13,13 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: {{ $labels }}
 spec:
   maxUnavailable: 1
   selector: {matchLabels: {{ $labels }}}
 {{- if eq .Values.redis "built-in" }}
-{{- $redis := printf "{app.kubernetes.io/name: redis, app.kubernetes.io/instance: %s}" .Release.Name }}
+{{- $redis := printf "{app.kubernetes.io/name: redis, app.kubernetes.io/instance: %q}" .Release.Name }}
 ---
 apiVersion: v1
 kind: Service
@@ -46,6 +46,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       {{- include "quorate-agent.placement" . | trim | nindent 6 }}
+      {{- with get (.Values.affinity | default dict) "nodeAffinity" }}
+      affinity: {nodeAffinity: {{ toJson . }}}
+      {{- end }}
       securityContext: {runAsNonRoot: true, runAsUser: 999, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: redis

@@ -1,6 +1,6 @@
-{{- /* What the values say about where and as whom every pod of this chart runs. */}}
+{{- /* What the values say about where and as whom every pod of this chart runs. Each kind has its own affinity. */}}
 {{- define "quorate-coordinator.placement" }}
-{{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
+{{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
 {{- with get $.Values $key }}
 {{ $key }}: {{ toJson . }}
 {{- end }}
@@ -18,11 +18,11 @@ one with its name, because Kubernetes refuses a name that is there twice. A sett
 {{- define "quorate-coordinator.env" }}
 {{- $all := .own }}
 {{- range $key, $value := .Values.settings }}
-  {{- $name := printf "QUORATE_%s" (upper $key) }}
-  {{- if kindIs "map" $value }}
+  {{- $name := printf "QUORATE_%s" (upper $key | replace "-" "_") }}
+  {{- if and (kindIs "map" $value) (hasKey $value "key") }}
     {{- $all = append $all (dict "name" $name "valueFrom" (dict "secretKeyRef" $value)) }}
   {{- else }}
-    {{- $all = append $all (dict "name" $name "value" (ternary "" (toString $value) (kindIs "invalid" $value))) }}
+    {{- $all = append $all (dict "name" $name "value" (include "quorate-coordinator.setting" (dict "key" (replace "-" "_" $key) "value" $value))) }}
   {{- end }}
 {{- end }}
 {{- $all = concat $all (.Values.extraEnv | default list) }}

@@ -29,6 +29,9 @@ spec:
           enableServiceLinks: false   # its variables also begin with QUORATE_
           automountServiceAccountToken: false
           {{- include "quorate-coordinator.placement" . | trim | nindent 10 }}
+          {{- with $backup.affinity }}
+          affinity: {{ toJson . }}
+          {{- end }}
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532
@@ -37,7 +40,7 @@ spec:
           # With an upload, that begins when the backup is whole.
           {{ ternary "initContainers" "containers" (not (empty $backup.upload)) }}:
             - name: backup
-              image: {{ include "quorate-coordinator.image" . }}
+              image: {{ include "quorate-coordinator.image" . | quote }}
               command: [quoratectl, cluster, backup, /backups, --keep={{ int ($backup.keep | default 48) }}, --timeout=30s]
               env:
                 - {name: QUORATE_ENDPOINTS, value: {{ include "quorate-coordinator.endpoints" . | quote }}}
@@ -68,7 +71,7 @@ spec:
             {{- if .Values.certificates }}
             - name: certificates
               secret:
-                secretName: {{ .Values.certificates }}
+                secretName: {{ quote .Values.certificates }}
                 defaultMode: 0440
                 items:
                   {{- range list "ca.crt" "operator-kubernetes.crt" "operator-kubernetes.key" }}

@@ -1,10 +1,10 @@
-{{- $labels := printf "{app.kubernetes.io/name: quorate-coordinator, app.kubernetes.io/instance: %s}" .Release.Name }}
+{{- $labels := printf "{app.kubernetes.io/name: quorate-coordinator, app.kubernetes.io/instance: %q}" .Release.Name }}
 {{- $api := include "quorate-coordinator.apiPort" . }}
 # Gives each coordinator a name. They must find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: {{ $labels }}
 spec:
   clusterIP: None
@@ -33,7 +33,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: {{ $labels }}
 spec:
   maxUnavailable: 1
@@ -54,18 +54,18 @@ data: {{ toJson .Values.rules }}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $pod }}
+  name: {{ quote $pod }}
   labels: {{ $labels }}
   annotations:
     external-dns.alpha.kubernetes.io/hostname: {{ $pod }}.{{ $.Values.domain }}
     {{- range $key, $value := $.Values.loadBalancerAnnotations }}
-    {{ $key }}: {{ $value | quote }}
+    {{ quote $key }}: {{ ternary (toJson $value) $value (kindIs "float64" $value) | quote }}
     {{- end }}
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
   publishNotReadyAddresses: true
-  selector: {statefulset.kubernetes.io/pod-name: {{ $pod }}}
+  selector: {statefulset.kubernetes.io/pod-name: {{ quote $pod }}}
   ports:
     - {name: grpc, port: 7600}
     - {name: raft, port: 7601}

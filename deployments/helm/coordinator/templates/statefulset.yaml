@@ -1,10 +1,10 @@
 {{- $domain := include "quorate-coordinator.domain" . }}
+{{- $settings := .Values.settings | default dict }}
 {{- $cluster := list }}
 {{- range include "quorate-coordinator.nodes" . | splitList "," }}
   {{- $cluster = append $cluster (printf "%s=%s.%s:7601" . . $domain) }}
 {{- end }}
-{{- $regions := list }}
-{{- range $name, $weight := .Values.regions }}{{ $regions = append $regions (printf "%s=%v" $name $weight) }}{{ end }}
+{{- $regions := include "quorate-coordinator.setting" (dict "key" "regions" "value" .Values.regions) }}
 {{- if and .Values.domain (not .Values.certificates) }}{{ fail "certificates: missing, and domain lets others than this Kubernetes cluster reach the coordinators" }}{{ end }}
 {{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: leave them out, because the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
 {{- if and .Values.xds .Values.rules }}{{ fail "rules: leave them out, because the rules come from xDS servers (xds)" }}{{ end }}
@@ -21,13 +21,13 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels: &labels
     app.kubernetes.io/name: quorate-coordinator
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ quote .Release.Name }}
 spec:
   replicas: {{ .Values.replicas }}
-  serviceName: {{ .Release.Name }}
+  serviceName: {{ quote .Release.Name }}
   # All nodes of a new cluster must be there before one of them is ready. An upgrade still replaces one at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 10
@@ -36,15 +36,18 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: quorate-coordinator
-        app.kubernetes.io/instance: {{ .Release.Name }}
+        app.kubernetes.io/instance: {{ quote .Release.Name }}
         {{- range $key, $value := omit (.Values.podLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
-        {{ $key }}: {{ $value | quote }}
+        {{ quote $key }}: {{ $value | quote }}
         {{- end }}
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}
     spec:
       {{- include "quorate-coordinator.placement" . | trim | nindent 6 }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       enableServiceLinks: false   # its variables also begin with QUORATE_
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -58,17 +61,23 @@ spec:
         - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods}
       containers:
         - name: coordinator
-          image: {{ include "quorate-coordinator.image" . }}
+          image: {{ include "quorate-coordinator.image" . | quote }}
           command: [quorate-coordinator]
           {{- if .Values.certificates }}
           args:
-            - --tls-cert=/certificates/coordinator-$(QUORATE_NODE).crt
-            - --tls-key=/certificates/coordinator-$(QUORATE_NODE).key
+            {{- range $key, $ending := dict "tls_cert" "crt" "tls_key" "key" }}
+            {{- $file := printf "/certificates/coordinator-$(QUORATE_NODE).%s" $ending }}
+            {{- if and (get $settings $key) (kindIs "string" (get $settings $key)) }}
+              {{- $file = get $settings $key }}
+              {{- $settings = omit $settings $key }}{{/* its variable is that of quoratectl */}}
+            {{- end }}
+            - {{ printf "--%s=%s" (replace "_" "-" $key) $file | quote }}
+            {{- end }}
           {{- end }}
           env:
             {{- $facts := dict "Values" .Values "Release" .Release "cluster" $cluster "domain" $domain "regions" $regions "servers" $servers }}
             {{- $own := include "quorate-coordinator.variables" $facts | fromYamlArray }}
-            {{- include "quorate-coordinator.env" (dict "Values" .Values "own" $own) | trim | nindent 12 }}
+            {{- include "quorate-coordinator.env" (dict "Values" (dict "settings" $settings "extraEnv" .Values.extraEnv) "own" $own) | trim | nindent 12 }}
           ports:
             - {name: grpc, containerPort: 7600}
             - {name: raft, containerPort: 7601}
@@ -76,7 +85,7 @@ spec:
             {{- with include "quorate-coordinator.apiPort" . }}
             - {name: api, containerPort: {{ . }}}
             {{- end }}
-          {{- if or .Values.restore (get (.Values.settings | default dict) "restore") }}
+          {{- if or .Values.restore $settings.restore }}
           # The ports open when the backup has arrived and is read. That may take a day.
           startupProbe: {httpGet: {path: /livez, port: admin}, periodSeconds: 5, failureThreshold: 17280}
           {{- end }}
@@ -110,10 +119,10 @@ spec:
         - {name: certs, secret: {secretName: envoy-rate-limit, defaultMode: 0440}}   # Envoy Gateway makes it
         {{- end }}
         {{- range $i, $server := .Values.xds }}{{ if .certificates }}
-        - {name: xds-{{ $i }}, secret: {secretName: {{ .certificates }}, defaultMode: 0440}}
+        - {name: xds-{{ $i }}, secret: {secretName: {{ quote .certificates }}, defaultMode: 0440}}
         {{- end }}{{ end }}
         {{- if .Values.certificates }}
-        - {name: certificates, secret: {secretName: {{ .Values.certificates }}, defaultMode: 0440}}
+        - {name: certificates, secret: {secretName: {{ quote .Values.certificates }}, defaultMode: 0440}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
@@ -123,16 +132,16 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ quote . }}
         {{- end }}
-        resources: {requests: {storage: {{ .Values.storage }}}}
+        resources: {requests: {storage: {{ quote .Values.storage }}}}
 {{- /* The variables that the chart sets. */}}
 {{- define "quorate-coordinator.variables" }}
 - {name: QUORATE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
 - {name: QUORATE_DATA_DIR, value: /var/lib/quorate}
 - {name: QUORATE_INITIAL_CLUSTER, value: {{ join "," .cluster | quote }}}
 - {name: QUORATE_RAFT_ADVERTISE, value: "$(QUORATE_NODE).{{ .domain }}:7601"}
-- {name: QUORATE_REGIONS, value: {{ join "," .regions | quote }}}
+- {name: QUORATE_REGIONS, value: {{ quote .regions }}}
 - {name: QUORATE_ADMIN_ADDR, value: ":7680"}   # for the probes and Prometheus
 {{- if .Values.restore }}
 - {name: QUORATE_RESTORE, value: /var/lib/quorate/restore}
