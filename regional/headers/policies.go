@@ -79,6 +79,7 @@ func Violated(d enforce.Decision) []string {
 		if s.Limit != nil && !s.Shadowed {
 			name = all[all.index(s)].name
 		}
+		name = printable(name)
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
