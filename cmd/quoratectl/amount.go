@@ -12,7 +12,6 @@ var (
 	period       = show.Period
 	milliseconds = show.Milliseconds
 	ago          = show.Ago
-	short        = show.Short
 	perSecond    = show.PerSecond
 	plural       = show.Plural
 	notNull      = show.NotNull

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// A value matches as it is written, and only `*` means more. This file recognises what other programs would read as more
-// than a text, so that rules and blocks can warn of it. It changes no meaning.
+// A value matches as it is written, and only `*` means more. This file recognises what other programs would read as
+// more than a text, so that rules and blocks can warn of it. It changes no meaning.
 
 // notation is what a value looks like.
 type notation uint8

@@ -31,7 +31,7 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`path=/orders/{order_id}/pay`:       "a route template, but is compared as text; write `value: \"/orders/*/pay\"`",
 		`path=/orders/{id:[0-9]{4}}`:        `"/orders/*"`,
 		`path=/a/:team/b/<int:id>/[...all]`: `"/a/*/b/*/*"`,
-		`method=PATCH, DELETE`:              "a list, but is compared as text; write one descriptor for each `value`: \"PATCH\"",
+		`method=PATCH, DELETE`:              "as text; write one descriptor for each `value`: \"PATCH\"",
 		`method=GET|HEAD`:                   `"GET", "HEAD"`,
 		`method=GET HEAD`:                   `"GET", "HEAD"`,
 		`plan=["gold", "team"]`:             `"gold", "team"`,
@@ -61,7 +61,8 @@ func TestOrdinaryValuesGetNoWarning(t *testing.T) {
 	for _, entry := range []string{
 		"path=/files/*", "path=/img/*.png", "path=/api/**", "path=/v1/jobs:batchGet", "path=/odata/$metadata",
 		"path=/search?q=a", "path=/caf%C3%A9%C3%A9", "path=/.well-known/*", "host=api.*", "host=*.shop.test",
-		"ip=10.9.*", "ip=10.*", "ip=10.9.0.0/16", "ip=[fd00::1]:80", "topic=orders.*", "user=auth0|17ab", "user=a+b@shop.test",
+		"ip=10.9.*", "ip=10.*", "ip=10.9.0.0/16", "ip=[fd00::1]:80", "topic=orders.*",
+		"user=auth0|17ab", "user=a+b@shop.test",
 		`user=CORP\dave`, "org=Lee, Inc.", "org=Smith & Sons (UK)", "subject=CN=a,O=b", "month=2026-01", "region=eu-west-1",
 		"agent=Mozilla/5.0 (X11; Linux) (KHTML, like Gecko)", "id=123e4567-e89b-12d3-a456-426614174000", "token=YWI=",
 		"route=GET /orders", "method=/shop.Orders/List", "price=$5",

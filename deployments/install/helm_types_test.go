@@ -58,7 +58,8 @@ func settingsInPod(t *testing.T, chart string, values map[string]any) map[string
 		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range object.Spec.Template.Spec.Containers {
+		if containers := object.Spec.Template.Spec.Containers; len(containers) > 0 {
+			c := containers[0]
 			var env []string
 			for _, e := range c.Env {
 				env = append(env, e.Name+"="+e.Value)

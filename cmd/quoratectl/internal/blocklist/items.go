@@ -59,7 +59,10 @@ func (l *List) itemsOf(lines []string, key string) ([]item, error) {
 
 // hasHeader reports whether a text is a table with the wanted column, and with others or a rule below.
 func hasHeader(text string, lines []string, o sheet.Options) bool {
-	for row := range sheet.Rows(strings.NewReader(text), o) {
+	for row, err := range sheet.Rows(strings.NewReader(text), o) {
+		if err != nil {
+			break // it is no table
+		}
 		isWanted := func(c sheet.Cell) bool { return o.Known(c.Name) }
 		isRuled := row.Line < len(lines) && sheet.IsRule(lines[row.Line])
 		return row.Header && slices.ContainsFunc(row.Cells, isWanted) && (len(row.Cells) > 1 || isRuled)

@@ -25,7 +25,10 @@ func Period(ms int64) string {
 	for _, u := range []struct {
 		length time.Duration
 		name   string
-	}{{365 * day, "year"}, {30 * day, "month"}, {7 * day, "week"}, {day, "day"}, {time.Hour, "h"}, {time.Minute, "min"}, {time.Second, "s"}} {
+	}{
+		{365 * day, "year"}, {30 * day, "month"}, {7 * day, "week"}, {day, "day"},
+		{time.Hour, "h"}, {time.Minute, "min"}, {time.Second, "s"},
+	} {
 		if d >= u.length && d%u.length == 0 {
 			if n := int64(d / u.length); n > 1 {
 				return strconv.FormatInt(n, 10) + u.name
