@@ -316,12 +316,16 @@ func (c Config) foundingWith(message string) []ledger.Op {
 			Cluster: rand.Text(), Shares: sharesOf(c.Regions), After: ledger.Numbers{}.Later(time.Now()), Version: c.foundingVersion(),
 		}}
 	}
+	after := ledger.Numbers{Config: b.Config, Session: quota.SessionID(b.Session)}.Later(time.Now())
 	ops := []ledger.Op{ledger.Found{
-		Cluster: b.Cluster, Shares: sharesOf(b.Regions), After: ledger.Numbers{Config: b.Config, Session: quota.SessionID(b.Session)}.Later(time.Now()),
-		Version: c.foundingVersion(),
+		Cluster: b.Cluster, Shares: sharesOf(b.Regions), After: after, Version: c.foundingVersion(),
 	}}
 	if len(b.Rules) > 0 {
-		ops = append(ops, ledger.SetRules{Sources: b.Sources(), Origin: c.origin(message, "all rules")})
+		op := ledger.SetRules{Sources: b.Sources(), Origin: c.origin(message, "all rules")}
+		if c.foundingVersion() >= quota.EnforcementVersion {
+			op.Restored = b.RestoredGenerations(after.Config)
+		}
+		ops = append(ops, op)
 	}
 	if len(b.Limits) > 0 {
 		ops = append(ops, ledger.SetLimits{Set: b.KeyLimits()})

@@ -20,6 +20,8 @@ type Backup struct {
 	Rules   []Document       `json:"rules"`
 	Limits  []Limit          `json:"limits,omitempty"`
 	Blocks  []Blocks         `json:"blocks,omitempty"`
+	// Generations keep the keys of rates as the regions have them.
+	Generations []Generation `json:"generations,omitempty"`
 	// BookedAt is the time of the books that Accounts are from, as a Unix time.
 	BookedAt quota.Micros `json:"booked_at_us,omitempty"`
 	Accounts []Account    `json:"accounts,omitempty"`
@@ -43,6 +45,14 @@ type Limit struct {
 	Reason   string `json:"reason"`
 }
 
+// Generation is that of a rate: see quota.Generation.
+type Generation struct {
+	Rule   string `json:"rule"`
+	Limit  string `json:"limit,omitempty"`
+	Keys   string `json:"keys,omitempty"`
+	Number uint64 `json:"number"`
+}
+
 // Document is one rule document.
 type Document struct {
 	Name string `json:"name"`
@@ -64,6 +74,17 @@ func (b *Backup) Sources() (out []quota.Source) {
 		out = append(out, quota.Source{Name: d.Name, Text: d.Text})
 	}
 	return out
+}
+
+// RestoredGenerations returns the generations for a new cluster. unused must be higher than any version of a
+// configuration that the old cluster has had, also after the backup.
+func (b *Backup) RestoredGenerations(unused uint64) quota.Generations {
+	all := quota.Generations{Unused: unused}
+	for _, g := range b.Generations {
+		all.Rates = append(all.Rates, quota.Generation(g))
+		all.Unused = max(all.Unused, g.Number)
+	}
+	return all
 }
 
 // KeyLimits returns the temporary limits.

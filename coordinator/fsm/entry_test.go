@@ -20,6 +20,13 @@ import (
 // everyOp has every operation with every field set.
 func everyOp() ledger.Batch {
 	b := firstOps()
+	for i, op := range b.Ops {
+		if set, ok := op.(ledger.SetRules); ok {
+			rate := quota.Generation{Rule: "a/b", Limit: "c", Keys: "a|b*", Number: 8}
+			set.Restored = quota.Generations{Unused: 9, Rates: []quota.Generation{rate}}
+			b.Ops[i] = set
+		}
+	}
 	found := b.Ops[0].(ledger.Found)
 	found.Version = quota.DialectVersion
 	b.Ops[0] = found

@@ -48,6 +48,7 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 	case ledger.SetRules:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_SetRules{SetRules: &ledgerv1.SetRules{
 			Sources: fromSources(op.Sources), IfVersion: op.IfVersion, Origin: fromOrigin(op.Origin),
+			Restored: fromGenerations(op.Restored),
 		}}}, nil
 	case ledger.SetLimits:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_SetLimits{SetLimits: &ledgerv1.SetLimits{
@@ -114,7 +115,10 @@ func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 		return ledger.Drop{Key: quota.Key(k.Drop.GetKey())}, nil
 	case *ledgerv1.Op_SetRules:
 		o := k.SetRules
-		return ledger.SetRules{Sources: toSources(o.GetSources()), IfVersion: o.IfVersion, Origin: toOrigin(o.GetOrigin())}, nil
+		return ledger.SetRules{
+			Sources: toSources(o.GetSources()), IfVersion: o.IfVersion, Origin: toOrigin(o.GetOrigin()),
+			Restored: toGenerations(o.GetRestored()),
+		}, nil
 	case *ledgerv1.Op_SetLimits:
 		o := k.SetLimits
 		return ledger.SetLimits{Config: o.GetConfig(), Set: toKeyLimits(o.GetSet()), Remove: toKeyLimits(o.GetRemove())}, nil

@@ -34,7 +34,7 @@ func fromRegion(r *ledger.Region) *ledgerv1.Record {
 func fromConfig(c *ledger.Config) *ledgerv1.Record {
 	return &ledgerv1.Record{Kind: &ledgerv1.Record_Config{Config: &ledgerv1.ConfigState{
 		Version: c.Version, RulesVersion: c.RulesVersion, Sources: fromSources(c.Sources), Shares: fromShares(c.Shares),
-		Limits: fromKeyLimits(c.Limits),
+		Limits: fromKeyLimits(c.Limits), Generations: fromGenerations(c.Generations),
 	}}}
 }
 
@@ -99,7 +99,7 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 		c := k.Config
 		s.Configs = append(s.Configs, ledger.Config{
 			Version: c.GetVersion(), RulesVersion: c.GetRulesVersion(), Sources: toSources(c.GetSources()), Shares: toShares(c.GetShares()),
-			Limits: toKeyLimits(c.GetLimits()),
+			Limits: toKeyLimits(c.GetLimits()), Generations: toGenerations(c.GetGenerations()),
 		})
 	case *ledgerv1.Record_Edit:
 		e := k.Edit

@@ -42,7 +42,7 @@ func (a *Account) Limit() quota.Limit { return a.split.Limit }
 func (a *Account) Capacity() *quota.Capacity { return &a.split.Limit.Capacity }
 
 // Orphaned reports whether no rule counts the key any more. Then the account keeps its last limit until
-// its pool is full, and is dropped.
+// it is dropped.
 func (a *Account) Orphaned() bool { return a.split.Orphaned }
 
 // Rule returns the id of the rule that counts the key, "" when orphaned.

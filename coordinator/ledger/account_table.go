@@ -20,6 +20,8 @@ type accountTable struct {
 	unseen map[string]*Account // by limit, see unseen.go
 	splits *splits             // of the configurations in use
 	most   int                 // how many accounts there may be
+	// hasGenerations is Ledger.hasGenerations.
+	hasGenerations bool
 
 	sum       uint64         // of the hashes of all accounts
 	overdrawn int            // how many accounts are overdrawn
@@ -95,7 +97,7 @@ func (t *accountTable) resplit(now moment, used bool) {
 			continue
 		}
 		t.uncount(a)
-		a.pool().adopt(a, splitChange{a.split, next, now, used})
+		a.pool().adopt(a, splitChange{a.split, next, now, used, t.hasGenerations})
 		t.count(a)
 	}
 	t.resplitUnseen(now, used)
@@ -103,6 +105,9 @@ func (t *accountTable) resplit(now moment, used bool) {
 
 // idle answers Ledger.Idle. A new account would get the overflow of the unseen keys, so the key must not have spent that.
 func (t *accountTable) idle(a *Account, now moment) bool {
+	if t.hasEnded(a) {
+		return true
+	}
 	if !a.idle(now.clock) {
 		return false
 	}

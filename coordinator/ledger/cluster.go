@@ -38,7 +38,12 @@ func (op Upgrade) apply(l *Ledger) error {
 	}
 	if l.raise(op.Version) {
 		if op.Version >= quota.BudgetVersion {
-			l.reconfigure(l.next(func(*Config) {})) // regions learn of budgets and of later versions with a configuration
+			// Regions learn of budgets and of later versions with a configuration.
+			l.reconfigure(l.next(func(next *Config) {
+				if next.RulesVersion > 1 { // an edit may have removed a rate
+					l.retireGenerations(next, next.Version+1)
+				}
+			}))
 		}
 		l.record(Edit{Origin: op.Origin})
 	}

@@ -16,10 +16,11 @@ type Config struct {
 	Sources      []quota.Source
 	Shares       quota.Shares // sorted by region
 	Limits       []KeyLimit   // of single keys, sorted by key
-	documents    *rules.Set   // Sources
-	rules        *rules.Set   // Sources with Limits
-	forBooks     *rules.Set   // rules without the own rates, which concern no budget
-	hash         [32]byte     // of Sources and Limits, which can be megabytes
+	Generations  quota.Generations
+	documents    *rules.Set // Sources, stamped with Generations
+	rules        *rules.Set // Sources with Limits
+	forBooks     *rules.Set // rules without the own rates, which concern no budget
+	hash         [32]byte   // of Sources, Limits and Generations, which can be megabytes
 }
 
 // KeyLimit is the limit of a single key for a time, or a customer's own rate. No result depends on Origin, nor on the
@@ -66,7 +67,8 @@ func (c *Config) KeyLimits() (all []quota.KeyLimit) {
 func (c *Config) finish() {
 	c.rules = c.documents.With(c.KeyLimits())
 	c.forBooks = c.withoutOwnRates()
-	c.hash = sha256.Sum256(appendList(appendList(nil, c.Sources, appendSource), c.Limits, appendKeyLimit))
+	content := appendList(appendList(nil, c.Sources, appendSource), c.Limits, appendKeyLimit)
+	c.hash = sha256.Sum256(appendGenerations(content, c.Generations))
 }
 
 func (op SetRules) apply(l *Ledger) error {
@@ -84,7 +86,17 @@ func (op SetRules) apply(l *Ledger) error {
 	if err := l.Allows(set.Needs()); err != nil {
 		return err
 	}
-	if err := l.edit(func(next *Config) { next.documents, next.Sources = set, slices.Clone(op.Sources) }); err != nil {
+	generations, err := op.generations(l, set)
+	if err != nil {
+		return err
+	}
+	set.Stamp(generations.Rates)
+	err = l.edit(func(next *Config) {
+		next.documents = set
+		next.Sources = slices.Clone(op.Sources)
+		next.Generations = generations
+	})
+	if err != nil {
 		return err
 	}
 	l.record(Edit{Rules: l.current().RulesVersion, Origin: op.Origin, Sources: l.current().Sources})

@@ -22,7 +22,7 @@ func TestEditsGiveNoMoreThanTheHighestLimit(t *testing.T) {
 			gotAll := 0
 			for seed := range seeds {
 				g := &greedy{random: rand.New(rand.NewPCG(seed, 0)), algorithm: algorithm, key: key}
-				g.driver = foundWith(t, g.anyRules())
+				g.driver = foundAt(t, []quota.ClusterVersion{quota.FirstVersion, quota.NewestVersion}[seed%2], g.anyRules())
 				g.spent = g.account().split.Sum.Burst
 				for step := range 100 {
 					if g.step(); g.spent > g.highest {

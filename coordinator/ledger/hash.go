@@ -69,6 +69,15 @@ func appendKeyLimit(b []byte, k KeyLimit) []byte {
 	return appendOrigin(appendInts(b, k.Until), k.Origin)
 }
 
+func appendGenerations(b []byte, all quota.Generations) []byte {
+	b = appendLater(b, "unused generation", int64(all.Unused))
+	for _, g := range all.Rates {
+		b = appendLater(b, "generation", int64(g.Number))
+		b = appendText(appendText(appendText(b, g.Rule), g.Limit), g.Keys)
+	}
+	return b
+}
+
 func appendOrigin(b []byte, o Origin) []byte {
 	b = appendBool(appendText(appendText(b, o.Time), o.Who), o.Proven)
 	return appendText(appendText(b, o.Message), o.Change)

@@ -162,6 +162,7 @@ func (l *Ledger) raise(to quota.ClusterVersion) bool {
 		return false
 	}
 	l.version = to
+	l.accounts.hasGenerations = l.hasGenerations()
 	return true
 }
 

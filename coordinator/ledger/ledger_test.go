@@ -67,10 +67,13 @@ func (d *driver) must(ops ...Op) {
 // 100/s with burst 100, standing shares of 3 tokens each.
 func found(t testing.TB) *driver { return foundWith(t, documents[0]) }
 
-func foundWith(t testing.TB, sources []quota.Source) *driver {
+func foundWith(t testing.TB, sources []quota.Source) *driver { return foundAt(t, 0, sources) }
+
+func foundAt(t testing.TB, version quota.ClusterVersion, sources []quota.Source) *driver {
 	d := &driver{TB: t, Ledger: New()}
+	shares := quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}, {Region: "ap", Weight: 1}}
 	d.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}, {Region: "ap", Weight: 1}}},
+		Found{Cluster: "c1", Shares: shares, Version: version},
 		SetRules{Sources: sources},
 	)
 	for _, r := range []string{"ap", "eu", "us"} {

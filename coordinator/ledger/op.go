@@ -95,6 +95,8 @@ type SetRules struct {
 	Sources   []quota.Source
 	IfVersion *uint64
 	Origin    Origin
+	// Restored are the generations of rules from a backup. Those of other rules follow from the rules before them.
+	Restored quota.Generations
 }
 
 // SetLimits gives single keys limits of their own, and removes those of others. With Config it is refused unless

@@ -117,5 +117,5 @@ func (fixedPool) adopt(a *Account, e splitChange) {
 	doubtOrphan(a, e) // then the shares count as full, and the pool loses what they gain
 	lost := max(0, before-a.whole())
 	a.Whole, a.level = a.Whole-lost, a.level-lost
-	a.adoptWindow(e.next, a.inShares())
+	a.adoptWindow(e, a.inShares())
 }

@@ -286,7 +286,7 @@ func TestMemoryAfterAnyEdits(t *testing.T) {
 			if next.Limit.Burst < a.split.Limit.Burst {
 				lowered++
 			}
-			a.adoptWindow(next, a.split.Sum.Burst)
+			a.adoptWindow(splitChange{was: a.split, next: next}, a.split.Sum.Burst)
 			history = append(history, next)
 			most, limit, shares := quota.MaxTokens, quota.Tokens(0), quota.Tokens(0)
 			for _, s := range slices.Backward(history) {

@@ -2,6 +2,8 @@ package ledger
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -175,8 +177,27 @@ func (u usage) uncounted(l *Ledger, a *Account) string {
 // Any sequence of operations keeps I1–I3, and the state depends on nothing but
 // the entries: replayed, restored from a snapshot, and with every operation
 // given twice, the hash is the same (I8).
-func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
-	keys := []quota.Key{
+func TestAnyHistoryKeepsTheInvariants(t *testing.T) { anyHistory(t, quota.NewestVersion) }
+
+// Before rates have generations, a sliding window that comes back breaks I3: see returningSlots. Logs of those versions
+// keep their meaning, so this test allows for it.
+func TestAnyHistoryOfTheFirstVersionKeepsTheOtherInvariants(t *testing.T) {
+	anyHistory(t, quota.FirstVersion)
+}
+
+// withGenerations returns the keys, and those under which the rules in force count the same requests.
+func withGenerations(l *Ledger, keys []quota.Key) []quota.Key {
+	all := slices.Clone(keys)
+	for _, k := range keys {
+		if now := l.Current().Rules().InGeneration(k); !slices.Contains(all, now) {
+			all = append(all, now)
+		}
+	}
+	return all
+}
+
+func anyHistory(t *testing.T, cluster quota.ClusterVersion) {
+	firstKeys := []quota.Key{
 		userKey(t, "ann"), userKey(t, "bob"), userKey(t, "{}|=#%"), "api|nothing=x", "api|user=ann##0+60", "api|user=ann##log+1", "api|user=bob##log+1",
 		"api|user=ann##override+1+100", "api|user=ann#*7", "api|user=ann#*7#log+1", "api|nothing=x##override+1+3",
 	}
@@ -184,7 +205,7 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 		most := rapid.SampledFrom([]int{MaxAccounts, 3}).Draw(t, "most accounts")
 		l, replay, twice := NewSmall(most), NewSmall(most), NewSmall(most)
 		start := Batch{Term: 1, Ops: []Op{
-			Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 2}}},
+			Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 2}}, Version: cluster},
 			SetRules{Sources: documents[0]},
 		}}
 		if rapid.Bool().Draw(t, "large shares") {
@@ -198,6 +219,12 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 		}
 		term, at, using := uint64(1), quota.Micros(0), usage{}
 		for range rapid.IntRange(1, 60).Draw(t, "entries") {
+			keys := withGenerations(l, firstKeys)
+			for _, k := range slices.Sorted(maps.Keys(l.accounts.byKey)) {
+				if !slices.Contains(keys, k) {
+					keys = append(keys, k)
+				}
+			}
 			b := anyBatch(t, l, keys, &term, &at)
 			version, was, unseen := l.Current().Version, pools(l, keys), unseenSplits(l)
 			index := l.Index() + 1
@@ -267,7 +294,8 @@ func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 				t.Fatalf("%d accounts are overdrawn, and the ledger counts %d", overdrawn, l.Overdrawn())
 			}
 			for id, u := range l.accounts.unseen {
-				if level := u.Level(l.Clock()); level < 0 || level > max(u.Pool().Burst, 0) {
+				mayHaveReturned := !l.hasGenerations() && u.Limit().Window > 0 && u.aftermath.doubtUntil > 0
+				if level := u.Level(l.Clock()); level < 0 && !mayHaveReturned || level > max(u.Pool().Burst, 0) {
 					t.Fatalf("I3: pool of the unseen keys of %s has level %v of %v", id, level, u.Pool())
 				}
 			}

@@ -55,10 +55,14 @@ func (l *Ledger) Config(version uint64) *Config {
 	return nil
 }
 
-// Adoptable returns why an edit to these rules would be refused now, nil if it would not.
+// Adoptable returns why an edit to these rules would be refused now, nil if it would not. It stamps them, as
+// Config.RulesAfter does.
 func (l *Ledger) Adoptable(set *rules.Set) error {
 	if err := l.Allows(set.Needs()); err != nil {
 		return err
+	}
+	if l.hasGenerations() {
+		set.Stamp(l.current().generationsOf(set).Rates)
 	}
 	return l.leavesRoom(l.next(func(next *Config) { next.documents = set }))
 }

@@ -118,6 +118,7 @@ func Restore(s State) (*Ledger, error) {
 		if err != nil {
 			return nil, fmt.Errorf("restore configuration %d: %w", c.Version, err)
 		}
+		set.Stamp(c.Generations.Rates)
 		c.documents = set
 		c.finish()
 		l.configs = append(l.configs, &c)
@@ -167,7 +168,7 @@ func (l *Ledger) Renumber(now time.Time) {
 	}
 	last := Numbers{l.current().Version, l.sessions}.Later(now)
 	l.sessions = last.Session
-	l.reconfigure(l.next(func(*Config) {}))
+	l.reconfigure(l.next(func(next *Config) { l.retireGenerations(next, last.Config) }))
 	l.current().Version = last.Config
 	l.resplit(true)
 	l.followBooks()

@@ -167,7 +167,7 @@ func (t *splits) in(b *branch, k quota.Key, all counts) *split {
 }
 
 // next returns the split of an account. If no rule counts its key any more, the account keeps its
-// last limit, so that its bucket goes on if the rule comes back.
+// last limit, which regions may still be using.
 func (t *splits) next(a *Account) *split {
 	known := a.split.counts
 	if a.split.Override || a.unseen != "" {

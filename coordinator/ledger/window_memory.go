@@ -81,7 +81,7 @@ func (unseenWindows) adopt(u *Account, e splitChange) {
 			m.Shares -= e.freed()
 		}
 	}
-	u.adoptWindow(e.next, e.was.Sum.Burst-e.freed())
+	u.adoptWindow(e, e.was.Sum.Burst-e.freed())
 }
 
 // Left returns how long after the ledger time clock the account of a fixed window must be kept, if it does
@@ -137,16 +137,15 @@ func (a *Account) inPool() quota.Tokens {
 
 // adoptWindow gives an account with a memory a new split. shared is what the standing shares may have spent until now. Shares that
 // grow get no tokens.
-func (a *Account) adoptWindow(next *split, shared quota.Tokens) {
+func (a *Account) adoptWindow(e splitChange, shared quota.Tokens) {
+	next := e.next
 	m, was := &a.Memory, a.split
 	before := min(m.Whole, a.whole()) // regions can have got more than they had, when they released their leases
 	for i := range m.Most {
 		m.Most[i].Shares = max(m.Most[i].Shares, shared)
 	}
 	oldest := &m.Most[0]
-	if oldest.Shares = max(oldest.Shares, shared+was.Excess); was.Orphaned && !next.Orphaned && next.Limit.Window > 0 {
-		oldest.Shares += next.Sum.Burst // regions begin anew with a limit that did not count the key
-	}
+	oldest.Shares = max(oldest.Shares, shared+was.Excess) + e.returningSlots()
 	switch now := (Most{Limit: next.Limit.Burst}); {
 	case now.Limit >= was.Limit.Burst:
 	case a.unseen == "":

@@ -249,6 +249,8 @@ type Config struct {
 	Budgets bool
 	// Cluster is the version of the cluster from CustomerVersion on, and zero before.
 	Cluster ClusterVersion
+	// Generations are those of the rates: see Generations.Rates.
+	Generations []Generation
 }
 
 // Source is one rule document.

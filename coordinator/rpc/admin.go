@@ -119,7 +119,7 @@ func (a adminService) PreviewRules(ctx context.Context, req *quoratev1.PreviewRu
 	if err != nil || !resp.GetChanged() {
 		return resp, err
 	}
-	v, err := a.node.Activity(activity.Question{Next: e.set.With(old.KeyLimits())})
+	v, err := a.node.Activity(activity.Question{Next: old.RulesAfter(e.set)})
 	if v.Effect.Keys > 0 {
 		resp.Estimate = &quoratev1.Estimate{Keys: int64(v.Effect.Keys), Denied: v.Effect.Denied, Admitted: v.Effect.Admitted}
 	}
@@ -159,6 +159,7 @@ func (a adminService) newRulesEdit(ctx context.Context, documents []*quoratev1.S
 func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.ApplyRulesResponse, ledger.Config, error) {
 	resp := &quoratev1.ApplyRulesResponse{}
 	var old ledger.Config
+	var next *rules.Set
 	var tooNew error
 	var cluster quota.ClusterVersion
 	if err := a.read(ctx, func(v View) {
@@ -166,7 +167,8 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 		cluster = v.Ledger.Version()
 		resp.RulesVersion, resp.ConfigVersion, resp.Outstanding = old.RulesVersion, old.Version, outstanding(v)
 		if resp.Changed = !slices.Equal(e.sources, old.Sources); resp.Changed {
-			resp.LostKeys, resp.ChangedKeys = changedKeys(v.Ledger, e.set.With(old.KeyLimits()))
+			next = old.RulesAfter(e.set)
+			resp.LostKeys, resp.ChangedKeys = changedKeys(v.Ledger, next)
 		}
 	}); err != nil {
 		return nil, old, err
@@ -183,7 +185,7 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	if cluster < quota.BudgetVersion || !resp.GetChanged() {
 		return resp, old, nil
 	}
-	effect, err := a.billing.EffectOf(ctx, old.Rules(), e.set.With(old.KeyLimits()), cluster)
+	effect, err := a.billing.EffectOf(ctx, old.Rules(), next, cluster)
 	resp.LostKeys += effect.Lost
 	resp.ChangedKeys += effect.Changed
 	resp.Stranded = effect.Stranded

@@ -171,6 +171,9 @@ func describe(b *backup.Backup, v View) {
 			Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
 		})
 	}
+	for _, g := range c.Generations.Rates {
+		b.Generations = append(b.Generations, backup.Generation(g))
+	}
 	weights := map[string]int64{}
 	for _, s := range c.Shares {
 		weights[s.Region] = s.Weight

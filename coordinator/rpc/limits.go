@@ -341,7 +341,7 @@ func moreFrom(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) int6
 		return 0
 	}
 	d.Sliding = replaced.Window
-	k := d.Key()
+	k := led.Current().Rules().InGeneration(d.Key())
 	if _, own := led.Current().Rules().LimitOf(k); own != nil {
 		k = own.Renamed(k)
 	}

@@ -17,6 +17,8 @@ type Identity struct {
 	Limit  string // name of the limit, empty if the rule has a single one
 	Reset  uint64 // what the key was renamed to, 0 if it was not: see quota.KeyLimit
 	Span          // the window, or the limit that the request has brought
+	// Generation is above 0 if the rate may have counted the key at an earlier time: see quota.Generations.
+	Generation uint64
 }
 
 // Span is the end of some keys. At most one field is set. The key of a token bucket from a
@@ -88,7 +90,7 @@ const maxValue = 256
 var ErrKey = errors.New("not a key")
 
 // Key returns the key of r.Limits[limit] for the entries of a request that matched r. It
-// depends only on the domain, the entries, the limit's name and its sliding window. So adding
+// depends only on the domain, the entries, the limit's name, its generation and its sliding window. So adding
 // or moving rules never resets a bucket. For a limit with fixed windows, Key returns the common
 // prefix of their keys; use WindowKey.
 func (r *Rule) Key(domain string, entries []Entry, limit int) quota.Key {
@@ -104,15 +106,13 @@ func (r *Rule) WindowKey(domain string, entries []Entry, limit int, w Window) qu
 
 // AppendKey appends to dst what Key returns, or what WindowKey returns if w is a window.
 func (r *Rule) AppendKey(dst []byte, domain string, entries []Entry, limit int, w Window) []byte {
+	start := len(dst)
 	dst = appendEntries(dst, domain, entries, r.encodings)
 	if limit >= len(r.Limits) {
 		return dst
 	}
 	l := &r.Limits[limit]
-	if l.Name != "" {
-		dst = appendLimit(dst, l.Name)
-	}
-	named := l.Name != ""
+	dst, named := appendName(dst, l.Name, l.generation.ofBytes(dst[start:]))
 	if l.reset > 0 && w == l.resetWindow {
 		dst, named = appendReset(dst, l.reset, named), true
 	}
@@ -160,9 +160,9 @@ func appendEntries(dst []byte, domain string, entries []Entry, all []encoding) [
 //
 //	domain|key==2bb80d537b1da3e38bd30361aa855686|key2=a*=fb8e20fc2e4c3f248c60c39bd652f3c1
 //
-// The number of a reset comes after the name of the limit, also if there is no name:
+// A generation and the number of a reset come after the name of the limit, also if there is no name:
 //
-//	domain|key=value#limit*17#span
+//	domain|key=value#limit=12*17#span
 //
 // Different identities have different keys.
 func (d Identity) Key() quota.Key {
@@ -177,7 +177,7 @@ func (d Identity) Key() quota.Key {
 			dst = append(appendHidden(dst, p.Value), p.Digest...)
 		}
 	}
-	dst, named := appendLimit(dst, d.Limit), d.Limit != ""
+	dst, named := appendName(dst, d.Limit, d.Generation)
 	if d.Reset > 0 {
 		dst, named = appendReset(dst, d.Reset, named), true
 	}
@@ -297,6 +297,7 @@ func DecodeKey(k quota.Key) (Identity, error) {
 		return d, fmt.Errorf("decode key %.80q: %w", string(k), ErrKey)
 	}
 	d.Domain, d.Limit, d.Span, d.Reset = domain, limit, span, ResetOf(k)
+	d.Generation = GenerationOf(k)
 	if len(parts) > 0 {
 		d.Parts = append(d.Parts, parts...)
 	}
@@ -307,8 +308,14 @@ func decodeKey(text string, dst []Part) (domain string, parts []Part, limit stri
 	text, limit, named := strings.Cut(text, "#")
 	limit, end, spanned := strings.Cut(limit, "#")
 	limit, number, reset := strings.Cut(limit, "*")
-	if limit, ok = unescape(limit); !ok || named && limit == "" && !spanned && !reset {
+	limit, generation, renewed := strings.Cut(limit, "=")
+	if limit, ok = unescape(limit); !ok || named && limit == "" && !spanned && !reset && !renewed {
 		return "", nil, "", Span{}, false
+	}
+	if renewed {
+		if _, ok = parseReset(generation); !ok {
+			return "", nil, "", Span{}, false
+		}
 	}
 	if reset {
 		if _, ok = parseReset(number); !ok {

@@ -34,6 +34,9 @@ func (s *Set) LimitOf(k quota.Key) (*Rule, *Limit) {
 	}
 	for i := range rule.Limits {
 		if l := &rule.Limits[i]; l.Name == limit && l.canHave(span.Window) && l.Window == span.Sliding && span.Override.IsZero() {
+			if GenerationOf(k) != l.generation.of(EntriesOf(k)) {
+				break
+			}
 			return rule, l
 		}
 	}
@@ -105,7 +108,8 @@ func (r *Rule) Sample(limit int, sets ...*Set) quota.Key {
 		if !l.resetWindow.IsZero() {
 			w = l.resetWindow
 		}
-		k = l.Renamed(quota.Key(appendSpan(appendLimit([]byte(k), l.Name), Span{Window: w, Sliding: l.Window}, l.Name != "")))
+		key, named := appendName([]byte(k), l.Name, l.generation.of(string(k)))
+		k = l.Renamed(quota.Key(appendSpan(key, Span{Window: w, Sliding: l.Window}, named)))
 	}
 	return k
 }

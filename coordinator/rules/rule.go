@@ -128,6 +128,7 @@ type Limit struct {
 	// resetWindow.
 	reset       uint64
 	resetWindow Window
+	generation  generation // see Set.Stamp
 }
 
 // Cost returns what a number of hits costs. hits has a token for each.

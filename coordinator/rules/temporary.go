@@ -70,7 +70,7 @@ func (s *Set) Replaced(kl quota.KeyLimit) (*Rule, *Limit, error) {
 	return rule, &rule.Limits[i], nil
 }
 
-// SingleKey returns the key of r.Limits[limit] as quota.KeyLimit names it: without window and reset.
+// SingleKey returns the key of r.Limits[limit] as quota.KeyLimit names it: without window, generation and reset.
 func (r *Rule) SingleKey(domain string, entries []Entry, limit int) quota.Key {
 	return quota.Key(appendLimit(appendEntries(nil, domain, entries, r.encodings), r.Limits[limit].Name))
 }
@@ -143,6 +143,8 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 		return nil, 0, fmt.Errorf("%w: the rule %s has a meter there, which denies nothing", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset > 0 && (rule.Limits[i].Window != d.Sliding || !rule.Limits[i].canHave(d.Window)):
 		return nil, 0, fmt.Errorf("%w: the rule %s counts in other windows now", ErrKeyLimit, quoted(rule.ID))
+	case kl.Reset > 0 && d.Generation != rule.Limits[i].generation.of(EntriesOf(kl.Key)):
+		return nil, 0, fmt.Errorf("%w: the rule %s has begun anew since", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset == 0 && rule.Limits[i].Rate.Per != kl.Per:
 		return nil, 0, fmt.Errorf("%w: the rule %s allows %s", ErrKeyLimit, quoted(rule.ID), rule.Limits[i])
 	}

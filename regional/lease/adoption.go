@@ -124,7 +124,7 @@ func load(rec bucket.Adopted) (blob, generation, error) {
 		return blob{}, generation{}, fmt.Errorf("decode configuration record %d: %w: it holds version %d", rec.Version, ErrConfig, b.Version)
 	}
 	c := b.config()
-	set, err := parse(c.Sources)
+	set, err := parse(c)
 	if err != nil {
 		return blob{}, generation{}, fmt.Errorf("parse configuration %d: %w: %w", rec.Version, ErrConfig, err)
 	}

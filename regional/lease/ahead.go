@@ -14,7 +14,7 @@ import (
 // Therefore a key has the smaller one of its old and its new share. It has the new one if no rule counted it
 // before.
 func (a *Adoption) Ahead(c quota.Config) (*Adoption, error) {
-	set, err := parse(c.Sources)
+	set, err := parse(c)
 	if err != nil {
 		return nil, fmt.Errorf("parse configuration %d: %w: %w", c.Version, ErrConfig, err)
 	}

@@ -22,6 +22,8 @@ type blob struct {
 	Budgets bool         `json:"budgets,omitempty"`
 	// Cluster is that of quota.Config.
 	Cluster quota.ClusterVersion `json:"cluster_version,omitempty"`
+	// Generations are those of quota.Config.
+	Generations []blobGeneration `json:"generations,omitempty"`
 	// After is the version that was adopted before this one, as the adopting agent saw it; 0 for
 	// none.
 	After uint64 `json:"after"`
@@ -50,10 +52,17 @@ type blobLimit struct {
 	Reset    uint64       `json:"reset,omitempty"`
 }
 
+type blobGeneration struct {
+	Rule   string `json:"rule"`
+	Limit  string `json:"limit,omitempty"`
+	Keys   string `json:"keys,omitempty"`
+	Number uint64 `json:"number"`
+}
+
 // Encode makes the record of c for the region's store. cur is the adoption that c replaces, nil for
 // none. c must parse.
 func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
-	if _, err := parse(c.Sources); err != nil {
+	if _, err := parse(c); err != nil {
 		return nil, fmt.Errorf("encode configuration %d: %w: %w", c.Version, ErrConfig, err)
 	}
 	b := blob{Format: blobFormat, Version: c.Version, Sources: []blobSource{}, Shares: []blobShare{}, Budgets: c.Budgets, Cluster: c.Cluster}
@@ -65,6 +74,9 @@ func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
 	}
 	for _, l := range c.Limits {
 		b.Limits = append(b.Limits, blobLimit(l))
+	}
+	for _, g := range c.Generations {
+		b.Generations = append(b.Generations, blobGeneration(g))
 	}
 	if cur != nil {
 		b.After = cur.Version
@@ -112,6 +124,9 @@ func (b blob) config() quota.Config {
 	}
 	for _, l := range b.Limits {
 		c.Limits = append(c.Limits, quota.KeyLimit(l))
+	}
+	for _, g := range b.Generations {
+		c.Generations = append(c.Generations, quota.Generation(g))
 	}
 	return c
 }

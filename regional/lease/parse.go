@@ -16,22 +16,26 @@ var parsed struct {
 }
 
 type documents struct {
-	sources []quota.Source
-	set     *rules.Set
+	sources     []quota.Source
+	generations []quota.Generation
+	set         *rules.Set
 }
 
-// parse is rules.AcceptedHere, which does not read the same documents again.
-func parse(sources []quota.Source) (*rules.Set, error) {
+// parse returns the documents of a configuration, with their generations. It does not read the same ones again.
+func parse(c quota.Config) (*rules.Set, error) {
 	parsed.Lock()
 	defer parsed.Unlock()
-	same := func(r documents) bool { return slices.Equal(r.sources, sources) }
+	same := func(r documents) bool {
+		return slices.Equal(r.sources, c.Sources) && slices.Equal(r.generations, c.Generations)
+	}
 	if i := slices.IndexFunc(parsed.last, same); i >= 0 {
 		return parsed.last[i].set, nil
 	}
-	set, err := rules.AcceptedHere(sources)
+	set, err := rules.AcceptedHere(c.Sources)
 	if err == nil {
+		set.Stamp(c.Generations)
 		const kept = 3 // the present rules, those before, and the next ones
-		parsed.last = slices.Insert(parsed.last, 0, documents{sources, set})
+		parsed.last = slices.Insert(parsed.last, 0, documents{c.Sources, c.Generations, set})
 		parsed.last = parsed.last[:min(len(parsed.last), kept)]
 	}
 	return set, err

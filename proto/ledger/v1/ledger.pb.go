@@ -1020,10 +1020,12 @@ func (x *Drop) GetKey() []byte {
 }
 
 type SetRules struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sources       []*Source              `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
-	IfVersion     *uint64                `protobuf:"varint,2,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
-	Origin        *Origin                `protobuf:"bytes,3,opt,name=origin,proto3" json:"origin,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Sources   []*Source              `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
+	IfVersion *uint64                `protobuf:"varint,2,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
+	Origin    *Origin                `protobuf:"bytes,3,opt,name=origin,proto3" json:"origin,omitempty"`
+	// restored are the generations of rules from a backup.
+	Restored      *Generations `protobuf:"bytes,4,opt,name=restored,proto3" json:"restored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1079,6 +1081,136 @@ func (x *SetRules) GetOrigin() *Origin {
 	return nil
 }
 
+func (x *SetRules) GetRestored() *Generations {
+	if x != nil {
+		return x.Restored
+	}
+	return nil
+}
+
+// Generations say under which keys rates count. They need cluster version 7.
+type Generations struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// unused is the generation of new rates.
+	Unused        uint64        `protobuf:"varint,1,opt,name=unused,proto3" json:"unused,omitempty"`
+	Rates         []*Generation `protobuf:"bytes,2,rep,name=rates,proto3" json:"rates,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Generations) Reset() {
+	*x = Generations{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Generations) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Generations) ProtoMessage() {}
+
+func (x *Generations) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Generations.ProtoReflect.Descriptor instead.
+func (*Generations) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Generations) GetUnused() uint64 {
+	if x != nil {
+		return x.Unused
+	}
+	return 0
+}
+
+func (x *Generations) GetRates() []*Generation {
+	if x != nil {
+		return x.Rates
+	}
+	return nil
+}
+
+type Generation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Rule  string                 `protobuf:"bytes,1,opt,name=rule,proto3" json:"rule,omitempty"`
+	Limit string                 `protobuf:"bytes,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	// keys is a pattern with stars. It is empty for all keys of the rate.
+	Keys          string `protobuf:"bytes,3,opt,name=keys,proto3" json:"keys,omitempty"`
+	Number        uint64 `protobuf:"varint,4,opt,name=number,proto3" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Generation) Reset() {
+	*x = Generation{}
+	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Generation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Generation) ProtoMessage() {}
+
+func (x *Generation) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Generation.ProtoReflect.Descriptor instead.
+func (*Generation) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *Generation) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *Generation) GetLimit() string {
+	if x != nil {
+		return x.Limit
+	}
+	return ""
+}
+
+func (x *Generation) GetKeys() string {
+	if x != nil {
+		return x.Keys
+	}
+	return ""
+}
+
+func (x *Generation) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 type SetLimits struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// config is the version of the configuration that the edit was made from.
@@ -1091,7 +1223,7 @@ type SetLimits struct {
 
 func (x *SetLimits) Reset() {
 	*x = SetLimits{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1235,7 @@ func (x *SetLimits) String() string {
 func (*SetLimits) ProtoMessage() {}
 
 func (x *SetLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[12]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1248,7 @@ func (x *SetLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLimits.ProtoReflect.Descriptor instead.
 func (*SetLimits) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{12}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetLimits) GetConfig() uint64 {
@@ -1156,7 +1288,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1300,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[13]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1313,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{13}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1241,7 +1373,7 @@ type SetBlocks struct {
 
 func (x *SetBlocks) Reset() {
 	*x = SetBlocks{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1253,7 +1385,7 @@ func (x *SetBlocks) String() string {
 func (*SetBlocks) ProtoMessage() {}
 
 func (x *SetBlocks) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[14]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1266,7 +1398,7 @@ func (x *SetBlocks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetBlocks.ProtoReflect.Descriptor instead.
 func (*SetBlocks) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{14}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetBlocks) GetAdd() [][]byte {
@@ -1317,7 +1449,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1329,7 +1461,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[15]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1342,7 +1474,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{15}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Block) GetKey() []byte {
@@ -1377,7 +1509,7 @@ type AddRegion struct {
 
 func (x *AddRegion) Reset() {
 	*x = AddRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1389,7 +1521,7 @@ func (x *AddRegion) String() string {
 func (*AddRegion) ProtoMessage() {}
 
 func (x *AddRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[16]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1402,7 +1534,7 @@ func (x *AddRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRegion.ProtoReflect.Descriptor instead.
 func (*AddRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{16}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AddRegion) GetRegion() string {
@@ -1436,7 +1568,7 @@ type DrainRegion struct {
 
 func (x *DrainRegion) Reset() {
 	*x = DrainRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1448,7 +1580,7 @@ func (x *DrainRegion) String() string {
 func (*DrainRegion) ProtoMessage() {}
 
 func (x *DrainRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[17]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1461,7 +1593,7 @@ func (x *DrainRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRegion.ProtoReflect.Descriptor instead.
 func (*DrainRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{17}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DrainRegion) GetRegion() string {
@@ -1489,7 +1621,7 @@ type RemoveRegion struct {
 
 func (x *RemoveRegion) Reset() {
 	*x = RemoveRegion{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1501,7 +1633,7 @@ func (x *RemoveRegion) String() string {
 func (*RemoveRegion) ProtoMessage() {}
 
 func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[18]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1514,7 +1646,7 @@ func (x *RemoveRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRegion.ProtoReflect.Descriptor instead.
 func (*RemoveRegion) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{18}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RemoveRegion) GetRegion() string {
@@ -1554,7 +1686,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1566,7 +1698,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[19]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1579,7 +1711,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{19}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Origin) GetTime() string {
@@ -1627,7 +1759,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1639,7 +1771,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[20]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1652,7 +1784,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{20}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Offer) GetRegion() string {
@@ -1679,7 +1811,7 @@ type Adopted struct {
 
 func (x *Adopted) Reset() {
 	*x = Adopted{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1691,7 +1823,7 @@ func (x *Adopted) String() string {
 func (*Adopted) ProtoMessage() {}
 
 func (x *Adopted) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[21]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1704,7 +1836,7 @@ func (x *Adopted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopted.ProtoReflect.Descriptor instead.
 func (*Adopted) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{21}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Adopted) GetRegion() string {
@@ -1733,7 +1865,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1745,7 +1877,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[22]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1758,7 +1890,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{22}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Capacity) GetRate() int64 {
@@ -1792,7 +1924,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1804,7 +1936,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[23]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1817,7 +1949,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{23}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Source) GetName() string {
@@ -1844,7 +1976,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1856,7 +1988,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[24]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1869,7 +2001,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{24}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Share) GetRegion() string {
@@ -1908,7 +2040,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1920,7 +2052,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[25]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1933,7 +2065,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{25}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Record) GetKind() isRecord_Kind {
@@ -2095,7 +2227,7 @@ type Header struct {
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2107,7 +2239,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[26]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2120,7 +2252,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{26}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Header) GetFormat() uint32 {
@@ -2230,7 +2362,7 @@ type RegionState struct {
 
 func (x *RegionState) Reset() {
 	*x = RegionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2242,7 +2374,7 @@ func (x *RegionState) String() string {
 func (*RegionState) ProtoMessage() {}
 
 func (x *RegionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[27]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2255,7 +2387,7 @@ func (x *RegionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionState.ProtoReflect.Descriptor instead.
 func (*RegionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RegionState) GetName() string {
@@ -2327,7 +2459,7 @@ type SessionState struct {
 
 func (x *SessionState) Reset() {
 	*x = SessionState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2339,7 +2471,7 @@ func (x *SessionState) String() string {
 func (*SessionState) ProtoMessage() {}
 
 func (x *SessionState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[28]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2352,7 +2484,7 @@ func (x *SessionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionState.ProtoReflect.Descriptor instead.
 func (*SessionState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SessionState) GetId() uint64 {
@@ -2397,13 +2529,14 @@ type ConfigState struct {
 	Sources       []*Source              `protobuf:"bytes,3,rep,name=sources,proto3" json:"sources,omitempty"`
 	Shares        []*Share               `protobuf:"bytes,4,rep,name=shares,proto3" json:"shares,omitempty"`
 	Limits        []*KeyLimit            `protobuf:"bytes,5,rep,name=limits,proto3" json:"limits,omitempty"`
+	Generations   *Generations           `protobuf:"bytes,6,opt,name=generations,proto3" json:"generations,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigState) Reset() {
 	*x = ConfigState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2415,7 +2548,7 @@ func (x *ConfigState) String() string {
 func (*ConfigState) ProtoMessage() {}
 
 func (x *ConfigState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[29]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2428,7 +2561,7 @@ func (x *ConfigState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigState.ProtoReflect.Descriptor instead.
 func (*ConfigState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ConfigState) GetVersion() uint64 {
@@ -2466,6 +2599,13 @@ func (x *ConfigState) GetLimits() []*KeyLimit {
 	return nil
 }
 
+func (x *ConfigState) GetGenerations() *Generations {
+	if x != nil {
+		return x.Generations
+	}
+	return nil
+}
+
 // EditState is an edit of the history. The records are sorted by time.
 type EditState struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2482,7 +2622,7 @@ type EditState struct {
 
 func (x *EditState) Reset() {
 	*x = EditState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2494,7 +2634,7 @@ func (x *EditState) String() string {
 func (*EditState) ProtoMessage() {}
 
 func (x *EditState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[30]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2507,7 +2647,7 @@ func (x *EditState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditState.ProtoReflect.Descriptor instead.
 func (*EditState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EditState) GetRulesVersion() uint64 {
@@ -2573,7 +2713,7 @@ type AccountState struct {
 
 func (x *AccountState) Reset() {
 	*x = AccountState{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2585,7 +2725,7 @@ func (x *AccountState) String() string {
 func (*AccountState) ProtoMessage() {}
 
 func (x *AccountState) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[31]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2598,7 +2738,7 @@ func (x *AccountState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountState.ProtoReflect.Descriptor instead.
 func (*AccountState) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *AccountState) GetKey() []byte {
@@ -2704,7 +2844,7 @@ type Overflow struct {
 
 func (x *Overflow) Reset() {
 	*x = Overflow{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2716,7 +2856,7 @@ func (x *Overflow) String() string {
 func (*Overflow) ProtoMessage() {}
 
 func (x *Overflow) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[32]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2729,7 +2869,7 @@ func (x *Overflow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Overflow.ProtoReflect.Descriptor instead.
 func (*Overflow) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Overflow) GetTokens() int64 {
@@ -2766,7 +2906,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2778,7 +2918,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[33]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2791,7 +2931,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Memory) GetMost() []*Most {
@@ -2833,7 +2973,7 @@ type Most struct {
 
 func (x *Most) Reset() {
 	*x = Most{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2845,7 +2985,7 @@ func (x *Most) String() string {
 func (*Most) ProtoMessage() {}
 
 func (x *Most) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[34]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2858,7 +2998,7 @@ func (x *Most) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Most.ProtoReflect.Descriptor instead.
 func (*Most) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Most) GetLimit() int64 {
@@ -2887,7 +3027,7 @@ type Return struct {
 
 func (x *Return) Reset() {
 	*x = Return{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2899,7 +3039,7 @@ func (x *Return) String() string {
 func (*Return) ProtoMessage() {}
 
 func (x *Return) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[35]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2912,7 +3052,7 @@ func (x *Return) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Return.ProtoReflect.Descriptor instead.
 func (*Return) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Return) GetAtUs() int64 {
@@ -2953,7 +3093,7 @@ type Limit struct {
 
 func (x *Limit) Reset() {
 	*x = Limit{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2965,7 +3105,7 @@ func (x *Limit) String() string {
 func (*Limit) ProtoMessage() {}
 
 func (x *Limit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[36]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2978,7 +3118,7 @@ func (x *Limit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limit.ProtoReflect.Descriptor instead.
 func (*Limit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Limit) GetCapacity() *Capacity {
@@ -3031,7 +3171,7 @@ type Holding struct {
 
 func (x *Holding) Reset() {
 	*x = Holding{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3043,7 +3183,7 @@ func (x *Holding) String() string {
 func (*Holding) ProtoMessage() {}
 
 func (x *Holding) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[37]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3056,7 +3196,7 @@ func (x *Holding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holding.ProtoReflect.Descriptor instead.
 func (*Holding) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Holding) GetRegion() string {
@@ -3112,7 +3252,7 @@ type Flight struct {
 
 func (x *Flight) Reset() {
 	*x = Flight{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3124,7 +3264,7 @@ func (x *Flight) String() string {
 func (*Flight) ProtoMessage() {}
 
 func (x *Flight) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[38]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3137,7 +3277,7 @@ func (x *Flight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flight.ProtoReflect.Descriptor instead.
 func (*Flight) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{38}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Flight) GetLease() *Capacity {
@@ -3174,7 +3314,7 @@ type End struct {
 
 func (x *End) Reset() {
 	*x = End{}
-	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3186,7 +3326,7 @@ func (x *End) String() string {
 func (*End) ProtoMessage() {}
 
 func (x *End) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_ledger_proto_msgTypes[39]
+	mi := &file_ledger_v1_ledger_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3199,7 +3339,7 @@ func (x *End) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use End.ProtoReflect.Descriptor instead.
 func (*End) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{39}
+	return file_ledger_v1_ledger_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *End) GetRecords() uint64 {
@@ -3293,13 +3433,23 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\vsurrendered\x18\x05 \x01(\x03R\vsurrendered\x12\x15\n" +
 	"\x06in_use\x18\x06 \x01(\x03R\x05inUse\"\x18\n" +
 	"\x04Drop\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\fR\x03key\"\x95\x01\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\"\xc9\x01\n" +
 	"\bSetRules\x12+\n" +
 	"\asources\x18\x01 \x03(\v2\x11.ledger.v1.SourceR\asources\x12\"\n" +
 	"\n" +
 	"if_version\x18\x02 \x01(\x04H\x00R\tifVersion\x88\x01\x01\x12)\n" +
-	"\x06origin\x18\x03 \x01(\v2\x11.ledger.v1.OriginR\x06originB\r\n" +
-	"\v_if_version\"w\n" +
+	"\x06origin\x18\x03 \x01(\v2\x11.ledger.v1.OriginR\x06origin\x122\n" +
+	"\brestored\x18\x04 \x01(\v2\x16.ledger.v1.GenerationsR\brestoredB\r\n" +
+	"\v_if_version\"R\n" +
+	"\vGenerations\x12\x16\n" +
+	"\x06unused\x18\x01 \x01(\x04R\x06unused\x12+\n" +
+	"\x05rates\x18\x02 \x03(\v2\x15.ledger.v1.GenerationR\x05rates\"b\n" +
+	"\n" +
+	"Generation\x12\x12\n" +
+	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\tR\x05limit\x12\x12\n" +
+	"\x04keys\x18\x03 \x01(\tR\x04keys\x12\x16\n" +
+	"\x06number\x18\x04 \x01(\x04R\x06number\"w\n" +
 	"\tSetLimits\x12\x16\n" +
 	"\x06config\x18\x01 \x01(\x04R\x06config\x12%\n" +
 	"\x03set\x18\x02 \x03(\v2\x13.ledger.v1.KeyLimitR\x03set\x12+\n" +
@@ -3394,13 +3544,14 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x16\n" +
 	"\x06silent\x18\x03 \x01(\bR\x06silent\x12&\n" +
 	"\x0fsilent_since_us\x18\x04 \x01(\x03R\rsilentSinceUs\x12\x16\n" +
-	"\x06epochs\x18\x05 \x01(\x04R\x06epochs\"\xd0\x01\n" +
+	"\x06epochs\x18\x05 \x01(\x04R\x06epochs\"\x8a\x02\n" +
 	"\vConfigState\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12#\n" +
 	"\rrules_version\x18\x02 \x01(\x04R\frulesVersion\x12+\n" +
 	"\asources\x18\x03 \x03(\v2\x11.ledger.v1.SourceR\asources\x12(\n" +
 	"\x06shares\x18\x04 \x03(\v2\x10.ledger.v1.ShareR\x06shares\x12+\n" +
-	"\x06limits\x18\x05 \x03(\v2\x13.ledger.v1.KeyLimitR\x06limits\"\xcd\x01\n" +
+	"\x06limits\x18\x05 \x03(\v2\x13.ledger.v1.KeyLimitR\x06limits\x128\n" +
+	"\vgenerations\x18\x06 \x01(\v2\x16.ledger.v1.GenerationsR\vgenerations\"\xcd\x01\n" +
 	"\tEditState\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12%\n" +
 	"\x0econfig_version\x18\x02 \x01(\x04R\rconfigVersion\x12)\n" +
@@ -3471,7 +3622,7 @@ func file_ledger_v1_ledger_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_ledger_proto_rawDescData
 }
 
-var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_ledger_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Entry)(nil),        // 0: ledger.v1.Entry
 	(*Op)(nil),           // 1: ledger.v1.Op
@@ -3485,36 +3636,38 @@ var file_ledger_v1_ledger_proto_goTypes = []any{
 	(*Confirm)(nil),      // 9: ledger.v1.Confirm
 	(*Drop)(nil),         // 10: ledger.v1.Drop
 	(*SetRules)(nil),     // 11: ledger.v1.SetRules
-	(*SetLimits)(nil),    // 12: ledger.v1.SetLimits
-	(*KeyLimit)(nil),     // 13: ledger.v1.KeyLimit
-	(*SetBlocks)(nil),    // 14: ledger.v1.SetBlocks
-	(*Block)(nil),        // 15: ledger.v1.Block
-	(*AddRegion)(nil),    // 16: ledger.v1.AddRegion
-	(*DrainRegion)(nil),  // 17: ledger.v1.DrainRegion
-	(*RemoveRegion)(nil), // 18: ledger.v1.RemoveRegion
-	(*Origin)(nil),       // 19: ledger.v1.Origin
-	(*Offer)(nil),        // 20: ledger.v1.Offer
-	(*Adopted)(nil),      // 21: ledger.v1.Adopted
-	(*Capacity)(nil),     // 22: ledger.v1.Capacity
-	(*Source)(nil),       // 23: ledger.v1.Source
-	(*Share)(nil),        // 24: ledger.v1.Share
-	(*Record)(nil),       // 25: ledger.v1.Record
-	(*Header)(nil),       // 26: ledger.v1.Header
-	(*RegionState)(nil),  // 27: ledger.v1.RegionState
-	(*SessionState)(nil), // 28: ledger.v1.SessionState
-	(*ConfigState)(nil),  // 29: ledger.v1.ConfigState
-	(*EditState)(nil),    // 30: ledger.v1.EditState
-	(*AccountState)(nil), // 31: ledger.v1.AccountState
-	(*Overflow)(nil),     // 32: ledger.v1.Overflow
-	(*Memory)(nil),       // 33: ledger.v1.Memory
-	(*Most)(nil),         // 34: ledger.v1.Most
-	(*Return)(nil),       // 35: ledger.v1.Return
-	(*Limit)(nil),        // 36: ledger.v1.Limit
-	(*Holding)(nil),      // 37: ledger.v1.Holding
-	(*Flight)(nil),       // 38: ledger.v1.Flight
-	(*End)(nil),          // 39: ledger.v1.End
-	(*Post)(nil),         // 40: ledger.v1.Post
-	(*Books)(nil),        // 41: ledger.v1.Books
+	(*Generations)(nil),  // 12: ledger.v1.Generations
+	(*Generation)(nil),   // 13: ledger.v1.Generation
+	(*SetLimits)(nil),    // 14: ledger.v1.SetLimits
+	(*KeyLimit)(nil),     // 15: ledger.v1.KeyLimit
+	(*SetBlocks)(nil),    // 16: ledger.v1.SetBlocks
+	(*Block)(nil),        // 17: ledger.v1.Block
+	(*AddRegion)(nil),    // 18: ledger.v1.AddRegion
+	(*DrainRegion)(nil),  // 19: ledger.v1.DrainRegion
+	(*RemoveRegion)(nil), // 20: ledger.v1.RemoveRegion
+	(*Origin)(nil),       // 21: ledger.v1.Origin
+	(*Offer)(nil),        // 22: ledger.v1.Offer
+	(*Adopted)(nil),      // 23: ledger.v1.Adopted
+	(*Capacity)(nil),     // 24: ledger.v1.Capacity
+	(*Source)(nil),       // 25: ledger.v1.Source
+	(*Share)(nil),        // 26: ledger.v1.Share
+	(*Record)(nil),       // 27: ledger.v1.Record
+	(*Header)(nil),       // 28: ledger.v1.Header
+	(*RegionState)(nil),  // 29: ledger.v1.RegionState
+	(*SessionState)(nil), // 30: ledger.v1.SessionState
+	(*ConfigState)(nil),  // 31: ledger.v1.ConfigState
+	(*EditState)(nil),    // 32: ledger.v1.EditState
+	(*AccountState)(nil), // 33: ledger.v1.AccountState
+	(*Overflow)(nil),     // 34: ledger.v1.Overflow
+	(*Memory)(nil),       // 35: ledger.v1.Memory
+	(*Most)(nil),         // 36: ledger.v1.Most
+	(*Return)(nil),       // 37: ledger.v1.Return
+	(*Limit)(nil),        // 38: ledger.v1.Limit
+	(*Holding)(nil),      // 39: ledger.v1.Holding
+	(*Flight)(nil),       // 40: ledger.v1.Flight
+	(*End)(nil),          // 41: ledger.v1.End
+	(*Post)(nil),         // 42: ledger.v1.Post
+	(*Books)(nil),        // 43: ledger.v1.Books
 }
 var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Entry.ops:type_name -> ledger.v1.Op
@@ -3527,59 +3680,62 @@ var file_ledger_v1_ledger_proto_depIdxs = []int32{
 	9,  // 7: ledger.v1.Op.confirm:type_name -> ledger.v1.Confirm
 	10, // 8: ledger.v1.Op.drop:type_name -> ledger.v1.Drop
 	11, // 9: ledger.v1.Op.set_rules:type_name -> ledger.v1.SetRules
-	16, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
-	17, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
-	18, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
-	20, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
-	21, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
-	12, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
+	18, // 10: ledger.v1.Op.add_region:type_name -> ledger.v1.AddRegion
+	19, // 11: ledger.v1.Op.drain_region:type_name -> ledger.v1.DrainRegion
+	20, // 12: ledger.v1.Op.remove_region:type_name -> ledger.v1.RemoveRegion
+	22, // 13: ledger.v1.Op.offer:type_name -> ledger.v1.Offer
+	23, // 14: ledger.v1.Op.adopted:type_name -> ledger.v1.Adopted
+	14, // 15: ledger.v1.Op.set_limits:type_name -> ledger.v1.SetLimits
 	3,  // 16: ledger.v1.Op.upgrade:type_name -> ledger.v1.Upgrade
-	40, // 17: ledger.v1.Op.post:type_name -> ledger.v1.Post
-	14, // 18: ledger.v1.Op.set_blocks:type_name -> ledger.v1.SetBlocks
-	24, // 19: ledger.v1.Found.shares:type_name -> ledger.v1.Share
-	19, // 20: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
-	22, // 21: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
-	23, // 22: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
-	19, // 23: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
-	13, // 24: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
-	13, // 25: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
-	19, // 26: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
-	19, // 27: ledger.v1.SetBlocks.origin:type_name -> ledger.v1.Origin
-	19, // 28: ledger.v1.Block.origin:type_name -> ledger.v1.Origin
-	19, // 29: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
-	19, // 30: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
-	19, // 31: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
-	26, // 32: ledger.v1.Record.header:type_name -> ledger.v1.Header
-	27, // 33: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
-	29, // 34: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
-	31, // 35: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
-	39, // 36: ledger.v1.Record.end:type_name -> ledger.v1.End
-	30, // 37: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
-	41, // 38: ledger.v1.Record.books:type_name -> ledger.v1.Books
-	15, // 39: ledger.v1.Record.block:type_name -> ledger.v1.Block
-	4,  // 40: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
-	28, // 41: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
-	23, // 42: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
-	24, // 43: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
-	13, // 44: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
-	19, // 45: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
-	23, // 46: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
-	36, // 47: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
-	37, // 48: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
-	35, // 49: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
-	33, // 50: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
-	32, // 51: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
-	34, // 52: ledger.v1.Memory.most:type_name -> ledger.v1.Most
-	22, // 53: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
-	24, // 54: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
-	22, // 55: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
-	38, // 56: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
-	22, // 57: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
-	58, // [58:58] is the sub-list for method output_type
-	58, // [58:58] is the sub-list for method input_type
-	58, // [58:58] is the sub-list for extension type_name
-	58, // [58:58] is the sub-list for extension extendee
-	0,  // [0:58] is the sub-list for field type_name
+	42, // 17: ledger.v1.Op.post:type_name -> ledger.v1.Post
+	16, // 18: ledger.v1.Op.set_blocks:type_name -> ledger.v1.SetBlocks
+	26, // 19: ledger.v1.Found.shares:type_name -> ledger.v1.Share
+	21, // 20: ledger.v1.Upgrade.origin:type_name -> ledger.v1.Origin
+	24, // 21: ledger.v1.Assign.lease:type_name -> ledger.v1.Capacity
+	25, // 22: ledger.v1.SetRules.sources:type_name -> ledger.v1.Source
+	21, // 23: ledger.v1.SetRules.origin:type_name -> ledger.v1.Origin
+	12, // 24: ledger.v1.SetRules.restored:type_name -> ledger.v1.Generations
+	13, // 25: ledger.v1.Generations.rates:type_name -> ledger.v1.Generation
+	15, // 26: ledger.v1.SetLimits.set:type_name -> ledger.v1.KeyLimit
+	15, // 27: ledger.v1.SetLimits.remove:type_name -> ledger.v1.KeyLimit
+	21, // 28: ledger.v1.KeyLimit.origin:type_name -> ledger.v1.Origin
+	21, // 29: ledger.v1.SetBlocks.origin:type_name -> ledger.v1.Origin
+	21, // 30: ledger.v1.Block.origin:type_name -> ledger.v1.Origin
+	21, // 31: ledger.v1.AddRegion.origin:type_name -> ledger.v1.Origin
+	21, // 32: ledger.v1.DrainRegion.origin:type_name -> ledger.v1.Origin
+	21, // 33: ledger.v1.RemoveRegion.origin:type_name -> ledger.v1.Origin
+	28, // 34: ledger.v1.Record.header:type_name -> ledger.v1.Header
+	29, // 35: ledger.v1.Record.region:type_name -> ledger.v1.RegionState
+	31, // 36: ledger.v1.Record.config:type_name -> ledger.v1.ConfigState
+	33, // 37: ledger.v1.Record.account:type_name -> ledger.v1.AccountState
+	41, // 38: ledger.v1.Record.end:type_name -> ledger.v1.End
+	32, // 39: ledger.v1.Record.edit:type_name -> ledger.v1.EditState
+	43, // 40: ledger.v1.Record.books:type_name -> ledger.v1.Books
+	17, // 41: ledger.v1.Record.block:type_name -> ledger.v1.Block
+	4,  // 42: ledger.v1.Header.leader:type_name -> ledger.v1.Lead
+	30, // 43: ledger.v1.RegionState.session:type_name -> ledger.v1.SessionState
+	25, // 44: ledger.v1.ConfigState.sources:type_name -> ledger.v1.Source
+	26, // 45: ledger.v1.ConfigState.shares:type_name -> ledger.v1.Share
+	15, // 46: ledger.v1.ConfigState.limits:type_name -> ledger.v1.KeyLimit
+	12, // 47: ledger.v1.ConfigState.generations:type_name -> ledger.v1.Generations
+	21, // 48: ledger.v1.EditState.origin:type_name -> ledger.v1.Origin
+	25, // 49: ledger.v1.EditState.sources:type_name -> ledger.v1.Source
+	38, // 50: ledger.v1.AccountState.limit:type_name -> ledger.v1.Limit
+	39, // 51: ledger.v1.AccountState.held:type_name -> ledger.v1.Holding
+	37, // 52: ledger.v1.AccountState.returns:type_name -> ledger.v1.Return
+	35, // 53: ledger.v1.AccountState.memory:type_name -> ledger.v1.Memory
+	34, // 54: ledger.v1.AccountState.overflow:type_name -> ledger.v1.Overflow
+	36, // 55: ledger.v1.Memory.most:type_name -> ledger.v1.Most
+	24, // 56: ledger.v1.Limit.capacity:type_name -> ledger.v1.Capacity
+	26, // 57: ledger.v1.Limit.weights:type_name -> ledger.v1.Share
+	24, // 58: ledger.v1.Holding.lease:type_name -> ledger.v1.Capacity
+	40, // 59: ledger.v1.Holding.flight:type_name -> ledger.v1.Flight
+	24, // 60: ledger.v1.Flight.lease:type_name -> ledger.v1.Capacity
+	61, // [61:61] is the sub-list for method output_type
+	61, // [61:61] is the sub-list for method input_type
+	61, // [61:61] is the sub-list for extension type_name
+	61, // [61:61] is the sub-list for extension extendee
+	0,  // [0:61] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_ledger_proto_init() }
@@ -3609,7 +3765,7 @@ func file_ledger_v1_ledger_proto_init() {
 		(*Op_SetBlocks)(nil),
 	}
 	file_ledger_v1_ledger_proto_msgTypes[11].OneofWrappers = []any{}
-	file_ledger_v1_ledger_proto_msgTypes[25].OneofWrappers = []any{
+	file_ledger_v1_ledger_proto_msgTypes[27].OneofWrappers = []any{
 		(*Record_Header)(nil),
 		(*Record_Region)(nil),
 		(*Record_Config)(nil),
@@ -3625,7 +3781,7 @@ func file_ledger_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_ledger_proto_rawDesc), len(file_ledger_v1_ledger_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   40,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

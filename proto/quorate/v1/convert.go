@@ -385,6 +385,9 @@ func FromConfig(c quota.Config) *Config {
 	for _, l := range c.Limits {
 		m.Limits = append(m.Limits, FromKeyLimit(l))
 	}
+	for _, g := range c.Generations {
+		m.Generations = append(m.Generations, &Generation{Rule: g.Rule, Limit: g.Limit, Keys: g.Keys, Number: g.Number})
+	}
 	return m
 }
 
@@ -403,6 +406,10 @@ func ToConfig(m *Config) (c quota.Config, err error) {
 			return quota.Config{}, malformed("config.shares", "weight %d of region %q is outside 0…%d", w, s.GetRegion(), quota.MaxWeight)
 		}
 		c.Shares = append(c.Shares, quota.Share{Region: s.GetRegion(), Weight: s.GetWeight()})
+	}
+	for _, g := range m.GetGenerations() {
+		c.Generations = append(c.Generations,
+			quota.Generation{Rule: g.GetRule(), Limit: g.GetLimit(), Keys: g.GetKeys(), Number: g.GetNumber()})
 	}
 	c.Limits, err = each("config.limits", m.GetLimits(), ToKeyLimit)
 	return c, err

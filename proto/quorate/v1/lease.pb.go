@@ -1551,8 +1551,10 @@ type Config struct {
 	Budgets bool `protobuf:"varint,5,opt,name=budgets,proto3" json:"budgets,omitempty"`
 	// cluster_version is set from version 4 on.
 	ClusterVersion uint32 `protobuf:"varint,6,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// generations are those above 0. They need cluster version 7.
+	Generations   []*Generation `protobuf:"bytes,7,rep,name=generations,proto3" json:"generations,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Config) Reset() {
@@ -1627,6 +1629,83 @@ func (x *Config) GetClusterVersion() uint32 {
 	return 0
 }
 
+func (x *Config) GetGenerations() []*Generation {
+	if x != nil {
+		return x.Generations
+	}
+	return nil
+}
+
+// Generation is a part of the keys of a rate that may have counted them at an earlier time.
+type Generation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Rule  string                 `protobuf:"bytes,1,opt,name=rule,proto3" json:"rule,omitempty"`
+	Limit string                 `protobuf:"bytes,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	// keys is a pattern with stars. It is empty for all keys of the rate.
+	Keys          string `protobuf:"bytes,3,opt,name=keys,proto3" json:"keys,omitempty"`
+	Number        uint64 `protobuf:"varint,4,opt,name=number,proto3" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Generation) Reset() {
+	*x = Generation{}
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Generation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Generation) ProtoMessage() {}
+
+func (x *Generation) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Generation.ProtoReflect.Descriptor instead.
+func (*Generation) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *Generation) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *Generation) GetLimit() string {
+	if x != nil {
+		return x.Limit
+	}
+	return ""
+}
+
+func (x *Generation) GetKeys() string {
+	if x != nil {
+		return x.Keys
+	}
+	return ""
+}
+
+func (x *Generation) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 // KeyLimit is what a single key has instead of what its rule says: another number of requests, or a new name.
 type KeyLimit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1642,7 +1721,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1654,7 +1733,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1667,7 +1746,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1708,7 +1787,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[20]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1720,7 +1799,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[20]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1733,7 +1812,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Refusal) GetCode() RefusalCode {
@@ -1783,7 +1862,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[21]
+	mi := &file_quorate_v1_lease_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1795,7 +1874,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[21]
+	mi := &file_quorate_v1_lease_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1808,7 +1887,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SyncResponse) GetSeq() uint64 {
@@ -2048,14 +2127,21 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
 	"\x05Share\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
-	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xec\x01\n" +
+	"\x06weight\x18\x02 \x01(\x03R\x06weight\"\xa6\x02\n" +
 	"\x06Config\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12,\n" +
 	"\asources\x18\x02 \x03(\v2\x12.quorate.v1.SourceR\asources\x12)\n" +
 	"\x06shares\x18\x03 \x03(\v2\x11.quorate.v1.ShareR\x06shares\x12,\n" +
 	"\x06limits\x18\x04 \x03(\v2\x14.quorate.v1.KeyLimitR\x06limits\x12\x18\n" +
 	"\abudgets\x18\x05 \x01(\bR\abudgets\x12'\n" +
-	"\x0fcluster_version\x18\x06 \x01(\rR\x0eclusterVersion\"r\n" +
+	"\x0fcluster_version\x18\x06 \x01(\rR\x0eclusterVersion\x128\n" +
+	"\vgenerations\x18\a \x03(\v2\x16.quorate.v1.GenerationR\vgenerations\"b\n" +
+	"\n" +
+	"Generation\x12\x12\n" +
+	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\tR\x05limit\x12\x12\n" +
+	"\x04keys\x18\x03 \x01(\tR\x04keys\x12\x16\n" +
+	"\x06number\x18\x04 \x01(\x04R\x06number\"r\n" +
 	"\bKeyLimit\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1a\n" +
 	"\brequests\x18\x02 \x01(\x03R\brequests\x12\x15\n" +
@@ -2106,7 +2192,7 @@ func file_quorate_v1_lease_proto_rawDescGZIP() []byte {
 }
 
 var file_quorate_v1_lease_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_quorate_v1_lease_proto_goTypes = []any{
 	(RefusalCode)(0),      // 0: quorate.v1.RefusalCode
 	(*LeaderHint)(nil),    // 1: quorate.v1.LeaderHint
@@ -2128,9 +2214,10 @@ var file_quorate_v1_lease_proto_goTypes = []any{
 	(*Source)(nil),        // 17: quorate.v1.Source
 	(*Share)(nil),         // 18: quorate.v1.Share
 	(*Config)(nil),        // 19: quorate.v1.Config
-	(*KeyLimit)(nil),      // 20: quorate.v1.KeyLimit
-	(*Refusal)(nil),       // 21: quorate.v1.Refusal
-	(*SyncResponse)(nil),  // 22: quorate.v1.SyncResponse
+	(*Generation)(nil),    // 20: quorate.v1.Generation
+	(*KeyLimit)(nil),      // 21: quorate.v1.KeyLimit
+	(*Refusal)(nil),       // 22: quorate.v1.Refusal
+	(*SyncResponse)(nil),  // 23: quorate.v1.SyncResponse
 }
 var file_quorate_v1_lease_proto_depIdxs = []int32{
 	2,  // 0: quorate.v1.Capacity.rate:type_name -> quorate.v1.Rate
@@ -2145,21 +2232,22 @@ var file_quorate_v1_lease_proto_depIdxs = []int32{
 	3,  // 9: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
 	17, // 10: quorate.v1.Config.sources:type_name -> quorate.v1.Source
 	18, // 11: quorate.v1.Config.shares:type_name -> quorate.v1.Share
-	20, // 12: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
-	0,  // 13: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
-	19, // 14: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
-	14, // 15: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
-	21, // 16: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
-	16, // 17: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
-	15, // 18: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
-	12, // 19: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
-	10, // 20: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
-	22, // 21: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
-	21, // [21:22] is the sub-list for method output_type
-	20, // [20:21] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	21, // 12: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
+	20, // 13: quorate.v1.Config.generations:type_name -> quorate.v1.Generation
+	0,  // 14: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
+	19, // 15: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
+	14, // 16: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
+	22, // 17: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
+	16, // 18: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
+	15, // 19: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
+	12, // 20: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
+	10, // 21: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
+	23, // 22: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
+	22, // [22:23] is the sub-list for method output_type
+	21, // [21:22] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_lease_proto_init() }
@@ -2173,7 +2261,7 @@ func file_quorate_v1_lease_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_lease_proto_rawDesc), len(file_quorate_v1_lease_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   22,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,54 @@
+package ledger
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// From quota.EnforcementVersion on, a rate that was removed and comes back has a new generation, and so other keys. To
+// the ledger and the regions it is a new rate. Its old accounts stay orphans until their leases are given back.
+
+// hasGenerations reports whether rates get generations.
+func (l *Ledger) hasGenerations() bool { return l.Version() >= quota.EnforcementVersion }
+
+// generations returns those of the rules that the operation sets.
+func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, error) {
+	switch {
+	case !op.Restored.IsZero():
+		return op.Restored, l.Allows(quota.EnforcementVersion)
+	case l.hasGenerations():
+		return l.current().generationsOf(set), nil
+	}
+	return quota.Generations{}, nil
+}
+
+// generationsOf returns the generations that rules get if they are those of the next configuration.
+func (c *Config) generationsOf(next *rules.Set) quota.Generations {
+	return next.GenerationsAfter(c.documents, c.Generations, c.Version+1)
+}
+
+// RulesAfter returns what Rules will return after an edit to these rules. It stamps them, so they must not be shared
+// yet: see rules.Set.Stamp.
+func (c *Config) RulesAfter(next *rules.Set) *rules.Set {
+	next.Stamp(c.generationsOf(next).Rates)
+	return next.With(c.KeyLimits())
+}
+
+// retireGenerations is for a ledger that does not know which rates were removed before the configuration with this
+// version. From then on, new rates get a generation that none of those can have had.
+func (l *Ledger) retireGenerations(next *Config, version uint64) {
+	if l.hasGenerations() {
+		next.Generations.Unused = version
+	}
+}
+
+// hasEnded reports whether an account has no leases and no rule will ever count its key again, so that its tokens no
+// longer matter. The keys of overrides have no generation, and come back with their domain.
+func (t *accountTable) hasEnded(a *Account) bool {
+	if !t.hasGenerations || !a.Orphaned() || a.split.Override || len(a.held) > 0 {
+		return false
+	}
+	// The unseen keys of a rule that is gone may have moved to another rule, and can move back.
+	counts := a.split.counts
+	return counts[len(counts)-1].limit == nil
+}

@@ -1,0 +1,111 @@
+package rules
+
+import (
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// edited is a set of rules through a series of edits.
+type edited struct {
+	set         *Set
+	generations quota.Generations
+	version     uint64
+}
+
+func (e *edited) edit(descriptors ...string) error {
+	text := "domain: d\ndescriptors: [" + strings.Join(descriptors, ", ") + "]\n"
+	next, err := Accepted([]quota.Source{{Name: "d.yaml", Text: text}})
+	if err != nil {
+		return err
+	}
+	e.version++
+	e.generations = next.GenerationsAfter(e.set, e.generations, e.version)
+	next.Stamp(e.generations.Rates)
+	e.set = next
+	return nil
+}
+
+// key returns the key of a user, "" if no rate counts them.
+func (e *edited) key(user string) quota.Key {
+	entries := []Entry{{"user", user}}
+	r := e.set.Match("d", entries)
+	if !r.hasRates() {
+		return ""
+	}
+	return r.Key("d", entries, 0)
+}
+
+func TestWhichEditsKeepAKey(t *testing.T) {
+	const (
+		ten    = "rate_limit: {unit: minute, requests_per_unit: 10}"
+		all    = "{key: user, " + ten + "}"
+		faster = "{key: user, rate_limit: {unit: second, requests_per_unit: 5}}"
+		local  = "{key: user, rate_limit: {unit: minute, requests_per_unit: 10, quota: {enforcement: local_first}}}"
+		own    = all + ", {key: user, value: bob, " + ten + "}"
+		exempt = all + ", {key: user, value: bob}"
+		group  = all + ", {key: user, value: 'b*'}"
+	)
+	for _, tt := range []struct {
+		reason   string
+		edits    []string
+		ann, bob quota.Key
+	}{
+		{"other numbers", []string{all, faster, all}, "d|user=ann", "d|user=bob"},
+		{"a rate that comes back", []string{all, "", all}, "d|user=ann#=2", "d|user=bob#=2"},
+		{"and again", []string{all, "", all, "", all}, "d|user=ann#=4", "d|user=bob#=4"},
+		{"other numbers afterwards", []string{all, "", all, faster}, "d|user=ann#=2", "d|user=bob#=2"},
+		{"a rule of his own, and back", []string{all, "", all, own, all}, "d|user=ann#=2", "d|user=bob#=2"},
+		{"an exemption ends", []string{all, exempt, all}, "d|user=ann", "d|user=bob#=2"},
+		{"that of a pattern ends", []string{all, group, all, own}, "d|user=ann", "d|user=bob#=2"},
+		{"another enforcement, and back", []string{all, local, all}, "d|user=ann#=3", "d|user=bob#=3"},
+	} {
+		var e edited
+		for _, descriptors := range tt.edits {
+			if err := e.edit(descriptors); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if ann, bob := e.key("ann"), e.key("bob"); ann != tt.ann || bob != tt.bob {
+			t.Errorf("%s: the keys are %s and %s, want %s and %s", tt.reason, ann, bob, tt.ann, tt.bob)
+		}
+	}
+}
+
+func TestAKeyThatHasEndedNeverComesBack(t *testing.T) {
+	values := []string{"''", "ab", "b", "'a*'", "'*b'", "'ab*'"}
+	limits := []string{
+		"",
+		", rate_limit: {unit: minute, requests_per_unit: 10}",
+		", rate_limit: {unit: second, requests_per_unit: 3}",
+		", rate_limit: {unit: minute, requests_per_unit: 10, quota: {algorithm: sliding_window_log}}",
+		", rate_limits: [{name: m, unit: minute, requests_per_unit: 10}]",
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		var e edited
+		last := map[string]quota.Key{}
+		ended := map[quota.Key]bool{}
+		for range 8 {
+			var descriptors []string
+			for _, v := range rapid.SliceOfNDistinct(rapid.SampledFrom(values), 0, 4, rapid.ID).Draw(t, "values") {
+				descriptors = append(descriptors, "{key: user, value: "+v+rapid.SampledFrom(limits).Draw(t, "limit")+"}")
+			}
+			if err := e.edit(descriptors...); err != nil {
+				t.Fatal(err)
+			}
+			for _, user := range []string{"a", "ab", "abc", "axb", "b", "xb", "z"} {
+				k := e.key(user)
+				if last[user] != k && last[user] != "" {
+					ended[last[user]] = true
+				}
+				last[user] = k
+				if _, l := e.set.LimitOf(k); k != "" && (l == nil || ended[k]) {
+					t.Fatalf("the key %s has the limit %v, and had ended: %v", k, l, ended[k])
+				}
+			}
+		}
+	})
+}
