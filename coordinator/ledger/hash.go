@@ -93,7 +93,11 @@ func appendLimit(b []byte, l quota.Limit) []byte {
 	b = appendList(b, slices.Sorted(maps.Keys(l.Weights)), func(b []byte, region string) []byte {
 		return appendInts(appendText(b, region), l.Weights[region])
 	})
-	return appendInts(b, int64(l.Window))
+	b = appendInts(b, int64(l.Window))
+	if l.Whole {
+		b = appendLater(b, "whole", 1)
+	}
+	return b
 }
 
 // digestOf returns an account's part in the state hash. It includes the sum of the standing shares,
