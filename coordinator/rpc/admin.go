@@ -276,10 +276,11 @@ func outstanding(v View) *quoratev1.Outstanding {
 	return out
 }
 
-// overdrawn counts the accounts whose pool is below zero.
+// overdrawn counts the accounts whose pool is below zero. It leaves out sliding windows: a region keeps the slots that
+// are in use until they expire, and no edit waits for that.
 func overdrawn(l *ledger.Ledger) (n int64) {
 	l.Accounts(func(a *ledger.Account) bool {
-		if p := a.Pool(); p.Burst < 0 || p.Rate.Tokens < 0 {
+		if p := a.Pool(); a.Limit().Window == 0 && (p.Burst < 0 || p.Rate.Tokens < 0) {
 			n++
 		}
 		return true
