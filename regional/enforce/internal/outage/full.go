@@ -222,7 +222,8 @@ func (o *Outage) Forget(now time.Duration) {
 	}
 	o.full.forgetAt = now + forgetEvery
 	maps.DeleteFunc(o.full.byKey, func(_ quota.Key, f *fullBucket) bool {
-		return f.owed == 0 && f.keepUntil <= quota.MicrosOf(now)
+		// A request that has waited for the store is older than now, and must still find the bucket.
+		return f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)
 	})
 }
 
