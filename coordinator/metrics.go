@@ -125,7 +125,8 @@ func (s state) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		descReady, descDisk, descLeading, descTerm, descCommit, descApplied, descVoters, descAnswering, descTolerance, descClock, descRegions,
 		descSessions, descSilent, descAccounts, descUsed, descOverdrawn, descConfig, descRules, descOutstanding, descRulesOK,
-		descSilence, descAgents, descFlights, descLeased, descAsleep, descRate, descKeys, descHeadroom, descLocalFirst,
+		descSilence, descAgents, descFlights, descLeased, descAsleep, descRate, descKeys, descHeadroom,
+		descLocalFirst,
 	} {
 		ch <- d
 	}

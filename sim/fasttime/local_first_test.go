@@ -276,3 +276,19 @@ func TestAFastClockPilesUpNoDebt(t *testing.T) {
 		}
 	})
 }
+
+func TestAnotherEnforcementBeginsAnew(t *testing.T) {
+	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {
+		w.visits(10, "eu", "a")
+		for _, enforcement := range []string{"per_region", "local_first", "strict", "per_region"} {
+			w.apply(visitorRules(enforcement, tenPerHour))
+			time.Sleep(5 * time.Second)
+			w.within(10*time.Second, "the rules are in force", w.outstanding)
+			w.wantVisits(enforcement, 3, 3, "eu", "a")
+			if enforcement == "strict" {
+				continue
+			}
+			w.wantVisits(enforcement, 7, 8, "eu", "a")
+		}
+	})
+}
