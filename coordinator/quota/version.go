@@ -72,6 +72,7 @@ var versionChanges = [...][]string{
 	EnforcementVersion: {
 		"Rates may use `enforcement`, with which regions admit the whole limit without waiting for each other.",
 		"While Redis is away, token buckets without `on_store_failure` admit each agent's part at once (`local_full`).",
+		"A rate that is removed and added again, or gets another `enforcement`, begins anew.",
 	},
 }
 
