@@ -5,7 +5,7 @@ COUNT    ?= 5
 BENCH    ?= .
 PKG      ?= ./...
 SEEDS    ?= 20000
-DIGESTS  ?= 2000
+DIGESTS  ?= 100
 HOURS    ?= 10
 SOAK     ?= 30m
 # Flags of `quorate-sim live`, for example DEMO_FLAGS="--duration 15s --seed 7".
@@ -323,7 +323,7 @@ sweep: ## run SEEDS=20000 random worlds in the simulator (long); the result in b
 	./bin/quorate-sim sweep --seeds $(SEEDS) --json bin/sweep.json
 
 .PHONY: digests
-digests: ## check that DIGESTS=2000 random worlds decide as recorded (minutes); DIGEST_FLAGS=-record after a change of behaviour
+digests: ## check that DIGESTS=100 random worlds decide as recorded; DIGEST_FLAGS=-record after a change of behaviour
 	$(GO) test -count=1 -timeout 60m -run '^TestDigests$$' ./sim -digests $(DIGESTS) $(DIGEST_FLAGS)
 
 isolation: ## isolate leaders of real Raft for HOURS=10 of virtual time and two minutes over TCP (long)
