@@ -64,6 +64,7 @@ linters:
             - github.com/quorate/quorate/coordinator/budget
             - github.com/quorate/quorate/coordinator/fairshare
             - github.com/quorate/quorate/coordinator/ledger
+            - github.com/quorate/quorate/coordinator/planner/internal
             - github.com/quorate/quorate/regional/bucket
             - github.com/quorate/quorate/regional/demand
             - github.com/quorate/quorate/regional/lease

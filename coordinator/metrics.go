@@ -115,9 +115,10 @@ var (
 	descAsleep      = desc("quorate_region_shares_asleep", "Standing shares of the region, of one key each, that sleep: other regions may use them, because this one does not.", "region")
 	descRate        = desc("quorate_rule_leased_tokens_per_second", "Refill rate that regions hold as leases, by rule and region, over all keys of the rule.", "rule", "region")
 	descKeys        = desc("quorate_planner_keys", "Keys in the leader's demand book.")
-	descLocalFirst  = desc("quorate_local_first_keys", "Keys of local-first rates that the leader remembers. "+
+	descHeadroom    = desc("quorate_worst_headroom_tokens", "Smallest distance between what regions reported as admitted and the Bound, over all accounts, in this term; at the leader only. Below zero the Bound was broken: alert on it. It allows for the delay of reports, so small overshoots are not seen.")
+
+	descLocalFirst = desc("quorate_local_first_keys", "Keys of local-first rates that the leader remembers. "+
 		"Near the setting local_first_keys, it forgets use before it is repaid.")
-	descHeadroom = desc("quorate_worst_headroom_tokens", "Smallest distance between what regions reported as admitted and the Bound, over all accounts, in this term; at the leader only. Below zero the Bound was broken: alert on it. It allows for the delay of reports, so small overshoots are not seen.")
 )
 
 // Describe implements prometheus.Collector.

@@ -152,7 +152,8 @@ func (c *company) step() {
 	case what < 45:
 		c.request(s, a)
 	case what < 50:
-		if c.books.cfg.Cluster >= quota.InvoiceVersion { // which refund no more than was charged; the simulator's auditor knows that
+		// These versions refund no more than was charged; the simulator's auditor knows that.
+		if c.books.cfg.Cluster >= quota.InvoiceVersion {
 			return
 		}
 		if a.Cost, a.Need = -a.Cost, 0; s.take(a).Fits {

@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// One edit raises the rule from 3 to 600, and gives ann a rule of 5. A region gets the new default before the new rules.
+// One edit raises the rule from 3 to 600, and gives ann a rule of 5. A region gets the new default before the new
+// rules.
 func TestANewDefaultIsNotForAKeyThatHasGotItsOwnRule(t *testing.T) {
 	const own = ", {key: user, value: ann, rate_limit: {unit: month, requests_per_unit: 5}}]}"
 	for _, tt := range []struct {

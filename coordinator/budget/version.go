@@ -12,7 +12,8 @@ import (
 //	today ◄── version5 ◄── version4 ◄── version3
 //
 // The methods of today stand beside their callers. Each older conduct is the next one, but for what its file
-// frozen_*.go overrides. Those files serve clusters that are not upgraded, and old logs. Nobody else needs to read them.
+// frozen_*.go overrides. Those files serve clusters that are not upgraded, and old logs. Nobody else needs to read
+// them.
 
 // conduct is all that the books do differently in some cluster version. The methods of today say what each is for.
 type conduct interface {

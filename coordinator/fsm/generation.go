@@ -5,7 +5,8 @@ import (
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-// fromGenerations returns nil if there are none, so that older releases can read what a cluster of their version writes.
+// fromGenerations returns nil if there are none, so that older releases can read what a cluster of their version
+// writes.
 func fromGenerations(all quota.Generations) *ledgerv1.Generations {
 	if all.IsZero() {
 		return nil

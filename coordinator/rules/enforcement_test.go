@@ -26,14 +26,16 @@ const (
 
 func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
 	const localFirst, perRegion = "enforcement: local_first", "enforcement: per_region"
+	const ownLocalFirst = tenAMinute + ", quota: {enforcement: local_first}"
+	const ownStrict = tenAMinute + ", quota: {enforcement: strict}"
 	for reason, c := range map[string]struct {
 		head, limit    string
 		want, override Enforcement
 	}{
 		"strict by default":        {"", tenAMinute, EnforcementStrict, EnforcementStrict},
-		"its own":                  {"", tenAMinute + ", quota: {" + localFirst + "}", EnforcementLocalFirst, EnforcementLocalFirst},
+		"its own":                  {"", ownLocalFirst, EnforcementLocalFirst, EnforcementLocalFirst},
 		"that of the document":     {perRegion, tenAMinute, EnforcementPerRegion, EnforcementPerRegion},
-		"its own wins":             {localFirst, tenAMinute + ", quota: {enforcement: strict}", EnforcementStrict, EnforcementStrict},
+		"its own wins":             {localFirst, ownStrict, EnforcementStrict, EnforcementStrict},
 		"a window stays strict":    {localFirst, window, EnforcementStrict, EnforcementStrict},
 		"a window for each region": {perRegion, window, EnforcementPerRegion, EnforcementPerRegion},
 		"a budget stays strict":    {localFirst, monthly, EnforcementStrict, EnforcementLocalFirst},
@@ -56,14 +58,14 @@ func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
 }
 
 func TestTheDefaultOfOnStoreFailure(t *testing.T) {
-	const local, full = OnStoreFailureLocal, OnStoreFailureLocalFull
+	const local, full, deny = OnStoreFailureLocal, OnStoreFailureLocalFull, OnStoreFailureDeny
 	for reason, c := range map[string]struct {
 		limit         string
 		before, after OnStoreFailure
 	}{
 		"a token bucket":           {tenAMinute, local, full},
 		"a written local":          {tenAMinute + ", quota: {on_store_failure: local}", local, local},
-		"a written deny":           {tenAMinute + ", quota: {on_store_failure: deny}", OnStoreFailureDeny, OnStoreFailureDeny},
+		"a written deny":           {tenAMinute + ", quota: {on_store_failure: deny}", deny, deny},
 		"a limit of 0":             {"unit: minute, requests_per_unit: 0", local, local},
 		"a strict window":          {window, local, local},
 		"a window for each region": {tenAMinute + ", quota: {algorithm: fixed_window, enforcement: per_region}", full, full},
@@ -79,6 +81,7 @@ func TestTheDefaultOfOnStoreFailure(t *testing.T) {
 
 func TestSmallShares(t *testing.T) {
 	three := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
+	draining := append(three[:3:3], quota.Share{Region: "za"})
 	for reason, c := range map[string]struct {
 		head, limit string
 		regions     quota.Shares
@@ -91,7 +94,7 @@ func TestSmallShares(t *testing.T) {
 		"local first":          {"enforcement: local_first", tenAMinute, three, ""},
 		"a budget":             {"", monthly, three, ""},
 		"one region":           {"", tenAMinute, three[:1], ""},
-		"a region that drains": {"", "unit: second, requests_per_unit: 100", append(three[:3:3], quota.Share{Region: "za"}), ""},
+		"a region that drains": {"", "unit: second, requests_per_unit: 100", draining, ""},
 	} {
 		have := ruleUnder(t, c.head, c.limit).SmallShares(c.regions)
 		if (len(have) > 0) != (c.want != "") || len(have) > 0 && !strings.Contains(have[0].Message, c.want) {

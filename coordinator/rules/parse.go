@@ -183,7 +183,9 @@ func (b *builder) source(src quota.Source) {
 }
 
 // documentKeys are the keys of a document. The name has no meaning; Envoy Gateway writes it.
-var documentKeys = []string{"name", "domain", "dialect", "allow_override", "merge", "strict", "enforcement", "descriptors"}
+var documentKeys = []string{
+	"name", "domain", "dialect", "allow_override", "merge", "strict", "enforcement", "descriptors",
+}
 
 // document reads one domain.
 func (b *builder) document(doc field) {

@@ -79,8 +79,8 @@ func New(cfg Config) *Loop {
 }
 
 // Step does the next thing that is due, and returns when to call it again: 0 for at once. Call it sooner when the link has
-// a message or has ended, and after Urgent; and soon after Demand or Local.Config has changed, or a local-first rate was
-// used. A call that is too early does no harm. If ctx has ended, a sync that would have to wait fails.
+// a message or has ended, and after Urgent; and soon after Demand or Local.Config has changed, or a local-first rate
+// was used. A call that is too early does no harm. If ctx has ended, a sync that would have to wait fails.
 func (l *Loop) Step(ctx context.Context) (wait quota.Micros) {
 	l.state, wait = l.state.step(ctx, l)
 	return wait

@@ -31,8 +31,8 @@
 // in testdata show them at work: begin with first_lease.txt.
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no task: cache has
-// prefetched tokens and recent denials, coldstart the keys that are worth a wait, outage the agent's own buckets and their debts,
-// and uses what was admitted of local-first rates.
+// prefetched tokens and recent denials, coldstart the keys that are worth a wait, outage the agent's own buckets and
+// their debts, and uses what was admitted of local-first rates.
 //
 // Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, local_first.go
 // reports to the leader, and look.go is a dry run.

@@ -71,7 +71,8 @@ func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseA
 			continue // the key has another limit by now
 		}
 		ceiling := bucket.Ceiling{Level: c.Level, At: sent.Now}
-		charges = append(charges, bucket.Charge{Key: c.Key, Standing: adoption.Standing(c.Key, l, sent.Now), Ceiling: ceiling})
+		standing := adoption.Standing(c.Key, l, sent.Now)
+		charges = append(charges, bucket.Charge{Key: c.Key, Standing: standing, Ceiling: ceiling})
 	}
 	for batch := range slices.Chunk(charges, chargeBatch) {
 		if err := e.cfg.Store.Charge(ctx, sent.Incarnation, batch); err != nil {

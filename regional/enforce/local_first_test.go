@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -31,6 +32,12 @@ func reporting(t *testing.T, set ...func(*Config)) *world {
 	return w
 }
 
+// withLimit returns localFullRules with another number for the rates of one enforcement.
+func withLimit(enforcement string, requests int) string {
+	rest := ", quota: {enforcement: " + enforcement
+	return strings.ReplaceAll(localFullRules, "10"+rest, strconv.Itoa(requests)+rest)
+}
+
 func behind(full quota.Micros) quota.UseAnswer {
 	return quota.UseAnswer{Term: 1, Counted: true, Behind: []quota.KeyBehind{{Full: full}}}
 }
@@ -44,7 +51,8 @@ func TestUseIsReportedOnceAndAsksForNoLease(t *testing.T) {
 	}
 	w.now += time.Second
 	r, _ := w.report()
-	if len(r.Keys) != 1 || r.Since != 100*quota.Second || r.Keys[0].Used != 60*quota.Second || r.Keys[0].Full != 59*quota.Second {
+	use := r.Keys[0]
+	if len(r.Keys) != 1 || r.Since != 100*quota.Second || use.Used != 60*quota.Second || use.Full != 59*quota.Second {
 		t.Errorf("have %+v", r)
 	}
 	if again, _ := w.report(); again != nil {
@@ -56,7 +64,7 @@ func TestUseIsReportedOnceAndAsksForNoLease(t *testing.T) {
 }
 
 func TestPrefetchedTokensAndRefundsAreReported(t *testing.T) {
-	w := newWorld(t, strings.Replace(localFullRules, "10, quota: {enforcement: local_first", "60000, quota: {enforcement: local_first", 1),
+	w := newWorld(t, withLimit("local_first", 60000),
 		func(c *Config) { c.Copies = true })
 	w.hear(quota.UseAnswer{Term: 1}, w.store.State(w.time()))
 	for range 1000 {
@@ -113,7 +121,7 @@ func TestAnAnswerForAnotherLimitIsDropped(t *testing.T) {
 	w := reporting(t)
 	w.passing(1, "bucket=a")
 	before, sent := w.report()
-	w.adopt(strings.Replace(localFullRules, "10, quota: {enforcement: local_first", "11, quota: {enforcement: local_first", 1))
+	w.adopt(withLimit("local_first", 11))
 	w.hear(behind(600*quota.Second), sent)
 	w.wantPassing("the count goes on", 9, "bucket=a")
 	if after, _ := w.report(); after.Keys[0].Fingerprint == before.Keys[0].Fingerprint {
@@ -138,7 +146,7 @@ func TestARegionsOwnWindowFollowsItsLimit(t *testing.T) {
 	for _, key := range []string{"fixed=a", "sliding=a"} {
 		w := newWorld(t, localFullRules)
 		w.wantPassing("at first", 10, key)
-		w.adopt(strings.ReplaceAll(localFullRules, "10, quota: {enforcement: per_region", "15, quota: {enforcement: per_region"))
+		w.adopt(withLimit("per_region", 15))
 		w.wantPassing("raised by five", 5, key)
 	}
 }

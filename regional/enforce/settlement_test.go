@@ -315,7 +315,8 @@ func TestARefundWithoutTheStoreLeavesNoNegativeDebt(t *testing.T) {
 	w.now += 10 * time.Second
 	w.fail = nil
 	w.read()
-	for _, c := range w.e.outage.BeginCharges(w.e.Adoption(), outage.Clocks{Store: w.time(), Wall: w.wall()}, chargeBatch) {
+	clocks := outage.Clocks{Store: w.time(), Wall: w.wall()}
+	for _, c := range w.e.outage.BeginCharges(w.e.Adoption(), clocks, chargeBatch) {
 		if c.Tokens < 0 {
 			t.Errorf("%s owes %v", c.Key, c.Tokens)
 		}

@@ -34,8 +34,8 @@ const (
 	envoyWaits = 20 * time.Millisecond
 )
 
-// runVisitors is run with so many regions, whose round trips to the coordinators are from 80 to 240 ms. Those beyond the
-// first three are called r3, r4 and so on.
+// runVisitors is run with so many regions, whose round trips to the coordinators are from 80 to 240 ms. Those beyond
+// the first three are called r3, r4 and so on.
 func runVisitors(t *testing.T, regions int, doc string, play func(w *world, names []string)) {
 	t.Helper()
 	run(t, doc, func(w *world) {
@@ -62,8 +62,8 @@ func (w *world) addRegion(name string) {
 	w.addAgent(name)
 }
 
-// visit sends a request of an address to the region's agents in turn, as Envoy does by default. It fails the test if the
-// request waits. Further descriptors follow as key and value.
+// visit sends a request of an address to the region's agents in turn, as Envoy does by default. It fails the test if
+// the request waits. Further descriptors follow as key and value.
 func (w *world) visit(region string, address any, more ...rules.Entry) enforce.Decision {
 	w.t.Helper()
 	r := w.regions[region]

@@ -20,7 +20,9 @@ var (
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
 		}},
-		Applied:   []quota.Applied{{Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second}},
+		Applied: []quota.Applied{{
+			Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second,
+		}},
 		Age:       time.Hour,
 		Use:       &quota.UseReport{Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}}},
 		Uncounted: 17,

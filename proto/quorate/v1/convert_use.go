@@ -38,7 +38,9 @@ func toUseReport(m *UseReport) (*quota.UseReport, error) {
 	}
 	r := &quota.UseReport{Term: m.GetTerm(), Since: toUseTime(m.GetSinceUs()), Keys: make([]quota.KeyUse, n)}
 	for i, fingerprint := range m.GetFingerprints() {
-		r.Keys[i] = quota.KeyUse{Fingerprint: fingerprint, Used: toUseTime(m.GetUsedUs()[i]), Full: toUseTime(m.GetFullUs()[i])}
+		r.Keys[i] = quota.KeyUse{
+			Fingerprint: fingerprint, Used: toUseTime(m.GetUsedUs()[i]), Full: toUseTime(m.GetFullUs()[i]),
+		}
 	}
 	return r, nil
 }

@@ -70,7 +70,8 @@ func TestTheTableIsAMap(t *testing.T) {
 	}
 	c, plain := New(1_000_000), map[uint64]*bucket{}
 	for now := second; now < 300*second; now += 1500 {
-		use := quota.KeyUse{Fingerprint: fingerprints[random.IntN(len(fingerprints))], Used: 1 + quota.Micros(random.Int64N(10e6))}
+		use := quota.KeyUse{Fingerprint: fingerprints[random.IntN(len(fingerprints))]}
+		use.Used = 1 + quota.Micros(random.Int64N(10e6))
 		use.Full = use.Used
 		name := []string{"us", "eu"}[random.IntN(2)]
 		tell(c, now, name, use)

@@ -8,7 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-var tenAMinute = quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(10), Per: 60 * quota.Second}, Burst: quota.Whole(10)}
+var tenAMinute = quota.Capacity{
+	Rate: quota.Rate{Tokens: quota.Whole(10), Per: 60 * quota.Second}, Burst: quota.Whole(10),
+}
 
 func use(key int, requests uint64) Use {
 	return Use{Key: quota.Key(fmt.Sprint("api|ip=", key)), Limit: tenAMinute, Tokens: quota.Whole(requests), Requests: 1}
