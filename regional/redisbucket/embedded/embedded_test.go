@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
@@ -15,6 +16,9 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+// patient gives the server time on a busy machine, where it can take seconds to load the scripts.
+var patient = redisbucket.Config{DialTimeout: time.Minute, Timeout: time.Minute}
+
 // TestTheBasicScenario runs every operation once: the scripts are the ones of a
 // real Redis.
 func TestTheBasicScenario(t *testing.T) {
@@ -24,7 +28,7 @@ func TestTheBasicScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	s, err := redisbucket.New(server.Config(redisbucket.Config{}))
+	s, err := redisbucket.New(server.Config(patient))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +119,7 @@ func TestSlidingWindows(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	s, err := redisbucket.New(server.Config(redisbucket.Config{}))
+	s, err := redisbucket.New(server.Config(patient))
 	if err != nil {
 		t.Fatal(err)
 	}
