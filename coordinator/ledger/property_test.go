@@ -196,7 +196,7 @@ func withGenerations(l *Ledger, keys []quota.Key) []quota.Key {
 	return all
 }
 
-func anyHistory(t *testing.T, cluster quota.ClusterVersion) {
+func anyHistory(t *testing.T, cluster quota.ClusterVersion) { //nolint:gocognit // one check for each invariant
 	firstKeys := []quota.Key{
 		userKey(t, "ann"), userKey(t, "bob"), userKey(t, "{}|=#%"), "api|nothing=x", "api|user=ann##0+60", "api|user=ann##log+1", "api|user=bob##log+1",
 		"api|user=ann##override+1+100", "api|user=ann#*7", "api|user=ann#*7#log+1", "api|nothing=x##override+1+3",

@@ -26,8 +26,8 @@ func (w *world) report() (*quota.UseReport, bucket.State) {
 }
 
 // reporting returns a world whose agent knows the leader's clock.
-func reporting(t *testing.T, set ...func(*Config)) *world {
-	w := newWorld(t, localFullRules, set...)
+func reporting(t *testing.T) *world {
+	w := newWorld(t, localFullRules)
 	w.hear(quota.UseAnswer{Term: 1, Now: 100 * quota.Second}, w.store.State(w.time()))
 	return w
 }
