@@ -13,7 +13,7 @@ import (
 )
 
 // policies are the settings of a key in any document of a run.
-type policies struct{ hold, allow, local bool }
+type policies struct{ hold, allow, local, full bool }
 
 // policies returns what decides about a key while the coordinators or the store are away.
 func (s *stage) policies(k int) (p policies) {
@@ -26,7 +26,8 @@ func (s *stage) policies(k int) (p policies) {
 		for _, l := range rule.Limits {
 			p.hold = p.hold || l.OnDisconnect == rules.OnDisconnectHold
 			p.allow = p.allow || l.OnDisconnect == rules.OnDisconnectAllow || l.OnStoreFailure == rules.OnStoreFailureAllow
-			p.local = p.local || l.OnStoreFailure == rules.OnStoreFailureLocal
+			p.full = p.full || l.StoreFailureAt(quota.NewestVersion) == rules.OnStoreFailureLocalFull
+			p.local = p.local || p.full || l.OnStoreFailure == rules.OnStoreFailureLocal
 		}
 	}
 	note(s.set)
@@ -61,6 +62,10 @@ func (c *conductor) allowed(k int, p policies) (sum quota.Tokens) {
 			for _, d := range c.away[r.Name] {
 				sum += earns(limit.Capacity, max(d, c.timing.TTL))
 			}
+		}
+		if outage, was := c.outages[r.Name]; was && p.full {
+			// The term of local_full in the Bound: the agents' parts begin full, and add up to the share.
+			sum += earns(share, outage)
 		}
 		if !p.local {
 			continue

@@ -62,6 +62,7 @@ func TestFairSharesAreJudgedByWhatWasAskedFor(t *testing.T) {
 
 func TestTheWorstCaseIsAllowedOnlyWhereAnAssumptionIsBroken(t *testing.T) {
 	full := func(seconds uint64) quota.Tokens { return quota.Whole(100 + 100*seconds) } // of the limit
+	const local = "limit: {rate: 100, standing_share: 0.2, on_store_failure: local}\n"
 	for _, tt := range []struct {
 		reason, text string
 		does         func(*conductor)
@@ -74,15 +75,17 @@ func TestTheWorstCaseIsAllowedOnlyWhereAnAssumptionIsBroken(t *testing.T) {
 			func(c *conductor) { c.recordAway(30*time.Second, "eu") }, full(30)},
 		{"for a TTL at least, each time", "limit: {rate: 100, on_disconnect: hold}\n",
 			func(c *conductor) { c.recordAway(time.Second, "eu", "us") }, 2 * full(10)},
-		{"a store was away", "limit: {rate: 100, standing_share: 0.2}\n",
+		{"a store was away", local,
 			func(c *conductor) { c.storeGone("eu"); c.storeBack("eu", 20*time.Second) }, 0},
-		{"an agent died before it was", "limit: {rate: 100, standing_share: 0.2}\n",
+		{"by default its agents begin with full parts", "limit: {rate: 100, standing_share: 0.2}\n",
+			func(c *conductor) { c.storeGone("eu"); c.storeBack("eu", 20*time.Second) }, quota.Whole(10 + 10*20)},
+		{"an agent died before it was", local,
 			func(c *conductor) { c.killed("eu"); c.storeGone("eu"); c.storeBack("eu", 20*time.Second) }, 0},
-		{"an agent died while it was, and owed it something", "limit: {rate: 100, standing_share: 0.2}\n",
+		{"an agent died while it was, and owed it something", local,
 			func(c *conductor) { c.storeGone("eu"); c.killed("eu"); c.storeBack("eu", 20*time.Second) }, quota.Whole(10 + 10*20)},
-		{"an agent died before it had paid", "limit: {rate: 100, standing_share: 0.2}\n",
+		{"an agent died before it had paid", local,
 			func(c *conductor) { c.storeGone("eu"); c.storeBack("eu", 20*time.Second); c.killed("eu") }, quota.Whole(10 + 10*20)},
-		{"an agent of another region died", "limit: {rate: 100, standing_share: 0.2}\n",
+		{"an agent of another region died", local,
 			func(c *conductor) { c.storeGone("eu"); c.killed("us"); c.storeBack("eu", 20*time.Second) }, 0},
 		{"it owed nothing, as it denied", "limit: {rate: 100, standing_share: 0.2, on_store_failure: deny}\n",
 			func(c *conductor) { c.storeGone("eu"); c.killed("eu"); c.storeBack("eu", 20*time.Second) }, 0},
