@@ -34,8 +34,10 @@ const perSecond = 200
 // orders is the identity that the tests limit to 200 a second, burst 200.
 var orders = Identity{Domain: "shop", Entries: []rules.Entry{{Key: "api", Value: "orders"}}}
 
+// document has `local`, with which the Bound has no term for outages of Redis.
 func document(rate int) string {
-	return fmt.Sprintf("domain: shop\ndescriptors:\n- key: api\n  value: orders\n  rate_limit: {unit: second, requests_per_unit: %d}\n", rate)
+	return fmt.Sprintf("domain: shop\ndescriptors:\n- key: api\n  value: orders\n"+
+		"  rate_limit: {unit: second, requests_per_unit: %d, quota: {on_store_failure: local}}\n", rate)
 }
 
 func limitOf(rate uint64) quota.Capacity {
