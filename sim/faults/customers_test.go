@@ -151,6 +151,10 @@ func TestRemainingIsOfTheWholeLimit(t *testing.T) {
 
 // limited is a rule of so many requests in a unit of time. The words are keys of its quota block.
 func limited(key string, n int, unit string, words ...string) string {
+	if !strings.Contains(strings.Join(words, ", "), "on_store_failure") {
+		// The scenes audit the plain Bound, which the default widens when Redis is slow or away.
+		words = append([]string{"on_store_failure: local"}, words...)
+	}
 	return fmt.Sprintf("- key: %s\n  rate_limit: {unit: %s, requests_per_unit: %d, quota: {%s}}\n", key, unit, n, strings.Join(words, ", "))
 }
 
