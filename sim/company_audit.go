@@ -170,6 +170,10 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 
 // readCharges notes entries. Refunds with a time count after the others.
 func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicecheck.Step) {
+	if c.isDated() {
+		c.readDatedCharges(entries, steps)
+		return
+	}
 	for _, late := range []bool{false, true} {
 		for _, e := range entries {
 			key, reserved := budget.SplitLate(e.Key)
@@ -235,6 +239,7 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 			Refunded: int64(x.Refunded), ToBalance: int64(x.ToBalance),
 		}
 	}
+	c.completeDated(u.Customer, s)
 	if c.tariff.stranded {
 		return
 	}
@@ -252,7 +257,7 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 func auditedPeriod(p budget.Period) invoicecheck.Period {
 	return invoicecheck.Period{
 		Start: int64(p.Start), End: int64(p.End), Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid),
-		Shortened: p.Shortened,
+		Shortened: p.Shortened, Unplaced: int64(p.Unplaced),
 	}
 }
 

@@ -7,6 +7,7 @@
 //	Tile    Periods follow each other without a gap, and end at the boundaries of the customer's calendar or at a
 //	        renewal. Only a period without use changes its start.
 //	Bill    Each charge is in the running period, once. Nothing else changes a period, so an edit keeps the account.
+//	        A refund is taken off, or is shown as unplaced. It is not unplaced while the period has its charge.
 //	Close   A closed period never changes, and none is below 0. A refund for one is a correction that makes no room.
 //	        Exactly the periods of which a restore has lost a part are marked.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.

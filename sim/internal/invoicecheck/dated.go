@@ -1,0 +1,101 @@
+package invoicecheck
+
+import "maps"
+
+// checkDated checks the amounts of a step whose entries say when they were made.
+func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
+	want := c.opening(s, len(ended) > 0)
+	unplaced := c.last.Running.Unplaced
+	for _, p := range ended {
+		unplaced -= p.Unplaced
+	}
+	if s.After.Running.Start != c.last.Running.Start {
+		c.recent = nil
+	}
+	short := want.shortOf(s.Order)
+	want.follow(s.Order)
+	have := s.After.sheet()
+	if collected := c.last.Missing + short - s.After.Missing; !s.Order.Removes {
+		have.balance += collected
+		if collected < 0 {
+			a.fail("Fund", c, "after %+v take-backs lack %d, which is too much", s.Order, s.After.Missing)
+		}
+	}
+	c.recent = append(c.recent, s.Charges...)
+	if unplaced != 0 || s.After.Running.Unplaced != 0 {
+		a.checkUnplaced(c, s, want, have, unplaced)
+		return
+	}
+	corrected := maps.Clone(c.corrected)
+	for _, charge := range s.Charges {
+		want.book(&s.After, corrected, charge)
+	}
+	a.compare(c, s, want, have)
+}
+
+// shortOf returns the part of a take-back that the balance does not have.
+func (x sheet) shortOf(o Order) int64 { return max(0, -o.Amount-x.balance) }
+
+// book adds a charge. A refund goes to the periods that can have its charge, the oldest first.
+func (x *sheet) book(after *Statement, corrected map[int64]Correction, charge Charge) {
+	if charge.Net >= 0 {
+		x.charge(charge.Net, after.Running.Limit)
+		return
+	}
+	refund := -charge.Net
+	for _, p := range after.Closed {
+		if charge.Made < p.End || charge.Made <= after.Latest[p.Start] {
+			refund -= x.correct(after.Closed, corrected, p.Start, refund)
+		}
+	}
+	x.charged -= refund - x.refund(refund) // what finds no charge must be unplaced, so this fails
+}
+
+// checkUnplaced checks a step with refunds that wait for their charges. Each token must be charged, corrected or
+// unplaced, and a refund must not wait while the running period has enough that was made by its time.
+func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unplaced int64) {
+	var net int64
+	hasCause := false
+	for _, charge := range s.Charges {
+		net += charge.Net
+		hasCause = hasCause || charge.Net < 0 && c.leftBy(charge.Made) < unplaced
+	}
+	grown := s.After.Running.Unplaced - unplaced
+	if booked := after.owed() - before.owed() - grown; booked != net {
+		a.fail("Bill", c, "of %+v the books have got %d, from %+v to %+v", s.Charges, booked, before, after)
+	}
+	if grown > 0 && !hasCause {
+		a.fail("Bill", c, "of %+v %d are unplaced, although the period has %+v", s.Charges, grown, c.recent)
+	}
+	if after.funds() != before.funds() {
+		a.fail("Fund", c, "after %+v and %+v there is %+v, from %+v", s.Order, s.Charges, after, before)
+	}
+}
+
+// leftBy returns the running period's charges that were made by some time, less all its refunds.
+func (c *customer) leftBy(made int64) (left int64) {
+	for _, charge := range c.recent {
+		if charge.Net < 0 || charge.Made <= made {
+			left += charge.Net
+		}
+	}
+	return left
+}
+
+// owed returns what the invoice of the running period says.
+func (x sheet) owed() int64 {
+	owed := x.charged
+	for _, correction := range x.corrections {
+		owed -= correction.Refunded
+	}
+	return owed
+}
+
+// funds returns the balance as it would be if it had paid nothing in the running period, and had got nothing back.
+func (x sheet) funds() int64 {
+	funds := x.balance + x.paid
+	for _, correction := range x.corrections {
+		funds -= correction.ToBalance
+	}
+	return funds
+}
