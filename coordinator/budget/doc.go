@@ -20,7 +20,7 @@
 //
 //	R1 Admit   if the load of the open and the sealed entry, and the cost, fit the allowance. An empty store has none.
 //	R2 Late    costs and refunds are added without a check. A load never goes below 0, so a refund makes no tokens
-//	           before it is booked.
+//	           before it is booked. A refund whose charge is not in the open entry gets an entry of its own.
 //	R3 Seal    all open entries into a batch with a random id, if there is no sealed one. It never changes, and any
 //	           agent sends it until it is answered.
 //	R4 Apply   only an answer to the sealed batch. If the books have another batch as the last one, that is a break:
@@ -54,6 +54,8 @@
 //	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
 //	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
+//	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
+//	           its time, and waits for them if need be (refund*.go). The newest request chooses the plan.
 //
 // # Size
 //
@@ -68,7 +70,7 @@
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
 //	frozen_*.go  what only older cluster versions do; version.go chooses among them
-//	the rest     the books, which every coordinator has; begin with books.go and booking.go
+//	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.
