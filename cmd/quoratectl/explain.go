@@ -139,6 +139,7 @@ func (t *tool) explainCommand() *cobra.Command {
 				all.RulesVersion = a.GetRulesVersion()
 				all.Keys, all.Limits = append(all.Keys, a.GetKeys()...), append(all.Limits, a.GetLimits()...)
 				all.Considered = append(all.Considered, a.GetConsidered()...)
+				all.Denials = append(all.Denials, a.GetDenials()...)
 				matched = matched && found
 			}
 			return t.printExplanation(c, all, blocks, matched, trace)
@@ -179,9 +180,11 @@ func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, 
 		Considered []string    `json:"considered"`
 		// Blocks deny the request whatever its limits say.
 		Blocks []block `json:"blocks,omitempty"`
+		// Denials are the latest ones of the customer.
+		Denials []denial `json:"denials,omitempty"`
 	}{
 		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
-		append([]string{}, a.GetConsidered()...), blocks,
+		append([]string{}, a.GetConsidered()...), blocks, toDenials(a.GetDenials()),
 	}
 	for _, l := range a.GetLimits() {
 		result.Limits = append(result.Limits, toExplained(l))
@@ -204,7 +207,7 @@ func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, 
 				return err
 			}
 		}
-		return nil
+		return drawDenials(w, result.Denials)
 	})
 	if err == nil && !result.Matched {
 		return cli.Answer(cli.No)
@@ -315,4 +318,6 @@ const explainFields = `Fields:
   WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
   DENIES/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
-  DENIES BECAUSE          the reason (docs/reference.md#reasons)`
+  DENIES BECAUSE          the reason (docs/reference.md#reasons)
+  LAST DENIED             the customer's latest denials, also under other plans and with further keys. The leader
+                          keeps them for up to a day, and a new leader begins without them`
