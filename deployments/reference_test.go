@@ -90,7 +90,8 @@ func TestReferenceHasEveryRoute(t *testing.T) {
 	below := regexp.MustCompile(`^(/console/|/debug/pprof/).*`)
 	var paths []string
 	for _, words := range recorded(t, "routes") {
-		paths = append(paths, below.ReplaceAllString(words[len(words)-1], "$1"))
+		path := strings.Replace(words[len(words)-1], "//", "/", 1) // the ports redirect one to the other
+		paths = append(paths, below.ReplaceAllString(path, "$1"))
 	}
 	slices.Sort(paths)
 	readPage(t, reference).lists(t, "Routes", slices.Compact(paths))

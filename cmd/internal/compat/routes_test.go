@@ -31,7 +31,6 @@ func findRoutes(t *testing.T, released names) names {
 	for line := range released {
 		paths.add(line[strings.Index(line, "/"):])
 	}
-	delete(paths, "//") // it begins a comment in lists, and every port redirects it
 	found := names{}
 	for port, address := range startServers(t) {
 		has := serves
