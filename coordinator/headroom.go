@@ -28,6 +28,8 @@ type headroom struct {
 	buckets  map[quota.Key]*bucket
 	suspects map[quota.Key]suspect
 	last     map[agentName]*repeats
+	// held has the agents whose sync is not answered yet, with the reports that have overtaken it.
+	held map[agentName][]quota.SyncRequest
 }
 
 // suspect is a bucket below zero. It does not count yet, because another agent may still report a refund.
@@ -76,6 +78,36 @@ const (
 	// leases of the old one are still being recalled.
 	changeDelay = 60 * quota.Second
 )
+
+// hold keeps the reports that follow a sync until release, because report needs an agent's messages in their order.
+func (h *headroom) hold(sync quota.SyncRequest) {
+	if h.held == nil {
+		h.held = map[agentName][]quota.SyncRequest{}
+	}
+	id := agentName{sync.Region, sync.Agent}
+	if _, open := h.held[id]; !open { // else an older stream of the agent still holds some
+		h.held[id] = nil
+	}
+}
+
+// release charges the reports that were held for a sync.
+func (h *headroom) release(now quota.Micros, l *ledger.Ledger, sync quota.SyncRequest) {
+	id := agentName{sync.Region, sync.Agent}
+	for _, req := range h.held[id] {
+		h.report(now, l, req, false)
+	}
+	delete(h.held, id)
+}
+
+// reportBeside charges a report that is no sync, or holds it.
+func (h *headroom) reportBeside(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
+	id := agentName{req.Region, req.Agent}
+	if earlier, open := h.held[id]; open {
+		h.held[id] = append(earlier, req)
+		return
+	}
+	h.report(now, l, req, false)
+}
 
 // report charges the usage in a request. If the request is the first of its stream (fresh),
 // the agent may not have got the last answer. Then it repeats the usage of that sync and of

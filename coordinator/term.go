@@ -179,7 +179,11 @@ func (t *term) verify(ctx context.Context) (checked quota.Micros, err error) {
 // and checks the leadership.
 func (t *term) sync(ctx context.Context, req quota.SyncRequest, fresh bool) (resp quota.SyncResponse, err error) {
 	var before []ledger.Op
-	t.with(func(now quota.Micros, l *ledger.Ledger) { before = t.planner.Receive(now, l, req) })
+	t.with(func(now quota.Micros, l *ledger.Ledger) {
+		before = t.planner.Receive(now, l, req)
+		t.headroom.hold(req)
+	})
+	defer t.with(func(now quota.Micros, l *ledger.Ledger) { t.headroom.release(now, l, req) })
 	t.scheduleNow()
 	if len(before) > 0 {
 		res, err := t.commit(ctx, before)
@@ -220,7 +224,7 @@ func (t *term) follow(ctx context.Context) {
 func (t *term) report(req quota.SyncRequest) {
 	t.with(func(now quota.Micros, l *ledger.Ledger) {
 		t.planner.Report(now, l, req)
-		t.headroom.report(now, l, req, false)
+		t.headroom.reportBeside(now, l, req)
 	})
 	t.scheduleNow()
 	t.activity.Report(t.now(), req)

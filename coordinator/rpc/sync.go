@@ -78,12 +78,20 @@ func (l leaseService) Sync(rpc syncServer) error {
 	}
 }
 
-// serveRequests answers the requests of a stream one at a time, and sends pushes between them.
+// serveRequests answers the syncs of a stream one at a time. Each waits for a check of the leadership, which takes a
+// round trip between the coordinators. Reports and pushes pass meanwhile, because requests may be waiting for them.
 func (l leaseService) serveRequests(ctx context.Context, rpc syncServer, st *stream, requests <-chan *quoratev1.SyncRequest, stuck chan struct{}) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var open openSync
+	defer open.abandon(cancel)
 	send := func(r quota.SyncResponse) error {
 		late := time.AfterFunc(l.cfg.SendTimeout, func() { close(stuck) })
 		defer late.Stop()
 		return rpc.Send(quoratev1.FromResponse(r))
+	}
+	answer := func(m *quoratev1.SyncRequest) syncAnswer {
+		resp, err := l.answer(ctx, st, m)
+		return syncAnswer{resp, err}
 	}
 	for {
 		select {
@@ -94,14 +102,12 @@ func (l leaseService) serveRequests(ctx context.Context, rpc syncServer, st *str
 			}
 			return err
 		case m := <-requests:
-			resp, err := l.answer(ctx, st, m)
-			if err != nil {
+			if err := open.take(m, st.id == agentID{}, answer, send); err != nil {
 				return err
 			}
-			if resp == nil {
-				continue // it was a report
-			}
-			if err := send(*resp); err != nil {
+		case a := <-open.done:
+			open.done = nil
+			if err := a.deliver(send); err != nil {
 				return err
 			}
 		case <-st.out.ready:
