@@ -30,6 +30,7 @@ func (b *builder) quota(f field, l *Limit) strictyaml.Fields {
 	l.Shape, l.Settle = q.Get("shape").Bool(), q.Get("settle").Bool()
 	l.AsksFirst = q.Get("settle").Exists() && !l.Settle
 	l.ColdStartWait = coldStartWait(q.Get("cold_start_wait"))
+	l.ColdStartWaitGiven = q.Get("cold_start_wait").Exists()
 	l.Weights = weights(q.Get("weights"))
 	b.zone(q.Get("time_zone"), l)
 	l.Standing = millionths(q.Get("standing_share"))

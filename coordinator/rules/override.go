@@ -211,6 +211,7 @@ func (r *Rule) override(o Override) *Limit {
 		l.OnDisconnect, l.OnStoreFailure = first.OnDisconnect, first.OnStoreFailure
 		l.storeFailureWritten = first.storeFailureWritten
 		l.ColdStartWait, l.OnColdStart = first.ColdStartWait, first.OnColdStart
+		l.ColdStartWaitGiven = first.ColdStartWaitGiven
 		if first.Whole { // it never waits, but a budget that the request brings may
 			l.ColdStartWait = DefaultColdStartWait
 		}

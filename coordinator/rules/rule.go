@@ -97,6 +97,8 @@ type Limit struct {
 	// ColdStartWait is how long a request may wait for the region's first lease of the key
 	// if the standing share is spent. With 0, requests do not wait.
 	ColdStartWait time.Duration
+	// ColdStartWaitGiven says that the rule has a cold_start_wait. Otherwise a far region waits longer than the default.
+	ColdStartWaitGiven bool
 	// OnColdStart says what happens to a request if the lease does not come in time.
 	OnColdStart OnColdStart
 	// Shape delays admitted requests, so that they leave at the rate. It needs a

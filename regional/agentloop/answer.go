@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/lease"
@@ -34,6 +35,7 @@ func (l *Loop) judge(ctx context.Context, m *Message, open *exchange) state {
 		l.cfg.Local.Asleep(*e.Asleep)
 		return l.resume(s)
 	case e.Renew != nil:
+		l.measure(open, m)
 		if err := l.renew(ctx, e.Incarnation, *e.Renew); err != nil {
 			// Without the session no assignment can be applied.
 			l.problem(err)
@@ -42,6 +44,16 @@ func (l *Loop) judge(ctx context.Context, m *Message, open *exchange) state {
 		}
 	}
 	return s
+}
+
+// roundTrips is a Local that wants to know how long syncs take, as a Region does.
+type roundTrips interface{ sawRoundTrip(time.Duration) }
+
+// measure tells Local how long the answer to a sync has taken.
+func (l *Loop) measure(x *exchange, answer *Message) {
+	if to, ok := l.cfg.Local.(roundTrips); ok && x != nil {
+		to.sawRoundTrip(max(0, answer.At.Mono-x.sent).Duration())
+	}
 }
 
 // note keeps what a message says of the region.

@@ -1,6 +1,7 @@
 package agentloop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,8 +62,10 @@ type RegionHooks struct {
 type Region struct {
 	cfg    RegionConfig
 	agents atomic.Int64 // 0 until a coordinator has said it
-	rules  adopter
-	watch  watch
+	// roundTrip is the average time of the last syncs, as a time.Duration. It is 0 before the first one.
+	roundTrip atomic.Int64
+	rules     adopter
+	watch     watch
 	// foreign says that the store has had the data of another region or of a later release, and none of its own since.
 	foreign atomic.Bool
 }
@@ -86,10 +89,18 @@ func (r *Region) Saw(s bucket.State, agents int) {
 	}
 }
 
+// sawRoundTrip takes the time of a sync. Only the sync loop calls it.
+func (r *Region) sawRoundTrip(took time.Duration) {
+	average := cmp.Or(r.roundTrip.Load(), int64(took))
+	r.roundTrip.Store(average + (int64(took)-average)/4)
+}
+
 // updateView passes the store's state to decisions. The store has answered, so if it has debts to be
 // charged, Watch charges them at once.
 func (r *Region) updateView(s bucket.State) {
-	r.cfg.Enforcer.SetView(enforce.View{Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents()})
+	r.cfg.Enforcer.SetView(enforce.View{
+		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
+	})
 	if r.cfg.Enforcer.Owing() > 0 {
 		r.watch.chargeDue.Store(true)
 		r.cfg.Wake()

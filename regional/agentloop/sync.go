@@ -23,6 +23,7 @@ const (
 // exchange is one sync, from deciding on it to having done what its answer allows.
 type exchange struct {
 	began quota.Micros
+	sent  quota.Micros // when req was sent
 	req   quota.SyncRequest
 	// state is the region's state as it was read for req.
 	state bucket.State
@@ -147,6 +148,7 @@ func (s dropping) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 }
 
 func (l *Loop) send(x *exchange) state {
+	x.sent = l.now()
 	if err := l.cfg.Link.Send(x.req); err != nil {
 		return l.cutOff(x, err)
 	}

@@ -12,7 +12,7 @@ import (
 //
 // If a request needs more tokens of a key than the region has, it waits for the lease
 // (wait.go). The lease may come too late: it takes a round trip to the coordinator, and Envoy
-// waits 20 ms for an answer. With on_cold_start: admit, the request is admitted then, and its cost
+// waits 20 ms for an answer. With on_cold_start: admit, the request does not wait. It is admitted, and its cost
 // is charged at once. The bucket is below zero until the lease and the refill have paid for it.
 //
 // An advance takes a bucket below zero by at most what the region lacks of the whole burst B. So a

@@ -31,6 +31,7 @@ func newAdvanceWorld(t testing.TB) *world {
 }
 
 func TestAdvances(t *testing.T) {
+	grant := func(w *world) { w.grant("api|user=x", 1, 60, 100, 15*quota.Token) }
 	for _, tc := range []struct {
 		reason string
 		before func(w *world)
@@ -48,7 +49,11 @@ func TestAdvances(t *testing.T) {
 		{"a token more", func(w *world) { w.decide(40, d("user=x")) }, []Descriptor{d("user=x", 61)}, true, 5, LeaseEmpty},
 		{"another limit denies", nil, []Descriptor{d("user=x", 80), d("strict=x", 80)}, true, 45, LeaseEmpty},
 		{"two that admit", nil, []Descriptor{d("user=x", 80), d("none=x", 1)}, false, -35, ColdStart},
-		{"the lease is there", func(w *world) { w.grant("api|user=x", 1, 60, 100, 15*quota.Token) }, []Descriptor{d("user=x", 80)}, true, 60, LeaseEmpty},
+		{"a part of the lease is there", grant, []Descriptor{d("user=x", 80)}, false, -20, ColdStart},
+		{"the lease is there, and others have spent the rest", func(w *world) {
+			grant(w)
+			w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: "api|user=x"}})
+		}, []Descriptor{d("user=x", 80)}, true, 60, GlobalExhausted},
 		{"the share sleeps", func(w *world) { w.grant("api|user=x", 1, 1, 100, 0) }, []Descriptor{d("user=x", 80)}, false, -79, ColdStart},
 		{"nobody will answer", func(w *world) { w.now += 11 * time.Second }, []Descriptor{d("user=x", 80)}, true, 45, CoordinatorUnreachable},
 	} {

@@ -71,6 +71,8 @@ type View struct {
 	At  time.Duration
 	// Agents is the number of live agents in the region, counted as 1 when less.
 	Agents int
+	// RoundTrip is how long the coordinators take to answer a sync, 0 if that is unknown.
+	RoundTrip time.Duration
 }
 
 // renewed returns how long ago the region's session was renewed last.

@@ -13,15 +13,15 @@ import (
 func (t *task) wait(ctx context.Context) stage {
 	g, denied := &t.enforced, t.over()
 	switch keys, most := t.coldKeys(g); {
+	case denied && ctx.Err() == nil && t.mayAdvance():
+		t.observe(g, true)
+		return stageAdvance
 	case t.suspend(keys, most, stageAsk) || denied && !t.e.connected(t.snap.now()) && t.waitForSession():
 		t.observe(g, true)
 		return stageSuspend
 	case !denied: // the other quota rules pay
 		t.mayWait = false
 		return stageAsk
-	case ctx.Err() == nil && t.mayAdvance():
-		t.observe(g, true)
-		return stageAdvance
 	}
 	t.observe(g, false)
 	return stageShadow
@@ -108,7 +108,7 @@ func (t *task) noteDenials(g *group) (cold bool) {
 		}
 		t.e.elsewhere.set(t.now, it)
 		it.prospect = t.prospectOf(it, shadow, passes)
-		it.prospect.Patience = max(0, min(it.prospect.Patience, it.limit.ColdStartWait-t.waited))
+		it.prospect.Patience = max(0, min(it.prospect.Patience, t.longestWait(it)-t.waited))
 		if it.prospect.Patience > 0 || mostAdvance(it) > 0 {
 			t.e.cache.Drop(it.ask.Key)
 			cold = true
@@ -131,9 +131,15 @@ func (t *task) prospectOf(it *item, shadow, passes bool) coldstart.Prospect {
 	if !it.connected() || it.holdsAll() {
 		return coldstart.Prospect{} // nobody can be asked, or there is no more to get
 	}
-	d := coldstart.Denial{Key: it.ask.Key, WindowUsedUp: !it.window.IsZero() && it.usedUp(), Wait: it.limit.ColdStartWait, Pause: coldstart.ColdFor}
+	d := coldstart.Denial{
+		Key:          it.ask.Key,
+		WindowUsedUp: !it.window.IsZero() && it.usedUp(),
+		Elsewhere:    it.leftOfLimit() >= it.ask.Cost,
+		Wait:         t.longestWait(it),
+		Pause:        coldstart.ColdFor,
+	}
 	if !passes && it.limit.Window == 0 && it.limit.CountsTokens() {
-		d.Pause = time.Second
+		d.Pause = time.Second + 2*(d.Wait-it.limit.ColdStartWait) // a longer default must not delay more requests
 	}
 	switch {
 	case !it.leased() && !it.holdsBurst(1): // a share of the whole limit is as good as a lease
@@ -144,6 +150,24 @@ func (t *task) prospectOf(it *item, shadow, passes bool) coldstart.Prospect {
 		d.Lease = coldstart.SmallLease
 	}
 	return t.e.cold.Note(t.now, d)
+}
+
+const (
+	// leaseTrips is how many times a lease may cost the region's round trip to the coordinators, which includes a
+	// commit: tokens are recalled in one entry of the log and assigned in another, and each may wait for the one before.
+	leaseTrips = 4
+	// longestDefaultWait leaves a caller with a timeout of 1 s time for the answer, also if it does not say so.
+	longestDefaultWait = 900 * time.Millisecond
+)
+
+// longestWait returns how long a request may wait for an item in all. The default of a rate is enough for the round
+// trip of a far region that has the tokens. The region's own distance from the coordinators comes on top.
+func (t *task) longestWait(it *item) time.Duration {
+	wait := it.limit.ColdStartWait
+	if wait == 0 || it.limit.ColdStartWaitGiven || it.budget || t.snap.Cluster < quota.EnforcementVersion {
+		return wait
+	}
+	return min(wait+leaseTrips*t.e.view.Load().RoundTrip, longestDefaultWait)
 }
 
 // worthWaiting returns how many tokens must be left of the whole limit, so that a request waits for them. The

@@ -48,6 +48,8 @@ type Denial struct {
 	Lease Lease
 	// WindowUsedUp says that all regions together have used up the key's fixed window.
 	WindowUsedUp bool
+	// Elsewhere says that the whole limit has the tokens, as far as the region knows.
+	Elsewhere bool
 	// Wait is the limit's cold_start_wait. Pause is the time from one wait for the key to the next.
 	Wait, Pause time.Duration
 }
@@ -90,9 +92,11 @@ func (k *Keys) Note(now time.Duration, d Denial) Prospect {
 		k.keys[d.Key] = cold
 	}
 	young := now-cold.firstDenial < ColdFor
+	// A first lease comes in parts, and one may be there before any request is denied.
+	restComes := d.Lease == SmallLease && d.Elsewhere && now-cold.firstDenial < firstLeaseTakes
 	p := Prospect{
 		Coming:     d.Lease == NoLease || young,
-		FirstLease: d.Lease == NoLease || cold.withoutLease && now-cold.waitFrom < firstLeaseTakes,
+		FirstLease: d.Lease == NoLease || restComes || cold.withoutLease && now-cold.waitFrom < firstLeaseTakes,
 	}
 	// What all regions have used of a fixed window does not come back, but at first the region may not know how much it is.
 	if d.Lease != EnoughLease && (young || !d.WindowUsedUp) && now-cold.waitFrom < d.Wait {
