@@ -29,6 +29,12 @@ type demand struct {
 	refusedAt quota.Micros
 	supplied  bool // the tokens for it have arrived
 
+	// Since starvedAt each report with requests had one that found too few tokens, and there was no pause. It is 0 if
+	// the last one had none.
+	starvedAt quota.Micros
+	// roomChangedAt is when the region last got room for its largest request, or lost it: see turns.go.
+	roomChangedAt quota.Micros
+
 	bucket levelGuess
 	slots  slotAnswer
 }
@@ -65,6 +71,7 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		d.overload = d.overload*f + denied/decided*(1-f)
 	}
 	if asked > 0 || u.Largest > 0 {
+		d.noteStarving(now, u)
 		d.lastRequest, d.bucket.at, d.emptied = now, now, u.Level < max(u.Largest, quota.Token)
 		// Smaller requests that are admitted meanwhile do not help the one that was refused.
 		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {
@@ -72,6 +79,16 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		} else {
 			d.supplied = u.Level >= d.refused
 		}
+	}
+}
+
+// noteStarving takes a report with requests, before lastRequest has it.
+func (d *demand) noteStarving(now quota.Micros, u quota.Usage) {
+	switch {
+	case u.Refused <= 0:
+		d.starvedAt = 0
+	case d.starvedAt == 0 || now-d.lastRequest >= pauseAge:
+		d.starvedAt = now
 	}
 }
 
@@ -153,7 +170,7 @@ const (
 // tokens need not be moved.
 func (d *demand) refusal(now quota.Micros) refusal {
 	switch {
-	case d.refused <= 0 || now-d.refusedAt >= pauseAge || d.overloaded():
+	case d.refused <= 0 || now-d.refusedAt >= pauseAge || d.overloaded(now):
 		return noRefusal
 	case d.supplied:
 		return supplied
@@ -166,8 +183,14 @@ func (d *demand) justBegan(now quota.Micros) bool {
 	return d != nil && now-d.lastRequest < pauseAge && now-d.resumedAt < quota.Second
 }
 
-// overloaded reports whether the region has denied many of its last requests.
-func (d *demand) overloaded() bool { return d.overload >= 0.3 }
+// overloaded reports whether the region has denied many of its last requests, or has had a queue for some time. Callers
+// in a queue ask so rarely that their denials alone would show it too late.
+func (d *demand) overloaded(now quota.Micros) bool {
+	return d.deniesMany() || d.starvedAt > 0 && now-d.starvedAt >= pauseAge
+}
+
+// deniesMany reports whether the region has denied many of its last requests.
+func (d *demand) deniesMany() bool { return d.overload >= 0.3 }
 
 // denies reports whether the region has denied more than 1 % of its requests lately.
 func (d *demand) denies(now quota.Micros) bool { return d.denied.read(now) > 0.01 }

@@ -63,10 +63,21 @@ func (div *division) leftInReach() part {
 	return left
 }
 
+// divideBurst sets the fair parts of the burst. It reports whether the regions that take part have to take turns.
+func (div *division) divideBurst(total int64, takesPart func(*allocation) bool) (inTurns bool) {
+	for _, a := range div.inReach {
+		a.fair[burst] = a.floor()[burst]
+	}
+	return div.raiseBursts(total, takesPart, func() { div.raiseFair(burst, total) })
+}
+
 // divideRate sets the fair parts and the goals of the rate. The fair bursts must be set.
-func (div *division) divideRate(total int64, winner *allocation) {
-	div.setFair(rate, total, winner)
-	div.lacksRate = slices.ContainsFunc(div.inReach, (*allocation).lacksRate)
+func (div *division) divideRate(total int64) {
+	for _, a := range div.inReach {
+		a.fair[rate] = a.floor()[rate]
+	}
+	div.raiseFair(rate, total)
+	div.lacksRate = slices.ContainsFunc(div.inReach, func(a *allocation) bool { return div.usesRate(a) && a.lacksRate() })
 	div.addSurplus(rate, total)
 }
 
@@ -75,59 +86,25 @@ func (a *allocation) lacksRate() bool {
 	return a.active() && a.part[rate]-a.fair[rate] > a.part[rate]/100
 }
 
-// burstTurn returns the region whose turn it is to have a burst for its largest request, nil if
-// all regions can have one. A bucket that is smaller than a request never admits it, so fair parts
-// that are all too small would help nobody. Regions with more demand have more turns.
-func (div *division) burstTurn() *allocation {
-	total, tight := uint64(0), false
-	for _, a := range div.inReach {
-		total += a.turns()
-		tight = tight || a.turns() > 0 && a.largestCost > a.fair[burst]
-	}
-	if !tight {
-		return nil
-	}
-	turn := div.turn % total
-	for _, a := range div.inReach {
-		if turn < a.turns() {
-			return a
-		}
-		turn -= a.turns()
-	}
-	return nil
+// usesRate reports whether rate is of any use to the region: it needs a burst for its requests.
+func (div *division) usesRate(a *allocation) bool {
+	return a.fair[burst] > 0 && !(div.inTurns && a.lacksRoom())
 }
 
-// turns returns the weight of the region in burstTurn.
-func (a *allocation) turns() uint64 {
-	if !a.active() || a.largestCost <= 0 {
-		return 0
-	}
-	return uint64(max(a.part[rate], 1))
-}
-
-// setFair sets the fair parts in one dimension. The winner of a turn comes first.
-func (div *division) setFair(dim int, total int64, winner *allocation) {
-	aboveFloors := total
-	for _, a := range div.inReach {
-		aboveFloors -= a.floor()[dim]
-	}
+// raiseFair raises the fair parts in one dimension to what the regions need, as far as the total allows.
+func (div *division) raiseFair(dim int, total int64) {
 	for a, n := range split(div.inReach, total, func(a *allocation) fairshare.Claim {
-		c := a.claim(a.floor()[dim], a.fairWant(dim, winner))
-		if a == winner && dim == burst {
-			c.Floor = max(c.Floor, min(a.largestCost, c.Floor+aboveFloors))
-		}
-		return c
+		return a.claim(a.fair[dim], div.fairWant(a, dim))
 	}) {
 		a.fair[dim], a.goal[dim] = n, n
 	}
 }
 
-// fairWant returns how much the region claims in setFair.
-func (a *allocation) fairWant(dim int, winner *allocation) int64 {
-	waits := winner != nil && a != winner && a.largestCost > a.fair[burst]
+// fairWant returns how much the region claims in raiseFair.
+func (div *division) fairWant(a *allocation, dim int) int64 {
 	switch {
-	case dim == rate && (a.fair[burst] <= 0 || waits):
-		return 0 // without a burst for its requests, a region cannot use any rate
+	case dim == rate && !div.usesRate(a):
+		return 0
 	case a.use == active:
 		return a.part[dim]
 	case a.use == modest:
@@ -141,7 +118,7 @@ func (a *allocation) fairWant(dim int, winner *allocation) int64 {
 func (div *division) addSurplus(dim int, total int64) {
 	for a, n := range split(div.inReach, total-div.newcomerReserve(dim), func(a *allocation) fairshare.Claim {
 		c := fairshare.Claim{Floor: a.goal[dim], Want: a.goal[dim]}
-		if a.active() && a.fair[burst] > 0 && (!div.lacksRate || a.lacksRate()) {
+		if a.active() && div.usesRate(a) && (!div.lacksRate || a.lacksRate()) {
 			c.Want, c.Weight = max(c.Want, div.total()[dim]), max(a.part[rate], 1)
 			if a.weight == 0 { // it is drained, so the others have the surplus
 				c.Weight = 1

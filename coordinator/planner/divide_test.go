@@ -4,25 +4,26 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/fairshare"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Where the largest requests of all regions do not fit into the burst together,
-// one region after the other has a bucket that takes its own, as often as its part
-// of the demand; the rate goes where it can be used.
+// Where the largest requests of all regions do not fit into the burst together, the region that has been without room
+// for longest gets a bucket that takes its own; the rate goes where it can be used.
 func TestLargeRequestsTakeTurns(t *testing.T) {
-	limit := quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 100 * quota.Token, Per: quota.Second}, Burst: 100 * quota.Token}}
+	limit := quota.Limit{Capacity: of(100, 100)}
 	wants := []float64{80, 15, 5}
-	divided := func(turn uint64, largestCost int64) *division {
-		div := &division{limit: limit, strategy: byRate(limit), turn: turn, pool: limit.Capacity}
+	divided := func(longest int, largestCost int64) *division {
+		div := &division{now: 60 * quota.Second, limit: limit, strategy: byRate(limit), pool: limit.Capacity}
 		for i, w := range wants {
+			d := &demand{lastRequest: div.now, roomChangedAt: div.now - quota.Second}
+			if i == longest {
+				d.roomChangedAt -= quota.Second
+			}
 			div.allocations = append(div.allocations, &allocation{
-				region: &region{name: string(rune('a' + i))}, weight: 1, reachable: true, use: active,
+				region: &region{name: string(rune('a' + i))}, weight: 1, reachable: true, use: active, demand: d,
 				wish: wish{part: part{int64(w * float64(quota.Token)), largestCost}, largestCost: largestCost},
 			})
 		}
@@ -30,26 +31,14 @@ func TestLargeRequestsTakeTurns(t *testing.T) {
 		(&ratePlan{division: div}).divide()
 		return div
 	}
-	won := make([]int, len(wants))
-	for turn := range uint64(10_000) {
-		div := divided(fairshare.Rank("turn", strconv.FormatUint(turn, 10)), 90)
-		winners := 0
-		for i, s := range div.allocations {
-			if s.fair[burst] >= 90 {
-				winners++
-				won[i]++
-				if s.goal[rate] < s.part[rate] {
-					t.Fatalf("%s has the burst and a rate of %v, less than it wants", s.region.name, quota.Tokens(s.goal[rate]))
-				}
+	for longest := range wants {
+		for i, s := range divided(longest, 90).allocations {
+			if have := s.fair[burst] >= 90; have != (i == longest) {
+				t.Errorf("region %d has waited longest, and region %d has a burst of %d", longest, i, s.fair[burst])
 			}
-		}
-		if winners != 1 {
-			t.Fatalf("turn %d: %d regions have a burst for their requests, want 1", turn, winners)
-		}
-	}
-	for i, w := range wants {
-		if have := float64(won[i]) / 100; have < w-2 || have > w+2 {
-			t.Errorf("region %d: have %.1f %% of the turns, want about %.0f %%", i, have, w)
+			if i == longest && s.goal[rate] < s.part[rate] {
+				t.Errorf("region %d has the burst and a rate of %v, less than it wants", i, quota.Tokens(s.goal[rate]))
+			}
 		}
 	}
 	if div := divided(0, 30); div.allocations[0].fair[burst] < 30 || div.allocations[1].fair[burst] < 30 || div.allocations[2].fair[burst] < 30 {

@@ -17,7 +17,7 @@ type division struct {
 	ledger  *ledger.Ledger
 	regions regions
 	entry   *entry
-	turn    uint64 // a random number for burstTurn and tokenTurn
+	turn    uint64 // a random number for tokenTurn
 
 	account *ledger.Draft
 	limit   quota.Limit
@@ -28,6 +28,7 @@ type division struct {
 	allocations []*allocation // in the order of the ledger's regions
 	inReach     []*allocation // those that are reachable
 	lacksRate   bool          // some region gets less rate than it needs
+	inTurns     bool          // a region that waits for its turn gets no rate
 	ops         []ledger.Op   // of the round so far
 	deferred    bool          // a change has to wait: plan the key again soon
 }
@@ -182,6 +183,7 @@ func (div *division) repair() {
 // send plans an assignment for a region.
 func (div *division) send(a *allocation, op ledger.Assign) {
 	op.Region, op.Session, op.Key, op.Prev = a.region.name, a.region.session, div.entry.key, a.holding.Epoch
+	a.noteRoom(div.now, op.Lease)
 	div.account.Assign(op)
 	div.planned(a, op)
 }

@@ -32,6 +32,7 @@
 //	wish            the rate and the burst that a region's arrivals need; a strategy corrects them by the level
 //	divide          what each region should have, by water-filling
 //	divide_tokens   the same for the tokens that are left
+//	turns           who gets the burst if it is too small for a request of each region
 //	shortage        how urgently regions need what others have
 //	lease_changes   which changes of a token bucket's leases are worth it now
 //

@@ -39,12 +39,8 @@ func decideByRate(div *division) (short bool) {
 // divide sets what every region should have, from their wishes.
 func (p *ratePlan) divide() {
 	left := p.leftInReach()
-	p.setFair(burst, left[burst], nil)
-	winner := p.burstTurn()
-	if winner != nil {
-		p.setFair(burst, left[burst], winner)
-	}
-	p.divideRate(left[rate], winner)
+	p.inTurns = p.divideBurst(left[burst], (*allocation).needsRoom)
+	p.divideRate(left[rate])
 	p.addSurplus(burst, left[burst])
 }
 

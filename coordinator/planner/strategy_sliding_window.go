@@ -145,7 +145,7 @@ func (p *slotPlan) countSlots(s *slots) {
 func (p *slotPlan) setWish(s *slots) {
 	d, now := s.demand, p.now
 	s.wish = wish{low: d.denies(now) || d.bucket.level < d.bucket.burst/4, waiting: d.waits(now), largestCost: d.largestCost(now, p.scale)}
-	s.overrun = s.denies && !p.refillsSlowly(d.requestCost()) || d.overloaded() && s.active() && !p.refillsSlowly(1)
+	s.overrun = s.denies && !p.refillsSlowly(d.requestCost()) || d.deniesMany() && s.active() && !p.refillsSlowly(1)
 	if next := d.nextCost(now); s.asks() && next <= p.scale.burst {
 		s.largestCost = next
 	}
@@ -187,11 +187,8 @@ func (p *slotPlan) divide() {
 			s.use, s.part[burst] = modest, s.inUse
 		}
 	}
-	p.setFair(burst, left, nil)
 	// A turn can take all free slots from the others. A request that only may come is not worth that.
-	if winner := p.burstTurn(); winner != nil && (overrun || winner.asks() || winner.denies) {
-		p.setFair(burst, left, winner)
-	}
+	p.divideBurst(left, func(a *allocation) bool { return a.needsRoom() && (overrun || a.asks() || a.denies) })
 	p.addSurplus(burst, left)
 }
 

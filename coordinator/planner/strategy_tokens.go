@@ -36,7 +36,7 @@ func decideByTokens(div *division) (short bool) {
 	left := div.leftInReach()
 	lacksTokens := p.recall(p.topUp(), div.anyMisses()) || p.joinParts()
 	p.setBursts(left[burst])
-	div.divideRate(left[rate], nil)
+	div.divideRate(left[rate])
 	lack := div.shortage()
 	if lacksTokens {
 		lack[burst] = recallAll
@@ -137,11 +137,11 @@ func (p *tokenPlan) joinParts() (some bool) {
 	return some
 }
 
-// setBursts turns the targets into bursts, in four turns:
+// setBursts turns the targets into bursts, in four steps:
 //
 //   - what regions need for the tokens that they have or get now. A region that returns tokens has
 //     only this;
-//   - what active regions need for the noise of their arrivals;
+//   - what active regions need for the noise of their arrivals, in turns if it is too little for a request of each;
 //   - room for what the rate of each lease brings in the time in which the limit fills, because a full bucket wastes
 //     its rate. It follows the rate and not the tokens, or the leases of idle keys would never come to rest;
 //   - what they have already.
@@ -150,28 +150,39 @@ func (p *tokenPlan) setBursts(left int64) {
 	for _, s := range p.near {
 		s.fair[burst], staysInPool = s.floor()[burst], staysInPool-s.fromPool
 	}
-	for turn := range 4 {
-		if turn == 1 {
-			left -= max(0, staysInPool)
-		}
-		for s, n := range split(p.near, left, func(s *stock) fairshare.Claim { return s.claim(s.fair[burst], p.burstIn(turn, s)) }) {
-			s.fair[burst], s.goal[burst] = n, n
-		}
+	p.claimBursts(0, left)
+	left -= max(0, staysInPool)
+	p.raiseBursts(left, p.takesTurns, func() { p.claimBursts(1, left) })
+	p.claimBursts(2, left)
+	p.claimBursts(3, left)
+}
+
+// claimBursts is one step of setBursts.
+func (p *tokenPlan) claimBursts(step int, total int64) {
+	claim := func(s *stock) fairshare.Claim { return s.claim(s.fair[burst], p.burstIn(step, s)) }
+	for s, n := range split(p.near, total, claim) {
+		s.fair[burst], s.goal[burst] = n, n
 	}
 }
 
-// burstIn returns the claim of the region in one turn of setBursts.
-func (p *tokenPlan) burstIn(turn int, s *stock) int64 {
+// takesTurns reports whether a region takes part in the turns. One that returns tokens has to return their room, too.
+func (p *tokenPlan) takesTurns(a *allocation) bool {
+	s := p.near[slices.Index(p.inReach, a)]
+	return s.needsRoom() && !s.paused && !s.givesBack
+}
+
+// burstIn returns the claim of the region in one step of setBursts.
+func (p *tokenPlan) burstIn(step int, s *stock) int64 {
 	switch {
 	case s.givesBack:
 		return s.target
-	case turn == 0 && s.fromPool == 0:
+	case step == 0 && s.fromPool == 0:
 		return s.has
-	case turn == 1 && s.active() && !s.paused:
+	case step == 1 && s.active() && !s.paused:
 		return s.part[burst]
-	case turn == 1:
+	case step == 1:
 		return 0
-	case turn == 2 && s.leased():
+	case step == 2 && s.leased():
 		room, cur := int64(s.lease().Rate.PerSecond()*p.scale.fillTime), s.cur()[burst]
 		if !s.active() || room-cur < min(p.scale.burst/7, room/4) { // a smaller difference is not worth a change
 			return min(room, cur)

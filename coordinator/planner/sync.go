@@ -119,7 +119,7 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent string, u quota.Usage) {
 	t.resetsUsed.note(now, u)
 	e := t.schedule.entries[u.Key]
-	if e == nil && !mayNeedMore(u) {
+	if e == nil && !worthAnAccount(u) {
 		return
 	}
 	limit := limitOf(l, u.Key)
@@ -148,6 +148,17 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 // mayNeedMore reports whether a region may need more than it has.
 func mayNeedMore(u quota.Usage) bool {
 	return u.Denied > 0 || u.Refused > 0 || (u.Admitted > 0 || u.Largest > 0) && (u.Level < u.Burst/2 || u.Largest > u.Burst)
+}
+
+// fewRequests is how many requests say nothing of the next ones.
+const fewRequests = 3
+
+// worthAnAccount is mayNeedMore for a key that the planner does not follow yet. Its first lease recalls the shares of
+// all other regions. So half of a small share is no reason for one, as long as the next request has its tokens.
+func worthAnAccount(u quota.Usage) bool {
+	cost := max(u.Largest, quota.Token)
+	modest := u.Denied <= 0 && u.Refused <= 0 && u.Level >= cost && u.Burst-u.Level <= fewRequests*quota.Token
+	return mayNeedMore(u) && !modest
 }
 
 // wrongCluster reports whether the agent belongs to another cluster.
