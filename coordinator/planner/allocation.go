@@ -35,7 +35,7 @@ type grant uint8
 const (
 	anyLease  grant = iota
 	awakeOnly       // for a moment none below its share, see region.staysAwake
-	shareOnly       // it can get no more than its share, so it keeps that: see ledger.Full
+	shareOnly       // it can get no more than its share, so it keeps that: see lane.hasRoom
 )
 
 // use says how much a region uses a key.

@@ -66,7 +66,7 @@ func (div *division) allocationOf(lr *ledger.Region) allocation {
 		a.nextShare, a.weight = div.limit.StandingShare(lr.Name, shares), weight*first
 	}
 	switch {
-	case div.ledger.Full(lr.Name, !div.exists) && !div.account.CountsFor(lr.Name):
+	case !div.account.CountsFor(lr.Name) && !e.lane.hasRoom(div.now, div.ledger, lr.Name, !div.exists):
 		a.grant = shareOnly
 	case r.staysAwake(div.now):
 		a.grant = awakeOnly

@@ -19,8 +19,9 @@
 // # The plan for one key
 //
 // Reports add up to a region's demand: how fast requests arrive (arrival_rate.go), and how many tokens its bucket
-// has (level_guess.go). When a key is due (schedule.go, plan.go), it gets a division, with an allocation for each
-// region. strategyOf chooses the strategy that decides on it, and no other code asks what kind of limit it is:
+// has (level_guess.go). When a key is due (schedule.go, lanes.go, plan.go), it gets a division, with an
+// allocation for each region.
+// strategyOf chooses the strategy that decides on it, and no other code asks what kind of limit it is:
 //
 //	strategy_rate             a token bucket that fills within seconds: rate and burst
 //	strategy_tokens           a token bucket that fills slowly: also the tokens that are left

@@ -93,7 +93,7 @@ func (b *schedule) syncEntry(now quota.Micros, l *ledger.Ledger, regions regions
 	if e.due == never {
 		e.due = now
 	}
-	heap.Push(&b.queue, e)
+	heap.Push(&e.lane.queue, e)
 }
 
 // holdingOf returns the holding of a region, a zero one if it has none or the account is nil.

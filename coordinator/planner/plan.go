@@ -7,22 +7,34 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// planDue appends the operations of all keys that are due.
+// planDue appends the operations of the keys that are due, as many as a round has room for. The lanes take turns.
 func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions) []ledger.Op {
-	for n := 0; n < maxPlans && len(ops) < maxOps && b.nextDue() <= now; n++ {
-		ops = b.planFirst(ops, now, l, regions)
+	due := b.dueLanes(now)
+	line := due
+	for plans := 0; plans < maxPlans && len(ops) < maxOps && len(line) > 0; plans++ {
+		n := line[0]
+		line = line[1:]
+		ops = b.planFirst(n, ops, now, l, regions)
+		if n.nextDue() <= now {
+			line = append(line, n)
+		}
+	}
+	for _, n := range due {
+		n.endRound(now)
 	}
 	return ops
 }
 
-// planFirst takes the first key out of the queue, and appends its operations: confirmations, lease changes, or the end
-// of an idle account. A key with operations is planned again when their outcome is known.
-func (b *schedule) planFirst(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions) []ledger.Op {
-	e := heap.Pop(&b.queue).(*entry)
+// planFirst takes the first key out of a lane's queue, and appends its operations: confirmations, lease changes, or the
+// end of an idle account. A key with operations is planned again when their outcome is known.
+func (b *schedule) planFirst(
+	n *lane, ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions,
+) []ledger.Op {
+	e := heap.Pop(&n.queue).(*entry)
 	e.due = never
 	div := newDivision(now, l, regions, e)
 	if div == nil {
-		delete(b.entries, e.key)
+		b.remove(e)
 		return ops
 	}
 	div.ops = ops
@@ -34,10 +46,10 @@ func (b *schedule) planFirst(ops []ledger.Op, now quota.Micros, l *ledger.Ledger
 	case div.exists && l.Idle(l.Account(e.key)) && !div.busy() && (full || now-e.reportedAt >= div.scale.keepAge):
 		ops = append(ops, ledger.Drop{Key: e.key})
 	case !div.exists && !div.busy() && now >= e.unsureUntil:
-		delete(b.entries, e.key)
+		b.remove(e)
 	default:
 		e.due = max(now+retryAge, div.nextPlan())
-		heap.Push(&b.queue, e)
+		heap.Push(&n.queue, e)
 	}
 	e.forgetIdle(now, div.scale) // last, because allocations point to the demands
 	return ops

@@ -15,6 +15,7 @@ const unsureFor = 60 * quota.Second
 // that is about to get an account.
 type entry struct {
 	key        quota.Key
+	lane       *lane
 	demands    []demand     // of the regions that reported it, a few
 	due        quota.Micros // when to plan it next
 	index      int          // in the queue, -1 while the outcome of its operations is unknown
@@ -53,18 +54,11 @@ func (e *entry) forgetIdle(now quota.Micros, s scale) {
 	}
 }
 
-// schedule holds all entries. Those without open operations are also in a queue, by
+// schedule holds all entries. Those without open operations are also in the queue of their lane, by
 // the time of their next plan.
 type schedule struct {
 	entries map[quota.Key]*entry
-	queue   queue
-}
-
-func (b *schedule) add(k quota.Key, now, due quota.Micros) *entry {
-	e := &entry{key: k, due: due, addedAt: now, reportedAt: now}
-	b.entries[k] = e
-	heap.Push(&b.queue, e)
-	return e
+	lanes   map[string]*lane // by the ID of the rule
 }
 
 // demand returns the demand of a region for a key, nil if it has reported none.
@@ -82,7 +76,7 @@ func (b *schedule) planBy(e *entry, at quota.Micros) {
 	}
 	e.due = at
 	if e.index >= 0 {
-		heap.Fix(&b.queue, e.index)
+		heap.Fix(&e.lane.queue, e.index)
 	}
 }
 
@@ -98,15 +92,9 @@ func (b *schedule) planAllBy(at quota.Micros, l *ledger.Ledger) {
 			e.due = min(e.due, at-2*quota.Second)
 		}
 	}
-	heap.Init(&b.queue)
-}
-
-// nextDue returns when the first entry in the queue is due.
-func (b *schedule) nextDue() quota.Micros {
-	if len(b.queue) == 0 {
-		return never
+	for _, n := range b.lanes {
+		heap.Init(&n.queue)
 	}
-	return b.queue[0].due
 }
 
 // queue is a heap of entries, ordered by due time and then by key, so that no plan

@@ -124,10 +124,11 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	}
 	limit := limitOf(l, u.Key)
 	if e == nil {
-		if limit.Burst <= 0 || l.Full(r.name, true) {
+		rule := ruleOf(l, u.Key)
+		if limit.Burst <= 0 || !t.schedule.lanes[rule].hasRoom(now, l, r.name, true) {
 			return
 		}
-		e = t.schedule.add(u.Key, now, now)
+		e = t.schedule.add(u.Key, rule, now, now)
 	}
 	e.reportedAt = now
 	r.agent(agent).noteReported(u.Key)

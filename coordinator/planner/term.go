@@ -31,7 +31,8 @@ func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 	const now = quota.Micros(0) // so a report at a later time is a real one: see demand.unknown
 	t := &Term{
 		timing: timing, number: number, receipt: number << 40, regions: regions{},
-		schedule: schedule{entries: map[quota.Key]*entry{}}, ticked: now, resetsUsed: resets{},
+		schedule: schedule{entries: map[quota.Key]*entry{}, lanes: map[string]*lane{}},
+		ticked:   now, resetsUsed: resets{},
 	}
 	t.sleep = sleepClock{timing: timing, regions: t.regions}
 	t.SetLocalFirst(quota.UseSecret{}, DefaultLocalFirstKeys)
@@ -44,7 +45,8 @@ func NewTerm(number uint64, l *ledger.Ledger, timing quota.Timing) *Term {
 	}
 	l.Accounts(func(a *ledger.Account) bool {
 		// Keys with new reports come first. Plan the others within a few seconds.
-		e := t.schedule.add(a.Key, now, now+quota.Second+quota.Micros(fairshare.Rank(string(a.Key), "")%4e6))
+		due := now + quota.Second + quota.Micros(fairshare.Rank(string(a.Key), "")%4e6)
+		e := t.schedule.add(a.Key, ruleOf(l, a.Key), now, due)
 		for _, h := range a.Holdings() {
 			t.regions[h.Region].track(a.Key, h)
 			if h.Leased {
