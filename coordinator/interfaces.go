@@ -190,6 +190,7 @@ func (n *Node) Status() rpc.Status {
 	if t := n.serving.Load(); t != nil {
 		t.mu.Lock()
 		s.Headroom, s.HeadroomOK = t.headroom.worst, t.headroom.seen
+		s.CrowdedRules = t.planner.Crowded(t.now())
 		t.mu.Unlock()
 		s.Webhook = t.webhookStatus()
 	}

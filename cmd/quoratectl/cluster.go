@@ -105,6 +105,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) health.Node {
 		n.Certificates = secure.State.PeerCertificates
 	}
 	n.Webhook = a.GetWebhook()
+	n.CrowdedRules = a.GetCrowdedRules()
 	n.Reachable, n.Ready, n.RulesProblem = true, a.GetReady(), a.GetRulesProblem()
 	n.TimeZoneData = a.GetTimeZoneData()
 	n.Zones = a.GetTimeZones()

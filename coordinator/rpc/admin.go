@@ -378,7 +378,7 @@ func (a adminService) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) 
 		Version: s.Version, Ready: s.Ready, Accounts: int64(s.Accounts), Missing: s.Missing, RulesProblem: s.RulesProblem,
 		TimeZoneData: s.TimeZoneData, TimeZones: s.TimeZones,
 		ClusterVersion: uint32(a.version()), Protocol: uint32(quota.NewestVersion),
-		Webhook: s.Webhook.message(),
+		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules,
 	}
 	if s.HeadroomOK {
 		h := int64(s.Headroom)

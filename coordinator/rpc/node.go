@@ -87,6 +87,8 @@ type Status struct {
 	TimeZones    map[string]string
 	// Webhook is nil unless the node leads, and has a webhook.
 	Webhook *WebhookStatus
+	// CrowdedRules are the IDs of the rules whose keys have lately asked for more leases than this leader could make.
+	CrowdedRules []string
 }
 
 // Member is one member of the cluster: a node with its data directory. Answers is set at a leader that the

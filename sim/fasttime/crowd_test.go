@@ -3,6 +3,7 @@ package fasttime
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,6 +32,9 @@ descriptors:
 			time.Sleep(100 * ms)
 		}
 		c.wantDeniedBelow(1, "customers at 80 % of their limit")
+		if have := w.status().GetCrowdedRules(); !slices.Equal(have, []string{"api/address"}) {
+			t.Errorf("the leader says that %v are crowded, want the rule of the addresses", have)
+		}
 	})
 }
 

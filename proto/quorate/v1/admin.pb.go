@@ -3518,7 +3518,10 @@ type NodeStatusResponse struct {
 	// time_zones has a digest for each zone that the rules name. It differs between nodes that disagree about its clocks.
 	TimeZones map[string]string `protobuf:"bytes,32,rep,name=time_zones,json=timeZones,proto3" json:"time_zones,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// webhook is set if the node leads, and has a webhook.
-	Webhook       *WebhookStatus `protobuf:"bytes,30,opt,name=webhook,proto3" json:"webhook,omitempty"`
+	Webhook *WebhookStatus `protobuf:"bytes,30,opt,name=webhook,proto3" json:"webhook,omitempty"`
+	// crowded_rules are the ids of the rules whose keys have asked for more leases than this leader could make, in the
+	// last minute.
+	CrowdedRules  []string `protobuf:"bytes,33,rep,name=crowded_rules,json=crowdedRules,proto3" json:"crowded_rules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3703,6 +3706,13 @@ func (x *NodeStatusResponse) GetTimeZones() map[string]string {
 func (x *NodeStatusResponse) GetWebhook() *WebhookStatus {
 	if x != nil {
 		return x.Webhook
+	}
+	return nil
+}
+
+func (x *NodeStatusResponse) GetCrowdedRules() []string {
+	if x != nil {
+		return x.CrowdedRules
 	}
 	return nil
 }
@@ -4818,7 +4828,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\x8a\a\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xaf\a\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -4844,7 +4854,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x0etime_zone_data\x18\x1f \x01(\tR\ftimeZoneData\x12L\n" +
 	"\n" +
 	"time_zones\x18  \x03(\v2-.quorate.v1.NodeStatusResponse.TimeZonesEntryR\ttimeZones\x123\n" +
-	"\awebhook\x18\x1e \x01(\v2\x19.quorate.v1.WebhookStatusR\awebhook\x1a<\n" +
+	"\awebhook\x18\x1e \x01(\v2\x19.quorate.v1.WebhookStatusR\awebhook\x12#\n" +
+	"\rcrowded_rules\x18! \x03(\tR\fcrowdedRules\x1a<\n" +
 	"\x0eTimeZonesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x1d\n" +

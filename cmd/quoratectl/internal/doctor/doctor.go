@@ -66,6 +66,7 @@ func Examine(f Facts) Report {
 		all = append(all, result("cluster", s.Describe(), nil, ""))
 	}
 	all = append(all, askedOfLeader(f)...)
+	all = append(all, checkCrowds(s.Nodes)...)
 	all = append(all, checkWebhook(s.Nodes)...)
 	all = append(all, checkTLS(f), checkCertificates(f.Now, f.Expiry, s.Nodes, f.Regions.GetCertificates()))
 	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}

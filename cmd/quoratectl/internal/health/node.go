@@ -46,6 +46,7 @@ type Node struct {
 	Zones        map[string]string        `json:"-"` // digests of the zones in the rules
 	Certificates []*x509.Certificate      `json:"-"` // that the node has shown
 	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node leads, and has a webhook
+	CrowdedRules []string                 `json:"-"` // only a leader has any
 }
 
 // Member is a node with its data directory.

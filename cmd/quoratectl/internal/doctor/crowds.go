@@ -1,0 +1,23 @@
+package doctor
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+)
+
+// checkCrowds returns a check if the keys of some rule ask for more leases than the leader can make.
+func checkCrowds(nodes []health.Node) []check {
+	var problems []string
+	for _, n := range nodes {
+		for _, id := range n.CrowdedRules {
+			problems = append(problems, fmt.Sprintf(
+				"the keys of rule %s ask for more leases than the leader can make, so some are denied below their limit", id))
+		}
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+	const advice = "If the rule limits addresses or free keys, write `enforcement: local_first` in its `quota`"
+	return []check{result("leases", "", problems, advice)}
+}
