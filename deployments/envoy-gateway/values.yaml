@@ -30,6 +30,6 @@ config:
                           - {name: QUORATE_ADMIN_ADDR, value: ":19001"} # where Envoy Gateway lets Prometheus look
                         readinessProbe: {httpGet: {path: /readyz, port: 8080}} # not before it has rules
     rateLimit:
-      timeout: 500ms # the first request of a user may wait for the coordinators
+      timeout: 1s # the first request of a user may wait for the coordinators
       # If you have had no global rate limit, name the Redis of this region:
       # backend: {type: Redis, redis: {url: "redis.redis-system:6379"}}
