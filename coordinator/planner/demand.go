@@ -71,7 +71,7 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		d.overload = d.overload*f + denied/decided*(1-f)
 	}
 	if asked > 0 || u.Largest > 0 {
-		d.noteStarving(now, u)
+		d.noteStarving(now, u, s)
 		d.lastRequest, d.bucket.at, d.emptied = now, now, u.Level < max(u.Largest, quota.Token)
 		// Smaller requests that are admitted meanwhile do not help the one that was refused.
 		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {
@@ -82,10 +82,11 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 	}
 }
 
-// noteStarving takes a report with requests, before lastRequest has it.
-func (d *demand) noteStarving(now quota.Micros, u quota.Usage) {
+// noteStarving takes a report with requests, before lastRequest has it. A request that the refill does not serve within
+// a turn is no queue: it needs the tokens that other regions have, however often it comes.
+func (d *demand) noteStarving(now quota.Micros, u quota.Usage, s scale) {
 	switch {
-	case u.Refused <= 0:
+	case u.Refused <= 0, tokens(u.Refused) > s.perSecond*shortestTurn:
 		d.starvedAt = 0
 	case d.starvedAt == 0 || now-d.lastRequest >= pauseAge:
 		d.starvedAt = now
