@@ -94,14 +94,16 @@ func (p page) names(t *testing.T, section string) map[string]bool {
 // block is a fenced block of a page.
 type block struct {
 	language, text string
-	line           int // of its first line
+	path           string // of the page
+	line           int    // of its first line
 }
 
 var fenced = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
 
 func (p page) blocks() (all []block) {
 	for _, m := range fenced.FindAllStringSubmatchIndex(p.text, -1) {
-		all = append(all, block{p.text[m[2]:m[3]], p.text[m[4]:m[5]], 1 + strings.Count(p.text[:m[4]], "\n")})
+		line := 1 + strings.Count(p.text[:m[4]], "\n")
+		all = append(all, block{p.text[m[2]:m[3]], p.text[m[4]:m[5]], p.path, line})
 	}
 	return all
 }
@@ -187,7 +189,7 @@ func TestNamedFilesExist(t *testing.T) {
 	}
 }
 
-var manualPage = regexp.MustCompile(`\b(docs/[a-z]+\.md)(?:#([\w-]+))?`)
+var manualPage = regexp.MustCompile(`\b(docs/[a-z0-9-]+\.md)(?:#([\w-]+))?`)
 
 // Comments, messages and samples name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
@@ -202,5 +204,16 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	}
 	if named == 0 {
 		t.Error("no page is named")
+	}
+}
+
+// The index is the only way to some pages.
+func TestTheIndexHasEveryPage(t *testing.T) {
+	index := readPage(t, "../docs/README.md")
+	for _, p := range pages(t) {
+		name, inManual := strings.CutPrefix(p.path, "../docs/")
+		if inManual && p.path != index.path && !strings.Contains(index.text, "]("+name+")") {
+			t.Errorf("add %s to %s", name, index.path)
+		}
 	}
 }

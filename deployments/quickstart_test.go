@@ -26,10 +26,13 @@ import (
 //	console block              runs, and its output must be what the page shows; if that is an
 //	                           error of quoratectl, the command may fail
 func TestQuickStartsDoWhatTheyShow(t *testing.T) {
-	for i, tt := range []struct{ path, agents string }{
-		{"../README.md", ""},
-		{"../docs/operate.md", "8116 8117 8118"},
-		{"../docs/security.md", "8130"},
+	for i, tt := range []struct {
+		path, agents string
+		next         []string // pages that go on with the same cluster
+	}{
+		{"../README.md", "", nil},
+		{"../docs/operate.md", "8116 8117 8118", []string{"../docs/one-customer.md", "../docs/cluster.md"}},
+		{"../docs/security.md", "8130", nil},
 	} {
 		path := tt.path
 		t.Run(path, func(t *testing.T) {
@@ -45,7 +48,11 @@ func TestQuickStartsDoWhatTheyShow(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, "Makefile"), []byte("build: ;@true\n"), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			play(t, dir, page{path, string(text)}, tt.agents, 300+600*i)
+			var next []page
+			for _, path := range tt.next {
+				next = append(next, readPage(t, path))
+			}
+			play(t, dir, page{path, string(text)}, tt.agents, 300+600*i, next...)
 		})
 	}
 }
@@ -111,15 +118,20 @@ var patient = strings.NewReplacer(": 100}", ": 100, quota: {cold_start_wait: 3s}
 // shown is a command of a console block with the output that the page shows.
 type shown struct {
 	command, want string
+	path          string // of the page
 	line          int
 }
 
-// play runs the blocks of one page in one shell, while agents are asked at their HTTP ports. No other page uses
-// the same ports.
-func play(t *testing.T, dir string, p page, agents string, ports int) {
+// play runs the blocks of one page and of the next ones in one shell, while agents are asked at their HTTP ports.
+// No other page uses the same ports.
+func play(t *testing.T, dir string, p page, agents string, ports int, next ...page) {
 	script := "set -e\ntrap 'kill $(jobs -p); wait' EXIT\nexport QUORATE_ENDPOINTS=localhost:7600 QUORATE_REDIS_TIMEOUT=3s\n"
 	var all []shown
-	for _, b := range p.blocks() {
+	blocks := p.blocks()
+	for _, further := range next {
+		blocks = append(blocks, further.blocks()...)
+	}
+	for _, b := range blocks {
 		file := regexp.MustCompile(`^# (\S+\.yaml)\n`).FindStringSubmatch(b.text)
 		switch {
 		case b.language == "yaml" && file != nil:
@@ -175,7 +187,7 @@ func play(t *testing.T, dir string, p page, agents string, ports int) {
 			t.Fatal(err)
 		}
 		if !s.matches(string(have)) {
-			t.Errorf("%s:%d: %s\nhave:\n%s\nwant:\n%s", p.path, s.line, s.command, have, s.want)
+			t.Errorf("%s:%d: %s\nhave:\n%s\nwant:\n%s", s.path, s.line, s.command, have, s.want)
 		}
 	}
 }
@@ -184,7 +196,7 @@ func play(t *testing.T, dir string, p page, agents string, ports int) {
 func commands(t *testing.T, b block) (all []shown) {
 	for i, line := range strings.SplitAfter(b.text, "\n") {
 		if command, ok := strings.CutPrefix(line, "$ "); ok {
-			all = append(all, shown{command: strings.TrimSpace(command), line: b.line + i})
+			all = append(all, shown{command: strings.TrimSpace(command), path: b.path, line: b.line + i})
 		} else if len(all) > 0 {
 			all[len(all)-1].want += line
 		} else if line != "" {

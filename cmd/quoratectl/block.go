@@ -17,7 +17,7 @@ import (
 
 const blockFileHelp = "A file has one key on each line, written as on the command line. With --key it has only values, like a list of\n" +
 	"addresses or a table with a column of that name. Empty lines and those that begin with # are skipped. If a line\n" +
-	"is wrong, nothing changes. See docs/operate.md#block-a-list.\n" +
+	"is wrong, nothing changes. See docs/one-customer.md#block-a-list.\n" +
 	"With certificates, this needs the role support or operator."
 
 // blockFlags are the flags of block and unblock.
