@@ -58,11 +58,13 @@ type waiter struct {
 	name  string // of its queue
 	cost  uint64 // in hits
 	ask   func() (Decision, error)
+	// stop ends the wait with ErrStopped when it is closed.
+	stop <-chan struct{}
 }
 
 // wait waits until req is admitted, and then for as long as shaped limits hold it back.
 func (a *asker) wait(ctx context.Context, name string, req Request, n int) error {
-	w := waiter{agent: a.agent, name: name, cost: uint64(n), ask: func() (d Decision, err error) {
+	w := waiter{agent: a.agent, name: name, cost: uint64(n), stop: a.agent.stopped, ask: func() (d Decision, err error) {
 		req.MaxDelay = maxDelay(ctx)
 		err = a.askToTheEnd(&lingering{caller: ctx}, req, &d)
 		a.agent.waivers.note(&req, &d)
@@ -111,7 +113,7 @@ func (w *waiter) queue(ctx context.Context, d Decision) (_ Decision, err error) 
 		}
 	case <-ctx.Done():
 		return d, ctx.Err()
-	case <-w.agent.stopped:
+	case <-w.stop:
 		return d, ErrStopped
 	}
 	for ; ; asked = false {
@@ -158,7 +160,7 @@ func (w *waiter) pause(ctx context.Context, d Decision) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-w.agent.stopped:
+	case <-w.stop:
 		return ErrStopped
 	}
 }

@@ -135,6 +135,20 @@ func (c caller) wait(t *testing.T) {
 	})
 	r = c.do(t, call{URL: full, Word: "wait", Descriptors: mine(t, "tokens"), Hits: 1, MostMS: minute})
 	expect(t, "a second try", r, r.Allowed && r.Failure == "")
+
+	// An agent hands the request back, and is away for a moment. The client does not fail open.
+	restarting := c.before(t, func(n int32, w http.ResponseWriter, r *http.Request, agent http.Handler) {
+		switch n {
+		case 1:
+			http.Error(w, `{"status": 429, "retry_after_s": 1}`, http.StatusTooManyRequests)
+		case 2:
+			panic(http.ErrAbortHandler)
+		default:
+			agent.ServeHTTP(w, r)
+		}
+	})
+	r = c.do(t, call{URL: restarting, Word: "wait", Descriptors: mine(t, "tokens"), Hits: 1, MostMS: minute})
+	expect(t, "a restart", r, r.Allowed && r.Failure == "")
 }
 
 func (c caller) settle(t *testing.T) {

@@ -8,11 +8,16 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/once"
+	"github.com/quorate/quorate/regional/internal/waiting"
 	"github.com/quorate/quorate/regional/problem"
 )
 
 // fail answers a request without a decision.
 func fail(w http.ResponseWriter, err error) {
+	if errors.Is(err, waiting.ErrHandedBack) {
+		handBack(w, err)
+		return
+	}
 	status := http.StatusInternalServerError
 	switch {
 	case errors.Is(err, ErrBadRequest), errors.Is(err, enforce.ErrEmptyDomain), errors.Is(err, enforce.ErrNoDescriptors),
@@ -31,6 +36,15 @@ func fail(w http.ResponseWriter, err error) {
 		status = http.StatusGatewayTimeout
 	}
 	problem.Write(w, problem.Problem{Status: status, Title: title(status), Detail: err.Error()})
+}
+
+// handBack tells a waiting caller to ask again. It is a denial, because clients that fail open would take a 503 for
+// leave to go.
+func handBack(w http.ResponseWriter, why error) {
+	w.Header().Set("Retry-After", "1")
+	problem.Write(w, problem.Problem{
+		Type: problem.ReducedCapacity, Status: http.StatusTooManyRequests, Detail: why.Error(), RetryAfterS: 1,
+	})
 }
 
 func title(status int) string {

@@ -2,6 +2,7 @@
 package waiting
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 
@@ -18,6 +19,9 @@ const (
 // ErrFull means that a request was not held, because the Room has no place for it.
 var ErrFull = fmt.Errorf("it was not held, because too many requests wait at this agent (at most %d, and a third of that for the same descriptors): "+
 	"wait in the client, or add agents", Places)
+
+// ErrHandedBack means that a request was not held any longer, because its agent stops. Nothing was taken.
+var ErrHandedBack = errors.New("this agent is stopping, and holds no request: ask again")
 
 // Room bounds the requests that wait. It is safe for concurrent use.
 type Room struct {

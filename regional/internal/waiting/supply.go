@@ -42,11 +42,19 @@ func suppliesOf(d enforce.Decision, cost uint64, now time.Time) (all supplies) {
 	for i := range d.Statuses {
 		s := &d.Statuses[i]
 		l := s.Limit
-		if !s.Denies() || l == nil || l.Rate.Per <= 0 {
+		if !s.Denies() || l == nil {
+			continue
+		}
+		rate := l.Steady(l.Capacity)
+		if rate.Per <= 0 {
 			continue
 		}
 		hits := func(t quota.Tokens) float64 { return float64(t) / float64(l.Cost(quota.Token)) }
-		one := supply{from: now, atOnce: max(float64(cost), hits(quota.Token)) + hits(l.MaxDebt), perSecond: hits(l.Rate.Tokens) / l.Rate.Per.Duration().Seconds()}
+		one := supply{
+			from:      now,
+			atOnce:    max(float64(cost), hits(quota.Token)) + hits(l.MaxDebt),
+			perSecond: hits(rate.Tokens) / rate.Per.Duration().Seconds(),
+		}
 		if certain(s, cost) {
 			one.from = now.Add(s.Retry)
 		} else {

@@ -70,9 +70,12 @@ export class Client {
     if (!(mostMs >= 0)) throw new InvalidError(`quorate: mostMs must be a number from 0, not ${mostMs}`);
     const question = wire.question(this.#config.domain, descriptors, hits, override);
     const deadline = performance.now() + mostMs;
-    for (;;) {
-      const d = await this.#decide(question, Math.floor(Math.min(Math.max(deadline - performance.now(), 0), MAX_HOLD_MS)));
-      if (!d.allowed && (d.never || d.failure || performance.now() + d.retryAfterMs > deadline)) return d;
+    for (let again = false; ; again = true) {
+      let d = await this.#decide(question, Math.floor(Math.min(Math.max(deadline - performance.now(), 0), MAX_HOLD_MS)));
+      if (d.failure && !again) return d;
+      // The agent may be restarting. If onFailure decided now, all who wait would go at once.
+      if (d.failure) d = wire.undecided(false, d.reason, d.failure);
+      if (!d.allowed && (d.never || performance.now() + d.retryAfterMs > deadline)) return d;
       await sleep(d.delayMs || d.retryAfterMs);
       if (d.allowed) return d;
     }

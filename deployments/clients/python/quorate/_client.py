@@ -100,10 +100,24 @@ class _Base(ABC):
         return _wire.undecided(self._allow, "no_agent", reply.cause)
 
 
-def _hopeless(decision: Decision, deadline: float) -> bool:
-    return not decision and bool(
-        decision.never or decision.failure or time.monotonic() + decision.retry_after > deadline
-    )
+class _Wait:
+    """One call of wait(), which may ask several times."""
+
+    def __init__(self, most: float) -> None:
+        self._deadline = time.monotonic() + most
+        self._was_denied = False
+
+    def left(self) -> float:
+        return self._deadline - time.monotonic()
+
+    def judge(self, decision: Decision) -> tuple[Decision, bool]:
+        """Returns the decision that counts, and whether to ask again after its retry_after."""
+        if decision.failure and not self._was_denied:
+            return decision, False
+        if decision.failure:  # the agent may be restarting, and all who wait would go at once
+            decision = _wire.undecided(False, decision.reason, decision.failure)
+        self._was_denied = not decision.allowed
+        return decision, self._was_denied and not decision.never and decision.retry_after <= self.left()
 
 
 def _settlement(reply: Reply) -> Settlement:
@@ -125,12 +139,13 @@ class Client(_Base):
 
     def wait(self, descriptors: Descriptors, most: float, *, hits: Hits = 1, override: Override = None) -> Decision:
         """Returns when the request may go, or denies it as soon as that would take more than most seconds."""
-        body, deadline = _wire.question(self._domain, descriptors, hits, override), time.monotonic() + most
-        while not _hopeless(d := self._decide(body, deadline - time.monotonic()), deadline):
-            time.sleep(d.delay or d.retry_after)
-            if d.allowed:
-                break
-        return d
+        body = _wire.question(self._domain, descriptors, hits, override)
+        wait = _Wait(most)
+        while True:
+            decision, again = wait.judge(self._decide(body, wait.left()))
+            time.sleep(decision.retry_after if again else decision.delay)
+            if not again:
+                return decision
 
     def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """Checks an estimated cost, which settle() corrects later."""
@@ -186,12 +201,13 @@ class AsyncClient(_Base):
         self, descriptors: Descriptors, most: float, *, hits: Hits = 1, override: Override = None
     ) -> Decision:
         """See Client.wait."""
-        body, deadline = _wire.question(self._domain, descriptors, hits, override), time.monotonic() + most
-        while not _hopeless(d := await self._decide(body, deadline - time.monotonic()), deadline):
-            await anyio.sleep(d.delay or d.retry_after)
-            if d.allowed:
-                break
-        return d
+        body = _wire.question(self._domain, descriptors, hits, override)
+        wait = _Wait(most)
+        while True:
+            decision, again = wait.judge(await self._decide(body, wait.left()))
+            await anyio.sleep(decision.retry_after if again else decision.delay)
+            if not again:
+                return decision
 
     async def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """See Client.reserve."""
