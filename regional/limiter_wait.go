@@ -82,17 +82,20 @@ func (w *waiter) admission(ctx context.Context) (d Decision, err error) {
 	if err := ctx.Err(); err != nil {
 		return d, err
 	}
-	if w.agent.queues.Len() == 0 { // nobody waits for anything
+	queues := &w.agent.queues
+	if queues.Len() == 0 && !queues.Rivalries.Has(w.name) { // nobody waits, as far as this agent knows
 		if d, err = w.try(ctx); err != nil || !d.Over {
 			return d, err
 		}
 	}
+	store, _ := w.agent.store.(waiting.Claims)
+	claimant := waiting.Claimant{Store: store, Rivalries: &queues.Rivalries, Name: w.name, Since: time.Now()}
 	for {
-		if d, err = w.queue(ctx, d); err != nil || !d.Over {
+		if d, err = w.queue(ctx, &claimant, d); err != nil || !d.Over {
 			return d, err
 		}
 		// The region cannot hold so many tokens now. Until it can, others need not wait.
-		if err := w.pause(ctx, d); err != nil {
+		if err := w.sleep(ctx, pauseAfter(ctx, d)); err != nil {
 			return d, err
 		}
 		d = Decision{}
@@ -101,10 +104,11 @@ func (w *waiter) admission(ctx context.Context) (d Decision, err error) {
 
 // queue waits for the head of the queue. There it asks until the request is admitted, or too large for the region's part of the limit.
 // d is the denial of a moment ago, or empty.
-func (w *waiter) queue(ctx context.Context, d Decision) (_ Decision, err error) {
+func (w *waiter) queue(ctx context.Context, claimant *waiting.Claimant, d Decision) (_ Decision, err error) {
 	deadline, _ := ctx.Deadline()
 	ticket := w.agent.queues.Enter(w.name, w.cost, deadline)
 	defer ticket.Leave()
+	defer claimant.Release(ctx)
 	asked := d.Over && len(ticket.Turn) > 0 // else the denial is old when its turn comes
 	select {
 	case head := <-ticket.Turn:
@@ -118,6 +122,9 @@ func (w *waiter) queue(ctx context.Context, d Decision) (_ Decision, err error) 
 	}
 	for ; ; asked = false {
 		if !asked {
+			if err := w.yield(ctx, claimant); err != nil {
+				return d, err
+			}
 			if d, err = w.try(ctx); err != nil || !d.Over {
 				return d, err
 			}
@@ -126,8 +133,24 @@ func (w *waiter) queue(ctx context.Context, d Decision) (_ Decision, err error) 
 			return d, nil
 		}
 		ticket.Denied(d)
-		if err := w.pause(ctx, d); err != nil {
+		pause := pauseAfter(ctx, d)
+		again := time.Now().Add(pause)
+		claimant.Denied(ctx, d, pause)
+		if err := w.sleep(ctx, time.Until(again)); err != nil {
 			return d, err
+		}
+	}
+}
+
+// yield returns when no older wait at another agent claims the tokens.
+func (w *waiter) yield(ctx context.Context, claimant *waiting.Claimant) error {
+	for {
+		pause := claimant.Yield(ctx)
+		if pause == 0 {
+			return nil
+		}
+		if err := w.sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 }
@@ -147,13 +170,19 @@ func (w *waiter) try(ctx context.Context) (Decision, error) {
 	return d, nil
 }
 
-// pause waits before the attempt after the denial d. If its Retry is too late and may be wrong, that comes after half of the time that is left.
-func (w *waiter) pause(ctx context.Context, d Decision) error {
+// pauseAfter returns the time until the attempt after the denial d. If its Retry is too late and may be wrong, that is
+// half of the time that is left.
+func pauseAfter(ctx context.Context, d Decision) time.Duration {
 	retry := d.Retry
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < retry {
 		retry = time.Until(deadline) / 2
 	}
-	timer := time.NewTimer(min(max(retry, shortestPause), longestPause))
+	return min(max(retry, shortestPause), longestPause)
+}
+
+// sleep returns an error if the wait ends before the pause.
+func (w *waiter) sleep(ctx context.Context, pause time.Duration) error {
+	timer := time.NewTimer(pause)
 	defer timer.Stop()
 	select {
 	case <-timer.C:

@@ -13,6 +13,8 @@ import (
 // Its denial says what the limit can supply, and whoever cannot be served from that before their deadline is told at once.
 // The zero value is empty. It is safe for concurrent use.
 type Queues struct {
+	Rivalries Rivalries
+
 	waiting atomic.Int64
 	mu      sync.Mutex
 	byName  map[string]*queue
