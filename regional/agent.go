@@ -26,6 +26,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/embedded"
 	"github.com/quorate/quorate/regional/uplink"
+	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // Agent is one agent of a region.
@@ -58,9 +59,10 @@ type Agent struct {
 	draining    chan struct{} // closed when the shutdown begins
 
 	waivers waivers
-	queues  waiting.Queues // of limiters that wait
-	room    *waiting.Room  // of requests from the network that wait
-	stopped chan struct{}  // closed when Run has ended everything except what New opened
+	queues  waitqueue.Queues // of all who wait for tokens
+	room    *waiting.Room    // of requests from the network that wait
+	claims  *claims
+	stopped chan struct{} // closed when Run has ended everything except what New opened
 	// Only Start sets these.
 	cancel context.CancelFunc
 	ended  chan struct{} // closed when Run has returned
@@ -118,6 +120,7 @@ func (a *Agent) assemble() error {
 	a.blocks = a.newBlocks()
 	a.region = a.newRegion()
 	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
+	a.claims = newClaims(a.store)
 	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
 	var creds credentials.TransportCredentials
 	if cfg.CoordinatorTLS != nil {

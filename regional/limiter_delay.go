@@ -3,10 +3,7 @@ package regional
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
-
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 // maxDelay is how long shaped limits may hold a wait back: until the deadline of ctx. Without a
@@ -16,11 +13,6 @@ func maxDelay(ctx context.Context) time.Duration {
 		return max(1, time.Until(deadline))
 	}
 	return 0
-}
-
-// tooLate reports whether d denies because the delay would have been longer than maxDelay.
-func tooLate(d Decision) bool {
-	return d.Over && slices.ContainsFunc(d.Statuses, func(s enforce.Status) bool { return s.Denies() && s.Reason == enforce.DelayTooLong })
 }
 
 // hold waits for delay. The tokens are already taken, and an error does not give them back.

@@ -3,17 +3,17 @@ package regional
 import (
 	"context"
 	"errors"
-	"math"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/waiting"
+	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // decideWithin is decideFor, but holds the request until it is admitted and its turn has come, for at
 // most the time most. If that is not long enough, it returns the denial as soon as this is known.
 // Requests for the same descriptors wait in one queue. If too many wait, it decides at once, and a denial comes with waiting.ErrFull.
-// Once the agent drains, a request that would have to wait for tokens gets waiting.ErrHandedBack.
+// Once the agent drains, a request that would have to wait for tokens gets waiting.ErrStopping.
 func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time.Duration) (enforce.Decision, error) {
 	within, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
@@ -36,22 +36,37 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 		return d, full
 	}
 	defer leave()
-	w := waiter{agent: a, name: string(name), cost: leastCost(req.Descriptors), ask: ask, stop: a.draining}
-	d, err := w.admission(within)
-	denied := new(DeniedError)
-	switch {
-	case errors.Is(err, ErrStopped):
-		return enforce.Decision{}, waiting.ErrHandedBack
-	case errors.As(err, &denied):
-		d = denied.Decision
-	case err != nil && (ctx.Err() != nil || within.Err() == nil):
+	if err := ctx.Err(); err != nil {
 		return enforce.Decision{}, err
 	}
-	if len(d.Statuses) == 0 { // it was behind others and never asked
-		return ask()
+	w := a.newWait(within, string(name), costsOf(&req), ask, a.draining)
+	d, err := w.Run()
+	switch {
+	case errors.Is(err, ErrStopped):
+		return enforce.Decision{}, waiting.ErrStopping
+	case err != nil && !isDenial(err) && (ctx.Err() != nil || within.Err() == nil):
+		return enforce.Decision{}, err
+	}
+	if len(d.Statuses) == 0 {
+		return a.turnAway(w, &req)
 	}
 	d.Delay = a.holdBack(within, d.Delay)
 	return d, ctx.Err()
+}
+
+// turnAway answers a request that was behind others, and has never asked. If it asked now, it could get the tokens that
+// they have been saving.
+func (a *Agent) turnAway(w *waitqueue.Wait, req *enforce.Request) (enforce.Decision, error) {
+	d, mayAsk := w.DenialAhead()
+	switch {
+	case mayAsk:
+		return w.Caller.Ask()
+	case !d.Over:
+		return d, waiting.ErrBehind
+	}
+	d.Waited = false
+	a.metrics.decided(req, &d, nil, 0)
+	return d, nil
 }
 
 // holdBack waits for the turn of an admitted request, and returns the delay that is left to the caller. That is all of
@@ -77,16 +92,14 @@ func (a *Agent) holdBack(ctx context.Context, delay time.Duration) time.Duration
 	return max(0, time.Until(turn))
 }
 
-// leastCost is what a waiting request counts as. Any of its limits may be the one that it waits for, and a higher
-// cost could make it give up although its turn would come in time.
-func leastCost(descriptors []enforce.Descriptor) uint64 {
-	least := uint64(math.MaxUint64)
-	for _, d := range descriptors {
-		cost := uint64(1)
+// costsOf returns the hits of each descriptor.
+func costsOf(req *enforce.Request) []uint64 {
+	costs := make([]uint64, len(req.Descriptors))
+	for i, d := range req.Descriptors {
+		costs[i] = uint64(max(1, req.Hits))
 		if d.Hits != nil {
-			cost = *d.Hits
+			costs[i] = *d.Hits
 		}
-		least = min(least, cost)
 	}
-	return least
+	return costs
 }

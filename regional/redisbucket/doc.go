@@ -20,6 +20,7 @@
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
 //	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go
+//	<prefix>waits:<digest>  string with a lifetime: the claim of the oldest waiting request, see claim.go
 //	<prefix>seen:<agent>    string with a lifetime, only on a server that hides who it is: see witness.go
 //
 // Behind one address that shards, <prefix> is followed by the hash tag {quorate}, and no name has

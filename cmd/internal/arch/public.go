@@ -7,6 +7,7 @@ var public = append([]string{
 	"coordinator/budget", "coordinator/rules/normal", "coordinator/rules/typed", "regional/client",
 	"coordinator/adminport",
 	"regional/agentloop", // the simulator runs it, and cannot import regional/internal
+	"regional/waitqueue", // likewise
 }, publicIn2816024...)
 
 // publicIn2816024 does not grow.

@@ -21,6 +21,7 @@ var pure = map[string][]string{
 	"regional/demand":              nil,
 	"regional/lease":               nil,
 	"regional/enforce":             nil,
+	"regional/waitqueue":           nil,
 }
 
 // impure lists packages of the standard library that pure packages may not import, including their

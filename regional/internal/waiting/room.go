@@ -1,4 +1,4 @@
-// Package waiting keeps the requests that wait for tokens: their order, whether they have a chance, and how many there may be.
+// Package waiting bounds the requests from the network that an agent holds. Package waitqueue orders them.
 package waiting
 
 import (
@@ -20,8 +20,14 @@ const (
 var ErrFull = fmt.Errorf("it was not held, because too many requests wait at this agent (at most %d, and a third of that for the same descriptors): "+
 	"wait in the client, or add agents", Places)
 
-// ErrHandedBack means that a request was not held any longer, because its agent stops. Nothing was taken.
-var ErrHandedBack = errors.New("this agent is stopping, and holds no request: ask again")
+// ErrHandedBack means that a request is not held any longer, and has no decision. Nothing was taken.
+var ErrHandedBack = errors.New("ask again")
+
+// The reasons for ErrHandedBack.
+var (
+	ErrStopping = fmt.Errorf("this agent is stopping, and holds no request: %w", ErrHandedBack)
+	ErrBehind   = fmt.Errorf("older requests wait for the same descriptors: %w", ErrHandedBack)
+)
 
 // Room bounds the requests that wait. It is safe for concurrent use.
 type Room struct {

@@ -1,4 +1,4 @@
--- Gives a name to the oldest wait: see Claims of package waiting. A claim that cannot be read counts as missing.
+-- Gives a name to the oldest wait: see Caller.Claim of package waitqueue. A claim that cannot be read counts as missing.
 -- KEYS: the claim, "holder, when its wait began, when the claim ends"
 -- ARGV: the holder, the age of its wait, the life of its claim or 0
 -- Reply: {the rest of the life of an older claim of another holder, or 0}

@@ -1,4 +1,4 @@
-package waiting
+package waitqueue
 
 import (
 	"slices"
@@ -9,8 +9,9 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// Soonest returns how long it takes at least until a denied cost can be admitted, unless tokens are given back or rules change.
-func Soonest(d enforce.Decision, cost uint64) (wait time.Duration) {
+// soonest returns how long it takes at least until a denied cost can be admitted, unless tokens are given back or rules
+// change.
+func soonest(d enforce.Decision, cost uint64) (wait time.Duration) {
 	for i := range d.Statuses {
 		if s := &d.Statuses[i]; s.Denies() && certain(s, cost) {
 			wait = max(wait, s.Retry)
@@ -19,15 +20,18 @@ func Soonest(d enforce.Decision, cost uint64) (wait time.Duration) {
 	return wait
 }
 
-// certain reports whether it is of no use to ask before the Retry of s. If only the region lacks tokens, a larger lease, its store or
-// the coordinator can bring them at any moment. But a cost that counts although it is denied would deepen its own debt.
+// certain reports whether it is of no use to ask before the Retry of s. If only the region lacks tokens, a larger
+// lease, its store or the coordinator can bring them at any moment. But a cost that counts although it is denied would
+// deepen its own debt.
 func certain(s *enforce.Status, cost uint64) bool {
-	return s.Reason.Scope() != "region" || s.Reason == enforce.DelayTooLong || cost > 1 && s.Limit != nil && s.Limit.CountsDenied
+	deepensDebt := cost > 1 && s.Limit != nil && s.Limit.CountsDenied
+	return s.Reason.Scope() != "region" || s.Reason == enforce.DelayTooLong || deepensDebt
 }
 
-// supply is the most that a limit can give a queue, in hits: nothing before from, then atOnce, and perSecond more from then on.
+// supply is the most that a limit can give a queue, in hits: nothing before from, then atOnce, and perSecond more
+// from then on.
 type supply struct {
-	from              time.Time
+	from              time.Duration
 	atOnce, perSecond float64
 }
 
@@ -35,7 +39,7 @@ type supply struct {
 type supplies []supply
 
 // suppliesOf reads them from the denial of a cost. There are none if one of several quota rules is enough.
-func suppliesOf(d enforce.Decision, cost uint64, now time.Time) (all supplies) {
+func suppliesOf(d enforce.Decision, cost uint64, now time.Duration) (all supplies) {
 	if slices.ContainsFunc(d.Statuses, func(s enforce.Status) bool { return s.Spared }) {
 		return nil
 	}
@@ -56,7 +60,7 @@ func suppliesOf(d enforce.Decision, cost uint64, now time.Time) (all supplies) {
 			perSecond: hits(rate.Tokens) / rate.Per.Duration().Seconds(),
 		}
 		if certain(s, cost) {
-			one.from = now.Add(s.Retry)
+			one.from = now + s.Retry
 		} else {
 			one.atOnce += hits(l.Burst)
 		}
@@ -69,9 +73,9 @@ func suppliesOf(d enforce.Decision, cost uint64, now time.Time) (all supplies) {
 }
 
 // cover reports whether all limits can have given so many hits at the deadline.
-func (all supplies) cover(hits uint64, deadline time.Time) bool {
+func (all supplies) cover(hits uint64, deadline time.Duration) bool {
 	const rounding = 1e-3
 	return !slices.ContainsFunc(all, func(s supply) bool {
-		return deadline.Before(s.from) || float64(hits) > s.atOnce+s.perSecond*deadline.Sub(s.from).Seconds()+rounding
+		return deadline < s.from || float64(hits) > s.atOnce+s.perSecond*(deadline-s.from).Seconds()+rounding
 	})
 }
