@@ -80,7 +80,15 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 	}, func(b *budget.Books) int {
 		accounts, _ := b.Stranded()
 		return accounts
-	}))
+	}), gauge(prometheus.GaugeOpts{
+		Name: "quorate_budget_unplaced_accounts",
+		Help: "Accounts whose running period has refunds that have found no charge. The export shows them as unplaced. " +
+			"It is above 0 for a moment when a refund overtakes its charge.",
+	}, (*budget.Books).Unplaced), gauge(prometheus.GaugeOpts{
+		Name: "quorate_settlements_kept",
+		Help: "Settlements that agents have left with the coordinators when they stopped while their Redis was away. " +
+			"They are made when it is back, and dropped after a day: alert if it stays above 0.",
+	}, (*budget.Books).DeferredSettlements))
 	registerWebhookGauges(reg, n)
 	return m
 }

@@ -7,12 +7,16 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 // restoreAccounts founds a new cluster whose backup has accounts, which can need many entries. No leader names itself in the ledger
@@ -47,6 +51,9 @@ func (t *term) restoreAccounts(ctx context.Context) error {
 	progress := rate.Sometimes{Interval: 5 * time.Second}
 	for part := range b.Postings() {
 		progress.Do(func() { n.log.Info("restoring the accounts of the backup", "done", done, "of", len(b.Accounts)) })
+		if done == 0 && b.Version == quota.CustomerVersion {
+			part.Absences = slices.Concat(part.Absences, budget.Restoration(b.BookedAt, rpc.UnixTime()))
+		}
 		done += len(part.Accounts)
 		if err := t.post(ctx, part); err != nil {
 			return fmt.Errorf("restore accounts: %w", err)

@@ -75,7 +75,7 @@ var sizeLimits = []struct{ what, constant string }{
 	{"days that an event is kept", "coordinator/budget.KeepEvents days"},
 	{"a request's value, in bytes", "coordinator/rules.maxValue"},
 	{"waiting requests of an agent", "regional/internal/waiting.Places"},
-	{"deferred settlements of an agent", "regional/internal/once.maxDeferredBytes MiB"},
+	{"deferred settlements of an agent", "regional/settle.maxDeferredBytes MiB"},
 	{"values of one rule in metrics", "regional.maxValues"},
 	{"values of all rules in metrics", "regional.maxAllValues"},
 	{"limits whose metrics exist from the start", "regional.maxIdleLimits"},

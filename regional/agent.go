@@ -50,6 +50,7 @@ type Agent struct {
 	uplink       *uplink.Uplink
 	carrier      *carrier
 	settler      *once.Settler
+	clerk        *countingClerk // nil if the coordinators do not count its budgets
 	blocks       *blocks
 
 	rls         *envoyrls.Server
@@ -110,6 +111,7 @@ func (a *Agent) assemble() error {
 		ShadowMode: cfg.ShadowMode, QuotaMode: cfg.QuotaMode, Copies: !cfg.Exact,
 		WakeAfter: cfg.Timing.WakeAfter, Wall: wall,
 	}
+	a.clerk = clerk
 	clerk.serve(&decisions)
 	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })

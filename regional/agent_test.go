@@ -155,7 +155,7 @@ func TestCasesOverEnvoysMessages(t *testing.T) {
 	})
 	t.Run("K11CostAboveBurstIsNeverServed", func(t *testing.T) {
 		resp := a.ask(t, 100, "user=big")
-		if !over(resp) || header(resp, headers.Reason) != "burst_exceeded" || header(resp, headers.RetryAfter) != "86400" {
+		if !over(resp) || header(resp, headers.Reason) != "burst_exceeded" || header(resp, headers.RetryAfter) != "" {
 			t.Errorf("have %v", resp)
 		}
 		if a.ask(t, 1, "user=big").Statuses[0].LimitRemaining != 7 {

@@ -31,7 +31,7 @@ func (a *Agent) newBudgets() (*uplink.Budgets, *countingClerk) {
 	wake := make(chan struct{}, 1)
 	clerk.Clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: store.Budgets(), Rand: rand.Uint64, Failed: a.storeFailed,
-		Undone: clerk.countUndone, Waived: clerk.countWaived,
+		Undone: clerk.countUndone, Waived: clerk.countWaived, Adopt: a.adoptSettlements,
 		Agents: func() int { return a.region.Agents() },
 		Wake: func() {
 			select {

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/settle"
 )
 
 // Reservation is the result of ReserveN: its tokens, or nothing.
@@ -32,7 +32,7 @@ type settling struct {
 	asker      *asker
 	domain     string
 	descriptor Descriptor
-	reserved   quota.Micros // Unix time
+	charged    settle.Reservation
 }
 
 // reserve asks for req, whose one descriptor costs n.
@@ -42,10 +42,11 @@ func (a *asker) reserve(ctx context.Context, req Request, n int) (Reservation, e
 		statuses [1]enforce.Status
 	}{ctx: lingering{caller: ctx}}
 	r := Reservation{decision: Decision{Statuses: memory.statuses[:0]}, cost: n}
+	req.Reserves = true
 	err := a.askToTheEnd(&memory.ctx, req, &r.decision)
 	if d := req.Descriptors[0]; err == nil && !r.decision.Over {
 		r.settling = &settling{asker: a, domain: req.Domain, descriptor: Descriptor{Entries: slices.Clone(d.Entries), Override: d.Override}}
-		r.settling.reserved = wall()
+		r.settling.charged = settle.Reserve(&r.decision, wall())
 	}
 	return r, err
 }
@@ -97,7 +98,7 @@ func (r Reservation) Settle(ctx context.Context, actual int) (Decision, error) {
 		return r.decision, nil
 	}
 	s := r.settling
-	return s.asker.settlement(ctx, s.domain, []Descriptor{s.descriptor}, r.cost, actual, s.reserved)
+	return s.asker.settlement(ctx, s.domain, []Descriptor{s.descriptor}, r.cost, actual, s.charged)
 }
 
 // settleEstimate is settlement for an estimate that may not have been charged.
@@ -108,18 +109,18 @@ func (a *asker) settleEstimate(ctx context.Context, domain string, descriptors [
 	if waived := int(a.agent.waivers.use(domain, &descriptors[0], uint64(estimate))); actual < estimate {
 		estimate = max(actual, estimate-waived)
 	}
-	return a.settlement(ctx, domain, descriptors, estimate, actual, 0)
+	return a.settlement(ctx, domain, descriptors, estimate, actual, settle.Reservation{})
 }
 
-// settlement corrects an estimate for one descriptor. Neither number is negative. reserved is as in enforce.Request.
+// settlement corrects an estimate for one descriptor. Neither number is negative.
 func (a *asker) settlement(
-	ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int, reserved quota.Micros,
+	ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int, charged settle.Reservation,
 ) (Decision, error) {
 	req, err := enforce.Settlement(Request{Domain: domain, Descriptors: descriptors}, uint64(estimate), uint64(actual))
 	if err != nil {
 		return Decision{}, fmt.Errorf("%w: %w", ErrArgument, err)
 	}
-	req.Reserved = reserved
+	charged.Complete(&req)
 	var d Decision
 	err = a.ask(context.WithoutCancel(ctx), req, &d)
 	return d, err

@@ -84,8 +84,8 @@ func TestAllow(t *testing.T) {
 			{"more than is left takes nothing", limiter(t, a, "user", "1"), 2, true, 1},
 			{"what is left", limiter(t, a, "user", "1"), 1, false, 0},
 			{"an empty bucket", limiter(t, a, "user", "1"), 1, true, 0},
-			{"more than ever fits", limiter(t, a, "user", "3"), 4, true, 0},
-			{"more than 2^32", limiter(t, a, "user", "3"), 1 << 40, true, 0},
+			{"more than ever fits", limiter(t, a, "user", "3"), 4, true, 3},
+			{"more than 2^32", limiter(t, a, "user", "3"), 1 << 40, true, 3},
 			{"a zero limit", limiter(t, a, "zero", "1"), 1, true, 0},
 			{"no rule", limiter(t, a, "nobody", "1"), 1, false, 0},
 		} {

@@ -28,7 +28,7 @@ func (a *Agent) Run(ctx context.Context) error {
 		loops.Go(func() error { a.carrier.run(loopCtx); return nil })
 	}
 	loops.Go(func() error { a.region.watch(loopCtx); return nil })
-	loops.Go(func() error { a.settler.Run(loopCtx); return nil })
+	stopSettler := a.runSettler(loopCtx)
 	loops.Go(func() error { a.blocks.watch(loopCtx); return nil })
 	loops.Go(func() error { a.health(loopCtx); return nil })
 
@@ -45,8 +45,10 @@ func (a *Agent) Run(ctx context.Context) error {
 	<-failed.Done() // ctx ended or a port failed
 	a.drain(context.WithoutCancel(ctx))
 	err := serving.Wait()
+	stopSettler()
 	stopLoops()
 	err = errors.Join(err, loops.Wait())
+	a.dropUnkept()
 	close(a.stopped)
 	err = errors.Join(err, a.release())
 	a.log.Info("agent stopped")

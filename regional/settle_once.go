@@ -3,7 +3,10 @@ package regional
 import (
 	"context"
 	"errors"
+	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/redisbucket"
@@ -16,11 +19,45 @@ func (a *Agent) newSettler() *once.Settler {
 	marks, _ := a.store.(once.Marks)
 	return once.New(once.Config{
 		Marks: marks, Logger: a.log, Registerer: a.registry,
+		Finished: func(id uint64) { a.clerk.Finished(id) },
 		Apply: func(ctx context.Context, req enforce.Request) (d enforce.Decision, err error) {
 			err = a.decideInto(ctx, req, &d)
 			return d, err
 		},
 	})
+}
+
+// adoptSettlements takes settlements that other agents of the region have left with the coordinators.
+func (a *Agent) adoptSettlements(all []budget.Deferred) {
+	if err := a.settler.Adopt(all); err != nil {
+		if more, ok := a.failureLog.sample(time.Now()); ok {
+			a.log.Warn("another agent has left settlements that this one cannot read", "err", err, "more_since_last_line", more)
+		}
+	}
+}
+
+// runSettler starts the settler. stop ends it, and gives what it has deferred to the clerk, whose last rounds take that
+// to the coordinators.
+func (a *Agent) runSettler(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan []budget.Deferred)
+	go func() { done <- a.settler.Run(ctx) }()
+	return func() {
+		cancel()
+		left := <-done
+		if rules := a.enforcer.InForce(); a.clerk == nil || rules == nil || rules.Cluster < quota.EnforcementVersion {
+			a.settler.Drop(len(left), "the agent stops, and only a cluster of version 7 would keep them")
+			return
+		}
+		a.clerk.Defer(left)
+	}
+}
+
+// dropUnkept is called after the last rounds.
+func (a *Agent) dropUnkept() {
+	if a.clerk != nil {
+		a.settler.Drop(a.clerk.Unkept(), "the agent stops, and reaches neither its Redis nor the coordinators")
+	}
 }
 
 // settleOnce is decideFor for a settlement with an id. Whatever can refuse it comes first, so that a refusal does not use up the id.

@@ -57,9 +57,16 @@ func (all corrections) cells() []string {
 	return []string{refunded.String(), toBalance.String(), strings.Join(starts, " ")}
 }
 
+// withRemarks is the function of that name for a row of usage.
+func (u budgetUse) withRemarks(cells []string) []string {
+	if u.Unplaced == 0 {
+		return withRemarks(cells, u.Shortened, u.Corrections)
+	}
+	return withRemarks(cells, u.Shortened, u.Corrections, "refunds of "+u.Unplaced.String()+" have found no charge")
+}
+
 // withRemarks adds to a row of a table what else a reader must know of a period, if there is anything.
-func withRemarks(cells []string, shortened bool, all corrections) []string {
-	var remarks []string
+func withRemarks(cells []string, shortened bool, all corrections, remarks ...string) []string {
 	if shortened {
 		remarks = append(remarks, "shortened by a restore")
 	}

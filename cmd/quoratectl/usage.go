@@ -53,6 +53,8 @@ type budgetUse struct {
 	AwayAtEnd   []string `json:"away_at_end"`
 	// Shortened says that a restore has lost a part of the period's use.
 	Shortened bool `json:"shortened"`
+	// Unplaced is the refunds that have found no charge.
+	Unplaced tokens `json:"unplaced"`
 	// Corrections came in this period, for closed ones. They are not part of Charged.
 	Corrections corrections `json:"corrections"`
 	// Meter says that the budget only counts. Limit and Left are 0.
@@ -75,6 +77,7 @@ func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
 		Balance: tokens(m.GetBalanceMicrotokens()), Charged: tokens(m.GetChargedMicrotokens()), FromBalance: tokens(m.GetFromBalanceMicrotokens()),
 		Closed: m.GetClosed(), AwayAtStart: notNull(m.GetAwayAtStart()), AwayAtEnd: notNull(m.GetAwayAtEnd()),
 		Shortened: m.GetShortened(), Corrections: toBudgetCorrections(m.GetCorrections()), Meter: m.GetMeter(),
+		Unplaced: tokens(m.GetUnplacedMicrotokens()),
 	}
 	if u.Keys == nil { // a leader of an earlier release has no records
 		u.Keys, u.Charged = map[string]string{}, u.Used
@@ -82,7 +85,7 @@ func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
 	if m.GetWindowEndUs() > 0 {
 		u.End = new(toSecond(m.GetWindowEndUs()))
 	}
-	if u.End != nil || m.GetWindowStartUs() > 0 {
+	if u.End != nil && !m.GetPrepaid() || m.GetWindowStartUs() > 0 {
 		u.Start = new(toSecond(m.GetWindowStartUs()))
 	}
 	return u
@@ -132,6 +135,8 @@ func (u budgetUse) span() string {
 	switch {
 	case u.End != nil && u.Period == "": // no rule counts it any more
 		return timeText(u.Start) + " to " + timeText(u.End)
+	case u.End != nil && u.Start == nil:
+		return u.Period + ", until " + timeText(u.End)
 	case u.End != nil:
 		return fmt.Sprintf("%s, %s to %s", u.Period, u.Start.Format(time.RFC3339), u.End.Format(time.RFC3339))
 	case u.Algorithm == rules.FixedWindow.String(), u.Period == prepaid, u.Period == "":

@@ -147,11 +147,11 @@ func addUsage(stderr io.Writer, list *listing[budgetUse], end *usageEnd, a *quor
 }
 
 // usageColumns follow the keys in the CSV.
-var usageColumns = append([]string{
+var usageColumns = slices.Concat([]string{
 	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start",
 	"away_at_end",
 	"account", "shortened",
-}, correctionColumns...)
+}, correctionColumns, []string{"unplaced"})
 
 func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys []string) *listing[budgetUse] {
 	list := &listing[budgetUse]{w: w, format: t.format, head: head}
@@ -165,13 +165,13 @@ func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys [
 				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
 				text(strings.Join(u.AwayAtStart, " ")), text(strings.Join(u.AwayAtEnd, " ")),
 				text(u.Key), strconv.FormatBool(u.Shortened))
-			return append(cells, u.Corrections.cells()...)
+			return append(append(cells, u.Corrections.cells()...), u.Unplaced.String())
 		}
 	case period == currentPeriod:
 		list.header = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}
 		list.cells = func(u budgetUse) []string {
 			cells := []string{u.Descriptor, u.name(), u.limit(), u.used(), u.left(), u.span()}
-			return withRemarks(cells, u.Shortened, u.Corrections)
+			return u.withRemarks(cells)
 		}
 	default:
 		list.header = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}
@@ -180,7 +180,7 @@ func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys [
 				u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.span(),
 				strings.Join(u.AwayAtEnd, ", "),
 			}
-			return withRemarks(cells, u.Shortened, u.Corrections)
+			return u.withRemarks(cells)
 		}
 	}
 	return list

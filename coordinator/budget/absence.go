@@ -38,7 +38,7 @@ func (all Absences) At(end quota.Micros) (regions []string) {
 		if x.At > end {
 			break
 		}
-		if x.concerns(end) {
+		if x.concerns(end) && x.Region != backupMark && x.Region != restoreMark {
 			regions = append(regions, x.Region)
 		}
 	}

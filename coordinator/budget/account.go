@@ -15,13 +15,17 @@ type account struct {
 	// that comes back finds what is used. Reported charges still count, and the period still ends.
 	limit  *rules.Limit
 	chosen quota.Tokens // as in Entry; unless it is 0, it takes the place of the limit's number
-	used   quota.Tokens // counts against the limit at the time at; never below 0
-	at     quota.Micros // when used was last brought up to date
-	slots  []Slot       // of a sliding window, the oldest first; their sum is used
+	// chosenAt is when the request was made that has chosen.
+	chosenAt quota.Micros
+	used     quota.Tokens // counts against the limit at the time at; never below 0
+	at       quota.Micros // when used was last brought up to date
+	slots    []Slot       // of a sliding window, the oldest first; their sum is used
 	// customer is nil for most accounts. What its balance pays is not in used.
 	customer *Customer
 	// period has what is charged since the last one has closed.
 	period Running
+	// timeline has when the charges and refunds of all its periods were made, the oldest first.
+	timeline []Stretch
 	// edition is Books.edition, unless the account is behind.
 	edition uint64
 }
@@ -103,27 +107,6 @@ func (b *Books) settle(a *account) {
 	if a.limit != nil && len(a.slots) > 0 {
 		a.slots = slices.Delete(a.slots, 0, b.expired(a))
 	}
-}
-
-// charge books an entry.
-func (b *Books) charge(a *account, e Entry, from origin) {
-	b.roll(e.Key, a)
-	a.billUncounted()
-	b.settle(a)
-	if e.Chosen > 0 {
-		a.chosen = e.Chosen
-	}
-	b.notify(e.Key, a)
-	net := e.Net
-	if net < 0 && a.hasPeriod() {
-		net = -b.refundable(a, -net, from)
-	}
-	paid := a.pay(net)
-	b.use(a, net-paid)
-	if a.hasPeriod() {
-		a.period.add(net, paid)
-	}
-	b.notify(e.Key, a)
 }
 
 // use counts an amount against the limit of a settled account. It returns by how much that has changed what is used,

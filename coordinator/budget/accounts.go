@@ -15,6 +15,8 @@ type tally struct {
 	overrides int
 	// uncounted are the accounts that no rule counts.
 	uncounted int
+	// unplaced are the accounts whose running period has refunds without a charge.
+	unplaced int
 	// stranded are the uncounted ones with a record or a balance, and strandedBalance is the sum of their balances.
 	stranded        int
 	strandedBalance quota.Tokens
@@ -28,6 +30,9 @@ func (t *tally) count(k quota.Key, a *account, sign int) {
 	}
 	if rules.IsOverrideAccount(k) {
 		t.overrides += sign
+	}
+	if a.unplacedAt(never) > 0 {
+		t.unplaced += sign
 	}
 	if a.limit != nil {
 		return
@@ -128,6 +133,10 @@ func (a *account) digest(k quota.Key) uint64 {
 	for _, s := range a.slots {
 		h = mix(mix(h, int64(s.At)), int64(s.Tokens))
 	}
+	for _, s := range a.timeline {
+		h = digest("made", int64(h), int64(s.From), int64(s.To), int64(s.Net))
+	}
+	h = later(h, int64(a.chosenAt))
 	if a.customer != nil {
 		h = a.customer.digest(h)
 	}
@@ -143,7 +152,7 @@ const keepIDs = 400 * 24 * 3600 * quota.Second
 // matters reports whether an account has something that a new one would lack, besides its count and such ids.
 func (a *account) matters() bool {
 	refusedInPeriod := a.period.End != 0 && a.of().Refused != 0
-	return a.period.Charged != 0 || refusedInPeriod || a.of().matters()
+	return a.period.Charged != 0 || refusedInPeriod || a.unplacedAt(never) > 0 || a.of().matters()
 }
 
 // isSpare reports whether an account has nothing that must be kept.
@@ -151,7 +160,7 @@ func (b *Books) isSpare(a *account) bool {
 	c := a.of()
 	age := b.now - a.at
 	switch {
-	case len(c.Former) > 0 && age < keepIDs:
+	case len(c.Former) > 0 && age < keepIDs, len(c.Waiting) > 0 && age < RefundWait:
 		return false
 	case a.limit != nil:
 		return b.used(a) == 0 && !a.matters()

@@ -42,6 +42,9 @@ type Posting struct {
 	Bookings []Booking
 	// Handed is what an agent of Region has handed over: see Request.Handed. These bookings have only entries.
 	Handed []Booking
+	// Deferred and Settled are those of a Request of Region.
+	Deferred []Deferred
+	Settled  []uint64
 }
 
 // Booking is a batch with the allowances that the planner wishes for its line. A wish of None is for the default.
@@ -67,6 +70,9 @@ func (b *Books) Post(p Posting) error {
 		return ErrPosting
 	}
 	if slices.ContainsFunc(p.Accounts, Account.invalid) || p.Erase.invalid() {
+		return ErrPosting
+	}
+	if r == nil && len(p.Deferred)+len(p.Settled) > 0 || slices.ContainsFunc(p.Deferred, Deferred.invalid) {
 		return ErrPosting
 	}
 	if !b.events.queue.canFinish(p.Done) {
@@ -109,6 +115,7 @@ func (b *Books) Post(p Posting) error {
 		b.book(r, &p.Bookings[i])
 	}
 	b.takeOver(r, p.Handed)
+	b.keepDeferred(r, &p)
 	b.tidyErasures()
 	return nil
 }
@@ -156,6 +163,7 @@ func (b *Books) forget(k quota.Key) {
 		bought := Customer{Balance: a.of().Balance, Former: a.of().Former}
 		a.customer = nil
 		a.period = Running{}
+		a.timeline = nil
 		if bought.Balance != 0 || len(bought.Former) > 0 {
 			a.customer = &bought
 		}
@@ -168,12 +176,12 @@ func (bk *Booking) valid() bool {
 		return false
 	}
 	for _, e := range bk.Denied {
-		if outside(1, e.Net) || outside(0, e.Chosen) {
+		if outside(1, e.Net) || outside(0, e.Chosen) || e.hasWrongTimes() {
 			return false
 		}
 	}
 	for _, e := range bk.Entries {
-		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || outside(0, e.Chosen) {
+		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || outside(0, e.Chosen) || e.hasWrongTimes() {
 			return false
 		}
 	}
@@ -276,7 +284,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 	bk = b.withoutErased(booked, *bk)
 	first := booked.at == 0
-	charged := b.conduct.chargeAll(b, bk.Entries, origin{region: r.name, after: booked.at})
+	charged := b.conduct.chargeAll(b, r, bk)
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}
@@ -287,7 +295,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	b.confirmErasures(booked, first)
 	grows := b.setDefaults(r, bk)
 	if grows {
-		b.openLoneKeys(bk.Shard)
+		b.conduct.openLoneKeys(b, bk.Shard)
 	}
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
@@ -312,41 +320,6 @@ func (b *Books) book(r *region, bk *Booking) {
 // rechecks reports whether the check of a whole shard concerns an account. A default that grows is only for keys that
 // the rules count. After a rename, there can be as many others.
 func (today) rechecks(booked *bookedLine, a *account) bool { return booked.stale || a.limit != nil }
-
-// chargeAll books the entries of a batch, and returns the keys whose allowances must be checked.
-func (today) chargeAll(b *Books, entries []Entry, from origin) []quota.Key {
-	charged := make([]quota.Key, 0, len(entries))
-	var late []Entry
-	for _, e := range entries {
-		if IsLate(e.Key) {
-			late = append(late, e)
-		} else {
-			charged = b.chargeOne(charged, e, from)
-		}
-	}
-	for _, e := range late { // after the others, among which their reservations can be
-		e.Key, from.reserved = SplitLate(e.Key)
-		charged = b.chargeOne(charged, e, from)
-		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
-	}
-	return charged
-}
-
-// chargeOne books an entry into the account of its key, or into the heir of that. It appends both keys to charged.
-func (b *Books) chargeOne(charged []quota.Key, e Entry, from origin) []quota.Key {
-	a := b.open(e.Key)
-	charged = append(charged, e.Key)
-	heir := b.heirOf(e.Key)
-	if heir == "" {
-		b.change(e.Key, a, func() { b.charge(a, e, from) })
-		return charged
-	}
-	a = b.open(heir)
-	b.change(heir, a, func() { b.charge(a, Entry{Key: heir, Net: e.Net}, from) })
-	b.checkRoom(heir, a)
-	b.shards[ShardOf(heir)].edits++
-	return append(charged, heir)
-}
 
 // setDefaults gives a line the defaults that are wished, as far as keys without an account have room for them. It also cuts those that
 // an edit has left no room for. It reports whether one has grown.

@@ -54,8 +54,9 @@ type shard struct {
 }
 
 type region struct {
-	name  string
-	lines [Shards]bookedLine
+	name     string
+	lines    [Shards]bookedLine
+	deferred deferrals
 }
 
 // Config is what the books need of the cluster's configuration.
@@ -198,6 +199,7 @@ func (b *Books) Hash() uint64 {
 	}
 	for _, r := range b.regions {
 		h = mix(h, int64(digest(r.name)))
+		h = later(h, int64(r.deferred.sum))
 		for i := range r.lines {
 			booked := &r.lines[i]
 			h = later(h, int64(booked.erasure.Told), int64(booked.erasure.Confirmed))

@@ -18,13 +18,15 @@ type Clerk struct {
 	wants    map[quota.Key]Want
 	refusals map[quota.Key]refusal
 	denials  denials
+	probes   probes
 	outage   outage
 	strays   []stray // that are not undone yet, the oldest first
 	handed   []Batch // that the leader has not taken yet
+	mailbox  mailbox
 	schedule schedule
 }
 
-// ClerkConfig sets up a Clerk. All fields but Undone and Waived are required.
+// ClerkConfig sets up a Clerk. All fields but Undone, Waived and Adopt are required.
 type ClerkConfig struct {
 	Store Store
 	// Agents returns how many agents the region has, at least 1.
@@ -41,6 +43,9 @@ type ClerkConfig struct {
 	// Waived is called with a number of entries that an agent which stops does not hand over, because the store may have
 	// them already. It must not call the clerk.
 	Waived func(entries int)
+	// Adopt is called with settlements that other agents of the region have left. Call Finished for each when it is made.
+	// It must not block.
+	Adopt func([]Deferred)
 }
 
 // Outcome is a Verdict, and what the clerk knows besides.
@@ -77,7 +82,12 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 	if cfg.Waived == nil {
 		cfg.Waived = func(int) {}
 	}
-	return &Clerk{cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}, denials: denials{}}
+	if cfg.Adopt == nil {
+		cfg.Adopt = func([]Deferred) {}
+	}
+	return &Clerk{
+		cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}, denials: denials{}, probes: probes{},
+	}
 }
 
 // Take charges all asks or none. ok is false if the store is away: then Alone decides. The store may have charged the asks
@@ -153,17 +163,29 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	case charged && a.Cost != 0:
 		c.need(soon, line)
 	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
-		w := Want{Key: a.Key, Least: a.Need, Total: max(a.Need, a.Cost), Chosen: a.Chosen}
+		w := a.want()
+		w.Least = a.Need
+		w.Total = max(a.Need, a.Cost)
 		if a.Notify {
 			w.Denied = a.Need
 		}
 		return c.want(atOnce, w)
 	case !v.Fits && c.denials.isNews(now, a):
-		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen, Denied: a.Need})
-	case v.Age >= hintAge:
-		c.want(soon, Want{Key: a.Key, Chosen: a.Chosen})
+		w := a.want()
+		w.Denied = a.Need
+		c.want(soon, w)
+	case c.probes.isNews(now, a) || v.Age >= hintAge:
+		c.want(soon, a.want())
 	}
 	return false
+}
+
+// want returns a want for a hint, with the plan that an ask chooses.
+func (a *Ask) want() Want {
+	if a.Settles || a.Chosen == 0 {
+		return Want{Key: a.Key}
+	}
+	return Want{Key: a.Key, Chosen: a.Chosen, Made: a.Made}
 }
 
 // mayWait reports whether nobody needs to know of a charge before the next sweep: the key has spent little of its
@@ -201,6 +223,10 @@ func (c *Clerk) want(p pace, w Want) bool {
 	oldIsSmaller := w.Least == 0 || old.Least < w.Least
 	if old.Least > 0 && oldIsSmaller {
 		w.Least = old.Least
+	}
+	if old.Made > w.Made {
+		w.Chosen = old.Chosen
+		w.Made = old.Made
 	}
 	w.Total = add(w.Total, old.Total)
 	w.Denied = max(w.Denied, old.Denied)

@@ -39,7 +39,7 @@ func (c *Clerk) Alone(now quota.Micros, asks []Ask, charge bool) []Outcome {
 	}
 	verdicts, fit := o.lines.judge(now, asks, quota.Tokens(c.cfg.Agents()))
 	if fit && charge {
-		o.lines.charge(now, asks, verdicts)
+		o.lines.charge(now, asks, verdicts, func(a *Ask) bool { return a.Meter }) // no answer drops what is in memory
 	}
 	all := make([]Outcome, len(asks))
 	for i, v := range verdicts {

@@ -59,7 +59,9 @@ type Round struct {
 }
 
 // Empty reports whether there is nothing to tell or to ask.
-func (r *Request) Empty() bool { return len(r.Batches)+len(r.Handed) == 0 && r.Read == 0 }
+func (r *Request) Empty() bool {
+	return len(r.Batches)+len(r.Handed)+len(r.Deferred) == 0 && r.Read == 0
+}
 
 // Next returns how long until the next round is due.
 func (c *Clerk) Next(now quota.Micros) quota.Micros {
@@ -78,7 +80,7 @@ func (c *Clerk) Next(now quota.Micros) quota.Micros {
 func (c *Clerk) Settled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.due == [paces]Set{} && len(c.handed) == 0
+	return c.due == [paces]Set{} && len(c.handed)+len(c.mailbox.leaving) == 0
 }
 
 // Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
@@ -128,6 +130,7 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	c.due[soon] |= force &^ r.reached
 	r.Read = c.outage.toRead(now, lines&^r.reached)
 	r.silent = lines &^ r.reached
+	c.mailbox.fill(&r.Request)
 	return r, errors.Join(unsettled, err)
 }
 
@@ -147,7 +150,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 	}
 	pause := leastPause
 	resp = cmp.Or(resp, new(Response))
-	answered := len(resp.Answers)+len(resp.Tables) > 0 || resp.Taken
+	answered := len(resp.Answers)+len(resp.Tables) > 0 || resp.Taken || resp.Kept
 	if !r.Empty() && !answered {
 		pause = retryAfter
 	}
@@ -163,11 +166,18 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 	}
 	_, unsettled := c.undo(ctx, now, r.reached)
 	err = errors.Join(err, unsettled, c.comeBack(ctx, r.reached))
+	if len(resp.Deferred) > 0 {
+		c.cfg.Adopt(resp.Deferred)
+	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if resp.Taken {
 		c.handed = nil
+	}
+	c.mailbox.answered(&r.Request, resp)
+	if len(c.mailbox.leaving) > 0 {
+		c.due[atOnce] |= Only(deferredLine)
 	}
 	c.outage.read(now, resp.Tables)
 	c.remember(now, r.Wants, resp.Refused)

@@ -129,7 +129,11 @@ func (c *Clerk) giveBack(now quota.Micros, asks []Ask, net []quota.Tokens, certa
 		}
 		a := &asks[i]
 		shard := ShardOf(asks[i].Key)
-		c.outage.lines.lines[shard].open.add(now, Entry{Key: a.Key, Net: -tokens, Chosen: a.Chosen}, a.Expires)
+		if open := &c.outage.lines.lines[shard].open; a.isDatedRefund() { // so that it meets the refund that Alone has made
+			open.putApart(now, Entry{Key: a.Key, Net: -tokens, Made: a.Made})
+		} else {
+			open.add(now, a.Entry(-tokens), a.Expires)
+		}
 		c.outage.away.Or(uint64(Only(shard)))
 	}
 	c.cfg.Undone(asks, net, certain)

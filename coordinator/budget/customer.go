@@ -36,6 +36,12 @@ type Customer struct {
 	Round uint32 `json:"round,omitempty"`
 	// Refused is the occasion of the last event that the customer is refused, in the running period.
 	Refused uint64 `json:"refused,omitempty"`
+	// Waiting are the refunds that have not met their charges. Unplaced are those that have stopped waiting in the
+	// running period.
+	Waiting  []Pending    `json:"waiting,omitempty"`
+	Unplaced quota.Tokens `json:"unplaced,omitempty"`
+	// Missing is what take-backs have not found in the balance.
+	Missing []Pending `json:"missing,omitempty"`
 }
 
 // Record is what a billing system says about a customer.
@@ -76,6 +82,8 @@ type TopUp struct {
 	Tokens quota.Tokens `json:"tokens,omitempty"`
 	// Missing is the part of an amount below 0 that the balance did not have.
 	Missing quota.Tokens `json:"missing,omitempty"`
+	// Terms is the digest of the values that a renewal had, 0 if they are not known.
+	Terms uint64 `json:"terms,omitempty"`
 }
 
 // Terms is what regions know of a record. Like all hints it admits nothing. The zero value changes nothing of a rule.
@@ -224,7 +232,8 @@ func (c *Customer) matters() bool {
 
 // hasInvoice reports whether a period that is kept has an amount.
 func (c *Customer) hasInvoice() bool {
-	return len(c.Corrections) > 0 || slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 })
+	hasAmount := func(p Period) bool { return p.Charged != 0 || p.Unplaced != 0 }
+	return len(c.Corrections)+len(c.Waiting) > 0 || slices.ContainsFunc(c.Closed, hasAmount)
 }
 
 // closedUntil returns the end of the last closed period, 0 if there is none.
@@ -244,6 +253,11 @@ func (c *Customer) keep(p Period) {
 	}
 	c.Paid = 0
 	c.Waived = 0
+	c.Unplaced = 0
+}
+
+// forgetEvents lets the events of a period happen again in the next one.
+func (c *Customer) forgetEvents() {
 	c.Told = 0
 	c.ToldOf = 0
 	c.Round = 0
@@ -264,6 +278,10 @@ func (c *Customer) digest(h uint64) uint64 {
 	for _, x := range c.Corrections {
 		h = digest("correction", int64(h), int64(x.Of.Start), int64(x.In), int64(x.Refunded), int64(x.ToBalance))
 	}
+	for _, p := range slices.Concat(c.Waiting, c.Missing) {
+		h = digest("pending", int64(h), int64(p.Made), int64(p.Tokens), int64(p.Until))
+	}
+	h = later(h, int64(c.Unplaced))
 	return later(h, int64(len(c.Former)), int64(c.Funding), int64(c.Round), int64(c.Refused))
 }
 
@@ -272,7 +290,10 @@ func (c *Customer) invalid() bool {
 	if c.Record != nil && c.Record.invalid() {
 		return true
 	}
-	if outside(0, c.Paid, c.ToldOf) || outside(-quota.MaxTokens, c.Balance, c.Waived) {
+	if slices.ContainsFunc(c.Waiting, Pending.invalid) || slices.ContainsFunc(c.Missing, Pending.invalid) {
+		return true
+	}
+	if outside(0, c.Paid, c.ToldOf, c.Unplaced) || outside(-quota.MaxTokens, c.Balance, c.Waived) {
 		return true
 	}
 	for _, x := range c.Corrections {
@@ -281,7 +302,7 @@ func (c *Customer) invalid() bool {
 		}
 	}
 	for _, p := range c.Closed {
-		if p.Start >= p.End || outside(0, p.Limit, p.Paid) || outside(-quota.MaxTokens, p.Charged) {
+		if p.Start >= p.End || outside(0, p.Limit, p.Paid, p.Unplaced) || outside(-quota.MaxTokens, p.Charged) {
 			return true
 		}
 	}
@@ -307,7 +328,7 @@ func (c *Customer) Bytes() (n int) {
 			n += numbers + len(e.Who) + len(e.Reason) + len(e.ID)
 		}
 	}
-	return n + numbers*(1+len(c.Closed)+len(c.Corrections)) + numbers/2*len(c.Former)
+	return n + numbers*(1+len(c.Closed)+len(c.Corrections)) + numbers/2*(len(c.Former)+len(c.Waiting)+len(c.Missing))
 }
 
 func (c *Customer) clone() *Customer {

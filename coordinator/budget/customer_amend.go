@@ -1,6 +1,8 @@
 package budget
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -42,12 +44,27 @@ func (b *Books) setRecord(c *Change, a *account, r revision) {
 	if r.funding != 0 {
 		own.Funding = r.funding
 	}
+	b.conduct.rememberTerms(b, c, own)
 	if c.Renewal != "" {
 		b.renew(c.Key, a, limit)
 	}
 	if c.Chosen > 0 {
 		a.chosen = c.Chosen
 	}
+}
+
+// rememberTerms notes what later entries need to know of a change that a customer's record has just got: what a
+// take-back has not found, and the values of a renewal.
+func (today) rememberTerms(b *Books, c *Change, own *Customer) {
+	if t, had := own.TopUp(c.ID); had && t.Missing > 0 {
+		own.Missing = withPending(own.Missing, Pending{Made: b.now, Tokens: t.Missing})
+	}
+	if c.Renewal == "" {
+		return
+	}
+	id := digest(renewalPrefix + c.Renewal)
+	all := own.Record.TopUps // which the change has made anew
+	all[slices.IndexFunc(all, func(t TopUp) bool { return t.ID == id })].Terms = c.renewalTerms()
 }
 
 // removeRecord removes a record with its balance. What the balance has paid stays charged.
@@ -58,6 +75,7 @@ func (a *account) removeRecord() {
 		c.Paid = 0
 	}
 	c.Record = nil
+	c.Missing = nil
 	c.Balance = 0
 }
 

@@ -102,8 +102,18 @@ var (
 	// and ErrOtherTopUp that it has had its id with another amount.
 	ErrRepeated   = errors.New("the top-up is counted already")
 	ErrOtherTopUp = errors.New("the id belongs to another top-up")
-	ErrBalance    = errors.New("the balance would be out of range")
+	// ErrOtherRenewal means that the account has had the id of a renewal with another limit.
+	ErrOtherRenewal = errors.New("the id belongs to another renewal, with another limit; nothing has changed")
+	ErrBalance      = errors.New("the balance would be out of range")
 )
+
+// renewalTerms returns TopUp.Terms for a renewal. Its anchor is the moment at which it is sent, and so does not count.
+func (c *Change) renewalTerms() uint64 {
+	if c.Limit == nil {
+		return digest("no limit") | 1
+	}
+	return digest("limit", int64(*c.Limit)) | 1
+}
 
 func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
 
@@ -160,8 +170,10 @@ func (today) check(c *Change, has *Customer) error {
 		version = has.Record.Version
 	}
 	earlier, repeated := has.TopUp(c.ID)
-	_, renewed := has.TopUp(renewalPrefix + c.Renewal)
+	renewal, renewed := has.TopUp(renewalPrefix + c.Renewal)
 	switch {
+	case renewed && renewal.Terms != 0 && renewal.Terms != c.renewalTerms():
+		return ErrOtherRenewal
 	case repeated && earlier.Tokens == c.TopUp, renewed:
 		return ErrRepeated
 	case repeated:

@@ -32,6 +32,9 @@ func (p *play) sell(verb string, args []string) bool {
 	case "renew":
 		now := time.UnixMicro(int64(began + w.now)).UTC()
 		c.Renewal = args[1]
+		if len(args) > 2 {
+			c.Limit = new(tokens(p.number(args[2])))
+		}
 		c.Anchor = new(rules.DateOf(now))
 		c.AnchorTime = rules.TimeOfDayOf(now)
 	case "bring":
@@ -73,6 +76,9 @@ func (p *play) sell(verb string, args []string) bool {
 
 func describe(p Period) string {
 	text := fmt.Sprintf("%s of %s, %s paid", p.Charged, p.Limit, p.Paid)
+	if p.Unplaced != 0 {
+		text += fmt.Sprintf(", %s unplaced", p.Unplaced)
+	}
 	if p.Shortened {
 		text += ", shortened"
 	}

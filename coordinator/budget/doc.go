@@ -20,7 +20,7 @@
 //
 //	R1 Admit   if the load of the open and the sealed entry, and the cost, fit the allowance. An empty store has none.
 //	R2 Late    costs and refunds are added without a check. A load never goes below 0, so a refund makes no tokens
-//	           before it is booked.
+//	           before it is booked. A refund whose charge is not in the open entry gets an entry of its own.
 //	R3 Seal    all open entries into a batch with a random id, if there is no sealed one. It never changes, and any
 //	           agent sends it until it is answered.
 //	R4 Apply   only an answer to the sealed batch. If the books have another batch as the last one, that is a break:
@@ -54,13 +54,16 @@
 //	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
 //	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
+//	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
+//	           its time, and waits for them if need be (refund*.go). The newest request chooses the plan.
 //
 // # Size
 //
 // The leader makes no entry of the log that visits all accounts. An edit that lowers
 // nothing changes one cell for each class (cells.go). After other edits, and when periods end, the leader turns one
 // shard after the other (catch_up.go, period.go). A round checks few shards as a whole (planner_visits.go), and a
-// snapshot is copied in steps (copy.go). The one exception is an erasure that an edit overtakes.
+// snapshot is copied in steps (copy.go). An erasure that an edit overtakes does visit them all. The end of a window
+// marks every shard, and so does an upgrade.
 //
 // # Where things are
 //
@@ -68,7 +71,7 @@
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
 //	frozen_*.go  what only older cluster versions do; version.go chooses among them
-//	the rest     the books, which every coordinator has; begin with books.go and booking.go
+//	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.

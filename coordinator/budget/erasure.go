@@ -14,11 +14,16 @@ import (
 //
 // Both lose the customer's entries, which would open the accounts again. The books need the erased keys until all lines
 // have confirmed, because stores find hints only by name.
+//
+// An agent can deliver what it has in its memory even later, and a reservation can be settled at any time. So the books
+// also drop each entry that was made before an erasure of its key.
 
 // Erase is the part of a posting that erases the keys of a selector in some shards.
 type Erase struct {
 	Selector Selector
 	Shards   Set
+	// At is the leader's wall clock. What was served until then is erased.
+	At quota.Micros
 }
 
 // Erasure is what the books remember of an Erase. Its lists never change.
@@ -44,6 +49,8 @@ type erasures struct {
 	// last is the number of the newest one, which ends kept. Those before it have the numbers before it.
 	last uint64
 	kept []Erasure
+	// latest is the latest time of those in kept.
+	latest quota.Micros
 	// byMark has the numbers of those in kept, by the marks of their first terms.
 	byMark map[uint64][]uint64
 }
@@ -62,6 +69,7 @@ func (es *erasures) add(e Erasure) {
 	}
 	es.last++
 	es.kept = append(es.kept, e)
+	es.latest = max(es.latest, e.At)
 	for _, mark := range e.Marks[:2] {
 		es.byMark[mark] = append(es.byMark[mark], es.last)
 	}
@@ -78,16 +86,26 @@ func markOf(domain, key, value string) uint64 {
 
 // covers reports whether an erasure with a number above n is about a key.
 func (es *erasures) covers(k quota.Key, n uint64) bool {
-	if len(es.after(n)) == 0 {
+	return len(es.after(n)) > 0 && es.has(k, func(number uint64, _ *Erasure) bool { return number > n })
+}
+
+// follows reports whether an erasure of its key has come after an entry was made.
+func (es *erasures) follows(e Entry) bool {
+	if !e.isDated() || e.Made > es.latest {
 		return false
 	}
+	return es.has(e.Key, func(_ uint64, erasure *Erasure) bool { return e.Made <= erasure.At })
+}
+
+// has reports whether one of some erasures is about a key.
+func (es *erasures) has(k quota.Key, counts func(number uint64, e *Erasure) bool) bool {
 	marks := make([]uint64, 0, 8)
 	for key, value := range partsOf(k) {
 		marks = append(marks, markOf(domainOf(k), key, value))
 	}
 	for _, mark := range marks {
 		for _, number := range es.byMark[mark] {
-			if number > n && es.after(number - 1)[0].isIn(marks) {
+			if e := &es.after(number - 1)[0]; counts(number, e) && e.isIn(marks) {
 				return true
 			}
 		}
@@ -130,7 +148,7 @@ func (b *Books) erase(op *Erase) {
 		return
 	}
 	s := op.Selector
-	e := Erasure{At: b.now}
+	e := Erasure{At: max(b.now, op.At)}
 	for _, t := range s.Terms {
 		e.Marks = append(e.Marks, markOf(s.Domain, t.Key, t.Value), markOf(s.Domain, t.Key, t.Hidden))
 	}
@@ -154,21 +172,29 @@ func (b *Books) awaitsErasure(booked *bookedLine) bool {
 	return booked.at > 0 && booked.erasure.Confirmed < b.erasures.last
 }
 
-// isErasing reports whether a line has yet to confirm the erasure of a key.
-func (b *Books) isErasing(booked *bookedLine, k quota.Key) bool {
-	return b.awaitsErasure(booked) && b.erasures.covers(k, booked.erasure.Confirmed)
+// isErased reports whether an entry was made before an erasure of its key, or its line has yet to confirm one.
+func (b *Books) isErased(booked *bookedLine, e Entry) bool {
+	return b.erasures.follows(e) || b.awaitsErasure(booked) && b.erasures.covers(e.Key, booked.erasure.Confirmed)
 }
 
 // withoutErased returns a booking without what would bring erased keys back.
 func (b *Books) withoutErased(booked *bookedLine, bk Booking) *Booking {
-	if !b.awaitsErasure(booked) {
+	if !b.awaitsErasure(booked) && !slices.ContainsFunc(bk.Entries, b.erasures.follows) {
 		return &bk
 	}
-	erased := func(e Entry) bool { return b.isErasing(booked, e.Key) }
+	var dropped keys
+	erased := func(e Entry) bool {
+		if !b.isErased(booked, e) {
+			return false
+		}
+		dropped.add(e.Key)
+		return true
+	}
 	bk.Entries = slices.DeleteFunc(slices.Clone(bk.Entries), erased)
 	bk.Denied = slices.DeleteFunc(slices.Clone(bk.Denied), erased)
 	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w Allowance) bool {
-		return b.IsErased(quota.Key(w.Name))
+		_, isDropped := dropped[quota.Key(w.Name)]
+		return (isDropped || b.awaitsErasure(booked)) && b.IsErased(quota.Key(w.Name))
 	})
 	return &bk
 }
@@ -251,10 +277,10 @@ func (b *Books) ErasedIn(post *Posting) (dropped, reopened int) {
 	}
 	for _, bk := range slices.Concat(post.Bookings, post.Handed) {
 		for _, e := range bk.Entries {
-			k, _ := SplitLate(e.Key)
-			if b.isErasing(&r.lines[bk.Shard], k) {
+			e.Key, _ = SplitLate(e.Key)
+			if b.isErased(&r.lines[bk.Shard], e) {
 				dropped++
-			} else if b.IsErased(k) {
+			} else if b.IsErased(e.Key) {
 				reopened++
 			}
 		}

@@ -1,9 +1,6 @@
 package budget
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -104,7 +101,7 @@ func (b *Books) refuse(denied Entry) {
 	b.change(k, a, func() {
 		b.roll(k, a)
 		b.settle(a)
-		a.chosen = cmp.Or(denied.Chosen, a.chosen)
+		b.choose(a, denied)
 		next := b.refusal(a)
 		if next == 0 || b.left(a) >= denied.Net {
 			return
@@ -123,16 +120,18 @@ func (b *Books) denials(entries []Entry, wants []Want) (denied []Entry) {
 			continue
 		}
 		a := b.peek(w.Key)
-		a.chosen = cmp.Or(w.Chosen, a.chosen)
+		b.choose(&a, w.entry(0))
 		if b.refusal(&a) == 0 {
 			continue
 		}
 		left := b.left(&a)
-		if i := slices.IndexFunc(entries, func(e Entry) bool { return e.Key == w.Key }); i >= 0 {
-			left = add(left, -entries[i].Net)
+		for _, e := range entries {
+			if e.Key == w.Key {
+				left = add(left, -e.Net)
+			}
 		}
 		if left < need {
-			denied = append(denied, Entry{Key: w.Key, Net: need, Chosen: w.Chosen})
+			denied = append(denied, w.entry(need))
 		}
 	}
 	return denied

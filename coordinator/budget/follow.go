@@ -210,6 +210,7 @@ func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
 	b.count(a, l)
 	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
 		a.period = Running{}
+		a.timeline = nil
 	}
 	if l != nil && !a.hasPeriod() {
 		b.conduct.closeIdle(b, k, a)

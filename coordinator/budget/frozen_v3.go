@@ -12,8 +12,8 @@ func (version3) passTime(b *Books, p *Posting) {
 	b.nameWindows(p.Windows)
 }
 
-func (version3) chargeAll(b *Books, entries []Entry, _ origin) []quota.Key {
-	return b.chargeShared(entries, func(*account, quota.Tokens) {})
+func (version3) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+	return b.chargeShared(bk.Entries, func(*account, quota.Tokens) {})
 }
 
 func (v version3) forgive(b *Books, k quota.Key, a *account) { v.version5.forgive(b, k, a) }

@@ -67,8 +67,8 @@ func (b *Books) givePeriods() {
 	}
 }
 
-func (version4) chargeAll(b *Books, entries []Entry, _ origin) []quota.Key {
-	return b.chargeShared(entries, (*account).waive)
+func (version4) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+	return b.chargeShared(bk.Entries, (*account).waive)
 }
 
 // chargeShared is chargeAll. waive gets the part of each refund that is more than was used, below 0.

@@ -9,7 +9,7 @@ import (
 // Frozen: logs of cluster version 5 and older must keep their meaning.
 
 // version5 visits all accounts in one entry of the log.
-type version5 struct{ today }
+type version5 struct{ version6 }
 
 func (version5) recountAll(b *Books, _ Config, moved bool, single map[quota.Key]bool) {
 	if moved {
@@ -53,5 +53,5 @@ func (v version5) restrict(p Posting) Posting {
 	for i := range p.Bookings {
 		p.Bookings[i].StaysStale = false
 	}
-	return v.today.restrict(p)
+	return v.version6.restrict(p)
 }

@@ -26,8 +26,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	}
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
-		from := origin{region: r.name, after: r.lines[bk.Shard].at}
-		for _, k := range b.conduct.chargeAll(b, b.withoutErased(&r.lines[bk.Shard], bk).Entries, from) {
+		for _, k := range b.conduct.chargeAll(b, r, b.withoutErased(&r.lines[bk.Shard], bk)) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}

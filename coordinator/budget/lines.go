@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -40,6 +41,8 @@ type entry struct {
 	load   quota.Tokens // what counts against the allowance, never below 0
 	chosen quota.Tokens
 	at     quota.Micros // the last change
+	// made, latest and netted are as in Entry. first is the time of its oldest request, which leaves out settlements.
+	made, first, latest, netted quota.Micros
 }
 
 // loadAt is R5.
@@ -83,7 +86,7 @@ const addedFor = 3600 * quota.Second
 func (ls *Lines) Take(now quota.Micros, asks []Ask) []Verdict {
 	verdicts, fit := ls.judge(now, asks, 1)
 	if fit {
-		ls.charge(now, asks, verdicts)
+		ls.charge(now, asks, verdicts, (*Ask).needsTable)
 	}
 	return verdicts
 }
@@ -133,10 +136,11 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 		h.addTo(&v, now)
 	}
 	most := MaxOpen
-	if known {
+	if known || a.isDatedRefund() {
 		most = MaxOpenKnown
 	}
-	v.Crowded = a.Cost != 0 && !entered && l.open.places >= most
+	needsPlace := a.Cost != 0 && !entered || a.isDatedRefund()
+	v.Crowded = needsPlace && l.open.places >= most
 	return v
 }
 
@@ -145,8 +149,8 @@ func (l *line) load(now quota.Micros, a *Ask) quota.Tokens {
 	return add(l.open.byKey[a.Key].loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
 }
 
-// charge charges asks that fit, and updates their verdicts.
-func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
+// charge charges asks that fit, and updates their verdicts. A line without a table leaves out those that need one.
+func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict, needsTable func(*Ask) bool) {
 	var changed map[quota.Key]quota.Tokens // by how much the asks so far have changed the load
 	if len(asks) > 1 {
 		changed = map[quota.Key]quota.Tokens{}
@@ -157,7 +161,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 		cost := a.Cost
 		change := changed[a.Key]
 		switch {
-		case v.Crowded, a.Meter && v.Unready:
+		case v.Crowded, v.Unready && needsTable(a):
 			cost = 0
 		case a.Need == 0:
 			raise := v.Terms.Total(a.Limit) - a.Limit
@@ -166,7 +170,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 		}
 		v.Uncharged = max(a.Cost-cost, cost-a.Cost)
 		if cost != 0 {
-			change += ls.lines[ShardOf(a.Key)].open.add(now, Entry{a.Key, cost, a.Chosen}, a.Expires)
+			change += ls.lines[ShardOf(a.Key)].open.add(now, a.Entry(cost), a.Expires)
 		}
 		v.Room = add(v.Room, -change)
 		v.Used = add(v.Used, change)
@@ -178,6 +182,32 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict) {
 
 // add is R2. It returns by how much the load has changed.
 func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
+	if !e.isRefund() || !e.isDated() {
+		return es.put(now, e, expires)
+	}
+	var netted quota.Tokens
+	if own := es.byKey[e.Key]; own.first != 0 && own.first <= e.Made { // its charge has not left yet
+		netted = min(-e.Net, max(0, own.net))
+	}
+	if rest := e.Net + netted; rest < 0 {
+		es.putApart(now, Entry{Key: e.Key, Net: rest, Made: e.Made})
+	}
+	if netted == 0 {
+		return 0
+	}
+	e.Net = -netted
+	e.Netted = e.Made
+	return es.put(now, e, expires)
+}
+
+// putApart adds to the entry that a key has for the refunds of one time.
+func (es *entries) putApart(now quota.Micros, e Entry) {
+	e.Key = LateKey(e.Key, e.Made)
+	es.put(now, e, 0)
+}
+
+// put adds to the entry with the name e.Key. It returns by how much the load has changed.
+func (es *entries) put(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
 	old, ok := es.byKey[e.Key]
 	if !ok {
 		if es.byKey == nil {
@@ -185,10 +215,20 @@ func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.To
 		}
 		es.keys = append(es.keys, e.Key)
 		es.places += placesOf(e.Key)
+		old.made = e.Made
 	}
 	was := old.loadAt(now, expires)
 	load := max(0, add(was, e.Net))
-	es.byKey[e.Key] = entry{net: add(old.net, e.Net), load: load, chosen: e.Chosen, at: now}
+	next := entry{net: add(old.net, e.Net), load: load, chosen: old.chosen, at: now, made: min(old.made, e.Made)}
+	if e.replaces(old.chosen, old.latest) {
+		next.chosen = e.Chosen
+	}
+	if next.made != 0 {
+		next.first = cmp.Or(min(old.first, e.Latest), old.first, e.Latest)
+		next.latest = max(old.latest, e.Latest)
+		next.netted = max(old.netted, e.Netted)
+	}
+	es.byKey[e.Key] = next
 	return load - was
 }
 
@@ -216,7 +256,8 @@ func (ls *Lines) Seal(lines, force Set, id uint64) (batches []Batch) {
 func (es *entries) list() (all []Entry) {
 	for _, k := range es.keys {
 		e := es.byKey[k]
-		all = append(all, Entry{Key: k, Net: e.net, Chosen: e.chosen})
+		named := Entry{Key: k, Net: e.net, Chosen: e.chosen, Made: e.made, Latest: e.latest, Netted: e.netted}
+		all = append(all, named.Listed())
 	}
 	return all
 }

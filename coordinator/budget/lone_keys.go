@@ -28,12 +28,9 @@ func (b *Books) loneKeys(shard int) (keys []quota.Key) {
 	return keys
 }
 
-// openLoneKeys is called when a default of a shard has grown, before its accounts are checked. In older clusters the
-// bound of these keys depends on wishForLoneKeys.
-func (b *Books) openLoneKeys(shard int) {
-	if b.cfg.Cluster < quota.EnforcementVersion {
-		return
-	}
+// openLoneKeys is called when a default of a shard has grown, before its accounts are checked. So the bound of these
+// keys does not depend on wishForLoneKeys.
+func (today) openLoneKeys(b *Books, shard int) {
 	for _, k := range b.loneKeys(shard) {
 		b.open(k)
 	}

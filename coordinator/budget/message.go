@@ -43,14 +43,6 @@ func (s Set) Each() iter.Seq[int] {
 	}
 }
 
-// Entry is what a region has spent of a key.
-type Entry struct {
-	Key quota.Key
-	Net quota.Tokens // costs less refunds
-	// Chosen is the limit that the key's last request has chosen, 0 if the key itself says which limit counts it.
-	Chosen quota.Tokens
-}
-
 // Batch is what a line has spent since its last batch. Ids are never 0.
 type Batch struct {
 	Shard int
@@ -59,8 +51,9 @@ type Batch struct {
 	// Prev is the last booked batch that the line knows of, 0 in an empty store.
 	Prev uint64
 	// First says that the line has no hints, because its last answer was a break.
-	First   bool
-	Entries []Entry // each key once
+	First bool
+	// Entries has each key once for its charges, and once for each time that its other refunds name.
+	Entries []Entry
 }
 
 // Want is about requests that have found no room in their allowance.
@@ -69,6 +62,8 @@ type Want struct {
 	// Least is what the smallest of them needs, and Total what all do. Both are 0 to ask only for a hint.
 	Least, Total quota.Tokens
 	Chosen       quota.Tokens // as in Entry
+	// Made is when the request was made that has chosen.
+	Made quota.Micros
 	// Denied is what a request needed that is denied if the budget is spent. It is 0 if that would be no event.
 	Denied quota.Tokens
 }
@@ -86,6 +81,10 @@ type Request struct {
 	// Handed is what an agent that stops has counted of lines whose store is away. These batches follow none. They are
 	// booked together and once, by the id of the first one.
 	Handed []Batch
+	// Deferred are settlements that an agent which stops could not make. Settled are the ids of those that this agent
+	// has got in a Response, and is done with.
+	Deferred []Deferred
+	Settled  []uint64
 }
 
 // None in an Allowance removes the default or the exception.
@@ -132,6 +131,10 @@ type Response struct {
 	Again Set
 	// Taken says that Request.Handed is booked.
 	Taken bool
+	// Kept says that the books have Request.Deferred.
+	Kept bool
+	// Deferred are settlements that other agents of the region have left. They come again until they are Settled.
+	Deferred []Deferred
 }
 
 // keyBytes is about what a message needs for a key and its numbers.
@@ -140,6 +143,9 @@ func keyBytes[S ~string](k S) int { return len(k) + 24 }
 func (b *Batch) bytes() (n int) {
 	for _, e := range b.Entries {
 		n += keyBytes(e.Key)
+		if e.isDated() {
+			n += keyBytes("")
+		}
 	}
 	return n
 }

@@ -50,7 +50,9 @@ func (b *Books) mayMove(a *account) bool {
 }
 
 // isBlank reports whether an account has nothing that a new one would lack.
-func (a *account) isBlank() bool { return a.used == 0 && !a.matters() && len(a.of().Former) == 0 }
+func (a *account) isBlank() bool {
+	return a.used == 0 && !a.matters() && len(a.of().Former)+len(a.of().Waiting) == 0
+}
 
 func (b *Books) move(from, to quota.Key) {
 	a := b.account(from)
@@ -103,7 +105,8 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, heir *account) {
 
 // handOver removes the record, the balance and the ids of top-ups, and returns them.
 func (c *Customer) handOver() Customer {
-	bought := Customer{Record: c.Record, Balance: c.Balance, Former: c.Former}
+	bought := Customer{Record: c.Record, Balance: c.Balance, Former: c.Former, Missing: c.Missing}
+	c.Missing = nil
 	c.Record = nil
 	c.Balance = 0
 	c.Former = nil
@@ -115,6 +118,9 @@ func (c *Customer) takeOver(bought Customer) {
 	ids := slices.Concat(c.topUps(), bought.topUps())
 	ids = ids[max(0, len(ids)-KeptTopUps):]
 	c.Balance = add(c.Balance, bought.Balance)
+	for _, p := range bought.Missing {
+		c.Missing = withPending(c.Missing, p)
+	}
 	if bought.Record != nil {
 		c.Record = bought.Record
 	}

@@ -27,7 +27,14 @@ type Period struct {
 	Paid    quota.Tokens `json:"paid,omitempty"`
 	// Shortened says that a restore has lost what was used in a part of the period.
 	Shortened bool `json:"shortened,omitempty"`
+	// Unplaced is the refunds that have found no charge, and are not taken off Charged. A running period also shows those
+	// that still wait.
+	Unplaced quota.Tokens `json:"unplaced,omitempty"`
+	// Latest is the latest time of its charges that was ahead of the books, because an agent's clock was. Usually 0.
+	Latest quota.Micros `json:"latest_us,omitempty"`
 }
+
+func (p Period) has(at quota.Micros) bool { return p.Start <= at && at < p.End }
 
 // Running is the period into which an account's charges go. Its Limit counts only while no rule counts the account.
 type Running struct {
@@ -57,6 +64,8 @@ type periods struct {
 func (a *account) hasPeriod() bool { return a.period.Calendar != noPeriod }
 
 func (a *account) inFixedWindows() bool { return a.limit != nil && a.limit.InFixedWindows() }
+
+func (a *account) isPrepaid() bool { return a.limit != nil && a.limit.Prepaid() }
 
 // calendar returns the digest of the calendar that an account in fixed windows follows.
 func (a *account) calendar() uint64 {
@@ -90,7 +99,7 @@ func (today) needsPeriod(a *account) bool {
 // dueAt returns the time from which roll may change an account.
 func (b *Books) dueAt(a *account) quota.Micros {
 	switch {
-	case b.conduct.needsPeriod(a), a.hasPeriod() && a.needsEnd():
+	case b.conduct.needsPeriod(a), b.conduct.needsMonth(a), a.hasPeriod() && a.needsEnd():
 		return 0
 	case a.period.End == 0:
 		return never
@@ -136,6 +145,14 @@ func (ps *periods) running(a *account) Period {
 		p.Limit = a.capacity().Burst
 	}
 	p.Shortened = p.Shortened || ps.lost.touches(p.Window)
+	p.Unplaced = a.unplacedAt(never)
+	return p
+}
+
+// ended returns the running period of an account that is rolled, as it is closed.
+func (ps *periods) ended(a *account) Period {
+	p := ps.running(a)
+	p.Unplaced = a.unplacedAt(p.End)
 	return p
 }
 
@@ -146,7 +163,7 @@ func (b *Books) roll(k quota.Key, a *account) {
 		return
 	}
 	for b.align(a) {
-		b.endPeriod(k, a, b.running(a))
+		b.endPeriod(k, a, b.ended(a))
 	}
 }
 
@@ -158,7 +175,7 @@ func (b *Books) rolled(a *account) *account {
 	copied := *a
 	copied.customer = a.customer.clone()
 	for b.align(&copied) {
-		copied.closePeriod(b.running(&copied))
+		copied.closePeriod(b.ended(&copied))
 	}
 	return &copied
 }
@@ -170,6 +187,9 @@ func (b *Books) align(a *account) (ended bool) {
 	}
 	if !a.hasPeriod() {
 		return false
+	}
+	if b.conduct.needsMonth(a) && b.now > 0 {
+		a.giveMonth(b.now)
 	}
 	if w, byCalendar := b.window(a); byCalendar {
 		regionsMustKnow := a.period.End != 0 || a.anchor().Time != 0
@@ -223,7 +243,11 @@ func (a *account) closePeriod(p Period) {
 		a.slots = nil
 	}
 	c := a.own()
+	a.expireRefunds(p.End)
 	c.keep(p)
+	if !a.isPrepaid() { // its events are about top-ups, and not about months
+		c.forgetEvents()
+	}
 	a.period = Running{Period: Period{Window: rules.Window{Start: p.End}, Limit: p.Limit}, Calendar: noCalendar}
 	if c.Record != nil || c.hasInvoice() {
 		return
@@ -243,7 +267,7 @@ func (b *Books) renew(k quota.Key, a *account, limit quota.Tokens) {
 		return
 	}
 	a.period.End = b.now
-	p := b.running(a)
+	p := b.ended(a)
 	p.Limit = limit
 	b.endPeriod(k, a, p)
 }
@@ -347,5 +371,5 @@ func (p Period) digest(h uint64) uint64 {
 	if p.Shortened {
 		h = mix(h, 1)
 	}
-	return h
+	return later(h, int64(p.Unplaced), int64(p.Latest))
 }

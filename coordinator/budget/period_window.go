@@ -31,6 +31,7 @@ func (b *Books) closeShared(k quota.Key, a *account, w rules.Window) {
 	a.used = 0
 	c := a.own()
 	c.keep(p)
+	c.forgetEvents()
 	if c.Record != nil || p.Charged != 0 && a.notifies() {
 		b.events.note(Event{Key: k, Period: p, Balance: c.Balance})
 	}

@@ -25,8 +25,10 @@ type peer struct {
 	leaving bool
 	// newsSent is when its lines with mere news were last due.
 	newsSent quota.Micros
-	work     workload
-	lines    [Shards]plannedLine
+	// nextOffer is the earliest time at which it is offered deferred settlements again.
+	nextOffer quota.Micros
+	work      workload
+	lines     [Shards]plannedLine
 }
 
 // plannedLine is a line as the planner knows it: what waits for its next batch.
@@ -137,9 +139,11 @@ func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *
 	if r == nil || doubtful {
 		return post
 	}
-	if len(req.Handed) > 0 {
+	if len(req.Handed)+len(req.Deferred)+len(req.Settled) > 0 {
 		post.Region = region
 		post.Handed = handedBy(req)
+		post.Deferred = req.Deferred
+		post.Settled = req.Settled
 	}
 	if len(req.Batches) == 0 {
 		return post
@@ -174,6 +178,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	}
 	resp.Taken = len(req.Handed) > 0 && b.hasTaken(req.Handed[0].ID)
 	pr := p.peer(r)
+	pr.answerDeferred(now, r, req, &resp)
 	defer pr.work.endRound()
 	bytes := 0
 	var wanted [Shards][]quota.Key
@@ -278,6 +283,9 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 		return 0, PollFor
 	}
 	pr := p.hear(now, r)
+	if pr.mayOffer(now, r) {
+		pr.lines[deferredLine].urgent = true
+	}
 	wait = PollFor
 	for shard := range pr.lines {
 		at := pr.dueAt(b, &pr.lines[shard], &r.lines[shard])

@@ -116,9 +116,7 @@ func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota
 	if a.limit == nil || p.closing(b, r) {
 		return 0
 	}
-	if w.Chosen != 0 {
-		a.chosen = w.Chosen
-	}
+	b.choose(&a, w.entry(0))
 	left := b.left(&a)
 	classes := b.classesOf(nil, w.Key, &a)
 	for _, other := range b.regions {

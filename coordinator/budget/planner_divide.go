@@ -79,9 +79,7 @@ func (p *Planner) foresee(now quota.Micros, b *Books, k quota.Key, a account, e 
 		return outlook{key: k}
 	}
 	used := b.used(&a)
-	if e.Chosen > 0 {
-		a.chosen = e.Chosen
-	}
+	b.choose(&a, e)
 	used, left := a.after(used, e.Net)
 	parties = p.divide(now, b, k, &a, left, parties)
 	return outlook{key: k, entry: e, account: a, used: used, left: left, parties: parties}

@@ -29,7 +29,7 @@ func (p *Planner) tellAll(now quota.Micros, b *Books, k quota.Key) {
 
 // spread makes the entries of a batch that matter news for the other regions, and reviews their allowances.
 func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch) {
-	for _, e := range batch.Entries {
+	for _, e := range summed(batch.Entries) {
 		p.claimNext(now, b, from, e)
 		matters := b.mattersElsewhere(e)
 		for _, r := range b.regions {

@@ -21,7 +21,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 
 	// concerned has each key whose allowance may change, with its entry if it has one.
 	concerned := make(map[quota.Key]Entry, len(entries))
-	for _, e := range entries {
+	for _, e := range summed(entries) {
 		concerned[e.Key] = e
 		if e.Net > 0 {
 			p.spent(now, b, r, e)
@@ -30,8 +30,8 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	for _, w := range wants {
 		e := concerned[w.Key]
 		if b.bringsAnotherLimit(w, e) {
-			bk.Entries = append(bk.Entries, Entry{Key: w.Key, Chosen: w.Chosen})
-			e.Chosen = w.Chosen
+			bk.Entries = append(bk.Entries, w.entry(0))
+			e = w.entry(e.Net)
 		}
 		concerned[w.Key] = e
 		if w.Least > 0 {
@@ -68,7 +68,11 @@ func (b *Books) bringsAnotherLimit(w Want, e Entry) bool {
 	if w.Least <= 0 && b.account(w.Key) == nil { // a want for a hint opens no account
 		return false
 	}
-	return w.Chosen != cmp.Or(e.Chosen, b.peek(w.Key).chosen)
+	a := b.peek(w.Key)
+	b.choose(&a, e)
+	had := a.chosen
+	b.choose(&a, w.entry(0))
+	return a.chosen != had
 }
 
 // wish returns the exception that a region should have for a key, or None.

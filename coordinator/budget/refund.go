@@ -2,15 +2,19 @@ package budget
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A closed period never changes. A refund of what was reserved in it is a correction: it returns what the balance had
-// paid, and makes no room in the running period.
+// A refund names the time of its charge. That charge is in the period of that time, or in a later one if it was booked
+// late. So the refund goes to the first of these periods that has something left:
+//
+//   - A closed period never changes, so there it is a correction: it returns what the balance had paid, and makes no
+//     room in the running period.
+//   - In the running period it lowers what is charged, and the customer can spend that again.
+//
+// It takes only what was made by its time (refund_timeline.go), and the rest waits for its charge (refund_pending.go).
 
 // Correction is the sum of the refunds that came in one period for the reservations of a closed one.
 type Correction struct {
@@ -23,29 +27,6 @@ type Correction struct {
 	ToBalance quota.Tokens `json:"to_balance,omitempty"`
 }
 
-// lateMark is in no key of a budget: a % is followed by hexadecimal digits there.
-const lateMark = "#%t"
-
-// LateKey returns the key under which a region reports the refund of a reservation that may be older than the running
-// period. reserved is its Unix time. The key has the shard of k, and no allowance: so the refund makes no room in the
-// region before the books have seen it.
-func LateKey(k quota.Key, reserved quota.Micros) quota.Key {
-	return k + lateMark + quota.Key(strconv.FormatInt(int64(reserved), 10))
-}
-
-// IsLate reports whether a key is a result of LateKey.
-func IsLate(k quota.Key) bool { return strings.Contains(string(k), lateMark) }
-
-// SplitLate returns the arguments of LateKey, or any other key as it is and 0.
-func SplitLate(late quota.Key) (k quota.Key, reserved quota.Micros) {
-	key, digits, found := strings.Cut(string(late), lateMark)
-	if !found {
-		return late, 0
-	}
-	at, _ := strconv.ParseInt(digits, 10, 64) // a refund without a time counts in the running period
-	return quota.Key(strings.Clone(key)), quota.Micros(at)
-}
-
 // CorrectionsIn returns the corrections that came in a period.
 func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 	for _, x := range c.Corrections {
@@ -56,21 +37,96 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 	return all
 }
 
-// correct makes as much of a refund a correction as the closed period of its reservation has charged. It returns that
-// part. The rest was booked after the period's end.
-func (a *account) correct(reserved quota.Micros, refund quota.Tokens) quota.Tokens {
+// refund takes back as much of an amount as a settled account has of charges made by some time. It returns the rest.
+func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest quota.Tokens) {
 	c := a.of()
-	i := slices.IndexFunc(c.Closed, func(p Period) bool { return p.Start <= reserved && reserved < p.End })
-	if i < 0 || reserved >= a.period.Start {
-		return 0
+	balance := c.Balance
+	earlier, closed := a.closedSince(made)
+	running := max(0, a.period.Charged)
+	if !a.hasPeriod() {
+		running = add(a.used, c.Paid)
 	}
-	p := c.Closed[i]
+	has := running
+	for _, p := range slices.Concat(earlier, closed) {
+		has = add(has, max(0, c.uncorrected(p).Charged))
+	}
+	placed := min(amount, max(0, has-a.madeAfter(made)))
+
+	left := placed
+	for _, p := range closed {
+		left -= a.correct(p, left)
+	}
+	running = min(left, running)
+	b.bill(a, -running, a.pay(-running))
+	left -= running
+	for _, p := range slices.Backward(earlier) {
+		left -= a.correct(p, left)
+	}
+	a.note(Stretch{From: made, To: made, Net: -placed})
+	a.collectMissing(made, c.Balance-balance)
+	return amount - placed
+}
+
+// closedSince returns the closed periods that may have a charge of some time. The months of a prepaid budget only
+// divide its export, so the earlier ones serve a refund, too, when the others have nothing left.
+func (a *account) closedSince(made quota.Micros) (earlier, closed []Period) {
+	if !a.hasPeriod() {
+		return nil, nil
+	}
+	closed = a.of().Closed
+	n := 0
+	for n < len(closed) && closed[n].End <= made && closed[n].Latest < made {
+		n++
+	}
+	if a.isPrepaid() {
+		earlier = closed[:n]
+	}
+	return earlier, closed[n:]
+}
+
+// refundMerged is refund for an account whose use and balance were merged into an heir, while its periods stayed. The
+// heir gets what the refund frees of them.
+func (b *Books) refundMerged(e Entry, a *account, heir quota.Key, to *account) (rest quota.Tokens) {
+	var freed, returned quota.Tokens
+	b.change(e.Key, a, func() {
+		b.roll(e.Key, a)
+		before := a.period.Period
+		balance := a.of().Balance
+		rest = b.refund(a, e.Made, -e.Net)
+		freed = before.Charged - before.Paid - (a.period.Charged - a.period.Paid)
+		if a.customer != nil && a.customer.Record == nil {
+			returned = a.customer.Balance - balance
+			a.customer.Balance = balance
+		}
+	})
+	b.change(heir, to, func() {
+		b.roll(heir, to)
+		b.settle(to)
+		if e.Made >= to.period.Start {
+			b.use(to, -freed)
+		}
+		if returned > 0 {
+			to.own().Balance = add(to.of().Balance, returned)
+		}
+	})
+	return rest
+}
+
+// uncorrected returns a closed period less its corrections.
+func (c *Customer) uncorrected(p Period) Period {
 	for _, x := range c.Corrections {
 		if x.Of == p.Window {
 			p.Charged -= x.Refunded
 			p.Paid -= x.ToBalance
 		}
 	}
+	return p
+}
+
+// correct makes as much of a refund a correction as a closed period has charged. It returns that part.
+func (a *account) correct(p Period, refund quota.Tokens) quota.Tokens {
+	c := a.customer
+	p = c.uncorrected(p)
 	refund = min(refund, p.Charged)
 	if refund <= 0 {
 		return 0
@@ -91,39 +147,4 @@ func (c *Customer) addCorrection(x Correction) {
 		}
 	}
 	c.Corrections = append(c.Corrections, x)
-}
-
-// origin says where and when an entry was made.
-type origin struct {
-	region string
-	// after is when the batch before it was booked.
-	after quota.Micros
-	// reserved is the time of the reservation that it refunds, 0 if it names none.
-	reserved quota.Micros
-}
-
-// refundable returns the part of a refund that counts in the running period. It makes corrections of the other parts.
-// What no period has charged is not refunded, so none is below 0.
-func (b *Books) refundable(a *account, refund quota.Tokens, from origin) quota.Tokens {
-	if from.reserved > 0 {
-		refund -= a.correct(from.reserved, refund)
-	}
-	if a.limit != nil && !a.limit.InFixedWindows() {
-		return refund
-	}
-	running := min(refund, max(0, a.period.Charged))
-	if refund > running && from.reserved == 0 && b.mayPredate(from, a.period.Start) {
-		a.correct(a.period.Start-1, refund-running)
-	}
-	return running
-}
-
-// mayPredate reports whether an entry may have been made before a period began, although it is booked only now.
-func (b *Books) mayPredate(from origin, start quota.Micros) bool {
-	if from.after < start && b.now-start <= silentAfter {
-		return true
-	}
-	return slices.ContainsFunc(b.absences, func(x Absence) bool {
-		return x.Region == from.region && x.concerns(start) && b.now-x.Until <= 2*silentAfter
-	})
 }

@@ -28,6 +28,7 @@ type State struct {
 	Erased   uint64
 	Erasures []Erasure
 	Lag      Lag
+	Deferred []KeptDeferred
 }
 
 // Account is what a customer had used at a time.
@@ -43,6 +44,10 @@ type Account struct {
 	Running Running
 	// Behind says that the rules of Lag.Former count the account.
 	Behind bool
+	// ChosenAt is when the request was made that has chosen, and Timeline when the charges were. A backup needs
+	// neither.
+	ChosenAt quota.Micros
+	Timeline []Stretch
 }
 
 // invalid reports whether no books have such an account.
@@ -53,7 +58,7 @@ func (a Account) invalid() bool {
 	if a.Running.invalid() {
 		return true
 	}
-	if outside(0, a.Used, a.Chosen) || a.At < 0 {
+	if outside(0, a.Used, a.Chosen) || a.At < 0 || slices.ContainsFunc(a.Timeline, Stretch.invalid) {
 		return true
 	}
 	sum := quota.Tokens(0)
@@ -73,7 +78,7 @@ func (r Running) invalid() bool {
 	}
 	backwards := r.Start < 0 || r.End != 0 && r.End <= r.Start
 	tooLarge := max(r.Limit, r.Paid, r.Charged, -r.Charged) > quota.MaxTokens
-	return backwards || tooLarge || min(r.Limit, r.Paid) < 0
+	return backwards || tooLarge || r.Unplaced != 0 || min(r.Limit, r.Paid) < 0
 }
 
 // Line is a line as the books have it.
@@ -132,6 +137,9 @@ func (b *Books) withoutAccounts() State {
 		return all
 	}
 	for _, r := range b.regions {
+		for _, d := range r.deferred.all {
+			s.Deferred = append(s.Deferred, KeptDeferred{Deferred: d, Region: r.name, At: r.deferred.at[d.ID]})
+		}
 		for i := range r.lines {
 			booked := &r.lines[i]
 			s.Lines = append(s.Lines, Line{
@@ -185,6 +193,13 @@ func Restore(s State, cfg Config) (*Books, error) {
 		booked.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
 		r.lines[l.Shard] = booked
 	}
+	for _, d := range s.Deferred {
+		r := b.region(d.Region)
+		if r == nil || d.invalid() {
+			return nil, fmt.Errorf("restore books: a deferred settlement of region %q is invalid", d.Region)
+		}
+		r.deferred.keep(d.Deferred, d.At)
+	}
 	return b, nil
 }
 
@@ -213,7 +228,7 @@ func (b *Books) restoreAccounts(all []Account) error {
 func (a Account) opened() *account {
 	return &account{
 		chosen: a.Chosen, used: a.Used, at: a.At, slots: slices.Clone(a.Slots),
-		customer: a.Customer.clone(), period: a.Running,
+		customer: a.Customer.clone(), period: a.Running, chosenAt: a.ChosenAt, timeline: slices.Clone(a.Timeline),
 	}
 }
 
@@ -222,6 +237,7 @@ func (a *account) stored(k quota.Key, edition uint64) Account {
 	return Account{
 		Key: k, Chosen: a.chosen, Used: a.used, At: a.at, Slots: slices.Clone(a.slots),
 		Customer: a.customer.clone(), Running: a.period, Behind: a.edition < edition,
+		ChosenAt: a.chosenAt, Timeline: slices.Clone(a.timeline),
 	}
 }
 

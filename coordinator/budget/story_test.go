@@ -28,15 +28,18 @@ import (
 //	periods CUSTOMER         the closed periods and the present one
 //	events                   those since the last such command
 //	upgrade                  to quota.InvoiceVersion; then an anchor can be like 2027-01-17T09:30:00
-//	renew CUSTOMER ID        closes the period now
+//	renew CUSTOMER ID [50]   closes the period now
 //	bring CUSTOMER 50 20     an import with a balance and a use
 //	reserve                  notes the time; refund us CUSTOMER 5 is for a reservation of that time
+//	newest                   upgrades to quota.NewestVersion; then entries have times
+//	hold us CUSTOMER 5 NAME  a reservation that waits; settle us CUSTOMER -3 NAME corrects it
+//	erase user=ann           erases a customer
 //	pass 2s, skip 12h        time passes, with rounds or without
 //	cross 2027-02-01         time passes, with rounds around the begin of that day
 //	cut us, heal us, away us, back us, wipe us, weigh us 2, elect, ahead 48h, forgive CUSTOMER, backup, restore
 func TestStories(t *testing.T) {
 	transcript.Test(t, "testdata/*.txt", func(s *transcript.Story) func(transcript.Command) {
-		p := &play{Story: s}
+		p := &play{Story: s, held: map[string]quota.Micros{}}
 		return func(c transcript.Command) {
 			if words := strings.Fields(c.Line); !p.change(words[0], words[1:]) && !p.fault(words[0], words[1:]) && !p.sell(words[0], words[1:]) {
 				p.request(words[0], words[1:])
@@ -51,6 +54,7 @@ type play struct {
 	backup   Posting
 	cursor   uint64
 	reserved quota.Micros
+	held     map[string]quota.Micros
 }
 
 func (p *play) number(word string) int {
@@ -93,6 +97,10 @@ func (p *play) change(verb string, args []string) bool {
 		w.follow()
 	case "upgrade":
 		w.upgrade()
+	case "newest":
+		w.upgradeTo(quota.NewestVersion)
+	case "erase":
+		w.post(Posting{Erase: &Erase{Selector: Select("shop", customer(args[0])), Shards: All, At: began + w.now}})
 	case "reserve":
 		p.reserved = began + w.now
 	case "weigh":
@@ -151,6 +159,18 @@ func (p *play) request(verb string, args []string) {
 	case "refund":
 		a := w.ask(-p.number(args[2]), customer(args[1])...)
 		a.Key = LateKey(a.Key, p.reserved)
+		a.Need = 0
+		w.site(args[0]).take(a)
+	case "hold":
+		a := w.ask(p.number(args[2]), customer(args[1])...)
+		p.held[args[3]] = a.Made
+		if o, _ := w.site(args[0]).await(a, 4*quota.Second); !o.Fits {
+			p.Say("denied")
+		}
+	case "settle":
+		a := w.ask(p.number(args[2]), customer(args[1])...)
+		a.Made = p.held[args[3]]
+		a.Settles = true
 		a.Need = 0
 		w.site(args[0]).take(a)
 	case "spend":

@@ -9,7 +9,7 @@ import (
 
 // Only this file knows the cluster's version. It chooses the conduct of the books when that version changes.
 //
-//	today ◄── version5 ◄── version4 ◄── version3
+//	today ◄── version6 ◄── version5 ◄── version4 ◄── version3
 //
 // The methods of today stand beside their callers. Each older conduct is the next one, but for what its file
 // frozen_*.go overrides. Those files serve clusters that are not upgraded, and old logs. Nobody else needs to read
@@ -25,10 +25,13 @@ type conduct interface {
 type postingConduct interface {
 	passTime(b *Books, p *Posting)
 	needsPeriod(a *account) bool
-	chargeAll(b *Books, entries []Entry, from origin) []quota.Key
+	needsMonth(a *account) bool
+	chargeAll(b *Books, r *region, bk *Booking) []quota.Key
 	forgive(b *Books, k quota.Key, a *account)
 	check(c *Change, has *Customer) error
 	amend(b *Books, m *Amendment)
+	rememberTerms(b *Books, c *Change, own *Customer)
+	openLoneKeys(b *Books, shard int)
 	largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
 }
@@ -58,8 +61,10 @@ func (today) restrict(p Posting) Posting { return p }
 
 func conductOf(v quota.ClusterVersion) conduct {
 	switch {
-	case v >= quota.ScaleVersion:
+	case v >= quota.EnforcementVersion:
 		return today{}
+	case v == quota.ScaleVersion:
+		return version6{}
 	case v == quota.InvoiceVersion:
 		return version5{}
 	case v == quota.CustomerVersion:
@@ -71,15 +76,23 @@ func conductOf(v quota.ClusterVersion) conduct {
 // upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.
 func (b *Books) upgrade(was Config) (edited bool) {
 	b.conduct = conductOf(b.cfg.Cluster)
-	if was.Cluster >= quota.InvoiceVersion || b.cfg.Cluster < quota.InvoiceVersion {
-		return false
+	reaches := func(v quota.ClusterVersion) bool { return was.Cluster < v && v <= b.cfg.Cluster }
+	if reaches(quota.InvoiceVersion) {
+		b.givePeriods()
+		edited = true // counters are stricter about their keys from now on
 	}
-	b.givePeriods()
-	return true // counters are stricter about their keys from now on
+	if reaches(quota.EnforcementVersion) && b.Len() > 0 {
+		b.recallRestore()
+		b.makeAllDue() // prepaid accounts get their months
+	}
+	return edited
 }
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
 func (p *Posting) Needs() quota.ClusterVersion {
+	if p.needsTimes() {
+		return quota.EnforcementVersion
+	}
 	if slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return bk.StaysStale }) {
 		return quota.ScaleVersion
 	}
@@ -90,6 +103,18 @@ func (p *Posting) Needs() quota.ClusterVersion {
 		return quota.CustomerVersion
 	}
 	return quota.BudgetVersion
+}
+
+func (p *Posting) needsTimes() bool {
+	if len(p.Deferred)+len(p.Settled) > 0 || p.Erase != nil && p.Erase.At != 0 {
+		return true
+	}
+	isDated := func(bk Booking) bool {
+		return slices.ContainsFunc(bk.Entries, Entry.isDated) || slices.ContainsFunc(bk.Denied, Entry.isDated)
+	}
+	hasPending := func(a Account) bool { return a.Customer != nil && len(a.Customer.Waiting)+len(a.Customer.Missing) > 0 }
+	return slices.ContainsFunc(p.Bookings, isDated) || slices.ContainsFunc(p.Handed, isDated) ||
+		slices.ContainsFunc(p.Accounts, hasPending)
 }
 
 func (p *Posting) needsCustomers() bool {

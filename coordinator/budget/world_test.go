@@ -299,6 +299,9 @@ func (w *world) ask(cost int, entries ...rules.Entry) Ask {
 	if l.Chosen() {
 		a.Chosen = l.Burst
 	}
+	if w.cfg.Cluster >= quota.EnforcementVersion {
+		a.Made = began + w.now
+	}
 	return a
 }
 

@@ -26,7 +26,7 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		Moves: each(s.Moves, fromMove), Handovers: s.Handovers, Erased: s.Erased, Lag: fromLag(s.Lag),
 	}}
 	for _, a := range s.Accounts {
-		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)) + a.Customer.Bytes())
+		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)+len(a.Timeline)) + a.Customer.Bytes())
 		w.part.Accounts = append(w.part.Accounts, fromBudgetAccount(a))
 	}
 	for i := range s.Lines {
@@ -38,6 +38,13 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 	}
 	w.done(s.Queue.Done)
 	w.erasures(s.Erasures)
+	for _, d := range s.Deferred {
+		w.makeRoom(len(d.Body) + len(d.Region) + numberBytes)
+		m := fromDeferred(d.Deferred)
+		m.Region = d.Region
+		m.AtUs = int64(d.At)
+		w.part.Deferred = append(w.part.Deferred, m)
+	}
 	w.flush()
 	return w.err
 }
@@ -108,6 +115,10 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		s.Lag = toLag(part.GetLag())
 	}
 	s.Erasures = addErasures(s.Erasures, part.GetErasures())
+	for _, m := range part.GetDeferred() {
+		kept := budget.KeptDeferred{Deferred: toDeferred(m), Region: m.GetRegion(), At: quota.Micros(m.GetAtUs())}
+		s.Deferred = append(s.Deferred, kept)
+	}
 	s.Absences = append(s.Absences, each(part.GetAbsences(), toAbsence)...)
 	s.Queue.Events = append(s.Queue.Events, each(part.GetEvents(), toEvent)...)
 	s.Queue.Done = append(s.Queue.Done, each(part.GetDone(), toSpan)...)

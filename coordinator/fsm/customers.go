@@ -55,6 +55,7 @@ func fromCustomer(c *budget.Customer) *ledgerv1.Customer {
 		Balance: int64(c.Balance), Paid: int64(c.Paid), Waived: int64(c.Waived), Told: c.Told, ToldOf: int64(c.ToldOf), Closed: each(c.Closed, fromPeriod),
 		Corrections: each(c.Corrections, fromCorrection), FormerTopUps: each(c.Former, fromTopUp),
 		Funding: c.Funding, Round: c.Round, Refused: c.Refused,
+		Waiting: each(c.Waiting, fromPending), Unplaced: int64(c.Unplaced), Missing: each(c.Missing, fromPending),
 	}
 	if r := c.Record; r != nil {
 		m.Record = &ledgerv1.CustomerRecord{
@@ -74,6 +75,8 @@ func toCustomer(m *ledgerv1.Customer) *budget.Customer {
 		Told: m.GetTold(), ToldOf: quota.Tokens(m.GetToldOf()), Closed: each(m.GetClosed(), toPeriod),
 		Corrections: each(m.GetCorrections(), toCorrection), Former: each(m.GetFormerTopUps(), toTopUp),
 		Funding: m.GetFunding(), Round: m.GetRound(), Refused: m.GetRefused(),
+		Waiting: each(m.GetWaiting(), toPending), Unplaced: quota.Tokens(m.GetUnplaced()),
+		Missing: each(m.GetMissing(), toPending),
 	}
 	if r := m.GetRecord(); r != nil {
 		c.Record = &budget.Record{
@@ -105,6 +108,7 @@ func fromPeriod(p budget.Period) *ledgerv1.Period {
 	return &ledgerv1.Period{
 		StartUs: int64(p.Start), EndUs: int64(p.End),
 		Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid), Shortened: p.Shortened,
+		Unplaced: int64(p.Unplaced), LatestUs: int64(p.Latest),
 	}
 }
 
@@ -112,7 +116,8 @@ func toPeriod(m *ledgerv1.Period) budget.Period {
 	return budget.Period{
 		Window: rules.Window{Start: quota.Micros(m.GetStartUs()), End: quota.Micros(m.GetEndUs())},
 		Limit:  quota.Tokens(m.GetLimit()), Charged: quota.Tokens(m.GetCharged()), Paid: quota.Tokens(m.GetPaid()),
-		Shortened: m.GetShortened(),
+		Shortened: m.GetShortened(), Unplaced: quota.Tokens(m.GetUnplaced()),
+		Latest: quota.Micros(m.GetLatestUs()),
 	}
 }
 
@@ -141,11 +146,23 @@ func toEvent(m *ledgerv1.Event) budget.Event {
 }
 
 func fromTopUp(t budget.TopUp) *ledgerv1.TopUp {
-	return &ledgerv1.TopUp{Id: t.ID, Tokens: int64(t.Tokens), Missing: int64(t.Missing)}
+	return &ledgerv1.TopUp{Id: t.ID, Tokens: int64(t.Tokens), Missing: int64(t.Missing), Terms: t.Terms}
 }
 
 func toTopUp(m *ledgerv1.TopUp) budget.TopUp {
-	return budget.TopUp{ID: m.GetId(), Tokens: quota.Tokens(m.GetTokens()), Missing: quota.Tokens(m.GetMissing())}
+	return budget.TopUp{
+		ID: m.GetId(), Tokens: quota.Tokens(m.GetTokens()), Missing: quota.Tokens(m.GetMissing()), Terms: m.GetTerms(),
+	}
+}
+
+func fromPending(p budget.Pending) *ledgerv1.Pending {
+	return &ledgerv1.Pending{MadeUs: int64(p.Made), Tokens: int64(p.Tokens), UntilUs: int64(p.Until)}
+}
+
+func toPending(m *ledgerv1.Pending) budget.Pending {
+	return budget.Pending{
+		Made: quota.Micros(m.GetMadeUs()), Tokens: quota.Tokens(m.GetTokens()), Until: quota.Micros(m.GetUntilUs()),
+	}
 }
 
 func fromCorrection(x budget.Correction) *ledgerv1.Correction {

@@ -13,7 +13,7 @@ func fromErase(e *budget.Erase) *ledgerv1.Erase {
 	terms := each(e.Selector.Terms, func(t budget.Term) *ledgerv1.EraseTerm {
 		return &ledgerv1.EraseTerm{Key: t.Key, Value: t.Value, Hidden: t.Hidden}
 	})
-	return &ledgerv1.Erase{Domain: e.Selector.Domain, Terms: terms, Shards: uint64(e.Shards)}
+	return &ledgerv1.Erase{Domain: e.Selector.Domain, Terms: terms, Shards: uint64(e.Shards), AtUs: int64(e.At)}
 }
 
 func toErase(m *ledgerv1.Erase) *budget.Erase {
@@ -24,7 +24,7 @@ func toErase(m *ledgerv1.Erase) *budget.Erase {
 		return budget.Term{Key: t.GetKey(), Value: t.GetValue(), Hidden: t.GetHidden()}
 	})
 	selector := budget.Selector{Domain: m.GetDomain(), Terms: terms}
-	return &budget.Erase{Selector: selector, Shards: budget.Set(m.GetShards())}
+	return &budget.Erase{Selector: selector, Shards: budget.Set(m.GetShards()), At: quota.Micros(m.GetAtUs())}
 }
 
 // erasures adds what the books remember of erasures. If the part is full, the keys of one go on in the next part.

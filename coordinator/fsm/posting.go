@@ -15,6 +15,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
 		Done: each(p.Done, fromSpan), Handed: each(p.Handed, fromBooking),
+		Deferred: each(p.Deferred, fromDeferred), Settled: p.Settled,
 	}
 }
 
@@ -27,6 +28,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
 		Done: each(m.GetDone(), toSpan), Handed: each(m.GetHanded(), toBooking),
+		Deferred: each(m.GetDeferred(), toDeferred), Settled: m.GetSettled(),
 	}
 }
 
@@ -47,11 +49,25 @@ func toBooking(m *ledgerv1.Booking) budget.Booking {
 }
 
 func fromCharge(e budget.Entry) *ledgerv1.Charge {
-	return &ledgerv1.Charge{Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen)}
+	return &ledgerv1.Charge{
+		Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen), MadeUs: int64(e.Made), LatestUs: int64(e.Latest),
+		NettedUs: int64(e.Netted),
+	}
 }
 
 func toCharge(m *ledgerv1.Charge) budget.Entry {
-	return budget.Entry{Key: quota.Key(m.GetKey()), Net: quota.Tokens(m.GetNet()), Chosen: quota.Tokens(m.GetChosen())}
+	return budget.Entry{
+		Key: quota.Key(m.GetKey()), Net: quota.Tokens(m.GetNet()), Chosen: quota.Tokens(m.GetChosen()),
+		Made: quota.Micros(m.GetMadeUs()), Latest: quota.Micros(m.GetLatestUs()), Netted: quota.Micros(m.GetNettedUs()),
+	}
+}
+
+func fromDeferred(d budget.Deferred) *ledgerv1.Deferred {
+	return &ledgerv1.Deferred{Id: d.ID, Body: d.Body}
+}
+
+func toDeferred(m *ledgerv1.Deferred) budget.Deferred {
+	return budget.Deferred{ID: m.GetId(), Body: m.GetBody()}
 }
 
 func fromAllowance(a budget.Allowance) *ledgerv1.Allowance {
@@ -83,11 +99,19 @@ func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 		m.Running = fromPeriod(a.Running.Period)
 		m.Calendar = a.Running.Calendar
 	}
-	var at quota.Micros
-	for _, s := range a.Slots {
-		m.Slots, at = append(m.Slots, &ledgerv1.Slot{AfterUs: int64(s.At - at), Tokens: int64(s.Tokens)}), s.At
-	}
+	m.Slots = fromSlots(a.Slots)
+	m.ChosenAtUs = int64(a.ChosenAt)
+	m.Timeline = each(a.Timeline, fromStretch)
 	return m
+}
+
+func fromSlots(slots []budget.Slot) (all []*ledgerv1.Slot) {
+	var at quota.Micros
+	for _, s := range slots {
+		all = append(all, &ledgerv1.Slot{AfterUs: int64(s.At - at), Tokens: int64(s.Tokens)})
+		at = s.At
+	}
+	return all
 }
 
 func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
@@ -95,12 +119,28 @@ func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
 	a.Customer = toCustomer(m.GetCustomer())
 	a.Behind = m.GetBehind()
 	a.Running = budget.Running{Period: toPeriod(m.GetRunning()), Calendar: m.GetCalendar()}
-	var at quota.Micros
-	for _, s := range m.GetSlots() {
-		at += quota.Micros(s.GetAfterUs())
-		a.Slots = append(a.Slots, budget.Slot{At: at, Tokens: quota.Tokens(s.GetTokens())})
-	}
+	a.Slots = toSlots(m.GetSlots())
+	a.ChosenAt = quota.Micros(m.GetChosenAtUs())
+	a.Timeline = each(m.GetTimeline(), toStretch)
 	return a
+}
+
+func toSlots(slots []*ledgerv1.Slot) (all []budget.Slot) {
+	var at quota.Micros
+	for _, s := range slots {
+		at += quota.Micros(s.GetAfterUs())
+		all = append(all, budget.Slot{At: at, Tokens: quota.Tokens(s.GetTokens())})
+	}
+	return all
+}
+
+func fromStretch(s budget.Stretch) *ledgerv1.Stretch {
+	return &ledgerv1.Stretch{FromUs: int64(s.From), LastsUs: int64(s.To - s.From), Net: int64(s.Net)}
+}
+
+func toStretch(m *ledgerv1.Stretch) budget.Stretch {
+	from := quota.Micros(m.GetFromUs())
+	return budget.Stretch{From: from, To: from + quota.Micros(m.GetLastsUs()), Net: quota.Tokens(m.GetNet())}
 }
 
 // each converts a list. An empty one becomes nil.

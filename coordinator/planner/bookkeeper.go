@@ -112,13 +112,16 @@ func trim(bk *budget.Booking) (bytes int) {
 	}
 	for _, e := range bk.Entries {
 		bytes += len(e.Key) + numbers
+		if e.Made != 0 {
+			bytes += numbers
+		}
 	}
 	return bytes
 }
 
 // Writes reports whether the round's Posting must be committed before its answer. A round that only reads needs a check
 // that the leader still leads.
-func (r *Round) Writes() bool { return len(r.req.Batches)+len(r.req.Handed) > 0 }
+func (r *Round) Writes() bool { return len(r.req.Batches)+len(r.req.Handed)+len(r.req.Deferred) > 0 }
 
 // Answer answers a round.
 func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) budget.Response {

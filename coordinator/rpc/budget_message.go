@@ -45,6 +45,13 @@ func toRound(m *quoratev1.BookRequest) (budget.Request, error) {
 		}
 		req.Handed = append(req.Handed, batch)
 	}
+	req.Settled = m.GetSettled()
+	for i, d := range m.GetDeferred() {
+		if d.GetId() == 0 || len(d.GetBody()) == 0 {
+			return req, malformed("deferred", "number %d has no id or no body", i)
+		}
+		req.Deferred = append(req.Deferred, budget.Deferred{ID: d.GetId(), Body: d.GetBody()})
+	}
 	clear(seen)
 	for i, w := range m.GetWants() {
 		k, err := seen.add(w.GetKey(), lines)
@@ -53,12 +60,12 @@ func toRound(m *quoratev1.BookRequest) (budget.Request, error) {
 			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
 		}
 		denied := w.GetDeniedMicrotokens()
-		if err := within("denied_microtokens", denied, 0); err != nil {
+		if err := cmp.Or(within("denied_microtokens", denied, 0), within("made_us", w.GetMadeUs(), 0)); err != nil {
 			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
 		}
 		req.Wants = append(req.Wants, budget.Want{
 			Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen),
-			Denied: quota.Tokens(denied),
+			Denied: quota.Tokens(denied), Made: quota.Micros(w.GetMadeUs()),
 		})
 	}
 	return req, nil
@@ -76,7 +83,15 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	}
 	bytes := 0
 	for i, e := range m.GetEntries() {
-		k, err := seen.add(e.GetKey(), budget.Only(b.Shard))
+		made, latest, netted := e.GetMadeUs(), e.GetLatestUs(), e.GetNettedUs()
+		k, err := keyIn(e.GetKey(), budget.Only(b.Shard))
+		if err == nil && made == 0 { // refunds with a time have entries of their own
+			_, err = seen.add(e.GetKey(), budget.Only(b.Shard))
+		}
+		err = cmp.Or(err, within("made_us", made, 0), within("latest_us", latest, 0), within("netted_us", netted, 0))
+		if made == 0 && max(latest, netted) != 0 {
+			err = malformed("made_us", "latest_us and netted_us need it")
+		}
 		net, chosen := e.GetNetMicrotokens(), e.GetChosenMicrotokens()
 		if err = cmp.Or(err, within("net_microtokens", net, -quota.MaxTokens), within("chosen_microtokens", chosen, 0)); err != nil {
 			return b, fmt.Errorf("decode entries[%d]: %w", i, err)
@@ -84,7 +99,10 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		if bytes += len(k); bytes > maxBatchBytes {
 			return b, malformed("entries", "their keys have more than %d bytes", maxBatchBytes)
 		}
-		b.Entries = append(b.Entries, budget.Entry{Key: k, Net: quota.Tokens(net), Chosen: quota.Tokens(chosen)})
+		b.Entries = append(b.Entries, budget.Entry{
+			Key: k, Net: quota.Tokens(net), Chosen: quota.Tokens(chosen),
+			Made: quota.Micros(made), Latest: quota.Micros(latest), Netted: quota.Micros(netted),
+		})
 	}
 	return b, nil
 }
@@ -93,17 +111,23 @@ type keySet map[quota.Key]struct{}
 
 // add decodes a key that must be new, and of one of some lines.
 func (s keySet) add(key []byte, lines budget.Set) (quota.Key, error) {
-	k, err := quoratev1.ToKey(key)
-	switch _, twice := s[k]; {
-	case err != nil:
-		return "", err
-	case twice:
+	if _, twice := s[quota.Key(key)]; twice {
 		return "", malformed("key", "repeated")
-	case !lines.Has(budget.ShardOf(k)):
+	}
+	k, err := keyIn(key, lines)
+	if err == nil {
+		s[k] = struct{}{}
+	}
+	return k, err
+}
+
+// keyIn decodes a key that must be of one of some lines.
+func keyIn(key []byte, lines budget.Set) (quota.Key, error) {
+	k, err := quoratev1.ToKey(key)
+	if err == nil && !lines.Has(budget.ShardOf(k)) {
 		return "", malformed("key", "it belongs to a batch of shard %d", budget.ShardOf(k))
 	}
-	s[k] = struct{}{}
-	return k, nil
+	return k, err
 }
 
 func within(field string, have int64, least quota.Tokens) error {
@@ -121,6 +145,10 @@ func malformed(field, format string, args ...any) error {
 func fromRound(r budget.Response) *quoratev1.BookResponse {
 	m := &quoratev1.BookResponse{Answers: fromAnswers(r.Answers), Tables: fromAnswers(r.Tables), Again: uint64(r.Again)}
 	m.Taken = r.Taken
+	m.Kept = r.Kept
+	for _, d := range r.Deferred {
+		m.Deferred = append(m.Deferred, &quoratev1.DeferredSettlement{Id: d.ID, Body: d.Body})
+	}
 	for _, k := range r.Refused {
 		m.Refused = append(m.Refused, []byte(k))
 	}

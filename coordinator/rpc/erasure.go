@@ -79,7 +79,17 @@ func (s erasuresService) erase(ctx context.Context, e *billing.Erasure) error {
 	if err := s.removeLimits(ctx, e.Limits); err != nil {
 		return err
 	}
+	var at quota.Micros
+	err := s.node.Read(ctx, func(v View) {
+		if v.Ledger.Version() >= quota.EnforcementVersion {
+			at = UnixTime()
+		}
+	})
+	if err != nil {
+		return err
+	}
 	for _, post := range e.Postings() {
+		post.Erase.At = at
 		forget := func(v View, _ ledger.Result) { v.Activity.Forget(e.Selector.Includes) }
 		if err := s.node.Edit(ctx, ledger.Post{Posting: post}, forget); err != nil {
 			return err

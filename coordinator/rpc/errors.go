@@ -43,6 +43,7 @@ var codesOf = []struct {
 	{budget.ErrRecordVersion, codes.Aborted},
 	{budget.ErrRecords, codes.FailedPrecondition},
 	{budget.ErrOtherTopUp, codes.AlreadyExists},
+	{budget.ErrOtherRenewal, codes.AlreadyExists},
 	{budget.ErrBalance, codes.FailedPrecondition},
 	{errNoKeyLimit, codes.NotFound},
 	{ledger.ErrInvalid, codes.InvalidArgument},

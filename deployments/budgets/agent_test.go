@@ -19,6 +19,8 @@ type answer struct {
 	Reason      string `json:"reason"`
 	Refunded    int    `json:"refunded"`
 	Reservation string `json:"reservation"`
+	Outcome     string `json:"outcome"`
+	Unmatched   []int  `json:"unmatched"`
 
 	admitted                bool
 	limit, remaining, reset int // the header fields X-RateLimit-*, -1 without them
@@ -26,7 +28,7 @@ type answer struct {
 
 var client = &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 32}}
 
-// call returns an error unless the answer is 200 or 429.
+// call returns an error unless the answer is 200, 202 or 429.
 func (a *agent) call(method, path string) (answer, error) { return a.send(method, path, nil) }
 
 // send is call with a JSON body, which may be nil.
@@ -56,7 +58,7 @@ func (a *agent) send(method, path string, content io.Reader) (answer, error) {
 		return -1
 	}
 	ans := answer{admitted: resp.StatusCode == http.StatusOK, limit: field("Limit"), remaining: field("Remaining"), reset: field("Reset")}
-	if !ans.admitted && resp.StatusCode != http.StatusTooManyRequests {
+	if !ans.admitted && resp.StatusCode != http.StatusTooManyRequests && resp.StatusCode != http.StatusAccepted {
 		return answer{}, fmt.Errorf("%s answers %s with %s: %s", a.name, path, resp.Status, body)
 	}
 	if json.Valid(body) {

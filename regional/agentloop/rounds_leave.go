@@ -20,8 +20,8 @@ const (
 
 // count counts a round. One in which the leader has taken a handover has not failed, although the store is away.
 func (d *departure) count(req *budget.Request, resp *budget.Response, err error) {
-	handsOver := req != nil && len(req.Handed) > 0
-	taken := resp != nil && resp.Taken
+	handsOver := req != nil && len(req.Handed)+len(req.Deferred) > 0
+	taken := resp != nil && (resp.Taken || resp.Kept)
 	if !taken && (handsOver || err != nil) {
 		d.failures++
 	}

@@ -48,6 +48,9 @@ func (t *task) answer(into *Decision) {
 			d.Retry = max(d.Retry, s.Retry)
 		}
 	}
+	if passes {
+		d.Charges = t.charges()
+	}
 	if t.e.cfg.ShadowMode {
 		d.Over, d.Shadowed, d.Delay = false, d.Over, 0
 	}
@@ -105,6 +108,9 @@ func (t *task) statusOf(d *planned, settles bool) Status {
 // binding returns the status of the limit that denies. If several do, it is the one with the
 // longest wait. If none does, it is the one that the client reaches first.
 func (t *task) binding(c *count) (bind Status) {
+	if it := c.tooLargeItem(); it != nil {
+		return it.tooLarge()
+	}
 	if c.early != "" {
 		return early(c.early, c.earlyBy)
 	}

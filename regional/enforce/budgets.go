@@ -38,7 +38,11 @@ type Clerk interface {
 type account struct {
 	limit  *rules.Limit
 	chosen quota.Tokens // as in budget.Entry
-	// reserved is the time of the reservation whose refund is late, and 0 for all other costs.
+	// made and settles are as in budget.Ask. meter says that it is charged like one.
+	made    quota.Micros
+	settles bool
+	meter   bool
+	// reserved is the time of the reservation whose refund is late, in a cluster whose entries have no times.
 	reserved quota.Micros
 	// shadow says that the budget counts all that is served.
 	shadow bool
@@ -52,10 +56,7 @@ func accountOf(q *question, others []item) *account {
 			return o.account
 		}
 	}
-	if q.limit.Chosen() {
-		return &account{limit: q.limit, chosen: q.limit.Burst}
-	}
-	return &account{limit: q.limit}
+	return &account{limit: q.limit, chosen: planOf(q.limit)}
 }
 
 // need returns how much room an ask needs, 0 if nothing denies it.
@@ -78,6 +79,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	b := budget.Ask{
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
 		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
+		Made: ac.made, Settles: ac.settles,
 	}
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		b.Need = 1 // it denies looks, too
@@ -89,7 +91,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	if ac.shadow {
 		b.Most = quota.MaxTokens
 	}
-	if l.IsMeter() {
+	if ac.meter || l.IsMeter() {
 		b.Need = 0
 		b.Most = quota.MaxTokens
 		b.Meter = true
@@ -181,6 +183,21 @@ func (t *task) undo(it *item) bool {
 	asks := []budget.Ask{it.account.ask(&it.ask, 0)}
 	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), budget.Charge(asks, []budget.Verdict{{Uncharged: it.v.Uncharged}}))
 	return true
+}
+
+// keepRefunds counts in this agent's memory the refunds that the store has not taken, because their line has no table
+// yet, or no place.
+func (t *task) keepRefunds() {
+	for i := range t.items {
+		it := &t.items[i]
+		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 || it.account.made == 0 {
+			continue
+		}
+		if rest := it.ask; it.v.Uncharged > 0 && !it.account.Alone {
+			rest.Cost = -it.v.Uncharged
+			it.v = it.account.alone(t.e.cfg.Budgets, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
+		}
+	}
 }
 
 // policyOf returns the holding of an ask for which a policy allows or denies everything, and 0 if the allowance decides.

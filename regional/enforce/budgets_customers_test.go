@@ -28,12 +28,12 @@ func TestAnAnswerHasTheCustomersOwnLimitAndMonth(t *testing.T) {
 	if s.Limit.RequestsPerUnit != 5000 || s.Reset > 3*24*time.Hour || s.Reset < 2*24*time.Hour {
 		t.Errorf("have %v, which begins anew in %v", s.Limit, s.Reset)
 	}
-	if s := w.wantStatus(w.decide(5001, d("user=ann")), true, BurstExceeded, 0); !s.Never {
+	if s := w.wantStatus(w.decide(5001, d("user=ann")), true, BurstExceeded, 3000); !s.Never {
 		t.Error("a cost above the plan can fit")
 	}
 	w.amend(budget.Change{Key: "api|user=ann", ID: "a", TopUp: quota.Whole(2500)})
 	w.wantStatus(w.decide(5001, d("user=ann")), false, WithinLease, 499)
-	w.wantStatus(w.decide(1001, d("user=bob")), true, BurstExceeded, 0)
+	w.wantStatus(w.decide(1001, d("user=bob")), true, BurstExceeded, 1000)
 }
 
 func TestARuleOfZeroAdmitsOnlyCustomersWithARecord(t *testing.T) {

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A refund frees room in the region at once. That is wrong if its reservation belongs to a period that has closed. So
-// such a refund is reported under budget.LateKey, and the books make a correction of it.
+// This file serves the cluster versions 5 and 6, whose entries have no times. There a refund frees room in the region
+// at once. That is wrong if its reservation belongs to a period that has closed. So such a refund is reported under
+// budget.LateKey, and the books make a correction of it.
 
 // isDatedRefund reports whether an item gives back a part of a reservation whose period may have closed.
 func (t *task) isDatedRefund(it *item) bool {
@@ -18,7 +18,7 @@ func (t *task) isDatedRefund(it *item) bool {
 // assumeLateRefunds takes the refunds of a reservation for late, until dateRefunds knows better. The books count a late
 // one rightly in any case: it only frees its room a round later.
 func (t *task) assumeLateRefunds() {
-	if t.req.Reserved == 0 || t.snap.Cluster < quota.InvoiceVersion {
+	if t.req.Reserved == 0 || t.snap.Cluster < quota.InvoiceVersion || t.hasTimes() {
 		return
 	}
 	for i := range t.items {
@@ -59,10 +59,4 @@ func (ac *account) periodStart(asked *question) quota.Micros {
 		return running.Start
 	}
 	return max(running.Start, ac.Terms.Period.End) // the terms may be those of the period before
-}
-
-// ownPeriod returns the period that the customer's terms have, if that has not ended.
-func (ac *account) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
-	w = ac.Terms.Period
-	return w, ac.limit.InFixedWindows() && now < w.End
 }

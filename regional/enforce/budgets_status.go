@@ -85,6 +85,12 @@ func (ac *account) withTerms(asked *question) *question {
 	return &q
 }
 
+// ownPeriod returns the period that the customer's terms have, if that has not ended.
+func (ac *account) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
+	w = ac.Terms.Period
+	return w, ac.limit.InFixedWindows() && now < w.End
+}
+
 // topUpGuess is when to ask a prepaid budget again. Nobody knows when its customer pays.
 const topUpGuess = time.Minute
 
@@ -102,7 +108,7 @@ func neverFits(it *item) (s Status, ok bool) {
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
 		return early(ZeroLimit, it.limit), true
 	case need(&it.ask) > ac.Terms.Total(ac.limit.Burst):
-		return early(BurstExceeded, it.limit), true
+		return it.tooLarge(), true
 	}
 	return s, false
 }

@@ -90,6 +90,8 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 		case stageAnswer:
 			t.chargeServed(ctx)
 			t.chargeMeters(ctx)
+			t.keepRefunds()
+			t.lookAtTooLarge(ctx)
 			t.answer(into)
 			if into.Prefetched {
 				t.snap.repeats.keep(t)
@@ -147,7 +149,9 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 func (t *task) planBy(s *snapshot) {
 	t.snap = s
 	makePlan(t.e, s, t.now, &t.req, &t.plan)
+	t.followAccounts()
 	t.outcome.reset(&t.plan)
+	t.stampAccounts()
 	t.markShadows()
 	t.assumeLateRefunds()
 }
@@ -186,5 +190,5 @@ func (e *Enforcer) rules(req *Request) (*snapshot, error) {
 			}
 		}
 	}
-	return s, nil
+	return s, req.CheckAccounts()
 }

@@ -25,9 +25,14 @@ type Request struct {
 	// Settle says that the costs are already spent. They are charged whatever the buckets hold, and
 	// nothing is denied. max_debt of a limit bounds what it charges. See Settlement.
 	Settle bool
-	// Reserved is the Unix time at which the estimate was admitted that this request settles, or 0. With it, a refund
-	// for a budget's period that has closed makes no room in the next one.
+	// Reserved is the Unix time at which the estimate was admitted that this request settles. It says which charges a
+	// budget takes back, and in which period. With 0, the present time counts.
 	Reserved quota.Micros
+	// Reserves says that the costs are estimates, so the decision must have Charges.
+	Reserves bool
+	// Accounts are those of the Charges that this request settles. It changes these budgets and no others, whatever the
+	// rules say by now. With nil, the present rules choose the budgets.
+	Accounts []Account
 }
 
 // Descriptor is one list of entries to be counted.
@@ -154,8 +159,8 @@ type Status struct {
 	// Remaining is what is left of Limit in all regions, as far as this region knows, in whole
 	// tokens. If Over, it is 0 unless the request costs more than what is left.
 	Remaining uint32
-	// Partial says that the descriptor was admitted, and nobody here knows what is left of the whole limit, because the store
-	// or the coordinator is away. Remaining and Reset are then about the part of this region or agent.
+	// Partial says that nobody here knows what is left of the whole limit, because the store or the coordinator is away.
+	// Remaining and Reset are then about the part of this region or agent. Of the denials, only BurstExceeded has it.
 	Partial bool
 	// WindowSeconds is the length of the fixed window in which Limit has counted the request, 0 for
 	// a limit without windows.
@@ -219,4 +224,6 @@ type Decision struct {
 	Prefetched bool
 	// Waited says that the request waited for a larger lease of a key.
 	Waited bool
+	// Charges is zero unless the request Reserves, and is admitted.
+	Charges Charges
 }

@@ -134,8 +134,8 @@ func TestK10K11OverridesThatCannotAdmit(t *testing.T) {
 			t.Errorf("%s: have %+v", name, s)
 		}
 	}
-	if w.takes != 0 || len(w.seen) != 0 {
-		t.Errorf("the store was asked %d times, and %d demands reported", w.takes, len(w.seen))
+	if len(w.seen) != 0 {
+		t.Errorf("%d demands were reported", len(w.seen))
 	}
 	w.want("the largest limit there is", false, w.decide(math.MaxUint32, with(t, "4294967295/second", "user=a")))
 }

@@ -8,7 +8,8 @@
 //     the fewest requests left. Reset is in seconds from now, or a Unix time (Style.Epoch).
 //   - RateLimit-Policy and RateLimit, of draft-ietf-httpapi-ratelimit-headers-11, describe
 //     every limit that counted the request, each under a name of its own.
-//   - Retry-After (RFC 9110, section 10.2.3) appears on denials only.
+//   - Retry-After (RFC 9110, section 10.2.3) appears on denials only. A cost above the whole limit gets none, because
+//     no wait helps.
 //
 // Two fields are our own. X-RateLimit-Delay-Ms says for how many milliseconds to hold back a request
 // that a shaped limit has admitted. It is absent if there is nothing to wait for, and it is the only
@@ -101,7 +102,7 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		if !bind.Partial {
 			out = append(out, Header{Remaining, strconv.FormatUint(uint64(bind.Remaining), 10)}, Header{Reset, strconv.FormatInt(reset, 10)})
 		}
-		if d.Over {
+		if d.Over && !isTooLarge(d) {
 			out = append(out, Header{XRetry, strconv.FormatInt(RetrySeconds(d), 10)})
 		}
 	}
@@ -126,13 +127,20 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		}
 		return out
 	}
-	if style.RetryAfter {
+	if style.RetryAfter && !isTooLarge(d) {
 		out = append(out, Header{RetryAfter, strconv.FormatInt(RetrySeconds(d), 10)})
 	}
 	if style.Reason && bind != nil {
 		out = append(out, Header{Rule, printable(bind.Rule.ID)}, Header{Reason, string(bind.Reason)})
 	}
 	return out
+}
+
+// isTooLarge reports whether d denies a cost that is above a whole limit.
+func isTooLarge(d enforce.Decision) bool {
+	return slices.ContainsFunc(d.Statuses, func(s enforce.Status) bool {
+		return s.Denies() && s.Reason == enforce.BurstExceeded
+	})
 }
 
 // unmatched reports whether d has descriptors, and no rule matches any of them.
@@ -187,9 +195,9 @@ func until(s enforce.Status) time.Duration {
 
 // wait returns how long to wait for s. If the request can never be served, or nobody knows when, it
 // returns the longest time that the limit can need, because a small number would make clients repeat
-// it all the time (case K11).
+// it all the time (case K11). That is never beyond the end of a fixed window.
 func wait(s enforce.Status) time.Duration {
-	if s.Limit == nil || s.Retry > 0 && !s.Never {
+	if s.Limit == nil || s.Retry > 0 && (!s.Never || s.WindowSeconds > 0) {
 		return s.Retry
 	}
 	longest := s.Limit.Rate.Per.Duration()

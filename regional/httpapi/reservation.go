@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/settle"
 )
 
 // reservation is all that a settlement needs to know of its check. Its id is the reservation itself, encoded. So a check stores
@@ -29,10 +30,7 @@ type reservation struct {
 	Estimate uint64 `json:"e"`
 	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
 	Estimates []uint64 `json:"es,omitempty"`
-	// Waived has bit i set if descriptor i was admitted without a charge. There are at most maxEntries descriptors.
-	Waived uint64 `json:"w,omitempty"`
-	// At is the Unix time in microseconds at which the check was admitted. It is 0 in the ids of release 0.2.0.
-	At quota.Micros `json:"t,omitempty"`
+	settle.Reservation
 	// Request has domain, descriptors and override, as the body of a check has them.
 	Request json.RawMessage `json:"q"`
 }
@@ -49,7 +47,12 @@ const (
 // errOtherRegion means that a reservation is not of this agent's region, which has none of its tokens and cannot know whether it is settled.
 var errOtherRegion = errors.New("the reservation is of another region")
 
-// newReservation returns the reservation for a check that is yet to be decided.
+var errChanged = fmt.Errorf("%w: reservation: it is cut off or changed; send it exactly as /v1/check has returned it",
+	ErrBadRequest)
+
+func wall() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
+
+// newReservation returns the reservation for a check that is yet to be decided, and marks that as one that reserves.
 func newReservation(region string, req *enforce.Request) (*reservation, error) {
 	estimates := costs{isList: true}
 	var descriptors []map[string]string
@@ -65,9 +68,10 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 	if override := overrideField(req.Descriptors); override != nil {
 		fields["override"] = override
 	}
-	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0), Waived: math.MaxUint64}
-	r.At = quota.Micros(time.Now().UnixMicro()) // so that the id has its whole length
-	r.Request, _ = json.Marshal(fields)         // it has only text
+	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
+	r.Reservation = settle.Reservation{Waived: math.MaxUint64, At: wall()} // so that the id has its whole length
+	req.Reserves = true
+	r.Request, _ = json.Marshal(fields) // it has only text
 	if estimates.differ() {
 		r.Estimates = estimates.values
 	}
@@ -92,14 +96,11 @@ func overrideField(descriptors []enforce.Descriptor) any {
 	return list[0]
 }
 
-// admitted notes the time, and which descriptors d has not charged.
+// admitted notes what d has charged. An id that has no room for its accounts goes by the rules when it is settled.
 func (r *reservation) admitted(d enforce.Decision) {
-	r.At = quota.Micros(time.Now().UnixMicro())
-	r.Waived = 0
-	for i := range d.Statuses {
-		if !d.Statuses[i].Charged() {
-			r.Waived |= 1 << i
-		}
+	r.Reservation = settle.Reserve(&d, wall())
+	if len(r.id()) > maxReservation {
+		r.Accounts = nil
 	}
 }
 
@@ -120,7 +121,7 @@ func parseReservation(id string) (*reservation, error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	r, n := new(reservation), len(b)-crc32.Size
 	if !ok || err != nil || n < 0 || crc32.ChecksumIEEE(b[:n]) != binary.BigEndian.Uint32(b[n:]) || json.Unmarshal(b[:n], r) != nil {
-		return nil, fmt.Errorf("%w: reservation: it is cut off or changed; send it exactly as /v1/check has returned it", ErrBadRequest)
+		return nil, errChanged
 	}
 	return r, nil
 }
@@ -137,11 +138,12 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 		estimate = costs{values: r.Estimates, isList: true}
 	}
 	req, err := settlementOf(req, estimate, actual)
-	req.Reserved = r.At
-	for i := range req.Descriptors {
-		if r.Waived&(1<<i) != 0 {
-			req.Descriptors[i].Hits, req.Descriptors[i].Refund = new(uint64), false
-		}
+	if err != nil {
+		return req, err
 	}
-	return req, err
+	r.Complete(&req)
+	if err := req.CheckAccounts(); err != nil || r.At < 0 || r.At > quota.Micros(quota.MaxTokens) {
+		return req, errChanged
+	}
+	return req, nil
 }

@@ -109,11 +109,17 @@ func (f *frontEnd) check(query string, window time.Duration) (code int, retry ti
 		}
 		return r.StatusCode, 0
 	}
-	n := number(headers.RetryAfter, after, true)
 	var p problem.Problem
 	if err := json.NewDecoder(r.Body).Decode(&p); err != nil {
 		f.t.Fatal(err)
 	}
+	if p.Reason == enforce.BurstExceeded { // released clients need the field of the body
+		if after != "" || r.Header.Get(headers.XRetry) != "" || r.Header.Get(headers.Remaining) != "5" || !p.Never {
+			f.t.Errorf("a cost above the limit has the fields %v, and %+v", r.Header, p)
+		}
+		return r.StatusCode, time.Duration(p.RetryAfterS) * time.Second
+	}
+	n := number(headers.RetryAfter, after, true)
 	if n < 1 || r.Header.Get(headers.XRetry) != after || p.RetryAfterS != n {
 		f.t.Errorf("Retry-After %q, %s %q, in the body %d: want the same from 1", after, headers.XRetry, r.Header.Get(headers.XRetry), p.RetryAfterS)
 	}

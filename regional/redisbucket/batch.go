@@ -78,7 +78,8 @@ func (s *Store) destinationOf(t *enforce.Take) destination {
 type group struct {
 	destination
 	asks []bucket.Ask // a copy of the first request's; ignore Cost and Prefetch
-	// budgets is a copy of the first request's. If there are any, all requests of the group have the same costs.
+	// budgets is a copy of the first request's, with the earliest time of all. If there are any, all requests of the
+	// group have the same costs.
 	budgets []budget.Ask
 	waiters []*waiter
 	busy    bool // a request wants to prefetch tokens
@@ -143,7 +144,7 @@ func (g *group) fits(t *enforce.Take) bool {
 	sameBucket := func(a, b bucket.Ask) bool {
 		return a.Key == b.Key && a.Mode == b.Mode && a.Standing == b.Standing && a.Debt == b.Debt && a.Settle == b.Settle
 	}
-	if !slices.EqualFunc(g.asks, t.Asks, sameBucket) || !slices.Equal(g.budgets, t.Budgets) {
+	if !slices.EqualFunc(g.asks, t.Asks, sameBucket) || !slices.EqualFunc(g.budgets, t.Budgets, sameButForTime) {
 		return false
 	}
 	return len(g.budgets) == 0 || sameCosts(g.asks, t.Asks) && repeatable(g.budgets)
@@ -171,6 +172,9 @@ func (s *Store) join(t *enforce.Take) (*waiter, error) {
 		l.open[id] = g
 	}
 	g.waiters = append(g.waiters, w)
+	for i := range t.Budgets {
+		g.budgets[i].Made = min(g.budgets[i].Made, t.Budgets[i].Made)
+	}
 	for i := range t.Asks {
 		g.busy = g.busy || t.Asks[i].Prefetch > 0
 	}

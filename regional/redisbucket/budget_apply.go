@@ -187,7 +187,7 @@ func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, 
 	for entries := batch.Entries; len(calls) == 0 || len(entries) > 0; {
 		var argv []any
 		for _, e := range cutFirst(&entries, partItems) {
-			argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen))
+			argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen), exact(e.Made), exact(e.Latest), exact(e.Netted))
 		}
 		mark := first
 		if len(calls) > 0 {

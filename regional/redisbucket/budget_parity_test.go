@@ -145,6 +145,11 @@ func (w *lineTwins) amount(label string) quota.Tokens {
 		quota.MaxTokens)
 }
 
+// made draws the time of a request. Most have one.
+func (w *lineTwins) made() quota.Micros {
+	return pick[quota.Micros](w, "made", twinsBegin+1, twinsBegin+2, twinsBegin+3, twinsBegin+4, twinsBegin+5, 0)
+}
+
 func (w *lineTwins) step() {
 	switch pick(w, "step", "take", "take", "take", "together", "round", "round", "tick", "seal", "again", "add", "crowd") {
 	case "take":
@@ -174,7 +179,13 @@ func (w *lineTwins) step() {
 	case "add":
 		k := pick(w, "key", twinKeys...)
 		net := w.amount("net") * pick[quota.Tokens](w, "sign", 1, -1)
-		w.add(budget.Batch{Shard: budget.ShardOf(k), ID: pick[uint64](w, "id", 1, 2, math.MaxUint64), Entries: []budget.Entry{{Key: k, Net: net, Chosen: w.amount("chosen")}}})
+		ask := budget.Ask{Key: k, Chosen: w.amount("chosen"), Made: w.made(), Settles: pick(w, "settles", false, true)}
+		id := pick[uint64](w, "id", 1, 2, math.MaxUint64)
+		e := ask.Entry(net)
+		if e.Made != 0 && net >= 0 {
+			e.Netted = w.made()
+		}
+		w.add(budget.Batch{Shard: budget.ShardOf(k), ID: id, Entries: []budget.Entry{e}})
 	case "crowd":
 		if places := pick(w, "places", 0, 0, 0, 0, 0, budget.MaxOpen-2, budget.MaxOpen); places > 0 {
 			k := "a#" + quota.Key(strings.Repeat("x", 64*places-2))
@@ -193,7 +204,7 @@ func (w *lineTwins) request() []budget.Ask {
 		a := budget.Ask{
 			Key: pick(w, "key", twinKeys...), Class: pick(w, "class", "free", "paid", "none"), Cost: w.amount("cost"),
 			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
-			Aside: pick[quota.Tokens](w, "aside", 0, 0, 2),
+			Aside: pick[quota.Tokens](w, "aside", 0, 0, 2), Made: w.made(), Settles: pick(w, "settles", false, false, true),
 		}
 		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund", "meter") {
 		case "check":

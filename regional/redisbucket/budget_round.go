@@ -125,24 +125,13 @@ func (l *listing) add(keysReply, entriesReply any) {
 			l.store.noteLostEntry(e.Key, l.Shard)
 		case !l.seen[e.Key]:
 			l.seen[e.Key] = true
-			l.Entries = append(l.Entries, e)
+			l.Entries = append(l.Entries, e.Listed())
 		}
 	}
 	l.read += len(keys)
 	if len(keys) == pageEntries && len(l.Entries) == before {
 		l.count = l.read // the count is wrong, and could be of any size
 	}
-}
-
-// parseEntry reads "net load chosen at".
-func parseEntry(key quota.Key, text string) (e budget.Entry, ok bool) {
-	net, rest, _ := strings.Cut(text, " ")
-	_, rest, _ = strings.Cut(rest, " ")
-	chosen, _, whole := strings.Cut(rest, " ")
-	n, netErr := strconv.ParseInt(net, 10, 54)
-	c, chosenErr := strconv.ParseUint(chosen, 10, 53)
-	e = budget.Entry{Key: key, Net: quota.Tokens(n), Chosen: quota.Tokens(c)}
-	return e, whole && netErr == nil && chosenErr == nil && e.Net >= -quota.MaxTokens
 }
 
 // complete reads the remaining entries. sealed is false if another agent has had the batch answered meanwhile.
@@ -163,3 +152,25 @@ func exact[N ~int64](n N) int64 { return max(0, min(int64(n), int64(quota.MaxTok
 
 // signed is exact for a cost, which is below 0 for a refund.
 func signed(cost quota.Tokens) int64 { return int64(max(-quota.MaxTokens, min(cost, quota.MaxTokens))) }
+
+// parseEntry reads "net load chosen at", and the times "made first latest netted" that may follow.
+func parseEntry(key quota.Key, text string) (e budget.Entry, ok bool) {
+	const undated, dated = 4, 8
+	var n [dated]int64
+	count := 0
+	for word := range strings.SplitSeq(text, " ") {
+		number, err := strconv.ParseInt(word, 10, 54)
+		if err != nil || count == dated || count > 0 && number < 0 {
+			return budget.Entry{Key: key}, false
+		}
+		n[count] = number
+		count++
+	}
+	e = budget.Entry{Key: key, Net: quota.Tokens(n[0]), Chosen: quota.Tokens(n[2])}
+	if n[4] != 0 {
+		e.Made = quota.Micros(n[4])
+		e.Latest = quota.Micros(n[6])
+		e.Netted = quota.Micros(n[7])
+	}
+	return e, (count == undated || count == dated) && e.Net >= -quota.MaxTokens
+}

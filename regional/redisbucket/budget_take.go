@@ -36,7 +36,7 @@ func (b *budgetStore) giveBack(ctx context.Context, s budget.Stray) error {
 	}
 	back := budget.Batch{Shard: budget.ShardOf(s.Asks[0].Key), ID: cmp.Or(rand.Uint64(), 1)}
 	for i, tokens := range net {
-		back.Entries = append(back.Entries, budget.Entry{Key: s.Asks[i].Key, Net: -tokens, Chosen: s.Asks[i].Chosen})
+		back.Entries = append(back.Entries, s.Asks[i].Entry(-tokens))
 	}
 	_, err = b.Add(ctx, back)
 	return err

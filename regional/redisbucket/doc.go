@@ -61,7 +61,9 @@
 //	                        era: the batch whose answer was the latest break
 //	                        exceptions: how many there are; default:<class>: an allowance
 //	<line>:0, <line>:1      hashes of entries. <key>: "net load chosen at"; #1, #2...: the keys in the
-//	                        order of their first charge; #count; #places, against budget.MaxOpen
+//	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
+//	                        version 7 on, " made first latest netted" follows, and a refund can have an entry
+//	                        under budget.LateKey
 //	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
 //	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only.
 //	                        A customer's terms follow as " own limit burst balance anchor", and " start end"

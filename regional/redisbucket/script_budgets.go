@@ -23,8 +23,11 @@ type callBudgets struct {
 	plan    word
 }
 
-// callAsk is an ask, as its places in keys and terms.
-type callAsk struct{ key, terms int }
+// callAsk is an ask, as its places in keys and terms, and its time.
+type callAsk struct {
+	key, terms int
+	made       int64
+}
 
 type callKey struct {
 	key    quota.Key
@@ -35,6 +38,7 @@ type callKey struct {
 type terms struct {
 	class                                           int
 	cost, need, most, chosen, expires, limit, aside int64
+	settles                                         bool
 }
 
 // collect lists the budgets of some groups.
@@ -54,7 +58,7 @@ func (c *callBudgets) collect(groups []*group) {
 	for _, g := range groups {
 		for i := range g.budgets {
 			a := &g.budgets[i]
-			c.asks = append(c.asks, callAsk{c.keyOf(a.Key), c.termsOf(a)})
+			c.asks = append(c.asks, callAsk{c.keyOf(a.Key), c.termsOf(a), exact(a.Made)})
 		}
 	}
 }
@@ -80,6 +84,7 @@ func (c *callBudgets) termsOf(a *budget.Ask) int {
 	return placeOf(&c.terms, terms{
 		class: placeOf(&c.classes, a.Class), cost: signed(a.Cost), need: need, most: exact(a.Most),
 		chosen: exact(a.Chosen), expires: exact(a.Expires), limit: exact(a.Limit), aside: exact(a.Aside),
+		settles: a.Settles,
 	})
 }
 
@@ -130,7 +135,7 @@ func (c *callBudgets) writePlan(lastSet, receiptPlace int, groups []*group) *wor
 	c.plan = append(c.plan[:0], '[')
 	c.note(int64(lastSet), int64(receiptPlace), int64(len(c.classes)), int64(len(c.terms)))
 	for _, t := range c.terms {
-		c.note(int64(t.class+1), t.cost, t.need, t.most, t.chosen, t.expires, t.limit, t.aside)
+		c.note(int64(t.class+1), t.cost, t.need, t.most, t.chosen, t.expires, t.limit, t.aside, flag(t.settles))
 	}
 	c.note(int64(c.lines.Len()))
 	for shard := range c.lines.Each() {
@@ -140,7 +145,7 @@ func (c *callBudgets) writePlan(lastSet, receiptPlace int, groups []*group) *wor
 	for _, g := range groups {
 		c.note(int64(len(g.budgets)))
 		for _, a := range asks[:len(g.budgets)] {
-			c.note(int64(c.keys[a.key].number), int64(a.terms+1))
+			c.note(int64(c.keys[a.key].number), int64(a.terms+1), a.made)
 		}
 		asks = asks[len(g.budgets):]
 	}
@@ -153,6 +158,14 @@ func (c *callBudgets) note(numbers ...int64) {
 	for _, n := range numbers {
 		c.plan = append(strconv.AppendInt(c.plan, n, 10), ',')
 	}
+}
+
+// sameButForTime reports whether two asks differ only in when they were made.
+func sameButForTime(a, b budget.Ask) bool {
+	if a.Made != 0 && b.Made != 0 {
+		a.Made = b.Made
+	}
+	return a == b
 }
 
 // repeatable reports whether several requests with these asks can be served as one run. That is so if each of them just

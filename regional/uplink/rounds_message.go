@@ -15,10 +15,14 @@ func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookReque
 	m := &quoratev1.BookRequest{Sender: sender, Read: uint64(r.Read), WallUs: int64(r.Wall), Leaving: r.Leaving}
 	m.Batches = fromBatches(r.Batches)
 	m.Handed = fromBatches(r.Handed)
+	m.Settled = r.Settled
+	for _, d := range r.Deferred {
+		m.Deferred = append(m.Deferred, &quoratev1.DeferredSettlement{Id: d.ID, Body: d.Body})
+	}
 	for _, w := range r.Wants {
 		m.Wants = append(m.Wants, &quoratev1.Want{
 			Key: []byte(w.Key), LeastMicrotokens: int64(w.Least), TotalMicrotokens: int64(w.Total), ChosenMicrotokens: int64(w.Chosen),
-			DeniedMicrotokens: int64(w.Denied),
+			DeniedMicrotokens: int64(w.Denied), MadeUs: int64(w.Made),
 		})
 	}
 	return m
@@ -29,6 +33,9 @@ func fromBatches(all []budget.Batch) (out []*quoratev1.Batch) {
 		m := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, First: b.First}
 		for _, e := range b.Entries {
 			spent := &quoratev1.Spent{Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen)}
+			spent.MadeUs = int64(e.Made)
+			spent.LatestUs = int64(e.Latest)
+			spent.NettedUs = int64(e.Netted)
 			m.Entries = append(m.Entries, spent)
 		}
 		out = append(out, m)
@@ -41,6 +48,10 @@ func toRound(m *quoratev1.BookResponse) (*budget.Response, error) {
 	var d decoder
 	r := &budget.Response{Answers: d.answers(m.GetAnswers()), Tables: d.answers(m.GetTables()), Again: budget.Set(m.GetAgain())}
 	r.Taken = m.GetTaken()
+	r.Kept = m.GetKept()
+	for _, each := range m.GetDeferred() {
+		r.Deferred = append(r.Deferred, budget.Deferred{ID: each.GetId(), Body: each.GetBody()})
+	}
 	for _, k := range m.GetRefused() {
 		r.Refused = append(r.Refused, quota.Key(k))
 	}

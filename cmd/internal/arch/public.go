@@ -8,6 +8,7 @@ var public = append([]string{
 	"coordinator/adminport",
 	"regional/agentloop", // the simulator runs it, and cannot import regional/internal
 	"regional/waitqueue", // likewise
+	"regional/settle",    // likewise
 }, publicIn2816024...)
 
 // publicIn2816024 does not grow.

@@ -22,6 +22,7 @@ var pure = map[string][]string{
 	"regional/lease":               nil,
 	"regional/enforce":             nil,
 	"regional/waitqueue":           nil,
+	"regional/settle":              nil,
 }
 
 // impure lists packages of the standard library that pure packages may not import, including their

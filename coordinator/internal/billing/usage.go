@@ -150,6 +150,10 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	m.Override = l.Override
 	m.Algorithm = l.Algorithm.String()
 	m.Prepaid = l.Prepaid()
+	if l.Prepaid() { // its months only divide the export
+		m.WindowStartUs = 0
+		m.WindowEndUs = 0
+	}
 	m.OwnLimit = u.HasOwnLimit() && !IsBan(l)
 	m.Meter = l.IsMeter()
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {

@@ -169,7 +169,12 @@ func appendPeriods(
 		m.AwayAtStart = away.At(p.Start)
 		m.AwayAtEnd = away.At(p.End)
 		m.Shortened = p.Shortened
+		m.UnplacedMicrotokens = int64(p.Unplaced)
 		m.Closed = p.closed
+		if m.GetPrepaid() {
+			m.WindowStartUs = int64(p.Start)
+			m.WindowEndUs = int64(p.End)
+		}
 		for _, x := range u.Customer.CorrectionsIn(p.Period) {
 			m.Corrections = append(m.Corrections, &quoratev1.BudgetCorrection{
 				WindowStartUs: int64(x.Of.Start), WindowEndUs: int64(x.Of.End),

@@ -106,7 +106,10 @@ func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quo
 	}
 	if from = day(0, 0); p.kind == periodsOfMonth {
 		to := day(1, 0)
-		return func(w rules.Window) bool { return from <= w.Start && w.Start < to }, from
+		return func(w rules.Window) bool {
+			begins := cmp.Or(w.Start, w.End-1) // the first month of a prepaid budget can lack its start
+			return from <= begins && begins < to
+		}, from
 	}
 	at := min(day(0, 1)-1, max(from, p.asOf))
 	return func(w rules.Window) bool { return w.Start <= at && at < w.End }, at
@@ -126,6 +129,9 @@ func (p *periods) windowBefore(l *rules.Limit, end quota.Micros) rules.Window {
 // reachesBefore reports whether a date or a month chooses a window of a limit before the one that begins at oldest.
 func (p *periods) reachesBefore(l *rules.Limit, oldest quota.Micros) bool {
 	_, from := p.test(l)
+	if !l.InFixedWindows() {
+		return from < oldest && l.Prepaid()
+	}
 	return from < oldest && (p.kind == periodOfDate || p.windowBefore(l, oldest).Start >= from)
 }
 
@@ -137,7 +143,9 @@ type chosenPeriod struct {
 
 // of returns the periods of an account that are asked for, the oldest first.
 func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
-	hasAmounts := func(p budget.Period) bool { return p.Charged != 0 || len(u.Customer.CorrectionsIn(p)) > 0 }
+	hasAmounts := func(p budget.Period) bool {
+		return p.Charged != 0 || p.Unplaced != 0 || len(u.Customer.CorrectionsIn(p)) > 0
+	}
 	closed := u.Customer.Closed
 	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period())
 	chosen := func(rules.Window) bool { return true }
@@ -153,7 +161,7 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		open = open || u.Period().Charged != 0
 	default:
 		chosen, _ = p.test(u.Counted)
-		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil && u.Counted.InFixedWindows()
+		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil
 		if mayHaveDropped && p.reachesBefore(u.Counted, closed[0].Start) {
 			p.warn("some customers' periods of %s are not kept any more: each keeps the last %d", p.text, budget.KeptPeriods)
 		}

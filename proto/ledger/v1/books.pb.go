@@ -55,7 +55,11 @@ type Post struct {
 	// done are events after delivered that the webhook is done with.
 	Done []*EventSpan `protobuf:"bytes,30,rep,name=done,proto3" json:"done,omitempty"`
 	// erase is applied after close.
-	Erase         *Erase `protobuf:"bytes,40,opt,name=erase,proto3" json:"erase,omitempty"`
+	Erase *Erase `protobuf:"bytes,40,opt,name=erase,proto3" json:"erase,omitempty"`
+	// From cluster version 7 on: deferred are settlements that the books keep for region, and settled the ids of those
+	// that they drop.
+	Deferred      []*Deferred `protobuf:"bytes,50,rep,name=deferred,proto3" json:"deferred,omitempty"`
+	Settled       []uint64    `protobuf:"fixed64,51,rep,packed,name=settled,proto3" json:"settled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -202,6 +206,89 @@ func (x *Post) GetErase() *Erase {
 	return nil
 }
 
+func (x *Post) GetDeferred() []*Deferred {
+	if x != nil {
+		return x.Deferred
+	}
+	return nil
+}
+
+func (x *Post) GetSettled() []uint64 {
+	if x != nil {
+		return x.Settled
+	}
+	return nil
+}
+
+// Deferred is a settlement that waits for its region's store. Only a snapshot has region and at_us.
+type Deferred struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
+	Body          []byte                 `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	Region        string                 `protobuf:"bytes,3,opt,name=region,proto3" json:"region,omitempty"`
+	AtUs          int64                  `protobuf:"varint,4,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Deferred) Reset() {
+	*x = Deferred{}
+	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deferred) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deferred) ProtoMessage() {}
+
+func (x *Deferred) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deferred.ProtoReflect.Descriptor instead.
+func (*Deferred) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Deferred) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Deferred) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *Deferred) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Deferred) GetAtUs() int64 {
+	if x != nil {
+		return x.AtUs
+	}
+	return 0
+}
+
 // EventSpan is the events with the ids from first to last.
 type EventSpan struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -213,7 +300,7 @@ type EventSpan struct {
 
 func (x *EventSpan) Reset() {
 	*x = EventSpan{}
-	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	mi := &file_ledger_v1_books_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -225,7 +312,7 @@ func (x *EventSpan) String() string {
 func (*EventSpan) ProtoMessage() {}
 
 func (x *EventSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[1]
+	mi := &file_ledger_v1_books_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -238,7 +325,7 @@ func (x *EventSpan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSpan.ProtoReflect.Descriptor instead.
 func (*EventSpan) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{1}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *EventSpan) GetFirst() uint64 {
@@ -269,7 +356,7 @@ type CalendarWindow struct {
 
 func (x *CalendarWindow) Reset() {
 	*x = CalendarWindow{}
-	mi := &file_ledger_v1_books_proto_msgTypes[2]
+	mi := &file_ledger_v1_books_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -281,7 +368,7 @@ func (x *CalendarWindow) String() string {
 func (*CalendarWindow) ProtoMessage() {}
 
 func (x *CalendarWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[2]
+	mi := &file_ledger_v1_books_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -294,7 +381,7 @@ func (x *CalendarWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CalendarWindow.ProtoReflect.Descriptor instead.
 func (*CalendarWindow) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{2}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *CalendarWindow) GetCalendar() string {
@@ -340,14 +427,17 @@ type BudgetAccount struct {
 	Running  *Period `protobuf:"bytes,7,opt,name=running,proto3" json:"running,omitempty"`
 	Calendar uint64  `protobuf:"fixed64,8,opt,name=calendar,proto3" json:"calendar,omitempty"`
 	// behind says that the former rules of the snapshot's lag count the account.
-	Behind        bool `protobuf:"varint,9,opt,name=behind,proto3" json:"behind,omitempty"`
+	Behind bool `protobuf:"varint,9,opt,name=behind,proto3" json:"behind,omitempty"`
+	// From cluster version 7 on: when the request was made that has chosen, and when the charges were.
+	ChosenAtUs    int64      `protobuf:"varint,10,opt,name=chosen_at_us,json=chosenAtUs,proto3" json:"chosen_at_us,omitempty"`
+	Timeline      []*Stretch `protobuf:"bytes,11,rep,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BudgetAccount) Reset() {
 	*x = BudgetAccount{}
-	mi := &file_ledger_v1_books_proto_msgTypes[3]
+	mi := &file_ledger_v1_books_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -359,7 +449,7 @@ func (x *BudgetAccount) String() string {
 func (*BudgetAccount) ProtoMessage() {}
 
 func (x *BudgetAccount) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[3]
+	mi := &file_ledger_v1_books_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -372,7 +462,7 @@ func (x *BudgetAccount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BudgetAccount.ProtoReflect.Descriptor instead.
 func (*BudgetAccount) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *BudgetAccount) GetKey() []byte {
@@ -438,6 +528,81 @@ func (x *BudgetAccount) GetBehind() bool {
 	return false
 }
 
+func (x *BudgetAccount) GetChosenAtUs() int64 {
+	if x != nil {
+		return x.ChosenAtUs
+	}
+	return 0
+}
+
+func (x *BudgetAccount) GetTimeline() []*Stretch {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+// Stretch is the sum of the charges and refunds that were made in some time.
+type Stretch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	FromUs        int64                  `protobuf:"varint,1,opt,name=from_us,json=fromUs,proto3" json:"from_us,omitempty"`
+	LastsUs       int64                  `protobuf:"varint,2,opt,name=lasts_us,json=lastsUs,proto3" json:"lasts_us,omitempty"`
+	Net           int64                  `protobuf:"zigzag64,3,opt,name=net,proto3" json:"net,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stretch) Reset() {
+	*x = Stretch{}
+	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stretch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stretch) ProtoMessage() {}
+
+func (x *Stretch) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stretch.ProtoReflect.Descriptor instead.
+func (*Stretch) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Stretch) GetFromUs() int64 {
+	if x != nil {
+		return x.FromUs
+	}
+	return 0
+}
+
+func (x *Stretch) GetLastsUs() int64 {
+	if x != nil {
+		return x.LastsUs
+	}
+	return 0
+}
+
+func (x *Stretch) GetNet() int64 {
+	if x != nil {
+		return x.Net
+	}
+	return 0
+}
+
 type Slot struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// after_us is the time since the slot before, or the time itself for the first one.
@@ -449,7 +614,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_ledger_v1_books_proto_msgTypes[4]
+	mi := &file_ledger_v1_books_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -461,7 +626,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[4]
+	mi := &file_ledger_v1_books_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -474,7 +639,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Slot) GetAfterUs() int64 {
@@ -510,7 +675,7 @@ type Booking struct {
 
 func (x *Booking) Reset() {
 	*x = Booking{}
-	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	mi := &file_ledger_v1_books_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -522,7 +687,7 @@ func (x *Booking) String() string {
 func (*Booking) ProtoMessage() {}
 
 func (x *Booking) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[5]
+	mi := &file_ledger_v1_books_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -535,7 +700,7 @@ func (x *Booking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Booking.ProtoReflect.Descriptor instead.
 func (*Booking) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Booking) GetShard() uint32 {
@@ -598,15 +763,20 @@ type Charge struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Key   []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	// net is costs less refunds.
-	Net           int64 `protobuf:"zigzag64,2,opt,name=net,proto3" json:"net,omitempty"`
-	Chosen        int64 `protobuf:"varint,3,opt,name=chosen,proto3" json:"chosen,omitempty"`
+	Net    int64 `protobuf:"zigzag64,2,opt,name=net,proto3" json:"net,omitempty"`
+	Chosen int64 `protobuf:"varint,3,opt,name=chosen,proto3" json:"chosen,omitempty"`
+	// From cluster version 7 on: the times of its oldest and of its newest request, and the latest one that the refunds
+	// in net name.
+	MadeUs        int64 `protobuf:"varint,4,opt,name=made_us,json=madeUs,proto3" json:"made_us,omitempty"`
+	LatestUs      int64 `protobuf:"varint,5,opt,name=latest_us,json=latestUs,proto3" json:"latest_us,omitempty"`
+	NettedUs      int64 `protobuf:"varint,6,opt,name=netted_us,json=nettedUs,proto3" json:"netted_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Charge) Reset() {
 	*x = Charge{}
-	mi := &file_ledger_v1_books_proto_msgTypes[6]
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -618,7 +788,7 @@ func (x *Charge) String() string {
 func (*Charge) ProtoMessage() {}
 
 func (x *Charge) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[6]
+	mi := &file_ledger_v1_books_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -631,7 +801,7 @@ func (x *Charge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Charge.ProtoReflect.Descriptor instead.
 func (*Charge) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Charge) GetKey() []byte {
@@ -655,6 +825,27 @@ func (x *Charge) GetChosen() int64 {
 	return 0
 }
 
+func (x *Charge) GetMadeUs() int64 {
+	if x != nil {
+		return x.MadeUs
+	}
+	return 0
+}
+
+func (x *Charge) GetLatestUs() int64 {
+	if x != nil {
+		return x.LatestUs
+	}
+	return 0
+}
+
+func (x *Charge) GetNettedUs() int64 {
+	if x != nil {
+		return x.NettedUs
+	}
+	return 0
+}
+
 // Allowance is a default of a class, or an exception of a key. -1 means none.
 type Allowance struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -666,7 +857,7 @@ type Allowance struct {
 
 func (x *Allowance) Reset() {
 	*x = Allowance{}
-	mi := &file_ledger_v1_books_proto_msgTypes[7]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -678,7 +869,7 @@ func (x *Allowance) String() string {
 func (*Allowance) ProtoMessage() {}
 
 func (x *Allowance) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[7]
+	mi := &file_ledger_v1_books_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -691,7 +882,7 @@ func (x *Allowance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allowance.ProtoReflect.Descriptor instead.
 func (*Allowance) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Allowance) GetName() []byte {
@@ -737,14 +928,16 @@ type Books struct {
 	Erased   uint64     `protobuf:"varint,40,opt,name=erased,proto3" json:"erased,omitempty"`
 	Erasures []*Erasure `protobuf:"bytes,41,rep,name=erasures,proto3" json:"erasures,omitempty"`
 	// lag is from cluster version 6 on, and only in the first part.
-	Lag           *Lag `protobuf:"bytes,50,opt,name=lag,proto3" json:"lag,omitempty"`
+	Lag *Lag `protobuf:"bytes,50,opt,name=lag,proto3" json:"lag,omitempty"`
+	// deferred is from cluster version 7 on, and any part can have some.
+	Deferred      []*Deferred `protobuf:"bytes,60,rep,name=deferred,proto3" json:"deferred,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Books) Reset() {
 	*x = Books{}
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -756,7 +949,7 @@ func (x *Books) String() string {
 func (*Books) ProtoMessage() {}
 
 func (x *Books) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[8]
+	mi := &file_ledger_v1_books_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,7 +962,7 @@ func (x *Books) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Books.ProtoReflect.Descriptor instead.
 func (*Books) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Books) GetNowUs() int64 {
@@ -898,6 +1091,13 @@ func (x *Books) GetLag() *Lag {
 	return nil
 }
 
+func (x *Books) GetDeferred() []*Deferred {
+	if x != nil {
+		return x.Deferred
+	}
+	return nil
+}
+
 // Lag says that some accounts have not caught up with the last edit of the rules.
 type Lag struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -913,7 +1113,7 @@ type Lag struct {
 
 func (x *Lag) Reset() {
 	*x = Lag{}
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -925,7 +1125,7 @@ func (x *Lag) String() string {
 func (*Lag) ProtoMessage() {}
 
 func (x *Lag) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[9]
+	mi := &file_ledger_v1_books_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -938,7 +1138,7 @@ func (x *Lag) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lag.ProtoReflect.Descriptor instead.
 func (*Lag) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Lag) GetShards() uint64 {
@@ -973,7 +1173,7 @@ type FormerSource struct {
 
 func (x *FormerSource) Reset() {
 	*x = FormerSource{}
-	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1185,7 @@ func (x *FormerSource) String() string {
 func (*FormerSource) ProtoMessage() {}
 
 func (x *FormerSource) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[10]
+	mi := &file_ledger_v1_books_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1198,7 @@ func (x *FormerSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FormerSource.ProtoReflect.Descriptor instead.
 func (*FormerSource) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{10}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *FormerSource) GetName() string {
@@ -1026,7 +1226,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1038,7 +1238,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[11]
+	mi := &file_ledger_v1_books_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1051,7 +1251,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{11}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Move) GetFrom() []byte {
@@ -1091,7 +1291,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	mi := &file_ledger_v1_books_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1303,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[12]
+	mi := &file_ledger_v1_books_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1316,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{12}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Line) GetRegion() string {
@@ -1198,17 +1398,19 @@ func (x *Line) GetErasureConfirmed() uint64 {
 
 // Erase removes the accounts of some shards whose keys have all terms. Its texts are spelled as in keys.
 type Erase struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
-	Terms         []*EraseTerm           `protobuf:"bytes,2,rep,name=terms,proto3" json:"terms,omitempty"`
-	Shards        uint64                 `protobuf:"fixed64,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Domain string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Terms  []*EraseTerm           `protobuf:"bytes,2,rep,name=terms,proto3" json:"terms,omitempty"`
+	Shards uint64                 `protobuf:"fixed64,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	// at_us is the leader's wall clock, from cluster version 7 on.
+	AtUs          int64 `protobuf:"varint,4,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Erase) Reset() {
 	*x = Erase{}
-	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	mi := &file_ledger_v1_books_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1220,7 +1422,7 @@ func (x *Erase) String() string {
 func (*Erase) ProtoMessage() {}
 
 func (x *Erase) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[13]
+	mi := &file_ledger_v1_books_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1233,7 +1435,7 @@ func (x *Erase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erase.ProtoReflect.Descriptor instead.
 func (*Erase) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{13}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Erase) GetDomain() string {
@@ -1257,6 +1459,13 @@ func (x *Erase) GetShards() uint64 {
 	return 0
 }
 
+func (x *Erase) GetAtUs() int64 {
+	if x != nil {
+		return x.AtUs
+	}
+	return 0
+}
+
 // EraseTerm is an entry that has one of two values.
 type EraseTerm struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1269,7 +1478,7 @@ type EraseTerm struct {
 
 func (x *EraseTerm) Reset() {
 	*x = EraseTerm{}
-	mi := &file_ledger_v1_books_proto_msgTypes[14]
+	mi := &file_ledger_v1_books_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1281,7 +1490,7 @@ func (x *EraseTerm) String() string {
 func (*EraseTerm) ProtoMessage() {}
 
 func (x *EraseTerm) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[14]
+	mi := &file_ledger_v1_books_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1294,7 +1503,7 @@ func (x *EraseTerm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseTerm.ProtoReflect.Descriptor instead.
 func (*EraseTerm) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{14}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *EraseTerm) GetKey() string {
@@ -1330,7 +1539,7 @@ type Erasure struct {
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_ledger_v1_books_proto_msgTypes[15]
+	mi := &file_ledger_v1_books_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1342,7 +1551,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_books_proto_msgTypes[15]
+	mi := &file_ledger_v1_books_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1355,7 +1564,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_books_proto_rawDescGZIP(), []int{15}
+	return file_ledger_v1_books_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Erasure) GetAtUs() int64 {
@@ -1383,7 +1592,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xc8\x04\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\x93\x05\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1401,7 +1610,14 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\brestored\x18\r \x01(\bR\brestored\x12*\n" +
 	"\x06handed\x18\x14 \x03(\v2\x12.ledger.v1.BookingR\x06handed\x12(\n" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12&\n" +
-	"\x05erase\x18( \x01(\v2\x10.ledger.v1.EraseR\x05erase\"5\n" +
+	"\x05erase\x18( \x01(\v2\x10.ledger.v1.EraseR\x05erase\x12/\n" +
+	"\bdeferred\x182 \x03(\v2\x13.ledger.v1.DeferredR\bdeferred\x12\x18\n" +
+	"\asettled\x183 \x03(\x06R\asettled\"[\n" +
+	"\bDeferred\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\x12\x16\n" +
+	"\x06region\x18\x03 \x01(\tR\x06region\x12\x13\n" +
+	"\x05at_us\x18\x04 \x01(\x03R\x04atUs\"5\n" +
 	"\tEventSpan\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"}\n" +
@@ -1410,7 +1626,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\bstart_us\x18\x02 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x03 \x01(\x03R\x05endUs\x12\x1d\n" +
 	"\n" +
-	"earlier_us\x18\x04 \x01(\x03R\tearlierUs\"\x9b\x02\n" +
+	"earlier_us\x18\x04 \x01(\x03R\tearlierUs\"\xed\x02\n" +
 	"\rBudgetAccount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06chosen\x18\x02 \x01(\x03R\x06chosen\x12\x12\n" +
@@ -1420,7 +1636,15 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\bcustomer\x18\x06 \x01(\v2\x13.ledger.v1.CustomerR\bcustomer\x12+\n" +
 	"\arunning\x18\a \x01(\v2\x11.ledger.v1.PeriodR\arunning\x12\x1a\n" +
 	"\bcalendar\x18\b \x01(\x06R\bcalendar\x12\x16\n" +
-	"\x06behind\x18\t \x01(\bR\x06behind\"9\n" +
+	"\x06behind\x18\t \x01(\bR\x06behind\x12 \n" +
+	"\fchosen_at_us\x18\n" +
+	" \x01(\x03R\n" +
+	"chosenAtUs\x12.\n" +
+	"\btimeline\x18\v \x03(\v2\x12.ledger.v1.StretchR\btimeline\"O\n" +
+	"\aStretch\x12\x17\n" +
+	"\afrom_us\x18\x01 \x01(\x03R\x06fromUs\x12\x19\n" +
+	"\blasts_us\x18\x02 \x01(\x03R\alastsUs\x12\x10\n" +
+	"\x03net\x18\x03 \x01(\x12R\x03net\"9\n" +
 	"\x04Slot\x12\x19\n" +
 	"\bafter_us\x18\x01 \x01(\x03R\aafterUs\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\"\xa4\x02\n" +
@@ -1435,14 +1659,17 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"exceptions\x12)\n" +
 	"\x06denied\x18\a \x03(\v2\x11.ledger.v1.ChargeR\x06denied\x12\x1f\n" +
 	"\vstays_stale\x18\b \x01(\bR\n" +
-	"staysStale\"D\n" +
+	"staysStale\"\x97\x01\n" +
 	"\x06Charge\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
 	"\x03net\x18\x02 \x01(\x12R\x03net\x12\x16\n" +
-	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\"7\n" +
+	"\x06chosen\x18\x03 \x01(\x03R\x06chosen\x12\x17\n" +
+	"\amade_us\x18\x04 \x01(\x03R\x06madeUs\x12\x1b\n" +
+	"\tlatest_us\x18\x05 \x01(\x03R\blatestUs\x12\x1b\n" +
+	"\tnetted_us\x18\x06 \x01(\x03R\bnettedUs\"7\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12\x16\n" +
-	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\x92\x05\n" +
+	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\"\xc3\x05\n" +
 	"\x05Books\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1463,7 +1690,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12\x16\n" +
 	"\x06erased\x18( \x01(\x04R\x06erased\x12.\n" +
 	"\berasures\x18) \x03(\v2\x12.ledger.v1.ErasureR\berasures\x12 \n" +
-	"\x03lag\x182 \x01(\v2\x0e.ledger.v1.LagR\x03lag\"d\n" +
+	"\x03lag\x182 \x01(\v2\x0e.ledger.v1.LagR\x03lag\x12/\n" +
+	"\bdeferred\x18< \x03(\v2\x13.ledger.v1.DeferredR\bdeferred\"d\n" +
 	"\x03Lag\x12\x16\n" +
 	"\x06shards\x18\x01 \x01(\x06R\x06shards\x12/\n" +
 	"\x06former\x18\x02 \x03(\v2\x17.ledger.v1.FormerSourceR\x06former\x12\x14\n" +
@@ -1488,11 +1716,12 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x11exceptions_before\x18\t \x03(\v2\x14.ledger.v1.AllowanceR\x10exceptionsBefore\x12!\n" +
 	"\ferasure_told\x18\n" +
 	" \x01(\x04R\verasureTold\x12+\n" +
-	"\x11erasure_confirmed\x18\v \x01(\x04R\x10erasureConfirmed\"c\n" +
+	"\x11erasure_confirmed\x18\v \x01(\x04R\x10erasureConfirmed\"x\n" +
 	"\x05Erase\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12*\n" +
 	"\x05terms\x18\x02 \x03(\v2\x14.ledger.v1.EraseTermR\x05terms\x12\x16\n" +
-	"\x06shards\x18\x03 \x01(\x06R\x06shards\"K\n" +
+	"\x06shards\x18\x03 \x01(\x06R\x06shards\x12\x13\n" +
+	"\x05at_us\x18\x04 \x01(\x03R\x04atUs\"K\n" +
 	"\tEraseTerm\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12\x16\n" +
@@ -1514,66 +1743,71 @@ func file_ledger_v1_books_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_books_proto_rawDescData
 }
 
-var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_ledger_v1_books_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_ledger_v1_books_proto_goTypes = []any{
 	(*Post)(nil),           // 0: ledger.v1.Post
-	(*EventSpan)(nil),      // 1: ledger.v1.EventSpan
-	(*CalendarWindow)(nil), // 2: ledger.v1.CalendarWindow
-	(*BudgetAccount)(nil),  // 3: ledger.v1.BudgetAccount
-	(*Slot)(nil),           // 4: ledger.v1.Slot
-	(*Booking)(nil),        // 5: ledger.v1.Booking
-	(*Charge)(nil),         // 6: ledger.v1.Charge
-	(*Allowance)(nil),      // 7: ledger.v1.Allowance
-	(*Books)(nil),          // 8: ledger.v1.Books
-	(*Lag)(nil),            // 9: ledger.v1.Lag
-	(*FormerSource)(nil),   // 10: ledger.v1.FormerSource
-	(*Move)(nil),           // 11: ledger.v1.Move
-	(*Line)(nil),           // 12: ledger.v1.Line
-	(*Erase)(nil),          // 13: ledger.v1.Erase
-	(*EraseTerm)(nil),      // 14: ledger.v1.EraseTerm
-	(*Erasure)(nil),        // 15: ledger.v1.Erasure
-	(*Absence)(nil),        // 16: ledger.v1.Absence
-	(*Amendment)(nil),      // 17: ledger.v1.Amendment
-	(*Customer)(nil),       // 18: ledger.v1.Customer
-	(*Period)(nil),         // 19: ledger.v1.Period
-	(*Event)(nil),          // 20: ledger.v1.Event
+	(*Deferred)(nil),       // 1: ledger.v1.Deferred
+	(*EventSpan)(nil),      // 2: ledger.v1.EventSpan
+	(*CalendarWindow)(nil), // 3: ledger.v1.CalendarWindow
+	(*BudgetAccount)(nil),  // 4: ledger.v1.BudgetAccount
+	(*Stretch)(nil),        // 5: ledger.v1.Stretch
+	(*Slot)(nil),           // 6: ledger.v1.Slot
+	(*Booking)(nil),        // 7: ledger.v1.Booking
+	(*Charge)(nil),         // 8: ledger.v1.Charge
+	(*Allowance)(nil),      // 9: ledger.v1.Allowance
+	(*Books)(nil),          // 10: ledger.v1.Books
+	(*Lag)(nil),            // 11: ledger.v1.Lag
+	(*FormerSource)(nil),   // 12: ledger.v1.FormerSource
+	(*Move)(nil),           // 13: ledger.v1.Move
+	(*Line)(nil),           // 14: ledger.v1.Line
+	(*Erase)(nil),          // 15: ledger.v1.Erase
+	(*EraseTerm)(nil),      // 16: ledger.v1.EraseTerm
+	(*Erasure)(nil),        // 17: ledger.v1.Erasure
+	(*Absence)(nil),        // 18: ledger.v1.Absence
+	(*Amendment)(nil),      // 19: ledger.v1.Amendment
+	(*Customer)(nil),       // 20: ledger.v1.Customer
+	(*Period)(nil),         // 21: ledger.v1.Period
+	(*Event)(nil),          // 22: ledger.v1.Event
 }
 var file_ledger_v1_books_proto_depIdxs = []int32{
-	2,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
-	3,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
-	5,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
-	16, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
-	17, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
-	5,  // 5: ledger.v1.Post.handed:type_name -> ledger.v1.Booking
-	1,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
-	13, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
-	4,  // 8: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	18, // 9: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	19, // 10: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
-	6,  // 11: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	7,  // 12: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	7,  // 13: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	6,  // 14: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
-	2,  // 15: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	3,  // 16: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	12, // 17: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	16, // 18: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	20, // 19: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	11, // 20: ledger.v1.Books.moves:type_name -> ledger.v1.Move
-	1,  // 21: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
-	15, // 22: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
-	9,  // 23: ledger.v1.Books.lag:type_name -> ledger.v1.Lag
-	10, // 24: ledger.v1.Lag.former:type_name -> ledger.v1.FormerSource
-	7,  // 25: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	7,  // 26: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	7,  // 27: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	7,  // 28: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	14, // 29: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	3,  // 0: ledger.v1.Post.windows:type_name -> ledger.v1.CalendarWindow
+	4,  // 1: ledger.v1.Post.accounts:type_name -> ledger.v1.BudgetAccount
+	7,  // 2: ledger.v1.Post.bookings:type_name -> ledger.v1.Booking
+	18, // 3: ledger.v1.Post.absences:type_name -> ledger.v1.Absence
+	19, // 4: ledger.v1.Post.amendment:type_name -> ledger.v1.Amendment
+	7,  // 5: ledger.v1.Post.handed:type_name -> ledger.v1.Booking
+	2,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
+	15, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
+	1,  // 8: ledger.v1.Post.deferred:type_name -> ledger.v1.Deferred
+	6,  // 9: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	20, // 10: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	21, // 11: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	5,  // 12: ledger.v1.BudgetAccount.timeline:type_name -> ledger.v1.Stretch
+	8,  // 13: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	9,  // 14: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	9,  // 15: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	8,  // 16: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	3,  // 17: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	4,  // 18: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	14, // 19: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	18, // 20: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	22, // 21: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	13, // 22: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	2,  // 23: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
+	17, // 24: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
+	11, // 25: ledger.v1.Books.lag:type_name -> ledger.v1.Lag
+	1,  // 26: ledger.v1.Books.deferred:type_name -> ledger.v1.Deferred
+	12, // 27: ledger.v1.Lag.former:type_name -> ledger.v1.FormerSource
+	9,  // 28: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	9,  // 29: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	9,  // 30: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	9,  // 31: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	16, // 32: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
+	33, // [33:33] is the sub-list for method output_type
+	33, // [33:33] is the sub-list for method input_type
+	33, // [33:33] is the sub-list for extension type_name
+	33, // [33:33] is the sub-list for extension extendee
+	0,  // [0:33] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }
@@ -1588,7 +1822,7 @@ func file_ledger_v1_books_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_books_proto_rawDesc), len(file_ledger_v1_books_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -245,11 +245,15 @@ type Customer struct {
 	ToldOf  int64                  `protobuf:"varint,6,opt,name=told_of,json=toldOf,proto3" json:"told_of,omitempty"`
 	Closed  []*Period              `protobuf:"bytes,7,rep,name=closed,proto3" json:"closed,omitempty"`
 	// The rest is from cluster version 5 on.
-	Corrections   []*Correction `protobuf:"bytes,8,rep,name=corrections,proto3" json:"corrections,omitempty"`
-	FormerTopUps  []*TopUp      `protobuf:"bytes,9,rep,name=former_top_ups,json=formerTopUps,proto3" json:"former_top_ups,omitempty"`
-	Round         uint32        `protobuf:"varint,10,opt,name=round,proto3" json:"round,omitempty"`
-	Refused       uint64        `protobuf:"fixed64,11,opt,name=refused,proto3" json:"refused,omitempty"`
-	Funding       uint64        `protobuf:"fixed64,12,opt,name=funding,proto3" json:"funding,omitempty"`
+	Corrections  []*Correction `protobuf:"bytes,8,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	FormerTopUps []*TopUp      `protobuf:"bytes,9,rep,name=former_top_ups,json=formerTopUps,proto3" json:"former_top_ups,omitempty"`
+	Round        uint32        `protobuf:"varint,10,opt,name=round,proto3" json:"round,omitempty"`
+	Refused      uint64        `protobuf:"fixed64,11,opt,name=refused,proto3" json:"refused,omitempty"`
+	Funding      uint64        `protobuf:"fixed64,12,opt,name=funding,proto3" json:"funding,omitempty"`
+	// The rest is from cluster version 7 on.
+	Waiting       []*Pending `protobuf:"bytes,13,rep,name=waiting,proto3" json:"waiting,omitempty"`
+	Unplaced      int64      `protobuf:"varint,14,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
+	Missing       []*Pending `protobuf:"bytes,15,rep,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -368,6 +372,87 @@ func (x *Customer) GetFunding() uint64 {
 	return 0
 }
 
+func (x *Customer) GetWaiting() []*Pending {
+	if x != nil {
+		return x.Waiting
+	}
+	return nil
+}
+
+func (x *Customer) GetUnplaced() int64 {
+	if x != nil {
+		return x.Unplaced
+	}
+	return 0
+}
+
+func (x *Customer) GetMissing() []*Pending {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
+type Pending struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	MadeUs        int64                  `protobuf:"varint,1,opt,name=made_us,json=madeUs,proto3" json:"made_us,omitempty"`
+	Tokens        int64                  `protobuf:"varint,2,opt,name=tokens,proto3" json:"tokens,omitempty"`
+	UntilUs       int64                  `protobuf:"varint,3,opt,name=until_us,json=untilUs,proto3" json:"until_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pending) Reset() {
+	*x = Pending{}
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pending) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pending) ProtoMessage() {}
+
+func (x *Pending) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pending.ProtoReflect.Descriptor instead.
+func (*Pending) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Pending) GetMadeUs() int64 {
+	if x != nil {
+		return x.MadeUs
+	}
+	return 0
+}
+
+func (x *Pending) GetTokens() int64 {
+	if x != nil {
+		return x.Tokens
+	}
+	return 0
+}
+
+func (x *Pending) GetUntilUs() int64 {
+	if x != nil {
+		return x.UntilUs
+	}
+	return 0
+}
+
 type Correction struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	OfStartUs     int64                  `protobuf:"varint,1,opt,name=of_start_us,json=ofStartUs,proto3" json:"of_start_us,omitempty"`
@@ -381,7 +466,7 @@ type Correction struct {
 
 func (x *Correction) Reset() {
 	*x = Correction{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -393,7 +478,7 @@ func (x *Correction) String() string {
 func (*Correction) ProtoMessage() {}
 
 func (x *Correction) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -406,7 +491,7 @@ func (x *Correction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correction.ProtoReflect.Descriptor instead.
 func (*Correction) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Correction) GetOfStartUs() int64 {
@@ -459,7 +544,7 @@ type CustomerRecord struct {
 
 func (x *CustomerRecord) Reset() {
 	*x = CustomerRecord{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -471,7 +556,7 @@ func (x *CustomerRecord) String() string {
 func (*CustomerRecord) ProtoMessage() {}
 
 func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -484,7 +569,7 @@ func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRecord.ProtoReflect.Descriptor instead.
 func (*CustomerRecord) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *CustomerRecord) GetVersion() uint64 {
@@ -553,7 +638,7 @@ type RecordEdit struct {
 
 func (x *RecordEdit) Reset() {
 	*x = RecordEdit{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -565,7 +650,7 @@ func (x *RecordEdit) String() string {
 func (*RecordEdit) ProtoMessage() {}
 
 func (x *RecordEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -578,7 +663,7 @@ func (x *RecordEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordEdit.ProtoReflect.Descriptor instead.
 func (*RecordEdit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RecordEdit) GetAtUs() int64 {
@@ -649,13 +734,14 @@ type TopUp struct {
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
 	Tokens        int64                  `protobuf:"zigzag64,2,opt,name=tokens,proto3" json:"tokens,omitempty"`
 	Missing       int64                  `protobuf:"varint,3,opt,name=missing,proto3" json:"missing,omitempty"`
+	Terms         uint64                 `protobuf:"fixed64,4,opt,name=terms,proto3" json:"terms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TopUp) Reset() {
 	*x = TopUp{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -667,7 +753,7 @@ func (x *TopUp) String() string {
 func (*TopUp) ProtoMessage() {}
 
 func (x *TopUp) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -680,7 +766,7 @@ func (x *TopUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopUp.ProtoReflect.Descriptor instead.
 func (*TopUp) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *TopUp) GetId() uint64 {
@@ -704,6 +790,13 @@ func (x *TopUp) GetMissing() int64 {
 	return 0
 }
 
+func (x *TopUp) GetTerms() uint64 {
+	if x != nil {
+		return x.Terms
+	}
+	return 0
+}
+
 type Period struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	StartUs       int64                  `protobuf:"varint,1,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
@@ -712,13 +805,15 @@ type Period struct {
 	Charged       int64                  `protobuf:"zigzag64,4,opt,name=charged,proto3" json:"charged,omitempty"`
 	Paid          int64                  `protobuf:"varint,5,opt,name=paid,proto3" json:"paid,omitempty"`
 	Shortened     bool                   `protobuf:"varint,6,opt,name=shortened,proto3" json:"shortened,omitempty"`
+	Unplaced      int64                  `protobuf:"varint,7,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
+	LatestUs      int64                  `protobuf:"varint,8,opt,name=latest_us,json=latestUs,proto3" json:"latest_us,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Period) Reset() {
 	*x = Period{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -730,7 +825,7 @@ func (x *Period) String() string {
 func (*Period) ProtoMessage() {}
 
 func (x *Period) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -743,7 +838,7 @@ func (x *Period) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Period.ProtoReflect.Descriptor instead.
 func (*Period) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Period) GetStartUs() int64 {
@@ -788,6 +883,20 @@ func (x *Period) GetShortened() bool {
 	return false
 }
 
+func (x *Period) GetUnplaced() int64 {
+	if x != nil {
+		return x.Unplaced
+	}
+	return 0
+}
+
+func (x *Period) GetLatestUs() int64 {
+	if x != nil {
+		return x.LatestUs
+	}
+	return 0
+}
+
 type Absence struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
@@ -799,7 +908,7 @@ type Absence struct {
 
 func (x *Absence) Reset() {
 	*x = Absence{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -811,7 +920,7 @@ func (x *Absence) String() string {
 func (*Absence) ProtoMessage() {}
 
 func (x *Absence) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -824,7 +933,7 @@ func (x *Absence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Absence.ProtoReflect.Descriptor instead.
 func (*Absence) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Absence) GetAtUs() int64 {
@@ -865,7 +974,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -877,7 +986,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -890,7 +999,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Event) GetId() uint64 {
@@ -985,7 +1094,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\x96\x03\n" +
+	"\a_anchor\"\x8e\x04\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -999,7 +1108,14 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05round\x18\n" +
 	" \x01(\rR\x05round\x12\x18\n" +
 	"\arefused\x18\v \x01(\x06R\arefused\x12\x18\n" +
-	"\afunding\x18\f \x01(\x06R\afunding\"\x98\x01\n" +
+	"\afunding\x18\f \x01(\x06R\afunding\x12,\n" +
+	"\awaiting\x18\r \x03(\v2\x12.ledger.v1.PendingR\awaiting\x12\x1a\n" +
+	"\bunplaced\x18\x0e \x01(\x03R\bunplaced\x12,\n" +
+	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\"U\n" +
+	"\aPending\x12\x17\n" +
+	"\amade_us\x18\x01 \x01(\x03R\x06madeUs\x12\x16\n" +
+	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\x12\x19\n" +
+	"\buntil_us\x18\x03 \x01(\x03R\auntilUs\"\x98\x01\n" +
 	"\n" +
 	"Correction\x12\x1e\n" +
 	"\vof_start_us\x18\x01 \x01(\x03R\tofStartUs\x12\x1a\n" +
@@ -1028,18 +1144,21 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06top_up\x18\a \x01(\x12R\x05topUp\x12\x1f\n" +
 	"\vanchor_time\x18\b \x01(\rR\n" +
 	"anchorTime\x12\x18\n" +
-	"\arenewal\x18\t \x01(\tR\arenewal\"I\n" +
+	"\arenewal\x18\t \x01(\tR\arenewal\"_\n" +
 	"\x05TopUp\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
-	"\amissing\x18\x03 \x01(\x03R\amissing\"\x9c\x01\n" +
+	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xd5\x01\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\x03R\x05limit\x12\x18\n" +
 	"\acharged\x18\x04 \x01(\x12R\acharged\x12\x12\n" +
 	"\x04paid\x18\x05 \x01(\x03R\x04paid\x12\x1c\n" +
-	"\tshortened\x18\x06 \x01(\bR\tshortened\"Q\n" +
+	"\tshortened\x18\x06 \x01(\bR\tshortened\x12\x1a\n" +
+	"\bunplaced\x18\a \x01(\x03R\bunplaced\x12\x1b\n" +
+	"\tlatest_us\x18\b \x01(\x03R\blatestUs\"Q\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x19\n" +
@@ -1067,33 +1186,36 @@ func file_ledger_v1_customers_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_customers_proto_rawDescData
 }
 
-var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_ledger_v1_customers_proto_goTypes = []any{
 	(*Amendment)(nil),      // 0: ledger.v1.Amendment
 	(*RecordChange)(nil),   // 1: ledger.v1.RecordChange
 	(*Customer)(nil),       // 2: ledger.v1.Customer
-	(*Correction)(nil),     // 3: ledger.v1.Correction
-	(*CustomerRecord)(nil), // 4: ledger.v1.CustomerRecord
-	(*RecordEdit)(nil),     // 5: ledger.v1.RecordEdit
-	(*TopUp)(nil),          // 6: ledger.v1.TopUp
-	(*Period)(nil),         // 7: ledger.v1.Period
-	(*Absence)(nil),        // 8: ledger.v1.Absence
-	(*Event)(nil),          // 9: ledger.v1.Event
+	(*Pending)(nil),        // 3: ledger.v1.Pending
+	(*Correction)(nil),     // 4: ledger.v1.Correction
+	(*CustomerRecord)(nil), // 5: ledger.v1.CustomerRecord
+	(*RecordEdit)(nil),     // 6: ledger.v1.RecordEdit
+	(*TopUp)(nil),          // 7: ledger.v1.TopUp
+	(*Period)(nil),         // 8: ledger.v1.Period
+	(*Absence)(nil),        // 9: ledger.v1.Absence
+	(*Event)(nil),          // 10: ledger.v1.Event
 }
 var file_ledger_v1_customers_proto_depIdxs = []int32{
-	1, // 0: ledger.v1.Amendment.changes:type_name -> ledger.v1.RecordChange
-	4, // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
-	7, // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
-	3, // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
-	6, // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
-	5, // 5: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
-	6, // 6: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
-	7, // 7: ledger.v1.Event.period:type_name -> ledger.v1.Period
-	8, // [8:8] is the sub-list for method output_type
-	8, // [8:8] is the sub-list for method input_type
-	8, // [8:8] is the sub-list for extension type_name
-	8, // [8:8] is the sub-list for extension extendee
-	0, // [0:8] is the sub-list for field type_name
+	1,  // 0: ledger.v1.Amendment.changes:type_name -> ledger.v1.RecordChange
+	5,  // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
+	8,  // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
+	4,  // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
+	7,  // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
+	3,  // 5: ledger.v1.Customer.waiting:type_name -> ledger.v1.Pending
+	3,  // 6: ledger.v1.Customer.missing:type_name -> ledger.v1.Pending
+	6,  // 7: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
+	7,  // 8: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
+	8,  // 9: ledger.v1.Event.period:type_name -> ledger.v1.Period
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_customers_proto_init() }
@@ -1108,7 +1230,7 @@ func file_ledger_v1_customers_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_customers_proto_rawDesc), len(file_ledger_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -109,7 +109,11 @@ type BookRequest struct {
 	Leaving bool  `protobuf:"varint,6,opt,name=leaving,proto3" json:"leaving,omitempty"`
 	// handed is what an agent that stops has counted while its store was away. These batches follow none. They are
 	// booked together and once, by the id of the first, from cluster version 5 on.
-	Handed        []*Batch `protobuf:"bytes,7,rep,name=handed,proto3" json:"handed,omitempty"`
+	Handed []*Batch `protobuf:"bytes,7,rep,name=handed,proto3" json:"handed,omitempty"`
+	// From cluster version 7 on: deferred are the settlements that an agent which stops could not make. settled are the
+	// ids of those that the agent has got in a response, and is done with.
+	Deferred      []*DeferredSettlement `protobuf:"bytes,8,rep,name=deferred,proto3" json:"deferred,omitempty"`
+	Settled       []uint64              `protobuf:"fixed64,9,rep,packed,name=settled,proto3" json:"settled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,6 +197,73 @@ func (x *BookRequest) GetHanded() []*Batch {
 	return nil
 }
 
+func (x *BookRequest) GetDeferred() []*DeferredSettlement {
+	if x != nil {
+		return x.Deferred
+	}
+	return nil
+}
+
+func (x *BookRequest) GetSettled() []uint64 {
+	if x != nil {
+		return x.Settled
+	}
+	return nil
+}
+
+// DeferredSettlement waits for its region's store. Only agents read its body.
+type DeferredSettlement struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
+	Body          []byte                 `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeferredSettlement) Reset() {
+	*x = DeferredSettlement{}
+	mi := &file_quorate_v1_budget_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeferredSettlement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeferredSettlement) ProtoMessage() {}
+
+func (x *DeferredSettlement) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_budget_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeferredSettlement.ProtoReflect.Descriptor instead.
+func (*DeferredSettlement) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *DeferredSettlement) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *DeferredSettlement) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
 // Batch is what a line has spent since its last batch.
 type Batch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -202,7 +273,7 @@ type Batch struct {
 	Prev uint64 `protobuf:"fixed64,3,opt,name=prev,proto3" json:"prev,omitempty"`
 	// first says that the line has no hints.
 	First bool `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`
-	// entries are of keys of the shard, each key once.
+	// entries are of keys of the shard. Only those with a time may repeat a key.
 	Entries       []*Spent `protobuf:"bytes,5,rep,name=entries,proto3" json:"entries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -210,7 +281,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[2]
+	mi := &file_quorate_v1_budget_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -222,7 +293,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[2]
+	mi := &file_quorate_v1_budget_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -235,7 +306,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{2}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Batch) GetShard() uint32 {
@@ -280,13 +351,19 @@ type Spent struct {
 	NetMicrotokens int64 `protobuf:"zigzag64,2,opt,name=net_microtokens,json=netMicrotokens,proto3" json:"net_microtokens,omitempty"`
 	// chosen is the limit that the key's last request has chosen, or 0.
 	ChosenMicrotokens int64 `protobuf:"varint,3,opt,name=chosen_microtokens,json=chosenMicrotokens,proto3" json:"chosen_microtokens,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// From cluster version 7 on: made_us is the Unix time of its oldest request, or of the one that it corrects.
+	// latest_us is that of its newest request, and 0 if it has only settlements and refunds.
+	MadeUs   int64 `protobuf:"varint,4,opt,name=made_us,json=madeUs,proto3" json:"made_us,omitempty"`
+	LatestUs int64 `protobuf:"varint,5,opt,name=latest_us,json=latestUs,proto3" json:"latest_us,omitempty"`
+	// netted_us is the latest time that the refunds in net_microtokens name, 0 without any.
+	NettedUs      int64 `protobuf:"varint,6,opt,name=netted_us,json=nettedUs,proto3" json:"netted_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Spent) Reset() {
 	*x = Spent{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[3]
+	mi := &file_quorate_v1_budget_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -298,7 +375,7 @@ func (x *Spent) String() string {
 func (*Spent) ProtoMessage() {}
 
 func (x *Spent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[3]
+	mi := &file_quorate_v1_budget_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -311,7 +388,7 @@ func (x *Spent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spent.ProtoReflect.Descriptor instead.
 func (*Spent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{3}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Spent) GetKey() []byte {
@@ -335,6 +412,27 @@ func (x *Spent) GetChosenMicrotokens() int64 {
 	return 0
 }
 
+func (x *Spent) GetMadeUs() int64 {
+	if x != nil {
+		return x.MadeUs
+	}
+	return 0
+}
+
+func (x *Spent) GetLatestUs() int64 {
+	if x != nil {
+		return x.LatestUs
+	}
+	return 0
+}
+
+func (x *Spent) GetNettedUs() int64 {
+	if x != nil {
+		return x.NettedUs
+	}
+	return 0
+}
+
 // Want is about requests that have found no room in their allowance.
 type Want struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -345,13 +443,15 @@ type Want struct {
 	ChosenMicrotokens int64 `protobuf:"varint,4,opt,name=chosen_microtokens,json=chosenMicrotokens,proto3" json:"chosen_microtokens,omitempty"`
 	// denied is what a request needed that was denied because the budget seems to be spent.
 	DeniedMicrotokens int64 `protobuf:"varint,5,opt,name=denied_microtokens,json=deniedMicrotokens,proto3" json:"denied_microtokens,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// made_us is the Unix time of the request that has chosen, from cluster version 7 on.
+	MadeUs        int64 `protobuf:"varint,6,opt,name=made_us,json=madeUs,proto3" json:"made_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Want) Reset() {
 	*x = Want{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	mi := &file_quorate_v1_budget_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -363,7 +463,7 @@ func (x *Want) String() string {
 func (*Want) ProtoMessage() {}
 
 func (x *Want) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	mi := &file_quorate_v1_budget_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -376,7 +476,7 @@ func (x *Want) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Want.ProtoReflect.Descriptor instead.
 func (*Want) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{4}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Want) GetKey() []byte {
@@ -414,6 +514,13 @@ func (x *Want) GetDeniedMicrotokens() int64 {
 	return 0
 }
 
+func (x *Want) GetMadeUs() int64 {
+	if x != nil {
+		return x.MadeUs
+	}
+	return 0
+}
+
 type BookResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// answers need not answer every batch.
@@ -425,14 +532,18 @@ type BookResponse struct {
 	// again are the lines whose next batch should come at once.
 	Again uint64 `protobuf:"fixed64,4,opt,name=again,proto3" json:"again,omitempty"`
 	// taken says that handed is booked.
-	Taken         bool `protobuf:"varint,5,opt,name=taken,proto3" json:"taken,omitempty"`
+	Taken bool `protobuf:"varint,5,opt,name=taken,proto3" json:"taken,omitempty"`
+	// kept says that the coordinators have the deferred settlements of the request.
+	Kept bool `protobuf:"varint,6,opt,name=kept,proto3" json:"kept,omitempty"`
+	// deferred are settlements that other agents of the region have left. They come again until they are settled.
+	Deferred      []*DeferredSettlement `protobuf:"bytes,7,rep,name=deferred,proto3" json:"deferred,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BookResponse) Reset() {
 	*x = BookResponse{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[5]
+	mi := &file_quorate_v1_budget_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -444,7 +555,7 @@ func (x *BookResponse) String() string {
 func (*BookResponse) ProtoMessage() {}
 
 func (x *BookResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[5]
+	mi := &file_quorate_v1_budget_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -457,7 +568,7 @@ func (x *BookResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BookResponse.ProtoReflect.Descriptor instead.
 func (*BookResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{5}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *BookResponse) GetAnswers() []*LineAnswer {
@@ -495,6 +606,20 @@ func (x *BookResponse) GetTaken() bool {
 	return false
 }
 
+func (x *BookResponse) GetKept() bool {
+	if x != nil {
+		return x.Kept
+	}
+	return false
+}
+
+func (x *BookResponse) GetDeferred() []*DeferredSettlement {
+	if x != nil {
+		return x.Deferred
+	}
+	return nil
+}
+
 type LineAnswer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Shard uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
@@ -512,7 +637,7 @@ type LineAnswer struct {
 
 func (x *LineAnswer) Reset() {
 	*x = LineAnswer{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[6]
+	mi := &file_quorate_v1_budget_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -524,7 +649,7 @@ func (x *LineAnswer) String() string {
 func (*LineAnswer) ProtoMessage() {}
 
 func (x *LineAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[6]
+	mi := &file_quorate_v1_budget_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -537,7 +662,7 @@ func (x *LineAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineAnswer.ProtoReflect.Descriptor instead.
 func (*LineAnswer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{6}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *LineAnswer) GetShard() uint32 {
@@ -594,7 +719,7 @@ type Allowance struct {
 
 func (x *Allowance) Reset() {
 	*x = Allowance{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[7]
+	mi := &file_quorate_v1_budget_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -606,7 +731,7 @@ func (x *Allowance) String() string {
 func (*Allowance) ProtoMessage() {}
 
 func (x *Allowance) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[7]
+	mi := &file_quorate_v1_budget_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -619,7 +744,7 @@ func (x *Allowance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allowance.ProtoReflect.Descriptor instead.
 func (*Allowance) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{7}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Allowance) GetName() []byte {
@@ -653,7 +778,7 @@ type UsageHint struct {
 
 func (x *UsageHint) Reset() {
 	*x = UsageHint{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[8]
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -665,7 +790,7 @@ func (x *UsageHint) String() string {
 func (*UsageHint) ProtoMessage() {}
 
 func (x *UsageHint) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[8]
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -678,7 +803,7 @@ func (x *UsageHint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsageHint.ProtoReflect.Descriptor instead.
 func (*UsageHint) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *UsageHint) GetKey() []byte {
@@ -735,7 +860,7 @@ type HintTerms struct {
 
 func (x *HintTerms) Reset() {
 	*x = HintTerms{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -747,7 +872,7 @@ func (x *HintTerms) String() string {
 func (*HintTerms) ProtoMessage() {}
 
 func (x *HintTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -760,7 +885,7 @@ func (x *HintTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HintTerms.ProtoReflect.Descriptor instead.
 func (*HintTerms) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *HintTerms) GetOwn() bool {
@@ -821,7 +946,7 @@ type DueRequest struct {
 
 func (x *DueRequest) Reset() {
 	*x = DueRequest{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -833,7 +958,7 @@ func (x *DueRequest) String() string {
 func (*DueRequest) ProtoMessage() {}
 
 func (x *DueRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -846,7 +971,7 @@ func (x *DueRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueRequest.ProtoReflect.Descriptor instead.
 func (*DueRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *DueRequest) GetSender() *Sender {
@@ -865,7 +990,7 @@ type DueResponse struct {
 
 func (x *DueResponse) Reset() {
 	*x = DueResponse{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[11]
+	mi := &file_quorate_v1_budget_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -877,7 +1002,7 @@ func (x *DueResponse) String() string {
 func (*DueResponse) ProtoMessage() {}
 
 func (x *DueResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[11]
+	mi := &file_quorate_v1_budget_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -890,7 +1015,7 @@ func (x *DueResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueResponse.ProtoReflect.Descriptor instead.
 func (*DueResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DueResponse) GetLines() uint64 {
@@ -910,7 +1035,7 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\x80\x02\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xd6\x02\n" +
 	"\vBookRequest\x12*\n" +
 	"\x06sender\x18\x01 \x01(\v2\x12.quorate.v1.SenderR\x06sender\x12+\n" +
 	"\abatches\x18\x02 \x03(\v2\x11.quorate.v1.BatchR\abatches\x12&\n" +
@@ -918,29 +1043,40 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x04read\x18\x04 \x01(\x06R\x04read\x12\x17\n" +
 	"\awall_us\x18\x05 \x01(\x03R\x06wallUs\x12\x18\n" +
 	"\aleaving\x18\x06 \x01(\bR\aleaving\x12)\n" +
-	"\x06handed\x18\a \x03(\v2\x11.quorate.v1.BatchR\x06handed\"\x84\x01\n" +
+	"\x06handed\x18\a \x03(\v2\x11.quorate.v1.BatchR\x06handed\x12:\n" +
+	"\bdeferred\x18\b \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\x12\x18\n" +
+	"\asettled\x18\t \x03(\x06R\asettled\"8\n" +
+	"\x12DeferredSettlement\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"\x84\x01\n" +
 	"\x05Batch\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04prev\x18\x03 \x01(\x06R\x04prev\x12\x14\n" +
 	"\x05first\x18\x04 \x01(\bR\x05first\x12+\n" +
-	"\aentries\x18\x05 \x03(\v2\x11.quorate.v1.SpentR\aentries\"q\n" +
+	"\aentries\x18\x05 \x03(\v2\x11.quorate.v1.SpentR\aentries\"\xc4\x01\n" +
 	"\x05Spent\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12'\n" +
 	"\x0fnet_microtokens\x18\x02 \x01(\x12R\x0enetMicrotokens\x12-\n" +
-	"\x12chosen_microtokens\x18\x03 \x01(\x03R\x11chosenMicrotokens\"\xd0\x01\n" +
+	"\x12chosen_microtokens\x18\x03 \x01(\x03R\x11chosenMicrotokens\x12\x17\n" +
+	"\amade_us\x18\x04 \x01(\x03R\x06madeUs\x12\x1b\n" +
+	"\tlatest_us\x18\x05 \x01(\x03R\blatestUs\x12\x1b\n" +
+	"\tnetted_us\x18\x06 \x01(\x03R\bnettedUs\"\xe9\x01\n" +
 	"\x04Want\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12+\n" +
 	"\x11least_microtokens\x18\x02 \x01(\x03R\x10leastMicrotokens\x12+\n" +
 	"\x11total_microtokens\x18\x03 \x01(\x03R\x10totalMicrotokens\x12-\n" +
 	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\x12-\n" +
-	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\"\xb6\x01\n" +
+	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\x12\x17\n" +
+	"\amade_us\x18\x06 \x01(\x03R\x06madeUs\"\x86\x02\n" +
 	"\fBookResponse\x120\n" +
 	"\aanswers\x18\x01 \x03(\v2\x16.quorate.v1.LineAnswerR\aanswers\x12.\n" +
 	"\x06tables\x18\x02 \x03(\v2\x16.quorate.v1.LineAnswerR\x06tables\x12\x18\n" +
 	"\arefused\x18\x03 \x03(\fR\arefused\x12\x14\n" +
 	"\x05again\x18\x04 \x01(\x06R\x05again\x12\x14\n" +
-	"\x05taken\x18\x05 \x01(\bR\x05taken\"\xdd\x01\n" +
+	"\x05taken\x18\x05 \x01(\bR\x05taken\x12\x12\n" +
+	"\x04kept\x18\x06 \x01(\bR\x04kept\x12:\n" +
+	"\bdeferred\x18\a \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\"\xdd\x01\n" +
 	"\n" +
 	"LineAnswer\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
@@ -989,43 +1125,46 @@ func file_quorate_v1_budget_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_budget_proto_rawDescData
 }
 
-var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_quorate_v1_budget_proto_goTypes = []any{
-	(*Sender)(nil),       // 0: quorate.v1.Sender
-	(*BookRequest)(nil),  // 1: quorate.v1.BookRequest
-	(*Batch)(nil),        // 2: quorate.v1.Batch
-	(*Spent)(nil),        // 3: quorate.v1.Spent
-	(*Want)(nil),         // 4: quorate.v1.Want
-	(*BookResponse)(nil), // 5: quorate.v1.BookResponse
-	(*LineAnswer)(nil),   // 6: quorate.v1.LineAnswer
-	(*Allowance)(nil),    // 7: quorate.v1.Allowance
-	(*UsageHint)(nil),    // 8: quorate.v1.UsageHint
-	(*HintTerms)(nil),    // 9: quorate.v1.HintTerms
-	(*DueRequest)(nil),   // 10: quorate.v1.DueRequest
-	(*DueResponse)(nil),  // 11: quorate.v1.DueResponse
+	(*Sender)(nil),             // 0: quorate.v1.Sender
+	(*BookRequest)(nil),        // 1: quorate.v1.BookRequest
+	(*DeferredSettlement)(nil), // 2: quorate.v1.DeferredSettlement
+	(*Batch)(nil),              // 3: quorate.v1.Batch
+	(*Spent)(nil),              // 4: quorate.v1.Spent
+	(*Want)(nil),               // 5: quorate.v1.Want
+	(*BookResponse)(nil),       // 6: quorate.v1.BookResponse
+	(*LineAnswer)(nil),         // 7: quorate.v1.LineAnswer
+	(*Allowance)(nil),          // 8: quorate.v1.Allowance
+	(*UsageHint)(nil),          // 9: quorate.v1.UsageHint
+	(*HintTerms)(nil),          // 10: quorate.v1.HintTerms
+	(*DueRequest)(nil),         // 11: quorate.v1.DueRequest
+	(*DueResponse)(nil),        // 12: quorate.v1.DueResponse
 }
 var file_quorate_v1_budget_proto_depIdxs = []int32{
 	0,  // 0: quorate.v1.BookRequest.sender:type_name -> quorate.v1.Sender
-	2,  // 1: quorate.v1.BookRequest.batches:type_name -> quorate.v1.Batch
-	4,  // 2: quorate.v1.BookRequest.wants:type_name -> quorate.v1.Want
-	2,  // 3: quorate.v1.BookRequest.handed:type_name -> quorate.v1.Batch
-	3,  // 4: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
-	6,  // 5: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
-	6,  // 6: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
-	7,  // 7: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
-	7,  // 8: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
-	8,  // 9: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
-	9,  // 10: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
-	0,  // 11: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
-	1,  // 12: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
-	10, // 13: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
-	5,  // 14: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
-	11, // 15: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
-	14, // [14:16] is the sub-list for method output_type
-	12, // [12:14] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	3,  // 1: quorate.v1.BookRequest.batches:type_name -> quorate.v1.Batch
+	5,  // 2: quorate.v1.BookRequest.wants:type_name -> quorate.v1.Want
+	3,  // 3: quorate.v1.BookRequest.handed:type_name -> quorate.v1.Batch
+	2,  // 4: quorate.v1.BookRequest.deferred:type_name -> quorate.v1.DeferredSettlement
+	4,  // 5: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
+	7,  // 6: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
+	7,  // 7: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
+	2,  // 8: quorate.v1.BookResponse.deferred:type_name -> quorate.v1.DeferredSettlement
+	8,  // 9: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
+	8,  // 10: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
+	9,  // 11: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
+	10, // 12: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
+	0,  // 13: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
+	1,  // 14: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
+	11, // 15: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
+	6,  // 16: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
+	12, // 17: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
+	16, // [16:18] is the sub-list for method output_type
+	14, // [14:16] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_budget_proto_init() }
@@ -1039,7 +1178,7 @@ func file_quorate_v1_budget_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_budget_proto_rawDesc), len(file_quorate_v1_budget_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

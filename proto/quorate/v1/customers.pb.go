@@ -1381,7 +1381,9 @@ type CustomerPeriod struct {
 	// True if the cluster was restored from a backup that lacks a part of the period. That part's use is not in charged.
 	Shortened bool `protobuf:"varint,8,opt,name=shortened,proto3" json:"shortened,omitempty"`
 	// The refunds that came in this period for reservations of closed ones. They are not part of charged.
-	Corrections   []*Correction `protobuf:"bytes,9,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	Corrections []*Correction `protobuf:"bytes,9,rep,name=corrections,proto3" json:"corrections,omitempty"`
+	// The refunds that have found no charge, and so are not taken off charged. Usually 0.
+	Unplaced      float64 `protobuf:"fixed64,10,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1477,6 +1479,13 @@ func (x *CustomerPeriod) GetCorrections() []*Correction {
 		return x.Corrections
 	}
 	return nil
+}
+
+func (x *CustomerPeriod) GetUnplaced() float64 {
+	if x != nil {
+		return x.Unplaced
+	}
+	return 0
 }
 
 // What was given back of a period's charges after it had closed.
@@ -2473,7 +2482,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\xdf\x02\n" +
+	"_own_limit\"\xfb\x02\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2483,7 +2492,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\raway_at_start\x18\x06 \x03(\tR\vawayAtStart\x12\x1e\n" +
 	"\vaway_at_end\x18\a \x03(\tR\tawayAtEnd\x12\x1c\n" +
 	"\tshortened\x18\b \x01(\bR\tshortened\x128\n" +
-	"\vcorrections\x18\t \x03(\v2\x16.quorate.v1.CorrectionR\vcorrections\"\xc1\x01\n" +
+	"\vcorrections\x18\t \x03(\v2\x16.quorate.v1.CorrectionR\vcorrections\x12\x1a\n" +
+	"\bunplaced\x18\n" +
+	" \x01(\x01R\bunplaced\"\xc1\x01\n" +
 	"\n" +
 	"Correction\x12=\n" +
 	"\fperiod_start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vperiodStart\x129\n" +

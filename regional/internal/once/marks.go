@@ -1,16 +1,8 @@
-// Package once lets a settlement count once, however often and at whichever agents of a region it arrives.
-//
-// Each attempt tries to put a mark under the settlement's id into the region's store. The mark says what is settled, and by which attempt.
-// The first mark stays, and only its attempt settles. So an agent that dies between the two steps loses a settlement, and none doubles one.
-//
-//	attempt ──mark──► its own: settle
-//	   ▲        ├───► another's: ErrRepeated, or ErrDifferent
-//	   │        └───► no answer: ErrDeferred
-//	   └── the same attempt again, until the store answers ──┘
+// Package once runs package settle in an agent: on its clocks, with a goroutine, a metric and a log. It also says how a
+// store keeps the marks.
 package once
 
 import (
-	"context"
 	"hash/fnv"
 	"slices"
 	"time"
@@ -24,13 +16,6 @@ const (
 	Shards   = 4096
 	PerShard = 120 // up to 128 fields, a hash of Redis is compact
 )
-
-// Marks is the part of a region's store that knows what was settled. It is safe for concurrent use.
-type Marks interface {
-	// Mark stores value under name unless name has one, in one atomic step, and returns the value that name has now. After an error it is
-	// unknown whether it was stored.
-	Mark(ctx context.Context, name, value string) (first string, err error)
-}
 
 // ShardOf returns the shard of a mark's name.
 func ShardOf(name string) int {
@@ -49,7 +34,7 @@ type mark struct {
 	until       int64 // Unix time
 }
 
-// Mark is Marks.Mark at the time now.
+// Mark is settle.Marks.Mark at the time now.
 func (t *Table) Mark(now time.Time, name, value string) (first string) {
 	if t.shards == nil {
 		t.shards = map[int][]mark{}

@@ -1,6 +1,7 @@
 -- A line of budgets, for the scripts that follow. budget.Lines is the reference, and doc.go has the
 -- layout. A line is four keys in a row in KEYS: its head, two hashes of entries, and its exceptions.
 local ENTRY = INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER -- net load chosen at
+local DATED = ENTRY .. ' ' .. ENTRY -- and made first latest netted, unless made is 0
 local CHUNK = 2000 -- so many values are unpacked at once; Lua refuses 8000
 
 -- a + b within the range of amounts.
@@ -65,14 +66,36 @@ local function readLine(read, k, ...)
   return line
 end
 
--- The net, the load and the time of an entry. Without a readable one, the time is nil.
-local function readEntry(text)
-  if not text then return 0, 0 end
-  local net, load, at = match(text, '^(%-?%d+) (%d+) %d+ (%d+)$')
-  if not net then return 0, 0 end
-  net, load, at = net + 0, load + 0, at + 0
-  if net < -MAX or net > MAX or load > MAX or at > MAX then return 0, 0 end
-  return net, load, at
+-- Reads the text of an entry into a table that has an empty one. Without a readable text, its time stays false.
+local function readEntry(entry, text)
+  local net, load, chosen, at, rest = match(text, '^(%-?%d+) (%d+) (%d+) (%d+)(.*)')
+  if not net then return end
+  local made, first, latest, netted = 0, 0, 0, 0
+  if rest ~= '' then made, first, latest, netted = match(rest, '^ (%d+) (%d+) (%d+) (%d+)$') end
+  if not made then return end
+  net, load, chosen, at = net + 0, load + 0, chosen + 0, at + 0
+  made, first, latest, netted = made + 0, first + 0, latest + 0, netted + 0
+  if max(-net, net, load, chosen, at, made, first, latest, netted) > MAX then return end
+  entry.net, entry.load, entry.chosen, entry.at = net, load, chosen, at
+  entry.made, entry.first, entry.latest, entry.netted = made, first, latest, netted
+end
+
+-- The load and the time of a sealed entry, nothing if they cannot be read.
+local function readLoad(text)
+  local load, at = match(text, '^%-?%d+ (%d+) %d+ (%d+)')
+  if load and load + 0 <= MAX and at + 0 <= MAX then return load + 0, at + 0 end
+end
+
+-- The open entry of a line that has a name. It is read once in a call.
+local function entryOf(line, key)
+  line.entries = line.entries or {}
+  local entry = line.entries[key]
+  if entry then return entry end
+  entry = { key = key, net = 0, load = 0, chosen = 0, at = false, made = 0, first = 0, latest = 0, netted = 0 }
+  local text = call('HGET', line.open, key)
+  if text then readEntry(entry, text) end
+  line.entries[key] = entry
+  return entry
 end
 
 -- R5.
@@ -81,10 +104,12 @@ local function loadAt(load, at, now, expires)
   return load
 end
 
--- R2, on an open entry in memory. It returns by how much the load has changed. For writeOpen, the
--- entries that have changed form a chain that begins at line.changed, and a new entry gets its number.
-local function charge(line, entry, cost, chosen, now, expires)
-  if not entry.chosen then
+-- Adds to an open entry in memory, and returns by how much its load has changed. chosen, made and latest are as in
+-- budget.Entry. For writeOpen, the entries that have changed form a chain that begins at line.changed, and a new entry
+-- gets its number.
+local function put(line, entry, cost, chosen, made, latest, now, expires)
+  if not entry.changed then
+    entry.changed = true
     entry.changedBefore = line.changed
     line.changed = entry
   end
@@ -92,25 +117,41 @@ local function charge(line, entry, cost, chosen, now, expires)
     line.count = line.count + 1
     line.places = line.places + floor((#entry.key + 63) / 64)
     entry.number = line.count
+    entry.made = made
+  end
+  if made == 0 or entry.chosen == 0 or latest > 0 and latest >= entry.latest then entry.chosen = chosen end
+  if made < entry.made then entry.made = made end
+  if entry.made == 0 then
+    entry.first, entry.latest = 0, 0
+  elseif latest > 0 then
+    if entry.first == 0 or latest < entry.first then entry.first = latest end
+    if latest > entry.latest then entry.latest = latest end
   end
   local was = loadAt(entry.load, entry.at, now, expires)
   entry.net = add(entry.net, cost)
   entry.load = max(0, add(was, cost))
-  entry.chosen = chosen
   entry.at = now
   return entry.load - was
 end
 
-local formatted, formattedText = false, '' -- the entry that textOf has formatted last, and its text
-
--- The text of an entry that has changed now. First charges of equal costs all end alike, and formatting is dear.
-local function textOf(entry)
-  local like = formatted
-  if not (like and like.net == entry.net and like.load == entry.load and like.chosen == entry.chosen) then
-    formatted = entry
-    formattedText = format(ENTRY, entry.net, entry.load, entry.chosen, entry.at)
+-- R2. It is put, but a refund with a time lowers the entry only if its charge has not left yet. The rest goes into an
+-- entry of its own, under budget.LateKey.
+local function charge(line, entry, cost, chosen, made, latest, now, expires)
+  if cost < 0 and made > 0 then
+    local netted = 0
+    if entry.first > 0 and entry.first <= made then netted = min(-cost, max(0, entry.net)) end
+    if cost + netted < 0 then put(line, entryOf(line, entry.key .. '#%t' .. int(made)), cost + netted, 0, made, 0, now, 0) end
+    if netted == 0 then return 0 end
+    cost = -netted
+    entry.netted = max(entry.netted, made)
   end
-  return formattedText
+  return put(line, entry, cost, chosen, made, latest, now, expires)
+end
+
+-- The text of an entry.
+local function textOf(entry)
+  if entry.made == 0 then return format(ENTRY, entry.net, entry.load, entry.chosen, entry.at) end
+  return format(DATED, entry.net, entry.load, entry.chosen, entry.at, entry.made, entry.first, entry.latest, entry.netted)
 end
 
 -- Writes what charge has changed. No charge may follow.

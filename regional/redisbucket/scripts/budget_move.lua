@@ -25,7 +25,7 @@ if used ~= 0 then
   local line = readLine(readOpen, 2)
   -- The first answer of a line would drop the cost, and a batch must fit into a message.
   if line.last == '0' or line.places >= MAX_OPEN then return { LATER } end
-  late(line, ARGV[3], add(used, 0), ARGV[4] + 0, now)
+  charge(line, entryOf(line, ARGV[3]), add(used, 0), ARGV[4] + 0, 0, 0, now, 0)
   writeOpen(line)
 end
 delete(key)

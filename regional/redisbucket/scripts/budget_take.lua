@@ -7,9 +7,9 @@
 --   plan. That is one JSON array of numbers, because each word costs the server as much as many numbers:
 --     the place of the last word of the other script, the place of the receipt in KEYS, the number of defaults;
 --     the number of terms, and for each: the number of a default, cost, need (-1 for a meter), most, chosen, expires,
---       limit, aside;
+--       limit, aside, 1 if it settles;
 --     the number of lines, and for each how many budgets it has;
---     for each set how many asks it has, and for each ask the numbers of its budget and its terms.
+--     for each set how many asks it has, and for each ask the numbers of its budget and its terms, and when it was made.
 --   In a set of several requests, each ask has 0 <= cost <= need, need > 0 and a budget of its own.
 -- The verdict on an ask is that of the set's first request: flags, allowance, the load before the request, by how much
 -- the request has changed it up to this ask, and the text of the hint or ''. If need <= 0, what is uncharged follows.
@@ -45,14 +45,15 @@ do
       local key, entry = ARGV[from + i - 1], open[2 + i]
       -- A table that gets more fields later is copied, so this one has those of the usual case.
       local budget = {
-        line = line, key = key, net = 0, load = 0, at = false, chosen = false, number = false, changedBefore = false,
-        hint = '', exception = false, earlier = 0, change = 0,
+        line = line, key = key, net = 0, load = 0, chosen = 0, at = false, made = 0, first = 0, latest = 0,
+        netted = 0, changed = false, number = false, changedBefore = false, hint = '', exception = false, earlier = 0,
+        change = 0,
       }
       if entry then
-        budget.net, budget.load, budget.at = readEntry(entry)
+        readEntry(budget, entry)
         budget.lost = not budget.at
       end
-      if sealed and sealed[i] then budget.sealedLoad, budget.sealedAt = select(2, readEntry(sealed[i])) end
+      if sealed and sealed[i] then budget.sealedLoad, budget.sealedAt = readLoad(sealed[i]) end
       if exceptions and exceptions ~= '0' then
         local score = call('ZADD', KEYS[k + 3], 'XX', 'INCR', '0', key) -- ZSCORE, without the right to it
         if score then budget.exception = amount(score) else onDefault = true end
@@ -68,12 +69,12 @@ do
   local p = 4 -- the last place of the plan that is read
   local allTerms = {}
   for i = 1, plan[4] do
-    local default, cost, need, most, chosen, expires, limit, aside = unpack(plan, p + 1, p + 8)
+    local default, cost, need, most, chosen, expires, limit, aside, settles = unpack(plan, p + 1, p + 9)
     allTerms[i] = {
       default = 5 + default, cost = cost, need = need, most = most, chosen = chosen, expires = expires, limit = limit,
-      aside = aside,
+      aside = aside, settles = settles == 1,
     }
-    p = p + 8
+    p = p + 9
   end
 
   local k = receipt + 1 -- the next line in KEYS
@@ -87,13 +88,15 @@ do
     a = a + n
   end
 
-  -- The asks of the present set: how many there are, and for each its budget, its terms and what judge has found.
-  local asks, asked, termsOf, flagsOf, allowanceOf, loadOf = 0, {}, {}, {}, {}, {}
+  -- The asks of the present set: how many there are, and for each its budget, its terms, its time and what judge has found.
+  local asks, asked, termsOf, madeOf, flagsOf, allowanceOf, loadOf = 0, {}, {}, {}, {}, {}, {}
   -- For each set with budgets, how many of its requests are admitted; and whether any is.
   local outcomes, charged = { ARGV[lastSet + 1] }, false
 
-  -- Whether the line of a budget has no place for it, although it has MAX_OPEN in use.
-  local function lacksPlace(budget)
+  -- Whether the line of a budget has no place for it, although it has MAX_OPEN in use. A refund with a time may need
+  -- an entry of its own.
+  local function lacksPlace(budget, isDatedRefund)
+    if isDatedRefund then return budget.line.places >= MAX_OPEN_KNOWN end
     if budget.at then return false end
     local known = budget.exception or readHint(budget.hint)
     return not known or budget.line.places >= MAX_OPEN_KNOWN
@@ -111,7 +114,7 @@ do
     if budget.at then load = add(load, loadAt(budget.load, budget.at, now, terms.expires)) end
     if budget.sealedAt then load = add(load, loadAt(budget.sealedLoad, budget.sealedAt, now, terms.expires)) end
     local room = allowance - load
-    local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget)
+    local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget, cost < 0 and madeOf[i] > 0)
     if crowded then flags = flags + CROWDED end
     local fits = need <= 0 or not crowded and add(budget.earlier, need) <= room
     if cost > 0 and i < asks then budget.earlier = add(budget.earlier, cost) end
@@ -127,8 +130,8 @@ do
   local function lateCost(i)
     local budget, terms = asked[i], termsOf[i]
     local crowded = flagsOf[i] % (2 * CROWDED) >= CROWDED
-    local isMeter = terms.need < 0
-    if crowded or isMeter and not budget.line.ready then return 0 end
+    local needsTable = terms.need < 0 or terms.cost < 0 and madeOf[i] > 0
+    if crowded or needsTable and not budget.line.ready then return 0 end
     return min(terms.cost, roomForLate(budget.hint, terms, loadOf[i], budget.change))
   end
 
@@ -142,7 +145,8 @@ do
       budget.change = 0 -- by how much they have changed its load
       asked[i] = budget
       termsOf[i] = allTerms[plan[p + 2]]
-      p = p + 2
+      madeOf[i] = plan[p + 3]
+      p = p + 3
     end
     for i = 1, asks do n = judge(i, n) end
     return n
@@ -159,7 +163,8 @@ do
       local cost = terms.cost
       if n > 0 and isLate then cost = lateCost(i) end
       if n > 0 and cost ~= 0 then
-        local change = charge(budget.line, budget, cost * n, terms.chosen, now, terms.expires)
+        local latest = cost > 0 and not terms.settles and madeOf[i] or 0
+        local change = charge(budget.line, budget, cost * n, terms.chosen, madeOf[i], latest, now, terms.expires)
         budget.change = budget.change + change - cost * (n - 1)
       end
       reply[r + 1], reply[r + 2], reply[r + 3] = flagsOf[i], allowanceOf[i], loadOf[i]

@@ -1,0 +1,106 @@
+package budget
+
+import (
+	"cmp"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// chargeAll books the entries of a batch, and returns the keys whose allowances must be checked. Refunds come last,
+// because their charges can be in the same batch.
+func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+	charged := make([]quota.Key, 0, len(bk.Entries))
+	for _, refunds := range []bool{false, true} {
+		for _, e := range bk.Entries {
+			if e.isRefund() == refunds {
+				charged = b.chargeOne(charged, b.dated(e))
+			}
+		}
+	}
+	return charged
+}
+
+// dated returns an entry in which each refund has a time, and no time is far ahead. A region's entries have none until
+// it has heard that the cluster was upgraded.
+func (b *Books) dated(e Entry) Entry {
+	if e.isDated() {
+		e.Made = min(e.Made, b.now+clockSlack)
+		e.Latest = min(e.Latest, b.now+clockSlack)
+		e.Netted = min(e.Netted, b.now+clockSlack)
+		return e
+	}
+	if IsLate(e.Key) {
+		e.Key, e.Made = SplitLate(e.Key)
+		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+	}
+	if e.isRefund() {
+		e.Made = cmp.Or(e.Made, b.now)
+	}
+	return e
+}
+
+// chargeOne books an entry into the account of its key, or into the heir of that. It appends both keys to charged.
+func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
+	a := b.open(e.Key)
+	charged = append(charged, e.Key)
+	heir := b.heirOf(e.Key)
+	if heir == "" {
+		b.change(e.Key, a, func() { b.charge(a, e) })
+		return charged
+	}
+	to := b.open(heir)
+	if e.isRefund() && a.hasPeriod() {
+		e.Net = -b.refundMerged(e, a, heir, to)
+	}
+	e.Key = heir
+	e.Chosen = 0
+	b.change(heir, to, func() { b.charge(to, e) })
+	b.checkRoom(heir, to)
+	b.shards[ShardOf(heir)].edits++
+	return append(charged, heir)
+}
+
+// charge books an entry.
+func (b *Books) charge(a *account, e Entry) {
+	b.prepare(a, e)
+	a.expireRefunds(b.now)
+	if e.isRefund() {
+		rest := b.refund(a, e.Made, -e.Net)
+		a.awaitCharge(Pending{Made: e.Made, Tokens: rest, Until: b.now + RefundWait})
+	} else {
+		b.bill(a, e.Net, a.payUnder(e.Chosen, e.Net))
+		a.note(Stretch{From: e.Made, To: max(e.Made, e.Netted), Net: e.Net})
+		if a.hasPeriod() && e.Net > 0 && max(e.Made, e.Latest) > b.now {
+			a.period.Latest = max(a.period.Latest, e.Made, e.Latest)
+		}
+		b.retryRefunds(a, e.Made)
+	}
+	b.notify(e.Key, a)
+}
+
+// prepare brings an account to the present, with the plan that counts after an entry.
+func (b *Books) prepare(a *account, e Entry) {
+	b.roll(e.Key, a)
+	a.billUncounted()
+	b.settle(a)
+	b.choose(a, e)
+	b.notify(e.Key, a)
+}
+
+// payUnder is pay for a cost that was made under some plan. The balance pays nothing that this plan had room for, also
+// if the customer has a smaller one by now.
+func (a *account) payUnder(chosen, cost quota.Tokens) quota.Tokens {
+	present := a.chosen
+	a.chosen = max(present, chosen)
+	paid := a.pay(cost)
+	a.chosen = present
+	return paid
+}
+
+// bill adds a net charge to the running period, and the part that the balance has not paid to what is used.
+func (b *Books) bill(a *account, net, paid quota.Tokens) {
+	b.use(a, net-paid)
+	if a.hasPeriod() {
+		a.period.add(net, paid)
+	}
+}

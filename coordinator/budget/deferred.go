@@ -1,0 +1,143 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A settlement counts once because of a mark in its region's store. While that store is away, it waits at an agent. If
+// the agent stops, the books keep it, and the leader offers it to the region's other or later agents:
+//
+//	agent that stops ──Deferred──► books ──Deferred──► agent that reaches the store ──Settled──► books
+//
+// The books do not read it. It can be offered to several agents, because the marks let only one of them settle it.
+
+// Deferred is a settlement that waits for its region's store.
+type Deferred struct {
+	// ID is never 0.
+	ID uint64
+	// Body is for package settle. Nobody changes it.
+	Body []byte
+}
+
+// KeptDeferred is a Deferred in the books.
+type KeptDeferred struct {
+	Deferred
+	Region string
+	// At is when the books have got it.
+	At quota.Micros
+}
+
+const (
+	// KeepDeferred is how long the books keep a settlement. Later a store may have forgotten that it was made.
+	KeepDeferred = 24 * 3600 * quota.Second
+	// maxDeferredBytes bounds the settlements that the books keep for a region, and deferredBytes those of a message.
+	maxDeferredBytes, deferredBytes = 64 << 20, 1 << 20
+	// deferredLine is the line whose round is asked for, when settlements wait for any round.
+	deferredLine = 0
+	// offerEvery is the time between two offers to a region.
+	offerEvery = quota.Second
+)
+
+func (d Deferred) bytes() int { return keyBytes("") + len(d.Body) }
+
+func (d Deferred) invalid() bool { return d.ID == 0 || len(d.Body) == 0 }
+
+// firstDeferred returns as many as one message takes.
+func firstDeferred(all []Deferred) []Deferred {
+	n := 0
+	for bytes := 0; n < len(all) && bytes < deferredBytes; n++ {
+		bytes += all[n].bytes()
+	}
+	return all[:n:n]
+}
+
+// deferrals are the settlements that the books keep for one region.
+type deferrals struct {
+	// all has the oldest first.
+	all []Deferred
+	// at has when the books have got each, by id.
+	at    map[uint64]quota.Micros
+	bytes int
+	sum   uint64 // of their digests
+}
+
+// keep adds a settlement, unless it is there already or there is no room.
+func (ds *deferrals) keep(d Deferred, now quota.Micros) {
+	if ds.has(d) || ds.bytes >= maxDeferredBytes {
+		return
+	}
+	if ds.at == nil {
+		ds.at = map[uint64]quota.Micros{}
+	}
+	ds.all = append(ds.all, d)
+	ds.at[d.ID] = now
+	ds.bytes += d.bytes()
+	ds.sum += ds.digest(d)
+}
+
+func (ds *deferrals) has(d Deferred) bool {
+	_, has := ds.at[d.ID]
+	return has
+}
+
+func (ds *deferrals) digest(d Deferred) uint64 {
+	return digest(string(d.Body), int64(d.ID), int64(ds.at[d.ID]))
+}
+
+// drop removes some settlements. Responses may still have the old list.
+func (ds *deferrals) drop(gone func(Deferred) bool) {
+	ds.all = slices.DeleteFunc(slices.Clone(ds.all), func(d Deferred) bool {
+		if !gone(d) {
+			return false
+		}
+		ds.bytes -= d.bytes()
+		ds.sum -= ds.digest(d)
+		delete(ds.at, d.ID)
+		return true
+	})
+}
+
+// keepDeferred takes the settlements of a posting of r, which may be nil, and drops those that are made or too old.
+func (b *Books) keepDeferred(r *region, p *Posting) {
+	for _, d := range p.Deferred {
+		r.deferred.keep(d, b.now)
+	}
+	if len(p.Settled) > 0 {
+		settled := slices.Sorted(slices.Values(p.Settled))
+		r.deferred.drop(func(d Deferred) bool {
+			_, is := slices.BinarySearch(settled, d.ID)
+			return is
+		})
+	}
+	for _, each := range b.regions {
+		ds := &each.deferred
+		tooOld := func(d Deferred) bool { return b.now-ds.at[d.ID] >= KeepDeferred }
+		if len(ds.all) > 0 && tooOld(ds.all[0]) {
+			ds.drop(tooOld)
+		}
+	}
+}
+
+// DeferredSettlements returns how many settlements the books keep for the stores of all regions.
+func (b *Books) DeferredSettlements() (n int) {
+	for _, r := range b.regions {
+		n += len(r.deferred.all)
+	}
+	return n
+}
+
+// answerDeferred says whether the settlements of a request are kept, and offers some to an agent that can make them.
+func (pr *peer) answerDeferred(now quota.Micros, r *region, req *Request, resp *Response) {
+	lacks := func(d Deferred) bool { return !r.deferred.has(d) }
+	resp.Kept = len(req.Deferred) > 0 && !slices.ContainsFunc(req.Deferred, lacks)
+	if len(req.Batches) > 0 && !req.Leaving && pr.mayOffer(now, r) {
+		resp.Deferred = firstDeferred(r.deferred.all)
+		pr.nextOffer = now + offerEvery
+	}
+}
+
+func (pr *peer) mayOffer(now quota.Micros, r *region) bool {
+	return len(r.deferred.all) > 0 && now >= pr.nextOffer
+}

@@ -1,0 +1,162 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Frozen: logs of cluster version 6 and older must keep their meaning.
+
+// version6 gets entries without times, but for the refunds that a region has found to be late. It guesses the period
+// of the others, and drops what does not fit. The entry that is booked last chooses the plan.
+type version6 struct{ today }
+
+// origin says where and when an entry was made.
+type origin struct {
+	region string
+	// after is when the batch before it was booked.
+	after quota.Micros
+	// reserved is the time of the reservation that it refunds, 0 if it names none.
+	reserved quota.Micros
+}
+
+func (version6) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
+	from := origin{region: r.name, after: r.lines[bk.Shard].at}
+	charged := make([]quota.Key, 0, len(bk.Entries))
+	var late []Entry
+	for _, e := range bk.Entries {
+		if IsLate(e.Key) {
+			late = append(late, e)
+		} else {
+			charged = b.forwardUndated(charged, e, from)
+		}
+	}
+	for _, e := range late { // after the others, among which their reservations can be
+		e.Key, from.reserved = SplitLate(e.Key)
+		charged = b.forwardUndated(charged, e, from)
+		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+	}
+	return charged
+}
+
+// forwardUndated books an entry into the account of its key, or into the heir of that. It appends both keys to charged.
+func (b *Books) forwardUndated(charged []quota.Key, e Entry, from origin) []quota.Key {
+	a := b.open(e.Key)
+	charged = append(charged, e.Key)
+	heir := b.heirOf(e.Key)
+	if heir == "" {
+		b.change(e.Key, a, func() { b.chargeUndated(a, e, from) })
+		return charged
+	}
+	a = b.open(heir)
+	b.change(heir, a, func() { b.chargeUndated(a, Entry{Key: heir, Net: e.Net}, from) })
+	b.checkRoom(heir, a)
+	b.shards[ShardOf(heir)].edits++
+	return append(charged, heir)
+}
+
+func (b *Books) chargeUndated(a *account, e Entry, from origin) {
+	b.prepare(a, e)
+	net := e.Net
+	if net < 0 && a.hasPeriod() {
+		net = -b.refundable(a, -net, from)
+	}
+	b.bill(a, net, a.pay(net))
+	b.notify(e.Key, a)
+}
+
+// refundable returns the part of a refund that counts in the running period. It makes corrections of the other parts.
+// What no period has charged is not refunded, so none is below 0.
+func (b *Books) refundable(a *account, refund quota.Tokens, from origin) quota.Tokens {
+	if from.reserved > 0 {
+		refund -= a.correctAt(from.reserved, refund)
+	}
+	if a.limit != nil && !a.limit.InFixedWindows() {
+		return refund
+	}
+	running := min(refund, max(0, a.period.Charged))
+	if refund > running && from.reserved == 0 && b.mayPredate(from, a.period.Start) {
+		a.correctAt(a.period.Start-1, refund-running)
+	}
+	return running
+}
+
+// correctAt is correct for the closed period of a time.
+func (a *account) correctAt(reserved quota.Micros, refund quota.Tokens) quota.Tokens {
+	c := a.of()
+	i := slices.IndexFunc(c.Closed, func(p Period) bool { return p.has(reserved) })
+	if i < 0 || reserved >= a.period.Start {
+		return 0
+	}
+	return a.correct(c.Closed[i], refund)
+}
+
+// mayPredate reports whether an entry may have been made before a period began, although it is booked only now.
+func (b *Books) mayPredate(from origin, start quota.Micros) bool {
+	if from.after < start && b.now-start <= silentAfter {
+		return true
+	}
+	return slices.ContainsFunc(b.absences, func(x Absence) bool {
+		return x.Region == from.region && x.concerns(start) && b.now-x.Until <= 2*silentAfter
+	})
+}
+
+func (version6) needsMonth(*account) bool { return false }
+
+func (version6) rememberTerms(*Books, *Change, *Customer) {}
+
+func (version6) openLoneKeys(*Books, int) {}
+
+func (v version6) restrict(p Posting) Posting {
+	p.Deferred = nil
+	p.Settled = nil
+	for _, all := range [][]Booking{p.Bookings, p.Handed} {
+		for i := range all {
+			all[i].Entries = undated(all[i].Entries)
+			all[i].Denied = undated(all[i].Denied)
+		}
+	}
+	return v.today.restrict(p)
+}
+
+// undated returns entries without their times. A region can have such entries if its cluster was restored.
+func undated(entries []Entry) []Entry {
+	if !slices.ContainsFunc(entries, Entry.isDated) {
+		return entries
+	}
+	entries = slices.Clone(entries)
+	for i := range entries {
+		entries[i].Made = 0
+		entries[i].Latest = 0
+		entries[i].Netted = 0
+	}
+	return entries
+}
+
+// Before quota.InvoiceVersion, a posting cannot say that it restores a backup. So two absences of regions that cannot
+// exist keep the times, for the upgrade.
+const backupMark, restoreMark = " backed up", " restored"
+
+// Restoration returns absences that note a restore, in a cluster of quota.CustomerVersion. It is for the leader that
+// posts a backup of that version.
+func Restoration(backup, now quota.Micros) []Absence {
+	return []Absence{{At: backup, Region: backupMark}, {At: max(now, backup+1), Region: restoreMark}}
+}
+
+// recallRestore takes the gap of the last Restoration, unless a later restore has left one.
+func (b *Books) recallRestore() {
+	var lost gap
+	b.absences = slices.DeleteFunc(slices.Clone(b.absences), func(x Absence) bool {
+		switch x.Region {
+		case backupMark:
+			lost.Start = x.At
+		case restoreMark:
+			lost.End = x.At
+		}
+		return x.Region == backupMark || x.Region == restoreMark
+	})
+	if b.lost == (gap{}) {
+		b.lost = lost
+	}
+}

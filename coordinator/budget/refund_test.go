@@ -1,0 +1,239 @@
+package budget
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// newestWorld returns books of the newest version whose time has begun, with one region.
+func newestWorld(t *testing.T, document string) *world {
+	t.Helper()
+	w := newWorld(t, 1, document, "eu")
+	w.upgradeTo(quota.NewestVersion)
+	w.pass(quota.Second)
+	return w
+}
+
+// hand books one entry at once, beside the lines.
+func (w *world) hand(e Entry) {
+	handed := Booking{Shard: ShardOf(e.Key), ID: w.rand.Uint64() | 1, Entries: []Entry{e}}
+	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{handed}})
+}
+
+// invoiced returns what all periods of a key have charged, less their corrections, and their unplaced refunds.
+func (w *world) invoiced(k quota.Key) (net, unplaced quota.Tokens) {
+	u := w.books.Usage(k)
+	for _, p := range append(slices.Clone(u.Customer.Closed), u.Period()) {
+		if p.Charged < 0 {
+			w.t.Errorf("%+v is below 0", p)
+		}
+		net += p.Charged
+		unplaced += p.Unplaced
+	}
+	for _, x := range u.Customer.Corrections {
+		net -= x.Refunded
+	}
+	return net, unplaced
+}
+
+func TestAnyOrderOfChargesAndRefundsGivesTheSameInvoice(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for seed := range uint64(300) {
+		r := rand.New(rand.NewPCG(seed, 60))
+		w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+		if err := w.amend(Change{Key: ann, ID: "order", TopUp: tokens(700)}); err != nil {
+			t.Fatal(err)
+		}
+		var entries []Entry
+		var want quota.Tokens
+		for range 1 + r.IntN(30) {
+			made := began + w.now + quota.Micros(r.Int64N(int64(3*quota.Second)))
+			estimate := 1 + r.IntN(300)
+			actual := r.IntN(estimate)
+			entries = append(entries, Entry{Key: ann, Net: tokens(estimate), Made: made, Latest: made},
+				Entry{Key: ann, Net: tokens(actual - estimate), Made: made})
+			want += tokens(actual)
+		}
+		r.Shuffle(len(entries), reflect.Swapper(entries))
+		renewals := []int{r.IntN(len(entries)), r.IntN(len(entries))}
+		for i, e := range entries {
+			w.now += quota.Second / 10
+			w.hand(e)
+			if slices.Contains(renewals, i) {
+				if err := w.amend(Change{Key: ann, Renewal: fmt.Sprint(i)}); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		if net, unplaced := w.invoiced(ann); net != want || unplaced != 0 {
+			t.Errorf("seed %d: %v are invoiced and %v unplaced, want %v", seed, net, unplaced, want)
+		}
+		twin, err := Restore(w.books.Snapshot(), w.cfg)
+		if err != nil || twin.Hash() != w.books.Hash() {
+			t.Errorf("seed %d: the snapshot has another state: %v", seed, err)
+		}
+	}
+}
+
+func TestARefundCancelsNoLaterChargeInAnyOrder(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	at := func(second quota.Micros) quota.Micros { return began + second*quota.Second }
+	entries := []Entry{
+		{Key: ann, Net: tokens(100), Made: at(1), Latest: at(1)},
+		{Key: ann, Net: tokens(-900), Made: at(2)},
+		{Key: ann, Net: tokens(500), Made: at(3), Latest: at(3)},
+	}
+	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
+		w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+		w.pass(3 * quota.Second)
+		for _, i := range order {
+			w.hand(entries[i])
+		}
+		if net, unplaced := w.invoiced(ann); net != tokens(500) || unplaced != tokens(800) || w.books.Unplaced() != 1 {
+			t.Errorf("%v: %v are invoiced and %v unplaced, in %d accounts", order, net, unplaced, w.books.Unplaced())
+		}
+	}
+}
+
+func TestARefundThatWaitsCancelsNoneOfManyLaterCharges(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	for _, net := range []int{100, -900, 10, 10, 10, 10, 10, 10, 10, 10} {
+		w.pass(quota.Second)
+		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(net)))
+	}
+	if net, unplaced := w.invoiced(ann); net != tokens(80) || unplaced != tokens(800) {
+		t.Errorf("%v are invoiced and %v unplaced", net, unplaced)
+	}
+}
+
+// A line takes a refund off its open entry, although the charge may be in an agent's memory.
+func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for seed := range uint64(300) {
+		r := rand.New(rand.NewPCG(seed, 61))
+		w := newestWorld(t, limit(100_000, "day", "algorithm: fixed_window"))
+		w.pass(quota.Second)
+		var places [3]entries
+		var refunds, batches []Entry
+		var want quota.Tokens
+		put := func(e Entry) {
+			open := &places[r.IntN(len(places))]
+			open.add(0, e, 0)
+			if r.IntN(6) == 0 {
+				batches = append(batches, open.list()...)
+				*open = entries{}
+			}
+		}
+		for i := range 2 + r.IntN(6) {
+			ask := Ask{Key: ann, Made: began + quota.Micros(1+i)}
+			put(ask.Entry(tokens(2000)))
+			refunds = append(refunds, ask.Entry(tokens(-1700)))
+			want += tokens(300)
+		}
+		r.Shuffle(len(refunds), reflect.Swapper(refunds))
+		for _, e := range refunds {
+			put(e)
+		}
+		for i := range places {
+			batches = append(batches, places[i].list()...)
+		}
+		r.Shuffle(len(batches), reflect.Swapper(batches))
+		for _, e := range batches {
+			w.hand(e)
+		}
+		if net, unplaced := w.invoiced(ann); net != want || unplaced != 0 {
+			t.Fatalf("seed %d: of %v, %v are invoiced and %v unplaced, want %v", seed, batches, net, unplaced, want)
+		}
+	}
+}
+
+func TestARefundFindsItsChargeAfterTwoBudgetsHaveGotOneCounter(t *testing.T) {
+	plans := func(more string) string {
+		plan := "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +
+			"{unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window" + more + "}}}]}"
+		return "{domain: shop, descriptors: [" + fmt.Sprintf(plan+", "+plan, "a", "b") + "]}"
+	}
+	w := newestWorld(t, plans(""))
+	made := began + w.now
+	former := []quota.Key{"shop|plan=a|user=ann", "shop|plan=b|user=ann"}
+	for _, k := range former {
+		w.hand(Entry{Key: k, Net: tokens(400), Made: made, Latest: made})
+	}
+	w.edit(plans(", counter: calls"))
+	w.pass(3 * quota.Second)
+	for _, k := range former {
+		w.hand(Entry{Key: k, Net: tokens(-390), Made: made})
+	}
+	heir := quota.Key("shop|user=ann##counter+calls")
+	var sum quota.Tokens
+	for _, k := range append(former, heir) {
+		net, unplaced := w.invoiced(k)
+		sum += net + 1000*unplaced
+	}
+	if used := w.books.Usage(heir).Used; sum != tokens(20) || used != tokens(20) {
+		t.Errorf("%v are invoiced and %v used, want 20", sum, used)
+	}
+}
+
+func TestARestoreOfVersion4MarksItsPeriodsAfterTheUpgrade(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "day", "algorithm: fixed_window"), "eu")
+	w.pass(quota.Second)
+	w.site("eu").spend(40, 40, user("ann"))
+	w.pass(2 * quota.Second)
+	backup := w.backup()
+	w.pass(5 * quota.Second)
+	backup.Absences = Restoration(backup.Now, began+w.now)
+	if backup.Needs() > quota.CustomerVersion {
+		t.Fatalf("the backup needs version %d", backup.Needs())
+	}
+	w.restore(backup)
+	w.pass(quota.Second)
+	w.upgradeTo(quota.NewestVersion)
+	w.skip(day)
+	u := w.books.Usage("shop|user=ann")
+	if closed := u.Customer.Closed; len(closed) != 1 || !closed[0].Shortened || u.Period().Shortened {
+		t.Errorf("have %+v and %+v", closed, u.Period())
+	}
+}
+
+func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	eu := w.site("eu")
+	var offers []Deferred
+	eu.clerk.cfg.Adopt = func(all []Deferred) { offers = append(offers, all...) }
+	left := []Deferred{{ID: 1, Body: []byte("one")}, {ID: 2, Body: []byte("two")}}
+	eu.storeAway = true
+	eu.clerk.Defer(left)
+	w.pass(5 * quota.Second)
+	if eu.clerk.Unkept() != 0 || w.books.DeferredSettlements() != 2 || len(offers) > 0 {
+		t.Fatalf("without the store, %d are not kept and %v offered", eu.clerk.Unkept(), offers)
+	}
+
+	restored, err := Restore(w.books.Snapshot(), w.cfg)
+	if err != nil || restored.Hash() != w.books.Hash() {
+		t.Fatalf("the snapshot has another state: %v", err)
+	}
+	w.books = restored
+	w.elect()
+	eu.storeAway = false
+	w.pass(quota.Second / 2)
+	if !reflect.DeepEqual(offers, left) {
+		t.Fatalf("the offers are %v", offers)
+	}
+	offers = nil
+	eu.clerk.Finished(1)
+	w.pass(quota.Second)
+	if !reflect.DeepEqual(offers, left[1:]) {
+		t.Fatalf("after one is made, the offers are %v", offers)
+	}
+	w.skip(KeepDeferred)
+	if n := w.books.DeferredSettlements(); n != 0 {
+		t.Errorf("after a day, %d are kept", n)
+	}
+}

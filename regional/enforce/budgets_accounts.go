@@ -1,0 +1,176 @@
+package enforce
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// A reservation settles where it was charged. Its decision names the accounts, and its settlement brings them back.
+// The present rules then only word the answer: an account that they do not lead to is charged like a meter.
+
+// Charges says what the settlement of an admitted request must know about its budgets.
+type Charges struct {
+	// At is for Request.Reserved. It is 0 if the request has no budgets, or the cluster's entries have no times.
+	At quota.Micros
+	// Accounts is for Request.Accounts. It is nil if the coordinators count no budgets.
+	Accounts []Account
+}
+
+// Account is a budget that a descriptor has charged, with the terms of that time. Ids of reservations have it as JSON.
+type Account struct {
+	// Descriptor is its place in the request.
+	Descriptor int       `json:"d,omitempty"`
+	Key        quota.Key `json:"k"`
+	// Plan is the limit that the request has chosen, 0 if the key says which one counts.
+	Plan quota.Tokens `json:"p,omitempty"`
+	// Hits is the limit's hits_per_request, 0 for 1.
+	Hits int64 `json:"h,omitempty"`
+}
+
+// ErrAccount means that a settlement names an account which no decision has named.
+var ErrAccount = errors.New("the reservation names an account that cannot exist")
+
+const (
+	// MaxAccounts bounds Request.Accounts.
+	MaxAccounts = 1024
+	// maxAccountKey bounds their keys, well below what the coordinators take.
+	maxAccountKey = 32 << 10
+)
+
+// CheckAccounts returns ErrAccount if a request's accounts cannot be those of its reservation.
+func (r *Request) CheckAccounts() error {
+	if len(r.Accounts) > MaxAccounts {
+		return fmt.Errorf("%w: it has %d", ErrAccount, len(r.Accounts))
+	}
+	for _, a := range r.Accounts {
+		id, err := rules.DecodeBudgetKey(a.Key)
+		isKey := err == nil && id.Domain == r.Domain && len(a.Key) <= maxAccountKey && !budget.IsLate(a.Key)
+		if !isKey || a.Descriptor < 0 || a.Descriptor >= len(r.Descriptors) || a.Plan < 0 || a.Plan > quota.MaxTokens {
+			return fmt.Errorf("%w: %.100q", ErrAccount, a.Key)
+		}
+	}
+	return nil
+}
+
+func (t *task) countsBudgets() bool { return t.snap.Budgets && t.e.cfg.Budgets != nil }
+
+// charges returns Decision.Charges for a request that is admitted.
+func (t *task) charges() (c Charges) {
+	if !t.req.Reserves || !t.countsBudgets() {
+		return c
+	}
+	c.Accounts = []Account{}
+	note := func(descriptor int, k quota.Key, l *rules.Limit) {
+		a := Account{Descriptor: descriptor, Key: k, Plan: planOf(l)}
+		if l.HitsPerRequest > 1 {
+			a.Hits = l.HitsPerRequest
+		}
+		c.Accounts = append(c.Accounts, a)
+	}
+	for i := range t.plan.descriptors {
+		d := &t.plan.descriptors[i]
+		for _, it := range t.paidBudgets(d) {
+			note(i, it.ask.Key, it.planned.limit)
+		}
+		for j := 0; d.metered && j < len(d.rule.Limits); j++ {
+			if l := &d.rule.Limits[j]; l.IsMeter() {
+				note(i, quota.Key(d.rule.AppendBudgetKey(nil, t.req.Domain, d.entries, j)), l)
+			}
+		}
+	}
+	if len(c.Accounts) > 0 && t.hasTimes() {
+		c.At = t.plan.plannedAt
+	}
+	return c
+}
+
+// paidBudgets returns the budgets that have counted a descriptor.
+func (t *task) paidBudgets(d *planned) (all []*item) {
+	if d.claim < 0 {
+		return nil
+	}
+	c := &t.counts[d.claim]
+	for i := range c.items {
+		if c.items[i].budget && (c.charged || c.billed) {
+			all = append(all, &c.items[i])
+		}
+	}
+	return all
+}
+
+// planOf returns the number of a limit if requests choose it, and 0 otherwise.
+func planOf(l *rules.Limit) quota.Tokens {
+	if l.Chosen() {
+		return l.Burst
+	}
+	return 0
+}
+
+// formerRule stands in for the rule of an account that the present rules do not lead to.
+var formerRule = new(rules.Rule)
+
+// followAccounts changes the plan of a settlement, so that exactly the accounts of its reservation get its costs.
+func (t *task) followAccounts() {
+	if t.req.Accounts == nil || !t.countsBudgets() {
+		return
+	}
+	owed := map[quota.Key]quota.Tokens{}
+	for _, a := range t.req.Accounts {
+		sum := owed[a.Key] + cost(&t.req, a.Descriptor)/quota.Tokens(max(1, a.Hits))
+		owed[a.Key] = max(-quota.MaxTokens, min(sum, quota.MaxTokens))
+	}
+	p := &t.plan
+	for i := range p.questions {
+		if q := &p.questions[i]; q.budget {
+			q.ask.Cost = owed[q.ask.Key]
+			delete(owed, q.ask.Key)
+		}
+	}
+	for _, a := range t.req.Accounts {
+		rest := owed[a.Key]
+		if rest == 0 {
+			continue
+		}
+		delete(owed, a.Key)
+		ask := bucket.Ask{Key: a.Key, Cost: rest, Settle: true}
+		p.claims = append(p.claims, claim{rule: formerRule, meter: true, cost: rest, first: len(p.questions), n: 1})
+		p.questions = append(p.questions, question{limit: new(rules.Limit), budget: true, ask: ask})
+	}
+}
+
+// hasTimes reports whether the entries of budgets say when they were made.
+func (t *task) hasTimes() bool {
+	return t.snap.Cluster >= quota.EnforcementVersion && t.e.cfg.Wall != nil
+}
+
+// stampAccounts tells the accounts of a plan when the request was made, and under which terms.
+func (t *task) stampAccounts() {
+	for i := range t.items {
+		it := &t.items[i]
+		if !it.budget {
+			continue
+		}
+		ac := it.account
+		ac.meter = it.count.meter
+		if at := slices.IndexFunc(t.req.Accounts, func(a Account) bool { return a.Key == it.ask.Key }); at >= 0 {
+			ac.chosen = t.req.Accounts[at].Plan
+		}
+		if !t.hasTimes() {
+			continue
+		}
+		if t.plan.plannedAt == 0 {
+			t.plan.plannedAt = t.e.cfg.Wall()
+		}
+		ac.settles = t.req.Settle || it.count.spent
+		ac.made = t.plan.plannedAt
+		if t.req.Reserved > 0 {
+			ac.made = t.req.Reserved
+		}
+	}
+}

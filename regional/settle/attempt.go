@@ -1,0 +1,95 @@
+package settle
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// Marks is the part of a region's store that knows what was settled. It is safe for concurrent use.
+type Marks interface {
+	// Mark stores value under name unless name has one, in one atomic step, and returns the value that name has now.
+	// After an error it is unknown whether it was stored.
+	Mark(ctx context.Context, name, value string) (first string, err error)
+}
+
+// mark is a name and a value. Agents of different releases share marks, so their form never changes.
+type mark struct {
+	// Name is a digest of the settlement's id, or of the mark before.
+	Name string `json:"name"`
+	// Value is a digest of the request, and a random text.
+	Value string `json:"value"`
+}
+
+// The lengths of the parts of a mark, in characters.
+const nameLength, contentsLength, randomLength = 16, 6, 8
+
+// attempt is one arrival of a settlement.
+type attempt struct {
+	// marks has one for the arrival, and one for each agent that has adopted the attempt since.
+	marks []mark
+	req   enforce.Request
+	// adopted is its id at the coordinators, 0 if it has arrived at this agent.
+	adopted uint64
+	bytes   int          // about how much memory it takes
+	began   quota.Micros // on Config.Now
+}
+
+// newAttempt returns an attempt with one more mark, for some id.
+func (s *Settler) newAttempt(earlier []mark, id string, req enforce.Request) *attempt {
+	text := contents(req)
+	random := base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, s.cfg.Rand()))
+	own := mark{Name: digest(id)[:nameLength], Value: digest(text)[:contentsLength] + random[:randomLength]}
+	a := &attempt{marks: append(earlier, own), req: req, bytes: 256 + 4*len(text), began: s.cfg.Now()}
+	for _, account := range req.Accounts {
+		a.bytes += 64 + len(account.Key)
+	}
+	return a
+}
+
+// claim puts the marks of an attempt. After an error of the store its outcome is open.
+func (a *attempt) claim(ctx context.Context, store Marks) (outcome string, err error) {
+	for _, m := range a.marks {
+		first, err := store.Mark(ctx, m.Name, m.Value)
+		switch {
+		case err != nil:
+			return deferred, err
+		case first == m.Value:
+		case strings.HasPrefix(first, m.Value[:contentsLength]):
+			return repeated, nil
+		default:
+			return different, nil
+		}
+	}
+	return settled, nil
+}
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return base64.RawURLEncoding.EncodeToString(sum[:])
+}
+
+// contents returns what a settlement does, whatever the order of its descriptors and entries.
+func contents(req enforce.Request) string {
+	var lines []string
+	for _, d := range req.Descriptors {
+		line := fmt.Appendf(nil, "%d %t %s", *d.Hits, d.Refund, d.Override)
+		for _, e := range slices.SortedFunc(slices.Values(d.Entries), func(a, b rules.Entry) int {
+			return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Value, b.Value))
+		}) {
+			line = fmt.Appendf(line, " %q=%q", e.Key, e.Value)
+		}
+		lines = append(lines, string(line))
+	}
+	slices.Sort(lines)
+	return req.Domain + "\n" + strings.Join(lines, "\n")
+}

@@ -1,0 +1,104 @@
+package settle
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// handed is the body of a budget.Deferred, as JSON. Coordinators store it, so later releases must read it.
+type handed struct {
+	Marks       []mark             `json:"marks"`
+	Domain      string             `json:"domain"`
+	Descriptors []handedDescriptor `json:"descriptors"`
+	AnyOrder    bool               `json:"any_order,omitempty"`
+	Reserved    quota.Micros       `json:"reserved_us"`
+	Accounts    []enforce.Account  `json:"accounts,omitzero"`
+}
+
+type handedDescriptor struct {
+	// Entries has the key and the value of each.
+	Entries  [][2]string    `json:"entries"`
+	Sources  []rules.Source `json:"sources,omitempty"`
+	Hits     uint64         `json:"hits"`
+	Refund   bool           `json:"refund,omitempty"`
+	Override string         `json:"override,omitempty"`
+}
+
+// Leave is for an agent that stops. It takes out the attempts that wait, for budget.Clerk.Defer.
+func (s *Settler) Leave() (all []budget.Deferred) {
+	for s.Waiting() > 0 {
+		all = append(all, s.first().deferred())
+		s.pass(true)
+	}
+	return all
+}
+
+func (a *attempt) deferred() budget.Deferred {
+	req := &a.req
+	h := handed{Marks: a.marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+	for _, d := range req.Descriptors {
+		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund}
+		for _, e := range d.Entries {
+			out.Entries = append(out.Entries, [2]string{e.Key, e.Value})
+		}
+		if !d.Override.IsZero() {
+			out.Override = d.Override.String()
+		}
+		h.Descriptors = append(h.Descriptors, out)
+	}
+	body, _ := json.Marshal(h) // it has only text and numbers
+	sum := sha256.Sum256(body)
+	return budget.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
+}
+
+// Adopt queues settlements that other agents have left, as far as there is room. The error is about those that cannot
+// be read. They stay with the coordinators, for an agent that can.
+func (s *Settler) Adopt(all []budget.Deferred) error {
+	var errs []error
+	for _, d := range all {
+		marks, req, err := readHanded(d.Body)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("read the settlement %x: %w", d.ID, err))
+			continue
+		}
+		last := marks[len(marks)-1]
+		a := s.newAttempt(marks, "adopted "+last.Name+last.Value, req)
+		a.adopted = d.ID
+		s.wait(a) // if not, it is offered again
+	}
+	return errors.Join(errs...)
+}
+
+func readHanded(body []byte) ([]mark, enforce.Request, error) {
+	var h handed
+	err := json.Unmarshal(body, &h)
+	req := enforce.Request{Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts}
+	if err != nil {
+		return nil, req, err
+	}
+	if len(h.Marks) == 0 || slices.ContainsFunc(h.Marks, func(m mark) bool { return len(m.Value) < contentsLength }) {
+		return nil, req, errors.New("its marks are missing or cut off")
+	}
+	for _, d := range h.Descriptors {
+		out := enforce.Descriptor{Sources: d.Sources, Hits: new(d.Hits), Refund: d.Refund}
+		for _, e := range d.Entries {
+			out.Entries = append(out.Entries, rules.Entry{Key: e[0], Value: e[1]})
+		}
+		if d.Override != "" {
+			if out.Override, err = rules.ParseOverride(d.Override); err != nil {
+				return nil, req, err
+			}
+		}
+		req.Descriptors = append(req.Descriptors, out)
+	}
+	return h.Marks, req, nil
+}

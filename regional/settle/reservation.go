@@ -1,0 +1,48 @@
+package settle
+
+import (
+	"cmp"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// Reservation is what a check has charged. Ids have it as JSON, and those of each release stay readable.
+type Reservation struct {
+	// Waived has bit i set if descriptor i was admitted without a charge. There are at most 64 descriptors.
+	Waived uint64 `json:"w,omitempty"`
+	// At is the Unix time of the charge. It is 0 in the ids of release 0.2.0.
+	At quota.Micros `json:"t,omitempty"`
+	// Accounts are the budgets that were charged. It is nil in the ids of release 0.3.0 and older.
+	Accounts []enforce.Account `json:"a,omitzero"`
+}
+
+// Reserve returns the reservation of a request that Reserves, and that d has admitted just before the Unix time wall.
+func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
+	r := Reservation{At: cmp.Or(d.Charges.At, wall), Accounts: d.Charges.Accounts}
+	for i := range d.Statuses {
+		if !d.Statuses[i].Charged() {
+			r.Waived |= 1 << i
+		}
+	}
+	unfit := func(a enforce.Account) bool { return !utf8.ValidString(string(a.Key)) } // JSON would change it
+	if len(r.Accounts) > enforce.MaxAccounts || slices.ContainsFunc(r.Accounts, unfit) {
+		r.Accounts = nil
+	}
+	return r
+}
+
+// Complete turns a result of enforce.Settlement into the settlement of this reservation. That only looks at what was
+// not charged.
+func (r Reservation) Complete(req *enforce.Request) {
+	req.Reserved = r.At
+	req.Accounts = r.Accounts
+	for i := range req.Descriptors {
+		if d := &req.Descriptors[i]; r.Waived&(1<<i) != 0 {
+			d.Hits = new(uint64)
+			d.Refund = false
+		}
+	}
+}

@@ -1,0 +1,181 @@
+package settle
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// The reasons why Settle has settled nothing.
+var (
+	// ErrRepeated: another attempt has settled the same.
+	ErrRepeated = errors.New("it was settled before")
+	// ErrDifferent: another attempt has settled something else under the same id.
+	ErrDifferent = errors.New("this reservation or Idempotency-Key was settled before, with other numbers or values; " +
+		"nothing has changed")
+	// ErrDeferred: the store does not answer. Retry goes on trying.
+	ErrDeferred = errors.New("it is settled when Redis is back")
+	// ErrFull: the store does not answer, and there is no room to defer it.
+	ErrFull = fmt.Errorf("the region's Redis is away, and %d MiB of settlements wait for it at this agent already: "+
+		"send it again later", maxDeferredBytes>>20)
+)
+
+// The outcomes of an attempt. A deferred one has a second outcome when it ends, and refused is ErrFull.
+const (
+	settled   = "settled"
+	repeated  = "repeated"
+	different = "different"
+	deferred  = "deferred"
+	refused   = "refused"
+)
+
+const (
+	// maxDeferredBytes bounds the attempts that wait for the store: about 60,000 of the usual size.
+	maxDeferredBytes = 32 << 20
+	// MaxDeferral is how long they wait. Later the store may have forgotten that another agent has settled the same.
+	MaxDeferral = 600 * quota.Second
+	// RetryEvery is the pause between two calls of Retry.
+	RetryEvery = quota.Second / 4
+	// maxFailures in a row end a Retry. One is not enough: of a cluster, only a part may be away.
+	maxFailures = 16
+)
+
+// Config sets up a Settler. All fields are required, and its functions but Apply must not block.
+type Config struct {
+	Marks Marks
+	// Apply settles a request.
+	Apply func(ctx context.Context, r enforce.Request) (enforce.Decision, error)
+	// Now reads a monotonic clock, and Wall the Unix time.
+	Now, Wall func() quota.Micros
+	Rand      func() uint64
+	// Count is called with each outcome: settled, repeated, different, deferred or refused.
+	Count func(outcome string)
+	// Wake says that an attempt has begun to wait.
+	Wake func()
+	// Finished is called with the id of each adopted settlement that the settler is done with.
+	Finished func(id uint64)
+}
+
+// Settler settles each id once. It is safe for concurrent use, but only one loop may call Retry and Leave.
+type Settler struct {
+	cfg Config
+
+	mu sync.Mutex
+	// queue has the attempts that have no answer of the store, and adopted the ids of the adopted ones among them.
+	queue   []*attempt
+	adopted map[uint64]bool
+	bytes   int
+}
+
+// New returns a settler. Call Retry while it is Waiting.
+func New(cfg Config) *Settler { return &Settler{cfg: cfg, adopted: map[uint64]bool{}} }
+
+// Settle applies the settlement req, unless the region has seen its id. req must be valid, and the settler may keep it.
+// ctx bounds only the wait for the mark.
+func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (enforce.Decision, error) {
+	a := s.newAttempt(nil, id, req)
+	arrived := s.cfg.Wall()
+	outcome, err := a.claim(ctx, s.cfg.Marks)
+	if err == nil {
+		return s.finish(ctx, a, outcome)
+	}
+	a.req.Reserved = cmp.Or(req.Reserved, arrived) // without a reservation, it is about what was charged until now
+	if !s.wait(a) {
+		s.cfg.Count(refused)
+		return enforce.Decision{}, ErrFull
+	}
+	s.cfg.Count(deferred)
+	return enforce.Decision{}, ErrDeferred
+}
+
+// finish ends an attempt that has an answer of the store.
+func (s *Settler) finish(ctx context.Context, a *attempt, outcome string) (enforce.Decision, error) {
+	s.cfg.Count(outcome)
+	switch outcome {
+	case settled:
+		return s.cfg.Apply(context.WithoutCancel(ctx), a.req) // nobody else will
+	case repeated:
+		return enforce.Decision{}, ErrRepeated
+	}
+	return enforce.Decision{}, ErrDifferent
+}
+
+// wait queues an attempt, and reports whether there was room for it.
+func (s *Settler) wait(a *attempt) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.bytes+a.bytes > maxDeferredBytes || s.adopted[a.adopted] {
+		return false
+	}
+	s.queue = append(s.queue, a)
+	s.bytes += a.bytes
+	if a.adopted != 0 {
+		s.adopted[a.adopted] = true
+	}
+	s.cfg.Wake()
+	return true
+}
+
+// Waiting returns how many attempts wait for the store.
+func (s *Settler) Waiting() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.queue)
+}
+
+// Retry tries each waiting attempt once, while the store answers. It returns how many it has dropped because they have
+// waited for MaxDeferral, and why others were refused.
+func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
+	failures := 0
+	for n := s.Waiting(); n > 0 && failures < maxFailures && ctx.Err() == nil; n-- {
+		a := s.first()
+		if s.cfg.Now()-a.began > MaxDeferral {
+			if a.adopted == 0 { // the coordinators offer the others again
+				dropped++
+			}
+			s.pass(true)
+			continue
+		}
+		outcome, err := a.claim(ctx, s.cfg.Marks)
+		if err != nil {
+			failures++
+			s.pass(false)
+			continue
+		}
+		failures = 0
+		if _, err := s.finish(ctx, a, outcome); err != nil && outcome != repeated {
+			refusals = append(refusals, err)
+		}
+		s.pass(true)
+		if a.adopted != 0 {
+			s.cfg.Finished(a.adopted)
+		}
+	}
+	return dropped, refusals
+}
+
+func (s *Settler) first() *attempt {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.queue[0]
+}
+
+// pass drops the first attempt if it has ended, and otherwise moves it to the back.
+func (s *Settler) pass(ended bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a := s.queue[0]
+	s.queue[0] = nil
+	s.queue = s.queue[1:]
+	if !ended {
+		s.queue = append(s.queue, a)
+		return
+	}
+	s.bytes -= a.bytes
+	delete(s.adopted, a.adopted)
+}
