@@ -53,7 +53,7 @@ func TestGatewayEnvoyDeniesNobodyWhileRedisPauses(t *testing.T) {
 	for _, s := range sites {
 		envoy := samples[0]
 		envoy.edit = []string{
-			"domain: api", "domain: " + s.domain, "timeout: 0.5s", "timeout: " + s.timeout,
+			"domain: api", "domain: " + s.domain, checkTimeout("1s"), checkTimeout(s.timeout),
 			"timeout: 1s", "timeout: 30s", agentEndpoints, agentEndpoints + secondAgent,
 		}
 		s.url = envoy.start(t, us.agents[0], us.agents[1], app)

@@ -21,7 +21,7 @@ descriptors:
     rate_limit: {unit: minute, requests_per_unit: 100, quota: {standing_share: 0, cold_start_wait: 5s, on_cold_start: `+policy+`}}
 `).Regions[0]
 			envoy := samples[0]
-			envoy.edit = []string{"timeout: 0.5s", "timeout: 0.02s"} // Envoy's default
+			envoy.edit = []string{checkTimeout("1s"), checkTimeout("0.02s")} // Envoy's default
 			url := envoy.start(t, us.URL, us.GRPCAddr, application(t, func(http.ResponseWriter, *http.Request) {}))
 			us.Cut(true) // no lease comes, and the session lasts some more seconds
 

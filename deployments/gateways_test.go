@@ -35,11 +35,14 @@ type sample struct {
 	down    int      // the status while no agent answers
 }
 
+// checkTimeout returns the line of an Envoy sample that bounds a check. Its indent tells it from a health check's.
+func checkTimeout(value string) string { return strings.Repeat(" ", 22) + "timeout: " + value }
+
 var samples = []sample{
 	{
 		name: "envoy", files: []string{"envoy/envoy.yaml"}, down: http.StatusOK,
 		more: "--concurrency 1 --disable-hot-restart -l warning",
-		edit: []string{"timeout: 0.5s", "timeout: 30s"},
+		edit: []string{checkTimeout("1s"), checkTimeout("30s")},
 	},
 	{ // K86: nginx turns a 429 of auth_request into a 500, and the sample turns it back
 		name: "nginx", files: []string{"nginx/nginx.conf"}, down: http.StatusServiceUnavailable,

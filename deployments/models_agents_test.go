@@ -51,7 +51,7 @@ func TestGatewayEnvoyLimitsModelsWithTwoAgents(t *testing.T) {
 			envoy := samples[0]
 			envoy.files = []string{"envoy/models.yaml"}
 			envoy.edit = append([]string{
-				"timeout: 0.5s", "timeout: 30s", "timeout: 1s", "timeout: 30s",
+				"timeout: 1s", "timeout: 30s",
 				first, first + "\n              - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: " + portOf(t, agents[1]) + "}}}",
 			}, c.edit...)
 			url := envoy.start(t, agents[0], agents[0], application(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -35,7 +35,7 @@ static_resources:
                         - actions: [{remote_address: {}}]
                       # How long Envoy waits for the agent. The first requests of a user may wait for the
                       # coordinators, all others take a few milliseconds. The default of 20 ms is too short.
-                      timeout: 0.5s
+                      timeout: 1s
                       # false lets requests pass while no agent answers, true denies them with 500.
                       failure_mode_deny: false
                       enable_x_ratelimit_headers: DRAFT_VERSION_03 # on every answer

@@ -43,7 +43,7 @@ static_resources:
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
                       domain: models
-                      timeout: 0.5s
+                      timeout: 1s
                       failure_mode_deny: false
                       enable_x_ratelimit_headers: DRAFT_VERSION_03
                       rate_limit_service:
