@@ -73,6 +73,7 @@ var versionChanges = [...][]string{
 		"Rates may use `enforcement`, with which regions admit the whole limit without waiting for each other.",
 		"While Redis is away, token buckets without `on_store_failure` admit each agent's part at once (`local_full`).",
 		"A rate that is removed and added again, or gets another `enforcement`, begins anew.",
+		"Without `cold_start_wait`, a request waits up to 900 ms for a lease if the coordinators are far away, and not 500.",
 	},
 }
 
