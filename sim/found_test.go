@@ -1,0 +1,34 @@
+package sim_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/scenario"
+)
+
+// Each file is a world that once broke a promise, as `quorate-sim replay` printed it. It stays the same when the
+// generator changes.
+func TestWorldsThatOnceBrokeAPromise(t *testing.T) {
+	files, err := filepath.Glob("testdata/found/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("have %d scenarios: %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			s, err := scenario.Load(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := sim.Run(s.Plan, s.Seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, v := range r.Violations {
+				t.Errorf("%s: %s is broken at %v: %s", s.About, v.Promise, v.At.Duration(), v.What)
+			}
+		})
+	}
+}
