@@ -3,13 +3,20 @@ package sim
 import (
 	"flag"
 	"testing"
+
+	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 var companies = flag.Int("companies", 20, "the number of worlds in TestCompaniesGetRightInvoices")
 
 func TestCompaniesGetRightInvoices(t *testing.T) {
 	t.Parallel()
-	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: *companies, Plan: companyWorld})
+	plans := func(seed uint64) Plan {
+		return with(draw.Switches{
+			draw.Company: true, draw.Restores: seed%2 == 0, draw.OlderVersion: false, draw.Long: false, draw.Budgets: false,
+		})(seed)
+	}
+	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: *companies, Plan: plans})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,12 +12,16 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/world"
 )
 
 var (
 	digests       = flag.Int("digests", 0, "compare so many seeds with testdata/digests.txt, from -seed on")
-	digestStep    = flag.Int("step", 1, "compare only every n-th of these seeds; -seed 4 -step 5 gives the worlds with budgets")
+	digestStep    = flag.Int("step", 1, "compare only every n-th of these seeds")
 	recordDigests = flag.Bool("record", false, "write the digests instead")
 )
 
@@ -56,8 +60,8 @@ func TestDigests(t *testing.T) {
 
 func TestADigestSeesWhatACallerIsTold(t *testing.T) {
 	of := func(st enforce.Status) uint64 {
-		d := newDigest(&World{})
-		d.decided(&enforce.Decision{Statuses: []enforce.Status{st}}, true)
+		d := newDigest()
+		d.Decided(0, &enforce.Decision{Statuses: []enforce.Status{st}}, true)
 		return d.decisions.Sum64()
 	}
 	seen := map[uint64]bool{}
@@ -81,14 +85,10 @@ func digestsOf(t *testing.T, first uint64, n int) []string {
 		workers.Go(func() {
 			for i := range todo {
 				seed := first + uint64(i)
-				w, err := newWorld(Draw(seed), seed)
-				if err != nil {
-					t.Errorf("seed %d: %v", seed, err)
-					continue
-				}
-				d := newDigest(w)
-				if r := w.run(); r.Broken() {
-					t.Errorf("seed %d: %v", seed, r.Violations)
+				d := newDigest()
+				r, err := world.Run(draw.Plan(seed, nil), seed, world.Options{Witness: d})
+				if err != nil || len(r.Violations) > 0 {
+					t.Errorf("seed %d: %v, %v", seed, err, r.Violations)
 				}
 				lines[i] = fmt.Sprintf("%d %016x %016x", seed, d.decisions.Sum64(), d.ledgers.Sum64())
 			}
@@ -100,25 +100,20 @@ func digestsOf(t *testing.T, first uint64, n int) []string {
 
 // digest sums up every decision of a run with its time, and the ledger's hash after every entry.
 type digest struct {
-	w                  *World
 	decisions, ledgers hash.Hash64
 	buf                []byte
 }
 
-func newDigest(w *World) *digest {
-	d := &digest{w: w, decisions: fnv.New64a(), ledgers: fnv.New64a()}
-	w.witness = d
-	return d
-}
+func newDigest() *digest { return &digest{decisions: fnv.New64a(), ledgers: fnv.New64a()} }
 
-func (d *digest) applied() {
-	sum := d.w.truth.Hash()
+func (d *digest) Applied(_ ledger.Batch, after *ledger.Ledger) {
+	sum := after.Hash()
 	_, _ = d.ledgers.Write(sum[:8])
 }
 
-func (d *digest) decided(dec *enforce.Decision, ok bool) {
+func (d *digest) Decided(at quota.Micros, dec *enforce.Decision, ok bool) {
 	d.buf = d.buf[:0]
-	d.numbers(int64(d.w.loop.Now()), int64(dec.Retry), int64(dec.Delay))
+	d.numbers(int64(at), int64(dec.Retry), int64(dec.Delay))
 	d.flags(ok, dec.Over, dec.UnknownDomain, dec.Shadowed, dec.Degraded, dec.Prefetched, dec.Waited)
 	for i := range dec.Statuses {
 		s := &dec.Statuses[i]

@@ -8,12 +8,11 @@
 //	               │                                                       │
 //	             leader: planners ───────────────► replog ──► truth: ledger, books
 //
-// In worlds with budgets, calls of the store take time, overlap, and can be answered late or never. Callers have
-// deadlines, and agents also stop gracefully. There, two more promises are checked: nobody pays for a denied request or
-// twice for one, and nobody is denied because of a denied request.
+// Below internal, package draw draws a world, and package world runs it. Packages ratecheck, bookcheck and invoicecheck
+// audit rates, budgets and invoices, and package tolerance lists what they let pass.
 //
 // A Plan describes a run: regions, rules, load, faults. The same plan and seed give the same run,
-// event by event. Swarm draws plans from seeds; package scenario reads one from a file. Run returns
+// event by event. Draw draws plans from seeds; package scenario reads one from a file. Run returns
 // a Report: what was admitted, what went wrong, and which promise was broken, if any. A Player gets its
 // requests from outside instead, for example from an access log.
 //

@@ -1,10 +1,6 @@
 package sim
 
 import (
-	"fmt"
-	"slices"
-	"time"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/fault"
@@ -17,9 +13,9 @@ type Plan struct {
 	Regions []Region
 	// Rules are the documents the cluster begins with.
 	Rules []quota.Source
-	// Lower, if set, takes their place until the first edit. The auditor knows only Rules.
+	// Lower, if set, takes their place until the first edit.
 	Lower []quota.Source
-	// Edited are documents by which an edit may replace the rules. Their limits are not higher.
+	// Edited are documents by which an edit may replace the rules.
 	Edited [][]quota.Source
 	// Keys are the identities in requests. All are audited.
 	Keys []Key
@@ -41,18 +37,21 @@ type Plan struct {
 	Deadline quota.Micros
 	// WrongDenials is how many tokens may be wrongly denied over all keys, nil for any number.
 	WrongDenials *quota.Tokens
-	// Served is from when on all customers ask for half of their limits, 0 for never: see checkServed.
+	// Served is from when on all customers ask for half of their limits, 0 for never.
 	Served quota.Micros
 	// KeepLeases adds every change of a lease to the report.
 	KeepLeases bool
 	Timing     quota.Timing // zero for quota.DefaultTiming()
 	// ClusterVersion is zero for that of a new cluster. Before quota.BudgetVersion, leases serve the limits of a day or more, too.
 	ClusterVersion quota.ClusterVersion
-	// Explore lets the seed draw requests for the keys, which must be budgets, and the faults that only budgets have. After Heal the run
-	// goes on until each customer has spent their last token.
+	// Explore lets the seed draw requests for the keys that are budgets, and the faults that only budgets have. After
+	// Heal the run goes on until each customer has spent their last token.
 	Explore bool
-	// Company lets the seed draw the customers of a company, and what it sells them, in place of Rules and Load.
+	// Company lets the seed draw the customers of a company, and what it sells them. Its rules are added to Rules.
 	Company bool
+	// Features are the names of what Draw has switched on. Some stand for things that happen during the run, like
+	// "restores of a backup". If it is nil, the seed draws these for Explore and Company.
+	Features []string
 }
 
 // Region is one region of a plan.
@@ -121,59 +120,4 @@ type Event struct {
 	At     quota.Micros
 	Kind   Kind
 	Region string
-}
-
-// validate returns an error for a plan that makes no sense.
-func (p *Plan) validate() error {
-	known := map[string]bool{}
-	for _, r := range p.Regions {
-		if r.Name == "" || known[r.Name] || r.Agents < 1 || r.Weight < 0 {
-			return fmt.Errorf("region %q: needs a name of its own, at least one agent and no negative weight", r.Name)
-		}
-		known[r.Name] = true
-	}
-	if len(p.Regions) == 0 || len(p.Keys) == 0 || p.Duration <= 0 {
-		return fmt.Errorf("a plan needs regions, keys and a duration")
-	}
-	if p.ClusterVersion > quota.NewestVersion {
-		return fmt.Errorf("cluster version %d is unknown: the newest is %d", p.ClusterVersion, quota.NewestVersion)
-	}
-	for _, l := range append(p.Load[:len(p.Load):len(p.Load)], p.Final...) {
-		if !known[l.Region] {
-			return fmt.Errorf("load: region %q is unknown", l.Region)
-		}
-		if l.Key < 0 || l.Key+max(l.Keys, 1) > len(p.Keys) {
-			return fmt.Errorf("load: there is no key %d", l.Key)
-		}
-		if a := l.Afterwards; a != "" && a != Refund && a != Settle {
-			return fmt.Errorf("load of region %s: nothing can be done afterwards that is called %q", l.Region, a)
-		}
-		if l.InARow < 0 || l.Pause < 0 {
-			return fmt.Errorf("load of region %s: neither the requests in a row nor the pause between them can be negative", l.Region)
-		}
-		if err := l.Curve.Validate(); err != nil {
-			return fmt.Errorf("load of region %s: %w", l.Region, err)
-		}
-	}
-	for _, e := range p.Events {
-		if e.Region != "" && !known[e.Region] {
-			return fmt.Errorf("event %s at %v: region %q is unknown", e.Kind, time.Duration(e.At)*time.Microsecond, e.Region)
-		}
-	}
-	return nil
-}
-
-// shares returns the share table.
-func (p *Plan) shares() (s quota.Shares) {
-	for _, r := range p.Regions {
-		s = append(s, quota.Share{Region: r.Name, Weight: r.Weight})
-	}
-	return s
-}
-
-// initialShares returns the shares of the regions that exist from the beginning.
-func (p *Plan) initialShares() quota.Shares {
-	return slices.DeleteFunc(p.shares(), func(s quota.Share) bool {
-		return slices.ContainsFunc(p.Events, func(e Event) bool { return e.Kind == Join && e.Region == s.Region })
-	})
 }

@@ -5,62 +5,29 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/world"
 )
 
-// Player is a World that gets its requests from outside, for example from an access log. Its memory
+// Player is a run that gets its requests from outside, for example from an access log. Its memory
 // grows with the keys that the limits have to remember, and not with the time or the requests.
-type Player struct {
-	w       *World
-	waiting int   // requests without a decision
-	swept   []int // by region, how many records the last sweep has left
-}
-
-// warmUp is the time before the first request, in which the regions get their rules.
-const warmUp = 10 * quota.Second
+type Player struct{ player *world.Player }
 
 // NewPlayer returns a cluster that is ready for requests from a Unix time on. It uses the regions,
 // rules, faults and timing of the plan, and needs no keys and no load.
 func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
-	w, err := assemble(p, 1)
+	player, err := world.NewPlayer(p.internal(), from)
 	if err != nil {
 		return nil, err
 	}
-	w.unixZero = from - warmUp
-	w.sweepAt = bucket.Forever // sweep does it
-	w.loop.Run(warmUp)
-	return &Player{w: w, swept: make([]int, len(w.regions))}, nil
+	return &Player{player}, nil
 }
 
 // Request sends a request to a region, by its number in the plan, at a Unix time. Times must not
 // decrease. decided is called now or during a later call. It is not called for a request without a
 // decision. The player keeps req until then.
 func (p *Player) Request(at quota.Micros, region int, req enforce.Request, decided func(enforce.Decision)) {
-	w, r := p.w, p.w.regions[region]
-	w.loop.Run(at - w.unixZero)
-	p.sweep(region)
-	if l := w.leaders[len(w.leaders)-1]; l.ledger != nil {
-		w.log.Forget(l.ledger.Index())
-	}
-	p.waiting++
-	r.anyAgent(w.rand).decide(req, func(d enforce.Decision, ok bool) {
-		p.waiting--
-		if ok {
-			decided(d)
-		}
-	})
-}
-
-// sweep drops the expired records of a region when their number has doubled. If this was done
-// periodically, a quiet week with many keys would take hours.
-func (p *Player) sweep(region int) {
-	const few = 1000
-	r := p.w.regions[region]
-	if r.store.Len() > max(few, 2*p.swept[region]) {
-		r.store.Sweep(r.time())
-		p.swept[region] = r.store.Len()
-	}
+	p.player.Request(at, region, req, decided)
 }
 
 // ErrBroken means that quorate broke a promise in a run.
@@ -68,10 +35,7 @@ var ErrBroken = errors.New("a promise was broken")
 
 // Finish waits for the last decisions. It returns ErrBroken if a promise was broken.
 func (p *Player) Finish() error {
-	for p.waiting > 0 {
-		p.w.loop.Run(p.w.loop.Now() + quota.Second)
-	}
-	if v := p.w.audit.violations; len(v) > 0 {
+	if v := p.player.Finish(); len(v) > 0 {
 		return fmt.Errorf("%w: %s: %s", ErrBroken, v[0].Promise, v[0].What)
 	}
 	return nil

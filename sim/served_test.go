@@ -3,6 +3,9 @@ package sim
 import (
 	"os"
 	"testing"
+
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/world"
 )
 
 // Less than 0.1 % of the requests of all customers who use half of their limits are denied wrongly.
@@ -11,15 +14,19 @@ func TestHalfOfALimitIsServedInRandomWorlds(t *testing.T) {
 	if os.Getenv("QUORATE_LONG") != "" {
 		seeds = 1000
 	}
-	for faults, plan := range map[bool]func(uint64) Plan{false: withoutFaults, true: afterFaults} {
-		s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: seeds, Plan: plan})
+	for _, faults := range []bool{false, true} {
+		plans := with(draw.Switches{
+			draw.HalfLoad: true, draw.Calm: !faults,
+			draw.NewUsers: false, draw.Long: false, draw.Budgets: false, draw.Company: false,
+		})
+		s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: seeds, Plan: plans})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, r := range s.Failed {
 			t.Errorf("seed %d: %v", r.Seed, r.Violations)
 		}
-		offered, wrong := servedCounts(faults)
+		offered, wrong := world.ServedCounts(faults)
 		t.Logf("%d %s, and %d of them are wrongly denied", s.Sometimes[offered], offered, s.Sometimes[wrong])
 		if 1000*s.Sometimes[wrong] >= s.Sometimes[offered] {
 			t.Error("that is too much")

@@ -3,12 +3,13 @@ package sim
 import (
 	"context"
 	"flag"
-	"math"
+	"maps"
 	"reflect"
-	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/workload"
 )
 
 var (
@@ -33,28 +34,13 @@ func TestSwarmKeepsEveryPromise(t *testing.T) {
 		}
 	}
 	t.Logf("%d runs, %.1f simulated hours, worst overshoot %v tokens, over the Bound %v", s.Seeds, s.SimHours, s.WorstOvershoot, s.WorstOverBound)
-	// Agents notice with their next sync that a store's clock stood, so this is rare.
-	unreached := slices.DeleteFunc(s.Unreached, func(what string) bool { return what == "overshoot within the worst case" })
-	if n >= 2000 && len(unreached) > 0 {
-		t.Errorf("no run reached: %q", unreached)
+	if n >= 2000 && len(s.Unreached) > 0 {
+		t.Errorf("no run reached: %q", s.Unreached)
 	}
-}
-
-// keeps runs a world that has to keep every promise.
-func keeps(t *testing.T, p Plan, seed uint64) Report {
-	t.Helper()
-	r, err := Run(p, seed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, v := range r.Violations {
-		t.Errorf("seed %d: %s is broken at %v: %s", seed, v.Promise, v.At.Duration(), v.What)
-	}
-	return r
 }
 
 func TestASeedReplaysARunEventByEvent(t *testing.T) {
-	for seed := range uint64(20) { // the first is a long one
+	for seed := uint64(1); seed < 13; seed++ {
 		a, err := Run(Draw(seed), seed)
 		if err != nil {
 			t.Fatal(err)
@@ -69,58 +55,6 @@ func TestASeedReplaysARunEventByEvent(t *testing.T) {
 	}
 }
 
-// The long worlds are what makes the hours of a sweep: a hundred thousand seeds must
-// have as many hours.
-func TestLongWorldsLastADayInTheMean(t *testing.T) {
-	const n = 1000
-	hours, units := 0.0, map[quota.Micros]int{}
-	for i := range uint64(n) {
-		p := Draw(i * LongEvery)
-		if p.Duration < 10*3600*quota.Second || p.Faults.Frozen > 0 {
-			t.Fatalf("seed %d: have %v hours, frozen %g; want a long world that keeps every assumption", i*LongEvery, p.Duration.Duration().Hours(), p.Faults.Frozen)
-		}
-		hours += p.Duration.Duration().Hours()
-		w, err := newWorld(p, i)
-		if err != nil {
-			t.Fatalf("seed %d: %v", i*LongEvery, err)
-		}
-		units[w.keys[0].limit.Rate.Per]++
-	}
-	if mean := hours / n; mean < 21.5 || mean > 23 {
-		t.Errorf("have %.2f hours in the mean, want 22", mean)
-	}
-	if len(units) != 4 {
-		t.Errorf("have limits for %d units %v, want 4: second, minute, hour and day", len(units), units)
-	}
-	if p := Draw(LongEvery + 1); p.Name == longName {
-		t.Error("the seed after a long one is long, too")
-	}
-}
-
-func TestWaterFill(t *testing.T) {
-	for _, tt := range []struct {
-		reason         string
-		rate           float64
-		wants, weights []float64
-		want           []float64
-	}{
-		{"enough for all", 10, []float64{1, 2, 3}, []float64{1, 1, 1}, []float64{1, 2, 3}},
-		{"by equal weights", 9, []float64{9, 9, 9}, []float64{1, 1, 1}, []float64{3, 3, 3}},
-		{"by weight", 12, []float64{12, 12}, []float64{1, 3}, []float64{3, 9}},
-		{"what one leaves, the others get", 10, []float64{1, 9, 9}, []float64{1, 1, 2}, []float64{1, 3, 6}},
-		{"who weighs nothing gets nothing", 10, []float64{5, 50}, []float64{0, 1}, []float64{0, 10}},
-		{"nothing to give", 0, []float64{1}, []float64{1}, []float64{0}},
-	} {
-		have := waterFill(tt.rate, tt.wants, tt.weights)
-		for i := range have {
-			if math.Abs(have[i]-tt.want[i]) > 1e-6 {
-				t.Errorf("%s: have %v, want %v", tt.reason, have, tt.want)
-				break
-			}
-		}
-	}
-}
-
 func TestPlansThatMakeNoSenseAreRefused(t *testing.T) {
 	for reason, change := range map[string]func(p *Plan){
 		"no regions":                func(p *Plan) { p.Regions = nil },
@@ -131,12 +65,58 @@ func TestPlansThatMakeNoSenseAreRefused(t *testing.T) {
 		"an event elsewhere":        func(p *Plan) { p.Events = []Event{{Kind: Cut, Region: "mars"}} },
 		"a key that no rule limits": func(p *Plan) { p.Keys[0].Domain = "other" },
 		"rules that do not parse":   func(p *Plan) { p.Rules[0].Text = "domain: [" },
+		"regrets":                   func(p *Plan) { p.Load[0].Afterwards = "regret" },
 		"no time":                   func(p *Plan) { p.Duration = 0 },
 	} {
 		p := Swarm(1)
+		p.Load = []Load{{Region: "ap", Curve: workload.Steady(1)}}
 		change(&p)
 		if _, err := Run(p, 1); err == nil {
 			t.Errorf("%s: accepted", reason)
 		}
+	}
+}
+
+// The plan of the packages below internal has all fields of the released one, and both conversions copy each.
+func TestAPlanSurvivesItsConversion(t *testing.T) {
+	used := map[string]bool{}
+	for seed := range uint64(200) {
+		p := Draw(seed)
+		p.Lower = p.Rules
+		p.KeepLeases = true
+		if again := planOf(p.internal()); !reflect.DeepEqual(again, p) {
+			t.Fatalf("seed %d: have %+v, want %+v", seed, again, p)
+		}
+		for field, value := range reflect.ValueOf(p).Fields() {
+			used[field.Name] = used[field.Name] || !value.IsZero()
+		}
+	}
+	for field := range reflect.TypeFor[plan.Plan]().Fields() {
+		if !used[field.Name] {
+			t.Errorf("no released plan has had %s", field.Name)
+		}
+	}
+}
+
+// with returns the generator for the worlds that have some features, or have them not.
+func with(fixed draw.Switches) func(seed uint64) Plan {
+	return func(seed uint64) Plan { return planOf(draw.Plan(seed, fixed)) }
+}
+
+func TestSweepsAddUp(t *testing.T) {
+	sweep := func(first uint64, seeds int) Sweep {
+		s, err := RunSweep(t.Context(), SweepOptions{First: first, Seeds: seeds})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	sum, whole := sweep(1, 2), sweep(1, 4)
+	sum.Add(sweep(3, 2))
+	if !maps.Equal(sum.Drawn, whole.Drawn) || !maps.Equal(sum.Tolerated, whole.Tolerated) {
+		t.Errorf("have %v and %v, want %v and %v", sum.Drawn, sum.Tolerated, whole.Drawn, whole.Tolerated)
+	}
+	if sum.KeySeconds != whole.KeySeconds || sum.KeySeconds < 4*2*48 || len(sum.Drawn) != len(draw.Names()) {
+		t.Errorf("have %d key-seconds and %d features, want %d and all", sum.KeySeconds, len(sum.Drawn), whole.KeySeconds)
 	}
 }

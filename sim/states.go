@@ -51,6 +51,9 @@ var states = map[string]state{
 	"regions removed by force":                fired,
 	"regions drained and removed":             fired,
 	"restores":                                fired,
+	"own rates":                               fired,
+	"rates reset":                             fired,
+	"upgrades":                                fired,
 	"budgets reset":                           fired,
 
 	"prefetches":                                                    reached,
@@ -94,7 +97,8 @@ var states = map[string]state{
 	"requests without a decision":                                   reached,
 	"requests that waited for a first lease":                        reached,
 	"first leases in time":                                          reached,
-	"lowered limits measured":                                       reached,
+	"requests that no rule counts":                                  reached,
+	"requests that a meter counted":                                 reached,
 	"denied: lease_empty":                                           reached,
 	"denied: global_exhausted":                                      reached,
 	"denied: coordinator_unreachable":                               reached,
@@ -113,7 +117,6 @@ var states = map[string]state{
 	"refused: ledger.OpenSession region has a live session":         reached,
 	"refused: ledger.OpenSession leases are being recalled":         reached,
 	"leases used after their end":                                   reached,
-	"overshoot within the worst case":                               reached,
 
 	"quiet times skipped":                          reached,
 	"late costs of budgets":                        reached,

@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // Sweep is what many runs found together.
@@ -17,8 +19,8 @@ type Sweep struct {
 	LongWorlds int     `json:"long_worlds"`
 	SimHours   float64 `json:"sim_hours"`
 	Violations int     `json:"violations"` // runs that broke a promise
-	// WorstOvershoot is the largest of all runs. WorstOverBound is the largest of the runs that
-	// kept every assumption, and must be 0.
+	// WorstOvershoot is the largest that no tolerance excuses, known findings included. WorstOverBound leaves out the
+	// runs with these, and must be 0.
 	WorstOvershoot float64 `json:"worst_overshoot_tokens"`
 	WorstOverBound float64 `json:"worst_overshoot_over_bound"`
 	// Faults and Sometimes count what happened in all runs: injected faults, and everything else.
@@ -26,6 +28,15 @@ type Sweep struct {
 	Sometimes Counts `json:"sometimes"`
 	// Unreached are the known states that no run has reached.
 	Unreached []string `json:"unreached"`
+	// Drawn says how many worlds have had each feature and fault. It has those that none has had, too.
+	Drawn Counts `json:"drawn,omitempty"`
+	// KeySeconds and Tolerated are the sums of those in the reports. ToleratedIn says in how many worlds each tolerance
+	// has applied.
+	KeySeconds  int    `json:"key_seconds,omitempty"`
+	Tolerated   Counts `json:"tolerated_key_seconds,omitempty"`
+	ToleratedIn Counts `json:"tolerated_in_worlds,omitempty"`
+	// Known has the seeds that have met each known finding, in ascending order.
+	Known map[string][]uint64 `json:"known_findings,omitempty"`
 	// Failed are the reports of the first runs that broke a promise, by seed.
 	Failed []Report `json:"failed,omitempty"`
 }
@@ -67,7 +78,7 @@ func RunSweep(ctx context.Context, o SweepOptions) (Sweep, error) {
 	}()
 	var mu sync.Mutex
 	var failure error
-	total := Sweep{Faults: Counts{}, Sometimes: Counts{}}
+	total := newSweep()
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -97,10 +108,42 @@ func RunSweep(ctx context.Context, o SweepOptions) (Sweep, error) {
 	return total, failure
 }
 
+func newSweep() Sweep {
+	s := Sweep{Faults: Counts{}, Sometimes: Counts{}, Drawn: Counts{}, Tolerated: Counts{}, ToleratedIn: Counts{}}
+	for _, name := range draw.Names() {
+		s.Drawn[name] = 0
+	}
+	for _, t := range tolerance.All() {
+		s.Tolerated[t.Name] = 0
+	}
+	return s
+}
+
+// add adds other counts, to a map that it makes if need be.
+func (c *Counts) add(other Counts) {
+	for what, n := range other {
+		if *c == nil {
+			*c = Counts{}
+		}
+		(*c)[what] += n
+	}
+}
+
+func (s *Sweep) addKnown(finding string, seeds ...uint64) {
+	if s.Known == nil {
+		s.Known = map[string][]uint64{}
+	}
+	s.Known[finding] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Known[finding], seeds))))
+}
+
 // Clone returns a copy that shares nothing with s that Add changes.
 func (s Sweep) Clone() Sweep {
 	s.Faults, s.Sometimes = maps.Clone(s.Faults), maps.Clone(s.Sometimes)
 	s.Unreached, s.Failed = slices.Clone(s.Unreached), slices.Clone(s.Failed)
+	s.Drawn = maps.Clone(s.Drawn)
+	s.Tolerated = maps.Clone(s.Tolerated)
+	s.ToleratedIn = maps.Clone(s.ToleratedIn)
+	s.Known = maps.Clone(s.Known)
 	return s
 }
 
@@ -112,11 +155,14 @@ func (s *Sweep) Add(o Sweep) {
 	s.Violations += o.Violations
 	s.WorstOvershoot = max(s.WorstOvershoot, o.WorstOvershoot)
 	s.WorstOverBound = max(s.WorstOverBound, o.WorstOverBound)
-	for what, n := range o.Faults {
-		s.Faults[what] += n
-	}
-	for what, n := range o.Sometimes {
-		s.Sometimes[what] += n
+	s.Faults.add(o.Faults)
+	s.Sometimes.add(o.Sometimes)
+	s.Drawn.add(o.Drawn)
+	s.KeySeconds += o.KeySeconds
+	s.Tolerated.add(o.Tolerated)
+	s.ToleratedIn.add(o.ToleratedIn)
+	for finding, seeds := range o.Known {
+		s.addKnown(finding, seeds...)
 	}
 	s.Unreached = slices.DeleteFunc(s.Unreached, func(what string) bool { return !slices.Contains(o.Unreached, what) })
 	s.Failed = append(s.Failed, o.Failed...)
@@ -127,8 +173,19 @@ func (s *Sweep) Add(o Sweep) {
 // add adds one run and reports whether it broke a promise.
 func (s *Sweep) add(r Report) bool {
 	s.Seeds++
-	if r.Plan == longName {
+	if slices.Contains(r.Features, draw.Long.Name) {
 		s.LongWorlds++
+	}
+	for _, name := range r.Features {
+		s.Drawn[name]++
+	}
+	s.KeySeconds += r.KeySeconds
+	s.Tolerated.add(r.Tolerated)
+	for name := range r.Tolerated {
+		s.ToleratedIn[name]++
+	}
+	for _, v := range r.Known {
+		s.addKnown(v.Promise, r.Seed)
 	}
 	s.SimHours += r.SimSeconds / 3600
 	for what, n := range r.Counts {
@@ -138,11 +195,10 @@ func (s *Sweep) add(r Report) bool {
 			s.Sometimes[what] += n
 		}
 	}
-	frozen := r.Counts["store clocks frozen"] > 0
 	for _, k := range r.Keys {
 		over := float64(k.Overshoot) / float64(quota.Token)
 		s.WorstOvershoot = max(s.WorstOvershoot, over)
-		if !frozen {
+		if len(r.Known) == 0 {
 			s.WorstOverBound = max(s.WorstOverBound, over)
 		}
 	}

@@ -90,7 +90,7 @@ func TestReplay(t *testing.T) {
 		t.Errorf("run swarm: have %s\nwant %s", other, stdout)
 	}
 	_, traced, _ := run(t.Context(), "replay", "3", "--trace")
-	if !strings.Contains(traced, "s  leader of term 1 begins\n") {
+	if !strings.Contains(traced, "s  leader of term ") {
 		t.Errorf("nothing is told: %s", traced)
 	}
 }

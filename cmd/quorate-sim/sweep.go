@@ -36,17 +36,17 @@ func sweepCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "sweep",
 		Short: "Run many random worlds and check every promise in each",
-		Long: `sweep runs many random worlds on all cores. The seed of a world decides its limit,
-regions, load and faults. Most worlds last one or two minutes, and every twentieth lasts
-10 to 30 hours, with minutes between load and faults. sweep counts the faults and the
-states that were reached, and lists the states that were not.
+		Long: `sweep runs many random worlds on all cores. The seed of a world switches each feature
+and fault on or off. Most worlds last one or two minutes, and every twentieth lasts 1 to
+30 hours, with minutes between load and faults. sweep says how often each feature was
+drawn, how much the checkers have tolerated, and which states were reached.
 
 Ctrl-C ends it early and prints the results so far. The summary says with which --first
 to continue, and quorate-sim report makes one summary of several parts. Exit code 1
 means that a promise was broken. Run such a seed again with quorate-sim replay.`,
 		Example: `  quorate-sim sweep --seeds 2000
   quorate-sim sweep --for 10m --first 100000 -o json > sweep.json
-  quorate-sim sweep --seeds 100000 --json sweep.json    # 100,000 hours; see make sweep`,
+  quorate-sim sweep --seeds 100000 --json sweep.json    # see make sweep`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			timed, counted := c.Flags().Changed("for"), c.Flags().Changed("seeds")

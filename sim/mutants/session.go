@@ -7,7 +7,7 @@ var sessionMutants = []Mutant{
 		Breaks: "A deposed leader renews a session that the new leader has ended.",
 		Edits: []Edit{{
 			// It stands for the check in coordinator/term.go.
-			File: "sim/leader.go",
+			File: "sim/internal/world/leader.go",
 			Old:  "leads := w.log.Leads(l.term)",
 			New:  "leads := true",
 		}},

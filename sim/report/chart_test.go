@@ -80,7 +80,7 @@ func TestBrokenPromisesAreNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	result.Violations = []sim.Violation{{Promise: "Bound", At: 3 * quota.Second, What: "7 tokens more"}}
+	result.Violations = []sim.Violation{{Promise: "Bound", At: plan.Start + 3*quota.Second, What: "7 tokens more"}}
 	var b bytes.Buffer
 	if err := (Run{Plan: plan, Result: result}).Write(&b); err != nil {
 		t.Fatal(err)
@@ -103,8 +103,7 @@ func TestSweepSummary(t *testing.T) {
 made by       commit abc, go1.0, 2026-03-04
 on            a processor
 promises      every promise kept in every run
-overshoot     0 tokens over the Bound in the worst window,
-              0 where a clock was frozen on purpose
+overshoot     0 tokens over the Bound in the worst window
 
 faults fired
             3  elections

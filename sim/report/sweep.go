@@ -82,14 +82,18 @@ func (s Sweep) Write(out io.Writer) error {
 		verdict = fmt.Sprintf("BROKEN in %d of %d runs", s.Violations, s.Seeds)
 	}
 	p.item("promises", verdict)
-	p.item("overshoot", fmt.Sprintf("%g tokens over the Bound in the worst window", s.WorstOverBound),
-		fmt.Sprintf("%g where a clock was frozen on purpose", s.WorstOvershoot))
+	p.item("overshoot", fmt.Sprintf("%g tokens over the Bound in the worst window", s.WorstOverBound))
 	for _, r := range s.Failed {
 		p.line("")
 		p.line("seed %d; see how with: quorate-sim replay %d --trace", r.Seed, r.Seed)
 		for _, v := range r.Violations {
 			p.line("  %s at %v: %s", v.Promise, v.At.Duration(), v.What)
 		}
+	}
+	p.known(s.Known)
+	if len(s.Drawn) > 0 {
+		p.times("worlds that have drawn", s.Drawn)
+		p.tolerances(&s.Sweep)
 	}
 	p.times("faults fired", s.Faults)
 	p.times("sometimes", s.Sometimes)
@@ -106,6 +110,29 @@ func (s Sweep) Write(out io.Writer) error {
 		return fmt.Errorf("write summary: %w", err)
 	}
 	return nil
+}
+
+// known lists the known findings with their first seeds.
+func (p *page) known(seeds map[string][]uint64) {
+	if len(seeds) == 0 {
+		return
+	}
+	p.line("")
+	p.line("worlds with known findings, which the guarantees name")
+	for _, finding := range slices.Sorted(maps.Keys(seeds)) {
+		all := seeds[finding]
+		p.line("  %11d  %s; first seeds %v", len(all), finding, all[:min(len(all), 5)])
+	}
+}
+
+// tolerances lists how much the checkers have let pass.
+func (p *page) tolerances(s *sim.Sweep) {
+	p.line("")
+	p.line("tolerances: worlds, and share of %d key-seconds", s.KeySeconds)
+	for _, name := range slices.Sorted(maps.Keys(s.Tolerated)) {
+		share := 100 * float64(s.Tolerated[name]) / float64(max(1, s.KeySeconds))
+		p.line("  %11d  %8.4f %%  %s", s.ToleratedIn[name], share, name)
+	}
 }
 
 // times lists how often each thing happened.

@@ -99,6 +99,11 @@
 //
 //	explore: true                  # needs heal and two regions; load can be [], and edits anything
 //
+// `quorate-sim replay` prints a random world with the features that its seed has drawn. Some of them stand for what
+// happens during the run. With this list, edits may change anything:
+//
+//	features: [restores of a backup, slow stores]
+//
 // All promises are checked in every run. A scenario can add a limit for wrong denials:
 //
 //	wrong_denials: 0               # tokens that may be denied although one central bucket

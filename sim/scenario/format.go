@@ -54,6 +54,12 @@ func Format(p sim.Plan, seed uint64) string {
 	if p.Explore {
 		b.line("explore: true")
 	}
+	if len(p.Features) > 0 {
+		b.line("features:")
+	}
+	for _, name := range p.Features {
+		b.line("  - %s", strconv.Quote(name))
+	}
 	if d := p.Timing.WakeAfter; d != 0 && d != quota.DefaultTiming().WakeAfter {
 		b.line("wake_after: %v", d)
 	}

@@ -210,10 +210,10 @@ func (r *reader) edits(f field, set *rules.Set, p *sim.Plan) {
 	}
 }
 
-// compare reports an edit that raises the limit of a key, or counts its requests in another way. The
-// auditor knows only the first limit. That of the explorer knows all.
+// compare reports an edit that raises the limit of a key, or counts its requests in another way. Wrong
+// denials and real processes are judged by the first limit alone. Plans that are drawn or explored may do it.
 func (r *reader) compare(f field, first, edited *rules.Set, p *sim.Plan) {
-	if p.Explore {
+	if p.Explore || p.Features != nil {
 		return
 	}
 	for _, k := range p.Keys {

@@ -5,11 +5,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 // Scenario is a run that somebody has written down.
@@ -102,6 +105,7 @@ func (r *reader) scenario(f field, s *Scenario) {
 		"company": func(f field) {
 			p.Company = word(f, []string{"true", "false"}) == "true"
 		},
+		"features":    func(f field) { p.Features = features(f) },
 		"served_from": r.micros(&p.Served),
 		"deadline":    r.micros(&p.Deadline),
 		"settle":      func(f field) { p.Start = duration(f) },
@@ -178,4 +182,17 @@ func (r *reader) micros(to *quota.Micros) func(field) {
 
 func (r *reader) part(to *float64) func(field) {
 	return func(f field) { *to = fraction(f) }
+}
+
+func features(f field) []string {
+	names := []string{}
+	for _, item := range f.List() {
+		name := text(item)
+		if name != "" && !slices.Contains(draw.Names(), name) {
+			item.Problem("there is no feature `%s`%s; `quorate-sim sweep --seeds 1` lists them",
+				name, strictyaml.DidYouMean(name, draw.Names()))
+		}
+		names = append(names, name)
+	}
+	return names
 }

@@ -8,16 +8,22 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// Slack is how far the time of the books may be from the true time: what the clocks of agents are wrong by, and what a leader may
-// add to that.
-const Slack = 180 * quota.Second
+// Config describes a run.
+type Config struct {
+	// Wall is the true time, and Violate gets each broken promise.
+	Wall    func() quota.Micros
+	Violate func(promise, format string, args ...any)
+	// Ignores reports whether a key has another auditor.
+	Ignores func(quota.Key) bool
+	Log     *tolerance.Log
+}
 
 // Checker audits one run.
 type Checker struct {
-	wall    func() quota.Micros
-	violate func(promise, format string, args ...any)
+	Config
 
 	step    int          // counts what the checker has seen, to order it
 	now     quota.Micros // the time of the books, by the postings
@@ -61,9 +67,9 @@ type batch struct {
 	booked  int // the step, 0 while it is not
 }
 
-// New returns a checker that has seen nothing. wall is the true time, and violate gets each broken promise.
-func New(wall func() quota.Micros, violate func(promise, format string, args ...any)) *Checker {
-	return &Checker{wall: wall, violate: violate, keys: map[quota.Key]*history{}, batches: map[batchID]*batch{}, stores: map[string]*Store{}}
+// New returns a checker that has seen nothing.
+func New(c Config) *Checker {
+	return &Checker{Config: c, keys: map[quota.Key]*history{}, batches: map[batchID]*batch{}, stores: map[string]*Store{}}
 }
 
 func (c *Checker) next() int {
@@ -78,6 +84,7 @@ func (c *Checker) Watched() budget.Set { return c.watched }
 func (c *Checker) of(k quota.Key) *history {
 	h := c.keys[k]
 	if h == nil {
+		c.Log.Use(k)
 		h = &history{key: k, checks: map[string][]int{}}
 		for _, e := range c.edits {
 			h.edit(e, c.now)
@@ -101,11 +108,13 @@ func (c *Checker) Edited(set *rules.Set, pending bool) {
 
 // Posted tells a committed posting, the lines whose batch it has booked, and whether it has booked a handover.
 func (c *Checker) Posted(p *budget.Posting, booked budget.Set, taken bool) {
-	if c.now = max(c.now, p.Now); p.Now > c.wall()+Slack {
-		c.violate("Time", "the books are %v ahead", (p.Now - c.wall()).Duration())
+	if c.now = max(c.now, p.Now); p.Now > c.Wall()+tolerance.BooksClock {
+		c.Violate("Time", "the books are %v ahead", (p.Now - c.Wall()).Duration())
 	}
 	for _, k := range p.Forgive {
-		c.of(k).forgive()
+		if !c.Ignores(k) {
+			c.of(k).forgive()
+		}
 	}
 	for i := range p.Bookings {
 		if bk := &p.Bookings[i]; booked.Has(bk.Shard) {
@@ -123,18 +132,21 @@ func (c *Checker) book(region string, bk *budget.Booking) {
 	differs := map[quota.Key]quota.Tokens{}
 	for _, ch := range b.charges {
 		if ch.booked > 0 {
-			c.violate("Booked", "a charge of %v to %s in %s is booked again", ch.net, ch.key, region)
+			c.Violate("Booked", "a charge of %v to %s in %s is booked again", ch.net, ch.key, region)
 		}
 		ch.booked = step
 		differs[ch.key] -= ch.net
 	}
 	for _, e := range bk.Entries {
+		if c.Ignores(e.Key) {
+			continue
+		}
 		differs[e.Key] += e.Net
 		c.of(e.Key).book(step, c.now, region, e)
 	}
 	for _, k := range slices.Sorted(maps.Keys(differs)) {
 		if differs[k] != 0 {
-			c.violate("Booked", "a batch of %s differs by %v from what was charged to %s", region, differs[k], k)
+			c.Violate("Booked", "a batch of %s differs by %v from what was charged to %s", region, differs[k], k)
 		}
 	}
 }
@@ -195,7 +207,7 @@ func (c *Checker) Finish() (overshoot map[quota.Key]quota.Tokens, lost int) {
 	for _, h := range slices.SortedFunc(maps.Values(c.keys), func(x, y *history) int { return cmp.Compare(x.key, y.key) }) {
 		if over, last := h.overshoot(); over > 0 {
 			overshoot[h.key] = over
-			c.violate("Bound", "%v tokens more of %s than its bound of %v, after %s has admitted %v at %d", over, h.key, last.most, last.region, last.net, last.clock)
+			c.Violate("Bound", "%v tokens more of %s than its bound of %v, after %s has admitted %v at %d", over, h.key, last.most, last.region, last.net, last.clock)
 		}
 		gone := slices.DeleteFunc(slices.Clone(h.charges), func(ch *charge) bool { return ch.booked > 0 || waiting[ch] })
 		lost += len(gone)
@@ -215,14 +227,14 @@ func (c *Checker) checkLoss(h *history, s *Store, gone []*charge) {
 			continue
 		}
 		if !ch.excused {
-			c.violate("Booked", "%s has lost a charge of %v to %s at %d, without a fault", s.region, ch.net, h.key, ch.clock)
+			c.Violate("Booked", "%s has lost a charge of %v to %s at %d, without a fault", s.region, ch.net, h.key, ch.clock)
 		}
 		if ch.from > end {
 			windows, end = windows+1, ch.clock
 		}
 		lost, allowance = lost+ch.checked+min(0, ch.net), max(allowance, ch.allowance)
 	}
-	if lost > 3*allowance*quota.Tokens(s.faults+max(0, windows-1)) {
-		c.violate("Booked", "%s has lost %v of %s in %d faults, with allowances up to %v", s.region, lost, h.key, s.faults, allowance)
+	if lost > tolerance.LostAllowances*allowance*quota.Tokens(s.faults+max(0, windows-1)) {
+		c.Violate("Booked", "%s has lost %v of %s in %d faults, with allowances up to %v", s.region, lost, h.key, s.faults, allowance)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // Store follows the charges in the store of one region, and in the memory of its agents. Tell it each call that the store executes.
@@ -56,13 +57,16 @@ func (s *Store) charge(a *budget.Ask, v *budget.Verdict) *charge {
 	if a.Cost < 0 {
 		net = a.Cost + v.Uncharged
 	}
+	if s.c.Ignores(a.Key) {
+		return nil
+	}
 	h := s.c.of(a.Key)
 	if net == 0 {
 		return nil
 	}
 	h.advance(s.c.now)
 	ch := &charge{key: a.Key, region: s.region, net: net, step: s.c.next(), late: a.Need == 0}
-	ch.clock, ch.span, ch.refill = max(s.c.now, s.c.wall()-Slack), h.span, h.refill
+	ch.clock, ch.span, ch.refill = max(s.c.now, s.c.Wall()-tolerance.BooksClock), h.span, h.refill
 	ch.from, h.charges = h.windowAt(ch.clock), append(h.charges, ch)
 	return ch
 }
@@ -74,7 +78,9 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 		return
 	}
 	for i := range asks {
-		s.c.of(asks[i].Key) // a denied ask has its key booked, too
+		if !s.c.Ignores(asks[i].Key) {
+			s.c.of(asks[i].Key) // a denied ask has its key booked, too
+		}
 	}
 	for i := 0; admitted && i < len(asks); i++ {
 		a, shard := &asks[i], budget.ShardOf(asks[i].Key)
@@ -87,10 +93,22 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 			ch.checked, ch.allowance = max(0, min(a.Need, ch.net)), verdicts[i].Allowance
 		}
 		if ch.checked > 0 && l.last == 0 {
-			s.c.violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
+			s.c.Violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
 		}
 		ch.most = h.highest(s.region, s.c.batch(batchID{s.region, shard, l.last}).booked)
+		s.noteTolerance(ch, h)
 		ch.excused, l.open = !s.sound.Has(shard) && (s.faults > 0 || ch.checked == 0), append(l.open, ch)
+	}
+}
+
+// noteTolerance says why a charge is not held to the limit of the books, if it is not.
+func (s *Store) noteTolerance(ch *charge, h *history) {
+	switch {
+	case ch.net < 0 || h.limit != nil && h.limit.IsMeter():
+	case ch.late:
+		s.c.Log.Apply(tolerance.LateCost, ch.key)
+	case ch.checked == 0 || ch.most > h.numbers[len(h.numbers)-1].tokens:
+		s.c.Log.Apply(tolerance.OldAllowance, ch.key)
 	}
 }
 
@@ -98,6 +116,7 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 func (s *Store) TookAlone(agent string, asks []budget.Ask, outcomes []budget.Outcome) {
 	for i := 0; s != nil && i < len(asks); i++ {
 		if ch := s.charge(&asks[i], &outcomes[i].Verdict); ch != nil {
+			s.c.Log.Apply(tolerance.WithoutStore, ch.key)
 			l := &s.memory(agent)[budget.ShardOf(ch.key)]
 			l.open = append(l.open, ch)
 		}
@@ -209,7 +228,7 @@ func (s *Store) waive(tried []*charge, b *budget.Batch) (instead []*charge) {
 	}
 	for _, e := range b.Entries {
 		if e.Net > 0 && s.unrefused[b.ID] > 0 {
-			s.c.violate("Paid", "an agent of %s hands over %v of %s, which its store may have", s.region, e.Net, e.Key)
+			s.c.Violate("Paid", "an agent of %s hands over %v of %s, which its store may have", s.region, e.Net, e.Key)
 		}
 		if ch := s.charge(&budget.Ask{Key: e.Key, Cost: e.Net}, new(budget.Verdict)); ch != nil {
 			instead = append(instead, ch)
@@ -255,6 +274,7 @@ func (s *Store) Fault() {
 	s.faults, s.faultAt, s.sound = s.faults+1, s.c.next(), 0
 	for i := range s.lines {
 		for _, ch := range slices.Concat(s.lines[i].open, s.lines[i].sealed) {
+			s.c.Log.Apply(tolerance.LostCharge, ch.key)
 			ch.excused = true
 		}
 	}

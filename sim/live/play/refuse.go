@@ -36,6 +36,7 @@ func (s *stage) refuse() (problems rules.Problems) {
 		{"wake_after", p.Timing.WakeAfter != 0 && p.Timing != quota.DefaultTiming(), "they have one time after which shares wake"},
 		{"cluster_version", p.ClusterVersion != 0 && p.ClusterVersion != quota.NewestVersion, "they begin as a new cluster"},
 		{"company", p.Company, "months pass at once in virtual time only"},
+		{"features", len(p.Features) > 0, "they are drawn in virtual time only"},
 		{"explore", p.Explore, "days pass at once in virtual time only"},
 		{"deadline", p.Deadline > 0, "they have the deadline of the load generator"},
 		{"faults.frozen", f.Frozen > 0, "a redis-server reads this machine's clock, which goes on while the server is stopped"},

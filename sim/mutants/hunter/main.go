@@ -33,6 +33,8 @@ func run(first uint64, seeds int, budgets, companies bool) error {
 		if budgets && !p.Explore || companies && !p.Company {
 			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
 			p.Explore = false
+			p.Company = false
+			p.Features = nil
 		}
 		return p
 	}

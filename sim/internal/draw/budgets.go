@@ -1,0 +1,139 @@
+package draw
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Budgets adds small budgets with few keys. The run draws their requests, and spends their last tokens at its end.
+var Budgets = add(Feature{
+	Name: "budgets", OneIn: 3, Since: quota.BudgetVersion,
+	Edit: func(d *Document, r *rand.Rand) { d.Budget.edit(r) },
+	Plan: addBudgetKeys,
+})
+
+// What budgets can have, and what happens to them.
+var (
+	SharedCounters = add(Feature{Name: "plans with one counter", OneIn: 3, Needs: all(Budgets)})
+	_              = add(Feature{Name: "overrides of budgets", OneIn: 4, Needs: all(Budgets), Plan: addBudgetOverrides})
+	Meters         = add(Feature{Name: "meters", OneIn: 4, Needs: all(Budgets), Since: quota.InvoiceVersion})
+
+	Grabs         = add(Feature{Name: "customers who take all everywhere", OneIn: 2, Needs: all(Budgets)})
+	Crowds        = add(Feature{Name: "crowds that share a rate", OneIn: 2, Needs: all(Budgets)})
+	Probes        = add(Feature{Name: "probes of budgets", OneIn: 4, Needs: all(Budgets)})
+	LateCosts     = add(Feature{Name: "late costs of budgets", OneIn: 4, Needs: all(Budgets)})
+	BudgetRefunds = add(Feature{Name: "refunds of budgets", OneIn: 4, Needs: all(Budgets)})
+	BudgetResets  = add(Feature{Name: "resets of budgets", OneIn: 4, Needs: all(Budgets)})
+
+	RandomWishes = add(Feature{Name: "planners that wish at random", OneIn: 2, Needs: all(Budgets), Not: all(Calm)})
+	WrongLeaders = add(Feature{Name: "leaders with wrong clocks", OneIn: 2, Needs: all(Budgets), Not: all(Calm)})
+	LostLines    = add(Feature{
+		Name: "lines that are lost unnoticed", OneIn: 4, Needs: all(Budgets), Not: all(Calm, SoundStores),
+	})
+
+	// QuietTimes lets hours or weeks pass at once for all wall clocks.
+	QuietTimes = add(Feature{
+		Name: "days that pass at once",
+		When: func(w *World) bool { return w.Has(Budgets) || w.Has(Company) },
+	})
+)
+
+// Budget is the rules for budgets. They come with a rate for each address.
+type Budget struct {
+	Key, Unit, Algorithm, Policies string
+	Requests                       int
+	Standing                       float64
+	// Own is the limit in a rule for ann alone, 0 for no such rule.
+	Own int
+	// Plans adds two rules that share a counter, and Meter one that counts by model.
+	Plans, Meter bool
+}
+
+func (w *World) drawBudget(r *rand.Rand) Budget {
+	return Budget{
+		Key: "user", Unit: OneOf(r, "day", "day", "month"), Algorithm: drawAlgorithm(r),
+		Requests: 10 + r.IntN(200), Standing: OneOf(r, 0, 0.1, 0.5, 0.9, 1),
+		Policies: OneOf(r, "on_store_failure: local", "on_store_failure: local", "on_store_failure: deny",
+			"on_store_failure: allow, on_disconnect: allow", admitsCold),
+		Plans: w.Has(SharedCounters), Meter: w.Has(Meters),
+	}
+}
+
+const admitsCold = "on_cold_start: admit"
+
+func drawAlgorithm(r *rand.Rand) string {
+	return OneOf(r, tokenBucket, tokenBucket, slidingWindow, slidingWindow, fixedWindow,
+		fixedWindow+", time_zone: America/New_York")
+}
+
+// edit draws other numbers. Sometimes ann gets a rule of her own, the key is misspelt, or the algorithm changes.
+func (b *Budget) edit(r *rand.Rand) {
+	b.Requests = max(1, OneOf(r, b.Requests, b.Requests, b.Requests/2, b.Requests/10, 3*b.Requests))
+	b.Standing = float64(r.IntN(11)) / 10
+	switch r.IntN(12) {
+	case 0, 1, 2, 3:
+		b.Own = 1 + r.IntN(2*b.Requests)
+	case 4:
+		b.Key = "usr"
+	case 5:
+		b.Algorithm = drawAlgorithm(r)
+	}
+}
+
+var planNames = []string{"free", "paid"}
+
+func (b Budget) descriptors() []string {
+	if b == (Budget{}) {
+		return nil
+	}
+	if b.Algorithm != tokenBucket && b.Policies == admitsCold { // windows have no advances
+		b.Policies = "on_store_failure: local"
+	}
+	limit := func(requests int, more string) string {
+		return fmt.Sprintf("rate_limit: {unit: %s, requests_per_unit: %d, quota: {algorithm: %s, standing_share: %g, %s%s}}",
+			b.Unit, requests, b.Algorithm, b.Standing, b.Policies, more)
+	}
+	lines := []string{
+		"{key: address, rate_limit: {unit: second, requests_per_unit: 10, quota: {burst: 200}}}",
+		fmt.Sprintf("{key: %s, %s}", b.Key, limit(b.Requests, "")),
+	}
+	if b.Own > 0 {
+		lines = append(lines, fmt.Sprintf("{key: user, value: ann, %s}", limit(b.Own, "")))
+	}
+	for i := 0; b.Plans && i < len(planNames); i++ {
+		lines = append(lines, fmt.Sprintf("{key: plan, value: %s, descriptors: [{key: user, %s}]}",
+			planNames[i], limit(b.Requests*(1+2*i), ", counter: plan")))
+	}
+	if b.Meter {
+		lines = append(lines, fmt.Sprintf("{key: model, rate_limit: {unit: %s, quota: {meter: true}}}", b.Unit))
+	}
+	return lines
+}
+
+// addBudgetKeys adds the keys of requests. Ann and Meg are in one shard. Those with a plan are one customer.
+func addBudgetKeys(w *World, r *rand.Rand) {
+	w.Explore = true
+	w.healFor(quota.Second)
+	b := w.First.Budget
+	for _, name := range []string{"ann", "meg", "bob"}[:OneOf(r, 1, 2, 3)] {
+		w.Keys = append(w.Keys, key("user", name))
+	}
+	for i := 0; b.Plans && i < len(planNames); i++ {
+		k := key("plan", planNames[i])
+		k.Entries = append(k.Entries, rules.Entry{Key: "user", Value: "ann"})
+		w.Keys = append(w.Keys, k)
+	}
+}
+
+// addBudgetOverrides adds one customer whose requests bring two limits.
+func addBudgetOverrides(w *World, _ *rand.Rand) {
+	b := w.First.Budget
+	for i := range 2 {
+		k := key("user", "eve")
+		k.Override, _ = rules.ParseOverride(fmt.Sprintf("%d/%s", b.Requests*(1+i), b.Unit))
+		w.Keys = append(w.Keys, k)
+	}
+}

@@ -1,0 +1,42 @@
+package draw
+
+import (
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/plan"
+)
+
+// The shape of the cluster, and what operators do to it.
+var (
+	// OlderVersion begins with an older cluster version, and upgrades at some time.
+	OlderVersion = add(Feature{Name: "an older cluster version that is upgraded", OneIn: 10})
+	TwoAgents    = add(Feature{Name: "two agents in each region", OneIn: 2})
+	// JoiningRegion begins with one region, which then has all of a limit.
+	JoiningRegion = add(Feature{
+		Name: "a region that joins", OneIn: 16, Not: all(Calm),
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.Standing = byDefault },
+		Plan: func(w *World, r *rand.Rand) {
+			at := quota.Micros(10+r.IntN(30)) * quota.Second
+			w.Events = append(w.Events, plan.Event{At: at, Kind: plan.Join, Region: w.Regions[1].Name})
+		},
+	})
+	RemovedRegions = add(Feature{Name: "removed regions", OneIn: 6, Not: all(Calm, SoundStores)})
+	Restores       = add(Feature{Name: "restores of a backup", OneIn: 6, Not: all(Calm)})
+
+	// TemporaryLimits, OwnRates and RateResets concern single keys.
+	TemporaryLimits = add(Feature{
+		Name: "temporary limits", OneIn: 3, Not: all(Calm),
+		Plan: func(w *World, r *rand.Rand) {
+			w.Faults.Limits = OneOf[quota.Micros](r, 3, 8) * quota.Second * ((w.end() - w.Start) / FaultsFor)
+		},
+	})
+	OwnRates   = add(Feature{Name: "own rates", OneIn: 6, Not: all(Calm), Since: quota.InvoiceVersion})
+	RateResets = add(Feature{Name: "resets of rates", OneIn: 8, Not: all(Calm)})
+)
+
+func (w *World) drawVersion(r *rand.Rand) {
+	if w.Has(OlderVersion) {
+		w.ClusterVersion = quota.FirstVersion + quota.ClusterVersion(r.IntN(int(quota.NewestVersion)-1))
+	}
+}

@@ -1,0 +1,37 @@
+package draw
+
+import (
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Company adds a business that sells plans. The run draws its rules, which have a domain of their own, and its
+// customers. After the healing, the leader gets time to close their periods.
+var Company = add(Feature{
+	Name: "a company", OneIn: 4, Since: quota.InvoiceVersion,
+	Plan: func(w *World, _ *rand.Rand) {
+		w.Company = true
+		w.healFor(20 * quota.Second)
+	},
+})
+
+// What a company does. Each world has only some of it, so that it goes deep.
+var (
+	OwnLimits      = ofCompany("customers with their own limits")
+	Anchors        = ofCompany("anchors")
+	Renewals       = ofCompany("renewals")
+	TopUps         = ofCompany("top-ups")
+	TakeBacks      = ofCompany("top-ups that are taken back")
+	RemovedRecords = ofCompany("removed records")
+	Imports        = ofCompany("imported balances")
+	CustomerResets = ofCompany("resets of customers")
+	TariffEdits    = ofCompany("edits of a tariff")
+)
+
+func ofCompany(name string) *Feature {
+	return add(Feature{
+		Name: name, Needs: all(Company),
+		When: func(w *World) bool { return w.source(name).IntN(3) > 0 },
+	})
+}

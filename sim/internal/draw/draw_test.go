@@ -1,0 +1,45 @@
+package draw
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+const seeds = 3000
+
+func TestEachFeatureIsDrawnAndLeftOut(t *testing.T) {
+	worlds := map[string]int{}
+	for seed := range uint64(seeds) {
+		for _, name := range Plan(seed, nil).Features {
+			worlds[name]++
+		}
+	}
+	for _, name := range Names() {
+		if n := worlds[name]; n < seeds/400 || n > seeds*9/10 {
+			t.Errorf("%d of %d worlds have %s", n, seeds, name)
+		}
+	}
+	if n := worlds[OlderVersion.Name]; n < seeds/12 || n > seeds/8 {
+		t.Errorf("%d of %d worlds begin with an older version, want a tenth", n, seeds)
+	}
+}
+
+// A ledger would refuse other rules, and the edit would silently not happen.
+func TestAllRulesThatAreDrawnAreValid(t *testing.T) {
+	for seed := range uint64(seeds / 3) {
+		p := Plan(seed, nil)
+		if err := p.Validate(); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		for _, sources := range append(p.Edited, p.Rules) {
+			set, err := rules.Parse(sources)
+			if err != nil {
+				t.Fatalf("seed %d: %v in\n%s", seed, err, sources[0].Text)
+			}
+			if p.ClusterVersion != 0 && set.Needs() > p.ClusterVersion {
+				t.Fatalf("seed %d: version %d cannot have\n%s", seed, p.ClusterVersion, sources[0].Text)
+			}
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package draw
+
+import "math/rand/v2"
+
+// The algorithm of the rate. Without one of these it is a token bucket.
+var (
+	SlidingWindows = add(Feature{Name: "sliding windows", OneIn: 5, Not: all(NewUsers)})
+	FixedWindows   = add(Feature{Name: "fixed windows", OneIn: 5, Not: all(NewUsers, SlidingWindows)})
+
+	_ = add(Feature{
+		Name: "leaky buckets", OneIn: 10, Not: all(NewUsers, SlidingWindows, FixedWindows),
+		Rate: func(rate *Rate, r *rand.Rand) {
+			rate.Algorithm = leakyBucket
+			rate.Shape = r.IntN(3) > 0
+		},
+	})
+)
+
+// What happens without the store. Half of the worlds have the default.
+var (
+	DefaultPolicy = add(Feature{Name: "on_store_failure by default", OneIn: 2})
+
+	localPolicy = onStoreFailure("local", 2, DefaultPolicy)
+	denyPolicy  = onStoreFailure("deny", 2, DefaultPolicy, localPolicy)
+	_           = onStoreFailure("allow", 1, DefaultPolicy, localPolicy, denyPolicy)
+)
+
+func onStoreFailure(policy string, oneIn int, not ...*Feature) *Feature {
+	return add(Feature{
+		Name: "on_store_failure: " + policy, OneIn: oneIn, Not: not,
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.OnStoreFailure = policy },
+	})
+}
+
+// What happens without the coordinators. Most worlds have the default.
+var (
+	holding  = onDisconnect("hold", DailyRates, FixedWindows)
+	allowing = onDisconnect("allow", DailyRates, holding)
+	_        = onDisconnect("deny", DailyRates, holding, allowing)
+)
+
+func onDisconnect(policy string, not ...*Feature) *Feature {
+	return add(Feature{
+		Name: "on_disconnect: " + policy, OneIn: 16, Not: not,
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.OnDisconnect = policy },
+	})
+}
+
+// Other settings of the rate.
+var (
+	_ = add(Feature{
+		Name: "on_cold_start: admit", OneIn: 7, Not: all(SlidingWindows, FixedWindows),
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.OnColdStart = "admit" },
+	})
+	_ = add(Feature{
+		Name: "max_debt", OneIn: 7, Not: all(SlidingWindows, FixedWindows),
+		Rate: func(rate *Rate, r *rand.Rand) { rate.MaxDebt = OneOf(r, 5, 20, 60) },
+	})
+	_ = add(Feature{
+		Name: "weights in a rule", OneIn: 10,
+		Rate: func(rate *Rate, r *rand.Rand) { rate.Weights = OneOf(r, "{ap: 1, eu: 5}", "{ap: 4, eu: 1}") },
+	})
+	// SecondLimit is not for the worlds that ask for a part of the limit: there are two.
+	SecondLimit = add(Feature{
+		Name: "two rates in a rule", OneIn: 8, Not: all(FairShares, HalfLoad, NewUsers),
+		Rate: func(rate *Rate, _ *rand.Rand) {
+			rate.Name = "first"
+			rate.HasSecond = true
+		},
+	})
+)

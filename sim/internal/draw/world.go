@@ -1,0 +1,143 @@
+package draw
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/plan"
+)
+
+// Name is that of every plan that is drawn.
+const Name = "random world"
+
+// FaultsFor is how long faults happen in a world that is not Long.
+const FaultsFor = 48 * quota.Second
+
+// World is a plan while it is drawn.
+type World struct {
+	plan.Plan
+	// First has the first rules.
+	First Document
+
+	seed uint64
+	on   map[*Feature]bool
+}
+
+// Switches fix some features, whatever the seed and their conditions say.
+type Switches map[*Feature]bool
+
+func newWorld(seed uint64, fixed Switches) *World {
+	w := &World{seed: seed, on: map[*Feature]bool{}}
+	for f, on := range fixed {
+		w.on[f] = on
+	}
+	return w
+}
+
+// Plan draws the plan of a seed. fixed may be nil.
+func Plan(seed uint64, fixed Switches) plan.Plan {
+	w := newWorld(seed, fixed)
+	w.Name = Name
+	w.drawVersion(w.source("version"))
+	w.drawFaults(w.source("faults"))
+	w.drawRegions(w.source("regions"))
+	w.drawRules()
+	w.drawTimes(w.source("times"))
+	w.drawLoad(w.source("load"))
+	for _, f := range w.drawn() {
+		w.Features = append(w.Features, f.Name)
+		if f.Plan != nil {
+			f.Plan(w, w.source("plan with "+f.Name))
+		}
+	}
+	return w.Plan
+}
+
+// Activities draws what happens in a plan that somebody has written with Explore or Company, and without features.
+func Activities(p plan.Plan, seed uint64) (names []string) {
+	w := newWorld(seed, Switches{
+		Budgets: p.Explore, Company: p.Company, Long: false, Calm: false, OlderVersion: false,
+		OwnRates: false, RateResets: false,
+	})
+	w.Plan = p
+	for _, f := range w.drawn() {
+		onlyHappens := f.Rate == nil && f.Edit == nil && f.Plan == nil
+		if onlyHappens {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+func (w *World) drawRegions(r *rand.Rand) {
+	count := OneOf(r, 2, 2, 3, 3, 4)
+	if w.Has(Long) {
+		count = min(count, 3)
+	}
+	if w.Has(JoiningRegion) {
+		count = 2
+	}
+	agents := 1
+	if w.Has(TwoAgents) {
+		agents = 2
+	}
+	for _, name := range []string{"ap", "eu", "us", "sa"}[:count] {
+		w.Regions = append(w.Regions, plan.Region{Name: name, Weight: int64(1 + r.IntN(3)), Agents: agents})
+	}
+	// Partitions last only up to 25 s, and a share can be used twice only if it wakes.
+	w.Timing = quota.DefaultTiming()
+	w.Timing.WakeAfter = OneOf(r, 22*time.Second, 22*time.Second, 35*time.Second, time.Minute)
+}
+
+func (w *World) drawRules() {
+	w.First.Rate = w.drawRate(w.source("rate"))
+	if w.Has(Budgets) {
+		w.First.Budget = w.drawBudget(w.source("budget"))
+	}
+	for _, f := range w.drawn() {
+		if f.Rate != nil {
+			f.Rate(&w.First.Rate, w.source("rate with "+f.Name))
+		}
+	}
+	w.Rules = w.First.Sources()
+	if !w.Has(Edits) {
+		return
+	}
+	edits := []Document{w.First, w.First, w.First, w.First}
+	for _, f := range w.drawn() {
+		r := w.source("edits with " + f.Name)
+		for i := 0; f.Edit != nil && i < len(edits); i++ {
+			f.Edit(&edits[i], r)
+		}
+	}
+	for _, d := range edits {
+		w.Edited = append(w.Edited, d.Sources())
+	}
+}
+
+// drawTimes draws how long faults happen. Features that check what follows the healing call healFor.
+func (w *World) drawTimes(r *rand.Rand) {
+	w.Start = OneOf(r, 0, 5*quota.Second)
+	if w.Has(Calm) {
+		w.Start = 10 * quota.Second
+	}
+	w.Duration = w.Start + FaultsFor
+	if w.Has(Long) {
+		w.Duration = drawHours(r)
+	}
+}
+
+// end returns the time at which faults and the first load end.
+func (w *World) end() quota.Micros {
+	if w.Heal > 0 {
+		return w.Heal
+	}
+	return w.Duration
+}
+
+// healFor ends the faults, and lets the run go on for at least some time.
+func (w *World) healFor(d quota.Micros) {
+	w.Heal = w.end()
+	w.Duration = max(w.Duration, w.Heal+d)
+}

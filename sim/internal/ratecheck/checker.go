@@ -1,0 +1,161 @@
+package ratecheck
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// World answers the checker's questions about the present. Regions are numbered from 0.
+type World interface {
+	Now() quota.Micros
+	// Excuse returns why what a region admits of a limit is on top of the Bound now, nil if it is not.
+	Excuse(region int, l *rules.Limit) *tolerance.Tolerance
+	// Heard reports whether a region has the lower limit that a configuration has given a key: it decides by that one
+	// or a later one, and has no lease of the higher limit.
+	Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool
+	// Owed returns what a region has admitted of a key ahead of its tokens.
+	Owed(region int, k quota.Key) quota.Tokens
+	// Violate takes a broken promise.
+	Violate(promise string, k quota.Key, format string, args ...any)
+}
+
+// Config describes a run.
+type Config struct {
+	World    World
+	Regions  []string
+	DriftPPM int64
+	// Log may be nil.
+	Log *tolerance.Log
+}
+
+// Checker audits one run.
+type Checker struct {
+	Config
+	edits []edit
+	byKey map[quota.Key]*counter
+	// counters are in the order of their first use, and recent are those that Look has not found over.
+	counters, recent []*counter
+}
+
+type edit struct {
+	version uint64
+	rules   *rules.Set
+}
+
+// New returns a checker that has seen nothing.
+func New(c Config) *Checker { return &Checker{Config: c, byKey: map[quota.Key]*counter{}} }
+
+// Edited tells a configuration when it is committed, with the limits of single keys.
+func (c *Checker) Edited(version uint64, set *rules.Set) {
+	e := edit{version, set}
+	c.edits = append(c.edits, e)
+	for _, one := range c.recent {
+		one.follow(e)
+	}
+}
+
+// of returns the counter of a key, or nil if no configuration has had a limit for it.
+func (c *Checker) of(k quota.Key) *counter {
+	if one := c.byKey[k]; one != nil {
+		return one
+	}
+	one := &counter{Checker: c, key: k, parts: make([]part, len(c.Regions))}
+	for _, e := range c.edits {
+		one.follow(e)
+	}
+	if one.all == nil {
+		return nil
+	}
+	c.byKey[k] = one
+	c.counters = append(c.counters, one)
+	c.recent = append(c.recent, one)
+	c.Log.Use(k)
+	return one
+}
+
+// Admit tells that a region has admitted a cost.
+func (c *Checker) Admit(region int, k quota.Key, cost quota.Tokens) {
+	one := c.of(k)
+	if one == nil {
+		c.World.Violate("Bound", k, "%s admits %v of %s, which no rules have counted", c.Regions[region], cost, k)
+		return
+	}
+	one.admit(region, cost)
+}
+
+// GiveBack tells that a region's bucket has gained tokens by a refund, or has lost a debt.
+func (c *Checker) GiveBack(region int, k quota.Key, tokens quota.Tokens) {
+	if one := c.of(k); one != nil && tokens > 0 {
+		one.giveBack(region, tokens)
+	}
+}
+
+// Allow lets a key exceed the Bound by some tokens, until a central limiter is full again, and at least for a time.
+func (c *Checker) Allow(why *tolerance.Tolerance, k quota.Key, tokens quota.Tokens, atLeast quota.Micros) {
+	if one := c.of(k); one != nil && tokens > 0 {
+		one.extra += tokens
+		one.extraFor = why
+		one.extraUntil = max(one.extraUntil, c.World.Now()+atLeast)
+	}
+}
+
+// Restored tells that the ledger has forgotten what was used.
+func (c *Checker) Restored() {
+	for _, one := range c.recent {
+		c.Log.Apply(tolerance.Restored, one.key)
+		one.fill()
+	}
+}
+
+// Keys returns the keys that may be in use.
+func (c *Checker) Keys() (keys []quota.Key) {
+	for _, one := range c.recent {
+		keys = append(keys, one.key)
+	}
+	return keys
+}
+
+// Look notes the tolerances that hold now, also for keys without requests. Call it every second or so. Fixed windows
+// that have ended before a Unix time are over for all agents.
+func (c *Checker) Look(over quota.Micros) {
+	c.recent = slices.DeleteFunc(c.recent, func(one *counter) bool {
+		window := rules.WindowOf(one.key)
+		return !window.IsZero() && window.End < over
+	})
+	for _, one := range c.recent {
+		one.look()
+	}
+}
+
+// Headroom returns how many tokens of a key all regions and the pool may have together, less what they owe. ok is
+// false while some region is excused.
+func (c *Checker) Headroom(k quota.Key) (tokens quota.Tokens, ok bool) {
+	one := c.of(k)
+	if one == nil {
+		return 0, false
+	}
+	one.look()
+	excused := slices.ContainsFunc(one.parts, func(p part) bool { return p.excuse != nil })
+	return one.all.headroom(c.World.Now()) + one.extra, !excused
+}
+
+// Highest returns the highest limit that a key has had, and the most that a region may owe of it.
+func (c *Checker) Highest(k quota.Key) (limit quota.Capacity, debt quota.Tokens) {
+	if one := c.of(k); one != nil {
+		return one.all.limit, one.debt
+	}
+	return quota.Capacity{}, 0
+}
+
+// Overshoot returns the most by which some keys have exceeded their Bound.
+func (c *Checker) Overshoot(of func(quota.Key) bool) (most quota.Tokens) {
+	for _, one := range c.counters {
+		if of(one.key) {
+			most = max(most, one.overshoot)
+		}
+	}
+	return most
+}

@@ -1,0 +1,123 @@
+package ratecheck
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+const ann quota.Key = "api|user=ann"
+
+// stage is a world with two regions in which nothing happens by itself.
+type stage struct {
+	*Checker
+	t       *testing.T
+	now     quota.Micros
+	version uint64
+	excuses [2]*tolerance.Tolerance
+	behind  [2]bool
+	owes    [2]quota.Tokens
+	broken  string
+}
+
+func newStage(t *testing.T, requests int) *stage {
+	s := &stage{t: t}
+	s.Checker = New(Config{World: s, Regions: []string{"eu", "us"}, Log: tolerance.NewLog()})
+	s.edit(requests)
+	return s
+}
+
+func (s *stage) Now() quota.Micros                                         { return s.now }
+func (s *stage) Excuse(r int, _ *rules.Limit) *tolerance.Tolerance         { return s.excuses[r] }
+func (s *stage) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool { return !s.behind[r] }
+func (s *stage) Owed(r int, _ quota.Key) quota.Tokens                      { return s.owes[r] }
+
+func (s *stage) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
+
+func (s *stage) edit(requests int) {
+	text := fmt.Sprintf("{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: %d}}]}",
+		requests)
+	set, err := rules.Parse([]quota.Source{{Text: text}})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.version++
+	s.Edited(s.version, set)
+}
+
+func (s *stage) admit(region int, tokens uint64) { s.Admit(region, ann, quota.Whole(tokens)) }
+
+// Each story leaves exactly some tokens to us: one more breaks a promise.
+func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
+	const eu, us = 0, 1
+	for _, tt := range []struct {
+		reason  string
+		story   func(s *stage)
+		left    uint64
+		promise string
+	}{
+		{"regions share one bucket", func(s *stage) { s.admit(eu, 50) }, 10, "Bound"},
+		{"it refills", func(s *stage) {
+			s.admit(eu, 60)
+			s.now += 5 * quota.Second
+		}, 5, "Bound"},
+		{"a raise brings its difference", func(s *stage) {
+			s.admit(eu, 50)
+			s.edit(100)
+		}, 50, "Bound"},
+		{"lowering and raising brings nothing", func(s *stage) {
+			s.admit(eu, 50)
+			s.edit(6)
+			s.edit(60)
+		}, 10, "Bound"},
+		{"a lower limit counts", func(s *stage) { s.edit(6) }, 6, "Bound"},
+		{"in the region that has it, while another has not", func(s *stage) {
+			s.behind[eu] = true
+			s.edit(6)
+			s.admit(us, 2)
+			s.admit(eu, 30)
+		}, 4, "Bound"},
+		{"a region that has not heard is held to the old one", func(s *stage) {
+			s.behind[us] = true
+			s.edit(6)
+		}, 60, "Bound"},
+		{"a debt counts while it is owed", func(s *stage) {
+			s.owes[eu] = 7 * quota.Token
+			s.admit(eu, 60)
+		}, 7, "Bound"},
+		{"an excuse is for its region", func(s *stage) {
+			s.excuses[eu] = tolerance.FrozenClock
+			s.admit(eu, 60)
+		}, 60, "Bound"},
+		{"and for the limit at most", func(s *stage) {
+			s.admit(eu, 60)
+			s.excuses[us] = tolerance.FrozenClock
+		}, 60, "Worst"},
+		{"a refund", func(s *stage) {
+			s.admit(eu, 60)
+			s.GiveBack(eu, ann, 3*quota.Token)
+		}, 3, "Bound"},
+	} {
+		s := newStage(t, 60)
+		tt.story(s)
+		s.admit(us, tt.left)
+		if s.broken != "" {
+			t.Errorf("%s: %s is broken within %d tokens", tt.reason, s.broken, tt.left)
+		}
+		s.admit(us, 1)
+		if s.broken != tt.promise {
+			t.Errorf("%s: one more breaks %q, want %s", tt.reason, s.broken, tt.promise)
+		}
+	}
+}
+
+func TestAKeyThatNoRulesHaveCountedIsNotAdmitted(t *testing.T) {
+	s := newStage(t, 60)
+	s.Admit(0, "api|guest=eve", quota.Token)
+	if s.broken != "Bound" {
+		t.Errorf("have %q broken", s.broken)
+	}
+}

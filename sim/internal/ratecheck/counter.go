@@ -1,0 +1,168 @@
+package ratecheck
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// counter is the audit of one key.
+type counter struct {
+	*Checker
+	key quota.Key
+	// limit is the last one that counted the key. It has had its numbers since a configuration.
+	limit *rules.Limit
+	since uint64
+	// debt is the most that any of its limits has let a region owe.
+	debt quota.Tokens
+
+	// all has the highest limit, and all that is not excused.
+	all *gauge
+	// lowered has the present limit, and what the regions have admitted that have heard of it. It is nil while that
+	// limit is the highest.
+	lowered *gauge
+	parts   []part
+
+	// extra is what Allow has added, for extraFor.
+	extra      quota.Tokens
+	extraFor   *tolerance.Tolerance
+	extraUntil quota.Micros
+	overshoot  quota.Tokens
+}
+
+// part is one region's part in a counter.
+type part struct {
+	// own has the highest limit, and all that the region has admitted.
+	own *gauge
+	// excuse and heard are what the world has said last.
+	excuse *tolerance.Tolerance
+	heard  bool
+}
+
+func (c *counter) follow(e edit) {
+	_, l := e.rules.LimitOf(c.key)
+	if l == nil {
+		return
+	}
+	c.debt = max(c.debt, l.MaxDebt)
+	if l.OnColdStart == rules.OnColdStartAdmit {
+		c.debt = max(c.debt, l.Burst)
+	}
+	was := c.limit
+	c.limit = l
+	if was != nil && was.Capacity == l.Capacity {
+		return
+	}
+	c.since = e.version
+	if was == nil {
+		c.all = c.newGauge()
+		for i := range c.parts {
+			c.parts[i].own = c.newGauge()
+		}
+		return
+	}
+	highest := higher(c.all.limit, l.Capacity)
+	if highest != c.all.limit {
+		c.all.raise(c.World.Now(), highest)
+		for _, p := range c.parts {
+			p.own.raise(c.World.Now(), highest)
+		}
+	}
+	c.lowered = nil
+	if higher(l.Capacity, highest) != l.Capacity {
+		c.lowered = c.newGauge()
+	}
+}
+
+func (c *counter) newGauge() *gauge { return newGauge(c.limit.Capacity, c.limit.Window, c.DriftPPM) }
+
+// look asks the world about each region. One that is no longer excused, or has heard of a lower limit, brings tokens
+// that no gauge knows of. So the gauge begins anew.
+func (c *counter) look() {
+	for region := range c.parts {
+		p := &c.parts[region]
+		excuse := c.World.Excuse(region, c.limit)
+		if excuse != nil {
+			c.Log.Apply(excuse, c.key)
+		} else if p.excuse != nil {
+			c.fill()
+		}
+		p.excuse = excuse
+		if c.lowered == nil {
+			continue
+		}
+		heard := c.World.Heard(region, c.key, c.limit.Capacity, c.since)
+		if !heard {
+			c.Log.Apply(tolerance.Unheard, c.key)
+		} else if !p.heard {
+			c.lowered.fill()
+		}
+		p.heard = heard
+	}
+	if c.DriftPPM > 0 && !c.limit.InFixedWindows() {
+		c.Log.Apply(tolerance.Drift, c.key)
+	}
+	if now := c.World.Now(); c.extra > 0 && now >= c.extraUntil && c.all.headroom(now) >= c.all.limit.Burst {
+		c.extra = 0
+	}
+	if c.extra > 0 {
+		c.Log.Apply(c.extraFor, c.key)
+	}
+}
+
+func (c *counter) fill() {
+	c.all.fill()
+	if c.lowered != nil {
+		c.lowered.fill()
+	}
+}
+
+func (c *counter) admit(region int, cost quota.Tokens) {
+	c.look()
+	p := &c.parts[region]
+	name := c.Regions[region]
+	if p.excuse != nil {
+		if over := c.charge(p.own, cost); over > 0 {
+			c.World.Violate("Worst", c.key, "%s alone admits %v tokens more of %s than its limit, while %s",
+				name, over, c.key, p.excuse.Name)
+		}
+		return
+	}
+	if over := c.charge(c.all, cost); over > 0 {
+		c.overshoot = max(c.overshoot, over)
+		c.World.Violate("Bound", c.key, "%v tokens more of %s than its bound, after %s has admitted %v",
+			over, c.key, name, cost)
+		return
+	}
+	if c.lowered == nil || !p.heard {
+		return
+	}
+	if over := c.charge(c.lowered, cost); over > 0 {
+		c.overshoot = max(c.overshoot, over)
+		c.World.Violate("Bound", c.key, "%v tokens more of %s than its lowered limit of %v, after %s has admitted %v",
+			over, c.key, c.limit.Capacity, name, cost)
+	}
+}
+
+// charge charges a gauge, and returns by how much it is exceeded beyond what the regions owe.
+func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
+	now := c.World.Now()
+	g.central.Admit(now, cost)
+	over = -g.headroom(now) - c.extra
+	for region := 0; over > 0 && region < len(c.parts); region++ {
+		if owed := c.World.Owed(region, c.key); owed > 0 {
+			c.Log.Apply(tolerance.Debt, c.key)
+			over -= owed
+		}
+	}
+	return over
+}
+
+func (c *counter) giveBack(region int, tokens quota.Tokens) {
+	now := c.World.Now()
+	c.all.central.GiveBack(now, tokens)
+	c.parts[region].own.central.GiveBack(now, tokens)
+	if c.lowered != nil {
+		c.lowered.central.GiveBack(now, tokens)
+	}
+}

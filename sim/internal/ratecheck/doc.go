@@ -1,0 +1,11 @@
+// Package ratecheck is the auditor of rates. It sees every configuration, and what each region admits and gives back
+// under each key. It needs no list of keys, so it audits every rate of every world. It checks these promises:
+//
+//	Bound  All regions together admit no more than one central limiter with the highest limit that the key has had.
+//	       A raise adds its difference. While the limit is lower than that, the regions that have heard of it are
+//	       also held to the lower number, each from when it has heard.
+//	Worst  Whatever is excused of the Bound, no region admits more than the whole limit.
+//
+// A key is what a store counts: it has the name of its limit, its window, and its reset or generation. Every excuse
+// is a tolerance.Tolerance. Nothing here is safe for concurrent use.
+package ratecheck

@@ -1,0 +1,81 @@
+package ratecheck
+
+import (
+	"math"
+	"math/big"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/check"
+)
+
+// gauge is one central limiter whose limit can grow. A fixed window is a bucket that is never refilled.
+type gauge struct {
+	limit quota.Capacity
+	// window is the length of a sliding window, 0 for a bucket.
+	window   quota.Micros
+	driftPPM int64
+	central  check.Central
+}
+
+func newGauge(limit quota.Capacity, window quota.Micros, driftPPM int64) *gauge {
+	g := &gauge{limit: limit, window: window, driftPPM: driftPPM}
+	g.fill()
+	return g
+}
+
+// fill forgets all that was admitted.
+func (g *gauge) fill() {
+	if g.window == 0 {
+		g.central = check.NewMeter(Drifting(g.limit, g.driftPPM))
+		return
+	}
+	length := g.window
+	if g.driftPPM > 0 { // a clock that is too fast has a shorter window, and clocks are read in whole microseconds
+		length -= length*2*quota.Micros(g.driftPPM)/quota.PPM + 2
+	}
+	g.central = check.NewSlots(0, length) // so that the limit can change
+}
+
+// headroom returns what may still be admitted. It is negative while too much has been.
+func (g *gauge) headroom(now quota.Micros) quota.Tokens {
+	if g.window > 0 {
+		return g.limit.Burst + g.central.Headroom(now)
+	}
+	return g.central.Headroom(now)
+}
+
+// raise takes a limit that covers the present one. What was used stays used.
+func (g *gauge) raise(now quota.Micros, limit quota.Capacity) {
+	used := Drifting(g.limit, g.driftPPM).Burst - g.headroom(now) - 1 // headroom is rounded down
+	g.limit = limit
+	if g.window == 0 {
+		g.fill()
+		g.central.Admit(now, max(0, used))
+	}
+}
+
+// Drifting returns the limit that an auditor with the true time applies if clocks are up to driftPPM too fast. The
+// clocks of a region and of a leader may both be, so the rate is raised by twice as much. The burst is raised by what
+// the rate earns in a microsecond: clocks are read in whole microseconds, so the time between two readings can seem a
+// microsecond longer. This error does not add up, because a bucket earns from reading to reading.
+func Drifting(limit quota.Capacity, driftPPM int64) quota.Capacity {
+	if driftPPM == 0 || limit.Rate.Per <= 0 {
+		return limit
+	}
+	limit.Burst += (limit.Rate.Tokens + quota.Tokens(limit.Rate.Per) - 1) / quota.Tokens(limit.Rate.Per)
+	limit.Rate.Tokens += quota.Tokens(math.Ceil(float64(limit.Rate.Tokens) * float64(2*driftPPM) / quota.PPM))
+	return limit
+}
+
+// higher returns the larger burst and the faster rate of two limits, which may have different periods.
+func higher(x, y quota.Capacity) quota.Capacity {
+	if x.Rate != y.Rate && crossed(x.Rate, y.Rate).Cmp(crossed(y.Rate, x.Rate)) < 0 {
+		x.Rate = y.Rate
+	}
+	x.Burst = max(x.Burst, y.Burst)
+	return x
+}
+
+func crossed(x, y quota.Rate) *big.Int {
+	return new(big.Int).Mul(big.NewInt(int64(x.Tokens)), big.NewInt(int64(y.Per)))
+}

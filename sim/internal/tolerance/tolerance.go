@@ -1,0 +1,95 @@
+// Package tolerance lists everything that a checker of the simulator lets pass although one central counter would not
+// have done it. Each tolerance names the row of the manual that tells users of it. A checker applies one only to the
+// key, region and time of its cause, and says so, so that a sweep can report how much it has excused.
+package tolerance
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// Tolerance is one reason not to report a violation.
+type Tolerance struct {
+	Name string
+	// Row is text that docs/guarantees.md has, or the table "Two failures at once" in docs/design.md.
+	Row string
+}
+
+var all []*Tolerance
+
+func add(name, row string) *Tolerance {
+	all = append(all, &Tolerance{Name: name, Row: row})
+	return all[len(all)-1]
+}
+
+// All returns all tolerances. Read only.
+func All() []*Tolerance { return all }
+
+// For the Bound of rates.
+var (
+	// Drift raises the rate by as much as two clocks can be too fast.
+	Drift = add("clocks drift", "clocks run at the same speed to within 1 %")
+	// Unheard holds a region to the higher limit until its agents have the lower one, and it has given back its excess.
+	Unheard = add("a region has not heard of a lower rate", "| you lower a limit |")
+	// FrozenClock lets a region use a session that only its own clock keeps alive. It also suspends Lease and I5.
+	FrozenClock = add("a store's clock has stood still", "| a clock stands still")
+	// Forgotten lets a region admit its shares on top, until it has rules from the ledger that has forgotten it.
+	Forgotten = add("the ledger has forgotten a region", "| a cut-off region is removed by force")
+	// CountedTwice is the standing share of such a region, if the ledger takes it for empty because the rules have
+	// changed meanwhile. It lasts as long as the limit needs to fill.
+	CountedTwice = add("a returning region's part counts twice", "| the rules change after a restore, before a region has")
+	// Restored fills the central bucket once.
+	Restored = add("a restore has forgotten use", "| you restore a backup | Some recent use")
+	// Policy leaves out what `allow` admits, and what a region admits while it holds its last lease.
+	Policy = add("allow or hold during an outage", "| `allow` or `hold` during an outage |")
+	// Debt is what the regions owe of the key at that moment.
+	Debt = add("regions are in debt", "| `max_debt`, `on_cold_start: admit` |")
+	// LostDebt gives back what a region owed when its store lost it.
+	LostDebt = add("a store has lost a debt", "Redis keeps what it has acknowledged")
+	// Refund is what was refunded while a raise had left room that a central bucket lacks.
+	Refund = add("a refund during an overflow", "| refunds |")
+	// LoneAgent is what an agent admits from memory while its neighbours can use the store.
+	LoneAgent = add("only some agents are without their store", "| only some agents of a region lose Redis |")
+)
+
+// For the invariants of the ledger, and for Lease.
+var (
+	// Woken lets a region use shares that have woken before the ledger knows it.
+	Woken = add("a share has woken", "If it had lent its standing share to another region, it has it back")
+	// Overdrawn lets a pool be negative while a region holds more than its share, and has yet to give that back.
+	Overdrawn = add("leases are being recalled", "| you lower a limit |")
+)
+
+// For budgets.
+var (
+	// LateCost leaves out of the Bound what needed no allowance.
+	LateCost = add("a cost is known afterwards", "| [costs known afterwards](rules.md#costs-known-afterwards), `max_debt`")
+	// WithoutStore leaves out what agents count in memory.
+	WithoutStore = add("a budget is served from memory", "| Redis is away, and agents restart or only some lose it |")
+	// OldAllowance holds a region to the limit under which the books checked its allowance, and to its own algorithm.
+	OldAllowance = add("a region has not heard of a lower budget", "| you lower a customer's limit |")
+	// LostCharge lets a fault of a region lose LostAllowances of a key.
+	LostCharge = add("a fault has lost charges", "| a region's Redis loses its data, or you remove a region by force |")
+	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
+	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
+	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.
+	Unanswered = add("a store has not answered", "a request that Redis never answers")
+)
+
+// For wrong denials.
+var (
+	// MovingDemand is the part of requests in the constants below.
+	MovingDemand = add("leases follow demand late", "| demand moves to another region |")
+	// Recovering is the time after the healing in which denials are not counted yet.
+	Recovering = add("the cluster recovers", "| an edit, a change of regions, lost Redis data |")
+)
+
+const (
+	// BooksClock is how far the time of the books may be from the true time: what the clocks of agents are wrong by,
+	// and what a leader may add to that.
+	BooksClock = 180 * quota.Second
+	// LostAllowances is the size of LostCharge, for each fault and window.
+	LostAllowances = 3
+
+	// One in so many tokens may be wrongly denied: at half of a limit, and at up to three quarters of it.
+	DeniedAtHalf, DeniedBelowLimit = 20, 5
+	// FairShare and WindowUse are the parts of its fair share, and of a fixed window, that a region must get.
+	FairShare, WindowUse = 0.95, 0.9
+)

@@ -1,0 +1,39 @@
+package tolerance
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func page(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile("../../../docs/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestEachToleranceHasItsRow(t *testing.T) {
+	_, twoFailures, _ := strings.Cut(page(t, "design.md"), "## Two failures at once")
+	rows := page(t, "guarantees.md") + twoFailures
+	for _, one := range All() {
+		if one.Row == "" || !strings.Contains(rows, one.Row) {
+			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
+		}
+	}
+}
+
+func TestALogCountsKeySeconds(t *testing.T) {
+	l := NewLog()
+	l.Use("api|user=ann")
+	l.Pass(1)
+	l.Apply(Debt, "api|user=bob#hour")
+	l.Apply(Debt, "api|user=bob#second")
+	l.Pass(1)
+	l.Pass(3)
+	if l.KeySeconds != 9 || l.Applied[Debt.Name] != 1 || len(l.Applied) != 1 {
+		t.Errorf("have %v of %d key-seconds, want one of debt in 9", l.Applied, l.KeySeconds)
+	}
+}

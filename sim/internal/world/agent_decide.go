@@ -1,0 +1,86 @@
+package world
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// caller waits for one decision of an agent.
+type caller struct {
+	ctx  context.Context
+	req  enforce.Request
+	wall quota.Micros // of the agent when the request came
+	// taken is what the store has taken of rates for the request.
+	taken []taken
+	came  quota.Micros
+	life  int    // of the agent when the request came
+	visit *visit // nil unless the request is the explorer's
+	// waited says that the request has waited for a lease or an allowance.
+	waited bool
+	// done gets the decision. ok is false if there is none.
+	done func(d enforce.Decision, ok bool)
+}
+
+// decide makes one decision and passes it to done: at once, or when the request has waited for the store or for the
+// first lease of its key.
+func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok bool)) {
+	a.decideVisit(nil, req, done)
+}
+
+// decideVisit is decide for a request whose charges are noted in a visit.
+func (a *agent) decideVisit(v *visit, req enforce.Request, done func(d enforce.Decision, ok bool)) {
+	w := a.region.w
+	c := &caller{ctx: w.callerContext(), req: req, wall: a.wall(), came: w.loop.Now(), life: a.lives, visit: v, done: done}
+	if a.stopping {
+		a.tell(c, enforce.Decision{}, false)
+		return
+	}
+	a.serving++
+	a.serve(c, func() (enforce.Decision, *enforce.Wait, error) { return a.enforcer.Begin(c.ctx, a.now(), req) })
+}
+
+// serve takes a request to its decision, or to its next wait. If the agent has ended, there is no decision.
+func (a *agent) serve(c *caller, step func() (enforce.Decision, *enforce.Wait, error)) {
+	if a.lives != c.life {
+		a.tell(c, enforce.Decision{}, false)
+		return
+	}
+	var d enforce.Decision
+	var wait *enforce.Wait
+	var err error
+	a.spawn(c, func() { d, wait, err = step() }, func(finished bool) {
+		if !finished {
+			a.tell(c, enforce.Decision{}, false)
+			return
+		}
+		a.reportSoon()
+		if wait != nil {
+			a.await(wait, c)
+			return
+		}
+		a.serving--
+		if c.waited {
+			a.countWait(err == nil && !d.Over)
+		}
+		a.tell(c, d, err == nil)
+	})
+}
+
+func (a *agent) countWait(admitted bool) {
+	a.region.w.count("requests that waited for a first lease")
+	if admitted {
+		a.region.w.count("first leases in time")
+	}
+}
+
+func (a *agent) tell(c *caller, d enforce.Decision, ok bool) {
+	if witness := a.region.w.witness; witness != nil {
+		witness.Decided(a.region.w.loop.Now(), &d, ok)
+	}
+	if ok && !d.Over {
+		a.auditRates(c, &d)
+	}
+	c.done(d, ok)
+}

@@ -1,0 +1,89 @@
+package world
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
+)
+
+var errNotLeader = errors.New("not the leader")
+
+// link is the agentloop.Link of one agent process. It is worse than a stream: each sync may go to another leader, and
+// messages may be lost, repeated or overtaken, and may arrive after Close.
+type link struct {
+	a *agent
+	// open is the number of the sync that waits for its answer, 0 for none. asked has got the last sync, which
+	// spoke for incarnation.
+	open        uint64
+	asked       *leader
+	incarnation string
+
+	inbox []*agentloop.Message
+	ended error // why the stream has ended, nil if it has not
+}
+
+func (l *link) Open(context.Context) error { return nil }
+
+func (l *link) Send(req quota.SyncRequest) error {
+	r := l.a.region
+	if req.Seq == 0 {
+		to := l.asked
+		r.w.send(r.name, nodeName, func() { to.report(req) })
+		return nil
+	}
+	to := r.w.anyLeader(r)
+	l.open, l.asked, l.incarnation = req.Seq, to, req.Incarnation.ID
+	r.w.send(r.name, nodeName, func() { to.receive(l, req) })
+	return nil
+}
+
+// deliver passes an answer or a push to the agent, unless its process has ended since.
+func (l *link) deliver(resp quota.SyncResponse) {
+	if l.a.link == l {
+		l.inbox = append(l.inbox, &agentloop.Message{SyncResponse: resp, At: l.a.clocks()})
+		l.a.step()
+	}
+}
+
+// refuse ends the stream of a sync that has reached a node that does not lead.
+func (l *link) refuse(seq uint64) {
+	if l.a.link == l && l.open == seq {
+		l.ended = errNotLeader
+		l.a.step()
+	}
+}
+
+func (l *link) Take() (m *agentloop.Message, lost bool, err error) {
+	if len(l.inbox) == 0 {
+		return nil, false, l.ended
+	}
+	m = l.inbox[0]
+	l.inbox = slices.Delete(l.inbox, 0, 1)
+	switch m.Seq {
+	case 0: // a push
+	case l.open:
+		l.open = 0
+		l.a.rounds.answered(l.asked, l.incarnation)
+	default:
+		l.a.region.w.count("answers that were late, repeated or not asked for")
+	}
+	return m, false, nil
+}
+
+func (l *link) Answered() bool {
+	return slices.ContainsFunc(l.inbox, func(m *agentloop.Message) bool { return m.Seq != 0 })
+}
+
+func (l *link) Close(error) (moved bool) {
+	if l.open != 0 {
+		l.a.region.w.count("syncs without an answer")
+	}
+	l.open, l.inbox, l.ended = 0, nil, nil
+	l.a.rounds.answered(nil, "")
+	return false
+}
+
+func (l *link) String() string { return nodeName }

@@ -1,0 +1,381 @@
+package world
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// audit sees every admission with the true time, and every entry of the log.
+type audit struct {
+	w          *World
+	keys       []*tally
+	violations []Violation
+	known      []Violation
+	leases     []LeaseChange
+
+	firstWrong string // describes the first wrong denial
+
+	clock      quota.Micros // the ledger's, after the last entry
+	term       uint64       // of the last entry
+	proposedAt quota.Micros // when the newest entry of that term was proposed, on its leader's clock
+	config     uint64       // the newest configuration after it
+}
+
+// tally is the audit of one key.
+type tally struct {
+	meters
+	limit           quota.Capacity
+	windows         map[rules.Window]*meters // if the limit counts in fixed windows
+	recalled        int                      // for how many seconds regions had more than a lowered limit
+	offered, denied quota.Tokens
+	wrong           quota.Tokens // the wrong part of denied, see check.Reference
+	finalOffered    quota.Tokens // while liveness is measured
+	finalWrong      quota.Tokens // the wrong part of what was denied then
+	served          served
+	references      references
+	admitted        map[string]quota.Tokens // by region
+	final           map[string]quota.Tokens // by region, while liveness is measured
+	owedAtStart     map[string]quota.Tokens // by region, debts when that began
+	// givenBack was refunded, and uncharged was settled and not charged.
+	givenBack, uncharged quota.Tokens
+}
+
+func newAudit(w *World) *audit {
+	a := &audit{w: w}
+	for _, k := range w.keys {
+		a.keys = append(a.keys, &tally{
+			meters: metersOf(k), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
+			references: newReferences(k),
+			admitted:   map[string]quota.Tokens{}, final: map[string]quota.Tokens{}, owedAtStart: map[string]quota.Tokens{},
+		})
+	}
+	return a
+}
+
+// violate records a broken promise, at most 3 times for each promise.
+func (w *World) violate(promise, format string, args ...any) {
+	w.count("violations of " + promise)
+	if w.counts["violations of "+promise] > 3 {
+		return
+	}
+	v := Violation{promise, w.loop.Now(), fmt.Sprintf(format, args...)}
+	w.audit.violations = append(w.audit.violations, v)
+	w.note("%s is broken: %s", v.Promise, v.What)
+}
+
+func (w *World) violateFor(promise string, k quota.Key, format string, args ...any) {
+	w.violate(promise, format, args...)
+}
+
+func (a *audit) cell(r *region) *Cell {
+	second := int(a.w.loop.Now() / quota.Second)
+	if r.cells == nil {
+		r.cells = make([]Cell, 0, a.w.plan.Duration/quota.Second+1)
+	}
+	for len(r.cells) <= second {
+		r.cells = append(r.cells, Cell{Lease: a.w.reservedRate(r)})
+	}
+	return &r.cells[second]
+}
+
+// sample begins a new cell for every region each second, even without requests.
+func (w *World) sample() {
+	for _, r := range w.regions {
+		w.audit.cell(r)
+	}
+	w.checkRecalls()
+	w.noteGrace()
+	w.rates.Look(w.wall() - 2*lease.Skew)
+	w.tolerances.Pass(1)
+	w.loop.After(quota.Second, w.sample)
+}
+
+// reservedRate returns the rate of the first key that the ledger reserves for a region.
+func (w *World) reservedRate(r *region) quota.Rate {
+	k := w.keys[0]
+	if k.account != "" {
+		return quota.Rate{}
+	}
+	if acct := w.truth.Account(w.current(k)); acct != nil {
+		return k.limit.Steady(acct.Reserved(r.name))
+	}
+	return k.limit.Steady(k.limit.StandingShare(r.name, w.truth.Current().Shares))
+}
+
+func (a *audit) offered(r *region, k int, win rules.Window, cost quota.Tokens) {
+	t := a.keys[k]
+	t.offered += cost
+	a.servedAt(k).offered += cost
+	if a.w.measures() {
+		t.finalOffered += cost
+	}
+	t.in(win).ideal.Offer(a.w.loop.Now(), cost)
+	a.cell(r).Offered += cost
+}
+
+func (a *audit) admitted(by *agent, k int, at moment, cost quota.Tokens, d enforce.Decision) {
+	r, t, now := by.region, a.keys[k], a.w.loop.Now()
+	t.in(at.window).admitted += cost
+	at.reference.Admit(now, cost)
+	t.admitted[r.name] += cost
+	if a.w.keys[k].first.Override {
+		a.w.count("admitted of an override")
+	}
+	a.cell(r).Admitted += cost
+	if a.w.measures() {
+		t.final[r.name] += cost
+	}
+	if d.Prefetched {
+		a.w.count("admitted by prefetched tokens")
+	}
+	if d.Degraded {
+		a.w.count("admitted without the store")
+	}
+}
+
+func (a *audit) denied(r *region, k int, at moment, cost quota.Tokens, d enforce.Decision) {
+	reason := string(d.Statuses[0].Reason)
+	a.keys[k].denied += cost
+	a.w.count("denied: " + reason)
+	a.wrongly(r, k, at, cost, reason)
+}
+
+// wrongly counts a request that was not admitted, if one central limiter had the tokens.
+func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason string) {
+	t, now := a.keys[k], a.w.loop.Now()
+	if !at.reference.Deny(now, cost) {
+		return
+	}
+	t.wrong += cost
+	if a.w.measures() || a.w.plan.Served > 0 && now >= a.w.plan.Served {
+		a.w.tolerances.Apply(tolerance.MovingDemand, a.w.keys[k].key)
+	}
+	a.servedAt(k).wrong += cost
+	if a.w.measures() {
+		t.finalWrong += cost
+	}
+	a.w.note("%s wrongly denies %v of %s: %s", r.name, cost, a.w.keys[k].key, reason)
+	if a.firstWrong == "" {
+		a.firstWrong = fmt.Sprintf("%v of %s in %s at %v: %s", cost, a.w.keys[k].key, r.name, (now - a.w.plan.Start).Duration(), reason)
+	}
+}
+
+// checkReserved checks that a region admits requests with no more than the ledger reserves for it
+// at that moment.
+func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
+	w := a.w
+	switch v.Holding {
+	case bucket.OnLease:
+		s := w.session(r)
+		if st := r.store.State(r.time()); s == nil || s.ID != st.Session {
+			if r.overdue() {
+				w.count("leases used after their end") // within the Worst case
+				return
+			}
+			w.violate("Lease", "%s admits on a lease of session %d, which has ended", r.name, st.Session)
+			return
+		}
+	case bucket.OnStanding:
+		if r.hasUnknownShares() {
+			return
+		}
+		if st := r.store.State(r.time()); st.Now >= st.Wake {
+			// Its shares have woken, perhaps before the ledger knows it. No other region uses them,
+			// because none trusts any more that they sleep.
+			w.tolerances.Apply(tolerance.Woken, k)
+			return
+		}
+	default:
+		return
+	}
+	acct := w.truth.Account(k)
+	if acct == nil || acct.InFixedWindow() { // there a burst brings no tokens, and checkTokens counts these
+		return
+	}
+	reserved := acct.Reserved(r.name)
+	if lr := w.truth.Region(r.name); v.Holding == bucket.OnStanding && (lr == nil || lr.Confirmed < w.truth.Current().Version) {
+		reserved = reserved.Add(w.lowered(acct)) // it was away, and uses its part of the old limit
+	}
+	if !reserved.Covers(v.Capacity.In(reserved.Rate.Per)) {
+		if r.overdue() {
+			w.count("leases used after their end")
+			return
+		}
+		w.violateFor("Lease", k, "%s admits with %v of %s and the ledger counts %v", r.name, v.Capacity, k, reserved)
+	}
+}
+
+// entry checks the ledger after an entry was committed.
+func (a *audit) entry(b ledger.Batch, res ledger.Result) {
+	if res.Refused != nil {
+		a.w.count("entries of an older term")
+		return
+	}
+	w := a.w
+	if v := w.truth.Current().Version; v != a.config && w.rates != nil {
+		w.edited(b)
+		a.config = v
+	}
+	clock := w.truth.Clock()
+	if clock < a.clock || b.Term != a.term && clock != a.clock {
+		w.violate("I6", "the ledger clock went from %d to %d in term %d, after one of term %d", a.clock, clock, b.Term, a.term)
+	}
+	if b.Term > a.term || b.At+b.Stood > a.proposedAt {
+		a.proposedAt = b.At + b.Stood
+	}
+	a.clock, a.term = clock, max(b.Term, a.term)
+	all := false
+	for i, op := range b.Ops {
+		switch op := op.(type) {
+		case ledger.Assign:
+			a.checkAccount(w.truth.Account(op.Key))
+		case ledger.Confirm:
+			a.checkAccount(w.truth.Account(op.Key))
+		case ledger.OpenSession, ledger.EndSession, ledger.Offer, ledger.Adopted, ledger.SetRules, ledger.SetLimits, ledger.AddRegion:
+			all = true
+		}
+		if res.Err(i) == nil {
+			a.countOp(op)
+			w.traceOp(op)
+		}
+	}
+	if all && w.truth.Len() <= 16 {
+		w.truth.Accounts(func(acct *ledger.Account) bool {
+			a.checkAccount(acct)
+			return true
+		})
+	}
+}
+
+// countOp counts what an operation did.
+func (a *audit) countOp(op ledger.Op) {
+	switch op := op.(type) {
+	case ledger.EndSession:
+		a.w.count("sessions ended")
+		a.w.checkSession(a.w.region(op.Region))
+	case ledger.MarkSilent:
+		if op.Silent {
+			a.w.count("sessions marked silent")
+		} else {
+			a.w.count("sessions cleared of a mark")
+		}
+	case ledger.Drop:
+		a.w.count("accounts dropped")
+	case ledger.Confirm:
+		if acct := a.w.truth.Account(op.Key); acct != nil {
+			if h, ok := acct.Holding(op.Region); ok && h.Asleep(acct.Share(op.Region)) {
+				a.w.count("shares put to sleep")
+			}
+		}
+	}
+}
+
+// checkAccount computes an account's pool from its parts, and checks it.
+func (a *audit) checkAccount(acct *ledger.Account) {
+	if acct == nil || acct.Orphaned() {
+		return
+	}
+	w := a.w
+	pool := acct.Limit().Capacity
+	recalled := false // some region has more than its share, and may have to give it back
+	for _, r := range w.truth.Regions() {
+		share := acct.Share(r.Name)
+		held := share
+		if h, ok := acct.Holding(r.Name); ok {
+			if h.Leased && acct.Sleeps() {
+				held = h.Lease
+			} else if h.Leased {
+				held = held.Max(h.Lease)
+			}
+			if h.Flight != nil {
+				held = held.Max(h.Flight.Lease)
+				if h.Flight.Release {
+					held = held.Max(share)
+				}
+				if !h.Leased { // the credit may arrive in a full share
+					held.Burst = max(held.Burst, share.Burst+h.Flight.Credit)
+				}
+				if r.Session == nil {
+					w.violate("I5", "%s has an assignment of %s in flight and no session", r.Name, acct.Key)
+				}
+			}
+		}
+		pool = pool.Sub(held)
+		// Nobody waits for room in a sliding window of an hour or more. The new slots are not used before others have given theirs back.
+		recalled = recalled || (acct.Sleeps() || acct.Limit().Window >= 3600*quota.Second) && !share.Covers(held)
+	}
+	switch {
+	case !isNegative(pool):
+	case recalled || !isNegative(pool.Add(w.lowered(acct))):
+		w.tolerances.Apply(tolerance.Overdrawn, acct.Key)
+	default:
+		w.violateFor("I1", acct.Key, "the regions hold more of %s than there is: the pool is %v", acct.Key, pool)
+	}
+	if level := acct.Level(w.truth.Clock()); level < min(0, pool.Burst-acct.Limit().Burst) || level > max(0, pool.Burst) {
+		w.violateFor("I3", acct.Key, "the pool of %s holds %v tokens, its burst is %v", acct.Key, level, pool.Burst)
+	}
+}
+
+// refusal is a kind of operation and why the ledger refused it.
+type refusal struct {
+	op  reflect.Type
+	err error
+}
+
+// refused counts what the ledger refused. It keeps the texts, because worlds with nonsense need the
+// same few thousands of times.
+func (w *World) refused(op ledger.Op, err error) {
+	for why := errors.Unwrap(err); why != nil; why = errors.Unwrap(why) {
+		err = why // without the details
+	}
+	r := refusal{reflect.TypeOf(op), err}
+	what, ok := w.refusals[r]
+	if !ok {
+		what = fmt.Sprintf("refused: %T %v", op, err)
+		w.refusals[r] = what
+	}
+	w.count(what)
+}
+
+// assigned counts what an agent applied.
+func (w *World) assigned(region string, a quota.Assignment, applied quota.Applied, again bool) {
+	if w.plan.KeepLeases && !again {
+		w.audit.leases = append(w.audit.leases, LeaseChange{w.loop.Now(), region, a.Key, a.Lease})
+	}
+	w.traceApplied(region, a, again)
+	w.count("assignments applied")
+	if again {
+		w.count("assignments applied again")
+		return
+	}
+	if a.Credit > 0 {
+		w.count("credits that travelled")
+	}
+	if applied.Surrendered > 0 {
+		w.count("surrenders")
+	}
+	if a.Release {
+		w.count("releases")
+	}
+}
+
+func refusalName(c quota.RefusalCode) string {
+	switch c {
+	case quota.RefusedUnknownRegion:
+		return "unknown region"
+	case quota.RefusedSecondStore:
+		return "second store"
+	case quota.RefusedWrongCluster:
+		return "wrong cluster"
+	}
+	return "busy"
+}

@@ -1,0 +1,200 @@
+package world
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/bookcheck"
+)
+
+// budgets is what a world has if the coordinators count some of its limits. Other worlds have none of it, and so spend no events on it.
+type budgets struct {
+	rand  *rand.Rand
+	check *bookcheck.Checker // nil in a Player
+	// observer reads the last batches of lines for the checker.
+	observer *budget.Planner
+	// skipped is the time that has passed for budgets, and not for leases and the network: see World.skip.
+	skipped quota.Micros
+	// now is the time of its books after the last entry.
+	now quota.Micros
+	// explorer is nil without Plan.Explore.
+	explorer *explorer
+	// overshoot is the checker's result.
+	overshoot map[quota.Key]quota.Tokens
+}
+
+// hasBudgets reports whether some rules or keys of a plan have a budget.
+func hasBudgets(p *Plan) bool {
+	for _, sources := range append([][]quota.Source{p.Rules, p.Lower}, p.Edited...) {
+		set, err := rules.Parse(sources)
+		if err != nil {
+			continue // the ledger refuses it
+		}
+		isBudget := func(k Key) bool {
+			l, _ := budgetOf(&k, set)
+			return l != nil
+		}
+		if len(set.Budgets()) > 0 || slices.ContainsFunc(p.Keys, isBudget) {
+			return true
+		}
+	}
+	return false
+}
+
+// budgetOf returns the first limit of a key and its name in the books, or nil if that limit is no budget.
+func budgetOf(k *Key, set *rules.Set) (*rules.Limit, quota.Key) {
+	if !k.Override.IsZero() {
+		if rule, l, name := set.Overridden(k.Domain, k.Entries, k.Override); l != nil && l.IsBudget() {
+			return rule.AsBudget(l, name)
+		}
+		return nil, ""
+	}
+	rule := set.Match(k.Domain, k.Entries)
+	if rule == nil || len(rule.Limits) == 0 || !rule.Limits[0].IsBudget() {
+		return nil, ""
+	}
+	return &rule.Limits[0], quota.Key(rule.AppendBudgetKey(nil, k.Domain, k.Entries, 0))
+}
+
+// openBudgets prepares a world whose cluster has budgets. It comes before the auditor, the log and the regions.
+func (w *World) openBudgets(set *rules.Set) {
+	b := &budgets{rand: rand.New(rand.NewPCG(w.seed, 0xb0d9e7)), observer: budget.NewPlanner()}
+	w.budgets = b
+	if len(w.keys) > 0 {
+		b.check = bookcheck.New(bookcheck.Config{Wall: w.wall, Violate: w.violate, Log: w.tolerances, Ignores: isOfCompany})
+	}
+	for _, k := range w.keys {
+		if l, name := budgetOf(&k.Key, set); l != nil {
+			k.first, k.limit, k.account = l, l.Limit, name
+		}
+	}
+}
+
+// wall returns the true time, as Unix time.
+func (w *World) wall() quota.Micros { return w.unixZero + w.loop.Now() }
+
+// apply applies an entry to the truth, and tells the checker of budgets.
+func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
+	if w.budgets == nil || w.budgets.check == nil {
+		return w.truth.Apply(index, b)
+	}
+	check, before := w.budgets.check, w.lastBatches(b)
+	takenBefore := w.hasTaken(b)
+	res := w.truth.Apply(index, b)
+	after := w.lastBatches(b)
+	w.checkTime()
+	for i := 0; res.Refused == nil && i < len(b.Ops); i++ {
+		post, ok := b.Ops[i].(ledger.Post)
+		if !ok || res.Err(i) != nil {
+			continue
+		}
+		var booked budget.Set
+		for j, line := range after {
+			if line.Last != before[j].Last {
+				booked |= budget.Only(line.Shard)
+			}
+		}
+		if w.truth.Region(post.Region) == nil { // these were its last batches
+			booked = following(post.Bookings, before)
+		}
+		taken := !takenBefore && w.hasTaken(b)
+		if taken {
+			w.count("charges handed over")
+		}
+		check.Posted(&post.Posting, booked, taken)
+		w.tracePosting(&post.Posting, booked)
+	}
+	check.Edited(w.truth.Current().Rules(), w.truth.BooksAreBehind())
+	return res
+}
+
+// checkTime checks that the time of the books has not gone back.
+func (w *World) checkTime() {
+	now := w.truth.Books().Now()
+	if now < w.budgets.now {
+		w.violate("Time", "the time of the books went back by %v", (w.budgets.now - now).Duration())
+	}
+	w.budgets.now = now
+}
+
+// lastBatches returns the last batches of the lines that an entry may book, as far as the checker watches them.
+func (w *World) lastBatches(b ledger.Batch) []budget.Answer {
+	for _, op := range b.Ops {
+		if post, ok := op.(ledger.Post); ok && len(post.Bookings) > 0 {
+			var lines budget.Set
+			for i := range post.Bookings {
+				lines |= budget.Only(post.Bookings[i].Shard)
+			}
+			return w.budgets.observer.Answer(0, w.truth.Books(), post.Region, &budget.Request{Read: lines & w.budgets.check.Watched()}).Tables
+		}
+	}
+	return nil
+}
+
+// hasTaken reports whether the books have the handover of an entry.
+func (w *World) hasTaken(b ledger.Batch) bool {
+	for _, op := range b.Ops {
+		if post, ok := op.(ledger.Post); ok && len(post.Handed) > 0 {
+			handed := []budget.Batch{{ID: post.Handed[0].ID}}
+			return w.budgets.observer.Answer(0, w.truth.Books(), post.Region, &budget.Request{Handed: handed}).Taken
+		}
+	}
+	return false
+}
+
+// following returns the lines for which a booking follows the last batch.
+func following(bookings []budget.Booking, lines []budget.Answer) (set budget.Set) {
+	for _, line := range lines {
+		follows := func(bk budget.Booking) bool { return bk.Shard == line.Shard && bk.Prev == line.Last }
+		if slices.ContainsFunc(bookings, follows) {
+			set |= budget.Only(line.Shard)
+		}
+	}
+	return set
+}
+
+// tracePosting writes what a posting has booked into the trace.
+func (w *World) tracePosting(p *budget.Posting, booked budget.Set) {
+	if w.trace == nil {
+		return
+	}
+	for _, win := range p.Windows {
+		w.note("log: a window of %s lasts from %d to %d", win.Calendar, win.Start, win.End)
+	}
+	for _, k := range p.Forgive {
+		w.note("log: forgive %s", k)
+	}
+	for _, bk := range p.Bookings {
+		if !booked.Has(bk.Shard) {
+			continue
+		}
+		w.note("log: book batch %x of line %d of %s at %d: %v, wishes %v", bk.ID, bk.Shard, p.Region, p.Now, bk.Entries, bk.Wishes)
+		for _, e := range bk.Entries {
+			now, held := w.truth.Books().Allowance(p.Region, e.Key)
+			u := w.truth.Books().Usage(e.Key)
+			w.note("log: %s has used %v of %v; %s may spend %v and holds %v", e.Key, u.Used, u.Limit, p.Region, now, held)
+		}
+	}
+}
+
+// finishBudgets has the checker judge the run.
+func (w *World) finishBudgets() {
+	if b := w.budgets; b != nil && b.check != nil {
+		var lost int
+		if b.overshoot, lost = b.check.Finish(); lost > 0 {
+			w.counts["charges lost by a fault"] += lost
+		}
+	}
+}
+
+// reportBudget corrects the report of a key that is a budget. The meters know neither its exceptions nor the explorer's requests.
+func (w *World) reportBudget(k *KeyReport, account quota.Key) {
+	k.Budget, k.Overshoot = true, w.budgets.overshoot[account]
+	if w.plan.Explore {
+		k.Admitted = k.Offered - k.Denied
+	}
+}

@@ -1,0 +1,237 @@
+package world
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
+)
+
+// rounds drives agentloop.Rounds from the event loop, as package uplink does from goroutines. The methods that agent
+// calls do nothing for nil.
+type rounds struct {
+	*agentloop.Rounds
+	a     *agent
+	life  int
+	clerk *budget.Clerk
+	// strays has the visit of each stray that the clerk has not undone yet, by its first ask. It may be nil.
+	strays map[*budget.Ask]*visit
+	// leader has answered the last sync, nil if none has. incarnation is the store that the syncs speak for.
+	leader      *leader
+	incarnation string
+
+	busy    bool             // a round has begun and not ended
+	leaving bool             // the agent has its last rounds
+	open    *agentloop.Round // the one that waits for its answer, nil for none
+	wakes   int              // number of the last wake-up, which cancels the earlier ones
+	polls   int              // number of the question that is open
+}
+
+const rest = agentloop.Rest
+
+var errNoAnswer = errors.New("the leader has not answered")
+
+// newRounds returns the rounds of a process that starts, nil in a world without budgets. They begin with start.
+func (a *agent) newRounds() *rounds {
+	b := a.region.w.budgets
+	if b == nil {
+		return nil
+	}
+	r := &rounds{a: a, life: a.lives, strays: map[*budget.Ask]*visit{}}
+	r.clerk = budget.NewClerk(budget.ClerkConfig{
+		Store: linesPort{port{a}}, Rand: b.rand.Uint64, Failed: func(error) {},
+		Agents: func() int { return a.local.Agents() },
+		Wake:   func() { r.wake(0) },
+		Undone: r.undone,
+	})
+	return r
+}
+
+// start needs the agent's enforcer and its view of the region.
+func (r *rounds) start() {
+	if r == nil {
+		return
+	}
+	a := r.a
+	r.Rounds = agentloop.NewRounds(agentloop.RoundsConfig{
+		Clerk:        r.clerk,
+		Local:        a.local,
+		InForce:      r.inForce,
+		Now:          r.now,
+		Mono:         a.region.w.loop.Now,
+		Wall:         a.wall,
+		WithTimeout:  withoutTimeout,
+		StoreTimeout: time.Second,
+		Wake:         func() { r.wake(0) },
+		Prepared:     func() { a.stepping.in(0) },
+		Answered:     a.notify,
+	})
+	r.poll()
+}
+
+// now is the agent's monotonic clock, with the time that was skipped.
+func (r *rounds) now() quota.Micros {
+	w := r.a.region.w
+	return r.a.mono.Read(w.loop.Now()) + w.budgets.skipped
+}
+
+// after calls do after a time, unless the process has ended.
+func (r *rounds) after(d quota.Micros, do func()) {
+	r.a.region.w.loop.After(d, func() {
+		if r.a.lives == r.life {
+			do()
+		}
+	})
+}
+
+// wake schedules the next turn, and cancels the one that was scheduled.
+func (r *rounds) wake(in quota.Micros) {
+	r.wakes++
+	wake := r.wakes
+	r.after(in, func() {
+		if r.wakes == wake {
+			r.step()
+		}
+	})
+}
+
+// answered says that a leader has answered a sync, or with nil that none has.
+func (r *rounds) answered(l *leader, incarnation string) {
+	if r == nil {
+		return
+	}
+	if l == nil {
+		r.Disconnected()
+	} else {
+		r.incarnation = incarnation
+		r.Connected(incarnation)
+	}
+	if r.leader != l {
+		r.leader = l
+		r.wake(0)
+	}
+}
+
+func (r *rounds) inForce() bool {
+	rules := r.a.enforcer.InForce()
+	return rules != nil && rules.Budgets
+}
+
+// leave begins the last rounds of the agent.
+func (r *rounds) leave() {
+	r.leaving = true
+	r.Leave()
+	r.wake(0)
+}
+
+// step begins a round if one is due.
+func (r *rounds) step() {
+	if r.busy {
+		return
+	}
+	if r.leaving {
+		if over, _ := r.Left(); over {
+			r.a.leave()
+			return
+		}
+	}
+	if wait := r.Next(); wait > 0 {
+		r.wake(wait)
+		return
+	}
+	r.busy = true
+	r.a.spawn(nil, func() { r.open = r.Begin(context.Background()) }, func(finished bool) {
+		switch {
+		case !finished:
+		case r.open.Request == nil:
+			r.end(r.open, nil, nil)
+		default:
+			r.send(r.open)
+		}
+	})
+}
+
+// send sends a round to the leader. A message that the network loses stands for a connection that breaks, so the round
+// ends as soon as a sync would.
+func (r *rounds) send(round *agentloop.Round) {
+	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
+	r.a.region.lines.seen.Handing(r.a.name, round.Request.Handed)
+	if l == nil { // the link has ended during the seal
+		r.end(round, nil, errNoAnswer)
+		return
+	}
+	skipped := w.budgets.skipped
+	w.send(region, nodeName, func() {
+		req := *round.Request
+		req.Wall += w.budgets.skipped - skipped // no message is on its way for that long
+		l.book(region, incarnation, &req, func(resp *budget.Response, err error) {
+			w.send(nodeName, region, func() { r.end(round, resp, err) })
+		})
+	})
+	r.after(quota.MicrosOf(w.plan.Timing.Answer), func() { r.end(round, nil, errNoAnswer) })
+}
+
+// end ends a round. An answer that comes after that stands for an agent that was paused before its call of the store.
+func (r *rounds) end(round *agentloop.Round, resp *budget.Response, unanswered error) {
+	w := r.a.region.w
+	if r.open != round || r.a.lives != r.life {
+		if resp != nil {
+			w.count("answers to rounds that were late or repeated")
+			_ = linesPort{port{r.a}}.Apply(context.Background(), resp.Answers)
+		}
+		return
+	}
+	r.open = nil
+	if resp != nil && len(resp.Tables) > 0 {
+		w.count("tables read without the store")
+	}
+	if resp != nil && len(resp.Refused) > 0 {
+		w.count("wants refused")
+	}
+	work := func() { _ = r.End(context.Background(), round, resp, unanswered) } // the port counts what fails
+	r.a.spawn(nil, work, func(finished bool) {
+		r.busy = false
+		if finished {
+			r.step()
+		}
+	})
+}
+
+// prepare is the sync loop's Prepare.
+func (r *rounds) prepare(ctx context.Context, c *quota.Config) (wait quota.Micros) {
+	if r == nil {
+		return 0
+	}
+	wait = r.Prepare(ctx, c)
+	if wait > 0 {
+		r.after(wait, func() { r.a.stepping.in(0) }) // by the true time, as all pauses of rounds
+	}
+	return wait
+}
+
+// poll asks the leader which lines it waits for, again and again.
+func (r *rounds) poll() {
+	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
+	r.polls++
+	if !r.MayPoll() {
+		r.after(rest, r.poll)
+		return
+	}
+	poll := r.polls
+	done := func(due budget.Set, pause quota.Micros) {
+		if r.polls == poll && r.a.lives == r.life {
+			r.polls++
+			r.clerk.Nudge(due)
+			r.after(pause, r.poll)
+		}
+	}
+	w.send(region, nodeName, func() {
+		l.hold(region, incarnation, func(due budget.Set, pause quota.Micros) {
+			w.send(nodeName, region, func() { done(due, pause) })
+		})
+	})
+	r.after(budget.PollFor+quota.MicrosOf(w.plan.Timing.Answer), func() { done(0, 0) })
+}

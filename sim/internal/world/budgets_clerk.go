@@ -1,0 +1,76 @@
+package world
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// clerk is an agent's clerk as its decisions use it. It has the clock in which time is skipped, and tells the checkers
+// what is counted in the agent's memory.
+type clerk struct{ r *rounds }
+
+// newClerk returns the clerk for the enforcer, nil in a world without budgets.
+func (r *rounds) newClerk() enforce.Clerk {
+	if r == nil {
+		return nil
+	}
+	return clerk{r}
+}
+
+func (c clerk) Take(ctx context.Context, _ quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
+	return c.r.clerk.Take(ctx, c.r.now(), asks)
+}
+
+func (c clerk) Prepare(_ quota.Micros, asks []budget.Ask) { c.r.clerk.Prepare(c.r.now(), asks) }
+
+func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
+	return c.r.clerk.Follow(c.r.now(), asks, verdicts, charged)
+}
+
+func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Outcome {
+	a := c.r.a
+	all := c.r.clerk.Alone(c.r.now(), asks, charge)
+	if !charge || slices.ContainsFunc(all, func(o budget.Outcome) bool { return !o.Fits }) {
+		return all
+	}
+	a.region.lines.seen.TookAlone(a.name, asks, all)
+	a.refunded += max(0, -asks[0].Cost)
+	for i := range asks {
+		a.region.w.visitNow().chargedBudget(asks[i].Key, all[i].Net(&asks[i]))
+	}
+	return all
+}
+
+func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
+	c.r.strays[&s.Asks[0]] = c.r.a.region.w.visitNow()
+	c.r.clerk.Undo(c.r.now(), s)
+}
+
+// undone is ClerkConfig.Undone. The checker of the books then expects these refunds in a batch.
+func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
+	a, v := r.a, r.strays[&asks[0]]
+	delete(r.strays, &asks[0])
+	if !certain {
+		a.region.w.count("calls undone in doubt")
+		v.had(unknown)
+	}
+	for i, tokens := range net {
+		if tokens != 0 {
+			a.region.w.count("late charges undone")
+			refund := budget.Ask{Key: asks[i].Key, Cost: -tokens}
+			a.region.lines.seen.TookAlone(a.name, []budget.Ask{refund}, make([]budget.Outcome, 1))
+			v.chargedBudget(refund.Key, refund.Cost)
+		}
+	}
+}
+
+// orphanStrays says that the agent ends before it has undone its strays.
+func (r *rounds) orphanStrays() {
+	for _, v := range r.strays {
+		v.had(orphaned)
+	}
+}

@@ -1,0 +1,170 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// bookkeeper drives planner.Bookkeeper from the event loop, as package coordinator does from goroutines.
+type bookkeeper struct {
+	planner.Bookkeeper
+	skipped quota.Micros // before the term began
+	skew    quota.Micros // the error of its wall clock
+	polls   []heldPoll
+	looks   int          // number of the last look that was scheduled, which cancels the earlier ones
+	lookAt  quota.Micros // its true time; 0 if none is scheduled
+	// wanted and ticked are when the last want came, and the last tick, in true time.
+	wanted, ticked quota.Micros
+}
+
+// heldPoll is an agent's question which lines are due.
+type heldPoll struct {
+	from   planner.Sender
+	until  quota.Micros // in true time
+	answer func(due budget.Set, pause quota.Micros)
+}
+
+// openBooks begins the term's work for budgets.
+func (l *leader) openBooks() {
+	if b := l.w.budgets; b != nil {
+		l.books = &bookkeeper{Bookkeeper: planner.NewBookkeeper(), skipped: b.skipped, skew: b.explorer.leaderSkew()}
+		l.w.loop.After(budget.TickEvery, l.tick)
+	}
+}
+
+// booksNow is now with the time that was skipped in the term.
+func (l *leader) booksNow() quota.Micros { return l.now() + l.w.budgets.skipped - l.books.skipped }
+
+func (l *leader) wall() quota.Micros { return l.w.wall() + l.books.skew }
+
+func (l *leader) leads() bool { return l.memory != nil && !l.gone }
+
+// book answers a round.
+func (l *leader) book(region, incarnation string, req *budget.Request, answer func(*budget.Response, error)) {
+	w := l.w
+	if !l.leads() {
+		answer(nil, errNotLeader)
+		return
+	}
+	round, err := l.books.Open(l.ledger, planner.Sender{Region: region, Incarnation: incarnation}, req)
+	if err != nil {
+		answer(nil, err)
+		return
+	}
+	finish := func(ok bool) {
+		if !ok {
+			answer(nil, errNotLeader)
+			return
+		}
+		resp := l.books.Answer(l.booksNow(), l.ledger.Books(), round)
+		answer(&resp, nil)
+		l.lookSoon()
+	}
+	for l.books.Plan(l.booksNow(), l.wall(), l.ledger.Books(), round) {
+		continue
+	}
+	if !round.Writes() {
+		leads := w.log.Leads(l.term)
+		w.loop.After(w.faults.Log.Commit, func() { finish(leads) })
+		return
+	}
+	if slices.ContainsFunc(req.Wants, func(w budget.Want) bool { return w.Least > 0 }) {
+		l.books.wanted = w.loop.Now()
+	}
+	w.budgets.explorer.tamper(&round.Posting)
+	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) {
+		finish(len(errs) > 0 && errs[0] == nil)
+	})
+}
+
+// hold answers an agent's question when some lines are due, or after budget.PollFor. pause is how long the agent waits
+// before the next one.
+func (l *leader) hold(region, incarnation string, answer func(due budget.Set, pause quota.Micros)) {
+	p := heldPoll{planner.Sender{Region: region, Incarnation: incarnation}, l.w.loop.Now() + budget.PollFor, answer}
+	if !l.answers(p) {
+		l.books.polls = append(l.books.polls, p)
+	}
+}
+
+// answers answers a question if it is time to, and otherwise schedules a look.
+func (l *leader) answers(p heldPoll) bool {
+	if !l.leads() {
+		p.answer(0, rest)
+		return true
+	}
+	due, wait, err := l.books.Poll(l.booksNow(), p.until-l.w.loop.Now(), l.ledger, p.from)
+	switch {
+	case err != nil:
+		p.answer(0, rest)
+	case wait == 0:
+		p.answer(due, 0)
+	default:
+		l.lookIn(wait)
+	}
+	return wait == 0
+}
+
+// lookSoon is called when the planner may have shards to sweep, or other answers.
+func (l *leader) lookSoon() { l.lookIn(gather) }
+
+// afterEntry is called when an entry of this leader is committed. Those of leases change nothing in the books.
+func (l *leader) afterEntry(ops []ledger.Op) {
+	if l.books != nil && len(ops) > 0 {
+		l.lookSoon()
+	}
+}
+
+// lookIn schedules a look, unless an earlier one is scheduled.
+func (l *leader) lookIn(d quota.Micros) {
+	k, at := l.books, l.w.loop.Now()+d
+	if k.lookAt > 0 && k.lookAt <= at {
+		return
+	}
+	k.looks++
+	look := k.looks
+	k.lookAt = at
+	l.w.loop.At(at, func() {
+		if k.looks != look {
+			return
+		}
+		k.lookAt = 0
+		for k.Sweep(l.booksNow(), l.ledger.Books()) {
+			continue
+		}
+		k.polls = slices.DeleteFunc(k.polls, l.answers)
+	})
+}
+
+// tick moves the time of the books, until the term is over.
+func (l *leader) tick() {
+	if l.gone {
+		return
+	}
+	l.w.loop.After(budget.TickEvery, l.tick)
+	if l.skipsTick() {
+		return
+	}
+	l.books.ticked = l.w.loop.Now()
+	if posts := l.books.Tick(l.booksNow(), l.wall(), l.ledger.Books()); len(posts) > 0 {
+		l.w.budgets.explorer.tamper(&posts[0])
+		var ops []ledger.Op
+		for _, p := range posts {
+			ops = append(ops, ledger.Post{Posting: p})
+		}
+		l.propose(ops, func([]error) {})
+	}
+	l.lookSoon()
+}
+
+// skipsTick reports whether a Player leaves out a tick. Each looks at thousands of accounts, which would be most of the work in a log of
+// days. Rounds move the time, too, and a request that lacks an allowance begins one. So only the claims of wants need a tick in time.
+func (l *leader) skipsTick() bool {
+	const claims, rarely = 3 * budget.TickEvery, 600 * quota.Second
+	k, now := l.books, l.w.loop.Now()
+	claimsEnd := k.ticked < k.wanted+claims && (now >= k.wanted+claims || now >= k.ticked+rarely/10)
+	return l.w.budgets.check == nil && !claimsEnd && now < k.ticked+rarely
+}

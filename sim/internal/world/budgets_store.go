@@ -1,0 +1,102 @@
+package world
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/bookcheck"
+)
+
+// lines is the part of a region's store that keeps budgets. All methods of nil do nothing.
+type lines struct {
+	r     *region
+	store *budget.Lines
+	seen  *bookcheck.Store
+	// wipe makes the store empty, and rollBack makes it as it was at the last replicate.
+	wipe, rollBack func()
+}
+
+func newLines(r *region) *lines {
+	if r.w.budgets == nil {
+		return nil
+	}
+	l := &lines{r: r, store: new(budget.Lines), seen: r.w.budgets.check.Store(r.name)}
+	l.replicate()
+	l.wipe = l.rollBack
+	return l
+}
+
+// replicate copies the lines, as a replica that falls behind from now on.
+func (l *lines) replicate() {
+	if l == nil {
+		return
+	}
+	replica, rolledBack := l.store.Clone(), l.seen.Replica()
+	l.rollBack = func() {
+		l.store = replica.Clone()
+		rolledBack()
+	}
+}
+
+// lose loses all data, or what the replica lacks.
+func (l *lines) lose(all bool) {
+	switch {
+	case l == nil:
+	case all:
+		l.wipe()
+	default:
+		l.rollBack()
+	}
+}
+
+// time is the store's clock. It drifts in the time that is skipped, too.
+func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l.r.w.budgets.skipped) }
+
+// linesPort is port for the lines. It implements budget.Store.
+type linesPort struct{ port }
+
+func (p linesPort) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+	res, err := p.port.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
+	return res.Budgets, err
+}
+
+func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
+	l := p.a.region.lines
+	var batches []budget.Batch
+	if _, err := p.call(ctx, patient, func() {
+		batches = l.store.Seal(due, force, id)
+		l.seen.Sealed(batches)
+	}); err != nil {
+		return nil, 0, err
+	}
+	return batches, due, nil
+}
+
+func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
+	l := p.a.region.lines
+	_, err := p.call(ctx, patient, func() {
+		l.store.Apply(l.time(), answers)
+		l.seen.Applied(answers)
+	})
+	return err
+}
+
+func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
+	l, w := p.a.region.lines, p.a.region.w
+	executed := l.seen.Adding(p.a.name, &b)
+	var added bool
+	if _, err := p.call(ctx, patient, func() {
+		added = l.store.Add(l.time(), b)
+		if added {
+			w.count("budgets charged after an outage")
+		}
+		if twice := executed(l.time(), added); twice {
+			w.count("budgets charged again after an outage")
+		}
+	}); err != nil {
+		return false, err
+	}
+	return added, nil
+}

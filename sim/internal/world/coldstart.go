@@ -1,0 +1,60 @@
+package world
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// waiter is a request that waits for leases of its keys. It stands for a goroutine that
+// blocks in uplink's Await.
+type waiter struct {
+	came quota.Micros
+	keys []quota.Key        // without an assignment since it began to wait
+	wake func(applied bool) // nil once it was called
+}
+
+// await resumes a request when this agent has applied an assignment of each key that it waits for,
+// or when it has waited long enough.
+func (a *agent) await(wait *enforce.Wait, c *caller) {
+	w, start := a.region.w, a.region.w.loop.Now()
+	most := quota.MicrosOf(wait.Most)
+	if deadline := w.plan.Deadline; deadline > 0 {
+		most = min(most, (c.came+deadline-start)/4*3) // as uplink's Waiters leave time for the answer
+	}
+	one := &waiter{came: c.came, keys: wait.Keys}
+	one.wake = func(applied bool) {
+		one.wake = nil
+		c.waited = true
+		a.serve(c, func() (enforce.Decision, *enforce.Wait, error) {
+			return wait.Resume(c.ctx, (w.loop.Now() - start).Duration(), applied)
+		})
+	}
+	place := sort.Search(len(a.waiters), func(i int) bool { return a.waiters[i].came > c.came })
+	a.waiters = slices.Insert(a.waiters, place, one)
+	w.loop.After(most, func() {
+		if one.wake != nil {
+			a.waiters = slices.DeleteFunc(a.waiters, func(o *waiter) bool { return o == one })
+			one.wake(false)
+		}
+	})
+}
+
+// notify wakes the requests that waited only for an assignment of the key k. They resume after the
+// agent's current step.
+func (a *agent) notify(k quota.Key) {
+	a.waiters = slices.DeleteFunc(a.waiters, func(one *waiter) bool {
+		one.keys = slices.DeleteFunc(slices.Clone(one.keys), func(o quota.Key) bool { return o == k })
+		if len(one.keys) > 0 {
+			return false
+		}
+		a.region.w.loop.After(0, func() {
+			if one.wake != nil {
+				one.wake(true)
+			}
+		})
+		return true
+	})
+}

@@ -1,0 +1,276 @@
+package world
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+)
+
+// companyAudit turns the entries of the log into the steps of the auditor.
+type companyAudit struct {
+	auditor *invoicecheck.Auditor
+	// owners has the customer of each key whose charges must reach their account: the present one, and those from which
+	// it has moved since a rule has last counted it anew.
+	owners map[quota.Key]string
+	// last is the key that each customer had in the last step.
+	last map[string]quota.Key
+	// batches are those that are booked.
+	batches map[batchName]bool
+	// booked is the sum of each customer's charges in them.
+	booked map[string]quota.Tokens
+	// cursor is the last event that the auditor has got.
+	cursor uint64
+	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
+	foreseen map[eventName]bool
+	zones    map[string]*time.Location
+}
+
+type eventName struct {
+	key      quota.Key
+	occasion uint64
+}
+
+type batchName struct {
+	region string
+	shard  int
+	id     uint64
+}
+
+// begin prepares the audit of a cluster that is founded.
+func (a *companyAudit) begin(t tariff) {
+	*a = companyAudit{
+		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
+		booked: map[string]quota.Tokens{}, zones: map[string]*time.Location{}, last: map[string]quota.Key{},
+		foreseen: map[eventName]bool{},
+	}
+	a.follow(t)
+}
+
+func (a *companyAudit) follow(t tariff) {
+	if t.stranded {
+		clear(a.owners)
+	}
+	for _, customer := range companyCustomers {
+		a.owners[t.account(customer)] = customer
+	}
+}
+
+func (a *companyAudit) zone(name string) *time.Location {
+	if a.zones[name] == nil {
+		a.zones[name], _ = time.LoadLocation(name) // the rules have loaded it, too
+	}
+	return a.zones[name]
+}
+
+// applied audits an entry that the truth has applied.
+func (c *company) applied(b ledger.Batch, res ledger.Result) {
+	if c == nil || res.Refused != nil {
+		return
+	}
+	steps := map[string]*invoicecheck.Step{"": {}} // that of "" takes what belongs to nobody
+	for _, customer := range companyCustomers {
+		steps[customer] = &invoicecheck.Step{}
+	}
+	concerned, heard := false, false
+	for i, op := range b.Ops {
+		switch op := op.(type) {
+		case ledger.SetRules:
+			concerned = true
+			sources := c.w.truth.Current().Sources
+			c.tariff = c.tariffs[sources[len(sources)-1].Text]
+			c.audit.follow(c.tariff)
+			c.exact = c.exact && !c.tariff.stranded
+		case ledger.Post:
+			concerned = true
+			heard = heard || len(op.Bookings) > 0
+			c.readOrders(&op.Posting, res.Err(i), steps)
+			c.readBookings(&op.Posting, steps)
+		}
+	}
+	if !concerned {
+		return
+	}
+	books := c.booksForBilling()
+	c.readEvents(books, steps)
+	for _, customer := range companyCustomers {
+		steps[customer].Heard = heard
+		c.complete(books, customer, steps[customer])
+		c.audit.auditor.Step(customer, *steps[customer])
+	}
+}
+
+// booksForBilling returns the books as a call of the billing API would find them. It waits until all accounts have
+// caught up with the last edit, so a copy of the books does that here.
+func (c *company) booksForBilling() *budget.Books {
+	if !c.w.truth.BooksAreBehind() {
+		return c.w.truth.Books()
+	}
+	c.w.count("audits while accounts are behind")
+	copied, err := ledger.Restore(c.w.truth.Snapshot())
+	if err == nil {
+		err = copied.Books().Post(budget.Posting{Turn: copied.Books().Behind()})
+	}
+	if err != nil {
+		c.w.violate("Bill", "a copy of the books does not catch up: %v", err)
+		return c.w.truth.Books()
+	}
+	return copied.Books()
+}
+
+// readOrders notes what the company has asked for.
+func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]*invoicecheck.Step) {
+	for _, key := range p.Forgive {
+		steps[c.audit.owners[key]].Order.Resets = true
+	}
+	if p.Amendment == nil {
+		return
+	}
+	for _, change := range p.Amendment.Changes {
+		switch order := &steps[c.audit.owners[change.Key]].Order; {
+		case change.Remove:
+			order.Removes = refusal == nil
+		case change.Renewal != "":
+			*order = invoicecheck.Order{ID: change.Renewal, Renews: true}
+		case change.Brought != budget.Brought{}:
+			*order = invoicecheck.Order{
+				ID: "import", Brings: true, Amount: int64(change.Brought.Balance), Used: int64(change.Brought.Used),
+			}
+		default:
+			*order = invoicecheck.Order{ID: change.ID, Amount: int64(change.TopUp)}
+		}
+	}
+}
+
+// readBookings notes the charges of the batches that a posting has booked.
+func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck.Step) {
+	for _, bk := range p.Bookings {
+		name := batchName{p.Region, bk.Shard, bk.ID}
+		hasCustomer := func(customer string) bool { return budget.ShardOf(c.tariff.account(customer)) == bk.Shard }
+		if !slices.ContainsFunc(companyCustomers, hasCustomer) || c.audit.batches[name] {
+			continue
+		}
+		read := &budget.Request{Read: budget.Only(bk.Shard)}
+		if lines := c.w.budgets.observer.Answer(0, c.w.truth.Books(), p.Region, read).Tables; lines[0].Last != bk.ID {
+			continue
+		}
+		c.audit.batches[name] = true
+		c.readCharges(bk.Entries, steps)
+		for _, e := range bk.Denied {
+			if customer := c.audit.owners[e.Key]; e.Key == c.tariff.account(customer) {
+				steps[customer].Denied = int64(e.Net)
+			}
+		}
+	}
+}
+
+// readCharges notes entries. Refunds with a time count after the others.
+func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicecheck.Step) {
+	for _, late := range []bool{false, true} {
+		for _, e := range entries {
+			key, reserved := budget.SplitLate(e.Key)
+			if late != (reserved != 0) {
+				continue
+			}
+			customer := c.audit.owners[key]
+			steps[customer].Charges = append(steps[customer].Charges, invoicecheck.Charge{
+				Net: int64(e.Net), Reserved: int64(reserved),
+			})
+			c.audit.booked[customer] += e.Net
+		}
+	}
+}
+
+// readEvents notes the new events. A copy of the books can have some that the books get later.
+func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck.Step) {
+	lastReal := c.w.truth.Books().Events().Last()
+	for e := range books.Events().Since(c.audit.cursor) {
+		name := eventName{e.Key, e.Occasion}
+		foreseen := c.audit.foreseen[name]
+		if e.ID > lastReal {
+			c.audit.foreseen[name] = true
+		} else {
+			c.audit.cursor = e.ID
+			delete(c.audit.foreseen, name)
+		}
+		if foreseen {
+			continue
+		}
+		c.w.count("events of the type " + e.Type())
+		kinds := map[string]int{
+			budget.PeriodEnded: invoicecheck.Ended, budget.ThresholdReached: invoicecheck.Threshold,
+			budget.CustomerRefused: invoicecheck.Refused,
+		}
+		if e.Corrected > 0 {
+			c.w.count("periods with corrections")
+		}
+		if customer := c.audit.owners[e.Key]; e.Key == c.audit.last[customer] || e.Key == c.tariff.account(customer) {
+			steps[customer].Events = append(steps[customer].Events, invoicecheck.Event{
+				Kind: kinds[e.Type()], Name: e.Occasion, Percent: int64(e.Percent), Period: auditedPeriod(e.Period),
+			})
+		}
+	}
+}
+
+// complete adds to a step what the rules say, and the customer's statement.
+func (c *company) complete(books *budget.Books, customer string, s *invoicecheck.Step) {
+	key := c.tariff.account(customer)
+	u := books.Usage(key)
+	c.audit.last[customer] = key
+	s.Now = int64(books.Now())
+	s.Thresholds = tariffThresholds
+	s.After = invoicecheck.Statement{
+		Running: auditedPeriod(u.Period()), Corrections: map[int64]invoicecheck.Correction{},
+		Used: int64(u.Used), Balance: int64(u.Customer.Balance), HasRecord: u.Customer.Record != nil,
+	}
+	for _, p := range u.Customer.Closed {
+		s.After.Closed = append(s.After.Closed, auditedPeriod(p))
+	}
+	for _, x := range u.Customer.CorrectionsIn(u.Period()) {
+		s.After.Corrections[int64(x.Of.Start)] = invoicecheck.Correction{
+			Refunded: int64(x.Refunded), ToBalance: int64(x.ToBalance),
+		}
+	}
+	if c.tariff.stranded {
+		return
+	}
+	s.Calendar = &invoicecheck.Calendar{Unit: c.tariff.unit, Zone: c.audit.zone(c.tariff.zone), Hour: c.tariff.hour}
+	if r := u.Customer.Record; r != nil && r.Anchor != 0 {
+		s.Calendar.Timed = r.AnchorTime != 0
+		s.Calendar.Anchor, _ = time.Parse(either(s.Calendar.Timed, "2006-01-02T15:04:05", time.DateOnly),
+			r.Anchored().String())
+	}
+	s.Named = slices.ContainsFunc(books.Windows(), func(w budget.Window) bool {
+		return u.Counted != nil && w.Calendar == u.Counted.Calendar() && w.End > books.Now()
+	})
+}
+
+func auditedPeriod(p budget.Period) invoicecheck.Period {
+	return invoicecheck.Period{
+		Start: int64(p.Start), End: int64(p.End), Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid),
+		Shortened: p.Shortened,
+	}
+}
+
+// finish makes the checks that need a cluster which has come to rest.
+func (c *company) finish() {
+	if c == nil {
+		return
+	}
+	c.audit.auditor.Finish()
+	for name := range c.audit.foreseen {
+		c.w.violate("Tell", "an event of %s never came, which the account had when it caught up earlier", name.key)
+	}
+	if !c.exact {
+		return
+	}
+	c.w.count("companies whose every request is booked")
+	for _, customer := range companyCustomers {
+		if served, booked := c.served[customer], c.audit.booked[customer]; served != booked {
+			c.w.violate("Bill", "%s was served %v, and %v are booked", customer, served, booked)
+		}
+	}
+}

@@ -1,0 +1,12 @@
+// Package world plays a plan: it runs the production code over virtual time, makes the faults, and shows the checkers
+// what happens. Package sim has the overview, and the promises.
+//
+//	world.go, run.go             a run from its beginning to its report
+//	leader.go, region.go, agent* what stands for the processes; store_* and budgets_store.go stand for Redis
+//	activity.go                  how a feature of package draw gets its part in a run
+//	operator*.go                 edits, limits of single keys, removed regions, restores, the upgrade
+//	explore*.go, company*.go     the requests for budgets, and a company with its customers
+//	rates.go                     feeds package ratecheck; budgets.go feeds bookcheck, company_audit.go invoicecheck
+//	audit.go, tokens.go          the checks that look into ledger and stores
+//	liveness.go, served.go       the checks that customers get what is theirs
+package world

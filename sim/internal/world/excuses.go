@@ -1,0 +1,86 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// excuses are the faults of one region under which some promises do not hold, for as long as they can matter.
+type excuses struct {
+	// freezes are the times when the clock of the region's store stood still, the oldest first.
+	freezes []freeze
+	// unknownUpTo is the newest configuration in which the region may have shares that the ledger has forgotten, by a
+	// removal with force or by a restore. It is 0 without such a fault.
+	unknownUpTo uint64
+	// missedEdit says that there was another configuration while the region had such shares.
+	missedEdit bool
+}
+
+// freeze is a time in which a clock stood still.
+type freeze struct {
+	// showed is what the clock showed meanwhile.
+	showed quota.Micros
+	// from and until are true times. until is 0 while the clock stands.
+	from, until quota.Micros
+}
+
+// freeze stops the clock of the region's store.
+func (r *region) freeze() {
+	now := r.w.loop.Now()
+	r.clock.Freeze(now)
+	r.excuses.freezes = append(r.excuses.freezes, freeze{showed: r.time(), from: now})
+}
+
+// thaw lets the clock of the region's store go on, if it stands.
+func (r *region) thaw() {
+	now := r.w.loop.Now()
+	r.clock.Thaw(now)
+	if all := r.excuses.freezes; len(all) > 0 && all[len(all)-1].until == 0 {
+		all[len(all)-1].until = now
+	}
+}
+
+// overdue reports whether the region's store still honours a session only because its clock has stood still since the
+// last renewal. The next renewal ends that, and so does the deadline on the store's clock.
+func (r *region) overdue() bool {
+	if len(r.excuses.freezes) == 0 {
+		return false
+	}
+	st := r.store.State(r.time())
+	if st.Session == 0 || st.Now >= st.Deadline {
+		return false
+	}
+	renewed := st.Deadline - quota.MicrosOf(r.w.plan.Timing.Usable())
+	var lag quota.Micros
+	for _, f := range r.excuses.freezes {
+		switch {
+		case f.showed < renewed:
+		case f.until == 0:
+			lag += r.w.loop.Now() - f.from
+		default:
+			lag += f.until - f.from
+		}
+	}
+	return lag > 0 && st.Now+lag >= min(st.Deadline, st.Trust)
+}
+
+// hasUnknownShares reports whether the region still decides by a configuration that the ledger has forgotten for it.
+func (r *region) hasUnknownShares() bool {
+	return r.excuses.unknownUpTo > 0 && r.decidesBefore(r.excuses.unknownUpTo+1)
+}
+
+// decidesBefore reports whether the region's store, or one of its agents, has a configuration before some.
+func (r *region) decidesBefore(config uint64) bool {
+	isOlder := func(has uint64) bool { return has != 0 && has < config }
+	if isOlder(r.store.State(r.time()).Config) {
+		return true
+	}
+	return slices.ContainsFunc(r.agents, func(a *agent) bool { return isOlder(a.config()) })
+}
+
+// disconnected reports whether the region's store has no session in force.
+func (r *region) disconnected() bool {
+	st := r.store.State(r.time())
+	return st.Session == 0 || st.Now >= min(st.Deadline, st.Trust)
+}

@@ -1,0 +1,44 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+// skip lets hours or weeks pass at once: a part of the period, a little less or more than all of it, or until just before a window ends.
+func (x *explorer) skip() {
+	l := x.w.keys[x.keys[0]].first
+	d := quota.Micros(float64(l.Rate.Per) * draw.OneOf(x.rand, x.rand.Float64()/10, x.rand.Float64(), 0.997, 1.01, 1.15))
+	if l.InFixedWindows() && x.rand.IntN(3) == 0 {
+		d = max(0, l.WindowAt(x.w.wall()).End-x.w.wall()-x.w.between(0, 5*quota.Second))
+	}
+	x.w.skip(d)
+}
+
+// skip moves all wall clocks, and the clocks that budgets read. To leases and to the network no time passes, so the
+// quiet time costs nothing.
+func (w *World) skip(d quota.Micros) {
+	w.unixZero += d
+	w.budgets.skipped += d
+	w.count("quiet times skipped")
+	w.note("%v pass; it is %d", d.Duration(), w.wall())
+}
+
+func (x *explorer) forgive() {
+	x.w.propose(ledger.Post{Posting: budget.Posting{Forgive: []quota.Key{x.w.keys[x.anyKey()].account}}}, func() { x.w.count("budgets reset") })
+}
+
+// loseLines wipes the lines of a store, or takes them back by some seconds. Nobody is told, as when a node of a Redis Cluster fails over.
+func (x *explorer) loseLines() {
+	w, r, all := x.w, x.anyRegion(), x.rand.IntN(3) == 0
+	r.lines.replicate()
+	w.loop.After(w.between(0, draw.OneOf[quota.Micros](x.rand, 1, 30)*quota.Second/10), func() {
+		if !w.healed {
+			w.count(either(all, "lines wiped", "lines rolled back"))
+			w.note("the lines of %s are %s", r.name, either(all, "wiped", "rolled back"))
+			r.lines.lose(all)
+		}
+	})
+}

@@ -1,0 +1,237 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// visit is one request of the explorer, with all that it was charged. The promises Paid and Innocent are judged by
+// visits when the run is over: see Run. All methods of a nil visit do nothing.
+type visit struct {
+	x      *explorer
+	region *region
+	came   quota.Micros
+	req    enforce.Request
+
+	// held is the net charge to each key, in the store and in the agent's memory. Prefetched tokens, and what a rate
+	// admits without the store, are paid at other times and are not in it.
+	held map[quota.Key]quota.Tokens
+	// paid is the sum of held.
+	paid payment
+	// decision is nil while there is none.
+	decision *enforce.Decision
+	// troubles are those that its calls of the store have had.
+	troubles trouble
+	// rivals has an entry for each denial by the store at which other requests held tokens of the key.
+	rivals []rivalry
+}
+
+type payment struct{ budgets, rates quota.Tokens }
+
+// trouble is a set of things that have happened to the calls of a visit.
+type trouble uint8
+
+const (
+	// gaveUp: the agent has not waited for the answer to a call that it had sent.
+	gaveUp trouble = 1 << iota
+	// unanswered: the answer to such a call never came.
+	unanswered
+	// unknown: the agent could not find out what became of it.
+	unknown
+	// orphaned: the agent has ended before it had put a charge right.
+	orphaned
+)
+
+// rivalry says that a key lacked some tokens for a request, while others that were not decided yet held some.
+type rivalry struct {
+	key    quota.Key
+	lacked quota.Tokens
+	held   map[*visit]quota.Tokens
+}
+
+// visit begins a visit.
+func (x *explorer) visit(r *region, req enforce.Request) *visit {
+	v := &visit{x: x, region: r, came: x.w.loop.Now(), req: req, held: map[quota.Key]quota.Tokens{}}
+	x.visits = append(x.visits, v)
+	x.undecided = append(x.undecided, v)
+	return v
+}
+
+// visitNow returns the visit that the running process decides, nil for none.
+func (w *World) visitNow() *visit {
+	if c := w.callerNow(); c != nil {
+		return c.visit
+	}
+	return nil
+}
+
+// end takes the decision. ok is false if there is none.
+func (v *visit) end(d enforce.Decision, ok bool) {
+	if ok {
+		v.decision = &d
+	}
+	v.x.undecided = slices.DeleteFunc(v.x.undecided, func(other *visit) bool { return other == v })
+}
+
+func (v *visit) had(t trouble) {
+	if v == nil {
+		return
+	}
+	v.troubles |= t
+	for k := range v.held {
+		switch t {
+		case orphaned:
+			v.x.w.tolerances.Apply(tolerance.DeadAgent, k)
+		case unknown, unanswered:
+			v.x.w.tolerances.Apply(tolerance.Unanswered, k)
+		default:
+		}
+	}
+}
+
+// gaveUp notes that the agent does not wait for a call any longer. The call is nil if it was never sent.
+func (v *visit) gaveUp(c *call) {
+	if c != nil {
+		v.had(gaveUp)
+	}
+	if c != nil && c.lost {
+		v.had(unanswered)
+	}
+}
+
+// chargedRate notes a charge to a rate, or with an amount below 0 that it was given back.
+func (v *visit) chargedRate(k quota.Key, net quota.Tokens) {
+	if v != nil {
+		v.held[k] += net
+		v.paid.rates += net
+	}
+}
+
+// chargedBudget is chargedRate for a budget.
+func (v *visit) chargedBudget(k quota.Key, net quota.Tokens) {
+	if v != nil {
+		v.held[k] += net
+		v.paid.budgets += net
+	}
+}
+
+// tookRates notes the store's answer about rates.
+func (v *visit) tookRates(asks []bucket.Ask, verdicts []bucket.Verdict, admitted bool) {
+	for i, a := range asks {
+		switch {
+		case admitted && verdicts[i].Holding != bucket.Allowed:
+			v.chargedRate(a.Key, a.Cost-verdicts[i].Uncharged)
+		case !verdicts[i].Admitted:
+			v.lacked(a.Key, a.Cost-verdicts[i].Level)
+		}
+	}
+}
+
+// tookBudgets notes the store's answer about budgets.
+func (v *visit) tookBudgets(asks []budget.Ask, verdicts []budget.Verdict, admitted bool) {
+	for i, a := range asks {
+		switch {
+		case admitted:
+			v.chargedBudget(a.Key, verdicts[i].Net(&a))
+		case !verdicts[i].Fits:
+			v.lacked(a.Key, a.Need-verdicts[i].Room)
+		}
+	}
+}
+
+// lacked notes that the store has denied a key for want of some tokens.
+func (v *visit) lacked(k quota.Key, tokens quota.Tokens) {
+	if v == nil {
+		return
+	}
+	held := map[*visit]quota.Tokens{}
+	for _, other := range v.x.undecided {
+		if other != v && other.region == v.region && other.held[k] > 0 {
+			held[other] = other.held[k]
+		}
+	}
+	if len(held) > 0 {
+		v.x.w.count("denials beside undecided requests")
+		v.rivals = append(v.rivals, rivalry{k, tokens, held})
+	}
+}
+
+func (v *visit) denied() bool { return v.decision != nil && v.decision.Over }
+
+// checkInnocent checks that a request was not denied for tokens that others held, which were then denied themselves.
+// A call that its agent has given up holds tokens until it is undone.
+func (v *visit) checkInnocent() {
+	for _, r := range v.rivals {
+		var wasted quota.Tokens
+		for other, tokens := range r.held {
+			if other.denied() && other.troubles == 0 {
+				wasted += tokens
+			}
+		}
+		if v.denied() && wasted > 0 && wasted >= r.lacked {
+			v.x.w.violate("Innocent", "the request of %v in %s lacked %v of %s, while denied requests held %v",
+				v.came.Duration(), v.region.name, r.lacked, r.key, wasted)
+		}
+	}
+}
+
+// due returns what a request with a decision should have paid.
+func (v *visit) due() (due payment) {
+	for i, s := range v.decision.Statuses {
+		d := &v.req.Descriptors[i]
+		cost := quota.Whole(*d.Hits) - s.Uncharged
+		if d.Refund {
+			cost = -cost
+		}
+		switch {
+		case v.decision.Over:
+		case s.Rule != nil && s.Rule.Limits != nil && s.Rule.Limits[0].IsMeter():
+			due.budgets += cost
+			v.x.w.count("requests that a meter counted")
+		case s.Limit == nil:
+		case s.Limit.IsBudget():
+			due.budgets += cost
+		case s.Limit.OnDisconnect != rules.OnDisconnectAllow:
+			due.rates += cost
+			v.x.w.count("requests that paid a rate and a budget")
+		}
+	}
+	return due
+}
+
+// checkPaid checks that a request has paid all its limits once if it was admitted, and none if it was denied.
+func (v *visit) checkPaid() {
+	if v.decision == nil || v.troubles&orphaned != 0 {
+		return
+	}
+	due, paid := v.due(), v.paid
+	if v.troubles&unknown != 0 { // doubt goes in the customer's favour
+		due.budgets = min(due.budgets, paid.budgets)
+	}
+	paidOtherwise := v.decision.Degraded || v.decision.Prefetched
+	switch {
+	case v.troubles&unanswered != 0: // without an answer, a rate counts as spent
+		due.rates = paid.rates
+	case paidOtherwise:
+		due.rates = 0
+	}
+	if paid != due {
+		v.x.w.violate("Paid", "the request of %v in %s (denied: %v) has paid %v of budgets and %v of rates, and "+
+			"owes %v and %v",
+			v.came.Duration(), v.region.name, v.decision.Over, paid.budgets, paid.rates, due.budgets, due.rates)
+	}
+}
+
+// checkVisits judges all requests of a world that has come to rest.
+func (x *explorer) checkVisits() {
+	for _, v := range x.visits {
+		v.checkPaid()
+		v.checkInnocent()
+	}
+}

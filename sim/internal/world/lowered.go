@@ -1,0 +1,53 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func isNegative(c quota.Capacity) bool { return c.Burst < 0 || c.Rate.Tokens < 0 }
+
+// lowered returns by how much edits have lowered the limit of an account. Regions give that back
+// only after the edit.
+func (w *World) lowered(acct *ledger.Account) quota.Capacity {
+	if w.rates == nil {
+		return quota.Capacity{}
+	}
+	limit := acct.Limit().Capacity
+	highest, _ := w.rates.Highest(acct.Key)
+	return highest.In(limit.Rate.Per).Max(limit).Sub(limit)
+}
+
+// checkRecalls is called each second. It bounds for how long a connected region counts as not having heard of a lower
+// limit.
+func (w *World) checkRecalls() {
+	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
+		t := w.audit.keys[i]
+		acct := w.truth.Account(w.current(w.life(k)))
+		if acct == nil || acct.InFixedWindow() || !isNegative(acct.Pool()) || w.lowered(acct).IsZero() {
+			t.recalled = 0
+			continue
+		}
+		w.checkRecall(acct, t)
+	}
+}
+
+// checkRecall checks that regions which are connected soon give back what they have beyond a lowered limit.
+// It waits while nonsense is in flight, because the planner may not know that the account exists.
+func (w *World) checkRecall(acct *ledger.Account, t *tally) {
+	madeUp := func(h ledger.Holding) bool {
+		return h.Flight != nil && slices.ContainsFunc(w.leaders[len(w.leaders)-1].madeUp, func(a ledger.Assign) bool {
+			return a.Key == acct.Key && a.Region == h.Region && a.Lease == h.Flight.Lease
+		})
+	}
+	away := func(r *ledger.Region) bool { return r.Session == nil || r.Session.Silent }
+	if slices.ContainsFunc(w.truth.Regions(), away) || slices.ContainsFunc(acct.Holdings(), madeUp) {
+		t.recalled = 0
+		return
+	}
+	if t.recalled++; t.recalled == 60+int(acct.Limit().Window/quota.Second) { // slots are given back when they are free
+		w.violate("Liveness", "after a minute, regions still have more of %s than its lowered limit", acct.Key)
+	}
+}

@@ -1,0 +1,42 @@
+package world
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// The region's share is 90 a second. Each of its agents in turn is killed while the store is away.
+func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
+	p := newShop(t, "unit: second, requests_per_unit: 200", "eu", "us").plan
+	p.Regions[0].Agents = 2
+	w, err := newWorld(p, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.pass(10 * quota.Second)
+	eu := w.region("eu")
+	eu.outage(600*quota.Second, false)
+	w.pass(20 * quota.Second)
+	flood := func(seconds int) int64 {
+		before := w.audit.keys[0].admitted["eu"]
+		for range 200 * seconds {
+			w.request(eu, 0, 1, "")
+			w.pass(quota.Second / 200)
+		}
+		return (w.audit.keys[0].admitted["eu"] - before).Floor()
+	}
+	for i, a := range eu.agents {
+		a.kill()
+		if have := flood(20); have > 90+20*90 {
+			t.Errorf("while agent %d starts again, %d are admitted in 20 seconds", i, have)
+		}
+	}
+	// Each divides by 2 or by 3, because a killed agent counts for some seconds.
+	if have := flood(10); have < 550 || have > 90+10*90 {
+		t.Errorf("two new agents admit %d in 10 seconds", have)
+	}
+	if len(w.audit.violations) > 0 {
+		t.Errorf("have %v", w.audit.violations)
+	}
+}

@@ -1,0 +1,119 @@
+package world
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/replog"
+)
+
+// propose has the leader propose an operation, if there is one. done is called if it was applied.
+func (w *World) propose(op ledger.Op, done func()) {
+	l := w.leaders[len(w.leaders)-1]
+	if l.memory == nil {
+		return
+	}
+	l.propose([]ledger.Op{op}, func(errs []error) {
+		l.soon()
+		if len(errs) > 0 && errs[0] == nil {
+			done()
+		}
+	})
+}
+
+// setRules returns the operation that puts documents in force. A company keeps its own, also against an edit that is
+// on its way.
+func (w *World) setRules(sources []quota.Source) ledger.SetRules {
+	if w.company == nil {
+		return ledger.SetRules{Sources: sources}
+	}
+	return ledger.SetRules{Sources: withTariff(sources, w.company.tariff), IfVersion: new(w.truth.Current().RulesVersion)}
+}
+
+// undoEdits gives the cluster back its first rules and weights, as soon as there is a leader.
+func (w *World) undoEdits() {
+	l := w.leaders[len(w.leaders)-1]
+	if l.memory == nil {
+		w.loop.After(quota.Second, w.undoEdits)
+		return
+	}
+	ops := []ledger.Op{w.setRules(w.plan.Rules), ledger.SetLimits{Remove: w.truth.Current().Limits}}
+	for _, r := range w.plan.Regions {
+		ops = append(ops, ledger.AddRegion{Region: r.Name, Weight: r.Weight})
+	}
+	l.propose(ops, func(errs []error) {
+		l.soon()
+		if len(errs) == 0 || errors.Join(errs...) != nil { // as an operator who is told that a region is still away
+			w.loop.After(quota.Second, w.undoEditsAgain)
+		} else { // an edit from before may be committed after this
+			w.loop.After(replog.LongestStall+quota.Second, w.undoEditsAgain)
+		}
+	})
+}
+
+func (w *World) undoEditsAgain() {
+	if !w.isUnedited() {
+		w.undoEdits()
+	}
+}
+
+// isUnedited reports whether the cluster has the plan's rules and regions.
+func (w *World) isUnedited() bool {
+	c := w.truth.Current()
+	hasRules := slices.Equal(c.Sources, w.setRules(w.plan.Rules).Sources)
+	return hasRules && slices.Equal(c.Shares, sorted(w.plan.Shares())) && len(c.Limits) == 0
+}
+
+func sorted(s quota.Shares) quota.Shares {
+	slices.SortFunc(s, func(a, b quota.Share) int { return cmp.Compare(a.Region, b.Region) })
+	return s
+}
+
+// edit changes the rules or a weight.
+func (w *World) edit() {
+	l := w.leaders[len(w.leaders)-1]
+	if l.memory == nil {
+		return
+	}
+	w.count("edits")
+	var op ledger.Op
+	if n := len(w.plan.Edited); n > 0 && w.rand.IntN(2) == 0 {
+		op = w.setRules(w.plan.Edited[w.edits%n])
+		w.edits++
+	} else {
+		op = ledger.AddRegion{Region: w.regions[w.rand.IntN(len(w.regions))].name, Weight: int64(w.rand.IntN(4))}
+	}
+	l.propose([]ledger.Op{op}, func([]error) { l.soon() })
+}
+
+// join registers a region, as soon as there is a leader.
+func (w *World) join(r *region) {
+	l := w.leaders[len(w.leaders)-1]
+	if l.memory == nil {
+		w.loop.After(quota.Second, func() { w.join(r) })
+		return
+	}
+	i := slices.IndexFunc(w.plan.Regions, func(p Region) bool { return p.Name == r.name })
+	l.propose([]ledger.Op{ledger.AddRegion{Region: r.name, Weight: w.plan.Regions[i].Weight}}, func(errs []error) {
+		if len(errs) == 0 || errs[0] != nil {
+			w.loop.After(quota.Second, func() { w.join(r) }) // it was not committed, or some region is away
+		}
+		l.soon()
+	})
+}
+
+var _ = activity(draw.OlderVersion, func(w *World) {
+	w.loop.After(w.between(0, w.faultsEnd()-w.loop.Now()), w.upgrade)
+})
+
+// upgrade raises the cluster version. It looks again and again, because a restore can bring the older one back.
+func (w *World) upgrade() {
+	if w.truth.Version() < quota.NewestVersion {
+		w.propose(ledger.Upgrade{Version: quota.NewestVersion}, func() { w.count("upgrades") })
+	}
+	w.loop.After(2*quota.Second, w.upgrade)
+}

@@ -1,0 +1,91 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+var _ = activity(draw.RemovedRegions, func(w *World) { w.often(15*quota.Second, w.removeRegion) })
+
+// removeRegion removes a region by force, or drains it first. It is added again later, with the store that it had.
+func (w *World) removeRegion() {
+	if len(w.regions) < 2 {
+		return
+	}
+	name := draw.OneOf(w.rand, w.regions[1:]...).name
+	force := w.rand.IntN(2) == 0
+	if !force {
+		w.propose(ledger.DrainRegion{Region: name}, func() {})
+	}
+	later := func(d quota.Micros, op ledger.Op) {
+		w.loop.After(d, func() {
+			if !w.healed {
+				w.propose(op, func() {})
+			}
+		})
+	}
+	later(w.between(0, 5*quota.Second), ledger.RemoveRegion{Region: name, Force: force})
+	later(w.between(10*quota.Second, 25*quota.Second), ledger.AddRegion{Region: name, Weight: 1})
+}
+
+// presence is a region that the ledger knows.
+type presence struct {
+	name string
+	away bool
+}
+
+// presence returns the regions of the ledger, in a world that may remove some.
+func (w *World) presence() (all []presence) {
+	if !w.has(draw.RemovedRegions) {
+		return nil
+	}
+	for _, r := range w.truth.Regions() {
+		all = append(all, presence{r.Name, r.Session == nil || r.Session.Silent})
+	}
+	return all
+}
+
+// noteRemovals notes which regions an entry has removed, added or forgotten.
+func (w *World) noteRemovals(b ledger.Batch, res ledger.Result, before []presence) {
+	for i := 0; res.Refused == nil && i < len(b.Ops); i++ {
+		if res.Err(i) != nil {
+			continue
+		}
+		switch op := b.Ops[i].(type) {
+		case ledger.RemoveRegion:
+			w.note("log: remove %s%s", op.Region, only(op.Force, " by force"))
+			w.removed[op.Region] = w.removed[op.Region] || op.Force
+		case ledger.AddRegion:
+			delete(w.removed, op.Region)
+		}
+	}
+	for _, was := range before {
+		if w.truth.Region(was.name) == nil {
+			w.region(was.name).forgotten(was.away)
+		}
+	}
+}
+
+// forgotten says that the ledger has dropped the region. Without force, it must have nothing left to book, except for
+// the late costs and refunds of a region that is away: they need no allowance, so nobody can know of them.
+func (r *region) forgotten(away bool) {
+	w := r.w
+	forced := w.removed[r.name]
+	w.count(either(forced, "regions removed by force", "regions drained and removed"))
+	w.note("log: %s is forgotten", r.name)
+	if forced {
+		r.excuses.unknownUpTo = w.truth.Current().Version
+	}
+	if r.lines == nil {
+		return
+	}
+	seen := r.lines.seen
+	if away {
+		seen.ExcuseLate()
+	}
+	if n := seen.Unbooked(); n > 0 && !forced {
+		w.violate("Booked", "%s is removed without force, and %d of its charges are not booked", r.name, n)
+	}
+	seen.Fault()
+}

@@ -1,0 +1,109 @@
+package world
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+var _ = activity(draw.Restores, func(w *World) { w.often(20*quota.Second, w.backUp) })
+
+// backup is what a cluster is founded from.
+type backup struct {
+	config  *ledger.Config
+	version quota.ClusterVersion
+	// accounts is nil in a world without budgets.
+	accounts *budget.Posting
+	// restored takes each checker back to the time of the backup.
+	restored []func()
+}
+
+// backUp takes a backup. Some seconds later the cluster is lost, and when its sessions are over, another is founded.
+func (w *World) backUp() {
+	in := w.between(0, 8*quota.Second)
+	down := quota.MicrosOf(w.plan.Timing.TTL) + 2*quota.Second
+	if w.restoring || w.loop.Now()+in+down >= w.faultsEnd() {
+		return
+	}
+	if w.budgets != nil && !w.booksAreReady() {
+		w.loop.After(quota.Second/10, w.backUp)
+		return
+	}
+	b := backup{config: w.truth.Current(), version: w.truth.Version()}
+	if w.budgets != nil {
+		b.accounts = w.accounts()
+		b.restored = append(b.restored, w.budgets.check.Backup())
+	}
+	if w.company != nil {
+		b.restored = append(b.restored, w.company.backUp())
+	}
+	w.restoring = true
+	w.loop.After(in, w.loseCluster)
+	w.loop.After(in+down, func() { w.found(b) })
+}
+
+// booksAreReady reports whether a backup would begin. It waits for edits and for the ends of periods.
+func (w *World) booksAreReady() bool {
+	books := w.truth.Books()
+	return books.Now() != 0 && books.Behind() == 0 && books.NextTurn(budget.All) == 0
+}
+
+// accounts returns the posting that restores the books as they are now.
+func (w *World) accounts() *budget.Posting {
+	books := w.truth.Books()
+	post := &budget.Posting{Now: books.Now()}
+	if w.truth.Version() >= quota.InvoiceVersion {
+		post.Windows = books.Windows()
+		post.Absences = books.Absences()
+		post.Restored = true
+	}
+	for shard := range budget.Shards {
+		post.Accounts = books.AppendAccounts(post.Accounts, shard)
+	}
+	return post
+}
+
+func (w *World) loseCluster() {
+	w.note("the cluster is lost")
+	w.lost = true
+	for _, l := range w.leaders {
+		l.gone = true
+	}
+	w.log.Begin(w.log.Elect()) // nothing of the old cluster is committed any more
+}
+
+// found replaces the cluster, as coordinator's founding does.
+func (w *World) found(b backup) {
+	w.count("restores")
+	w.note("the cluster is restored from a backup of configuration %d", b.config.Version)
+	for _, restored := range b.restored {
+		restored()
+	}
+	w.rates.Restored()
+	last := ledger.Numbers{Config: w.truth.Current().Version, Session: quota.FirstSession(w.founded)}
+	after := last.Later(time.Time{})
+	w.truth = ledger.New()
+	w.founded = after.Config
+	w.audit.clock = 0
+	w.audit.term = 0
+	clear(w.removed)
+	for _, r := range w.regions {
+		r.loyal = nil
+		r.excuses.unknownUpTo = after.Config
+	}
+	ops := []ledger.Op{
+		ledger.Found{Cluster: "sim", Shares: b.config.Shares, After: after, Version: b.version},
+		ledger.SetRules{Sources: b.config.Sources}, ledger.SetLimits{Set: b.config.Limits},
+	}
+	if b.accounts != nil {
+		w.budgets.now = 0
+		ops = append(ops, ledger.Post{Posting: *b.accounts})
+	}
+	w.log.Append(ledger.Batch{Ops: ops})
+	w.restoring = false
+	w.lost = false
+	w.elect()
+}

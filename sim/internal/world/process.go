@@ -1,0 +1,123 @@
+package world
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// process stands for a goroutine of an agent, which blocks in calls of the store. Only one of them runs at a time, and
+// the event loop says which, so the same seed still gives the same run.
+type process struct {
+	agent *agent
+	life  int
+	// caller has the request that it decides, nil for none.
+	caller *caller
+	// ended is called from the event loop afterwards. finished is false if the agent was killed before.
+	ended func(finished bool)
+
+	resume func() (struct{}, bool)
+	stop   func()
+	// yield is nil in a world whose stores answer at once.
+	yield func(struct{}) bool
+}
+
+// errKilled unwinds a process whose agent has ended.
+var errKilled = errors.New("the agent was killed")
+
+// spawn runs work as a process of the agent.
+func (a *agent) spawn(c *caller, work func(), ended func(finished bool)) {
+	w := a.region.w
+	p := &process{agent: a, life: a.lives, caller: c, ended: ended}
+	if w.lag() == 0 {
+		outer := w.running
+		w.running = p
+		work()
+		w.running = outer
+		ended(true)
+		return
+	}
+	p.resume, p.stop = iter.Pull(func(yield func(struct{}) bool) {
+		defer recoverKilled()
+		p.yield = yield
+		work()
+	})
+	w.processes[p] = true
+	p.run()
+}
+
+func recoverKilled() {
+	r := recover()
+	if err, _ := r.(error); r != nil && !errors.Is(err, errKilled) {
+		panic(r)
+	}
+}
+
+// run lets a process go on until it sleeps or ends.
+func (p *process) run() {
+	w := p.agent.region.w
+	if p.agent.lives != p.life {
+		p.stop()
+		delete(w.processes, p)
+		p.ended(false)
+		return
+	}
+	outer := w.running
+	w.running = p
+	_, sleeps := p.resume()
+	w.running = outer
+	if !sleeps {
+		delete(w.processes, p)
+		p.ended(true)
+	}
+}
+
+// sleepUntil blocks the running process until a true time.
+func (p *process) sleepUntil(at quota.Micros) {
+	p.agent.region.w.loop.At(at, p.run)
+	if !p.yield(struct{}{}) {
+		panic(errKilled)
+	}
+}
+
+// stopProcesses frees the processes that still sleep when a run is over.
+func (w *World) stopProcesses() {
+	for p := range w.processes {
+		p.stop()
+	}
+}
+
+// deadline is the context of a caller who waits until a true time.
+type deadline struct {
+	context.Context
+	w  *World
+	at quota.Micros
+}
+
+// callerContext returns the context of a request that comes now.
+func (w *World) callerContext() context.Context {
+	if w.plan.Deadline == 0 {
+		return context.Background()
+	}
+	return deadline{context.Background(), w, w.loop.Now() + w.plan.Deadline}
+}
+
+func (d deadline) Deadline() (time.Time, bool) { return time.UnixMicro(int64(d.at)), true }
+
+func (d deadline) Err() error {
+	if d.w.loop.Now() > d.at {
+		return context.DeadlineExceeded
+	}
+	return nil
+}
+
+// callerNow returns the caller whose request the running process decides, nil for none.
+func (w *World) callerNow() *caller {
+	if w.running == nil {
+		return nil
+	}
+	return w.running.caller
+}

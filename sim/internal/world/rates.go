@@ -1,0 +1,235 @@
+package world
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/ratecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// The auditor of rates gets each token where it is taken: in the store, or else when an agent admits it from memory.
+
+func (w *World) newRateChecker() *ratecheck.Checker {
+	c := ratecheck.Config{World: rateWorld{w}, DriftPPM: w.plan.Faults.DriftPPM, Log: w.tolerances}
+	for _, r := range w.plan.Regions {
+		c.Regions = append(c.Regions, r.Name)
+	}
+	return ratecheck.New(c)
+}
+
+// edited tells the auditor that an entry has made a configuration.
+func (w *World) edited(b ledger.Batch) {
+	config := w.truth.Current()
+	w.rates.Edited(config.Version, config.Rules())
+	if _, founds := b.Ops[0].(ledger.Found); founds {
+		return
+	}
+	for _, r := range w.regions {
+		r.excuses.missedEdit = r.excuses.missedEdit || r.hasUnknownShares()
+	}
+}
+
+// rateWorld is the ratecheck.World.
+type rateWorld struct{ *World }
+
+func (w rateWorld) Now() quota.Micros { return w.loop.Now() }
+
+func (w rateWorld) Violate(promise string, k quota.Key, format string, args ...any) {
+	w.violateFor(promise, k, format, args...)
+}
+
+func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
+	r := w.regions[region]
+	if r.excuses.missedEdit && !r.hasUnknownShares() {
+		r.excuses.missedEdit = false
+		r.countTwice()
+	}
+	switch {
+	case r.hasUnknownShares():
+		return tolerance.Forgotten
+	case r.overdue() && !l.InFixedWindows(): // there the tokens of an ended session count as spent
+		return tolerance.FrozenClock
+	case l.OnDisconnect == rules.OnDisconnectHold && r.disconnected():
+		return tolerance.Policy
+	}
+	return nil
+}
+
+// Heard is true for a region that lives on its new standing share. One with a lease has heard when the leases are
+// recalled, which begins when all connected regions have the rules.
+func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool {
+	r := w.regions[region]
+	if r.decidesBefore(config) {
+		return false
+	}
+	acct := w.truth.Account(k)
+	if acct == nil {
+		return true
+	}
+	if h, _ := acct.Holding(r.name); !h.Leased && h.Flight == nil {
+		return true
+	}
+	limit := acct.Limit().Capacity
+	isBehind := func(r *ledger.Region) bool { return r.Confirmed < config }
+	inForce := lower.In(limit.Rate.Per).Covers(limit) || !slices.ContainsFunc(w.truth.Regions(), isBehind)
+	return inForce && !isNegative(acct.Pool())
+}
+
+func (w rateWorld) Owed(region int, k quota.Key) quota.Tokens {
+	r := w.regions[region]
+	owed := r.debt(k)
+	if _, debt := w.rates.Highest(k); debt > 0 || len(r.agents) > 1 && !r.down {
+		for _, a := range r.agents {
+			owed += a.owed[k]
+		}
+	}
+	return owed
+}
+
+// countTwice allows for the tokens that a forgotten region has in its shares when it returns.
+func (r *region) countTwice() {
+	w := r.w
+	for _, k := range w.rates.Keys() {
+		_, l := w.truth.Current().Rules().LimitOf(k)
+		if l != nil {
+			fills, _ := l.TimeTo(0, l.Burst)
+			part := l.StandingShare(r.name, w.truth.Current().Shares).Burst
+			w.rates.Allow(tolerance.CountedTwice, k, part, max(fills, l.Rate.Per))
+		}
+	}
+}
+
+// mayAllow reports whether the region may admit all requests for a key, because it is cut off.
+func (r *region) mayAllow(k quota.Key, by *rules.Set) bool {
+	_, l := by.LimitOf(k)
+	return l != nil && l.OnDisconnect == rules.OnDisconnectAllow && r.disconnected()
+}
+
+// refundLevels returns the levels of the buckets that some asks refund to, nil if they refund nothing.
+func (r *region) refundLevels(asks []bucket.Ask) (levels []quota.Tokens) {
+	for _, look := range asks {
+		if look.Cost < 0 {
+			look.Cost = 0
+			_, v := r.store.Take(r.time(), []bucket.Ask{look})
+			levels = append(levels, v[0].Level)
+		}
+	}
+	return levels
+}
+
+// auditRefunds tells the auditor what buckets have gained since refundLevels, and returns the gain of the first.
+func (r *region) auditRefunds(asks []bucket.Ask, before []quota.Tokens) (first quota.Tokens) {
+	w := r.w
+	if before == nil || w.rates == nil {
+		return 0
+	}
+	refunds := slices.DeleteFunc(slices.Clone(asks), func(a bucket.Ask) bool { return a.Cost >= 0 })
+	after := r.refundLevels(asks)
+	for i, a := range refunds {
+		gain := min(after[i]-before[i], -a.Cost)
+		w.rates.GiveBack(r.number, a.Key, gain)
+		if acct := w.truth.Draft(a.Key); acct != nil && !acct.InFixedWindow() && w.truth.Overflow(&acct.Account) > 0 {
+			w.rates.Allow(tolerance.Refund, a.Key, gain, 0)
+		}
+	}
+	return after[0] - before[0]
+}
+
+// taken is what one call of the store has taken of a key.
+type taken struct {
+	key    quota.Key
+	tokens quota.Tokens
+}
+
+// auditRates tells the auditor what an admitted request has got of rates without the store's taking it.
+func (a *agent) auditRates(c *caller, d *enforce.Decision) {
+	w := a.region.w
+	for i := 0; w.rates != nil && i < len(d.Statuses); i++ {
+		s, asked := &d.Statuses[i], &c.req.Descriptors[i]
+		if s.Rule == nil || s.Rule.Shadow || s.Over {
+			continue
+		}
+		hits := uint64(max(1, c.req.Hits))
+		if asked.Hits != nil {
+			hits = *asked.Hits
+		}
+		for k, l := range a.ratesOf(c, asked, s) {
+			cost := l.Cost(quota.Whole(hits))
+			if asked.Refund {
+				a.refundFromMemory(k, cost, d)
+			} else {
+				a.admitFromMemory(k, l, cost-s.Uncharged-c.takenOf(k), d)
+			}
+		}
+	}
+}
+
+func (c *caller) takenOf(k quota.Key) (sum quota.Tokens) {
+	for _, t := range c.taken {
+		if t.key == k {
+			sum += t.tokens
+		}
+	}
+	return sum
+}
+
+// ratesOf returns the rates that count a descriptor, with their keys.
+func (a *agent) ratesOf(c *caller, asked *enforce.Descriptor, s *enforce.Status) iter.Seq2[quota.Key, *rules.Limit] {
+	isRate := func(l *rules.Limit) bool { return !l.IsBudget() || a.region.w.budgets == nil }
+	return func(yield func(quota.Key, *rules.Limit) bool) {
+		if s.Limit != nil && s.Limit.Override {
+			_, _, k := a.enforcer.InForce().Set.Overridden(c.req.Domain, asked.Entries, asked.Override)
+			if isRate(s.Limit) {
+				yield(k, s.Limit)
+			}
+			return
+		}
+		for i := range s.Rule.Limits {
+			l := &s.Rule.Limits[i]
+			if !isRate(l) {
+				continue
+			}
+			var window rules.Window
+			if l.InFixedWindows() {
+				window = windowAt(l, c.wall)
+			}
+			if !yield(quota.Key(s.Rule.AppendKey(nil, c.req.Domain, asked.Entries, i, window)), l) {
+				return
+			}
+		}
+	}
+}
+
+func (a *agent) admitFromMemory(k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
+	r, w := a.region, a.region.w
+	if cost <= 0 {
+		return
+	}
+	allowsAll := l.OnStoreFailure == rules.OnStoreFailureAllow || l.OnDisconnect == rules.OnDisconnectAllow
+	if d.Degraded && allowsAll {
+		w.tolerances.Apply(tolerance.Policy, k)
+		return
+	}
+	if d.Degraded {
+		a.owed[k] += cost
+	}
+	if d.Degraded && len(r.agents) > 1 && !r.down {
+		w.tolerances.Apply(tolerance.LoneAgent, k)
+	}
+	w.rates.Admit(r.number, k, cost)
+}
+
+// refundFromMemory counts what an agent no longer owes to its store.
+func (a *agent) refundFromMemory(k quota.Key, cost quota.Tokens, d *enforce.Decision) {
+	if owed := min(cost, a.owed[k]); d.Degraded && owed > 0 {
+		a.owed[k] -= owed
+		a.refunded += owed
+		a.region.w.rates.GiveBack(a.region.number, k, owed)
+	}
+}

@@ -1,0 +1,114 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/sim/vclock"
+)
+
+// region is a regional store with its clock, and the agents that share it.
+type region struct {
+	w      *World
+	name   string
+	number int // its place in the plan
+	clock  vclock.Clock
+	store  *bucket.Store
+	backup *bucket.Store // an older state, for a fail-over that rolls back
+	lines  *lines        // nil in a world without budgets
+	agents []*agent
+	lives  int
+	down   bool // the store does not answer
+	// pausedUntil is the earliest time at which the store executes a call of a process.
+	pausedUntil quota.Micros
+	loyal       *leader // a deposed leader that the region still asks, nil for none
+	cells       []Cell  // one for each second
+	// applied is the last assignment of each key that an agent has applied, to tell repeats.
+	applied map[quota.Key]quota.Applied
+	excuses excuses
+}
+
+func (w *World) newRegion(p Region) *region {
+	r := &region{
+		w: w, name: p.Name, number: len(w.regions), clock: w.newClock(), store: w.newStore(),
+		applied: map[quota.Key]quota.Applied{},
+	}
+	r.lines = newLines(r)
+	r.incarnate()
+	for i := range p.Agents {
+		a := &agent{region: r, number: i + 1}
+		r.agents = append(r.agents, a)
+		a.start(w.between(0, quota.Second))
+	}
+	w.every(7*quota.Second, func() bool { return !w.healed }, func() {
+		if w.plan.Faults.Resets > 0 { // only reset uses it
+			r.backup = r.store.Clone()
+			r.lines.replicate()
+		}
+	})
+	return r
+}
+
+func (w *World) newStore() *bucket.Store {
+	return bucket.NewStore(quota.MicrosOf(w.plan.Timing.WakeAfter))
+}
+
+// time is the store's clock, as Redis TIME.
+func (r *region) time() quota.Micros { return r.clock.Read(r.w.loop.Now()) }
+
+// incarnate begins a new incarnation of the store, as production does on connecting.
+func (r *region) incarnate() {
+	r.lives++
+	r.store.Incarnate(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
+}
+
+// reset restarts the store, empty or with an older state. That begins a new incarnation. Some
+// agents notice that the old one has died.
+func (r *region) reset(empty bool) {
+	r.w.count("store resets")
+	r.w.forgive(r)
+	died := r.store.State(r.time()).Incarnation
+	for _, a := range r.agents {
+		a.died = ""
+		if r.w.rand.IntN(3) > 0 {
+			a.died = died
+		}
+	}
+	// If no agent remembers the region's newest rules, older ones would be used. That is not promised.
+	remembered := slices.ContainsFunc(r.agents, func(a *agent) bool { return a.record.Version == r.store.State(r.time()).Config })
+	if !empty && r.backup != nil && remembered {
+		r.w.count("stores rolled back")
+		r.store = r.backup.Clone()
+		r.lines.lose(false)
+	} else {
+		r.store = r.w.newStore()
+		r.lines.lose(true)
+	}
+	r.incarnate()
+	r.w.note("store of %s is incarnation %d", r.name, r.lives)
+}
+
+// outage makes the store unreachable for d.
+func (r *region) outage(d quota.Micros, frozen bool) {
+	if r.down {
+		return
+	}
+	r.w.count("store outages")
+	r.w.note("store of %s does not answer%s", r.name, only(frozen, ", and its clock stands"))
+	r.down = true
+	if frozen {
+		r.w.count("store clocks frozen")
+		r.freeze()
+	}
+	r.w.loop.After(d, r.back)
+}
+
+func (r *region) back() {
+	if r.down {
+		r.w.note("store of %s answers", r.name)
+	}
+	r.down = false
+	r.thaw()
+}

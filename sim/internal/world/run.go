@@ -1,0 +1,104 @@
+package world
+
+import (
+	"encoding/hex"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// Options say who watches a run. Each may be nil.
+type Options struct {
+	// Trace gets each event as a line.
+	Trace   func(at quota.Micros, line string)
+	Witness Witness
+}
+
+// Witness is told of every decision and of every entry of the log. It changes nothing.
+type Witness interface {
+	Decided(at quota.Micros, d *enforce.Decision, ok bool)
+	Applied(b ledger.Batch, after *ledger.Ledger)
+}
+
+// Run runs a plan, and checks the promises that sim.Run lists.
+func Run(p Plan, seed uint64, o Options) (Report, error) {
+	w, err := newWorld(p, seed)
+	if err != nil {
+		return Report{}, err
+	}
+	w.trace = o.Trace
+	w.witness = o.Witness
+	return w.run(), nil
+}
+
+func (w *World) run() Report {
+	defer w.stopProcesses()
+	w.loop.Run(w.plan.Duration)
+	w.checkCustomers()
+	w.company.finish()
+	if w.plan.Explore {
+		w.budgets.explorer.checkExact()
+		w.budgets.explorer.checkVisits()
+	}
+	for _, check := range w.lastChecks {
+		check()
+	}
+	w.finishBudgets()
+	w.checkReplicas()
+	return w.report()
+}
+
+func (w *World) report() Report {
+	hash := w.truth.Hash()
+	r := Report{
+		Violations: w.audit.violations, Known: w.audit.known, Entries: w.entries, Messages: w.messages,
+		Events: w.loop.Events(), Counts: w.counts, Tolerances: w.tolerances, Features: w.plan.Features,
+		Hash: hex.EncodeToString(hash[:8]), Cells: map[string][]Cell{}, Leases: w.audit.leases,
+	}
+	for _, region := range w.regions {
+		r.Cells[region.name] = region.cells
+	}
+	for k := range w.keys {
+		r.Keys = append(r.Keys, w.reportKey(k))
+	}
+	for what, n := range map[string]int{
+		"messages lost": w.net.Lost, "messages repeated": w.net.Repeated, "messages cut off": w.net.Blocked,
+		"proposals lost": w.log.LostOnes, "outcomes unknown": w.log.UnknownOnes, "proposals of the deposed": w.log.Stale,
+	} {
+		if n > 0 {
+			w.counts[what] += n
+		}
+	}
+	return r
+}
+
+func (w *World) reportKey(i int) KeyReport {
+	t, key := w.audit.keys[i], w.keys[i]
+	k := KeyReport{
+		Key: key.key, Offered: t.offered, Denied: t.denied, WrongDenials: t.wrong,
+		Regions: t.admitted, Limit: key.limit, MaxDebt: key.debt(), GivenBack: t.givenBack, Uncharged: t.uncharged,
+	}
+	t.sum(&k)
+	if key.account != "" {
+		w.reportBudget(&k, key.account)
+		return k
+	}
+	k.Overshoot = w.rates.Overshoot(func(name quota.Key) bool {
+		return rules.EntriesOf(name) == rules.EntriesOf(key.key)
+	})
+	return k
+}
+
+// checkReplicas compares the ledger of the last leader with the truth.
+func (w *World) checkReplicas() {
+	l := w.leaders[len(w.leaders)-1]
+	if l.memory == nil {
+		return
+	}
+	_, _ = l.catchUp(w.log.Len()) // refused entries do not matter here
+	if have, want := l.ledger.Hash(), w.truth.Hash(); have != want {
+		w.violate("I8", "two ledgers differ at index %d", w.truth.Index())
+	}
+}

@@ -1,0 +1,103 @@
+package world
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+const (
+	millisecond = quota.Second / 1000
+	// hurried and patient are how long an agent waits for its store: redisbucket's Budget and Patience.
+	hurried, patient = 25 * millisecond, 250 * millisecond
+)
+
+// call is one call of a region's store, from an agent's process.
+//
+//	sent ──lag──► the store is paused ──► executed ──lag──► answered
+//
+// The agent may give up at any time between these. The store executes the call all the same.
+type call struct {
+	// answeredAt is when the answer comes, also if the agent no longer waits. It means nothing if the answer is lost.
+	answeredAt quota.Micros
+	lost       bool
+}
+
+// call has the store run execute, and waits for at most patience and until the deadline of ctx. With an error, the
+// call is nil if it was never sent.
+func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (*call, error) {
+	if err := p.reach(); err != nil {
+		return nil, err
+	}
+	w := p.a.region.w
+	c := &call{answeredAt: w.loop.Now()}
+	if w.running == nil || w.running.yield == nil {
+		execute()
+		err := p.reply()
+		c.lost = err != nil
+		return c, err
+	}
+	if ctx.Err() != nil {
+		return nil, enforce.ErrStoreDown
+	}
+
+	executeAt := max(w.loop.Now()+w.anyLag(), p.a.region.pausedUntil)
+	w.loop.At(executeAt, execute)
+	c.answeredAt = executeAt + w.anyLag()
+	c.lost = p.reply() != nil
+
+	giveUpAt := w.loop.Now() + patience
+	if at, ok := ctx.Deadline(); ok {
+		giveUpAt = min(giveUpAt, quota.Micros(at.UnixMicro())+1)
+	}
+	if !c.lost && c.answeredAt < giveUpAt {
+		w.running.sleepUntil(c.answeredAt)
+		return c, nil
+	}
+	w.running.sleepUntil(giveUpAt)
+	if !c.lost {
+		w.count("store replies late")
+	}
+	return c, enforce.ErrStoreDown
+}
+
+// storeTimes says how long the calls of stores take.
+type storeTimes struct {
+	// lag is the longest usual time of a message between an agent and its store, 0 if calls take no time.
+	lag quota.Micros
+	// stragglers is the part of these messages that take much longer.
+	stragglers float64
+}
+
+var _ = activity(draw.SlowStores, func(w *World) {
+	w.stores.lag = draw.OneOf[quota.Micros](w.rand, 1, 4, 12) * millisecond
+	w.stores.stragglers = draw.OneOf(w.rand, 0, 0.02)
+})
+
+var _ = activity(draw.StorePauses, func(w *World) { w.often(3*quota.Second, w.pauseStore) })
+
+// lag returns about how long a message between an agent and its store takes, 0 in a world in which that is no time.
+func (w *World) lag() quota.Micros { return w.stores.lag }
+
+// anyLag draws the time of one message between an agent and its store. Before the healing, a few take very long.
+func (w *World) anyLag() quota.Micros {
+	if w.healed {
+		return millisecond / 10
+	}
+	most := w.stores.lag
+	if w.rand.Float64() < w.stores.stragglers {
+		most = 2 * patient
+	}
+	return w.between(1, most)
+}
+
+// pauseStore lets a store execute nothing for a moment. It runs the calls that have come meanwhile afterwards.
+func (w *World) pauseStore() {
+	r := w.anyRegion()
+	d := draw.OneOf[quota.Micros](w.rand, 30, 100, 400, 1500) * millisecond
+	w.count("stores paused")
+	w.note("store of %s pauses for %v", r.name, d.Duration())
+	r.pausedUntil = max(r.pausedUntil, w.loop.Now()+d)
+}

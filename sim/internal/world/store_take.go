@@ -1,0 +1,199 @@
+package world
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// take is one call of Store.Take, on its way through a region's store.
+type take struct {
+	enforce.Take
+	agent *agent
+	visit *visit
+	// caller is nil if the take is not for a request.
+	caller *caller
+	// rules are those that the agent decides by.
+	rules *lease.Adoption
+
+	// result and err are zero until the store has executed the take.
+	result enforce.TakeResult
+	err    error
+	// void says that the agent has asked for the take's receipt before the store had it. It is then not executed.
+	void bool
+}
+
+// Take implements enforce.Store.
+func (p port) Take(ctx context.Context, asked enforce.Take) (enforce.TakeResult, error) {
+	r := p.a.region
+	t := &take{Take: asked, agent: p.a, visit: r.w.visitNow(), caller: r.w.callerNow(), rules: p.a.enforcer.InForce()}
+	patience := hurried
+	if t.Patient {
+		patience = patient
+	}
+	why := enforce.ErrStoreDown
+	if at, ok := ctx.Deadline(); ok && len(t.Budgets) > 0 {
+		// As redisbucket, it leaves a part of the caller's time for the way back.
+		if left := (quota.Micros(at.UnixMicro()) - r.w.loop.Now()) / 5 * 4; left < patience {
+			patience = left
+			why = enforce.ErrOutOfTime
+		}
+	}
+
+	c, err := p.call(ctx, patience, t.execute)
+	switch {
+	case t.err != nil && (err == nil || r.w.lag() == 0):
+		return enforce.TakeResult{}, t.err
+	case c == nil:
+		return enforce.TakeResult{}, err
+	case err != nil:
+		t.visit.gaveUp(c)
+		return enforce.TakeResult{Strays: t.undo(c)}, why
+	}
+	return t.result, nil
+}
+
+// execute is what the store does.
+func (t *take) execute() {
+	r, w := t.agent.region, t.agent.region.w
+	if t.void {
+		return
+	}
+	now := r.time()
+	if w.loop.Now() >= w.sweepAt {
+		w.sweepAt = w.loop.Now() + quota.Second
+		r.store.Sweep(now)
+	}
+	before := r.refundLevels(t.Asks)
+	if len(t.Budgets) == 0 {
+		t.result, t.err = t.In(r.store, nil, now, 0)
+	} else {
+		t.result, t.err = t.In(r.store, r.lines.store, now, r.lines.time())
+	}
+	if t.err != nil {
+		w.count("stale takes")
+		return
+	}
+	if len(t.Asks) > 0 {
+		t.result.Now = r.store.State(now).Now
+	}
+	t.agent.refunded += r.auditRefunds(t.Asks, before)
+	t.audit()
+	t.tellCheckers()
+}
+
+func (t *take) tellCheckers() {
+	r, res := t.agent.region, &t.result
+	t.visit.tookRates(t.Asks, res.Verdicts, res.Admitted)
+	t.visit.tookBudgets(t.Budgets, res.Budgets, res.Admitted)
+	for _, v := range res.Verdicts {
+		if v.Prefetched.Tokens > 0 {
+			r.w.count("prefetches")
+		}
+	}
+	if len(t.Budgets) == 0 {
+		return
+	}
+	set := t.rules.Set
+	if t.rules.Version < r.w.founded {
+		set = nil
+	}
+	r.lines.seen.Took(t.Budgets, res.Budgets, res.Admitted, set)
+	if res.Admitted {
+		t.agent.refunded += max(0, -t.Budgets[0].Cost)
+	}
+}
+
+// audit shows the auditors what the store has taken of rates.
+func (t *take) audit() {
+	r, w := t.agent.region, t.agent.region.w
+	for i := 0; w.rates != nil && t.result.Admitted && i < len(t.Asks); i++ {
+		a, v := t.Asks[i], t.result.Verdicts[i]
+		if a.Cost > 0 && !a.Settle {
+			w.audit.checkReserved(r, a.Key, v)
+		}
+		w.audit.checkDebt(r, a, v)
+		if t.caller != nil {
+			t.caller.taken = append(t.caller.taken, taken{a.Key, a.Cost - v.Uncharged})
+		}
+		switch {
+		case a.Cost <= v.Uncharged:
+		case v.Holding == bucket.Allowed && r.mayAllow(a.Key, t.rules.Set):
+			w.tolerances.Apply(tolerance.Policy, a.Key)
+		default:
+			w.rates.Admit(r.number, a.Key, a.Cost-v.Uncharged)
+		}
+	}
+}
+
+// undo is for a take whose request has given up. Its rates are given back if its answer comes.
+// It returns the stray for its budgets.
+func (t *take) undo(c *call) []budget.Stray {
+	r := t.agent.region
+	incarnation := r.store.State(r.time()).Incarnation
+	if !c.lost {
+		t.Asks = slices.Clone(t.Asks)
+		life := t.agent.lives
+		r.w.loop.At(c.answeredAt, func() { t.refundRates(life) })
+	}
+	if len(t.Budgets) == 0 {
+		return nil
+	}
+	charged := func(ctx context.Context) ([]quota.Tokens, error) {
+		if !c.lost && r.w.loop.Now() < c.answeredAt {
+			return nil, budget.ErrPending
+		}
+		if c.lost {
+			if err := t.askForReceipt(ctx, incarnation); err != nil {
+				return nil, err
+			}
+		}
+		if !t.result.Admitted {
+			return nil, nil
+		}
+		return budget.Charge(t.Budgets, t.result.Budgets).Charged(ctx)
+	}
+	return []budget.Stray{{Asks: t.Budgets, Charged: charged}}
+}
+
+// askForReceipt asks the store about a take whose answer was lost. One in another incarnation may not know.
+func (t *take) askForReceipt(ctx context.Context, incarnation string) error {
+	r := t.agent.region
+	var forgotten bool
+	_, err := port{t.agent}.call(ctx, patient, func() {
+		r.w.count("receipts read")
+		t.void = true
+		forgotten = r.store.State(r.time()).Incarnation != incarnation
+	})
+	if err == nil && forgotten {
+		return budget.ErrUnknown
+	}
+	return err
+}
+
+// refundRates gives back the rates of a take that was answered late, if the agent still runs. It stands for refund.lua,
+// which gives back less if the bucket would have been full meanwhile.
+func (t *take) refundRates(life int) {
+	r := t.agent.region
+	if t.agent.lives != life {
+		t.visit.had(orphaned)
+		return
+	}
+	for i := 0; t.result.Admitted && i < len(t.Asks); i++ {
+		if a := t.Asks[i]; a.Cost > 0 && !a.Settle && t.result.Verdicts[i].Holding != bucket.Allowed {
+			a.Cost = -a.Cost
+			a.Prefetch = 0
+			refund := []bucket.Ask{a}
+			before := r.refundLevels(refund)
+			r.store.Take(r.time(), refund)
+			r.auditRefunds(refund, before)
+			t.visit.chargedRate(a.Key, a.Cost)
+		}
+	}
+}
