@@ -97,6 +97,7 @@ var states = map[string]state{
 	"requests without a decision":                                   reached,
 	"requests that waited for a first lease":                        reached,
 	"first leases in time":                                          reached,
+	"customers below a limit that each region has whole":            reached,
 	"requests that no rule counts":                                  reached,
 	"requests that a meter counted":                                 reached,
 	"denied: lease_empty":                                           reached,

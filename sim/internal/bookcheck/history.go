@@ -20,6 +20,8 @@ type history struct {
 	refill  float64          // all that its bucket could regain so far
 	window  rules.Window     // the last one that was looked up
 	former  quota.Tokens     // the limit before an edit that is not yet in force, or 0
+	// isMoving says that such an edit counts the earlier charges anew, at some time before it is in force.
+	isMoving bool
 	account
 }
 
@@ -47,7 +49,10 @@ func (h *history) edit(e edit, now quota.Micros) {
 		h.former = h.numbers[len(h.numbers)-1].tokens
 	}
 	_, l := e.rules.BudgetOf(h.key)
-	if h.count(l, now) {
+	returns := h.limit == nil && l != nil
+	differently := h.count(l, now)
+	h.isMoving = e.pending && (h.isMoving || returns || differently)
+	if differently {
 		h.span, h.window = h.span+1, rules.Window{}
 	}
 	h.note(e.step)
@@ -64,6 +69,9 @@ func (h *history) note(step int) {
 func (h *history) advance(now quota.Micros) {
 	if h.limit != nil && now > h.at {
 		h.refill += h.regains(now - h.at)
+		if h.isMoving {
+			h.strict = h.strict.at(now)
+		}
 		h.strict.advance(&h.account, now, h.limit.Window/slots, h.windowAt)
 		h.lenient.advance(&h.account, now, 0, h.windowAt)
 		h.at = now

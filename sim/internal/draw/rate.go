@@ -100,7 +100,7 @@ func (rate Rate) descriptors() []string {
 		limit.set("unit_multiplier", rate.Multiplier)
 	}
 	limit.set("requests_per_unit", rate.Requests)
-	limit.set("quota", rate.quota())
+	limit.set("quota", rate.enforceable().quota())
 	switch {
 	case rate.HasSecond:
 		const second = "{name: second, unit: minute, requests_per_unit: 300, quota: {burst: 60}}"

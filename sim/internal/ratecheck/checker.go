@@ -62,7 +62,7 @@ func (c *Checker) of(k quota.Key) *counter {
 	if one := c.byKey[k]; one != nil {
 		return one
 	}
-	one := &counter{Checker: c, key: k, parts: make([]part, len(c.Regions))}
+	one := &counter{Checker: c, key: k, parts: make([]part, len(c.Regions)), memories: map[string]*gauge{}}
 	for _, e := range c.edits {
 		one.follow(e)
 	}

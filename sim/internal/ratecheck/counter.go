@@ -1,6 +1,8 @@
 package ratecheck
 
 import (
+	"cmp"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -22,6 +24,10 @@ type counter struct {
 	// limit is the highest.
 	lowered *gauge
 	parts   []part
+	// shared is the central bucket of a limit that each region has whole, and else nil.
+	shared *gauge
+	// memories are the buckets of agents without their store, by the names of their processes.
+	memories map[string]*gauge
 
 	// extra is what Allow has added, for extraFor.
 	extra      quota.Tokens
@@ -34,6 +40,8 @@ type counter struct {
 type part struct {
 	// own has the highest limit, and all that the region has admitted.
 	own *gauge
+	// lowered is as in counter, for a region that has the whole limit.
+	lowered *gauge
 	// excuse and heard are what the world has said last.
 	excuse *tolerance.Tolerance
 	heard  bool
@@ -54,6 +62,9 @@ func (c *counter) follow(e edit) {
 		return
 	}
 	c.since = e.version
+	if l.Whole {
+		defer c.beginWhole()
+	}
 	if was == nil {
 		c.all = c.newGauge()
 		for i := range c.parts {
@@ -61,7 +72,7 @@ func (c *counter) follow(e edit) {
 		}
 		return
 	}
-	highest := higher(c.all.limit, l.Capacity)
+	highest := Higher(c.all.limit, l.Capacity)
 	if highest != c.all.limit {
 		c.all.raise(c.World.Now(), highest)
 		for _, p := range c.parts {
@@ -69,7 +80,7 @@ func (c *counter) follow(e edit) {
 		}
 	}
 	c.lowered = nil
-	if higher(l.Capacity, highest) != l.Capacity {
+	if Higher(l.Capacity, highest) != l.Capacity {
 		c.lowered = c.newGauge()
 	}
 }
@@ -95,14 +106,15 @@ func (c *counter) look() {
 		if !heard {
 			c.Log.Apply(tolerance.Unheard, c.key)
 		} else if !p.heard {
-			c.lowered.fill()
+			cmp.Or(p.lowered, c.lowered).fill()
 		}
 		p.heard = heard
 	}
 	if c.DriftPPM > 0 && !c.limit.InFixedWindows() {
 		c.Log.Apply(tolerance.Drift, c.key)
 	}
-	if now := c.World.Now(); c.extra > 0 && now >= c.extraUntil && c.all.headroom(now) >= c.all.limit.Burst {
+	all := cmp.Or(c.shared, c.all)
+	if now := c.World.Now(); c.extra > 0 && now >= c.extraUntil && all.headroom(now) >= all.limit.Burst {
 		c.extra = 0
 	}
 	if c.extra > 0 {
@@ -111,7 +123,7 @@ func (c *counter) look() {
 }
 
 func (c *counter) fill() {
-	c.all.fill()
+	cmp.Or(c.shared, c.all).fill()
 	if c.lowered != nil {
 		c.lowered.fill()
 	}
@@ -119,6 +131,10 @@ func (c *counter) fill() {
 
 func (c *counter) admit(region int, cost quota.Tokens) {
 	c.look()
+	if c.limit.Whole {
+		c.admitWhole(region, cost)
+		return
+	}
 	p := &c.parts[region]
 	name := c.Regions[region]
 	if p.excuse != nil {
@@ -129,19 +145,20 @@ func (c *counter) admit(region int, cost quota.Tokens) {
 		return
 	}
 	if over := c.charge(c.all, cost); over > 0 {
-		c.overshoot = max(c.overshoot, over)
-		c.World.Violate("Bound", c.key, "%v tokens more of %s than its bound, after %s has admitted %v",
-			over, c.key, name, cost)
+		c.exceeded(over, "its bound", name, cost)
 		return
 	}
 	if c.lowered == nil || !p.heard {
 		return
 	}
 	if over := c.charge(c.lowered, cost); over > 0 {
-		c.overshoot = max(c.overshoot, over)
-		c.World.Violate("Bound", c.key, "%v tokens more of %s than its lowered limit of %v, after %s has admitted %v",
-			over, c.key, c.limit.Capacity, name, cost)
+		c.exceeded(over, "its lowered limit of "+c.limit.Capacity.String(), name, cost)
 	}
+}
+
+func (c *counter) exceeded(over quota.Tokens, bound, by string, cost quota.Tokens) {
+	c.overshoot = max(c.overshoot, over)
+	c.World.Violate("Bound", c.key, "%v tokens more of %s than %s, after %s has admitted %v", over, c.key, bound, by, cost)
 }
 
 // charge charges a gauge, and returns by how much it is exceeded beyond what the regions owe.
@@ -159,10 +176,10 @@ func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 }
 
 func (c *counter) giveBack(region int, tokens quota.Tokens) {
-	now := c.World.Now()
-	c.all.central.GiveBack(now, tokens)
-	c.parts[region].own.central.GiveBack(now, tokens)
-	if c.lowered != nil {
-		c.lowered.central.GiveBack(now, tokens)
+	p := &c.parts[region]
+	for _, g := range []*gauge{c.all, c.lowered, c.shared, p.own, p.lowered} {
+		if g != nil {
+			g.central.GiveBack(c.World.Now(), tokens)
+		}
 	}
 }

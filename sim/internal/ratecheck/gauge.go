@@ -67,8 +67,8 @@ func Drifting(limit quota.Capacity, driftPPM int64) quota.Capacity {
 	return limit
 }
 
-// higher returns the larger burst and the faster rate of two limits, which may have different periods.
-func higher(x, y quota.Capacity) quota.Capacity {
+// Higher returns the larger burst and the faster rate of two limits, which may have different periods.
+func Higher(x, y quota.Capacity) quota.Capacity {
 	if x.Rate != y.Rate && crossed(x.Rate, y.Rate).Cmp(crossed(y.Rate, x.Rate)) < 0 {
 		x.Rate = y.Rate
 	}

@@ -49,6 +49,18 @@ var (
 	LoneAgent = add("only some agents are without their store", "| only some agents of a region lose Redis |")
 )
 
+// For rates that are not strict, and for the default of on_store_failure.
+var (
+	// LocalFirst is a burst and ReportsLate of refill for each region.
+	LocalFirst = add("regions admit ahead of their reports", "**Never too many.**")
+	// Uncounted leaves out of that bound what a region admits while its reports may not reach the leader in time.
+	Uncounted = add("the leader may not count a region's use", "**Always on.**")
+	// LostCount fills a region's own bucket once.
+	LostCount = add("a store has lost a region's own count", "Redis keeps what it has acknowledged")
+	// FullPart is one bucket for each process of an agent, on top of the Bound.
+	FullPart = add("an agent's part begins full", "**Without Redis**")
+)
+
 // For the invariants of the ledger, and for Lease.
 var (
 	// Woken lets a region use shares that have woken before the ledger knows it.
@@ -85,6 +97,8 @@ const (
 	// BooksClock is how far the time of the books may be from the true time: what the clocks of agents are wrong by,
 	// and what a leader may add to that.
 	BooksClock = 180 * quota.Second
+	// ReportsLate is how late the leader may hear of what a region has admitted, and the region of the answer.
+	ReportsLate = 3 * quota.Second
 	// LostAllowances is the size of LostCharge, for each fault and window.
 	LostAllowances = 3
 

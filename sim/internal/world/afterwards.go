@@ -191,6 +191,7 @@ func (w *World) forgive(r *region) {
 	if w.rates == nil {
 		return
 	}
+	w.rates.StoreLost(r.number)
 	for _, k := range w.rates.Keys() {
 		if owed := r.debt(k); owed > 0 {
 			w.count("debts lost with their store")

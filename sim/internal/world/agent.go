@@ -45,6 +45,7 @@ type agent struct {
 
 	refunded quota.Tokens               // tokens that buckets have gained from a refund
 	owed     map[quota.Key]quota.Tokens // what was admitted without the store and is not charged yet
+	owedFull map[quota.Key]quota.Tokens // the same with local_full
 }
 
 const poll = 50 * quota.Second / 1000 // as uplink's
@@ -59,6 +60,8 @@ func (a *agent) start(in quota.Micros) {
 	w.setWall(a)
 	a.stepping, a.watching, a.polling = a.newAlarm(a.step), a.newAlarm(a.watch), false
 	a.record, a.waiters, a.owed = bucket.Adopted{}, nil, map[quota.Key]quota.Tokens{}
+	a.owedFull = map[quota.Key]quota.Tokens{}
+	a.region.trouble(in)
 	a.serving = 0
 	a.stopping = false
 	a.link, a.demand = &link{a: a}, demand.New(demand.Config{})

@@ -79,6 +79,9 @@ func (a *agent) tell(c *caller, d enforce.Decision, ok bool) {
 	if witness := a.region.w.witness; witness != nil {
 		witness.Decided(a.region.w.loop.Now(), &d, ok)
 	}
+	if ok && a.region.w.rates != nil {
+		a.region.w.checkNoWait(a.region, &d)
+	}
 	if ok && !d.Over {
 		a.auditRates(c, &d)
 	}

@@ -41,14 +41,16 @@ func (p port) Charge(_ context.Context, incarnation string, charges []bucket.Cha
 	}
 	r := p.a.region
 	r.w.count("local debts charged")
-	if err := r.store.Charge(r.time(), incarnation, charges); err != nil {
+	if err := p.a.charge(incarnation, charges); err != nil {
 		return fmt.Errorf("%w: %w", enforce.ErrStale, err)
 	}
 	if err := p.reply(); err != nil {
 		return err
 	}
 	for _, c := range charges {
-		delete(p.a.owed, c.Key)
+		if c.Tokens > 0 {
+			delete(p.a.owed, c.Key)
+		}
 	}
 	return nil
 }

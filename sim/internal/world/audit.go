@@ -21,6 +21,7 @@ type audit struct {
 	violations []Violation
 	known      []Violation
 	leases     []LeaseChange
+	configs    []*ledger.Config // all so far
 
 	firstWrong string // describes the first wrong denial
 

@@ -21,6 +21,8 @@ type budgets struct {
 	skipped quota.Micros
 	// now is the time of its books after the last entry.
 	now quota.Micros
+	// tookOver says that the last entry has booked a handover.
+	tookOver bool
 	// explorer is nil without Plan.Explore.
 	explorer *explorer
 	// overshoot is the checker's result.
@@ -84,6 +86,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	}
 	check, before := w.budgets.check, w.lastBatches(b)
 	takenBefore := w.hasTaken(b)
+	w.budgets.tookOver = false
 	res := w.truth.Apply(index, b)
 	after := w.lastBatches(b)
 	w.checkTime()
@@ -104,6 +107,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 		taken := !takenBefore && w.hasTaken(b)
 		if taken {
 			w.count("charges handed over")
+			w.budgets.tookOver = true
 		}
 		check.Posted(&post.Posting, booked, taken)
 		w.tracePosting(&post.Posting, booked)

@@ -89,6 +89,9 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 			heard = heard || len(op.Bookings) > 0
 			c.readOrders(&op.Posting, res.Err(i), steps)
 			c.readBookings(&op.Posting, steps)
+			for i := 0; c.w.budgets.tookOver && i < len(op.Handed); i++ {
+				c.readCharges(op.Handed[i].Entries, steps)
+			}
 		}
 	}
 	if !concerned {

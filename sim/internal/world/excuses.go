@@ -15,6 +15,9 @@ type excuses struct {
 	unknownUpTo uint64
 	// missedEdit says that there was another configuration while the region had such shares.
 	missedEdit bool
+	// isCut and troubledUntil say that the leader may not count the region's reports.
+	isCut         bool
+	troubledUntil quota.Micros
 }
 
 // freeze is a time in which a clock stood still.

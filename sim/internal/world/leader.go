@@ -42,6 +42,7 @@ func (w *World) elect() {
 		return
 	}
 	w.count("elections")
+	w.troubleAll(votes)
 	if n := len(w.leaders); n > 0 && w.faults.Loyal > 0 && w.rand.Float64() < w.faults.Loyal {
 		w.leaders[n-1].keep(w.regions[w.rand.IntN(len(w.regions))])
 	}
@@ -78,6 +79,7 @@ func (l *leader) keep(r *region) {
 		l.apart = false
 		if r.loyal == l {
 			r.loyal = nil
+			r.trouble(0)
 		}
 	})
 }

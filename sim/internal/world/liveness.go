@@ -22,6 +22,7 @@ func (w *World) measures() bool { return w.healed && w.loop.Now() >= w.measureFr
 func (w *World) checkCustomers() {
 	for k := range w.keys {
 		w.checkServed(k)
+		w.checkNoDenial(k)
 		if w.healed {
 			w.checkLiveness(k)
 			w.checkFinalDenials(k)
@@ -71,6 +72,9 @@ func (w *World) checkLiveness(k int) {
 	if w.keys[k].account != "" {
 		return // the first who asks gets the tokens of a budget
 	}
+	if w.keys[k].isLocalFirst() {
+		return // a customer above the limit gets it in waves, and those below it are in checkFinalDenials
+	}
 	if w.keys[k].first.InFixedWindows() {
 		w.checkWindows(k)
 		return
@@ -106,6 +110,9 @@ func (w *World) checkLiveness(k int) {
 	for i, r := range w.regions {
 		if comes <= 10 && all > comes { // the tokens of a small limit follow the requests, as in a central bucket
 			fair[i] = min(fair[i], max(wants[i]*comes/all, limit.Steady(limit.StandingShare(r.name, shares)).PerSecond()))
+		}
+		if limit.Whole {
+			fair[i] = comes
 		}
 		have := float64(w.audit.keys[k].final[r.name]+w.audit.keys[k].owedAtStart[r.name]) / float64(quota.Token)
 		want := min(fair[i], wants[i]) * span

@@ -26,6 +26,7 @@ func (w *World) newRateChecker() *ratecheck.Checker {
 // edited tells the auditor that an entry has made a configuration.
 func (w *World) edited(b ledger.Batch) {
 	config := w.truth.Current()
+	w.audit.configs = append(w.audit.configs, config)
 	w.rates.Edited(config.Version, config.Rules())
 	if _, founds := b.Ops[0].(ledger.Found); founds {
 		return
@@ -51,6 +52,9 @@ func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
 		r.countTwice()
 	}
 	switch {
+	case l.Enforcement == rules.EnforcementLocalFirst && !r.isCounted():
+		return tolerance.Uncounted
+	case l.Whole:
 	case r.hasUnknownShares():
 		return tolerance.Forgotten
 	case r.overdue() && !l.InFixedWindows(): // there the tokens of an ended session count as spent
@@ -164,7 +168,7 @@ func (a *agent) auditRates(c *caller, d *enforce.Decision) {
 			if asked.Refund {
 				a.refundFromMemory(k, cost, d)
 			} else {
-				a.admitFromMemory(k, l, cost-s.Uncharged-c.takenOf(k), d)
+				a.admitFromMemory(c, k, l, cost-s.Uncharged-c.takenOf(k), d)
 			}
 		}
 	}
@@ -206,7 +210,7 @@ func (a *agent) ratesOf(c *caller, asked *enforce.Descriptor, s *enforce.Status)
 	}
 }
 
-func (a *agent) admitFromMemory(k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
+func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
 	r, w := a.region, a.region.w
 	if cost <= 0 {
 		return
@@ -214,6 +218,15 @@ func (a *agent) admitFromMemory(k quota.Key, l *rules.Limit, cost quota.Tokens, 
 	allowsAll := l.OnStoreFailure == rules.OnStoreFailureAllow || l.OnDisconnect == rules.OnDisconnectAllow
 	if d.Degraded && allowsAll {
 		w.tolerances.Apply(tolerance.Policy, k)
+		return
+	}
+	if by := a.enforcer.InForce(); d.Degraded && l.StoreFailureAt(by.Cluster) == rules.OnStoreFailureLocalFull {
+		a.owedFull[k] += cost
+		if !c.req.Settle { // nothing denies that
+			w.rates.AdmitFromMemory(ratecheck.FromMemory{
+				Agent: a.name, Key: k, Cost: cost, Came: c.came, Part: r.largestPart(k, a.local.Agents()),
+			})
+		}
 		return
 	}
 	if d.Degraded {
@@ -227,9 +240,51 @@ func (a *agent) admitFromMemory(k quota.Key, l *rules.Limit, cost quota.Tokens, 
 
 // refundFromMemory counts what an agent no longer owes to its store.
 func (a *agent) refundFromMemory(k quota.Key, cost quota.Tokens, d *enforce.Decision) {
+	if owed := min(cost, a.owedFull[k]); d.Degraded && owed > 0 {
+		a.owedFull[k] -= owed
+		a.refunded += owed
+		a.region.w.rates.GiveBackToMemory(a.name, k, owed)
+	}
 	if owed := min(cost, a.owed[k]); d.Degraded && owed > 0 {
 		a.owed[k] -= owed
 		a.refunded += owed
 		a.region.w.rates.GiveBack(a.region.number, k, owed)
 	}
+}
+
+// largestPart returns the largest part of a key that one of so many agents has had in the region.
+func (r *region) largestPart(k quota.Key, agents int) (most quota.Capacity) {
+	for _, config := range r.w.audit.configs {
+		if _, l := config.Rules().LimitOf(k); l != nil {
+			part := ratecheck.PartOf(l.Capacity, l.StandingShare(r.name, config.Shares), agents)
+			most = ratecheck.Higher(part, most)
+		}
+	}
+	return most
+}
+
+// charge charges the store with what an agent has admitted without it, and tells the auditor.
+func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
+	r := a.region
+	level := func(c bucket.Charge) quota.Tokens {
+		_, v := r.store.Take(r.time(), []bucket.Ask{{Key: c.Key, Standing: c.Standing}})
+		return v[0].Level
+	}
+	before := make([]quota.Tokens, len(charges))
+	for i, c := range charges {
+		before[i] = level(c)
+	}
+	if err := r.store.Charge(r.time(), incarnation, charges); err != nil {
+		return err
+	}
+	for i, c := range charges {
+		if owed := a.owedFull[c.Key]; owed > 0 && c.Tokens > 0 && r.w.rates != nil {
+			r.w.rates.Charged(c.Key, min(owed, before[i]-level(c)))
+			delete(a.owedFull, c.Key)
+		}
+		if c.Standing.Burst == 1 && r.w.rates != nil { // a region without a share repays into a bucket of a millionth
+			r.w.rates.Allow(tolerance.FullPart, c.Key, 1, 60*quota.Second)
+		}
+	}
+	return nil
 }

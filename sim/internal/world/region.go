@@ -69,6 +69,7 @@ func (r *region) incarnate() {
 func (r *region) reset(empty bool) {
 	r.w.count("store resets")
 	r.w.forgive(r)
+	r.trouble(0)
 	died := r.store.State(r.time()).Incarnation
 	for _, a := range r.agents {
 		a.died = ""
@@ -108,6 +109,7 @@ func (r *region) outage(d quota.Micros, frozen bool) {
 func (r *region) back() {
 	if r.down {
 		r.w.note("store of %s answers", r.name)
+		r.trouble(0)
 	}
 	r.down = false
 	r.thaw()

@@ -99,5 +99,6 @@ func (w *World) pauseStore() {
 	d := draw.OneOf[quota.Micros](w.rand, 30, 100, 400, 1500) * millisecond
 	w.count("stores paused")
 	w.note("store of %s pauses for %v", r.name, d.Duration())
+	r.trouble(d)
 	r.pausedUntil = max(r.pausedUntil, w.loop.Now()+d)
 }

@@ -127,6 +127,9 @@ func (t *take) audit() {
 		case v.Holding == bucket.Allowed && r.mayAllow(a.Key, t.rules.Set):
 			w.tolerances.Apply(tolerance.Policy, a.Key)
 		default:
+			if a.Standing.Whole && v.Level < 0 {
+				w.rates.Allow(tolerance.Debt, a.Key, min(a.Cost-v.Uncharged, -v.Level), 0)
+			}
 			w.rates.Admit(r.number, a.Key, a.Cost-v.Uncharged)
 		}
 	}

@@ -222,7 +222,9 @@ func (w *World) heal() {
 	w.log.SetFaults(w.faults.Log)
 	for _, r := range w.regions {
 		r.back()
+		r.excuses.isCut = false
 	}
+	w.troubleAll(0)
 	if w.plan.Faults.Nonsense > 0 {
 		// The planner does not know the assignments that were nonsense. A new leader finds them in the ledger.
 		w.elect()
@@ -327,9 +329,12 @@ func (w *World) happen(e Event) {
 	case plan.Cut:
 		w.net.Cut(nodeName, r.name)
 		w.net.Cut(r.name, nodeName)
+		r.excuses.isCut = true
 	case plan.Mend:
 		w.net.Heal(nodeName, r.name)
 		w.net.Heal(r.name, nodeName)
+		r.excuses.isCut = false
+		r.trouble(0)
 	case plan.Reset:
 		r.reset(true)
 	case plan.Outage:
@@ -362,7 +367,9 @@ func (w *World) partition(name string) {
 	}
 	each(w.net.Cut)
 	w.note("%s", cutOff(name, ways != 1, ways != 0))
-	w.loop.After(w.between(0, 25*quota.Second), func() {
+	lasts := w.between(0, 25*quota.Second)
+	w.region(name).trouble(lasts)
+	w.loop.After(lasts, func() {
 		w.note("%s is reached again", name)
 		each(w.net.Heal)
 	})

@@ -1,0 +1,39 @@
+package draw
+
+import (
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const (
+	localFirst = "local_first"
+	perRegion  = "per_region"
+)
+
+// The kinds of enforcement. Without one of these the rate is strict. None can have `hold`.
+var (
+	LocalFirst = enforcement(localFirst, 4, SlidingWindows, FixedWindows)
+	PerRegion  = enforcement(perRegion, 10, LocalFirst)
+)
+
+func enforcement(kind string, oneIn int, not ...*Feature) *Feature {
+	return add(Feature{
+		Name: "enforcement: " + kind, OneIn: oneIn, Not: append(not, DailyRates, holding), Since: quota.EnforcementVersion,
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.Enforcement = kind },
+	})
+}
+
+// enforceable returns the rate without what its enforcement cannot have.
+func (rate Rate) enforceable() Rate {
+	if rate.Enforcement != localFirst && rate.Enforcement != perRegion {
+		return rate
+	}
+	if !rate.isBucket() || rate.Shape && rate.Algorithm == leakyBucket {
+		rate.Enforcement = perRegion
+	}
+	rate.Standing = byDefault
+	rate.Weights = ""
+	rate.OnColdStart = ""
+	return rate
+}

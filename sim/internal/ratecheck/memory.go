@@ -1,0 +1,68 @@
+package ratecheck
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// With on_store_failure: local_full, each process of an agent has one bucket for a key, which begins full and is on
+// top of the Bound. It is the same bucket in all outages of the store.
+
+// FromMemory is a request that an agent has admitted by that bucket.
+type FromMemory struct {
+	Agent string
+	Key   quota.Key
+	Cost  quota.Tokens
+	// Came is when the request came. The agent counts it from then, also if it has waited for the store.
+	Came quota.Micros
+	// Part is the result of PartOf.
+	Part quota.Capacity
+}
+
+// AdmitFromMemory tells such a request.
+func (c *Checker) AdmitFromMemory(m FromMemory) {
+	one := c.of(m.Key)
+	if one == nil {
+		c.World.Violate("Bound", m.Key, "%s admits %v of %s, which no rules have counted", m.Agent, m.Cost, m.Key)
+		return
+	}
+	c.Log.Apply(tolerance.FullPart, m.Key)
+	g := one.memories[m.Agent]
+	if g == nil {
+		g = newGauge(m.Part, one.limit.Window, c.DriftPPM)
+		one.memories[m.Agent] = g
+	}
+	if highest := Higher(g.limit, m.Part); highest != g.limit {
+		g.raise(m.Came, highest)
+	}
+	g.central.Admit(m.Came, m.Cost)
+	if over := -g.headroom(c.World.Now()) - one.debt; over > 0 {
+		one.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
+	}
+}
+
+// PartOf divides a region's standing share among its agents. A part is at least one request of the limit.
+func PartOf(limit, share quota.Capacity, agents int) quota.Capacity {
+	share.Rate.Tokens /= quota.Tokens(agents)
+	share.Burst /= quota.Tokens(agents)
+	if share.Burst >= quota.Token || limit.Burst < quota.Token {
+		return share
+	}
+	limit.Rate.Tokens = limit.Rate.Tokens/quota.Tokens(limit.Burst.Floor()) + 1
+	limit.Burst = quota.Token
+	return limit
+}
+
+// GiveBackToMemory tells that a refund has reached such a bucket.
+func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Tokens) {
+	if one := c.of(k); one != nil && one.memories[agent] != nil {
+		one.memories[agent].central.GiveBack(c.World.Now(), tokens)
+	}
+}
+
+// Charged tells that a store's bucket has lost tokens for what was admitted from memory. They are gone for all.
+func (c *Checker) Charged(k quota.Key, tokens quota.Tokens) {
+	if one := c.of(k); one != nil && tokens > 0 && !one.limit.Whole {
+		one.all.central.Admit(c.World.Now(), tokens)
+	}
+}
