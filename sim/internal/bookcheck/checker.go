@@ -37,6 +37,7 @@ type Checker struct {
 // edit is a change of the rules.
 type edit struct {
 	step  int
+	wall  quota.Micros
 	rules *rules.Set
 	// pending says that the books have announced the edit as not yet in force.
 	pending bool
@@ -99,7 +100,7 @@ func (c *Checker) Edited(set *rules.Set, pending bool) {
 	if n := len(c.edits); n > 0 && c.edits[n-1].rules == set && c.edits[n-1].pending == pending {
 		return
 	}
-	e := edit{c.next(), set, pending}
+	e := edit{step: c.next(), wall: c.Wall(), rules: set, pending: pending}
 	c.edits = append(c.edits, e)
 	for _, h := range c.keys {
 		h.edit(e, c.now)

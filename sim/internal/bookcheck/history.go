@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // history is all that has happened to one key.
@@ -21,7 +22,9 @@ type history struct {
 	window  rules.Window     // the last one that was looked up
 	former  quota.Tokens     // the limit before an edit that is not yet in force, or 0
 	// isMoving says that such an edit counts the earlier charges anew, at some time before it is in force.
+	// movedAt is the true time of the last one that does. Books that have stood still count them from then.
 	isMoving bool
+	movedAt  quota.Micros
 	account
 }
 
@@ -52,6 +55,9 @@ func (h *history) edit(e edit, now quota.Micros) {
 	returns := h.limit == nil && l != nil
 	differently := h.count(l, now)
 	h.isMoving = e.pending && (h.isMoving || returns || differently)
+	if returns || differently {
+		h.movedAt = e.wall - tolerance.BooksClock
+	}
 	if differently {
 		h.span, h.window = h.span+1, rules.Window{}
 	}
@@ -69,7 +75,7 @@ func (h *history) note(step int) {
 func (h *history) advance(now quota.Micros) {
 	if h.limit != nil && now > h.at {
 		h.refill += h.regains(now - h.at)
-		if h.isMoving {
+		if h.isMoving || h.at < h.movedAt {
 			h.strict = h.strict.at(now)
 		}
 		h.strict.advance(&h.account, now, h.limit.Window/slots, h.windowAt)
