@@ -54,11 +54,11 @@ var (
 	// LocalFirst is a burst and ReportsLate of refill for each region.
 	LocalFirst = add("regions admit ahead of their reports", "**Never too many.**")
 	// Uncounted leaves out of that bound what a region admits while its reports may not reach the leader in time.
-	Uncounted = add("the leader may not count a region's use", "**Always on.**")
+	Uncounted = add("the leader may not count a region's use", "shows how much is not counted")
 	// LostCount fills a region's own bucket once.
 	LostCount = add("a store has lost a region's own count", "Redis keeps what it has acknowledged")
 	// FullPart is one bucket for each process of an agent, on top of the Bound.
-	FullPart = add("an agent's part begins full", "**Without Redis**")
+	FullPart = add("an agent's part begins full", "| Redis is away, with `local_full` |")
 )
 
 // For the invariants of the ledger, and for Lease.
