@@ -94,9 +94,13 @@ func (w *World) found(b backup) {
 		r.loyal = nil
 		r.excuses.unknownUpTo = after.Config
 	}
+	setRules := ledger.SetRules{Sources: b.config.Sources}
+	if b.version >= quota.EnforcementVersion {
+		setRules.Restored = quota.Generations{Unused: after.Config, Rates: b.config.Generations.Rates}
+	}
 	ops := []ledger.Op{
 		ledger.Found{Cluster: "sim", Shares: b.config.Shares, After: after, Version: b.version},
-		ledger.SetRules{Sources: b.config.Sources}, ledger.SetLimits{Set: b.config.Limits},
+		setRules, ledger.SetLimits{Set: b.config.Limits},
 	}
 	if b.accounts != nil {
 		w.budgets.now = 0
