@@ -66,7 +66,7 @@ const admitsCold = "on_cold_start: admit"
 
 func drawAlgorithm(r *rand.Rand) string {
 	return OneOf(r, tokenBucket, tokenBucket, slidingWindow, slidingWindow, fixedWindow,
-		fixedWindow+", time_zone: America/New_York")
+		fixedWindow+OneOf(r, ", time_zone: America/New_York", ", time_zone: America/New_York", ", align: epoch"))
 }
 
 // edit draws other numbers. Sometimes ann gets a rule of her own, the key is misspelt, or the algorithm changes.

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/rules"
@@ -32,12 +33,14 @@ func TestAllRulesThatAreDrawnAreValid(t *testing.T) {
 		if err := p.Validate(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		for _, sources := range append(p.Edited, p.Rules) {
+		waitsForUpgrade := slices.Contains(p.Features, ChangedEnforcement.Name)
+		for i, sources := range append(p.Edited, p.Rules) {
 			set, err := rules.Parse(sources)
 			if err != nil {
 				t.Fatalf("seed %d: %v in\n%s", seed, err, sources[0].Text)
 			}
-			if p.ClusterVersion != 0 && set.Needs() > p.ClusterVersion {
+			mayWait := waitsForUpgrade && i < len(p.Edited)
+			if p.ClusterVersion != 0 && set.Needs() > p.ClusterVersion && !mayWait {
 				t.Fatalf("seed %d: version %d cannot have\n%s", seed, p.ClusterVersion, sources[0].Text)
 			}
 		}

@@ -15,6 +15,12 @@ const (
 var (
 	LocalFirst = enforcement(localFirst, 4, SlidingWindows, FixedWindows)
 	PerRegion  = enforcement(perRegion, 10, LocalFirst)
+
+	// ChangedEnforcement is also for a cluster that begins older, and refuses these edits until its upgrade.
+	ChangedEnforcement = add(Feature{
+		Name: "changes of enforcement", OneIn: 5, Needs: all(Edits), Not: all(DailyRates, holding),
+		Edit: func(d *Document, r *rand.Rand) { d.Rate.Enforcement = OneOf(r, "strict", localFirst, perRegion) },
+	})
 )
 
 func enforcement(kind string, oneIn int, not ...*Feature) *Feature {
@@ -35,5 +41,6 @@ func (rate Rate) enforceable() Rate {
 	rate.Standing = byDefault
 	rate.Weights = ""
 	rate.OnColdStart = ""
+	rate.ColdStartWait = ""
 	return rate
 }

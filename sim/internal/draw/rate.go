@@ -31,6 +31,8 @@ type Rate struct {
 	OnStoreFailure   string
 	OnDisconnect     string
 	OnColdStart      string
+	ColdStartWait    string
+	Settle           string
 	Enforcement      string
 	Shape, HasSecond bool
 }
@@ -119,6 +121,7 @@ func (rate Rate) quota() (m mapping) {
 		m.set("standing_share", rate.Standing)
 	}
 	m.set("weights", rate.Weights)
+	m.set("cold_start_wait", rate.ColdStartWait)
 	if rate.Algorithm != fixedWindow || rate.OnDisconnect != "hold" {
 		m.set("on_disconnect", rate.OnDisconnect)
 	}
@@ -133,6 +136,7 @@ func (rate Rate) quota() (m mapping) {
 	m.set("on_cold_start", rate.OnColdStart)
 	if rate.MaxDebt > 0 {
 		m.set("max_debt", rate.MaxDebt)
+		m.set("settle", rate.Settle)
 	}
 	return m
 }

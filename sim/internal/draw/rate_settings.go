@@ -1,6 +1,10 @@
 package draw
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // The algorithm of the rate. Without one of these it is a token bucket.
 var (
@@ -20,9 +24,14 @@ var (
 var (
 	DefaultPolicy = add(Feature{Name: "on_store_failure by default", OneIn: 2})
 
-	localPolicy = onStoreFailure("local", 2, DefaultPolicy)
-	denyPolicy  = onStoreFailure("deny", 2, DefaultPolicy, localPolicy)
-	_           = onStoreFailure("allow", 1, DefaultPolicy, localPolicy, denyPolicy)
+	// fullPolicy is the default of most rates, but a strict window has it only if its rule says so.
+	fullPolicy = add(Feature{
+		Name: "on_store_failure: local_full", OneIn: 5, Not: all(DefaultPolicy), Since: quota.EnforcementVersion,
+		Rate: func(rate *Rate, _ *rand.Rand) { rate.OnStoreFailure = "local_full" },
+	})
+	localPolicy = onStoreFailure("local", 2, DefaultPolicy, fullPolicy)
+	denyPolicy  = onStoreFailure("deny", 2, DefaultPolicy, fullPolicy, localPolicy)
+	_           = onStoreFailure("allow", 1, DefaultPolicy, fullPolicy, localPolicy, denyPolicy)
 )
 
 func onStoreFailure(policy string, oneIn int, not ...*Feature) *Feature {
@@ -52,7 +61,16 @@ var (
 		Name: "on_cold_start: admit", OneIn: 7, Not: all(SlidingWindows, FixedWindows),
 		Rate: func(rate *Rate, _ *rand.Rand) { rate.OnColdStart = "admit" },
 	})
+	// A short wait is a known cause of wrong denials, which HalfLoad and NewUsers count.
 	_ = add(Feature{
+		Name: "cold_start_wait", OneIn: 10, Not: all(HalfLoad, NewUsers),
+		Rate: func(rate *Rate, r *rand.Rand) { rate.ColdStartWait = OneOf(r, "0s", "50ms", "2s") },
+	})
+	_ = add(Feature{
+		Name: "settle", OneIn: 3, Needs: all(maxDebt),
+		Rate: func(rate *Rate, r *rand.Rand) { rate.Settle = OneOf(r, "true", "true", "false") },
+	})
+	maxDebt = add(Feature{
 		Name: "max_debt", OneIn: 7, Not: all(SlidingWindows, FixedWindows),
 		Rate: func(rate *Rate, r *rand.Rand) { rate.MaxDebt = OneOf(r, 5, 20, 60) },
 	})
