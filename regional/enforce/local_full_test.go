@@ -161,3 +161,18 @@ func TestWhatLocalFullChargesAfterALongOutage(t *testing.T) {
 	w.now += 66 * time.Second
 	w.wantPassing("a strict key owes one more burst at most", 1, "user=greedy")
 }
+
+// The first burst is an advance on the store's record. A client who leaves refill unused has repaid it.
+func TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid(t *testing.T) {
+	w := newWorld(t, localFullRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w.now += time.Second
+	w.fail = ErrStoreDown
+	w.wantPassing("a rush at the beginning", 10, "user=gone")
+	for range 100 {
+		w.now += 12 * time.Second
+		w.want("half of the limit", false, w.decide(1, d("user=modest")))
+	}
+	w.comeBack(1)
+	w.wantPassing("modest", 9, "user=modest")
+	w.wantPassing("long after a rush", 10, "user=gone")
+}

@@ -3,7 +3,7 @@ about: |
   A busy key uses 30 of its 100 requests a second in us. The agent goes on with
   the standing share while Redis is away. When Redis is back, what was admitted
   meanwhile costs nobody anything: it would have been refilled long ago.
-limit: {rate: 100, unit: second, on_store_failure: local}
+limit: {rate: 100, unit: second}
 regions: [eu, us]
 network: {delay: 75ms}
 log: {commit: 40ms}

@@ -30,6 +30,9 @@ type fullBucket struct {
 	owed, sent quota.Tokens
 	owedSince  quota.Micros
 	config     uint64 // as in a debt
+	// advance is how much more the bucket may have than the record that it stands in for, at the time at. That is a
+	// burst when it begins to owe, because the record may have been empty.
+	advance quota.Tokens
 }
 
 // fullBuckets are all of them.
@@ -103,6 +106,7 @@ func (b Buckets) ChargeFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
 	}
 	if f.owed == 0 {
 		f.owedSince = b.Now
+		f.advance = f.part.Burst
 		all.owing[a.Key] = f
 		b.outage.startOwing()
 	}
@@ -138,6 +142,7 @@ func (b Buckets) RefundFull(a bucket.Ask, limit *quota.Limit, judged bucket.Verd
 
 // note takes the verdict on a charge or a refund.
 func (f *fullBucket) note(now quota.Micros, a *bucket.Ask, v *bucket.Verdict) {
+	_, f.advance = f.refilled(now)
 	f.part = v.Capacity
 	f.level = v.Level
 	f.at = max(f.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
@@ -157,11 +162,19 @@ func (o *Outage) lowerOwed(k quota.Key, f *fullBucket, owed quota.Tokens) {
 	}
 }
 
-// reduce is Reduce for a bucket. The record that it stands in for may have been empty, so one more burst is due than
-// the bucket lacks.
+// refilled returns the level and the advance at a later time. The refill for which the bucket has no room repays the
+// advance, because the record would have had room for it.
+func (f *fullBucket) refilled(now quota.Micros) (level, advance quota.Tokens) {
+	level, _ = quota.Capacity{Rate: f.part.Rate, Burst: f.part.Burst + f.advance}.Refill(f.level, now-f.at)
+	repaid := max(0, level-f.part.Burst)
+	return level - repaid, f.advance - repaid
+}
+
+// reduce is Reduce for a bucket. Its advance is due on top of what it lacks.
 func (f *fullBucket) reduce(now, renewed quota.Micros) {
 	if f.sent == 0 && f.log == nil && f.part.Rate.Tokens > 0 && leastAge(now, f.owedSince) <= renewed {
-		f.owed = min(f.owed, 2*f.part.Burst-f.level)
+		level, advance := f.refilled(now)
+		f.owed = min(f.owed, f.part.Burst-level+advance)
 	}
 }
 
