@@ -119,6 +119,7 @@ var states = map[string]state{
 	"refused: ledger.OpenSession leases are being recalled":         reached,
 	"leases used after their end":                                   reached,
 
+	"backups of shortened periods":                 reached,
 	"quiet times skipped":                          reached,
 	"late costs of budgets":                        reached,
 	"refunds of budgets":                           reached,

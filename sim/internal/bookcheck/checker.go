@@ -104,6 +104,9 @@ func (c *Checker) Edited(set *rules.Set, pending bool) {
 	c.edits = append(c.edits, e)
 	for _, h := range c.keys {
 		h.edit(e, c.now)
+		if h.isMoving || h.movedAt == e.wall-tolerance.BooksClock {
+			c.Log.Apply(tolerance.Recounted, h.key)
+		}
 	}
 }
 

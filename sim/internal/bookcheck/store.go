@@ -312,7 +312,10 @@ func (s *Store) Unbooked() (n int) {
 // ExcuseLate says that the late costs and refunds in the store and its agents may be lost.
 func (s *Store) ExcuseLate() {
 	for ch := range s.waiting() {
-		ch.excused = ch.excused || ch.late
+		if ch.late {
+			s.c.Log.Apply(tolerance.LostCharge, ch.key)
+			ch.excused = true
+		}
 	}
 }
 

@@ -19,8 +19,8 @@ type Auditor struct {
 // customer is what the auditor remembers of one.
 type customer struct {
 	// shortenedBefore is the start of a period that an earlier restore had shortened when the last backup was taken.
-	// It may keep that mark. It need not, because it can end before the time that was lost.
-	shortenedBefore int64
+	// That restore has lost the time from shortenedFrom on. The period keeps its mark, unless it ends by then.
+	shortenedBefore, shortenedFrom int64
 
 	name string
 	last Statement
@@ -73,8 +73,9 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.corrected = maps.Clone(c.corrected)
 		copied.ids = maps.Clone(c.ids)
 		copied.told = c.told.clone()
-		if c.last.Running.Shortened {
-			copied.shortenedBefore = c.last.Running.Start
+		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {
+			copied.shortenedBefore = running.Start
+			copied.shortenedFrom = a.lostFrom
 		}
 		saved[name] = &copied
 	}
@@ -113,7 +114,7 @@ func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
 		}
 	}
 	for _, p := range append(slices.Clone(ended), s.After.Running) {
-		keepsMark := p.Shortened && p.Start == c.shortenedBefore
+		keepsMark := p.Start == c.shortenedBefore && (p.Shortened || p.End == 0 || p.End > c.shortenedFrom)
 		lacksUse := a.isShortened(p) || keepsMark
 		if p.Start != 0 && p.Shortened != lacksUse && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
 			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %d to %d", p, a.lostFrom, a.lostUntil)

@@ -18,6 +18,8 @@ type World interface {
 	Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool
 	// Owed returns what a region has admitted of a key ahead of its tokens.
 	Owed(region int, k quota.Key) quota.Tokens
+	// Burst returns the size of a region's bucket for a key.
+	Burst(region int, k quota.Key) quota.Tokens
 	// Violate takes a broken promise.
 	Violate(promise string, k quota.Key, format string, args ...any)
 }

@@ -35,6 +35,8 @@ func (s *stage) Excuse(r int, _ *rules.Limit) *tolerance.Tolerance         { ret
 func (s *stage) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool { return !s.behind[r] }
 func (s *stage) Owed(r int, _ quota.Key) quota.Tokens                      { return s.owes[r] }
 
+func (s *stage) Burst(int, quota.Key) quota.Tokens { return 2 * quota.Token }
+
 func (s *stage) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
 
 func (s *stage) edit(requests int) {
@@ -96,6 +98,17 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.admit(eu, 60)
 			s.excuses[us] = tolerance.FrozenClock
 		}, 60, "Worst"},
+		{"a region whose excuse ends brings its bucket, and no more", func(s *stage) {
+			s.excuses[eu] = tolerance.FrozenClock
+			s.admit(us, 60)
+			s.excuses[eu] = nil
+		}, 2, "Bound"},
+		{"and so does one that hears of a lower limit", func(s *stage) {
+			s.behind[eu] = true
+			s.edit(6)
+			s.admit(us, 5)
+			s.behind[eu] = false
+		}, 3, "Bound"},
 		{"a refund", func(s *stage) {
 			s.admit(eu, 60)
 			s.GiveBack(eu, ann, 3*quota.Token)

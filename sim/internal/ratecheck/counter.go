@@ -45,6 +45,8 @@ type part struct {
 	// excuse and heard are what the world has said last.
 	excuse *tolerance.Tolerance
 	heard  bool
+	// unseen is the largest bucket that the region has had while some gauge did not count it.
+	unseen quota.Tokens
 }
 
 func (c *counter) follow(e edit) {
@@ -87,28 +89,46 @@ func (c *counter) follow(e edit) {
 
 func (c *counter) newGauge() *gauge { return newGauge(c.limit.Capacity, c.limit.Window, c.DriftPPM) }
 
-// look asks the world about each region. One that is no longer excused, or has heard of a lower limit, brings tokens
-// that no gauge knows of. So the gauge begins anew.
+// lookAt asks the world about a region. One that is no longer excused, or has heard of a lower limit, brings the tokens
+// in its bucket, which the gauges do not know of.
+func (c *counter) lookAt(region int) {
+	p := &c.parts[region]
+	was := *p
+	p.excuse = c.World.Excuse(region, c.limit)
+	p.heard = c.lowered == nil || c.World.Heard(region, c.key, c.limit.Capacity, c.since)
+	if p.excuse != nil {
+		c.Log.Apply(p.excuse, c.key)
+	}
+	if !p.heard {
+		c.Log.Apply(tolerance.Unheard, c.key)
+	}
+	if was.isSeen() && p.isSeen() {
+		p.unseen = 0
+		return
+	}
+	p.unseen = max(p.unseen, c.World.Burst(region, c.key))
+	returns := was.excuse != nil && p.excuse == nil
+	hears := !was.heard && p.heard
+	now := c.World.Now()
+	if c.limit.Whole {
+		c.rejoinWhole(p, returns, hears)
+		return
+	}
+	if returns {
+		c.all.central.GiveBack(now, p.unseen)
+	}
+	if c.lowered != nil && (returns || hears) {
+		c.lowered.central.GiveBack(now, p.unseen)
+	}
+}
+
+// isSeen reports whether all gauges count what the region admits.
+func (p part) isSeen() bool { return p.excuse == nil && p.heard }
+
+// look asks the world about each region, and notes the tolerances that hold.
 func (c *counter) look() {
 	for region := range c.parts {
-		p := &c.parts[region]
-		excuse := c.World.Excuse(region, c.limit)
-		if excuse != nil {
-			c.Log.Apply(excuse, c.key)
-		} else if p.excuse != nil {
-			c.fill()
-		}
-		p.excuse = excuse
-		if c.lowered == nil {
-			continue
-		}
-		heard := c.World.Heard(region, c.key, c.limit.Capacity, c.since)
-		if !heard {
-			c.Log.Apply(tolerance.Unheard, c.key)
-		} else if !p.heard {
-			cmp.Or(p.lowered, c.lowered).fill()
-		}
-		p.heard = heard
+		c.lookAt(region)
 	}
 	if c.DriftPPM > 0 && !c.limit.InFixedWindows() {
 		c.Log.Apply(tolerance.Drift, c.key)

@@ -19,9 +19,24 @@ func (c *counter) beginWhole() {
 		}
 	}
 	ahead := c.limit.Capacity
-	ahead.Burst += ahead.Rate.In(tolerance.ReportsLate).Tokens
-	ahead.Burst *= quota.Tokens(len(c.parts))
+	ahead.Burst = Ahead(ahead, len(c.parts))
 	c.shared = newGauge(ahead, 0, c.DriftPPM)
+}
+
+// Ahead returns how much so many regions may admit of a local_first rate beyond its refill.
+func Ahead(limit quota.Capacity, regions int) quota.Tokens {
+	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)
+}
+
+// rejoinWhole is for a region whose reports count again, or that has heard of a lower limit. The leader has forgotten an
+// unknown part of the use, so the central bucket begins anew.
+func (c *counter) rejoinWhole(p *part, returns, hears bool) {
+	if returns {
+		c.shared.fill()
+	}
+	if hears && p.lowered != nil {
+		p.lowered.fill()
+	}
 }
 
 func (c *counter) admitWhole(region int, cost quota.Tokens) {

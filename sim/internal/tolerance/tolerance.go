@@ -63,10 +63,13 @@ var (
 
 // For the invariants of the ledger, and for Lease.
 var (
-	// Woken lets a region use shares that have woken before the ledger knows it.
+	// Woken lets a region use shares that have woken before the ledger knows it, and a pool lack the shares of the
+	// regions without a session.
 	Woken = add("a share has woken", "If it had lent its standing share to another region, it has it back")
-	// Overdrawn lets a pool be negative while a region holds more than its share, and has yet to give that back.
+	// Overdrawn lets a pool lack as much as its limit was lowered by, for RecallTakes while all regions are connected.
 	Overdrawn = add("leases are being recalled", "| you lower a limit |")
+	// GrownShare lets the pool of a fixed or long window lack what edits have added to shares, which brings no tokens.
+	GrownShare = add("a share has grown within a window", "| an edit, a change of regions, lost Redis data |")
 )
 
 // For budgets.
@@ -79,6 +82,9 @@ var (
 	OldAllowance = add("a region has not heard of a lower budget", "| you lower a customer's limit |")
 	// LostCharge lets a fault of a region lose LostAllowances of a key.
 	LostCharge = add("a fault has lost charges", "| a region's Redis loses its data, or you remove a region by force |")
+	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
+	// has used counts from when the books have caught up with the edit.
+	Recounted = add("an edit has counted a budget anew", "[most edits](rules.md#what-an-edit-keeps)")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
 	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.
@@ -99,6 +105,11 @@ const (
 	BooksClock = 180 * quota.Second
 	// ReportsLate is how late the leader may hear of what a region has admitted, and the region of the answer.
 	ReportsLate = 3 * quota.Second
+	// TroubleLasts is how long after a fault a region's reports may go uncounted. A sync that takes longer than SlowSync
+	// is such a fault.
+	TroubleLasts, SlowSync = 8 * quota.Second, 9 * quota.Second / 10
+	// RecallTakes is how long connected regions may keep more than a lowered limit, and a sliding window longer.
+	RecallTakes = 60 * quota.Second
 	// LostAllowances is the size of LostCharge, for each fault and window.
 	LostAllowances = 3
 

@@ -155,16 +155,18 @@ func (w *World) hasMaxDebt(k quota.Key) bool {
 	return l != nil && l.MaxDebt > 0
 }
 
-// debt returns how far below zero the bucket of a key is. If the region's standing share is unknown, that is by the
-// level that was last written.
-func (r *region) debt(k quota.Key) quota.Tokens {
+// debt returns how far below zero the bucket of a key is.
+func (r *region) debt(k quota.Key) quota.Tokens { return max(0, -r.probe(k).Level) }
+
+// probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last written.
+func (r *region) probe(k quota.Key) bucket.Verdict {
 	now := r.time()
 	ask := bucket.Ask{Key: k}
-	if adoption, _ := r.adoption(); adoption != nil {
+	if adoption := r.adoption(); adoption != nil {
 		ask.Standing = adoption.StandingAt(k, now, r.agents[0].wall())
 	}
 	_, v := r.store.Take(now, []bucket.Ask{ask})
-	return max(0, -v[0].Level)
+	return v[0]
 }
 
 // owed returns what all regions together owe of a key.

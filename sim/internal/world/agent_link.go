@@ -20,6 +20,7 @@ type link struct {
 	open        uint64
 	asked       *leader
 	incarnation string
+	sentAt      quota.Micros
 
 	inbox []*agentloop.Message
 	ended error // why the stream has ended, nil if it has not
@@ -36,6 +37,7 @@ func (l *link) Send(req quota.SyncRequest) error {
 	}
 	to := r.w.anyLeader(r)
 	l.open, l.asked, l.incarnation = req.Seq, to, req.Incarnation.ID
+	l.sentAt = r.w.loop.Now()
 	r.w.send(r.name, nodeName, func() { to.receive(l, req) })
 	return nil
 }
@@ -65,6 +67,7 @@ func (l *link) Take() (m *agentloop.Message, lost bool, err error) {
 	switch m.Seq {
 	case 0: // a push
 	case l.open:
+		l.noteDelay()
 		l.open = 0
 		l.a.rounds.answered(l.asked, l.incarnation)
 	default:
@@ -80,6 +83,7 @@ func (l *link) Answered() bool {
 func (l *link) Close(error) (moved bool) {
 	if l.open != 0 {
 		l.a.region.w.count("syncs without an answer")
+		l.a.region.trouble(0)
 	}
 	l.open, l.inbox, l.ended = 0, nil, nil
 	l.a.rounds.answered(nil, "")

@@ -29,6 +29,7 @@ func (p port) reply() error {
 	w := p.a.region.w
 	if w.faults.LostReplies > 0 && w.rand.Float64() < w.faults.LostReplies {
 		w.count("store replies lost")
+		p.a.region.trouble(0)
 		return enforce.ErrStoreDown
 	}
 	return nil

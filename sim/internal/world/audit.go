@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -234,22 +235,23 @@ func (a *audit) entry(b ledger.Batch, res ledger.Result) {
 		a.proposedAt = b.At + b.Stood
 	}
 	a.clock, a.term = clock, max(b.Term, a.term)
-	all := false
+	all := slices.ContainsFunc(b.Ops, changesShares)
 	for i, op := range b.Ops {
 		switch op := op.(type) {
 		case ledger.Assign:
 			a.checkAccount(w.truth.Account(op.Key))
+			if !all && res.Err(i) == nil {
+				a.checkGrowth(w.truth.Account(op.Key), op.Region)
+			}
 		case ledger.Confirm:
 			a.checkAccount(w.truth.Account(op.Key))
-		case ledger.OpenSession, ledger.EndSession, ledger.Offer, ledger.Adopted, ledger.SetRules, ledger.SetLimits, ledger.AddRegion:
-			all = true
 		}
 		if res.Err(i) == nil {
 			a.countOp(op)
 			w.traceOp(op)
 		}
 	}
-	if all && w.truth.Len() <= 16 {
+	if all && w.truth.Len() <= fewAccounts {
 		w.truth.Accounts(func(acct *ledger.Account) bool {
 			a.checkAccount(acct)
 			return true
@@ -277,52 +279,6 @@ func (a *audit) countOp(op ledger.Op) {
 				a.w.count("shares put to sleep")
 			}
 		}
-	}
-}
-
-// checkAccount computes an account's pool from its parts, and checks it.
-func (a *audit) checkAccount(acct *ledger.Account) {
-	if acct == nil || acct.Orphaned() {
-		return
-	}
-	w := a.w
-	pool := acct.Limit().Capacity
-	recalled := false // some region has more than its share, and may have to give it back
-	for _, r := range w.truth.Regions() {
-		share := acct.Share(r.Name)
-		held := share
-		if h, ok := acct.Holding(r.Name); ok {
-			if h.Leased && acct.Sleeps() {
-				held = h.Lease
-			} else if h.Leased {
-				held = held.Max(h.Lease)
-			}
-			if h.Flight != nil {
-				held = held.Max(h.Flight.Lease)
-				if h.Flight.Release {
-					held = held.Max(share)
-				}
-				if !h.Leased { // the credit may arrive in a full share
-					held.Burst = max(held.Burst, share.Burst+h.Flight.Credit)
-				}
-				if r.Session == nil {
-					w.violate("I5", "%s has an assignment of %s in flight and no session", r.Name, acct.Key)
-				}
-			}
-		}
-		pool = pool.Sub(held)
-		// Nobody waits for room in a sliding window of an hour or more. The new slots are not used before others have given theirs back.
-		recalled = recalled || (acct.Sleeps() || acct.Limit().Window >= 3600*quota.Second) && !share.Covers(held)
-	}
-	switch {
-	case !isNegative(pool):
-	case recalled || !isNegative(pool.Add(w.lowered(acct))):
-		w.tolerances.Apply(tolerance.Overdrawn, acct.Key)
-	default:
-		w.violateFor("I1", acct.Key, "the regions hold more of %s than there is: the pool is %v", acct.Key, pool)
-	}
-	if level := acct.Level(w.truth.Clock()); level < min(0, pool.Burst-acct.Limit().Burst) || level > max(0, pool.Burst) {
-		w.violateFor("I3", acct.Key, "the pool of %s holds %v tokens, its burst is %v", acct.Key, level, pool.Burst)
 	}
 }
 

@@ -1,18 +1,19 @@
 package world
 
 import (
+	"math"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/ratecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// troubleLasts is how long a region's reports may go uncounted after a fault has ended.
-const troubleLasts = 8 * quota.Second
-
-// trouble says that the region's reports may not be counted, for a time and then for troubleLasts.
+// trouble says that the region's reports may not be counted, for a time and then for tolerance.TroubleLasts.
 func (r *region) trouble(d quota.Micros) {
-	r.excuses.troubledUntil = max(r.excuses.troubledUntil, r.w.loop.Now()+d+troubleLasts)
+	r.excuses.troubledUntil = max(r.excuses.troubledUntil, r.w.loop.Now()+d+tolerance.TroubleLasts)
 }
 
 func (w *World) troubleAll(d quota.Micros) {
@@ -21,12 +22,20 @@ func (w *World) troubleAll(d quota.Micros) {
 	}
 }
 
+// noteDelay makes a trouble of a sync that has waited for too long.
+func (l *link) noteDelay() {
+	if r := l.a.region; l.open != 0 && r.w.loop.Now()-l.sentAt > tolerance.SlowSync {
+		r.trouble(0)
+	}
+}
+
 // isCounted reports whether the leader must count in time what the region admits of a local_first rate.
 func (r *region) isCounted() bool {
-	w, f := r.w, &r.w.faults
-	const slow = 400 * millisecond
-	isLossy := f.Network.Loss+f.Network.Late+f.LostReplies > 0 || f.Network.Jitter+f.Log.CommitJitter > slow
-	if isLossy || w.lost || r.down || r.loyal != nil || r.excuses.isCut || w.loop.Now() < r.excuses.troubledUntil {
+	w := r.w
+	for _, a := range r.agents {
+		a.link.noteDelay()
+	}
+	if w.lost || r.down || r.loyal != nil || r.excuses.isCut || w.loop.Now() < r.excuses.troubledUntil {
 		return false
 	}
 	return w.session(r) != nil && !r.decidesBefore(w.truth.Current().Version)
@@ -54,6 +63,28 @@ func (w *World) checkNoDenial(k int) {
 	w.count("customers below a limit that each region has whole")
 	if t.denied > 0 {
 		w.violate("Denials", "%v tokens of %s were denied, which is %v", t.denied, key.key, key.first.Enforcement)
+	}
+}
+
+// checkLongRun is Liveness for local_first. A customer above the limit gets it in waves, so only the sum of all regions
+// is promised, less what they were ahead by when the measurement began.
+func (w *World) checkLongRun(k int) {
+	limit := w.keys[k].limit
+	var wants, have float64
+	for _, l := range w.plan.Final {
+		if l.Key == k {
+			wants += l.Demand(0)
+		}
+	}
+	for _, r := range w.regions {
+		have += float64(w.audit.keys[k].final[r.name]) / float64(quota.Token)
+	}
+	span := (w.plan.Duration - w.measureFrom()).Duration().Seconds()
+	want := min(wants, limit.Rate.PerSecond()) * max(0, span)
+	ahead := float64(ratecheck.Ahead(limit.Capacity, len(w.regions))) / float64(quota.Token)
+	if have < tolerance.FairShare*want-4*math.Sqrt(want)-ahead {
+		w.violate("Liveness", "the regions admitted %.0f of %s in the last %.0f s, and its limit has room for %.0f",
+			have, w.keys[k].key, span, want)
 	}
 }
 

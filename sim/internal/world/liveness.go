@@ -73,7 +73,8 @@ func (w *World) checkLiveness(k int) {
 		return // the first who asks gets the tokens of a budget
 	}
 	if w.keys[k].isLocalFirst() {
-		return // a customer above the limit gets it in waves, and those below it are in checkFinalDenials
+		w.checkLongRun(k)
+		return
 	}
 	if w.keys[k].first.InFixedWindows() {
 		w.checkWindows(k)

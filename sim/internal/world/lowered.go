@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 func isNegative(c quota.Capacity) bool { return c.Burst < 0 || c.Rate.Tokens < 0 }
@@ -47,7 +48,9 @@ func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 		t.recalled = 0
 		return
 	}
-	if t.recalled++; t.recalled == 60+int(acct.Limit().Window/quota.Second) { // slots are given back when they are free
+	t.recalled++
+	takes := tolerance.RecallTakes + acct.Limit().Window // slots are given back when they are free
+	if t.recalled == int(takes/quota.Second) {
 		w.violate("Liveness", "after a minute, regions still have more of %s than its lowered limit", acct.Key)
 	}
 }

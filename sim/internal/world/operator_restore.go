@@ -38,6 +38,7 @@ func (w *World) backUp() {
 		b.restored = append(b.restored, w.budgets.check.Backup())
 	}
 	if w.company != nil {
+		w.checkMarks(b.accounts.Accounts)
 		b.restored = append(b.restored, w.company.backUp())
 	}
 	w.restoring = true
@@ -64,6 +65,21 @@ func (w *World) accounts() *budget.Posting {
 		post.Accounts = books.AppendAccounts(post.Accounts, shard)
 	}
 	return post
+}
+
+// checkMarks checks that a backup says which running periods an earlier restore has shortened. The next restore marks
+// nearly all of them again, so the export would seldom show that it does not.
+func (w *World) checkMarks(accounts []budget.Account) {
+	for _, a := range accounts {
+		u := w.truth.Books().Usage(a.Key)
+		if a.Running.Charged == 0 || !u.Period().Shortened {
+			continue
+		}
+		w.count("backups of shortened periods")
+		if !a.Running.Shortened {
+			w.violate("Close", "a backup does not say that the running period of %s is shortened", a.Key)
+		}
+	}
 }
 
 func (w *World) loseCluster() {

@@ -96,6 +96,10 @@ func (w rateWorld) Owed(region int, k quota.Key) quota.Tokens {
 	return owed
 }
 
+func (w rateWorld) Burst(region int, k quota.Key) quota.Tokens {
+	return w.regions[region].probe(k).Capacity.Burst
+}
+
 // countTwice allows for the tokens that a forgotten region has in its shares when it returns.
 func (r *region) countTwice() {
 	w := r.w

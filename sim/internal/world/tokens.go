@@ -15,7 +15,7 @@ const (
 	// would be most of the work, so it is done every lookRarely.
 	lookEvery  = quota.Second / 5
 	lookRarely = 5 * quota.Second
-	lookLong   = 3000 * quota.Second
+	lookLong   = 3600 * quota.Second
 	// lookAt is how many keys are checked. The first ones get the most requests.
 	lookAt = 16
 )
@@ -30,7 +30,10 @@ func (w *World) checkTokens() {
 		if !known {
 			continue
 		}
-		if sum, ok := w.spendable(k); ok && sum > headroom && sum-w.owed(k) > headroom && sum > 0 {
+		if _, debt := w.rates.Highest(k); debt == 0 {
+			headroom = max(0, headroom) // the Bound has judged what took it below that
+		}
+		if sum, ok := w.spendable(k); ok && sum > headroom && sum-w.owed(k) > headroom {
 			w.violateFor("Tokens", k, "%v tokens of %s could be spent at once, and a central bucket would have %v",
 				sum-w.owed(k), k, headroom)
 		}
@@ -91,11 +94,10 @@ func (w *World) spendable(k quota.Key) (sum quota.Tokens, ok bool) {
 	}
 	sum = w.pool(acct) + w.overflow(acct, acct.Limit().Rate)
 	for _, r := range w.regions {
-		adoption, charged := r.adoption()
-		if !charged {
+		if slices.ContainsFunc(r.agents, (*agent).owes) {
 			return 0, false
 		}
-		if adoption != nil {
+		if adoption := r.adoption(); adoption != nil {
 			sum += r.spendable(adoption, k)
 		}
 		if h, _ := acct.Holding(r.name); h.Flight != nil && w.mayApply(r, k, h.Epoch) {
@@ -182,22 +184,18 @@ func (w *World) doubtful(r *region) bool {
 	return slept && st.Now >= st.Wake
 }
 
-// adoption returns the configuration by which agents of the region decide, nil if the store has
-// another one. charged is false while an agent owes tokens to the store.
-func (r *region) adoption() (adoption *lease.Adoption, charged bool) {
+// adoption returns the configuration by which agents of the region decide, nil if the store has another one.
+func (r *region) adoption() (adoption *lease.Adoption) {
 	for _, a := range r.agents {
-		if a.enforcer == nil {
-			continue
-		}
-		if a.enforcer.Owing() > 0 {
-			return nil, false
-		}
 		if own := a.enforcer.Adoption(); own != nil && r.store.Current(own.Incarnation, own.Version) {
 			adoption = own
 		}
 	}
-	return adoption, true
+	return adoption
 }
+
+// owes reports whether the agent has admitted tokens that the store is not charged yet.
+func (a *agent) owes() bool { return a.enforcer.Owing() > 0 }
 
 // checkApplied checks that a region changes its lease only in its live session: an assignment that
 // was in flight when its session ended counts as spent.

@@ -1,0 +1,142 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// fewAccounts is up to how many accounts all are checked after an entry that concerns all. Random worlds have fewer.
+const fewAccounts = 64
+
+// changesShares reports whether an operation can change the limit or the standing shares that an account counts.
+func changesShares(op ledger.Op) bool {
+	switch op.(type) {
+	case ledger.OpenSession, ledger.EndSession, ledger.Offer, ledger.Adopted, ledger.SetRules, ledger.SetLimits,
+		ledger.AddRegion, ledger.DrainRegion, ledger.RemoveRegion:
+		return true
+	}
+	return false
+}
+
+// landed returns what a region may be using of an account if nothing is in flight.
+func landed(acct *ledger.Account, region string) quota.Capacity {
+	h, _ := acct.Holding(region)
+	switch {
+	case !h.Leased:
+		return acct.Share(region)
+	case acct.Sleeps():
+		return h.Lease
+	}
+	return h.Lease.Max(acct.Share(region))
+}
+
+// held returns what a region may be using of an account.
+func held(acct *ledger.Account, region string) quota.Capacity {
+	most := landed(acct, region)
+	h, _ := acct.Holding(region)
+	if h.Flight == nil {
+		return most
+	}
+	share := acct.Share(region)
+	most = most.Max(h.Flight.Lease)
+	if h.Flight.Release {
+		most = most.Max(share)
+	}
+	if !h.Leased { // the credit may arrive in a full share
+		most.Burst = max(most.Burst, share.Burst+h.Flight.Credit)
+	}
+	return most
+}
+
+// poolOf computes an account's pool from its parts.
+func (a *audit) poolOf(acct *ledger.Account) quota.Capacity {
+	pool := acct.Limit().Capacity
+	for _, r := range a.w.truth.Regions() {
+		pool = pool.Sub(held(acct, r.Name))
+	}
+	return pool
+}
+
+// checkAccount checks I1, I3 and I5. No rule counts an orphan, so nothing is admitted by it.
+func (a *audit) checkAccount(acct *ledger.Account) {
+	if acct == nil || acct.Orphaned() {
+		return
+	}
+	w := a.w
+	for _, r := range w.truth.Regions() {
+		if h, _ := acct.Holding(r.Name); h.Flight != nil && r.Session == nil {
+			w.violate("I5", "%s has an assignment of %s in flight and no session", r.Name, acct.Key)
+		}
+	}
+	pool := a.poolOf(acct)
+	if isNegative(pool) && !a.explains(acct, pool) {
+		w.violateFor("I1", acct.Key, "the regions hold more of %s than there is: the pool is %v", acct.Key, pool)
+	}
+	level := acct.Level(w.truth.Clock())
+	if level < min(0, pool.Burst-acct.Limit().Burst) || level > max(0, pool.Burst) {
+		w.violateFor("I3", acct.Key, "the pool of %s holds %v tokens, its burst is %v", acct.Key, level, pool.Burst)
+	}
+}
+
+// explains reports whether tolerances account for all that a negative pool lacks.
+func (a *audit) explains(acct *ledger.Account, pool quota.Capacity) bool {
+	for _, cause := range []struct {
+		why    *tolerance.Tolerance
+		amount func(*ledger.Account) quota.Capacity
+	}{
+		{tolerance.Overdrawn, a.w.lowered}, {tolerance.Woken, a.woken}, {tolerance.GrownShare, a.grown},
+	} {
+		if amount := cause.amount(acct); !amount.IsZero() {
+			a.w.tolerances.Apply(cause.why, acct.Key)
+			pool = pool.Add(amount)
+		}
+		if !isNegative(pool) {
+			return true
+		}
+	}
+	return false
+}
+
+// woken returns the shares of a bucket whose regions have no session. Others may still have them, and have to give
+// them back before such a region gets a session.
+func (a *audit) woken(acct *ledger.Account) (sum quota.Capacity) {
+	sum.Rate.Per = acct.Limit().Rate.Per
+	for _, r := range a.w.truth.Regions() {
+		if r.Session == nil && acct.Sleeps() && !acct.InFixedWindow() {
+			sum = sum.Add(acct.Share(r.Name))
+		}
+	}
+	return sum
+}
+
+// grown returns by how much edits have raised the shares of a window in which no offer waits for room: a fixed one, or
+// a sliding one of an hour or more. The new room brings no tokens, which checkTokens checks.
+func (a *audit) grown(acct *ledger.Account) (sum quota.Capacity) {
+	sum.Rate.Per = acct.Limit().Rate.Per
+	if !acct.InFixedWindow() && acct.Limit().Window < 3600*quota.Second {
+		return sum
+	}
+	for _, r := range a.w.truth.Regions() {
+		most := quota.Capacity{Rate: quota.Rate{Per: sum.Rate.Per}}
+		for _, config := range a.configs {
+			if _, l := config.Rules().LimitOf(acct.Key); l != nil {
+				most = acct.Share(r.Name).Sub(l.StandingShare(r.Name, config.Shares)).Max(most)
+			}
+		}
+		sum = sum.Add(most)
+	}
+	return sum
+}
+
+// checkGrowth checks that an assignment has not taken what a negative pool lacks, whatever explains that pool.
+func (a *audit) checkGrowth(acct *ledger.Account, region string) {
+	if acct == nil || acct.Orphaned() {
+		return
+	}
+	pool := a.poolOf(acct)
+	growth := held(acct, region).Sub(landed(acct, region))
+	if growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0 {
+		a.w.violateFor("I1", acct.Key, "%s gets %v more of %s, and leaves a pool of %v", region, growth, acct.Key, pool)
+	}
+}
