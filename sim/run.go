@@ -23,6 +23,8 @@ import (
 //	          from a bucket that is not above zero, and they are charged down to that debt.
 //	Edit      When the leader thinks that a region has adopted rules, no agent that it knows
 //	          there decides by older ones.
+//	Anew      From cluster version 7, a rate that comes back or gets another enforcement has other keys.
+//	          After any other edit it has the same.
 //	Denials   No more tokens are wrongly denied than Plan.WrongDenials, see check.Reference. After
 //	          healing, it is at most a fifth of what customers below the limit of a token bucket ask for.
 //	          From Plan.Served on, it is at most 5 % of what each customer asks for, with any algorithm.

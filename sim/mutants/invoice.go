@@ -18,6 +18,14 @@ var invoiceMutants = []Mutant{{
 		New:  "",
 	}},
 }, {
+	Name:   "backup-without-shortened",
+	Breaks: "A backup drops the mark of a period that an earlier restore has shortened.",
+	Edits: []Edit{{
+		File: "coordinator/budget/state.go",
+		Old:  "a.hasPeriod() && b.running(a).Shortened",
+		New:  "false",
+	}},
+}, {
 	Name:   "anchor-without-its-minutes",
 	Breaks: "V1: periods begin at the full hour before their anchor.",
 	Edits: []Edit{{

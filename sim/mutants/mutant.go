@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 // Mutant is one known bug.
@@ -61,14 +63,19 @@ func Find(name string) (Mutant, bool) {
 	return Mutant{}, false
 }
 
-// ofBudgets reports whether only worlds with budgets can find the mutant.
-func (m Mutant) ofBudgets() bool {
-	return slices.ContainsFunc(slices.Concat(budgetMutants, stepMutants), func(o Mutant) bool { return o.Name == m.Name })
-}
-
-// ofCompanies reports whether only worlds with a company can find the mutant.
-func (m Mutant) ofCompanies() bool {
-	return slices.ContainsFunc(invoiceMutants, func(o Mutant) bool { return o.Name == m.Name })
+// needs returns the name of a feature without which no world can find the mutant, "" for none.
+func (m Mutant) needs() string {
+	for feature, group := range map[*draw.Feature][]Mutant{
+		draw.Budgets:    slices.Concat(budgetMutants, stepMutants),
+		draw.Company:    invoiceMutants,
+		draw.LocalFirst: localFirstMutants,
+		draw.Edits:      generationMutants,
+	} {
+		if slices.ContainsFunc(group, func(o Mutant) bool { return o.Name == m.Name }) {
+			return feature.Name
+		}
+	}
+	return ""
 }
 
 // All returns every mutant, grouped by the rules that they break.
@@ -77,6 +84,7 @@ func All() []Mutant {
 	for _, some := range [][]Mutant{
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
+		localFirstMutants, localFullMutants, generationMutants,
 	} {
 		all = append(all, some...)
 	}

@@ -23,6 +23,11 @@ func TestEachToleranceHasItsRow(t *testing.T) {
 			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
 		}
 	}
+	for _, one := range Findings() {
+		if one.Row == "" || !strings.Contains(rows, one.Row) {
+			t.Errorf("%s: the manual does not say %q; name its new row", one.Name, one.Row)
+		}
+	}
 }
 
 func TestALogCountsKeySeconds(t *testing.T) {

@@ -23,6 +23,8 @@ type audit struct {
 	known      []Violation
 	leases     []LeaseChange
 	configs    []*ledger.Config // all so far
+	// returned says until when tolerance.ReturnedRate applies to a key.
+	returned map[quota.Key]quota.Micros
 
 	firstWrong string // describes the first wrong denial
 
@@ -52,7 +54,7 @@ type tally struct {
 }
 
 func newAudit(w *World) *audit {
-	a := &audit{w: w}
+	a := &audit{w: w, returned: map[quota.Key]quota.Micros{}}
 	for _, k := range w.keys {
 		a.keys = append(a.keys, &tally{
 			meters: metersOf(k), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
@@ -74,8 +76,17 @@ func (w *World) violate(promise, format string, args ...any) {
 	w.note("%s is broken: %s", v.Promise, v.What)
 }
 
+// violateFor is violate for the key of a rate, to which a known finding may apply.
 func (w *World) violateFor(promise string, k quota.Key, format string, args ...any) {
-	w.violate(promise, format, args...)
+	if w.loop.Now() >= w.audit.returned[k] {
+		w.violate(promise, format, args...)
+		return
+	}
+	if len(w.audit.known) == 0 {
+		v := Violation{tolerance.ReturnedRate.Name, w.loop.Now(), promise + ": " + fmt.Sprintf(format, args...)}
+		w.audit.known = append(w.audit.known, v)
+		w.note("known finding: %s: %s", v.Promise, v.What)
+	}
 }
 
 func (a *audit) cell(r *region) *Cell {

@@ -26,6 +26,7 @@ func (w *World) newRateChecker() *ratecheck.Checker {
 // edited tells the auditor that an entry has made a configuration.
 func (w *World) edited(b ledger.Batch) {
 	config := w.truth.Current()
+	w.checkAnew(config)
 	w.audit.configs = append(w.audit.configs, config)
 	w.rates.Edited(config.Version, config.Rules())
 	if _, founds := b.Ops[0].(ledger.Found); founds {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/mutants"
@@ -19,18 +20,23 @@ func main() {
 	seeds := flag.Int("seeds", 1, "the number of seeds at most")
 	budgets := flag.Bool("budgets", false, "leave out the worlds without budgets")
 	companies := flag.Bool("companies", false, "leave out the worlds without a company")
+	with := flag.String("with", "", "leave out the worlds without this feature")
 	flag.Parse()
+	isWanted := func(p *sim.Plan) bool {
+		hasFeature := *with == "" || slices.Contains(p.Features, *with)
+		return hasFeature && (p.Explore || !*budgets) && (p.Company || !*companies)
+	}
 	debug.SetGCPercent(1000) // a world keeps little memory, and allocates much
-	if err := run(*first, *seeds, *budgets, *companies); err != nil {
+	if err := run(*first, *seeds, isWanted); err != nil {
 		fmt.Fprintln(os.Stderr, "hunter:", err)
 		os.Exit(1)
 	}
 }
 
-func run(first uint64, seeds int, budgets, companies bool) error {
+func run(first uint64, seeds int, isWanted func(*sim.Plan) bool) error {
 	draw := func(seed uint64) sim.Plan {
 		p := sim.Draw(seed)
-		if budgets && !p.Explore || companies && !p.Company {
+		if !isWanted(&p) {
 			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
 			p.Explore = false
 			p.Company = false

@@ -1,0 +1,19 @@
+package tolerance
+
+// Finding is a fault of the product that is known and not mended. Unlike a Tolerance it has no size: the checkers still
+// report it, and a sweep lists its worlds apart from those that break a promise.
+type Finding struct {
+	Name string
+	// Row is as in Tolerance.
+	Row string
+}
+
+// ReturnedRate concerns a key whose rate has come back in a cluster without generations, until its limit has had time
+// to fill. To mend it would change what the logs of these clusters mean.
+var ReturnedRate = Finding{
+	Name: "a rate has come back before cluster version 7",
+	Row:  "| before cluster version 7, a rate is removed and added again",
+}
+
+// Findings returns all known findings.
+func Findings() []Finding { return []Finding{ReturnedRate} }

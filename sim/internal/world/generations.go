@@ -1,0 +1,77 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// checkAnew checks that the next configuration brings back no key that has ended, and gives none another enforcement.
+// An older cluster does bring keys back, and so do overrides and a restore. It also checks that no other edit begins
+// a rate anew.
+func (w *World) checkAnew(next *ledger.Config) {
+	earlier := slices.DeleteFunc(slices.Clone(w.audit.configs), func(c *ledger.Config) bool {
+		return c.Version < w.founded
+	})
+	if len(earlier) == 0 {
+		return
+	}
+	last := earlier[len(earlier)-1]
+	for _, k := range w.keys {
+		w.checkKept(k, last, next)
+	}
+	for _, k := range w.rates.Keys() {
+		l := rateIn(next, k)
+		counts := func(c *ledger.Config) bool { return rateIn(c, k) != nil }
+		if l == nil || !slices.ContainsFunc(earlier, counts) {
+			continue
+		}
+		switch was := rateIn(last, k); {
+		case was != nil && was.Enforcement == l.Enforcement:
+		case w.truth.Version() >= quota.EnforcementVersion:
+			w.violate("Anew", "configuration %d counts %s again, whose rate has ended", next.Version, k)
+		default:
+			w.count("rates that came back without a generation")
+			fills, _ := l.TimeTo(0, l.Burst)
+			w.audit.returned[k] = w.loop.Now() + quota.MicrosOf(w.plan.Timing.WakeAfter) + max(fills, l.Rate.Per)
+		}
+	}
+}
+
+// checkKept checks that a key keeps its generation if its rate keeps its name, its kind of window and its enforcement.
+func (w *World) checkKept(k *key, last, next *ledger.Config) {
+	was, _ := newKey(last.Rules(), k.Key)
+	now, _ := newKey(next.Rules(), k.Key)
+	if was == nil || now == nil || kindOf(was.first) != kindOf(now.first) {
+		return
+	}
+	if rules.GenerationOf(was.key) != rules.GenerationOf(now.key) {
+		w.violate("Anew", "configuration %d is an ordinary edit, and turns %s into %s", next.Version, was.key, now.key)
+	}
+}
+
+// kind is what an ordinary edit leaves of a limit as it is.
+type kind struct {
+	name           string
+	enforcement    rules.Enforcement
+	sliding, fixed quota.Micros
+	isBudget       bool
+}
+
+func kindOf(l *rules.Limit) kind {
+	k := kind{name: l.Name, enforcement: l.Enforcement, sliding: l.Window, isBudget: l.IsBudget()}
+	if l.InFixedWindows() {
+		k.fixed = l.Rate.Per
+	}
+	return k
+}
+
+// rateIn returns the rate of a rule that counts a key, nil for none.
+func rateIn(c *ledger.Config, k quota.Key) *rules.Limit {
+	if _, l := c.Rules().LimitOf(k); l != nil && !l.Override && !l.IsBudget() {
+		return l
+	}
+	return nil
+}

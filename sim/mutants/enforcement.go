@@ -1,0 +1,100 @@
+package mutants
+
+// localFirstMutants break the rates whose use is reported afterwards.
+var localFirstMutants = []Mutant{{
+	Name:   "leader-sees-one-region",
+	Breaks: "The leader takes a key's last region for its only one, and so tells no region of the others.",
+	Edits: []Edit{{
+		File: "coordinator/planner/internal/latebucket/latebucket.go",
+		Old:  "		b.usedBy = several\n",
+		New:  "		b.usedBy = by\n",
+	}},
+}, {
+	Name:   "reported-use-counts-too-often",
+	Breaks: "The leader counts each report four times, so customers below the limit are denied.",
+	Edits: []Edit{{
+		File: "coordinator/planner/internal/latebucket/latebucket.go",
+		Old:  "b.fullAt+use.Used",
+		New:  "b.fullAt+4*use.Used",
+	}},
+}, {
+	Name:   "report-without-costs",
+	Breaks: "An agent reports each request as one token, whatever it has cost.",
+	Edits: []Edit{{
+		File: "regional/enforce/local_first.go",
+		Old:  "Tokens: tokens,",
+		New:  "Tokens: min(tokens, quota.Token),",
+	}},
+}, {
+	Name:   "ceiling-without-debt",
+	Breaks: "The leader's answer empties a region's bucket at most, so no excess is repaid.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/uses/reporter.go",
+		Old:  "Level: u.Limit.Burst - lacks",
+		New:  "Level: max(0, u.Limit.Burst-lacks)",
+	}},
+}}
+
+// localFullMutants break the buckets that begin full when the store goes away.
+var localFullMutants = []Mutant{{
+	Name:   "full-again-in-each-outage",
+	Breaks: "An agent forgets its bucket when the store is charged, so a store that comes and goes gives further bursts.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/full.go",
+		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
+		New:  "f.owed == 0",
+	}},
+}, {
+	Name:   "full-burst-for-each-agent",
+	Breaks: "Each agent begins with the burst of its whole region.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/full.go",
+		Old:  "	part.Burst /= b.agents\n",
+		New:  "",
+	}},
+}, {
+	Name:   "full-refills-while-lent",
+	Breaks: "An agent's bucket refills from a share that another region has borrowed.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/full.go",
+		Old:  "		refill.Rate.Tokens = 0\n",
+		New:  "",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestLocalFullGainsNothingWhileItsShareIsLent"},
+}, {
+	Name:   "full-advance-never-repaid",
+	Breaks: "After a long outage, a customer far below the limit still owes the first burst.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/full.go",
+		Old:  "f.advance - repaid",
+		New:  "f.advance",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid"},
+}}
+
+// generationMutants let a rate that has ended count again, or begin one anew that has not ended.
+var generationMutants = []Mutant{{
+	Name:   "rate-returns-to-its-keys",
+	Breaks: "A rate that is added again gets its first generation, in which old leases still count.",
+	Edits: []Edit{{
+		File: "coordinator/rules/succession.go",
+		Old:  "g.raise(keys.within(), e.unused)",
+		New:  "g.raise(keys.within(), 0)",
+	}},
+}, {
+	Name:   "enforcement-keeps-its-keys",
+	Breaks: "A rate with another enforcement keeps its keys, so one record is a share and a whole limit.",
+	Edits: []Edit{{
+		File: "coordinator/rules/succession.go",
+		Old:  "case was.Enforcement != l.Enforcement:",
+		New:  "case false:",
+	}},
+}, {
+	Name:   "every-edit-begins-anew",
+	Breaks: "An ordinary edit gives a rate a new generation, and its customers another burst.",
+	Edits: []Edit{{
+		File: "coordinator/rules/succession.go",
+		Old:  "case was.Enforcement != l.Enforcement:",
+		New:  "case true:",
+	}},
+}}
