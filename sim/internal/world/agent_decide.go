@@ -17,6 +17,8 @@ type caller struct {
 	came  quota.Micros
 	life  int    // of the agent when the request came
 	visit *visit // nil unless the request is the explorer's
+	// config is the configuration by which the agent decided when the request came.
+	config uint64
 	// waited says that the request has waited for a lease or an allowance.
 	waited bool
 	// done gets the decision. ok is false if there is none.
@@ -33,6 +35,7 @@ func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok boo
 func (a *agent) decideVisit(v *visit, req enforce.Request, done func(d enforce.Decision, ok bool)) {
 	w := a.region.w
 	c := &caller{ctx: w.callerContext(), req: req, wall: a.wall(), came: w.loop.Now(), life: a.lives, visit: v, done: done}
+	c.config = a.config()
 	if a.stopping {
 		a.tell(c, enforce.Decision{}, false)
 		return
@@ -79,7 +82,7 @@ func (a *agent) tell(c *caller, d enforce.Decision, ok bool) {
 	if witness := a.region.w.witness; witness != nil {
 		witness.Decided(a.region.w.loop.Now(), &d, ok)
 	}
-	if ok && a.region.w.rates != nil {
+	if ok && a.region.w.rates != nil && c.config == a.config() {
 		a.region.w.checkNoWait(a.region, &d)
 	}
 	if ok && !d.Over {

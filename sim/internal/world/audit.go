@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -12,6 +11,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/sim/internal/ledgercheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -28,7 +28,7 @@ type audit struct {
 
 	firstWrong string // describes the first wrong denial
 
-	clock      quota.Micros // the ledger's, after the last entry
+	invariants *ledgercheck.Checker
 	term       uint64       // of the last entry
 	proposedAt quota.Micros // when the newest entry of that term was proposed, on its leader's clock
 	config     uint64       // the newest configuration after it
@@ -55,6 +55,7 @@ type tally struct {
 
 func newAudit(w *World) *audit {
 	a := &audit{w: w, returned: map[quota.Key]quota.Micros{}}
+	a.watchLedger()
 	for _, k := range w.keys {
 		a.keys = append(a.keys, &tally{
 			meters: metersOf(k), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
@@ -238,36 +239,26 @@ func (a *audit) entry(b ledger.Batch, res ledger.Result) {
 		w.edited(b)
 		a.config = v
 	}
-	clock := w.truth.Clock()
-	if clock < a.clock || b.Term != a.term && clock != a.clock {
-		w.violate("I6", "the ledger clock went from %d to %d in term %d, after one of term %d", a.clock, clock, b.Term, a.term)
-	}
 	if b.Term > a.term || b.At+b.Stood > a.proposedAt {
 		a.proposedAt = b.At + b.Stood
 	}
-	a.clock, a.term = clock, max(b.Term, a.term)
-	all := slices.ContainsFunc(b.Ops, changesShares)
+	a.term = max(b.Term, a.term)
+	a.invariants.Applied(b, res)
 	for i, op := range b.Ops {
-		switch op := op.(type) {
-		case ledger.Assign:
-			a.checkAccount(w.truth.Account(op.Key))
-			if !all && res.Err(i) == nil {
-				a.checkGrowth(w.truth.Account(op.Key), op.Region)
-			}
-		case ledger.Confirm:
-			a.checkAccount(w.truth.Account(op.Key))
-		}
 		if res.Err(i) == nil {
 			a.countOp(op)
 			w.traceOp(op)
 		}
 	}
-	if all && w.truth.Len() <= fewAccounts {
-		w.truth.Accounts(func(acct *ledger.Account) bool {
-			a.checkAccount(acct)
-			return true
-		})
-	}
+}
+
+// watchLedger begins to audit the ledger of a cluster that is founded.
+func (a *audit) watchLedger() {
+	w := a.w
+	a.term = 0
+	a.invariants = ledgercheck.New(w.truth, ledgercheck.Config{
+		Lowered: w.lowered, Violate: w.violateFor, Log: w.tolerances,
+	})
 }
 
 // countOp counts what an operation did.

@@ -7,6 +7,7 @@
 //	operator*.go                 edits, limits of single keys, removed regions, restores, the upgrade
 //	explore*.go, company*.go     the requests for budgets, and a company with its customers
 //	rates.go                     feeds package ratecheck; budgets.go feeds bookcheck, company_audit.go invoicecheck
-//	audit.go, tokens.go          the checks that look into ledger and stores
+//	audit.go                     feeds package ledgercheck, and counts what customers get
+//	tokens.go, generations.go    the checks that compare the ledger with stores and keys
 //	liveness.go, served.go       the checks that customers get what is theirs
 package world

@@ -232,7 +232,7 @@ func (e *edits) run(c transcript.Command) {
 	case "return":
 		_, k := e.key(0)
 		r := e.w.region(c.Words[1])
-		adoption, _ := r.adoption()
+		adoption := r.adoption()
 		st := adoption.StandingAt(k, r.time(), r.agents[0].wall())
 		before, _ := r.store.Read(k)
 		r.store.Take(r.time(), []bucket.Ask{{Key: k, Cost: -quota.Whole(e.Number(c.Words[2])), Standing: st}})

@@ -5,10 +5,9 @@ import (
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/ledgercheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
-
-func isNegative(c quota.Capacity) bool { return c.Burst < 0 || c.Rate.Tokens < 0 }
 
 // lowered returns by how much edits have lowered the limit of an account. Regions give that back
 // only after the edit.
@@ -27,7 +26,7 @@ func (w *World) checkRecalls() {
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
 		t := w.audit.keys[i]
 		acct := w.truth.Account(w.current(w.life(k)))
-		if acct == nil || acct.InFixedWindow() || !isNegative(acct.Pool()) || w.lowered(acct).IsZero() {
+		if acct == nil || acct.InFixedWindow() || !ledgercheck.IsNegative(acct.Pool()) || w.lowered(acct).IsZero() {
 			t.recalled = 0
 			continue
 		}

@@ -103,8 +103,7 @@ func (w *World) found(b backup) {
 	after := last.Later(time.Time{})
 	w.truth = ledger.New()
 	w.founded = after.Config
-	w.audit.clock = 0
-	w.audit.term = 0
+	w.audit.watchLedger()
 	clear(w.removed)
 	for _, r := range w.regions {
 		r.loyal = nil

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/ledgercheck"
 	"github.com/quorate/quorate/sim/internal/ratecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -83,7 +84,7 @@ func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config u
 	limit := acct.Limit().Capacity
 	isBehind := func(r *ledger.Region) bool { return r.Confirmed < config }
 	inForce := lower.In(limit.Rate.Per).Covers(limit) || !slices.ContainsFunc(w.truth.Regions(), isBehind)
-	return inForce && !isNegative(acct.Pool())
+	return inForce && !ledgercheck.IsNegative(acct.Pool())
 }
 
 func (w rateWorld) Owed(region int, k quota.Key) quota.Tokens {

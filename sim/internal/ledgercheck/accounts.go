@@ -1,4 +1,4 @@
-package world
+package ledgercheck
 
 import (
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -6,18 +6,8 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// fewAccounts is up to how many accounts all are checked after an entry that concerns all. Random worlds have fewer.
-const fewAccounts = 64
-
-// changesShares reports whether an operation can change the limit or the standing shares that an account counts.
-func changesShares(op ledger.Op) bool {
-	switch op.(type) {
-	case ledger.OpenSession, ledger.EndSession, ledger.Offer, ledger.Adopted, ledger.SetRules, ledger.SetLimits,
-		ledger.AddRegion, ledger.DrainRegion, ledger.RemoveRegion:
-		return true
-	}
-	return false
-}
+// IsNegative reports whether a pool lacks rate or burst.
+func IsNegative(pool quota.Capacity) bool { return pool.Burst < 0 || pool.Rate.Tokens < 0 }
 
 // landed returns what a region may be using of an account if nothing is in flight.
 func landed(acct *ledger.Account, region string) quota.Capacity {
@@ -50,48 +40,50 @@ func held(acct *ledger.Account, region string) quota.Capacity {
 }
 
 // poolOf computes an account's pool from its parts.
-func (a *audit) poolOf(acct *ledger.Account) quota.Capacity {
+func (c *Checker) poolOf(acct *ledger.Account) quota.Capacity {
 	pool := acct.Limit().Capacity
-	for _, r := range a.w.truth.Regions() {
+	for _, r := range c.ledger.Regions() {
 		pool = pool.Sub(held(acct, r.Name))
 	}
 	return pool
 }
 
 // checkAccount checks I1, I3 and I5. No rule counts an orphan, so nothing is admitted by it.
-func (a *audit) checkAccount(acct *ledger.Account) {
+func (c *Checker) checkAccount(acct *ledger.Account) {
 	if acct == nil || acct.Orphaned() {
 		return
 	}
-	w := a.w
-	for _, r := range w.truth.Regions() {
+	for _, r := range c.ledger.Regions() {
+		if r.Confirmed == 0 {
+			c.joined[holder{acct.Key, r.Name}] = true
+		}
 		if h, _ := acct.Holding(r.Name); h.Flight != nil && r.Session == nil {
-			w.violate("I5", "%s has an assignment of %s in flight and no session", r.Name, acct.Key)
+			c.Violate("I5", acct.Key, "%s has an assignment of %s in flight and no session", r.Name, acct.Key)
 		}
 	}
-	pool := a.poolOf(acct)
-	if isNegative(pool) && !a.explains(acct, pool) {
-		w.violateFor("I1", acct.Key, "the regions hold more of %s than there is: the pool is %v", acct.Key, pool)
+	pool := c.poolOf(acct)
+	if IsNegative(pool) && !c.explains(acct, pool) {
+		c.Violate("I1", acct.Key, "the regions hold more of %s than there is: the pool is %v", acct.Key, pool)
 	}
-	level := acct.Level(w.truth.Clock())
+	level := acct.Level(c.ledger.Clock())
 	if level < min(0, pool.Burst-acct.Limit().Burst) || level > max(0, pool.Burst) {
-		w.violateFor("I3", acct.Key, "the pool of %s holds %v tokens, its burst is %v", acct.Key, level, pool.Burst)
+		c.Violate("I3", acct.Key, "the pool of %s holds %v tokens, its burst is %v", acct.Key, level, pool.Burst)
 	}
 }
 
 // explains reports whether tolerances account for all that a negative pool lacks.
-func (a *audit) explains(acct *ledger.Account, pool quota.Capacity) bool {
+func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 	for _, cause := range []struct {
 		why    *tolerance.Tolerance
 		amount func(*ledger.Account) quota.Capacity
 	}{
-		{tolerance.Overdrawn, a.w.lowered}, {tolerance.Woken, a.woken}, {tolerance.GrownShare, a.grown},
+		{tolerance.Overdrawn, c.Lowered}, {tolerance.Woken, c.woken}, {tolerance.GrownShare, c.grown},
 	} {
 		if amount := cause.amount(acct); !amount.IsZero() {
-			a.w.tolerances.Apply(cause.why, acct.Key)
+			c.Log.Apply(cause.why, acct.Key)
 			pool = pool.Add(amount)
 		}
-		if !isNegative(pool) {
+		if !IsNegative(pool) {
 			return true
 		}
 	}
@@ -100,9 +92,9 @@ func (a *audit) explains(acct *ledger.Account, pool quota.Capacity) bool {
 
 // woken returns the shares of a bucket whose regions have no session. Others may still have them, and have to give
 // them back before such a region gets a session.
-func (a *audit) woken(acct *ledger.Account) (sum quota.Capacity) {
+func (c *Checker) woken(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
-	for _, r := range a.w.truth.Regions() {
+	for _, r := range c.ledger.Regions() {
 		if r.Session == nil && acct.Sleeps() && !acct.InFixedWindow() {
 			sum = sum.Add(acct.Share(r.Name))
 		}
@@ -111,15 +103,18 @@ func (a *audit) woken(acct *ledger.Account) (sum quota.Capacity) {
 }
 
 // grown returns by how much edits have raised the shares of a window in which no offer waits for room: a fixed one, or
-// a sliding one of an hour or more. The new room brings no tokens, which checkTokens checks.
-func (a *audit) grown(acct *ledger.Account) (sum quota.Capacity) {
+// a sliding one of an hour or more. The new room brings no tokens, which the promise Tokens checks.
+func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
 	if !acct.InFixedWindow() && acct.Limit().Window < 3600*quota.Second {
 		return sum
 	}
-	for _, r := range a.w.truth.Regions() {
+	for _, r := range c.ledger.Regions() {
 		most := quota.Capacity{Rate: quota.Rate{Per: sum.Rate.Per}}
-		for _, config := range a.configs {
+		if c.joined[holder{acct.Key, r.Name}] {
+			most = acct.Share(r.Name)
+		}
+		for _, config := range c.configs {
 			if _, l := config.Rules().LimitOf(acct.Key); l != nil {
 				most = acct.Share(r.Name).Sub(l.StandingShare(r.Name, config.Shares)).Max(most)
 			}
@@ -130,13 +125,13 @@ func (a *audit) grown(acct *ledger.Account) (sum quota.Capacity) {
 }
 
 // checkGrowth checks that an assignment has not taken what a negative pool lacks, whatever explains that pool.
-func (a *audit) checkGrowth(acct *ledger.Account, region string) {
+func (c *Checker) checkGrowth(acct *ledger.Account, region string) {
 	if acct == nil || acct.Orphaned() {
 		return
 	}
-	pool := a.poolOf(acct)
+	pool := c.poolOf(acct)
 	growth := held(acct, region).Sub(landed(acct, region))
 	if growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0 {
-		a.w.violateFor("I1", acct.Key, "%s gets %v more of %s, and leaves a pool of %v", region, growth, acct.Key, pool)
+		c.Violate("I1", acct.Key, "%s gets %v more of %s, and leaves a pool of %v", region, growth, acct.Key, pool)
 	}
 }
