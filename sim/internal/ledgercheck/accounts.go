@@ -103,23 +103,27 @@ func (c *Checker) woken(acct *ledger.Account) (sum quota.Capacity) {
 }
 
 // grown returns by how much edits have raised the shares of a window in which no offer waits for room: a fixed one, or
-// a sliding one of an hour or more. The new room brings no tokens, which the promise Tokens checks.
+// a sliding one of an hour or more. A share that has grown can stay as a lease. The new room brings no
+// tokens, which the promise Tokens checks.
 func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
 	if !acct.InFixedWindow() && acct.Limit().Window < 3600*quota.Second {
 		return sum
 	}
 	for _, r := range c.ledger.Regions() {
-		most := quota.Capacity{Rate: quota.Rate{Per: sum.Rate.Per}}
+		most := acct.Share(r.Name)
+		least := most
 		if c.joined[holder{acct.Key, r.Name}] {
-			most = acct.Share(r.Name)
+			least = quota.Capacity{Rate: quota.Rate{Per: sum.Rate.Per}}
 		}
 		for _, config := range c.configs {
 			if _, l := config.Rules().LimitOf(acct.Key); l != nil {
-				most = acct.Share(r.Name).Sub(l.StandingShare(r.Name, config.Shares)).Max(most)
+				share := l.StandingShare(r.Name, config.Shares)
+				most = most.Max(share)
+				least = least.Min(share)
 			}
 		}
-		sum = sum.Add(most)
+		sum = sum.Add(most.Sub(least))
 	}
 	return sum
 }

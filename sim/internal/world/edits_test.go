@@ -371,7 +371,7 @@ func (e *edits) left(customer int) int64 {
 	}
 	sum := w.pool(acct) + w.overflow(acct, acct.Limit().Rate)
 	for _, r := range w.regions {
-		adoption, _ := r.adoption()
+		adoption := r.adoption()
 		if adoption == nil {
 			continue // its agent is starting
 		}
