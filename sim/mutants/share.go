@@ -144,7 +144,7 @@ var shareMutants = []Mutant{
 		Breaks: "A region gets the rate of a limit and no room for what it brings. Its bucket is full at once, and the rest of the refill is lost.",
 		Edits: []Edit{{
 			File: "coordinator/planner/strategy_tokens.go",
-			Old:  "	case turn == 2 && s.leased():",
+			Old:  "	case step == 2 && s.leased():",
 			New:  "	case false:",
 		}},
 		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed"},

@@ -4,7 +4,7 @@ package tolerance
 // report it, and a sweep lists its worlds apart from those that break a promise.
 type Finding struct {
 	Name string
-	// Row is as in Tolerance.
+	// Row is as in Tolerance, or text of docs/upgrade.md for a fault that only older cluster versions have.
 	Row string
 }
 
@@ -12,7 +12,7 @@ type Finding struct {
 // to fill. To mend it would change what the logs of these clusters mean.
 var ReturnedRate = Finding{
 	Name: "a rate has come back before cluster version 7",
-	Row:  "| before cluster version 7, a rate is removed and added again",
+	Row:  "A rate that is removed and added again can be exceeded.",
 }
 
 // Findings returns all known findings.

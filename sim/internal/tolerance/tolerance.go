@@ -75,7 +75,7 @@ var (
 // For budgets.
 var (
 	// LateCost leaves out of the Bound what needed no allowance.
-	LateCost = add("a cost is known afterwards", "| [costs known afterwards](rules.md#costs-known-afterwards), `max_debt`")
+	LateCost = add("a cost is known afterwards", "The use can exceed the limit, and is billed.")
 	// WithoutStore leaves out what agents count in memory.
 	WithoutStore = add("a budget is served from memory", "| Redis is away, and agents restart or only some lose it |")
 	// OldAllowance holds a region to the limit under which the books checked its allowance, and to its own algorithm.
@@ -84,7 +84,7 @@ var (
 	LostCharge = add("a fault has lost charges", "| a region's Redis loses its data, or you remove a region by force |")
 	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
 	// has used counts from when the books have caught up with the edit.
-	Recounted = add("an edit has counted a budget anew", "[most edits](rules.md#what-an-edit-keeps)")
+	Recounted = add("an edit has counted a budget anew", "and so do [most edits]")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
 	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.

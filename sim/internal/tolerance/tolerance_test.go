@@ -24,7 +24,7 @@ func TestEachToleranceHasItsRow(t *testing.T) {
 		}
 	}
 	for _, one := range Findings() {
-		if one.Row == "" || !strings.Contains(rows, one.Row) {
+		if one.Row == "" || !strings.Contains(rows+page(t, "upgrade.md"), one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row", one.Name, one.Row)
 		}
 	}
