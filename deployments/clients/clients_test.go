@@ -52,6 +52,7 @@ func TestClients(t *testing.T) {
 		"stream/node":    func(t *testing.T) { testStreamOfTheManual(t, node, us, "js", "chat.js", nodeChat) },
 		"sharing/python": func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "sharing.py") },
 		"preloaded":      func(t *testing.T) { testPreloadingServer(t, python, us) },
+		"restart":        func(t *testing.T) { testPlannedStop(t, programs) },
 		"generated":      func(t *testing.T) { testGeneratedClients(t, us, api) },
 	} {
 		t.Run(name, func(t *testing.T) {

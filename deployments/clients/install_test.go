@@ -69,8 +69,9 @@ func installAll(t *testing.T) map[string]*project {
 // installPython checks all Python of the clients and of the LiteLLM hook, and installs the wheel.
 func installPython(t *testing.T, dir string) project {
 	t.Helper()
-	run(t, ".", tool(t, "python/bin/ruff"), "check", "--no-cache", "--config", "python/pyproject.toml", "python", "testdata", "../litellm")
-	run(t, ".", tool(t, "python/bin/ruff"), "format", "--no-cache", "--config", "python/pyproject.toml", "--diff", "python", "testdata", "../litellm")
+	sources := []string{"--no-cache", "--config", "python/pyproject.toml", "python", "partner", "testdata", "../litellm"}
+	run(t, ".", append([]string{tool(t, "python/bin/ruff"), "check"}, sources...)...)
+	run(t, ".", append([]string{tool(t, "python/bin/ruff"), "format", "--diff"}, sources...)...)
 	mypy := []string{tool(t, "python/bin/python"), "-m", "mypy", "--strict", "--cache-dir", tool(t, "python/mypy")}
 	run(t, "python", append(mypy, "quorate")...)
 	run(t, "../litellm", append(mypy, "--ignore-missing-imports", "--allow-subclassing-any", "quorate.py")...) // LiteLLM is not installed here

@@ -24,20 +24,21 @@ const token = "the-token-of-these-tests"
 func startRegions(t *testing.T, documents ...string) (us, eu, api string) {
 	t.Helper()
 	dir := t.TempDir()
-	run(t, "../..", "go", "build", "-buildvcs=false", "-o", dir, "./cmd/quorate-coordinator", "./cmd/quorate-agent")
 	write(t, dir, "token", token)
 	for i, document := range documents {
 		write(t, dir, fmt.Sprintf("rules/%d.yaml", i), document)
 	}
 	raft, coordinator := address(t), address(t)
 	api = address(t)
-	launch(t, dir, nil, "./quorate-coordinator", "--node", "n1", "--data-dir", "data", "--initial-cluster", "n1="+raft, "--rules", "rules",
-		"--regions", "eu=1,us=1", "--raft-addr", raft, "--grpc-addr", coordinator,
+	launch(t, dir, nil, binary(t, "quorate-coordinator"), "--node", "n1", "--data-dir", "data",
+		"--initial-cluster", "n1="+raft, "--rules", "rules", "--regions", "eu=1,us=1",
+		"--raft-addr", raft, "--grpc-addr", coordinator,
 		"--admin-addr", address(t), "--raft-stall", "1m", "--api-addr", api)
 	agent := func(region string) string {
 		addr := address(t)
-		launch(t, dir, nil, "./quorate-agent", "--region", region, "--coordinators", coordinator, "--redis", redistest.Run(t).URL(),
-			"--http-addr", addr, "--grpc-addr", "", "--admin-addr", "", "--client-token-file", "token", "--redis-timeout", "10s")
+		launch(t, dir, nil, binary(t, "quorate-agent"), "--region", region, "--coordinators", coordinator,
+			"--redis", redistest.Run(t).URL(), "--http-addr", addr, "--grpc-addr", "", "--admin-addr", "",
+			"--client-token-file", "token", "--redis-timeout", "10s")
 		return "http://" + addr
 	}
 	us, eu = agent("us"), agent("eu")
@@ -57,7 +58,7 @@ func run(t *testing.T, dir string, command ...string) {
 }
 
 // launch runs a command in a folder until the test ends. It gets none of this machine's variables.
-func launch(t *testing.T, dir string, variables []string, command ...string) {
+func launch(t *testing.T, dir string, variables []string, command ...string) *exec.Cmd {
 	t.Helper()
 	var log strings.Builder
 	cmd := exec.Command(command[0], command[1:]...)
@@ -71,6 +72,7 @@ func launch(t *testing.T, dir string, variables []string, command ...string) {
 			t.Logf("%s ends with:\n%s", command[0], log.String()[max(0, log.Len()-2000):])
 		}
 	})
+	return cmd
 }
 
 // address returns a loopback address that is reserved until the test ends.

@@ -1,0 +1,77 @@
+// Command partner is a worker that sends made-up jobs to a partner's API, each in its turn. Its arguments are the URLs
+// of an agent and of the partner. See docs/partner.md.
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"time"
+
+	"github.com/quorate/quorate/regional/client"
+)
+
+func main() {
+	if len(os.Args) != 3 {
+		log.Fatal("give the URLs of an agent and of the partner")
+	}
+	quorate, err := client.New(client.Config{
+		URL: os.Args[1], Domain: "partner", OnFailure: client.Deny, Token: os.Getenv("QUORATE_CLIENT_TOKEN"),
+	})
+	for err == nil {
+		job := bytes.Repeat([]byte("x"), 50+rand.IntN(200))
+		err = send(context.Background(), quorate, os.Args[2], job)
+	}
+	log.Fatal(err)
+}
+
+func awaitTurn(ctx context.Context, quorate *client.Client, tokens uint64) error {
+	request := client.Request{
+		Descriptors: []client.Descriptor{{"requests": "acme"}, {"tokens": "acme"}},
+		HitsEach:    []uint64{1, tokens},
+	}
+	for {
+		decision, err := quorate.Wait(ctx, request, time.Minute)
+		if err != nil || decision.Allowed {
+			return err
+		}
+		if decision.Never {
+			return fmt.Errorf("a job of %d tokens can never go: %s", tokens, decision.Reason)
+		}
+		time.Sleep(decision.RetryAfter)
+	}
+}
+
+func send(ctx context.Context, quorate *client.Client, partner string, job []byte) error {
+	for {
+		if err := awaitTurn(ctx, quorate, uint64(len(job))); err != nil {
+			return err
+		}
+		answer, err := http.Post(partner+"/call", "text/plain", bytes.NewReader(job))
+		if err != nil {
+			return err
+		}
+		_ = answer.Body.Close() // it is empty
+		if answer.StatusCode != http.StatusTooManyRequests {
+			return nil
+		}
+		pause, err := time.ParseDuration(answer.Header.Get("Retry-After") + "s")
+		if err != nil {
+			return fmt.Errorf("read Retry-After: %w", err)
+		}
+		pauseAll(ctx, pause)
+	}
+}
+
+func pauseAll(ctx context.Context, pause time.Duration) {
+	block := []string{"block", "--domain", "partner", "requests=acme", "--for", pause.String()}
+	if out, err := exec.CommandContext(ctx, "quoratectl", block...).CombinedOutput(); err != nil {
+		log.Printf("the other workers go on: %v: %s", err, out)
+	}
+	time.Sleep(pause)
+}
