@@ -59,6 +59,7 @@ linters:
           allow:
             - $gostd
             - go.yaml.in/yaml/v3
+            - golang.org/x/text
             - github.com/quorate/quorate/coordinator/quota
             - github.com/quorate/quorate/coordinator/rules
             - github.com/quorate/quorate/coordinator/budget

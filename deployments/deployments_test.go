@@ -86,7 +86,11 @@ func TestRulesLoad(t *testing.T) {
 	for _, r := range set.Rules() {
 		have = append(have, r.ID)
 	}
-	if want := []string{"api/account", "api/generic_key=all", "api/remote_address", "api/user", "budgets/organisation", "budgets/team", "budgets/user", "models/team", "partners/partner"}; !slices.Equal(slices.Sorted(slices.Values(have)), want) {
+	want := []string{
+		"api/account", "api/generic_key=all", "api/remote_address", "api/user", "budgets/organisation", "budgets/team",
+		"budgets/user", "logins/login", "logins/remote_address", "models/team", "partners/partner",
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(have)), want) {
 		t.Errorf("have %v, want %v", have, want)
 	}
 }

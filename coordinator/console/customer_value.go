@@ -21,16 +21,32 @@ type holder struct {
 // holdersOf returns who has a value in these domains.
 func (s *Server) holdersOf(ctx context.Context, set *rules.Set, domains []string, value string) ([]holder, error) {
 	found, err := askEach(domains, func(domain string) ([]holder, error) {
-		accounts, _, err := s.below(ctx, domain, []*quoratev1.Entry{{Value: value}})
-		if err != nil && !isRefusal(err) { // a domain without budgets has no accounts
-			return nil, err
-		}
-		if holders := holdersAmong(domain, accounts, value); len(holders) > 0 {
-			return holders, nil
+		for _, spelled := range spellingsOf(set, domain, value) {
+			accounts, _, err := s.below(ctx, domain, []*quoratev1.Entry{{Value: spelled}})
+			if err != nil && !isRefusal(err) { // a domain without budgets has no accounts
+				return nil, err
+			}
+			if holders := holdersAmong(domain, accounts, spelled); len(holders) > 0 {
+				return holders, nil
+			}
 		}
 		return s.holdersWithoutAccounts(ctx, set, domain, value)
 	})
 	return slices.Concat(found...), err
+}
+
+// spellingsOf returns a value, after its folded form if some key of the domain ignores case.
+func spellingsOf(set *rules.Set, domain, value string) []string {
+	for key := range variableKeys(set, domain) {
+		if folded := foldedValue(set, domain, key, value); folded != value {
+			return []string{folded, value}
+		}
+	}
+	return []string{value}
+}
+
+func foldedValue(set *rules.Set, domain, key, value string) string {
+	return set.Folded(domain, []rules.Entry{{Key: key, Value: value}})[0].Value
 }
 
 // holdersAmong groups accounts by the key that has the value. A hidden value stays a digest.
@@ -73,6 +89,7 @@ func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, dom
 
 // shownValue returns the digest of a value that a rule hides under this key, so that no address of a page has it.
 func shownValue(set *rules.Set, domain, key, value string) string {
+	value = foldedValue(set, domain, key, value)
 	for _, rule := range set.Rules() {
 		for depth, e := range rule.Path() {
 			if rule.Domain == domain && e.Key == key && rule.Shown(depth, value) != value {

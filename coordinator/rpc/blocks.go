@@ -73,7 +73,7 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 func (s blocksService) RemoveBlocks(ctx context.Context, req *quoratev1.RemoveBlocksRequest) (*quoratev1.BlocksChange, error) {
 	return s.change(ctx, "unblock", req, func(e *blocksEdit, all [][]rules.Entry) error {
 		for i, entries := range all {
-			keys, err := rules.UnblockKeys(req.GetDomain(), entries)
+			keys, err := unblockKeys(e.set, req.GetDomain(), entries)
 			if err != nil {
 				return keyError(i, len(all), err)
 			}
@@ -86,6 +86,16 @@ func (s blocksService) RemoveBlocks(ctx context.Context, req *quoratev1.RemoveBl
 		}
 		return e.warnOfOthers(req.GetDomain(), all)
 	})
+}
+
+// unblockKeys returns the keys that a block of these entries can have, also one from before a key ignored case.
+func unblockKeys(set *rules.Set, domain string, entries []rules.Entry) ([]quota.Key, error) {
+	keys, err := rules.UnblockKeys(domain, entries)
+	if folded := set.Folded(domain, entries); !slices.Equal(folded, entries) {
+		more, _ := rules.UnblockKeys(domain, folded) // none if a value has only space
+		keys = append(more, keys...)
+	}
+	return keys, err
 }
 
 func keyError(i, of int, err error) error {
@@ -115,7 +125,7 @@ func (e *blocksEdit) warnOfOthers(domain string, all [][]rules.Entry) error {
 	after, err := e.before.With(e.op)
 	index := indexOf(after, e.op.Now)
 	for i := 0; i < len(all) && len(e.resp.GetWarnings()) == 0; i++ {
-		index.Each(domain, all[i], func(b quota.Block) bool {
+		index.EachUnder(e.set, domain, all[i], func(b quota.Block) bool {
 			e.resp.Warnings = []string{"requests are still denied by the block of " + oneLine(nameOf(b.Key).GetDescriptor_())}
 			return false
 		})

@@ -23,11 +23,16 @@ func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocks
 		return nil, s.toStatus(malformed("entries", "needs a domain"))
 	}
 	var blocks ledger.Blocks
-	if err := s.node.Read(ctx, func(v View) { blocks = v.Ledger.Blocks() }); err != nil {
+	var set *rules.Set
+	err := s.node.Read(ctx, func(v View) {
+		blocks = v.Ledger.Blocks()
+		set = v.Ledger.Current().Rules()
+	})
+	if err != nil {
 		return nil, s.toStatus(err)
 	}
 	now := UnixTime()
-	all := firstBlocks(blocks.At(now), quota.Key(req.GetPage()), wantedBlocks(req, blocks, now))
+	all := firstBlocks(blocks.At(now), quota.Key(req.GetPage()), wantedBlocks(req, set, blocks, now))
 	resp := &quoratev1.ListBlocksResponse{}
 	if len(all) > pageBlocks {
 		all, resp.NextPage = all[:pageBlocks], string(all[pageBlocks-1].Key)
@@ -59,14 +64,20 @@ func firstBlocks(blocks iter.Seq[ledger.Block], after quota.Key, wanted func(quo
 }
 
 // wantedBlocks returns a test for the keys that a request asks for.
-func wantedBlocks(req *quoratev1.ListBlocksRequest, blocks ledger.Blocks, now quota.Micros) func(quota.Key) bool {
+func wantedBlocks(
+	req *quoratev1.ListBlocksRequest, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
+) func(quota.Key) bool {
 	if len(req.GetEntries()) == 0 {
 		prefix := string(rules.Identity{Domain: req.GetDomain()}.Key()) + "|"
 		return func(k quota.Key) bool { return req.GetDomain() == "" || strings.HasPrefix(string(k), prefix) }
 	}
 	entries, found := entriesOf(&quoratev1.KeyName{Entries: req.GetEntries()}), map[quota.Key]bool{}
-	indexOf(blocks, now).Each(req.GetDomain(), entries, func(b quota.Block) bool { found[b.Key] = true; return true })
-	spellings, _ := rules.UnblockKeys(req.GetDomain(), entries) // of digests and of sources; none if no block can have just these entries
+	indexOf(blocks, now).EachUnder(set, req.GetDomain(), entries, func(b quota.Block) bool {
+		found[b.Key] = true
+		return true
+	})
+	// These are of digests and of sources. There are none if no block can have just these entries.
+	spellings, _ := unblockKeys(set, req.GetDomain(), entries)
 	return func(k quota.Key) bool { return found[k] || slices.Contains(spellings, k) }
 }
 

@@ -44,7 +44,11 @@ func (s erasuresService) EraseCustomer(
 // find fills an erasure, with what the regions have spent until now.
 func (s erasuresService) find(ctx context.Context, e *billing.Erasure) error {
 	var tooOld error
-	if err := s.node.Read(ctx, func(v View) { tooOld = v.Ledger.Allows(quota.InvoiceVersion) }); err != nil {
+	prepare := func(v View) {
+		tooOld = v.Ledger.Allows(quota.InvoiceVersion)
+		e.SpellAs(v.Ledger.Current().Rules())
+	}
+	if err := s.node.Read(ctx, prepare); err != nil {
 		return err
 	}
 	if tooOld != nil {

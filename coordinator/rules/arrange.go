@@ -24,13 +24,15 @@ func (s *Set) ArrangeFrom(domain string, entries []Entry, sources []Source) {
 	if len(entries) < 2 {
 		return
 	}
+	folded := s.caselessIn(domain).spellingsOf(entries)
 	slices.SortFunc(entries, func(a, b Entry) int {
-		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Value, b.Value))
+		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(folded.of(a).Value, folded.of(b).Value))
 	})
 	if !s.HasDomain(domain) || len(entries) > MaxDepth {
 		return
 	}
 	a := arrangement{domain: domain, entries: entries, sources: sources, best: slices.Clone(entries), at: s.domains[domain]}
+	a.folded = folded
 	a.visit(a.at, score{})
 	copy(entries, a.best)
 }
@@ -40,6 +42,7 @@ type arrangement struct {
 	domain  string
 	entries []Entry // first the matched entries, then the others, sorted
 	sources []Source
+	folded  foldedEntries
 	best    []Entry
 	at      *node // the descriptor that best matches
 	score   score // of best
@@ -74,7 +77,7 @@ func (a *arrangement) visit(n *node, f score) {
 		if i > 0 && e == rest[i-1] {
 			continue
 		}
-		child := n.child(n.respelled(e, formOf(a.sources, e.Key)))
+		child := n.child(n.respelled(a.folded.of(e), formOf(a.sources, e.Key)))
 		if child == nil {
 			continue
 		}

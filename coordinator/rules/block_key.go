@@ -12,7 +12,8 @@ import (
 )
 
 // A block names a domain and some entries, and no rule. So it survives every edit of the rules, and one block of a customer
-// is enough for all descriptors that have them. The rules only say which values its key must hide.
+// is enough for all descriptors that have them. The rules only say which values its key must hide,
+// and which ignore case.
 
 const (
 	maxBlockEntries = 4
@@ -47,6 +48,7 @@ func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 		names := s.Domains()
 		return nil, fmt.Errorf("%w: no document defines the domain %s%s%s", ErrBlock, quoted(domain), listed("; loaded", names), didYouMean(domain, names))
 	}
+	entries = s.Folded(domain, entries)
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}

@@ -3,9 +3,12 @@ package rules
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
+	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/internal/caseless"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
@@ -33,6 +36,10 @@ type blockedValues struct {
 	networks       map[normal.Network]*blockNode
 	sorted         []normal.Network // those of networks, by their first address
 	lengths        []int            // of their prefixes, each once
+	// unfolded has the values of plain that folding changes, by their folded form. It is built when a key that ignores
+	// case first needs it.
+	unfolded     map[string][]*blockNode
+	findUnfolded sync.Once
 }
 
 // With returns other blocks in the place of b. It leaves out keys that it cannot read.
@@ -128,46 +135,89 @@ func standIn(domain, suffix string) *Rule {
 // Each calls found for the blocks that deny a descriptor, also for those that have ended, until it returns false. It may
 // call it more than once for a block.
 func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bool) {
+	b.EachUnder(nil, domain, entries, found)
+}
+
+// EachUnder is Each under rules that may have `ignore_case`. The entries are as the request has them.
+func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(quota.Block) bool) {
 	if b != nil && b.domains[domain] != nil {
-		b.domains[domain].each(entries, found)
+		b.domains[domain].each(&blockSearch{entries, s.Folded(domain, entries), s.caselessIn(domain)}, found)
 	}
 }
 
+// blockSearch is a descriptor whose blocks are wanted.
+type blockSearch struct {
+	entries, folded []Entry
+	caseless        caselessKeys
+}
+
 // each reports whether to go on. So do the functions that it calls.
-func (n *blockNode) each(entries []Entry, found func(quota.Block) bool) bool {
+func (n *blockNode) each(s *blockSearch, found func(quota.Block) bool) bool {
 	if n == nil {
 		return true
 	}
 	if n.block.Key != "" && !found(n.block) {
 		return false
 	}
-	for i := 0; i < len(entries) && n.values != nil; i++ {
+	for i := 0; i < len(s.entries) && n.values != nil; i++ {
 		// Without the second test, an entry that is repeated would multiply the work at every level.
-		if v := n.values[entries[i].Key]; v != nil && !slices.Contains(entries[:i], entries[i]) && !v.each(entries[i].Value, entries, found) {
+		v := n.values[s.folded[i].Key]
+		if v != nil && !slices.Contains(s.folded[:i], s.folded[i]) && !v.eachSpelling(i, s, found) {
 			return false
 		}
 	}
 	return true
 }
 
-func (v *blockedValues) each(value string, entries []Entry, found func(quota.Block) bool) bool {
+// eachSpelling goes on with entry i. If its key ignores case, blocks from before that can have other spellings.
+func (v *blockedValues) eachSpelling(i int, s *blockSearch, found func(quota.Block) bool) bool {
+	e := s.folded[i]
+	if s.caseless[e.Key] == nil {
+		return v.each(e.Value, s, found)
+	}
+	v.findUnfolded.Do(v.indexUnfolded)
+	for _, n := range v.unfolded[e.Value] {
+		if !n.each(s, found) {
+			return false
+		}
+	}
+	if s.entries[i] != e && !v.eachHidden(s.entries[i].Value, s, found) {
+		return false
+	}
+	return v.each(e.Value, s, found)
+}
+
+func (v *blockedValues) indexUnfolded() {
+	v.unfolded = map[string][]*blockNode{}
+	for _, value := range slices.Sorted(maps.Keys(v.plain)) {
+		if spelled := caseless.Value(value); spelled != value {
+			v.unfolded[spelled] = append(v.unfolded[spelled], v.plain[value])
+		}
+	}
+}
+
+func (v *blockedValues) eachHidden(value string, s *blockSearch, found func(quota.Block) bool) bool {
 	var digest [2 * digestBytes]byte
-	if !v.plain[value].each(entries, found) || v.digests != nil && !v.digests[string(appendDigest(digest[:0], value))].each(entries, found) {
+	return v.digests == nil || v.digests[string(appendDigest(digest[:0], value))].each(s, found)
+}
+
+func (v *blockedValues) each(value string, s *blockSearch, found func(quota.Block) bool) bool {
+	if !v.plain[value].each(s, found) || !v.eachHidden(value, s, found) {
 		return false
 	}
 	if v.networks == nil {
 		return true
 	}
 	network, ok := normal.ParseNetwork(value)
-	return !ok || v.eachOverlapping(network, entries, found)
+	return !ok || v.eachOverlapping(network, s, found)
 }
 
-func (v *blockedValues) eachOverlapping(network normal.Network, entries []Entry, found func(quota.Block) bool) bool {
+func (v *blockedValues) eachOverlapping(network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
 	for _, bits := range v.lengths {
 		if bits > network.Bits() {
 			continue
 		}
-		if around, _ := network.Addr().Prefix(bits); !v.networks[around].each(entries, found) {
+		if around, _ := network.Addr().Prefix(bits); !v.networks[around].each(s, found) {
 			return false
 		}
 	}
@@ -176,7 +226,7 @@ func (v *blockedValues) eachOverlapping(network normal.Network, entries []Entry,
 	}
 	i, _ := slices.BinarySearchFunc(v.sorted, network, func(a, b normal.Network) int { return a.Addr().Compare(b.Addr()) })
 	for ; i < len(v.sorted) && network.Contains(v.sorted[i].Addr()); i++ {
-		if !v.networks[v.sorted[i]].each(entries, found) {
+		if !v.networks[v.sorted[i]].each(s, found) {
 			return false
 		}
 	}

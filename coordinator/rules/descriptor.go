@@ -5,6 +5,7 @@ import "strings"
 var descriptorKeys = []string{
 	"key", "value", "range", "rate_limit", "rate_limits", "shadow_mode", "quota_mode", "detailed_metric",
 	"value_to_metric", "denial_log_values", "share_threshold", "hash_value", "allow_override", "dialect", "metadata", "descriptors",
+	"ignore_case",
 }
 
 // descriptors reads a list of descriptors into the children of parent.
@@ -46,6 +47,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if f := fields.Get("range"); f.Exists() {
 		sound = b.addressRange(n, f, fields.Get("value"))
 	}
+	b.ignoreCase(n, domain, fields.Get("ignore_case"), fields.Get("value"))
 	limit, limits := fields.Get("rate_limit"), fields.Get("rate_limits")
 	if limit.IsNull() {
 		limit = field{} // Envoy Gateway writes it for a descriptor without a limit
@@ -101,7 +103,7 @@ func (b *builder) limits(rule *Rule, single, several field) {
 	n := rule.node
 	rule.ID = n.id(rule.Domain)
 	for i, step := range n.path() {
-		if step.hash || step.pieces != nil {
+		if step.hash || step.caseless || step.pieces != nil {
 			if rule.encodings == nil {
 				rule.encodings = make([]encoding, len(n.path()))
 			}
@@ -115,7 +117,7 @@ func (b *builder) limits(rule *Rule, single, several field) {
 
 // encoding returns how keys have the values of entries that match the descriptor.
 func (n *node) encoding() encoding {
-	c := encoding{share: n.share, hash: n.hash}
+	c := encoding{share: n.share, hash: n.hash, caseless: n.caseless}
 	if n.pieces != nil {
 		c.pattern = n.value
 	}

@@ -161,6 +161,7 @@ func (r *Rule) facts() facts {
 		}
 	}
 	f = append(f, fact{"share_threshold", strings.Join(shared, ", ")}, fact{"hash_value", strings.Join(hashed, ", ")})
+	f = append(f, fact{"ignore_case", r.caselessText()})
 	if len(r.Metadata) > 0 {
 		f = append(f, fact{"metadata", fmt.Sprint(r.Metadata)}) // fmt sorts maps
 	}
@@ -261,6 +262,8 @@ func (f fact) notable() bool {
 	switch f.name {
 	case "limit", "allow_override", "dialect":
 		return true
+	case "ignore_case":
+		return f.value != ""
 	case "algorithm":
 		return f.value != "" && f.value != TokenBucket.String()
 	case "on_disconnect":

@@ -11,6 +11,8 @@ const (
 	countLost  = "what was used does not count any more"
 	countKept  = "what was used still counts"
 	countMoved = "use, records and balances are kept"
+	// Only a value in lower case and without space around it has the same key with and without `ignore_case`.
+	countRespelled = "values with capitals or surrounding space lose what they have used"
 )
 
 // fates says what an edit does to what was used.
@@ -34,6 +36,8 @@ func (f fates) of(rule, name string, changed []changedFact) string {
 	switch {
 	case hadBudgets && slices.ContainsFunc(changed, changesValues):
 		return countLost
+	case !otherWindows && slices.ContainsFunc(changed, func(d changedFact) bool { return d.name == "ignore_case" }):
+		return countRespelled
 	case !f.budgets || was == nil || !was.IsBudget():
 		if otherWindows {
 			return countLost

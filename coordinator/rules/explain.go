@@ -25,6 +25,7 @@ func (s *Set) Explain(domain string, entries []Entry) (*Rule, []string) {
 		t.say("the descriptor has no entries, so no rule applies")
 		return nil, t
 	}
+	entries = s.Folded(domain, entries)
 	shown := root.shownEntries(entries)
 	n := root
 	for i, e := range entries {
@@ -64,6 +65,7 @@ func (s *Set) ExplainAnyOrder(domain string, entries []Entry) (*Rule, []string) 
 			entries[i] = s.domains[domain].named(e)
 		}
 	}
+	copy(entries, s.Folded(domain, entries))
 	given := slices.Clone(entries)
 	s.Arrange(domain, entries)
 	rule, t := s.Explain(domain, entries)
@@ -118,6 +120,9 @@ func (root *node) shownEntries(entries []Entry) []string {
 // hit says which descriptor matched an entry, and how.
 func (t *trace) hit(at, found *node, e Entry, shown string) {
 	where := fmt.Sprintf("%s:%d", found.file, found.line)
+	if found.caseless {
+		where = "without case and surrounding space, " + where
+	}
 	switch {
 	case found.value == "":
 		var passed []string

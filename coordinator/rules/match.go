@@ -24,6 +24,8 @@ type Set struct {
 	single map[*Rule]map[string]*Rule
 	// strict has the result of Refusal for each domain with `strict: true`.
 	strict map[string]*Rule
+	// caseless has the keys with ignore_case by domain. It is nil if there are none.
+	caseless map[string]caselessKeys
 }
 
 // node is one descriptor of a document, or the domain itself (the root). The tree has the
@@ -38,6 +40,8 @@ type node struct {
 	valued bool
 	// hash is hash_value: keys have the digest of the value.
 	hash bool
+	// caseless says that the key ignores case, so that value is folded. asksCaseless says that it is written here.
+	caseless, asksCaseless bool
 	// ranged says that value is the pattern of a `range`, and hasRanges that some child has one.
 	ranged, hasRanges bool
 	// Only roots have hides, unmatched and comparison. hides has the keys whose values are hidden
@@ -108,6 +112,8 @@ func (s *Set) Unmatched() []*Rule {
 //
 // It never goes back to try another child. The last entry must lead to a descriptor with a
 // limit. Source: envoyproxy/ratelimit, config_impl.go, GetLimit. It allocates nothing.
+//
+// The entries are those that Resolve returns.
 func (s *Set) Match(domain string, entries []Entry) *Rule {
 	if s == nil {
 		return nil

@@ -50,6 +50,7 @@ func (r *Rule) AppendMetricValue(dst []byte, entries []Entry) []byte {
 			dst = append(dst, '|')
 		}
 		first = false
+		e.Value = r.folded(i, e.Value)
 		dst = append(appendPrinting(dst, e.Key), '=')
 		if r.hides(i, e.Value) {
 			dst = appendDigest(append(appendPrinting(dst, r.encodings[i].pattern), '='), e.Value)
@@ -74,6 +75,7 @@ func (r *Rule) AppendMetricValue(dst []byte, entries []Entry) []byte {
 // Shown returns the value of the entry at a depth as people may see it: the value, or what DigestIn reads
 // if the descriptor has hash_value.
 func (r *Rule) Shown(depth int, value string) string {
+	value = r.folded(depth, value)
 	if r.hides(depth, value) {
 		return r.encodings[depth].pattern + "=" + Digest(value)
 	}

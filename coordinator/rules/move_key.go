@@ -144,7 +144,7 @@ func NewEdit(old, new *Set, cluster quota.ClusterVersion) *Edit {
 // Keeps returns the key and the budget that an account has after the edit. was counts it before. The budget is nil if
 // the edit strands the account.
 func (e *Edit) Keeps(k quota.Key, was *Limit) (quota.Key, *Limit) {
-	if e.hidden[was.Class()] {
+	if e.hidden[was.Class()] || e.losesSpelling(k) {
 		return k, nil
 	}
 	if _, l := e.new.Counting(k); l != nil {
@@ -227,7 +227,7 @@ func twinOf(n, root *node) *node {
 }
 
 func (n *node) matchesLike(o *node) bool {
-	return n.value == o.value && n.share == o.share && n.hash == o.hash && n.ranged == o.ranged
+	return n.value == o.value && n.share == o.share && n.hash == o.hash && n.ranged == o.ranged && n.caseless == o.caseless
 }
 
 // IsOverrideAccount reports whether a key is that of a budget that requests bring, whatever the rules are.

@@ -51,12 +51,18 @@ func AcceptedHere(sources []quota.Source) (*Set, error) { return new(builder).re
 
 // read reads the documents. A builder reads only once.
 func (b *builder) read(sources []quota.Source) (*Set, error) {
+	unused := *b
 	b.set, b.implied, b.whole = &Set{domains: map[string]*node{}}, map[string][]impliedKey{}, map[string]*node{}
 	b.UnknownKey = unknownKey
 	if b.checkSources(sources) {
 		for _, src := range sources {
 			b.source(src)
 		}
+	}
+	if b.caseless == nil && b.set.caseless != nil { // `ignore_case` also changes the descriptors before it
+		unused.caseless = b.set.caseless
+		*b = unused
+		return b.read(sources)
 	}
 	if len(b.Problems) == 0 {
 		b.index()
@@ -78,6 +84,7 @@ func (b *builder) index() {
 		root.walk(func(n *node) {
 			n.indexDigests()
 			b.doubtNeighbours(n)
+			b.doubtCaseless(name, n)
 			b.grow(patternPairs, n.indexPatterns(), n.file, n.line)
 		})
 	}
@@ -137,6 +144,8 @@ type builder struct {
 	documentDialect     Dialect
 	documentEnforcement enforcementChoice
 	counters            map[Entry]counted // by domain and name
+	// caseless is Set.caseless of a first reading of the same documents, nil in that reading.
+	caseless map[string]caselessKeys
 }
 
 // checkSources checks the names and the total size of the files before they are parsed.

@@ -47,7 +47,7 @@ type Rule struct {
 	node        *node
 	dialect     Dialect
 	enforcement Enforcement // of the document
-	encodings   []encoding  // by depth; nil if no descriptor has a pattern or hash_value
+	encodings   []encoding  // by depth; nil if no descriptor has a pattern, hash_value or ignore_case
 	metric      []bool      // by depth, whether metrics show the value; nil if they show none
 }
 
@@ -56,6 +56,7 @@ type Rule struct {
 type encoding struct {
 	pattern     string // of the descriptor, "" without one
 	share, hash bool
+	caseless    bool   // Resolve has folded the value
 	digest      string // the value is given as this digest: see DigestIn
 }
 

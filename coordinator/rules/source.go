@@ -32,9 +32,10 @@ func formOf(sources []Source, key string) normal.Form {
 }
 
 // Resolve returns the entries under which a request is matched and counted. They differ from the given ones if a rule
-// names the value of a source in another spelling, or has an address in its `range`. Otherwise Resolve returns entries
-// itself and allocates nothing. It never changes them.
+// names the value of a source in another spelling, has an address in its `range`, or ignores case. Otherwise Resolve
+// returns entries itself and allocates nothing. It never changes them.
 func (s *Set) Resolve(domain string, entries []Entry, sources []Source) []Entry {
+	entries = s.Folded(domain, entries)
 	if s == nil || len(sources) == 0 && !s.ranges {
 		return entries
 	}
@@ -56,6 +57,7 @@ func (s *Set) Resolve(domain string, entries []Entry, sources []Source) []Entry 
 // Envoy would send them. The second is as sources would give them. Each is arranged and resolved. A reading is left
 // out if no rule matches it or if it has the key of the other, but there is always one.
 func (s *Set) Readings(domain string, typed []Entry) [][]Entry {
+	typed = s.Folded(domain, typed)
 	written := slices.Clone(typed)
 	if !s.HasDomain(domain) {
 		return [][]Entry{written}

@@ -132,6 +132,9 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 			return nil, 0, fmt.Errorf("%w: the rule %s has no `hash_value`, which a digest or a value above %d bytes needs",
 				ErrKeyLimit, quoted(rule.ID), maxValue)
 		}
+		if n.caseless && s.caselessIn(d.Domain).misses(d.Parts[i]) {
+			return nil, 0, fmt.Errorf("%w: the rule %s has got `ignore_case` since; set it again", ErrKeyLimit, quoted(rule.ID))
+		}
 	}
 	i := slices.IndexFunc(rule.Limits, func(l Limit) bool { return l.Name == d.Limit })
 	switch {

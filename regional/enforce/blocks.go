@@ -18,15 +18,16 @@ func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
 	if blocks == nil || req.Settle {
 		return false
 	}
-	blocked := func(d Descriptor) bool { _, is := blockStatus(e, blocks, req.Domain, &d); return is }
+	blocked := func(d Descriptor) bool { _, is := blockStatus(e, blocks, s.Set, req.Domain, &d); return is }
 	if !slices.ContainsFunc(req.Descriptors, blocked) {
 		return false
 	}
 	d := Decision{Statuses: into.Statuses[:0]}
 	for i := range req.Descriptors {
-		status, is := blockStatus(e, blocks, req.Domain, &req.Descriptors[i])
+		status, is := blockStatus(e, blocks, s.Set, req.Domain, &req.Descriptors[i])
 		if !is {
-			status = Status{Rule: s.Set.Match(req.Domain, req.Descriptors[i].Entries), Reason: NotAsked}
+			entries := s.Set.Folded(req.Domain, req.Descriptors[i].Entries)
+			status = Status{Rule: s.Set.Match(req.Domain, entries), Reason: NotAsked}
 		}
 		d.Statuses, d.Over, d.Retry = append(d.Statuses, status), d.Over || is, max(d.Retry, status.Retry)
 	}
@@ -41,11 +42,11 @@ func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
 }
 
 // blockStatus returns the status of a descriptor if it is blocked. If several blocks deny it, the one that ends last counts.
-func blockStatus(e *Enforcer, blocks *rules.Blocks, domain string, d *Descriptor) (s Status, blocked bool) {
+func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain string, d *Descriptor) (s Status, is bool) {
 	if d.Refund {
 		return s, false
 	}
-	blocks.Each(domain, d.Entries, func(b quota.Block) bool {
+	blocks.EachUnder(set, domain, d.Entries, func(b quota.Block) bool {
 		if s.Never = b.Until == 0; !s.Never {
 			s.Retry = max(s.Retry, min(maxBlockWait, quota.Micros(b.Until)*quota.Second-e.cfg.Wall()).Duration())
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/lease"
 )
 
 const blockedDoc = `
@@ -69,7 +70,8 @@ func TestLookingABlockUpAllocatesNothing(t *testing.T) {
 	w := newWorld(t, blockedDoc)
 	w.block(quota.Block{Key: "api|user=mal"}, quota.Block{Key: "api|ip=10.0.0.0/8"}, quota.Block{Key: quota.Key("api|token==" + rules.Digest("x"))})
 	req := Request{Domain: "api", Descriptors: []Descriptor{d("user=ann|ip=192.0.2.1|token=y")}}
-	if n := testing.AllocsPerRun(10, func() { denyBlocked(w.e, nil, &req, nil) }); n > 0 {
+	s := &snapshot{Adoption: new(lease.Adoption)}
+	if n := testing.AllocsPerRun(10, func() { denyBlocked(w.e, s, &req, nil) }); n > 0 {
 		t.Errorf("have %v allocations", n)
 	}
 }

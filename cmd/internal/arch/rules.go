@@ -6,8 +6,11 @@ const module = "github.com/quorate/quorate/"
 // pure lists the pure packages. Each may import the standard library, other pure packages, and the
 // packages listed here. What is in the folder internal of a pure package is pure, too.
 var pure = map[string][]string{
-	"coordinator/quota":            nil,
-	"coordinator/rules":            {"go.yaml.in/yaml/v3"},
+	"coordinator/quota": nil,
+	"coordinator/rules": {
+		"go.yaml.in/yaml/v3", "golang.org/x/text/cases", "golang.org/x/text/unicode/norm",
+		"golang.org/x/text/unicode/rangetable",
+	},
 	"coordinator/rules/strictyaml": {"go.yaml.in/yaml/v3"},
 	"coordinator/rules/normal":     {"net/netip", "net/url"},
 	"coordinator/rules/typed":      nil,

@@ -25,7 +25,7 @@ const (
 
 // Erasure finds what a request erases, and words the answer.
 type Erasure struct {
-	Selector budget.Selector
+	Selector Spellings
 	// Limits and Blocks are those to remove.
 	Limits []ledger.KeyLimit
 	Blocks []quota.Key
@@ -35,6 +35,14 @@ type Erasure struct {
 	// accounts has their number in each shard.
 	accounts [budget.Shards]int
 	balance  quota.Tokens
+}
+
+// Spellings select one customer: as the request spells them, and as the rules do if these ignore case.
+type Spellings []budget.Selector
+
+// Includes reports whether some spelling stands for a key.
+func (all Spellings) Includes(k quota.Key) bool {
+	return slices.ContainsFunc(all, func(s budget.Selector) bool { return s.Includes(k) })
 }
 
 // NewErasure checks a request.
@@ -47,22 +55,36 @@ func NewErasure(req *quoratev1.EraseCustomerRequest) (*Erasure, error) {
 		return nil, wrongf("the reason has %d characters, and may have %d", n, maxReason)
 	}
 	selector, err := selectorOf(req.GetDomain(), entries)
-	return &Erasure{Selector: selector, req: req}, err
+	return &Erasure{Selector: Spellings{selector}, req: req}, err
+}
+
+// SpellAs adds the spelling of the rules. Call it once, before anything is found.
+func (e *Erasure) SpellAs(set *rules.Set) {
+	typed := entriesOfKeys(e.req.GetKeys())
+	folded := set.Folded(e.req.GetDomain(), typed)
+	isBlank := slices.ContainsFunc(folded, func(e rules.Entry) bool { return e.Value == "" })
+	if !isBlank && !slices.Equal(folded, typed) {
+		e.Selector = append(e.Selector, budget.Select(e.req.GetDomain(), folded))
+	}
 }
 
 // Logged returns the request for the log. It has the names of the keys, and not their values.
 func (e *Erasure) Logged() string {
 	var names []string
-	for _, t := range e.Selector.Terms {
+	for _, t := range e.Selector[0].Terms {
 		names = append(names, t.Key)
 	}
-	what := fmt.Sprintf("%.100s: erase a customer by %.200s", e.Selector.Domain, strings.Join(names, ", "))
+	what := fmt.Sprintf("%.100s: erase a customer by %.200s", e.Selector[0].Domain, strings.Join(names, ", "))
 	return Because(what, e.req.GetReason())
 }
 
 // FindAccounts adds those of a shard. One call holds the leader's lock for a short time only.
 func (e *Erasure) FindAccounts(b *budget.Books, shard int) {
-	keys, _ := b.Below(shard, e.Selector)
+	var keys []quota.Key
+	for _, s := range e.Selector {
+		found, _ := b.Below(shard, s)
+		keys = append(keys, found...)
+	}
 	e.accounts[shard] = len(keys)
 	for _, k := range keys {
 		c := b.Usage(k).Customer
@@ -91,7 +113,9 @@ func (e *Erasure) FindRest(c ledger.Config, blocks ledger.Blocks, events budget.
 			e.show(b.Key)
 		}
 	}
-	e.answer.Events = uint32(len(events.Below(e.Selector)))
+	for _, s := range e.Selector {
+		e.answer.Events += uint32(len(events.Below(s)))
+	}
 	e.warn(c.Rules())
 
 	most := cmp.Or(e.req.GetMaxAccounts(), usualErasure)
@@ -138,7 +162,9 @@ func (e *Erasure) Postings() (all []budget.Posting) {
 		shards |= budget.Only(shard)
 		accounts += n
 		if accounts >= accountsPerErase || shard == budget.Shards-1 {
-			all = append(all, budget.Posting{Erase: &budget.Erase{Selector: e.Selector, Shards: shards}})
+			for _, s := range e.Selector {
+				all = append(all, budget.Posting{Erase: &budget.Erase{Selector: s, Shards: shards}})
+			}
 			shards = 0
 			accounts = 0
 		}

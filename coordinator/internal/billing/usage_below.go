@@ -23,7 +23,7 @@ func selectorOf(domain string, entries []rules.Entry) (budget.Selector, error) {
 func (s *Service) usageBelow(
 	ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
 ) error {
-	selector, err := selectorOf(q.domain, q.entries)
+	selector, err := selectorOf(q.domain, set.Folded(q.domain, q.entries))
 	if err != nil {
 		return err
 	}

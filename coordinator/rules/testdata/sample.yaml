@@ -89,6 +89,11 @@ descriptors:
       unit: week
       requests_per_unit: 7
 
+  # Ann@Example.com and ann@example.com have one count.
+  - key: mail_address
+    ignore_case: true
+    rate_limit: {unit: minute, requests_per_unit: 50}
+
   # Counted under a digest: the token is in no key, log or trace.
   - key: api_token
     hash_value: true

@@ -1,0 +1,25 @@
+# Failed logins, by name and by address. Reserve one hit of both before you look at the password:
+#
+#   POST /v1/check   {"domain":"logins","descriptors":[{"login":"Ann@example.com"},{"remote_address":"203.0.113.7"}],"reserve":true}
+#
+# If the password was right, give the hits back. If it was wrong, do nothing.
+#
+#   POST /v1/settle  {"reservation":"…","actual":0}
+#
+# Guesses that arrive together are all counted, because each is charged before it is tried.
+domain: logins
+descriptors:
+  # 5 wrong passwords for one name, from anywhere, and then one every 12 minutes.
+  - key: login
+    ignore_case: true       # "Ann@example.com " is ann@example.com
+    rate_limit:
+      unit: hour
+      requests_per_unit: 5
+      quota: {enforcement: strict}
+
+  # 20 wrong passwords from one address, for any names, and then one every 3 minutes.
+  - key: remote_address
+    rate_limit:
+      unit: hour
+      requests_per_unit: 20
+      quota: {enforcement: local_first}
