@@ -115,7 +115,7 @@ func (n *Node) Run(ctx context.Context) error {
 	raftCtx, stopRaft := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopRaft()
 	background, stopBackground := context.WithCancel(raftCtx)
-	raft := p.start("raft", func() error { return n.raft.Run(raftCtx) })
+	raft := p.start("raft", func() error { return n.adviseOnDamage(n.raft.Run(raftCtx)) })
 	others := []<-chan struct{}{
 		p.start("leader", func() error { return n.lead(background) }),
 		p.start("log", func() error { return n.watchLog(background) }),
@@ -182,7 +182,7 @@ func (n *Node) startAdmin(p components) (stop func(), err error) {
 func (n *Node) open(ctx context.Context) error {
 	var err error
 	if n.raft, err = raftnode.Open(ctx, n.raftConfig()); err != nil {
-		return err
+		return n.adviseOnDamage(err)
 	}
 	n.opened.Store(true)
 	return nil
@@ -194,7 +194,7 @@ func (n *Node) raftConfig() raftnode.Config {
 		Node: n.cfg.Node, DataDir: n.cfg.DataDir, Bind: n.cfg.RaftAddr, Advertise: n.cfg.RaftAdvertise,
 		InitialCluster: servers, Founding: n.cfg.foundingText(), Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
 		ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS, Dial: n.cfg.DialRaft, Listen: n.cfg.Listen,
-		FSM: n.fsm, Cluster: n.cluster, Logger: n.log,
+		FSM: n.fsm, CheckEntry: fsm.Check, Cluster: n.cluster, Logger: n.log,
 		Protocol: uint32(quota.NewestVersion), Version: func() uint32 { return uint32(versions{n}.Cluster()) },
 	})
 }

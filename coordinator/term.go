@@ -112,12 +112,14 @@ func (t *term) wait(ctx context.Context, wake quota.Micros) {
 func (t *term) commit(ctx context.Context, ops []ledger.Op) (res ledger.Result, err error) {
 	started, ops := time.Now(), vouched(ops)
 	b := ledger.Batch{Term: t.number, Ops: ops}
+	var cluster quota.ClusterVersion
 	t.with(func(now quota.Micros, l *ledger.Ledger) {
+		cluster = l.Version()
 		if t.planner != nil { // nil for the first entry of the term
 			b = t.planner.Batch(now, l, ops)
 		}
 	})
-	data, err := fsm.Encode(b)
+	data, err := fsm.EncodeAt(b, cluster)
 	if errors.Is(err, fsm.ErrTooLarge) && len(ops) > 1 {
 		half := len(ops) / 2
 		first, err := t.commit(ctx, ops[:half])

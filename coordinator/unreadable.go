@@ -2,10 +2,13 @@ package coordinator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/fsm"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -15,10 +18,26 @@ func (n *Node) watchLog(ctx context.Context) error {
 	case <-ctx.Done():
 		return nil
 	case err := <-n.unreadable:
-		return fmt.Errorf("%w\nThe node has stopped, and the entry is still in %s. If another release of quorate wrote it, start that one again. "+
-			"Otherwise the data is damaged: start this node with an empty data directory and run `quoratectl cluster replace %s`, "+
-			"or, if no other node runs, start all with empty data directories and --restore", err, n.cfg.DataDir, n.cfg.Node)
+		if errors.Is(err, fsm.ErrChecksum) {
+			return n.adviseOnDamage(err)
+		}
+		return fmt.Errorf("%w\nThe node has stopped, and the entry is still in %s. If another release of quorate wrote "+
+			"it, start that one again. Otherwise the data is damaged: %s", err, n.cfg.DataDir, n.howToReplace())
 	}
+}
+
+// adviseOnDamage adds what to do to the error of a damaged log, and returns any other as it is.
+func (n *Node) adviseOnDamage(err error) error {
+	if !errors.Is(err, raftnode.ErrDamaged) && !errors.Is(err, fsm.ErrChecksum) {
+		return err
+	}
+	return fmt.Errorf("%w\nThe node has stopped, and the entry is still in %s. Check that disk. Then %s",
+		err, n.cfg.DataDir, n.howToReplace())
+}
+
+func (n *Node) howToReplace() string {
+	return "start this node with an empty data directory and run `quoratectl cluster replace " + n.cfg.Node + "`, " +
+		"or, if no other node runs, start all with empty data directories and --restore"
 }
 
 // vouched returns ops without the origins of rules that cannot be read. With an origin they would stop every node;

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/fsm"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/raftnode"
@@ -54,7 +55,7 @@ func storedRules(m *member) (sources []quota.Source) {
 
 func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 1)
+	c := newCluster(t, 1, atFirstVersion) // it has no checksums
 	m := c.members[0]
 	c.rules(document)
 	c.kill(m)
@@ -102,6 +103,36 @@ func TestRulesThatWereRefusedStopNoNode(t *testing.T) {
 	c.kill(m)
 	c.start(m)
 	if have := storedRules(c.leader()); len(have) != 1 || have[0].Text != document {
+		t.Errorf("have the rules %v", have)
+	}
+}
+
+// The rules with the flipped bit are valid, so only the checksum tells.
+func TestANodeStopsAtADamagedEntryAndSaysWhatToDo(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	m := c.members[0]
+	c.rules("domain: shop\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 170003}}]\n")
+	c.kill(m)
+	replaceInLog(t, m, "170003", "970003")
+
+	err := runUntilItStops(t, m)
+	if !errors.Is(err, fsm.ErrChecksum) {
+		t.Fatalf("have %v, want %v", err, fsm.ErrChecksum)
+	}
+	for _, want := range []string{"log entry ", m.cfg.DataDir, "quoratectl cluster replace " + m.cfg.Node, "--restore"} {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("have %q, want it to say %q", err, want)
+		}
+	}
+	m.cfg.Timing.TTL = time.Second // Recover waits for it
+	if _, err := idle(t, m).Recover(t.Context(), false); err == nil || !strings.Contains(err.Error(), "checksum") {
+		t.Errorf("recover: have %v, want it to name the checksum", err)
+	}
+
+	replaceInLog(t, m, "970003", "170003")
+	c.start(m)
+	if have := storedRules(c.leader()); len(have) != 1 || !strings.Contains(have[0].Text, "170003") {
 		t.Errorf("have the rules %v", have)
 	}
 }

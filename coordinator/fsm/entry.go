@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 
@@ -11,8 +12,7 @@ import (
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-// Format is the format number of entries and snapshots that this version
-// writes, and the only one it reads.
+// Format is the format number of snapshots, and of entries without a checksum.
 const Format = 1
 
 // MaxEntryBytes bounds one log entry. A rule document that does not fit is refused before it is
@@ -28,10 +28,21 @@ var (
 	ErrTooLarge = errors.New("log entry is too large")
 )
 
-// Encode returns a batch as one log entry. It fails if an operation has no encoding, if a text
+// Encode returns a batch as one log entry without a checksum. It fails if an operation has no encoding, if a text
 // is not UTF-8, and if the entry is larger than MaxEntryBytes.
-func Encode(b ledger.Batch) ([]byte, error) {
+func Encode(b ledger.Batch) ([]byte, error) { return encode(b, false) }
+
+// EncodeAt is Encode for a cluster of some version. From quota.EnforcementVersion on, the entry has a checksum.
+func EncodeAt(b ledger.Batch, cluster quota.ClusterVersion) ([]byte, error) {
+	return encode(b, getsChecksum(b, cluster))
+}
+
+func encode(b ledger.Batch, checked bool) ([]byte, error) {
 	e := &ledgerv1.Entry{Format: Format, Term: b.Term, AtUs: int64(b.At), StoodUs: int64(b.Stood)}
+	if checked {
+		e.Format = checkedFormat
+		e.Checksum = new(uint32)
+	}
 	for _, op := range b.Ops {
 		m, err := fromOp(op)
 		if err != nil {
@@ -46,12 +57,26 @@ func Encode(b ledger.Batch) ([]byte, error) {
 	if len(out) > MaxEntryBytes {
 		return nil, fmt.Errorf("encode entry of %d operations: %w: %d bytes, at most %d", len(b.Ops), ErrTooLarge, len(out), MaxEntryBytes)
 	}
+	if checked {
+		writeChecksum(out)
+	}
 	return out, nil
 }
 
 // Decode reads a log entry. It returns ErrFormat if the entry has anything that this version
-// does not know, and ErrCorrupt if it is not an entry.
+// does not know, ErrChecksum if it is damaged, and ErrCorrupt if it is not an entry.
 func Decode(data []byte) (ledger.Batch, error) {
+	if err := Check(data); err != nil {
+		return ledger.Batch{}, err
+	}
+	b, err := decode(data)
+	if err != nil && !bytes.HasPrefix(data, checkedHead) && fitsChecksum(data) { // only its head is damaged
+		return ledger.Batch{}, ErrChecksum
+	}
+	return b, err
+}
+
+func decode(data []byte) (ledger.Batch, error) {
 	var e ledgerv1.Entry
 	if err := unmarshal(data, &e); err != nil {
 		return ledger.Batch{}, fmt.Errorf("decode entry: %w", err)
@@ -59,8 +84,13 @@ func Decode(data []byte) (ledger.Batch, error) {
 	if e.GetFormat() == 0 {
 		return ledger.Batch{}, fmt.Errorf("decode entry: %w: it has no format number", ErrCorrupt)
 	}
-	if e.GetFormat() != Format {
-		return ledger.Batch{}, fmt.Errorf("decode entry: %w: format %d, this version reads %d", ErrFormat, e.GetFormat(), Format)
+	if e.GetFormat() > checkedFormat {
+		return ledger.Batch{}, fmt.Errorf("decode entry: %w: format %d, this version reads up to %d",
+			ErrFormat, e.GetFormat(), checkedFormat)
+	}
+	isChecked := bytes.HasPrefix(data, checkedHead)
+	if isChecked != (e.GetFormat() == checkedFormat) || isChecked != (e.Checksum != nil) {
+		return ledger.Batch{}, fmt.Errorf("decode entry: %w: its format and its checksum disagree", ErrCorrupt)
 	}
 	b := ledger.Batch{Term: e.GetTerm(), At: quota.Micros(e.GetAtUs()), Stood: quota.Micros(e.GetStoodUs())}
 	for i, m := range e.GetOps() {

@@ -162,7 +162,7 @@ func TestWhatIsNoEntryIsRefused(t *testing.T) {
 		{"no protobuf", []byte("\xff\xff\xff"), ErrCorrupt},
 		{"cut in the middle", good[:len(good)-1], ErrCorrupt},
 		{"an operation of no kind", noOp, ErrCorrupt},
-		{"a newer format", []byte{8, 2}, ErrFormat},
+		{"a newer format", []byte{8, 3}, ErrFormat},
 		{"a newer field", unknownField, ErrFormat},
 		{"a newer operation", unknownOp, ErrFormat},
 	} {

@@ -47,6 +47,8 @@ type Config struct {
 
 	// FSM is the replicated state machine.
 	FSM raft.FSM
+	// CheckEntry, if not nil, returns an error for a damaged entry of the FSM: see ErrDamaged.
+	CheckEntry func(entry []byte) error
 	// Cluster returns the cluster id in the replicated state, "" if it has none yet.
 	Cluster func() string
 	// Protocol is the newest cluster version that this node knows, and Version returns the one in the replicated

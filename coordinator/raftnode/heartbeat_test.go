@@ -91,7 +91,9 @@ func TestDeposedLeaderWritesNothingInTheNextTerm(t *testing.T) {
 		writes bool
 	}{
 		{"raft's own transport", func(n *raft.NetworkTransport) raft.Transport { return n }, true},
-		{"without the heartbeat fast path", func(n *raft.NetworkTransport) raft.Transport { return transport{n, newAcks()} }, false},
+		{"without the heartbeat fast path", func(n *raft.NetworkTransport) raft.Transport {
+			return transport{n, newAcks(), new(Node).checkSent}
+		}, false},
 	} {
 		t.Run(tt.reason, func(t *testing.T) {
 			own, n2, n3 := overTCP(t), newPeer(t), newPeer(t)

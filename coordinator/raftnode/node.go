@@ -74,6 +74,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if n.joined, err = hasJoined(logs, snaps); err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
 	}
+	if err := cfg.checkLog(logs, snaps); err != nil {
+		return nil, fmt.Errorf("open raft node: %w", err)
+	}
 	directories, err := identify(cfg, stable, n.joined)
 	if err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
@@ -90,7 +93,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		// node leads, and raft never shuts down. Pipelining would gain little: one message
 		// has up to 64 entries, and a round is one entry.
 		MaxRPCsInFlight: 1,
-	}), newAcks()}
+	}), newAcks(), n.checkSent}
 	conf := raft.DefaultConfig()
 	conf.LocalID, conf.Logger = n.id, logger
 	conf.HeartbeatTimeout, conf.ElectionTimeout = t.Heartbeat, t.Election

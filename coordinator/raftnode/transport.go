@@ -7,11 +7,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// transport is raft's network transport with two changes: heartbeats have no fast path
-// (hashicorp/raft#695), and acks records which messages were answered.
+// transport is raft's network transport with three changes: heartbeats have no fast path
+// (hashicorp/raft#695), acks records which messages were answered, and check can hold entries back.
 type transport struct {
 	*raft.NetworkTransport
-	acks *acks
+	acks  *acks
+	check func([]*raft.Log) error
 }
 
 // SetHeartbeatHandler does nothing: all messages go through raft's main loop.
@@ -20,6 +21,9 @@ func (transport) SetHeartbeatHandler(func(raft.RPC)) {}
 // AppendEntries also records when a message was sent that the follower has acknowledged. Heartbeats
 // use it, too.
 func (t transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if err := t.check(req.Entries); err != nil {
+		return err
+	}
 	sent := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, req, resp)
 	if err == nil && resp.Success {

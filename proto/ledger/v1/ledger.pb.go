@@ -35,7 +35,7 @@ const (
 // Entry is one log entry: the batch that a leader proposes in one round.
 type Entry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// format is 1.
+	// format is 1, or 2 if the entry has a checksum.
 	Format uint32 `protobuf:"varint,1,opt,name=format,proto3" json:"format,omitempty"`
 	// term is the leader's Raft term.
 	Term uint64 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
@@ -43,7 +43,10 @@ type Entry struct {
 	AtUs int64 `protobuf:"varint,3,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	Ops  []*Op `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
 	// stood_us is how long pools were not refilled in this term.
-	StoodUs       int64 `protobuf:"varint,5,opt,name=stood_us,json=stoodUs,proto3" json:"stood_us,omitempty"`
+	StoodUs int64 `protobuf:"varint,5,opt,name=stood_us,json=stoodUs,proto3" json:"stood_us,omitempty"`
+	// checksum is the CRC-32C of all bytes before its value, which are the last four of the entry. So new fields get
+	// lower numbers. It is there from cluster version 7 on.
+	Checksum      *uint32 `protobuf:"fixed32,1000,opt,name=checksum,proto3,oneof" json:"checksum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -109,6 +112,13 @@ func (x *Entry) GetOps() []*Op {
 func (x *Entry) GetStoodUs() int64 {
 	if x != nil {
 		return x.StoodUs
+	}
+	return 0
+}
+
+func (x *Entry) GetChecksum() uint32 {
+	if x != nil && x.Checksum != nil {
+		return *x.Checksum
 	}
 	return 0
 }
@@ -3360,13 +3370,15 @@ var File_ledger_v1_ledger_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\n" +
-	"\x16ledger/v1/ledger.proto\x12\tledger.v1\x1a\x15ledger/v1/books.proto\"\x84\x01\n" +
+	"\x16ledger/v1/ledger.proto\x12\tledger.v1\x1a\x15ledger/v1/books.proto\"\xb3\x01\n" +
 	"\x05Entry\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\rR\x06format\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x13\n" +
 	"\x05at_us\x18\x03 \x01(\x03R\x04atUs\x12\x1f\n" +
 	"\x03ops\x18\x04 \x03(\v2\r.ledger.v1.OpR\x03ops\x12\x19\n" +
-	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\"\x99\a\n" +
+	"\bstood_us\x18\x05 \x01(\x03R\astoodUs\x12 \n" +
+	"\bchecksum\x18\xe8\a \x01(\aH\x00R\bchecksum\x88\x01\x01B\v\n" +
+	"\t_checksum\"\x99\a\n" +
 	"\x02Op\x12(\n" +
 	"\x05found\x18\x01 \x01(\v2\x10.ledger.v1.FoundH\x00R\x05found\x12%\n" +
 	"\x04lead\x18\x02 \x01(\v2\x0f.ledger.v1.LeadH\x00R\x04lead\x12;\n" +
@@ -3744,6 +3756,7 @@ func file_ledger_v1_ledger_proto_init() {
 		return
 	}
 	file_ledger_v1_books_proto_init()
+	file_ledger_v1_ledger_proto_msgTypes[0].OneofWrappers = []any{}
 	file_ledger_v1_ledger_proto_msgTypes[1].OneofWrappers = []any{
 		(*Op_Found)(nil),
 		(*Op_Lead)(nil),
