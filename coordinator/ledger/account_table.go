@@ -97,7 +97,11 @@ func (t *accountTable) resplit(now moment, used bool) {
 			continue
 		}
 		t.uncount(a)
-		a.pool().adopt(a, splitChange{a.split, next, now, used, t.hasGenerations})
+		e := splitChange{a.split, next, now, used, t.hasGenerations}
+		if !t.hasGenerations {
+			expectReturn(a, e)
+		}
+		a.pool().adopt(a, e)
 		t.count(a)
 	}
 	t.resplitUnseen(now, used)

@@ -5,9 +5,31 @@ import "github.com/quorate/quorate/coordinator/quota"
 // This file is frozen: it is kept for older clusters and to replay old logs. Before quota.EnforcementVersion, a rate
 // that is removed and added again has the same keys. So its accounts stay until their pools are full, and go on if it
 // comes back. Regions begin with full shares all the same, because to them it is a new rule.
+//
+// That has four faults. Each is in what an entry of such a log means, so only the upgrade mends it. All need a rate that
+// comes back before its old accounts are gone:
+//
+//   - Its new shares are set aside at once, beside its old leases. A pool can be negative without a lowered limit (I1).
+//   - If the weights have changed too, such a share can hide an old lease from Account.Overdrawn. Then a region whose
+//     share is lent gets a session, and that share is in use twice.
+//   - A fixed window that also gets other numbers admits its standing shares once more.
+//   - The pool of a sliding window's unseen keys can owe slots for one window (I3). That admits too little.
 
-// returningSlots returns the slots with which regions begin anew if a sliding window comes back. With them, the pool
-// of its unseen keys can be negative for one window.
+// expectReturn comes before the adopt of a key's account. A window whose rule goes or comes back has full shares.
+func expectReturn(a *Account, e splitChange) {
+	switch a.split.algorithm {
+	case slidingPool{}:
+		doubtOrphan(a, e)
+	case fixedPool{}:
+		before := min(a.Whole, a.whole())
+		doubtOrphan(a, e) // then the shares count as full, and the pool loses what they gain
+		lost := max(0, before-a.whole())
+		a.Whole -= lost
+		a.level -= lost
+	}
+}
+
+// returningSlots returns the slots with which regions begin anew if a sliding window comes back.
 func (e splitChange) returningSlots() quota.Tokens {
 	if !e.hasGenerations && e.was.Orphaned && !e.next.Orphaned && e.next.Limit.Window > 0 {
 		return e.next.Sum.Burst

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -12,9 +13,22 @@ import (
 // us has given that share back, whatever was edited meanwhile.
 func TestNoSessionOpensWhileItsShareIsLent(t *testing.T) {
 	rule := documents[8]
-	for name, again := range map[string][]quota.Source{"the rule stays away": documents[4], "it comes back": rule} {
+	named := strings.Replace(rule[0].Text, "rate_limit:\n", "rate_limits:\n    - name: second\n", 1)
+	renamed := []quota.Source{{Name: "api.yaml", Text: named}}
+	for name, c := range map[string]struct {
+		cluster quota.ClusterVersion
+		again   []quota.Source
+		want    error
+	}{
+		"the rule stays away":                 {quota.EnforcementVersion, documents[4], ErrOverdrawn},
+		"it comes back":                       {quota.EnforcementVersion, rule, ErrOverdrawn},
+		"it comes back with a new name":       {quota.EnforcementVersion, renamed, ErrOverdrawn},
+		"it stays away in an older cluster":   {quota.FirstVersion, documents[4], ErrOverdrawn},
+		"it has a new name in an older one":   {quota.FirstVersion, renamed, ErrOverdrawn},
+		"an old log keeps its faulty meaning": {quota.ScaleVersion, rule, nil}, // see frozen_return.go
+	} {
 		t.Run(name, func(t *testing.T) {
-			d := foundAt(t, quota.EnforcementVersion, rule)
+			d := foundAt(t, c.cluster, rule)
 			for _, lender := range []string{"eu", "ap"} {
 				d.must(d.assignment(lender, 0, 0))
 				d.must(d.confirmation(lender, 0))
@@ -23,9 +37,9 @@ func TestNoSessionOpensWhileItsShareIsLent(t *testing.T) {
 			d.must(d.confirmation("us", 0))
 			d.must(SetRules{Sources: documents[4]}, AddRegion{Region: "us", Weight: 18})
 			d.must(Offer{Region: "us", Version: d.Current().Version})
-			d.must(SetRules{Sources: again}, EndSession{Region: "eu", Session: d.session("eu")})
-			if err := d.do(OpenSession{Region: "eu", Incarnation: "eu-1"}); !errors.Is(err, ErrOverdrawn) {
-				t.Errorf("OpenSession: %v, want ErrOverdrawn", err)
+			d.must(SetRules{Sources: c.again}, EndSession{Region: "eu", Session: d.session("eu")})
+			if err := d.do(OpenSession{Region: "eu", Incarnation: "eu-1"}); !errors.Is(err, c.want) {
+				t.Errorf("OpenSession: %v, want %v", err, c.want)
 			}
 		})
 	}
@@ -51,6 +65,29 @@ func TestASlidingWindowThatComesBackBeginsWithAFullPool(t *testing.T) {
 	restored, err := Restore(d.Snapshot())
 	if err != nil || restored.Opening(key) == nil {
 		t.Errorf("a snapshot has lost the generation of %s: %v", key, err)
+	}
+}
+
+// us has all slots that the standing shares leave. The rule goes, and comes back with larger shares at once.
+func TestTheOldLeasesOfASlidingWindowLeaveNoPoolNegative(t *testing.T) {
+	const key = "api|user=bob##log+1"
+	for cluster, want := range map[quota.ClusterVersion]bool{quota.ScaleVersion: true, quota.EnforcementVersion: false} {
+		d := foundAt(t, cluster, slidings[0])
+		free := d.Opening(key).Level(d.Clock())
+		lease := d.Opening(key).Share("us")
+		lease.Burst += free
+		d.must(Assign{Region: "us", Session: d.session("us"), Key: key, Lease: lease, Credit: free})
+		h, _ := d.Account(key).Holding("us")
+		d.must(Confirm{Region: "us", Session: d.session("us"), Key: key, Epoch: h.Epoch})
+		d.must(SetRules{Sources: documents[4]})
+		for _, r := range d.Regions() {
+			d.adopt(r.Name)
+		}
+		d.must(SetRules{Sources: slidings[1]})
+		have := d.Opening(d.Current().Rules().InGeneration(key)).Pool().Burst < 0 || d.Account(key).Pool().Burst < 0
+		if have != want {
+			t.Errorf("at version %d, a pool is negative: %t", cluster, have)
+		}
 	}
 }
 

@@ -113,9 +113,5 @@ func (fixedPool) endSession(a *Account, h *Holding, _ string, leaves bool) {
 
 // adopt leaves a.at as it is: nobody has used the window because of an edit.
 func (fixedPool) adopt(a *Account, e splitChange) {
-	before := min(a.Whole, a.whole())
-	doubtOrphan(a, e) // then the shares count as full, and the pool loses what they gain
-	lost := max(0, before-a.whole())
-	a.Whole, a.level = a.Whole-lost, a.level-lost
 	a.adoptWindow(e, a.inShares())
 }

@@ -134,7 +134,6 @@ func (slidingPool) endSession(a *Account, h *Holding, incarnation string, _ bool
 func (p slidingPool) adopt(a *Account, e splitChange) {
 	at, unused := a.at, len(a.held) == 0 && p.level(a, e.now.clock) >= a.room()
 	a.change(e.now, func() {
-		doubtOrphan(a, e)
 		a.aftermath.noteFill(e)
 		a.aftermath.keep(e.was.Limit.Burst + e.was.Excess) // with the slots of regions that are away
 		a.level += a.aftermath.brings(e)
