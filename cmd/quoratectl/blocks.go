@@ -33,14 +33,7 @@ func (t *tool) listBlocks(ctx context.Context, domain string, entries []*quorate
 	for q := (&quoratev1.ListBlocksRequest{Domain: domain, Entries: entries}); ; {
 		a, err := askService(ctx, t, reads, quoratev1.NewBlocksClient, quoratev1.BlocksClient.ListBlocks, q)
 		for _, m := range a.GetBlocks() {
-			b := block{
-				Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), Entries: map[string]string{}, Until: until(m.GetUntil().GetSeconds()),
-				Time: until(m.GetTime().GetSeconds()), Who: m.GetWho(), Proven: m.GetProven(), Reason: m.GetReason(),
-			}
-			for _, e := range m.GetEntries() {
-				b.Entries[e.GetKey()] = e.GetValue()
-			}
-			all = append(all, b)
+			all = append(all, toBlock(m))
 		}
 		if q.Page = a.GetNextPage(); q.GetPage() == "" {
 			return all, err
@@ -69,19 +62,11 @@ func (t *tool) blocksCommand() *cobra.Command {
 			if domain == "" && len(entries) > 0 {
 				return cli.Usagef("key=value needs --domain")
 			}
-			var result struct {
-				Blocks []block `json:"blocks"`
-			}
+			var result blockList
 			if result.Blocks, err = t.listBlocks(c.Context(), domain, entries); err != nil {
 				return err
 			}
-			return t.print(c, result, func(w io.Writer) error {
-				var rows [][]string
-				for _, b := range result.Blocks {
-					rows = append(rows, []string{b.Domain, b.Descriptor, orEmpty(b.Time), orEmpty(b.Until), b.who(), b.Reason})
-				}
-				return output.Columns(w, []string{"DOMAIN", "KEY", "SINCE", "UNTIL", "WHO", "REASON"}, rows)
-			})
+			return t.print(c, result, result.draw)
 		},
 	}
 	c.Flags().StringVar(&domain, "domain", "", "only blocks of this domain")
@@ -116,4 +101,28 @@ func drawBlocks(w io.Writer, all []block) {
 		}
 		fmt.Fprintln(w, line)
 	}
+}
+
+func toBlock(m *quoratev1.Block) block {
+	b := block{
+		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), Entries: map[string]string{}, Until: until(m.GetUntil().GetSeconds()),
+		Time: until(m.GetTime().GetSeconds()), Who: m.GetWho(), Proven: m.GetProven(), Reason: m.GetReason(),
+	}
+	for _, e := range m.GetEntries() {
+		b.Entries[e.GetKey()] = e.GetValue()
+	}
+	return b
+}
+
+// blockList is the answer of `blocks`.
+type blockList struct {
+	Blocks []block `json:"blocks"`
+}
+
+func (result blockList) draw(w io.Writer) error {
+	var rows [][]string
+	for _, b := range result.Blocks {
+		rows = append(rows, []string{b.Domain, b.Descriptor, orEmpty(b.Time), orEmpty(b.Until), b.who(), b.Reason})
+	}
+	return output.Columns(w, []string{"DOMAIN", "KEY", "SINCE", "UNTIL", "WHO", "REASON"}, rows)
 }

@@ -236,9 +236,7 @@ type customerChange struct {
 }
 
 func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, changed, unchanged string) error {
-	result := customerChange{
-		a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings()), fromRequests(a.GetMissing()),
-	}
+	result := toCustomerChange(a)
 	for _, text := range result.Warnings {
 		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
 	}
@@ -252,4 +250,10 @@ func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, change
 		fmt.Fprintln(w, output.Line(changed))
 		return nil
 	})
+}
+
+func toCustomerChange(a *quoratev1.CustomerChange) customerChange {
+	return customerChange{
+		a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings()), fromRequests(a.GetMissing()),
+	}
 }

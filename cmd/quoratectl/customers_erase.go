@@ -79,12 +79,7 @@ func (t *tool) erase(c *cobra.Command, q *quoratev1.EraseCustomerRequest) (erasu
 	if errors.Is(err, errUnknownRequest) {
 		return erasure{}, cli.Fail(cli.No, errors.New("the leader is of a release without erasure"), upgradeHint)
 	}
-	return erasure{
-		DryRun: q.GetDryRun(), Accounts: a.GetAccounts(), Records: a.GetRecords(), ClosedPeriods: a.GetClosedPeriods(),
-		Events: a.GetEvents(), Limits: a.GetLimits(), Blocks: a.GetBlocks(), Balance: fromRequests(a.GetBalance()),
-		Descriptors: notNull(a.GetDescriptors()), PendingRegions: notNull(a.GetPendingRegions()),
-		Warnings: notNull(a.GetWarnings()),
-	}, usageFailure(err)
+	return toErasure(a, q.GetDryRun()), usageFailure(err)
 }
 
 // confirmErasure shows what a request would erase, and asks. Without a terminal it refuses.
@@ -130,4 +125,13 @@ func (e erasure) text() string {
 		fmt.Fprintln(&b, " ", output.Line(descriptor))
 	}
 	return b.String()
+}
+
+func toErasure(a *quoratev1.EraseCustomerResponse, dryRun bool) erasure {
+	return erasure{
+		DryRun: dryRun, Accounts: a.GetAccounts(), Records: a.GetRecords(), ClosedPeriods: a.GetClosedPeriods(),
+		Events: a.GetEvents(), Limits: a.GetLimits(), Blocks: a.GetBlocks(), Balance: fromRequests(a.GetBalance()),
+		Descriptors: notNull(a.GetDescriptors()), PendingRegions: notNull(a.GetPendingRegions()),
+		Warnings: notNull(a.GetWarnings()),
+	}
 }

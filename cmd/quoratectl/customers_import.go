@@ -294,9 +294,3 @@ func (im *importer) apply(ctx context.Context) error {
 	}
 	return nil
 }
-
-// The header of an export must not give a key a name that an import reads as something else.
-var (
-	termColumns = customerlist.TermColumns
-	plainName   = customerlist.PlainName
-)

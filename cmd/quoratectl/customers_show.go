@@ -309,7 +309,7 @@ func (t *tool) listCustomers(c *cobra.Command, q *quoratev1.ListCustomersRequest
 			return err
 		}
 		if q.Page = a.GetNextPage(); list == nil {
-			list = t.customerListing(c.OutOrStdout(), a.GetKeyNames())
+			list = customerListing(c.OutOrStdout(), t.format, &t.csv, a.GetKeyNames())
 		}
 		for _, m := range a.GetCustomers() {
 			if err := list.add(toCustomer(m)); err != nil {
@@ -325,9 +325,9 @@ func (t *tool) listCustomers(c *cobra.Command, q *quoratev1.ListCustomersRequest
 	}{list.len()})
 }
 
-func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
+func customerListing(w io.Writer, format output.Format, csv *csvGuard, keys []string) *listing[customer] {
 	list := &listing[customer]{
-		w: w, format: t.format, order: func(a, b customer) int { return cmp.Compare(a.Account, b.Account) },
+		w: w, format: format, order: func(a, b customer) int { return cmp.Compare(a.Account, b.Account) },
 		head: struct {
 			Customers []customer `json:"customers"`
 		}{[]customer{}},
@@ -343,12 +343,12 @@ func (t *tool) customerListing(w io.Writer, keys []string) *listing[customer] {
 			return cells
 		},
 	}
-	if t.format == csvFormat {
+	if format == csvFormat {
 		columns := []string{"budget", "limit", "anchor", "balance", "version", "account", "used", "rate"}
-		list.header = t.csv.header(keys, columns)
+		list.header = csv.header(keys, columns)
 		list.cells = func(c customer) []string {
-			return append(t.csv.keyCells(keys, c.allKeys()), t.csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,
-				c.Balance.String(), strconv.FormatUint(c.Version, 10), t.csv.Text(c.Account),
+			return append(csv.keyCells(keys, c.allKeys()), csv.Text(c.Budget), limitText(c.OwnLimit), c.Anchor,
+				c.Balance.String(), strconv.FormatUint(c.Version, 10), csv.Text(c.Account),
 				c.Used.String(), c.Rate)
 		}
 	}

@@ -114,16 +114,14 @@ func (t *tool) nextEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) (*qu
 }
 
 func (t *tool) listEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) error {
-	list := &listing[event]{w: c.OutOrStdout(), format: t.format, header: eventHeader, cells: event.cells, head: struct {
-		Events []event `json:"events"`
-	}{[]event{}}}
+	list := eventListing(c.OutOrStdout(), t.format)
 	var end eventsEnd
 	for more := true; more; {
 		a, err := t.nextEvents(c, q)
 		if err != nil {
 			return err
 		}
-		more, end = a.GetMore(), eventsEnd{a.GetNextCursor(), end.Missed || a.GetMissed()}
+		more, end = a.GetMore(), eventsEnd{NextCursor: a.GetNextCursor(), Missed: end.Missed || a.GetMissed()}
 		for _, m := range a.GetEvents() {
 			if err := list.add(toEvent(m)); err != nil {
 				return err
@@ -154,7 +152,7 @@ func (t *tool) followEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) er
 			}
 		}
 		for _, m := range a.GetEvents() {
-			if err := t.printEvent(c.OutOrStdout(), toEvent(m)); err != nil {
+			if err := printEvent(c.OutOrStdout(), t.format, toEvent(m)); err != nil {
 				return err
 			}
 		}
@@ -165,13 +163,19 @@ func (t *tool) followEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) er
 }
 
 // printEvent prints one event of a list without an end.
-func (t *tool) printEvent(w io.Writer, e event) error {
-	if t.format == output.JSON {
+func printEvent(w io.Writer, format output.Format, e event) error {
+	if format == output.JSON {
 		return printLine(w, e)
 	}
-	return output.Write(w, t.format, []event{e}, func(w io.Writer) error {
+	return output.Write(w, format, []event{e}, func(w io.Writer) error {
 		what := e.cells()[:slices.Index(eventHeader, "CHARGED")]
 		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(what, "  "), e.Charged, e.Limit, e.Balance)))
 		return err
 	})
+}
+
+func eventListing(w io.Writer, format output.Format) *listing[event] {
+	return &listing[event]{w: w, format: format, header: eventHeader, cells: event.cells, head: struct {
+		Events []event `json:"events"`
+	}{[]event{}}}
 }

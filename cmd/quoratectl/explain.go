@@ -170,42 +170,8 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 }
 
 func (t *tool) printExplanation(c *cobra.Command, a *quoratev1.ExplainResponse, blocks []block, matched, trace bool) error {
-	result := struct {
-		Matched      bool   `json:"matched"`
-		RulesVersion uint64 `json:"rules_version"`
-		// Keys has the keys of the request in the order of the rule.
-		Keys       []string    `json:"keys"`
-		Limits     []explained `json:"limits"`
-		Considered []string    `json:"considered"`
-		// Blocks deny the request whatever its limits say.
-		Blocks []block `json:"blocks,omitempty"`
-	}{
-		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
-		append([]string{}, a.GetConsidered()...), blocks,
-	}
-	for _, l := range a.GetLimits() {
-		result.Limits = append(result.Limits, toExplained(l))
-	}
-	err := t.print(c, result, func(w io.Writer) error {
-		drawBlocks(w, blocks)
-		if !result.Matched {
-			fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
-		}
-		if trace || !result.Matched {
-			for _, line := range result.Considered {
-				fmt.Fprintln(w, "  "+output.Line(line))
-			}
-		}
-		for i, e := range result.Limits {
-			if i > 0 || trace {
-				fmt.Fprintln(w)
-			}
-			if err := e.draw(w, result.RulesVersion); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	result := toExplanation(a, blocks, matched)
+	err := t.print(c, result, func(w io.Writer) error { return result.draw(w, trace) })
 	if err == nil && !result.Matched {
 		return cli.Answer(cli.No)
 	}
@@ -316,3 +282,48 @@ const explainFields = `Fields:
   DENIES/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
   DENIES BECAUSE          the reason (docs/reference.md#reasons)`
+
+// explanation is the answer of `explain`.
+type explanation struct {
+	Matched      bool   `json:"matched"`
+	RulesVersion uint64 `json:"rules_version"`
+	// Keys has the keys of the request in the order of the rule.
+	Keys       []string    `json:"keys"`
+	Limits     []explained `json:"limits"`
+	Considered []string    `json:"considered"`
+	// Blocks deny the request whatever its limits say.
+	Blocks []block `json:"blocks,omitempty"`
+}
+
+func toExplanation(a *quoratev1.ExplainResponse, blocks []block, matched bool) explanation {
+	result := explanation{
+		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
+		append([]string{}, a.GetConsidered()...), blocks,
+	}
+	for _, l := range a.GetLimits() {
+		result.Limits = append(result.Limits, toExplained(l))
+	}
+	return result
+}
+
+// draw prints the blocks and the limits. With trace, it also says how the rules were found.
+func (result explanation) draw(w io.Writer, trace bool) error {
+	drawBlocks(w, result.Blocks)
+	if !result.Matched {
+		fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
+	}
+	if trace || !result.Matched {
+		for _, line := range result.Considered {
+			fmt.Fprintln(w, "  "+output.Line(line))
+		}
+	}
+	for i, e := range result.Limits {
+		if i > 0 || trace {
+			fmt.Fprintln(w)
+		}
+		if err := e.draw(w, result.RulesVersion); err != nil {
+			return err
+		}
+	}
+	return nil
+}

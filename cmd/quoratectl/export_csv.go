@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 )
 
@@ -20,7 +21,7 @@ func (g *csvGuard) Text(value string) string { return g.audience.Text(value) }
 
 // keyCells returns the first cells of a row: a value for each name.
 func (g *csvGuard) keyCells(names []string, keys map[string]string) []string {
-	cells := make([]string, len(names), len(names)+len(usageColumns))
+	cells := make([]string, len(names))
 	for i, name := range names {
 		cells[i] = g.Text(keys[name])
 		if cells[i] != keys[name] {
@@ -33,9 +34,9 @@ func (g *csvGuard) keyCells(names []string, keys map[string]string) []string {
 // header returns a column for each key, and then the others. A key that could be taken for one of these, or for one
 // that an import reads, gets a prefix.
 func (g *csvGuard) header(keys, others []string) (header []string) {
-	taken := slices.Concat(others, termColumns)
+	taken := slices.Concat(others, customerlist.TermColumns)
 	for _, key := range keys {
-		if name := plainName(key); slices.Contains(taken, name) || slices.Contains(taken, key) {
+		if name := customerlist.PlainName(key); slices.Contains(taken, name) || slices.Contains(taken, key) {
 			key = sheet.KeyPrefix + key
 		}
 		header = append(header, g.Text(key))

@@ -110,31 +110,9 @@ func (t *tool) leasesLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := struct {
-				TotalAccounts int64     `json:"total_accounts"`
-				Accounts      []account `json:"accounts"`
-			}{a.GetTotalAccounts(), []account{}}
-			for _, one := range a.GetAccounts() {
-				result.Accounts = append(result.Accounts, toAccount(one))
-			}
+			result := toAccountList(a)
 			fmt.Fprintf(c.ErrOrStderr(), "%d of %s\n", len(result.Accounts), plural(int(result.TotalAccounts), "account"))
-			return t.print(c, result, func(w io.Writer) error {
-				var rows [][]string
-				for _, one := range result.Accounts {
-					limit := one.Limit.String()
-					if one.LimitUntil != nil {
-						limit += " until " + *one.LimitUntil
-					}
-					head := []string{one.Key, limit, one.Pool.of(one.Limit), one.PoolLevel.String()}
-					if len(one.Holders) == 0 {
-						rows = append(rows, append(head, "", "", "", ""))
-					}
-					for _, h := range one.Holders {
-						rows = append(rows, append(head[:4:4], h.Region, h.lease(one.Limit), strconv.FormatUint(h.Epoch, 10), h.inFlight(one.Limit)))
-					}
-				}
-				return output.Columns(w, []string{"KEY", "LIMIT", "POOL", "LEVEL", "REGION", "LEASE", "EPOCH", "IN FLIGHT"}, rows)
-			})
+			return t.print(c, result, result.draw)
 		},
 	}
 	c.Flags().StringVar(&q.Domain, "domain", "", "only accounts of this domain")
@@ -143,4 +121,36 @@ func (t *tool) leasesLs() *cobra.Command {
 	// It fails only if the flag does not exist.
 	_ = c.RegisterFlagCompletionFunc("region", t.completeRegions)
 	return c
+}
+
+// accountList is the answer of `leases ls`.
+type accountList struct {
+	TotalAccounts int64     `json:"total_accounts"`
+	Accounts      []account `json:"accounts"`
+}
+
+func toAccountList(a *quoratev1.ListLeasesResponse) accountList {
+	result := accountList{a.GetTotalAccounts(), []account{}}
+	for _, one := range a.GetAccounts() {
+		result.Accounts = append(result.Accounts, toAccount(one))
+	}
+	return result
+}
+
+func (result accountList) draw(w io.Writer) error {
+	var rows [][]string
+	for _, one := range result.Accounts {
+		limit := one.Limit.String()
+		if one.LimitUntil != nil {
+			limit += " until " + *one.LimitUntil
+		}
+		head := []string{one.Key, limit, one.Pool.of(one.Limit), one.PoolLevel.String()}
+		if len(one.Holders) == 0 {
+			rows = append(rows, append(head, "", "", "", ""))
+		}
+		for _, h := range one.Holders {
+			rows = append(rows, append(head[:4:4], h.Region, h.lease(one.Limit), strconv.FormatUint(h.Epoch, 10), h.inFlight(one.Limit)))
+		}
+	}
+	return output.Columns(w, []string{"KEY", "LIMIT", "POOL", "LEVEL", "REGION", "LEASE", "EPOCH", "IN FLIGHT"}, rows)
 }

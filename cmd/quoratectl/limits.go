@@ -276,35 +276,9 @@ func changeLimit[Q any](t *tool, c *cobra.Command, call adminCall[Q, *quoratev1.
 		return err
 	}
 	printNotes(c, a.GetNotes())
-	result := struct {
-		Limit         temporaryLimit `json:"limit"`
-		Removed       bool           `json:"removed"`
-		ConfigVersion uint64         `json:"config_version"`
-		Outstanding   outstanding    `json:"outstanding"`
-		// ResetLimits names each limit that a reset has reset.
-		ResetLimits []string `json:"reset_limits,omitempty"`
-	}{
-		toTemporaryLimit(a.GetLimit()), c.Name() == "rm", a.GetConfigVersion(),
-		t.awaitRegions(c.Context(), toOutstanding(a.GetOutstanding())), a.GetResetLimits(),
-	}
-	return t.print(c, result, func(w io.Writer) error {
-		l := result.Limit
-		what := l.what()
-		if result.Removed {
-			what = "the rule counts again"
-		}
-		if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
-			what += " (the rule allows " + l.RuleLimit + ")"
-		}
-		_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what, result.Outstanding.where())
-		for _, name := range result.ResetLimits {
-			fmt.Fprintln(w, "  reset:", output.Line(name))
-		}
-		if err == nil && l.MoreFrom != nil && !result.Removed {
-			_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` gives them now.\n", *l.MoreFrom)
-		}
-		return err
-	})
+	result := toLimitChange(a, t.awaitRegions(c.Context(), toOutstanding(a.GetOutstanding())))
+	result.Removed = c.Name() == "rm"
+	return t.print(c, result, result.draw)
 }
 
 func (t *tool) limitsLs() *cobra.Command {
@@ -321,21 +295,64 @@ func (t *tool) limitsLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := struct {
-				Limits []temporaryLimit `json:"limits"`
-			}{[]temporaryLimit{}}
-			for _, l := range a.GetLimits() {
-				result.Limits = append(result.Limits, toTemporaryLimit(l))
-			}
-			return t.print(c, result, func(w io.Writer) error {
-				var rows [][]string
-				for _, l := range result.Limits {
-					rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.what(), l.RuleLimit, l.who(), l.Reason})
-				}
-				return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "NOW", "RULE", "WHO", "REASON"}, rows)
-			})
+			result := toLimitList(a)
+			return t.print(c, result, result.draw)
 		},
 	}
 	c.Flags().StringVar(&q.Domain, "domain", "", "only limits of this domain")
 	return c
+}
+
+// limitChange is the answer to a change of a temporary limit.
+type limitChange struct {
+	Limit         temporaryLimit `json:"limit"`
+	Removed       bool           `json:"removed"`
+	ConfigVersion uint64         `json:"config_version"`
+	Outstanding   outstanding    `json:"outstanding"`
+	// ResetLimits names each limit that a reset has reset.
+	ResetLimits []string `json:"reset_limits,omitempty"`
+}
+
+func toLimitChange(a *quoratev1.LimitChange, o outstanding) limitChange {
+	return limitChange{toTemporaryLimit(a.GetLimit()), false, a.GetConfigVersion(), o, a.GetResetLimits()}
+}
+
+func (result limitChange) draw(w io.Writer) error {
+	l := result.Limit
+	what := l.what()
+	if result.Removed {
+		what = "the rule counts again"
+	}
+	if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
+		what += " (the rule allows " + l.RuleLimit + ")"
+	}
+	_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what, result.Outstanding.where())
+	for _, name := range result.ResetLimits {
+		fmt.Fprintln(w, "  reset:", output.Line(name))
+	}
+	if err == nil && l.MoreFrom != nil && !result.Removed {
+		_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` gives them now.\n", *l.MoreFrom)
+	}
+	return err
+}
+
+// limitList is the answer of `limits ls`.
+type limitList struct {
+	Limits []temporaryLimit `json:"limits"`
+}
+
+func toLimitList(a *quoratev1.ListLimitsResponse) limitList {
+	result := limitList{[]temporaryLimit{}}
+	for _, l := range a.GetLimits() {
+		result.Limits = append(result.Limits, toTemporaryLimit(l))
+	}
+	return result
+}
+
+func (result limitList) draw(w io.Writer) error {
+	var rows [][]string
+	for _, l := range result.Limits {
+		rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.what(), l.RuleLimit, l.who(), l.Reason})
+	}
+	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "NOW", "RULE", "WHO", "REASON"}, rows)
 }

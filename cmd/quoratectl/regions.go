@@ -79,27 +79,8 @@ func (t *tool) regionsLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := struct {
-				ConfigVersion uint64   `json:"config_version"`
-				Regions       []region `json:"regions"`
-			}{a.GetConfigVersion(), []region{}}
-			for _, r := range a.GetRegions() {
-				result.Regions = append(result.Regions, toRegion(r))
-			}
-			return t.print(c, result, func(w io.Writer) error {
-				var rows [][]string
-				for _, r := range result.Regions {
-					config := strconv.FormatUint(r.ConfigConfirmed, 10)
-					if r.ConfigOffered > r.ConfigConfirmed {
-						config += " (offered " + strconv.FormatUint(r.ConfigOffered, 10) + ")"
-					}
-					rows = append(rows, []string{
-						r.Name, strconv.FormatInt(r.Weight, 10), r.State, number(r.Session), ago(r.HeardMS),
-						strings.Join(r.Agents, ","), strconv.FormatInt(r.Leases, 10), config,
-					})
-				}
-				return output.Columns(w, []string{"REGION", "WEIGHT", "STATE", "SESSION", "HEARD", "AGENTS", "LEASES", "CONFIG"}, rows)
-			})
+			result := toRegionList(a)
+			return t.print(c, result, result.draw)
 		},
 	}
 }
@@ -174,16 +155,8 @@ func changeRegion[Q any](t *tool, c *cobra.Command, name string, call adminCall[
 
 // printRegion prints the result of a change.
 func (t *tool) printRegion(c *cobra.Command, name, done string, a *quoratev1.RegionChange) error {
-	result := struct {
-		Region        string `json:"region"`
-		Done          string `json:"done"`
-		ConfigVersion uint64 `json:"config_version"`
-		Changed       bool   `json:"changed"`
-	}{name, done, a.GetConfigVersion(), a.GetChanged()}
-	return t.print(c, result, func(w io.Writer) error {
-		_, err := fmt.Fprintf(w, "region %s: %s, config version %d\n", name, done, result.ConfigVersion)
-		return err
-	})
+	result := toRegionChange(name, done, a)
+	return t.print(c, result, result.draw)
 }
 
 // regionNames returns the names of all regions of the cluster.
@@ -232,4 +205,50 @@ func (t *tool) completeRegions(c *cobra.Command, args []string, _ string) ([]cob
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
+}
+
+// regionList is the answer of `regions ls`.
+type regionList struct {
+	ConfigVersion uint64   `json:"config_version"`
+	Regions       []region `json:"regions"`
+}
+
+func toRegionList(a *quoratev1.ListRegionsResponse) regionList {
+	result := regionList{a.GetConfigVersion(), []region{}}
+	for _, r := range a.GetRegions() {
+		result.Regions = append(result.Regions, toRegion(r))
+	}
+	return result
+}
+
+func (result regionList) draw(w io.Writer) error {
+	var rows [][]string
+	for _, r := range result.Regions {
+		config := strconv.FormatUint(r.ConfigConfirmed, 10)
+		if r.ConfigOffered > r.ConfigConfirmed {
+			config += " (offered " + strconv.FormatUint(r.ConfigOffered, 10) + ")"
+		}
+		rows = append(rows, []string{
+			r.Name, strconv.FormatInt(r.Weight, 10), r.State, number(r.Session), ago(r.HeardMS),
+			strings.Join(r.Agents, ","), strconv.FormatInt(r.Leases, 10), config,
+		})
+	}
+	return output.Columns(w, []string{"REGION", "WEIGHT", "STATE", "SESSION", "HEARD", "AGENTS", "LEASES", "CONFIG"}, rows)
+}
+
+// regionChange is the answer to a change of a region.
+type regionChange struct {
+	Region        string `json:"region"`
+	Done          string `json:"done"`
+	ConfigVersion uint64 `json:"config_version"`
+	Changed       bool   `json:"changed"`
+}
+
+func toRegionChange(name, done string, a *quoratev1.RegionChange) regionChange {
+	return regionChange{name, done, a.GetConfigVersion(), a.GetChanged()}
+}
+
+func (result regionChange) draw(w io.Writer) error {
+	_, err := fmt.Fprintf(w, "region %s: %s, config version %d\n", result.Region, result.Done, result.ConfigVersion)
+	return err
 }

@@ -50,26 +50,8 @@ func (t *tool) rulesHistory() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := struct {
-				Edits []edit `json:"edits"`
-			}{[]edit{}}
-			for _, e := range slices.Backward(a.GetEdits()) {
-				result.Edits = append(result.Edits, toEdit(e))
-			}
-			return t.print(c, result, func(w io.Writer) error {
-				var rows [][]string
-				for _, e := range result.Edits {
-					version, who := "", e.Who
-					if e.RulesVersion != nil {
-						version = number(*e.RulesVersion)
-					}
-					if !e.Proven {
-						who += "?"
-					}
-					rows = append(rows, []string{version, e.Time, who, e.Change, e.Message})
-				}
-				return output.Columns(w, []string{"VERSION", "TIME", "WHO", "CHANGE", "MESSAGE"}, rows)
-			})
+			result := toHistory(a)
+			return t.print(c, result, result.draw)
 		},
 	}
 }
@@ -146,4 +128,32 @@ func (t *tool) earlierRules(c *cobra.Command, args []string) (*quoratev1.GetRule
 		return nil, err
 	}
 	return ask(c.Context(), t, reads, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{RulesVersion: version})
+}
+
+// history is the answer of `rules history`, the newest edit first.
+type history struct {
+	Edits []edit `json:"edits"`
+}
+
+func toHistory(a *quoratev1.ListEditsResponse) history {
+	result := history{[]edit{}}
+	for _, e := range slices.Backward(a.GetEdits()) {
+		result.Edits = append(result.Edits, toEdit(e))
+	}
+	return result
+}
+
+func (result history) draw(w io.Writer) error {
+	var rows [][]string
+	for _, e := range result.Edits {
+		version, who := "", e.Who
+		if e.RulesVersion != nil {
+			version = number(*e.RulesVersion)
+		}
+		if !e.Proven {
+			who += "?"
+		}
+		rows = append(rows, []string{version, e.Time, who, e.Change, e.Message})
+	}
+	return output.Columns(w, []string{"VERSION", "TIME", "WHO", "CHANGE", "MESSAGE"}, rows)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -149,47 +150,12 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 	if err != nil {
 		return err
 	}
-	if err := t.printApplied(c, e, a, o.dryRun); err != nil {
+	result := toApplied(a, e.changes, e.loss(a.GetLostKeys()), o.dryRun)
+	if err := t.print(c, result, result.draw); err != nil {
 		return err
 	}
 	e.printKept(c.ErrOrStderr())
 	return nil
-}
-
-func (t *tool) printApplied(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesResponse, dryRun bool) error {
-	result := struct {
-		RulesVersion  uint64   `json:"rules_version"`
-		ConfigVersion uint64   `json:"config_version"`
-		Changed       bool     `json:"changed"`
-		DryRun        bool     `json:"dry_run"`
-		Changes       []change `json:"changes"`
-		keysEffect
-		Outstanding outstanding `json:"outstanding"`
-	}{a.GetRulesVersion(), a.GetConfigVersion(), a.GetChanged(), dryRun, toChanges(e.changes), toEffect(a), toOutstanding(a.GetOutstanding())}
-	return t.print(c, result, func(w io.Writer) error {
-		if err := drawChanges(w, result.Changes); err != nil {
-			return err
-		}
-		if e.loses() {
-			fmt.Fprintln(w, e.loss(a.GetLostKeys()))
-		}
-		result.draw(w)
-		what := "no change"
-		switch {
-		case result.Changed && dryRun:
-			what = "would change"
-		case result.Changed:
-			what = "applied"
-		}
-		if result.Changed && len(result.Changes) == 0 {
-			what += " in text only"
-		}
-		if !dryRun {
-			what += ", " + result.Outstanding.String()
-		}
-		_, err := fmt.Fprintf(w, "rules version %d: %s\n", result.RulesVersion, what)
-		return err
-	})
 }
 
 func (t *tool) rulesGet() *cobra.Command {
@@ -285,4 +251,49 @@ func writeDocument(dir, name, text string) error {
 		return fmt.Errorf("write rules: %w", err)
 	}
 	return nil
+}
+
+// applied is the answer of `rules apply` and `rules rollback`.
+type applied struct {
+	RulesVersion  uint64   `json:"rules_version"`
+	ConfigVersion uint64   `json:"config_version"`
+	Changed       bool     `json:"changed"`
+	DryRun        bool     `json:"dry_run"`
+	Changes       []change `json:"changes"`
+	keysEffect
+	Outstanding outstanding `json:"outstanding"`
+	// loss says what is lost, and is empty if nothing is.
+	loss string
+}
+
+func toApplied(a *quoratev1.ApplyRulesResponse, changes []rules.Change, loss string, dryRun bool) applied {
+	return applied{
+		a.GetRulesVersion(), a.GetConfigVersion(), a.GetChanged(), dryRun, toChanges(changes), toEffect(a),
+		toOutstanding(a.GetOutstanding()), loss,
+	}
+}
+
+func (result applied) draw(w io.Writer) error {
+	if err := drawChanges(w, result.Changes); err != nil {
+		return err
+	}
+	if result.loss != "" {
+		fmt.Fprintln(w, result.loss)
+	}
+	result.keysEffect.draw(w)
+	what := "no change"
+	switch {
+	case result.Changed && result.DryRun:
+		what = "would change"
+	case result.Changed:
+		what = "applied"
+	}
+	if result.Changed && len(result.Changes) == 0 {
+		what += " in text only"
+	}
+	if !result.DryRun {
+		what += ", " + result.Outstanding.String()
+	}
+	_, err := fmt.Fprintf(w, "rules version %d: %s\n", result.RulesVersion, what)
+	return err
 }

@@ -77,9 +77,25 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 	if err != nil {
 		return err
 	}
-	result := struct {
-		Keys []topKey `json:"keys"`
-	}{[]topKey{}}
+	result := toTopList(a)
+	if watch && t.format == output.Table && logging.Terminal(c.OutOrStdout()) {
+		fmt.Fprint(c.OutOrStdout(), "\x1b[H\x1b[2J") // an empty screen
+	}
+	for _, r := range a.GetRegions() {
+		if away := r.GetAwayUs(); away > 0 {
+			fmt.Fprintf(c.ErrOrStderr(), "%s has reported nothing for %s: its requests are missing here\n", r.GetRegion(), (time.Duration(away) * time.Microsecond).Round(time.Second))
+		}
+	}
+	return t.print(c, result, result.draw)
+}
+
+// topList is the answer of `top`.
+type topList struct {
+	Keys []topKey `json:"keys"`
+}
+
+func toTopList(a *quoratev1.ActivityResponse) topList {
+	result := topList{[]topKey{}}
 	for _, k := range a.GetKeys() {
 		limit := fmt.Sprintf("%d per %s", k.GetRequestsPerUnit(), k.GetUnit())
 		if m := k.GetMultiplier(); m > 1 {
@@ -93,27 +109,21 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), toBudget(k.GetBudget()),
 		})
 	}
-	if watch && t.format == output.Table && logging.Terminal(c.OutOrStdout()) {
-		fmt.Fprint(c.OutOrStdout(), "\x1b[H\x1b[2J") // an empty screen
-	}
-	for _, r := range a.GetRegions() {
-		if away := r.GetAwayUs(); away > 0 {
-			fmt.Fprintf(c.ErrOrStderr(), "%s has reported nothing for %s: its requests are missing here\n", r.GetRegion(), (time.Duration(away) * time.Microsecond).Round(time.Second))
+	return result
+}
+
+func (result topList) draw(w io.Writer) error {
+	var rows [][]string
+	for _, k := range result.Keys {
+		denied := fmt.Sprintf("%.0f", k.Denied)
+		if k.Shadow {
+			denied += " (shadow)"
 		}
-	}
-	return t.print(c, result, func(w io.Writer) error {
-		var rows [][]string
-		for _, k := range result.Keys {
-			denied := fmt.Sprintf("%.0f", k.Denied)
-			if k.Shadow {
-				denied += " (shadow)"
-			}
-			used := fmt.Sprintf("%.0f %%", 100*k.Used)
-			if k.Budget != nil {
-				used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
-			}
-			rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, perSecond(k.Asked), denied})
+		used := fmt.Sprintf("%.0f %%", 100*k.Used)
+		if k.Budget != nil {
+			used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
 		}
-		return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE"}, rows)
-	})
+		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, perSecond(k.Asked), denied})
+	}
+	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE"}, rows)
 }

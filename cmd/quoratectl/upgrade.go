@@ -108,7 +108,7 @@ func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (upgrade, error) {
 		return u, nil
 	}
 	if !o.yes {
-		if err := u.confirm(c); err != nil {
+		if err := confirmUpgrade(c, u); err != nil {
 			return u, err
 		}
 	}
@@ -166,8 +166,8 @@ func leaderIsBehind(nodes []health.Node, known uint32) error {
 	return cli.Fail(cli.No, err, "Start all coordinators and agents with a newer release first, one after the other.")
 }
 
-// confirm shows the changes and asks. Without a terminal it refuses.
-func (u upgrade) confirm(c *cobra.Command) error {
+// confirmUpgrade shows the changes and asks. Without a terminal it refuses.
+func confirmUpgrade(c *cobra.Command, u upgrade) error {
 	fmt.Fprint(c.ErrOrStderr(), u.list())
 	if !logging.Terminal(c.InOrStdin()) {
 		return cli.Fail(cli.No, errors.New("nothing has changed; an upgrade cannot be undone"), "If that is what you want, add --yes.")

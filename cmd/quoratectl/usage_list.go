@@ -96,7 +96,8 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 		fmt.Fprintln(c.ErrOrStderr(), away)
 	}
 	period := cmp.Or(a.GetPeriod(), currentPeriod)
-	list, end := t.usageListing(c.OutOrStdout(), report, period, a.GetKeyNames()), usageEnd{[]string{}}
+	list := usageListing(c.OutOrStdout(), t.format, &t.csv, report, period, a.GetKeyNames())
+	end := usageEnd{Warnings: []string{}}
 	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
 		list.order = func(a, b budgetUse) int {
 			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
@@ -153,14 +154,14 @@ var usageColumns = slices.Concat([]string{
 	"account", "shortened",
 }, correctionColumns, []string{"unplaced"})
 
-func (t *tool) usageListing(w io.Writer, head usageReport, period string, keys []string) *listing[budgetUse] {
-	list := &listing[budgetUse]{w: w, format: t.format, head: head}
+func usageListing(w io.Writer, format output.Format, csv *csvGuard, head usageReport, period string, keys []string) *listing[budgetUse] {
+	list := &listing[budgetUse]{w: w, format: format, head: head}
 	switch {
-	case t.format == csvFormat:
-		text := t.csv.Text
-		list.header = t.csv.header(keys, usageColumns)
+	case format == csvFormat:
+		text := csv.Text
+		list.header = csv.header(keys, usageColumns)
 		list.cells = func(u budgetUse) []string {
-			cells := append(t.csv.keyCells(keys, u.Keys),
+			cells := append(csv.keyCells(keys, u.Keys),
 				text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
 				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
 				text(strings.Join(u.AwayAtStart, " ")), text(strings.Join(u.AwayAtEnd, " ")),

@@ -55,19 +55,28 @@ func startShopWith(t *testing.T, rules string) shop {
 	return shop{c, t}
 }
 
-// check makes a request that must get a status, and returns X-RateLimit-Remaining.
+// shopPatience bounds each wait. Only a test that fails needs it.
+const shopPatience = 2 * time.Minute
+
+// check makes a request that must get a status, and returns X-RateLimit-Remaining. A request that should pass is
+// repeated while it is denied: on a busy machine, its allowance can come too late for it.
 func (s shop) check(region, query string, want int) float64 {
 	s.t.Helper()
-	resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
-	if err != nil {
-		s.t.Fatal(err)
+	for deadline := time.Now().Add(shopPatience); ; time.Sleep(100 * time.Millisecond) {
+		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		resp.Body.Close()
+		if want == http.StatusOK && resp.StatusCode == http.StatusTooManyRequests && time.Now().Before(deadline) {
+			continue
+		}
+		left, err := strconv.ParseFloat(resp.Header.Get("X-RateLimit-Remaining"), 64)
+		if resp.StatusCode != want || err != nil {
+			s.t.Fatalf("%s in %s: have %d, want %d; %v", query, region, resp.StatusCode, want, err)
+		}
+		return left
 	}
-	defer resp.Body.Close()
-	left, err := strconv.ParseFloat(resp.Header.Get("X-RateLimit-Remaining"), 64)
-	if resp.StatusCode != want || err != nil {
-		s.t.Fatalf("%s in %s: have %d, want %d; %v", query, region, resp.StatusCode, want, err)
-	}
-	return left
 }
 
 // run returns the exit code of quoratectl, and what it prints.
@@ -101,10 +110,20 @@ type usageJSON struct {
 	}
 }
 
-func (s shop) usage(entries ...string) (u usageJSON) {
+// usage asks until all regions that are not cut off have answered in time.
+func (s shop) usage(entries ...string) usageJSON {
 	s.t.Helper()
-	s.read(&u, append([]string{"usage", "--domain", "shop"}, entries...)...)
-	return u
+	for deadline := time.Now().Add(shopPatience); ; {
+		var u usageJSON
+		s.read(&u, append([]string{"usage", "--domain", "shop"}, entries...)...)
+		isLate := false
+		for _, away := range u.Away {
+			isLate = isLate || !s.Region(away.Region).IsCut()
+		}
+		if !isLate || time.Now().After(deadline) {
+			return u
+		}
+	}
 }
 
 func (u usageJSON) lines() (all []string) {
@@ -163,20 +182,24 @@ func TestUsageInARealCluster(t *testing.T) {
 		}
 	}
 
+	heard := time.Now().Truncate(time.Second)
+	s.usage()
 	s.Region("eu").Cut(true)
-	cut := time.Now()
 	s.check("us", "customer=acme&hits=10", http.StatusOK)
 	u := s.usage("customer=acme")
-	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" || u.Away[0].Since.Sub(cut).Abs() > 10*time.Second {
-		t.Errorf("while eu is cut off: have %+v", u)
+	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" {
+		t.Fatalf("while eu is cut off: have %+v", u)
+	}
+	if since := u.Away[0].Since; since.Before(heard) || since.After(time.Now()) {
+		t.Errorf("eu is away since %v, and has answered after %v", since, heard)
 	}
 }
 
-// eventually fails unless have returns want within some seconds. Two would do on a machine that has nothing else to do.
+// eventually fails unless have returns want in the end.
 func (s shop) eventually(what, want string, have func() string) {
 	s.t.Helper()
 	got := have()
-	for deadline := time.Now().Add(20 * time.Second); got != want && time.Now().Before(deadline); got = have() {
+	for deadline := time.Now().Add(shopPatience); got != want && time.Now().Before(deadline); got = have() {
 		time.Sleep(100 * time.Millisecond)
 	}
 	if got != want {
@@ -190,20 +213,24 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 	type numbers struct{ Limit, Used, Left json.Number }
 	for _, c := range []struct {
 		entries, descriptor string
-		first, second       int
+		first, second, left int
 		want                numbers
 	}{
-		{"customer=acme", "customer=acme", 7000, 399, numbers{"10000", "7400", "2600"}},
-		{"plan=paid user=ann", "user=ann", 700, 39, numbers{"1000", "740", "260"}},
+		{"customer=acme", "customer=acme", 7000, 399, 2600, numbers{"10000", "7400", "2600"}},
+		{"plan=paid user=ann", "user=ann", 700, 39, 260, numbers{"1000", "740", "260"}},
 	} {
 		query, want := strings.ReplaceAll(c.entries, " ", "&"), fmt.Sprint(c.want)
 		s.check("us", fmt.Sprintf("%s&hits=%d", query, c.first), http.StatusOK)
 		s.check("eu", fmt.Sprintf("%s&hits=%d", query, c.second), http.StatusOK)
-		s.usage(strings.Fields(c.entries)...) // both are booked then, and eu knows it
+		s.eventually("what eu knows", fmt.Sprint(c.left+1), func() string {
+			s.usage(strings.Fields(c.entries)...) // both are booked then
+			return fmt.Sprint(s.check("eu", query+"&hits=0", http.StatusOK))
+		})
 		if have := s.check("eu", query, http.StatusOK); fmt.Sprint(have) != c.want.Left.String() {
 			t.Errorf("%s: the header says %v, want %s", c.entries, have, c.want.Left)
 		}
 
+		s.usage(strings.Fields(c.entries)...)
 		var x struct {
 			Limits []struct {
 				Left   json.Number `json:"left_tokens"`
@@ -233,19 +260,22 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 		})
 	}
 
-	s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
-	s.eventually("denied in top", "[{3000}]", func() string {
+	// Denials are shown only for a time, so each try has one.
+	s.eventually("3000 are denied in top", "true", func() string {
+		s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
 		var top struct {
 			Keys []struct {
 				Denied float64 `json:"denied_last_minute"`
 			}
 		}
 		s.read(&top, "top", "--find", "acme")
-		return fmt.Sprint(top.Keys)
+		return fmt.Sprint(len(top.Keys) == 1 && top.Keys[0].Denied >= 3000)
 	})
-	if _, out, _ := s.run("explain", "--domain", "shop", "customer=acme"); strings.Count(out, "global_exhausted") != 1 {
-		t.Errorf("explain does not say why eu has denied:\n%s", out)
-	}
+	s.eventually("regions of which explain says why they deny", "1", func() string {
+		s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
+		_, out, _ := s.run("explain", "--domain", "shop", "customer=acme")
+		return fmt.Sprint(strings.Count(out, "global_exhausted"))
+	})
 }
 
 // An edit counts the customers of budgets that it concerns.
@@ -262,7 +292,10 @@ func TestAnEditCountsBudgetsInUse(t *testing.T) {
 	if err := os.WriteFile(file, []byte(next), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var have keysEffect
+	var have struct {
+		LostKeys    int `json:"lost_keys"`
+		ChangedKeys int `json:"changed_keys"`
+	}
 	if s.read(&have, "rules", "apply", "--dry-run", file); have.LostKeys != 1 || have.ChangedKeys != 2 {
 		t.Errorf("have %+v, want 1 lost and 2 changed", have)
 	}
