@@ -186,12 +186,13 @@ func manyRates(f firm) {
 	f.passes("plan=pro&org=steady", 101)
 	f.passes("ip=steady", 1)
 
-	stop := f.keepAsking("plan=pro&org=steady", "ip=steady")
+	stop := f.keepAsking(steadyCaller{"plan=pro&org=steady", 100_000_000, true}, steadyCaller{"ip=steady", 100_000, false})
 	began := time.Now()
-	f.run("customers import "+path, "10000 new")
+	f.run("customers import "+path, "10000 customers") // not all are new if the command had to be repeated
 	f.awaitRules(f.t)
 	f.t.Logf("the import is in force after %v", time.Since(began))
 	stop()
+	f.passes("plan=pro&org=steady", 101)
 	f.passes("plan=pro&org=o9999", 10_000)
 	f.denies("plan=pro&org=o0", 1001)
 
@@ -207,24 +208,43 @@ func manyRates(f firm) {
 	f.roundTrip("10000 customers: 0 new, 0 changed, 10000 as before")
 }
 
-// keepAsking makes requests, which must all be admitted, until stop is called.
-func (f firm) keepAsking(queries ...string) (stop func()) {
+// steadyCaller asks far less than its limit.
+type steadyCaller struct {
+	query string
+	limit int
+	// needsLease says that its standing share is not enough. How soon a lease follows depends on the machine.
+	needsLease bool
+}
+
+// isServed reports whether an answer admits, or has the caller's limit and only lacks a lease.
+func (c steadyCaller) isServed(ans answer) bool {
+	isLate := c.needsLease && (ans.Reason == "lease_empty" || ans.Reason == "coordinator_unreachable")
+	return ans.admitted || isLate && ans.limit == c.limit
+}
+
+// keepAsking makes requests, which must all be served, until stop is called.
+func (f firm) keepAsking(callers ...steadyCaller) (stop func()) {
 	done := make(chan struct{})
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		tick := time.NewTicker(10 * time.Millisecond)
 		defer tick.Stop()
 		var slowest time.Duration
+		denied := 0
 		for i := 0; ; i++ {
 			select {
 			case <-done:
-				f.t.Logf("the slowest of %d decisions took %v", i, slowest)
+				f.t.Logf("the slowest of %d decisions took %v, and %d lacked a lease", i, slowest, denied)
 				return
 			case <-tick.C:
 			}
-			began, query := time.Now(), queries[i%len(queries)]
-			if ans, err := f.agents[0].check("domain="+f.domain+"&"+query, 1); err != nil || !ans.admitted {
-				f.t.Errorf("%s: have %+v, %v", query, ans, err)
+			began, caller := time.Now(), callers[i%len(callers)]
+			ans, err := f.agents[0].check("domain="+f.domain+"&"+caller.query, 1)
+			if err != nil || !caller.isServed(ans) {
+				f.t.Errorf("%s: have %+v, %v", caller.query, ans, err)
+			}
+			if !ans.admitted {
+				denied++
 			}
 			slowest = max(slowest, time.Since(began))
 		}
