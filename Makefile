@@ -18,7 +18,7 @@ BENCH_FLAGS ?=
 
 # Property tests draw the same cases in every run. With 0, as in `make long` and `make race`, they draw new ones.
 export RAPID_SEED ?= 1
-long race: RAPID_SEED := 0
+long properties race: RAPID_SEED := 0
 
 # What `make release` builds for: containers and Debian packages of this machine. A published release has more.
 PLATFORMS  ?= linux/$(shell $(GO) env GOARCH)
@@ -162,12 +162,21 @@ slow-plain:
 	@$(TEST) -p 2 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(PLAIN))
 
 # One package at a time: some of these tests judge how fast regions are served.
-long: redis ## run tests with many more seeds and stricter times, on a machine that does nothing else (long)
+long: redis properties ## run tests with many more seeds and stricter times, on a machine that does nothing else (long)
 	QUORATE_LONG=1 $(GO) test -count=1 -p 1 -timeout 60m ./cmd/quorate-sim ./coordinator/ledger ./proto ./sim/faults ./sim/report
 	QUORATE_LONG=1 LINEARIZABLE_FOR=2m $(GO) test -count=1 -timeout 60m -run 'Linearizable|WallClock' ./coordinator
 	QUORATE_LONG=1 $(GO) test -count=1 -timeout 60m ./sim -seeds 5000
 	FASTTIME_FOR=1h $(GO) test -count=1 -timeout 60m -run RandomFaults ./sim/fasttime
 	$(GO) test -count=1 -timeout 60m ./sim/model -wide
+	$(GO) test -tags budgets -count=1 -timeout 60m -run RandomCompanysBooks ./deployments/budgets -trial 3m
+
+HISTORIES  ?= 20000
+PROPERTIES := $(addprefix ./coordinator/,budget fairshare ledger planner quota rules rules/normal) \
+              $(addprefix ./regional/,bucket demand enforce lease)
+
+.PHONY: properties
+properties: redis ## run the property tests of the pure packages with fresh seeds, for HISTORIES=20000 each (long)
+	RAPID_CHECKS=$(HISTORIES) $(GO) test -count=1 -p 2 -timeout 0 $(PROPERTIES)
 
 race: redis ## run every test COUNT=5 times under the race detector (long)
 	$(GO) test -race -count=$(COUNT) -p 2 -timeout 60m $(PKG)
