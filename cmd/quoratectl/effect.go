@@ -18,6 +18,8 @@ type keysEffect struct {
 	Estimate *estimate `json:"estimate"`
 	// Stranded is null if all records and balances are still counted.
 	Stranded *show.Stranded `json:"stranded"`
+	// BegunAnew are the first 100 rates that come back or get another enforcement, and so forget what they have counted.
+	BegunAnew []string `json:"rates_begun_anew,omitempty"`
 }
 
 // estimate is how many requests of the last 2 minutes the edit would have denied, or admitted, and were not. It knows
@@ -31,6 +33,7 @@ type estimate struct {
 func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
 	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys()}
 	out.Stranded = show.ToStranded(a.GetStranded())
+	out.BegunAnew = a.GetRatesBegunAnew()
 	if e := a.GetEstimate(); e != nil {
 		out.Estimate = &estimate{e.GetKeys(), math.Round(e.GetDenied()), math.Round(e.GetAdmitted())}
 	}
@@ -41,6 +44,9 @@ func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
 func (e keysEffect) draw(w io.Writer) {
 	if e.ChangedKeys > 0 {
 		fmt.Fprintf(w, "keys with an account whose limit changes: %d\n", e.ChangedKeys)
+	}
+	if len(e.BegunAnew) > 0 {
+		fmt.Fprintln(w, "rates that begin anew, so that no earlier use counts:", some(e.BegunAnew))
 	}
 	if e.Stranded != nil {
 		fmt.Fprintln(w, e.Stranded)

@@ -278,6 +278,40 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 	})
 }
 
+func TestEditsSayWhichRatesBeginAnew(t *testing.T) {
+	t.Parallel()
+	const rate = "domain: shop\ndescriptors: [{key: ip, rate_limit: {unit: hour, requests_per_unit: 90, quota: {%s}}}]\n"
+	s := startShopWith(t, fmt.Sprintf(rate, ""))
+	write := func(text string) string {
+		file := filepath.Join(t.TempDir(), "shop.yaml")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return file
+	}
+	gone, same := write("domain: shop\n"), write(fmt.Sprintf(rate, ""))
+	smaller, local := write(fmt.Sprintf(rate, "burst: 60")), write(fmt.Sprintf(rate, "enforcement: per_region"))
+	for _, step := range []struct {
+		args []string
+		says bool
+	}{
+		{[]string{"diff", smaller}, false},
+		{[]string{"diff", local}, true},
+		{[]string{"apply", "--yes", gone}, false},
+		{[]string{"diff", same}, true},
+		{[]string{"apply", "--dry-run", same}, true},
+		{[]string{"rollback", "1"}, true},
+		{[]string{"apply", smaller}, false},
+		{[]string{"apply", local}, true},
+	} {
+		code, stdout, stderr := s.run(append([]string{"rules"}, step.args...)...)
+		says := strings.Contains(stdout+stderr, "rates that begin anew, so that no earlier use counts: shop/ip\n")
+		if says != step.says || code > int(cli.No) {
+			t.Errorf("rules %s has the exit code %d and prints\n%s%s", step.args, code, stdout, stderr)
+		}
+	}
+}
+
 // An edit counts the customers of budgets that it concerns.
 func TestAnEditCountsBudgetsInUse(t *testing.T) {
 	t.Parallel()

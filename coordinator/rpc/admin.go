@@ -155,6 +155,9 @@ func (a adminService) newRulesEdit(ctx context.Context, documents []*quoratev1.S
 	return rulesEdit{sources: sources, set: set, ifVersion: ifVersion}, a.toStatus(err)
 }
 
+// shownRates is how many rates that begin anew the answer to an edit names.
+const shownRates = 100
+
 // compare returns what an edit would change, and the configuration in force.
 func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.ApplyRulesResponse, ledger.Config, error) {
 	resp := &quoratev1.ApplyRulesResponse{}
@@ -184,6 +187,10 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	}
 	if cluster < quota.BudgetVersion || !resp.GetChanged() {
 		return resp, old, nil
+	}
+	if cluster >= quota.EnforcementVersion {
+		names := next.BegunAnew(old.Rules())
+		resp.RatesBegunAnew = names[:min(len(names), shownRates)]
 	}
 	effect, err := a.billing.EffectOf(ctx, old.Rules(), next, cluster)
 	resp.LostKeys += effect.Lost

@@ -543,9 +543,12 @@ type ApplyRulesResponse struct {
 	// estimate is only in the answer to PreviewRules. It is absent if nothing can be said.
 	Estimate *Estimate `protobuf:"bytes,7,opt,name=estimate,proto3" json:"estimate,omitempty"`
 	// stranded are the records and balances that the edit leaves without a rule. It is absent if there are none.
-	Stranded      *Stranded `protobuf:"bytes,8,opt,name=stranded,proto3" json:"stranded,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Stranded *Stranded `protobuf:"bytes,8,opt,name=stranded,proto3" json:"stranded,omitempty"`
+	// rates_begun_anew names the first 100 rates that forget what they have counted, because they come back or get another
+	// enforcement. Once a rate was removed, new ones are among them. It is empty before cluster version 7.
+	RatesBegunAnew []string `protobuf:"bytes,9,rep,name=rates_begun_anew,json=ratesBegunAnew,proto3" json:"rates_begun_anew,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ApplyRulesResponse) Reset() {
@@ -630,6 +633,13 @@ func (x *ApplyRulesResponse) GetEstimate() *Estimate {
 func (x *ApplyRulesResponse) GetStranded() *Stranded {
 	if x != nil {
 		return x.Stranded
+	}
+	return nil
+}
+
+func (x *ApplyRulesResponse) GetRatesBegunAnew() []string {
+	if x != nil {
+		return x.RatesBegunAnew
 	}
 	return nil
 }
@@ -4589,7 +4599,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x0fstrand_accounts\x18\x04 \x01(\bR\x0estrandAccountsB\r\n" +
 	"\v_if_version\"C\n" +
 	"\x13PreviewRulesRequest\x12,\n" +
-	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\"\xd9\x02\n" +
+	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\"\x83\x03\n" +
 	"\x12ApplyRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x129\n" +
@@ -4598,7 +4608,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\tlost_keys\x18\x05 \x01(\x03R\blostKeys\x12!\n" +
 	"\fchanged_keys\x18\x06 \x01(\x03R\vchangedKeys\x120\n" +
 	"\bestimate\x18\a \x01(\v2\x14.quorate.v1.EstimateR\bestimate\x120\n" +
-	"\bstranded\x18\b \x01(\v2\x14.quorate.v1.StrandedR\bstranded\"R\n" +
+	"\bstranded\x18\b \x01(\v2\x14.quorate.v1.StrandedR\bstranded\x12(\n" +
+	"\x10rates_begun_anew\x18\t \x03(\tR\x0eratesBegunAnew\"R\n" +
 	"\bEstimate\x12\x12\n" +
 	"\x04keys\x18\x01 \x01(\x03R\x04keys\x12\x16\n" +
 	"\x06denied\x18\x02 \x01(\x01R\x06denied\x12\x1a\n" +
