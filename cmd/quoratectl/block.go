@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,6 +11,8 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/blocklist"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -81,7 +82,7 @@ func (t *tool) blockCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return t.printBlocksChange(c, &f, a, until(q.GetUntil().GetSeconds()))
+			return t.printBlocksChange(c, &f, a, show.Until(q.GetUntil().GetSeconds()))
 		},
 	}
 	f.add(c, "why, for quoratectl blocks and the log of the coordinators; the customer does not see it")
@@ -126,22 +127,8 @@ func (t *tool) unblockCommand() *cobra.Command {
 	return c
 }
 
-// blocksChange is the result of block and unblock. Scripts depend on the JSON names.
-type blocksChange struct {
-	Domain string `json:"domain"`
-	// Changed is how many keys are blocked now and were not, or the other way round. Unchanged are the others.
-	Changed   int32 `json:"changed"`
-	Unchanged int32 `json:"unchanged"`
-	// Descriptors are the first 100 keys.
-	Descriptors    []string `json:"descriptors"`
-	Until          *string  `json:"until"` // null without an end
-	DryRun         bool     `json:"dry_run"`
-	Warnings       []string `json:"warnings"`
-	PendingRegions []string `json:"pending_regions"`
-}
-
 func (t *tool) printBlocksChange(c *cobra.Command, f *blockFlags, a *quoratev1.BlocksChange, end *string) error {
-	result := blocksChange{
+	result := limitview.BlocksChange{
 		Domain: f.domain, Changed: a.GetChanged(), Unchanged: a.GetUnchanged(), Descriptors: append([]string{}, a.GetDescriptors()...), Until: end,
 		DryRun: f.dryRun, Warnings: append([]string{}, a.GetWarnings()...), PendingRegions: append([]string{}, a.GetPendingRegions()...),
 	}
@@ -149,38 +136,7 @@ func (t *tool) printBlocksChange(c *cobra.Command, f *blockFlags, a *quoratev1.B
 		fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
 	}
 	return t.print(c, result, func(w io.Writer) error {
-		_, err := fmt.Fprintln(w, result.text(c.Name()))
+		_, err := fmt.Fprintln(w, result.Text(c.Name()))
 		return err
 	})
-}
-
-// text says what a command has done, block or unblock.
-func (r blocksChange) text(command string) string {
-	who := strings.Join(r.Descriptors[:min(1, len(r.Descriptors))], "")
-	if more := r.Changed + r.Unchanged - 1; more > 0 { // the first key shows whether a file was read as it was meant
-		who += fmt.Sprintf(" and %d more", more)
-	}
-	who = r.Domain + ", " + who + ": "
-	what, others := command+"ed", "blocked already"
-	if command == "unblock" {
-		others = "not blocked"
-	}
-	if r.Until != nil {
-		what += " until " + *r.Until
-	}
-	switch {
-	case command == "unblock" && r.Changed == 0:
-		return who + others
-	case r.Unchanged > 0 && len(r.Descriptors) == 1:
-		what += " (it was " + others + ")"
-	case r.Unchanged > 0:
-		what += fmt.Sprintf(" (%d repeated or %s)", r.Unchanged, others)
-	}
-	switch {
-	case r.DryRun:
-		return who + "would be " + what + "; nothing was changed"
-	case len(r.PendingRegions) > 0:
-		return who + what + ", not yet in force in " + strings.Join(r.PendingRegions, ", ") + ". You need not do anything: a region follows when it reaches the coordinators"
-	}
-	return who + what + ", in force in all regions"
 }

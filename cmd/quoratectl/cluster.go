@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -114,7 +115,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) health.Node {
 	n.StateHash, n.Accounts, n.Version = a.GetStateHash(), a.GetAccounts(), a.GetVersion()
 	n.ClusterVersion, n.Protocol = max(a.GetClusterVersion(), 1), max(a.GetProtocol(), 1)
 	if a.WorstHeadroomMicrotokens != nil {
-		h := tokens(a.GetWorstHeadroomMicrotokens())
+		h := show.Tokens(a.GetWorstHeadroomMicrotokens())
 		n.WorstHeadroom = &h
 	}
 	for _, m := range a.GetMembers() {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -225,18 +226,8 @@ func (t *tool) customersRm() *cobra.Command {
 	return c
 }
 
-// customerChange is the answer to a change of a record. Scripts depend on the JSON names.
-type customerChange struct {
-	// Changed is false if there was nothing to do.
-	Changed  bool     `json:"changed"`
-	Customer customer `json:"customer"`
-	Warnings []string `json:"warnings"`
-	// Missing is the part of a top-up below 0 that the balance did not have.
-	Missing tokens `json:"missing"`
-}
-
 func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, changed, unchanged string) error {
-	result := toCustomerChange(a)
+	result := budgetview.ToCustomerChange(a)
 	for _, text := range result.Warnings {
 		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
 	}
@@ -245,15 +236,9 @@ func (t *tool) printChange(c *cobra.Command, a *quoratev1.CustomerChange, change
 			changed = unchanged
 		}
 		if a.GetCustomer() != nil {
-			changed = result.Customer.name() + ": " + changed + "; " + result.Customer.summary()
+			changed = result.Customer.Name() + ": " + changed + "; " + result.Customer.Summary()
 		}
 		fmt.Fprintln(w, output.Line(changed))
 		return nil
 	})
-}
-
-func toCustomerChange(a *quoratev1.CustomerChange) customerChange {
-	return customerChange{
-		a.GetChanged(), toCustomer(a.GetCustomer()), notNull(a.GetWarnings()), fromRequests(a.GetMissing()),
-	}
 }

@@ -4,32 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
-	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// erasure is the answer of `customers erase`. Scripts depend on the JSON names.
-type erasure struct {
-	DryRun        bool   `json:"dry_run"`
-	Accounts      uint32 `json:"accounts"`
-	Records       uint32 `json:"records"`
-	ClosedPeriods uint32 `json:"closed_periods"`
-	Events        uint32 `json:"events"`
-	Limits        uint32 `json:"limits"`
-	Blocks        uint32 `json:"blocks"`
-	Balance       tokens `json:"balance"`
-	// Descriptors are the first 20.
-	Descriptors []string `json:"descriptors"`
-	// PendingRegions have not confirmed all erasures.
-	PendingRegions []string `json:"pending_regions"`
-	Warnings       []string `json:"warnings"`
-}
 
 func (t *tool) customersErase() *cobra.Command {
 	var f customerFlags
@@ -58,9 +40,9 @@ func (t *tool) customersErase() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result.warn(c.ErrOrStderr())
+			result.Warn(c.ErrOrStderr())
 			return t.print(c, result, func(w io.Writer) error {
-				_, err := fmt.Fprint(w, result.text())
+				_, err := fmt.Fprint(w, result.Text())
 				return err
 			})
 		},
@@ -73,13 +55,13 @@ func (t *tool) customersErase() *cobra.Command {
 	return c
 }
 
-func (t *tool) erase(c *cobra.Command, q *quoratev1.EraseCustomerRequest) (erasure, error) {
+func (t *tool) erase(c *cobra.Command, q *quoratev1.EraseCustomerRequest) (budgetview.Erasure, error) {
 	// It may be sent again, as a read may.
 	a, err := askService(c.Context(), t, reads, quoratev1.NewErasuresClient, quoratev1.ErasuresClient.EraseCustomer, q)
 	if errors.Is(err, errUnknownRequest) {
-		return erasure{}, cli.Fail(cli.No, errors.New("the leader is of a release without erasure"), upgradeHint)
+		return budgetview.Erasure{}, cli.Fail(cli.No, errors.New("the leader is of a release without erasure"), upgradeHint)
 	}
-	return toErasure(a, q.GetDryRun()), usageFailure(err)
+	return budgetview.ToErasure(a, q.GetDryRun()), usageFailure(err)
 }
 
 // confirmErasure shows what a request would erase, and asks. Without a terminal it refuses.
@@ -88,8 +70,8 @@ func (t *tool) confirmErasure(c *cobra.Command, q *quoratev1.EraseCustomerReques
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(c.ErrOrStderr(), preview.text())
-	preview.warn(c.ErrOrStderr())
+	fmt.Fprint(c.ErrOrStderr(), preview.Text())
+	preview.Warn(c.ErrOrStderr())
 	if !logging.Terminal(c.InOrStdin()) {
 		return cli.Fail(cli.No, errors.New("nothing is erased; an erasure cannot be undone"),
 			"If that is what you want, add --yes.")
@@ -99,39 +81,4 @@ func (t *tool) confirmErasure(c *cobra.Command, q *quoratev1.EraseCustomerReques
 		return cli.Fail(cli.No, errors.New("nothing is erased"), "")
 	}
 	return nil
-}
-
-func (e erasure) warn(w io.Writer) {
-	for _, text := range e.Warnings {
-		fmt.Fprintln(w, "warning:", output.Line(text))
-	}
-	for _, region := range e.PendingRegions {
-		fmt.Fprintf(w, "warning: %s has an erasure to confirm; its Redis follows when it is back\n", output.Line(region))
-	}
-}
-
-func (e erasure) text() string {
-	if e.Accounts+e.Events+e.Limits+e.Blocks == 0 {
-		return "the coordinators have nothing with these keys\n"
-	}
-	var b strings.Builder
-	verb := "erased"
-	if e.DryRun {
-		verb = "would erase"
-	}
-	fmt.Fprintf(&b, "%s: accounts %d, records %d, closed periods %d, events %d, limits %d, blocks %d, balance %s\n",
-		verb, e.Accounts, e.Records, e.ClosedPeriods, e.Events, e.Limits, e.Blocks, e.Balance)
-	for _, descriptor := range e.Descriptors {
-		fmt.Fprintln(&b, " ", output.Line(descriptor))
-	}
-	return b.String()
-}
-
-func toErasure(a *quoratev1.EraseCustomerResponse, dryRun bool) erasure {
-	return erasure{
-		DryRun: dryRun, Accounts: a.GetAccounts(), Records: a.GetRecords(), ClosedPeriods: a.GetClosedPeriods(),
-		Events: a.GetEvents(), Limits: a.GetLimits(), Blocks: a.GetBlocks(), Balance: fromRequests(a.GetBalance()),
-		Descriptors: notNull(a.GetDescriptors()), PendingRegions: notNull(a.GetPendingRegions()),
-		Warnings: notNull(a.GetWarnings()),
-	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/coordinator/budget"
@@ -56,7 +57,7 @@ func (t *tool) customersImport() *cobra.Command {
 			if err := im.run(c.Context(), file); err != nil {
 				return err
 			}
-			return t.print(c, im.result, im.result.draw)
+			return t.print(c, im.result, im.result.Draw)
 		},
 	}
 	f := c.Flags()
@@ -81,32 +82,6 @@ func (t *tool) customersImport() *cobra.Command {
 	return c
 }
 
-// importResult is the answer of `customers import`. Scripts depend on the JSON names.
-type importResult struct {
-	DryRun         bool     `json:"dry_run"`
-	Rows           int      `json:"rows"`
-	Created        int      `json:"created"`
-	Updated        int      `json:"updated"`
-	Unchanged      int      `json:"unchanged"`
-	IgnoredColumns []string `json:"ignored_columns"`
-	// Filtered rows are left out by --where, and Repeated ones equal an earlier row. Rows counts neither.
-	Filtered int `json:"filtered"`
-	Repeated int `json:"repeated"`
-}
-
-func (r *importResult) count(a *quoratev1.ImportCustomersResponse) {
-	r.Created, r.Updated, r.Unchanged = r.Created+int(a.GetCreated()), r.Updated+int(a.GetUpdated()), r.Unchanged+int(a.GetUnchanged())
-}
-
-func (r importResult) draw(w io.Writer) error {
-	end := ""
-	if r.DryRun {
-		end = "; a dry run changes nothing"
-	}
-	fmt.Fprintf(w, "%s: %d new, %d changed, %d as before%s\n", plural(r.Rows, "customer"), r.Created, r.Updated, r.Unchanged, end)
-	return nil
-}
-
 // importer checks a file chunk by chunk, and then applies the chunks. It keeps them encoded meanwhile, about 40 bytes a row: a
 // second reading could find another file, and standard input has none.
 type importer struct {
@@ -127,7 +102,7 @@ type importer struct {
 	brought int
 	// withRate counts the rows with a rate, and ratesAdded how many more own rates there will be.
 	withRate, ratesAdded int
-	result               importResult
+	result               budgetview.ImportResult
 }
 
 func (im *importer) run(ctx context.Context, file io.Reader) error {
@@ -269,7 +244,7 @@ func (im *importer) checkChunk(ctx context.Context) error {
 	for _, p := range a.GetWarnings() {
 		im.file.Warnings.Add(im.lines[p.GetRow()], p.GetMessage())
 	}
-	im.result.count(a)
+	im.result.Count(a)
 	im.ratesAdded += int(a.GetRatesAdded())
 	im.checked, im.rows, im.lines, im.bytes = append(im.checked, encoded), nil, nil, 0
 	im.progress("checked %d rows", im.result.Rows)
@@ -288,7 +263,7 @@ func (im *importer) apply(ctx context.Context) error {
 		if err != nil {
 			return cli.Fail(cli.CodeOf(err), err, fmt.Sprintf("The first %d of %d rows are imported, and perhaps some more. The same command imports the rest.", done, r.Rows))
 		}
-		r.count(a)
+		r.Count(a)
 		done += len(q.GetRows())
 		im.progress("imported %d of %d rows", done, r.Rows)
 	}

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 )
 
 const planRules = `
@@ -138,7 +139,7 @@ func (s shop) firstEvent(args ...string) string {
 	if stop(); err != nil || <-code != cli.OK {
 		return fmt.Sprint("a failure: ", err)
 	}
-	return fmt.Sprint(keysText(e.Keys), " at ", e.Threshold)
+	return fmt.Sprint(budgetview.KeysText(e.Keys), " at ", e.Threshold)
 }
 
 func TestWhatARecordCanBeFor(t *testing.T) {

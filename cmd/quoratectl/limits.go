@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -23,63 +23,6 @@ func (t *tool) limitsCommand() *cobra.Command {
 	c.Long = "Changes the limit of single keys for a time, and leaves the rules as they are.\n" +
 		"With certificates, this needs the role support or operator."
 	return c
-}
-
-// temporaryLimit is the limit of a single key for a time, or a reset. Scripts depend on the JSON names.
-type temporaryLimit struct {
-	Domain     string  `json:"domain"`
-	Descriptor string  `json:"descriptor"`
-	LimitName  string  `json:"limit_name"`
-	Reset      bool    `json:"reset"`
-	Limit      string  `json:"limit"` // empty for a reset
-	RuleLimit  string  `json:"rule_limit"`
-	Until      *string `json:"until"` // null for a reset
-	Time       string  `json:"time"`
-	Who        string  `json:"who"`
-	Proven     bool    `json:"proven"` // by a certificate
-	Reason     string  `json:"reason"`
-	// NoEffect says why it has no effect now. It is empty if it has one.
-	NoEffect string `json:"no_effect"`
-	// MoreFrom is the time by which a sliding window has all additional requests of a higher limit, null if it has them.
-	MoreFrom *string `json:"more_from"`
-	// OwnRate says that it is a customer's own rate, which has no end. Only explain shows these.
-	OwnRate bool `json:"own_rate,omitempty"`
-}
-
-func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
-	return temporaryLimit{
-		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), LimitName: m.GetLimitName(), Reset: m.GetKeyLimit().GetResetNumber() > 0,
-		Limit: m.GetLimit(), RuleLimit: m.GetRuleLimit(), Until: until(m.GetUntilS()), Time: m.GetTime(), Who: m.GetWho(),
-		Proven: m.GetProven(), Reason: m.GetReason(), NoEffect: m.GetNoEffect(), MoreFrom: until(m.GetMoreFromS()),
-		OwnRate: m.GetOwnRate(),
-	}
-}
-
-// until returns a Unix time as text, nil for 0.
-func until(unix int64) *string {
-	if unix == 0 {
-		return nil
-	}
-	text := time.Unix(unix, 0).UTC().Format(time.RFC3339)
-	return &text
-}
-
-// what says what counts instead of the rule, and until when.
-func (l temporaryLimit) what() string {
-	switch {
-	case l.Reset:
-		return "what was spent is forgiven"
-	case l.Until == nil || l.NoEffect != "":
-		return "no effect: " + l.NoEffect
-	}
-	return l.Limit + " until " + *l.Until
-}
-
-func (l temporaryLimit) who() string {
-	if !l.Proven {
-		return l.Who + "?"
-	}
-	return l.Who
 }
 
 // keyFlags are the flags that name a key, and why its limit changes.
@@ -237,7 +180,7 @@ func (t *tool) limitsRm() *cobra.Command {
 const patience = 10 * time.Second
 
 // awaitRegions waits until nothing is outstanding, or for patience. It returns what is.
-func (t *tool) awaitRegions(ctx context.Context, o outstanding) outstanding {
+func (t *tool) awaitRegions(ctx context.Context, o show.Outstanding) show.Outstanding {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	// The leader looks at all accounts for each answer, so ask less and less often.
@@ -246,20 +189,9 @@ func (t *tool) awaitRegions(ctx context.Context, o outstanding) outstanding {
 		if err != nil {
 			break // the limit is changed
 		}
-		o = toOutstanding(a.GetOutstanding())
+		o = show.ToOutstanding(a.GetOutstanding())
 	}
 	return o
-}
-
-// where says in which regions a changed limit is in force.
-func (o outstanding) where() string {
-	switch {
-	case len(o.Regions) > 0:
-		return "not yet in force in " + strings.Join(o.Regions, ", ") + ". You need not do anything: a region follows when it reaches the coordinators and its Redis"
-	case o.OverdrawnAccounts > 0:
-		return "in force in a moment. You need not do anything: regions still give back what they had"
-	}
-	return "in force in all regions"
 }
 
 // printNotes says which keys the typed values have named.
@@ -276,9 +208,9 @@ func changeLimit[Q any](t *tool, c *cobra.Command, call adminCall[Q, *quoratev1.
 		return err
 	}
 	printNotes(c, a.GetNotes())
-	result := toLimitChange(a, t.awaitRegions(c.Context(), toOutstanding(a.GetOutstanding())))
+	result := limitview.ToLimitChange(a, t.awaitRegions(c.Context(), show.ToOutstanding(a.GetOutstanding())))
 	result.Removed = c.Name() == "rm"
-	return t.print(c, result, result.draw)
+	return t.print(c, result, result.Draw)
 }
 
 func (t *tool) limitsLs() *cobra.Command {
@@ -295,64 +227,10 @@ func (t *tool) limitsLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := toLimitList(a)
-			return t.print(c, result, result.draw)
+			result := limitview.ToLimitList(a)
+			return t.print(c, result, result.Draw)
 		},
 	}
 	c.Flags().StringVar(&q.Domain, "domain", "", "only limits of this domain")
 	return c
-}
-
-// limitChange is the answer to a change of a temporary limit.
-type limitChange struct {
-	Limit         temporaryLimit `json:"limit"`
-	Removed       bool           `json:"removed"`
-	ConfigVersion uint64         `json:"config_version"`
-	Outstanding   outstanding    `json:"outstanding"`
-	// ResetLimits names each limit that a reset has reset.
-	ResetLimits []string `json:"reset_limits,omitempty"`
-}
-
-func toLimitChange(a *quoratev1.LimitChange, o outstanding) limitChange {
-	return limitChange{toTemporaryLimit(a.GetLimit()), false, a.GetConfigVersion(), o, a.GetResetLimits()}
-}
-
-func (result limitChange) draw(w io.Writer) error {
-	l := result.Limit
-	what := l.what()
-	if result.Removed {
-		what = "the rule counts again"
-	}
-	if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
-		what += " (the rule allows " + l.RuleLimit + ")"
-	}
-	_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what, result.Outstanding.where())
-	for _, name := range result.ResetLimits {
-		fmt.Fprintln(w, "  reset:", output.Line(name))
-	}
-	if err == nil && l.MoreFrom != nil && !result.Removed {
-		_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` gives them now.\n", *l.MoreFrom)
-	}
-	return err
-}
-
-// limitList is the answer of `limits ls`.
-type limitList struct {
-	Limits []temporaryLimit `json:"limits"`
-}
-
-func toLimitList(a *quoratev1.ListLimitsResponse) limitList {
-	result := limitList{[]temporaryLimit{}}
-	for _, l := range a.GetLimits() {
-		result.Limits = append(result.Limits, toTemporaryLimit(l))
-	}
-	return result
-}
-
-func (result limitList) draw(w io.Writer) error {
-	var rows [][]string
-	for _, l := range result.Limits {
-		rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.what(), l.RuleLimit, l.who(), l.Reason})
-	}
-	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "NOW", "RULE", "WHO", "REASON"}, rows)
 }

@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/clusterview"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -20,52 +17,6 @@ import (
 func (t *tool) regionsCommand() *cobra.Command {
 	return cli.Group("regions", "List, add, drain and remove regions",
 		t.regionsLs(), t.regionsAdd(), t.regionsDrain(), t.regionsRm())
-}
-
-// region is one line of `regions ls`. Scripts depend on the JSON names.
-type region struct {
-	Name   string `json:"name"`
-	Weight int64  `json:"weight"`
-	// State is up, silent or down; also ", without Redis", and ", draining", ", drained" or ", removed".
-	// A removed region that is down has ", charges not booked yet" after that.
-	State       string `json:"state"`
-	Session     uint64 `json:"session"`
-	Incarnation string `json:"incarnation"`
-	// HeardMS is the time since the last sync, or null if this leader has received none.
-	HeardMS         *int64   `json:"heard_ms"`
-	Agents          []string `json:"agents"`
-	ConfigConfirmed uint64   `json:"config_confirmed"`
-	ConfigOffered   uint64   `json:"config_offered"`
-	Leases          int64    `json:"leases"`
-	Draining        bool     `json:"draining"`
-}
-
-func toRegion(r *quoratev1.Region) region {
-	state := "up"
-	switch {
-	case r.GetSession() == 0:
-		state = "down"
-	case r.GetSilent():
-		state = "silent"
-	}
-	if r.GetWithoutRedis() {
-		state += ", without Redis"
-	}
-	switch {
-	case health.AwaitsBooking(r):
-		state += ", removed, charges not booked yet"
-	case r.GetRemoved():
-		state += ", removed"
-	case r.GetDraining() && r.GetNotDrained() != "":
-		state += ", draining"
-	case r.GetDraining():
-		state += ", drained"
-	}
-	return region{
-		Name: r.GetName(), Weight: r.GetWeight(), State: state, Session: r.GetSession(), Incarnation: r.GetIncarnation(),
-		HeardMS: milliseconds(r.GetHeardUs()), Agents: append([]string{}, r.GetAgents()...),
-		ConfigConfirmed: r.GetConfigConfirmed(), ConfigOffered: r.GetConfigOffered(), Leases: r.GetLeases(), Draining: r.GetDraining(),
-	}
 }
 
 func (t *tool) regionsLs() *cobra.Command {
@@ -79,18 +30,10 @@ func (t *tool) regionsLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := toRegionList(a)
-			return t.print(c, result, result.draw)
+			result := clusterview.ToRegionList(a)
+			return t.print(c, result, result.Draw)
 		},
 	}
-}
-
-// number returns n as text. It is empty for 0, which means that there is none.
-func number(n uint64) string {
-	if n == 0 {
-		return ""
-	}
-	return strconv.FormatUint(n, 10)
 }
 
 func (t *tool) regionsAdd() *cobra.Command {
@@ -155,8 +98,8 @@ func changeRegion[Q any](t *tool, c *cobra.Command, name string, call adminCall[
 
 // printRegion prints the result of a change.
 func (t *tool) printRegion(c *cobra.Command, name, done string, a *quoratev1.RegionChange) error {
-	result := toRegionChange(name, done, a)
-	return t.print(c, result, result.draw)
+	result := clusterview.ToRegionChange(name, done, a)
+	return t.print(c, result, result.Draw)
 }
 
 // regionNames returns the names of all regions of the cluster.
@@ -205,50 +148,4 @@ func (t *tool) completeRegions(c *cobra.Command, args []string, _ string) ([]cob
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
-}
-
-// regionList is the answer of `regions ls`.
-type regionList struct {
-	ConfigVersion uint64   `json:"config_version"`
-	Regions       []region `json:"regions"`
-}
-
-func toRegionList(a *quoratev1.ListRegionsResponse) regionList {
-	result := regionList{a.GetConfigVersion(), []region{}}
-	for _, r := range a.GetRegions() {
-		result.Regions = append(result.Regions, toRegion(r))
-	}
-	return result
-}
-
-func (result regionList) draw(w io.Writer) error {
-	var rows [][]string
-	for _, r := range result.Regions {
-		config := strconv.FormatUint(r.ConfigConfirmed, 10)
-		if r.ConfigOffered > r.ConfigConfirmed {
-			config += " (offered " + strconv.FormatUint(r.ConfigOffered, 10) + ")"
-		}
-		rows = append(rows, []string{
-			r.Name, strconv.FormatInt(r.Weight, 10), r.State, number(r.Session), ago(r.HeardMS),
-			strings.Join(r.Agents, ","), strconv.FormatInt(r.Leases, 10), config,
-		})
-	}
-	return output.Columns(w, []string{"REGION", "WEIGHT", "STATE", "SESSION", "HEARD", "AGENTS", "LEASES", "CONFIG"}, rows)
-}
-
-// regionChange is the answer to a change of a region.
-type regionChange struct {
-	Region        string `json:"region"`
-	Done          string `json:"done"`
-	ConfigVersion uint64 `json:"config_version"`
-	Changed       bool   `json:"changed"`
-}
-
-func toRegionChange(name, done string, a *quoratev1.RegionChange) regionChange {
-	return regionChange{name, done, a.GetConfigVersion(), a.GetChanged()}
-}
-
-func (result regionChange) draw(w io.Writer) error {
-	_, err := fmt.Fprintf(w, "region %s: %s, config version %d\n", result.Region, result.Done, result.ConfigVersion)
-	return err
 }

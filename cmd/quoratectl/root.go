@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/settings"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
 )
 
 // tool has the settings and the connection data that all commands need.
@@ -20,7 +21,7 @@ type tool struct {
 	TLS       tlsFiles
 
 	format   output.Format
-	csv      csvGuard
+	csv      listing.Guard
 	settings *settings.Settings
 	creds    credentials.TransportCredentials
 	expiry   map[string]time.Time // of the certificates in the files of TLS

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -49,8 +49,8 @@ func (t *tool) rulesDiff() *cobra.Command {
 }
 
 func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesResponse) error {
-	result := toDifference(a, e.version, e.changes)
-	err := t.print(c, result, func(w io.Writer) error { return drawChanges(w, result.Changes) })
+	result := rulesview.ToDifference(a, e.version, e.changes)
+	err := t.print(c, result, func(w io.Writer) error { return rulesview.DrawChanges(w, result.Changes) })
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 	if e.loses() {
 		fmt.Fprintln(c.ErrOrStderr(), e.loss(a.GetLostKeys()))
 	}
-	result.keysEffect.draw(c.ErrOrStderr())
+	result.KeysEffect.Draw(c.ErrOrStderr())
 	fmt.Fprintf(c.ErrOrStderr(), "%s to rules version %d\n", plural(len(e.changes), "change"), e.version)
 	return cli.Answer(cli.No)
 }
@@ -90,8 +90,8 @@ func (t *tool) rulesValidate() *cobra.Command {
 }
 
 func (t *tool) printProblems(c *cobra.Command, docs rulefiles.Found, set *rules.Set, found rules.Problems) error {
-	result := toValidation(set, found, docs.Skipped)
-	err := t.print(c, result, result.draw)
+	result := rulesview.ToValidation(set, found, docs.Skipped)
+	err := t.print(c, result, result.Draw)
 	if err != nil {
 		return err
 	}
@@ -102,56 +102,4 @@ func (t *tool) printProblems(c *cobra.Command, docs rulefiles.Found, set *rules.
 	warnOfDoubts(c, set)
 	fmt.Fprintf(c.ErrOrStderr(), "valid: %s in %s\n", plural(result.Rules, "rule"), plural(len(docs.Sources), "document"))
 	return nil
-}
-
-type problem struct {
-	File    string `json:"file"`
-	Line    int    `json:"line"`
-	Column  int    `json:"column"`
-	Key     string `json:"key"`
-	Message string `json:"message"`
-}
-
-func toProblems(all rules.Problems) []problem {
-	out := make([]problem, len(all))
-	for i, p := range all {
-		out[i] = problem{p.File, p.Line, p.Col, p.Key, p.Message}
-	}
-	return out
-}
-
-// validation is the answer of `rules validate`.
-type validation struct {
-	Valid    bool      `json:"valid"`
-	Rules    int       `json:"rules"`
-	Problems []problem `json:"problems"`
-	Warnings []problem `json:"warnings"`
-	found    rules.Problems
-}
-
-func toValidation(set *rules.Set, found, skipped rules.Problems) validation {
-	result := validation{Valid: len(found) == 0, Problems: toProblems(found), found: found}
-	result.Warnings = toProblems(slices.Concat(skipped, set.Doubts()))
-	if result.Valid {
-		result.Rules = len(set.Rules())
-	}
-	return result
-}
-
-func (result validation) draw(w io.Writer) error {
-	for _, p := range result.found {
-		fmt.Fprintln(w, p)
-	}
-	return nil
-}
-
-// difference is the answer of `rules diff`.
-type difference struct {
-	RulesVersion uint64   `json:"rules_version"`
-	Changes      []change `json:"changes"`
-	keysEffect
-}
-
-func toDifference(a *quoratev1.ApplyRulesResponse, version uint64, changes []rules.Change) difference {
-	return difference{version, toChanges(changes), toEffect(a)}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/suggest"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -127,33 +128,6 @@ func (t *tool) warnOfRegions(c *cobra.Command, given *rules.Set) error {
 	return nil
 }
 
-// change is one difference between two sets of rules. Scripts depend on the JSON names.
-type change struct {
-	Rule   string `json:"rule"`
-	Kind   string `json:"kind"` // added, removed or changed
-	Detail string `json:"detail"`
-}
-
-func toChanges(diff []rules.Change) []change {
-	all := make([]change, len(diff))
-	for i, d := range diff {
-		all[i] = change{d.RuleID, d.Kind.String(), d.Detail}
-	}
-	return all
-}
-
-func drawChanges(w io.Writer, changes []change) error {
-	var rows [][]string
-	for _, d := range changes {
-		sign := map[string]string{"added": "+", "removed": "-"}[d.Kind]
-		if sign == "" {
-			sign = "~"
-		}
-		rows = append(rows, []string{sign, d.Rule, d.Detail})
-	}
-	return output.Columns(w, nil, rows)
-}
-
 // loses reports whether limits disappear, or customers lose tokens that a rollback does not bring back.
 func (e ruleEdit) loses() bool { return len(e.gone)+len(e.lowered) > 0 }
 
@@ -161,28 +135,19 @@ func (e ruleEdit) loses() bool { return len(e.gone)+len(e.lowered) > 0 }
 func (e ruleEdit) loss(keys int64) string {
 	var lines []string
 	if len(e.gone) > 0 {
-		lines = append(lines, fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d", some(e.gone), keys))
+		lines = append(lines, fmt.Sprintf("limits that disappear: %s; keys with an account that lose theirs: %d",
+			show.Some(e.gone), keys))
 	}
 	if len(e.lowered) > 0 {
 		what := "budgets"
 		if e.budgets {
 			what = "buckets on leases"
 		}
-		lines = append(lines, what+" that are lowered: "+some(e.lowered),
+		lines = append(lines, what+" that are lowered: "+show.Some(e.lowered),
 			"Customers may still have tokens left, even if they have used more than the new limit. A temporary limit does not protect a customer from losing tokens.",
 			"A rollback brings no tokens back: only the refill does, or `quoratectl limits reset` for one customer.")
 	}
 	return strings.Join(lines, "\n")
-}
-
-// some lists the first names.
-func some(names []string) string {
-	const most = 5
-	list := output.Line(strings.Join(names[:min(most, len(names))], ", "))
-	if more := len(names) - most; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return list
 }
 
 // accountsTimeouts is how many times --timeout an edit gets for a million accounts.
@@ -229,7 +194,7 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 	if !logging.Terminal(c.InOrStdin()) {
 		return nil, cli.Fail(cli.No, fmt.Errorf("nothing has changed; %s", e.loss(a.GetLostKeys())), "If that is what you want, add --yes.")
 	}
-	if err := drawChanges(c.ErrOrStderr(), toChanges(e.changes)); err != nil {
+	if err := rulesview.DrawChanges(c.ErrOrStderr(), rulesview.ToChanges(e.changes)); err != nil {
 		return nil, err
 	}
 	fmt.Fprintf(c.ErrOrStderr(), "%s\nApply? [y/N] ", e.loss(a.GetLostKeys()))
@@ -245,5 +210,5 @@ func (e ruleEdit) printKept(w io.Writer) {
 	if len(e.kept) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "not in these documents, so not touched: %s (--prune removes them)\n", some(e.kept))
+	fmt.Fprintf(w, "not in these documents, so not touched: %s (--prune removes them)\n", show.Some(e.kept))
 }

@@ -3,39 +3,15 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// edit is one line of `rules history`. Scripts depend on the JSON names.
-type edit struct {
-	RulesVersion  *uint64 `json:"rules_version"` // null for an edit of a region
-	ConfigVersion uint64  `json:"config_version"`
-	Time          string  `json:"time"`
-	Who           string  `json:"who"`
-	Proven        bool    `json:"proven"` // by a certificate
-	Change        string  `json:"change"`
-	Message       string  `json:"message"`
-	Kept          bool    `json:"kept"` // rules show and rules rollback have the documents
-}
-
-func toEdit(e *quoratev1.Edit) edit {
-	out := edit{
-		ConfigVersion: e.GetConfigVersion(), Time: e.GetTime(), Who: e.GetWho(), Proven: e.GetProven(),
-		Change: e.GetChange(), Message: e.GetMessage(), Kept: e.GetRulesVersion() > 0 && !e.GetForgotten(),
-	}
-	if v := e.GetRulesVersion(); v > 0 {
-		out.RulesVersion = &v
-	}
-	return out
-}
 
 func (t *tool) rulesHistory() *cobra.Command {
 	return &cobra.Command{
@@ -50,8 +26,8 @@ func (t *tool) rulesHistory() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := toHistory(a)
-			return t.print(c, result, result.draw)
+			result := rulesview.ToHistory(a)
+			return t.print(c, result, result.Draw)
 		},
 	}
 }
@@ -128,32 +104,4 @@ func (t *tool) earlierRules(c *cobra.Command, args []string) (*quoratev1.GetRule
 		return nil, err
 	}
 	return ask(c.Context(), t, reads, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{RulesVersion: version})
-}
-
-// history is the answer of `rules history`, the newest edit first.
-type history struct {
-	Edits []edit `json:"edits"`
-}
-
-func toHistory(a *quoratev1.ListEditsResponse) history {
-	result := history{[]edit{}}
-	for _, e := range slices.Backward(a.GetEdits()) {
-		result.Edits = append(result.Edits, toEdit(e))
-	}
-	return result
-}
-
-func (result history) draw(w io.Writer) error {
-	var rows [][]string
-	for _, e := range result.Edits {
-		version, who := "", e.Who
-		if e.RulesVersion != nil {
-			version = number(*e.RulesVersion)
-		}
-		if !e.Proven {
-			who += "?"
-		}
-		rows = append(rows, []string{version, e.Time, who, e.Change, e.Message})
-	}
-	return output.Columns(w, []string{"VERSION", "TIME", "WHO", "CHANGE", "MESSAGE"}, rows)
 }

@@ -5,14 +5,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -24,47 +24,6 @@ func (t *tool) rulesCommand() *cobra.Command {
 // addPrune adds the flag that removes all other documents.
 func addPrune(c *cobra.Command, prune *bool) {
 	c.Flags().BoolVar(prune, "prune", false, "remove all other documents")
-}
-
-// outstanding says what an edit still waits for. Scripts depend on the JSON names.
-type outstanding struct {
-	// Regions have not confirmed the newest configuration.
-	Regions []string `json:"regions"`
-	// WithoutRedis are those of them whose agents use it all the same, because only their Redis is away.
-	WithoutRedis []string `json:"without_redis"`
-	// OverdrawnAccounts is how many accounts have leases beyond the new limit. The regions have
-	// to give some of that back.
-	OverdrawnAccounts int64 `json:"overdrawn_accounts"`
-	// AccountsToUpdate is about how many accounts of budgets must still follow the edit, before regions get it.
-	AccountsToUpdate int64 `json:"accounts_to_update,omitempty"`
-}
-
-func toOutstanding(o *quoratev1.Outstanding) outstanding {
-	return outstanding{
-		Regions: append([]string{}, o.GetRegions()...), WithoutRedis: append([]string{}, o.GetWithoutRedis()...),
-		OverdrawnAccounts: o.GetOverdrawnAccounts(), AccountsToUpdate: o.GetAccountsToUpdate(),
-	}
-}
-
-func (o outstanding) String() string {
-	var waits []string
-	if o.AccountsToUpdate > 0 {
-		waits = append(waits, "the coordinators have about "+plural(int(o.AccountsToUpdate), "account")+" left to update")
-	}
-	old := slices.DeleteFunc(slices.Clone(o.Regions), func(r string) bool { return slices.Contains(o.WithoutRedis, r) })
-	if len(old) > 0 {
-		waits = append(waits, "not yet in force in "+strings.Join(old, ", "))
-	}
-	if len(o.WithoutRedis) > 0 {
-		waits = append(waits, strings.Join(o.WithoutRedis, ", ")+" without Redis: lower limits are in force there, higher ones are not")
-	}
-	if o.OverdrawnAccounts > 0 {
-		waits = append(waits, "waiting for the leases of "+plural(int(o.OverdrawnAccounts), "account")+" to be recalled")
-	}
-	if len(waits) == 0 {
-		return "in force now"
-	}
-	return strings.Join(waits, "; ")
 }
 
 // maxMerges bounds how often rules apply tries again after a conflict with another edit.
@@ -150,8 +109,8 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 	if err != nil {
 		return err
 	}
-	result := toApplied(a, e.changes, e.loss(a.GetLostKeys()), o.dryRun)
-	if err := t.print(c, result, result.draw); err != nil {
+	result := rulesview.ToApplied(a, e.changes, e.loss(a.GetLostKeys()), o.dryRun)
+	if err := t.print(c, result, result.Draw); err != nil {
 		return err
 	}
 	e.printKept(c.ErrOrStderr())
@@ -171,11 +130,11 @@ func (t *tool) rulesGet() *cobra.Command {
 				return err
 			}
 			result := struct {
-				RulesVersion  uint64      `json:"rules_version"`
-				ConfigVersion uint64      `json:"config_version"`
-				Documents     documents   `json:"documents"`
-				Outstanding   outstanding `json:"outstanding"`
-			}{a.GetRulesVersion(), a.GetConfigVersion(), toDocuments(a), toOutstanding(a.GetOutstanding())}
+				RulesVersion  uint64           `json:"rules_version"`
+				ConfigVersion uint64           `json:"config_version"`
+				Documents     documents        `json:"documents"`
+				Outstanding   show.Outstanding `json:"outstanding"`
+			}{a.GetRulesVersion(), a.GetConfigVersion(), toDocuments(a), show.ToOutstanding(a.GetOutstanding())}
 			if err := result.Documents.write(dir); err != nil {
 				return err
 			}
@@ -251,49 +210,4 @@ func writeDocument(dir, name, text string) error {
 		return fmt.Errorf("write rules: %w", err)
 	}
 	return nil
-}
-
-// applied is the answer of `rules apply` and `rules rollback`.
-type applied struct {
-	RulesVersion  uint64   `json:"rules_version"`
-	ConfigVersion uint64   `json:"config_version"`
-	Changed       bool     `json:"changed"`
-	DryRun        bool     `json:"dry_run"`
-	Changes       []change `json:"changes"`
-	keysEffect
-	Outstanding outstanding `json:"outstanding"`
-	// loss says what is lost, and is empty if nothing is.
-	loss string
-}
-
-func toApplied(a *quoratev1.ApplyRulesResponse, changes []rules.Change, loss string, dryRun bool) applied {
-	return applied{
-		a.GetRulesVersion(), a.GetConfigVersion(), a.GetChanged(), dryRun, toChanges(changes), toEffect(a),
-		toOutstanding(a.GetOutstanding()), loss,
-	}
-}
-
-func (result applied) draw(w io.Writer) error {
-	if err := drawChanges(w, result.Changes); err != nil {
-		return err
-	}
-	if result.loss != "" {
-		fmt.Fprintln(w, result.loss)
-	}
-	result.keysEffect.draw(w)
-	what := "no change"
-	switch {
-	case result.Changed && result.DryRun:
-		what = "would change"
-	case result.Changed:
-		what = "applied"
-	}
-	if result.Changed && len(result.Changes) == 0 {
-		what += " in text only"
-	}
-	if !result.DryRun {
-		what += ", " + result.Outstanding.String()
-	}
-	_, err := fmt.Fprintf(w, "rules version %d: %s\n", result.RulesVersion, what)
-	return err
 }

@@ -2,8 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
-	"math"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,28 +9,9 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// topKey is one line of `top`. Scripts depend on the JSON names.
-type topKey struct {
-	Domain string `json:"domain"`
-	// Descriptor is the key for people. Hidden values are digests.
-	Descriptor string `json:"descriptor"`
-	Rule       string `json:"rule"`
-	Limit      string `json:"limit"`
-	// Used is the part of the limit that is used, from 0 to 1.
-	Used float64 `json:"used"`
-	// Asked are the tokens a second that requests ask for, admitted or not.
-	Asked float64 `json:"asked_per_s"`
-	// Denied are the tokens that were denied in the last minute.
-	Denied float64 `json:"denied_last_minute"`
-	// Shadow says that the rule only counts: what is denied here has passed.
-	Shadow bool `json:"shadow"`
-	// Budget is what `usage` shows, and absent for a limit on leases.
-	Budget *budgetUse `json:"budget,omitempty"`
-}
 
 // watchEvery is how often `top --watch` prints.
 const watchEvery = 2 * time.Second
@@ -77,7 +56,7 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 	if err != nil {
 		return err
 	}
-	result := toTopList(a)
+	result := limitview.ToTopList(a)
 	if watch && t.format == output.Table && logging.Terminal(c.OutOrStdout()) {
 		fmt.Fprint(c.OutOrStdout(), "\x1b[H\x1b[2J") // an empty screen
 	}
@@ -86,44 +65,5 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 			fmt.Fprintf(c.ErrOrStderr(), "%s has reported nothing for %s: its requests are missing here\n", r.GetRegion(), (time.Duration(away) * time.Microsecond).Round(time.Second))
 		}
 	}
-	return t.print(c, result, result.draw)
-}
-
-// topList is the answer of `top`.
-type topList struct {
-	Keys []topKey `json:"keys"`
-}
-
-func toTopList(a *quoratev1.ActivityResponse) topList {
-	result := topList{[]topKey{}}
-	for _, k := range a.GetKeys() {
-		limit := fmt.Sprintf("%d per %s", k.GetRequestsPerUnit(), k.GetUnit())
-		if m := k.GetMultiplier(); m > 1 {
-			limit = fmt.Sprintf("%d per %d %ss", k.GetRequestsPerUnit(), m, k.GetUnit())
-		}
-		if k.GetBudget().GetPrepaid() {
-			limit = prepaid
-		}
-		result.Keys = append(result.Keys, topKey{
-			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
-			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), toBudget(k.GetBudget()),
-		})
-	}
-	return result
-}
-
-func (result topList) draw(w io.Writer) error {
-	var rows [][]string
-	for _, k := range result.Keys {
-		denied := fmt.Sprintf("%.0f", k.Denied)
-		if k.Shadow {
-			denied += " (shadow)"
-		}
-		used := fmt.Sprintf("%.0f %%", 100*k.Used)
-		if k.Budget != nil {
-			used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
-		}
-		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, perSecond(k.Asked), denied})
-	}
-	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE"}, rows)
+	return t.print(c, result, result.Draw)
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -14,44 +13,10 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/clusterview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// upgrade is the result of `cluster upgrade`. Scripts depend on the JSON names.
-type upgrade struct {
-	From      uint32          `json:"from"`
-	To        uint32          `json:"to"`
-	Changed   bool            `json:"changed"`
-	DryRun    bool            `json:"dry_run"`
-	Changes   []versionChange `json:"changes"`
-	Obstacles []obstacle      `json:"obstacles"`
-}
-
-type versionChange struct {
-	Version uint32 `json:"version"`
-	Text    string `json:"text"`
-}
-
-// obstacle is a part of the cluster that does not know the new version, or cannot be asked.
-type obstacle struct {
-	Kind     string `json:"kind"` // coordinator, agent, region or leader
-	Name     string `json:"name"`
-	Region   string `json:"region"`   // of an agent
-	Protocol uint32 `json:"protocol"` // 0 if it is unknown
-	Reason   string `json:"reason"`
-}
-
-func toUpgrade(a *quoratev1.UpgradeResponse) upgrade {
-	u := upgrade{From: a.GetFrom(), To: a.GetTo(), Changed: a.GetChanged(), Changes: []versionChange{}, Obstacles: []obstacle{}}
-	for _, c := range a.GetChanges() {
-		u.Changes = append(u.Changes, versionChange{c.GetVersion(), c.GetText()})
-	}
-	for _, o := range a.GetObstacles() {
-		u.Obstacles = append(u.Obstacles, obstacle{o.GetKind(), o.GetName(), o.GetRegion(), o.GetProtocol(), o.GetReason()})
-	}
-	return u
-}
 
 type upgradeOptions struct {
 	to          uint32
@@ -77,7 +42,7 @@ func (t *tool) clusterUpgrade() *cobra.Command {
 				return err
 			}
 			u.DryRun = o.dryRun
-			if err := t.print(c, u, u.draw); err != nil {
+			if err := t.print(c, u, u.Draw); err != nil {
 				return err
 			}
 			if len(u.Obstacles) > 0 {
@@ -93,7 +58,7 @@ func (t *tool) clusterUpgrade() *cobra.Command {
 	return c
 }
 
-func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (upgrade, error) {
+func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (clusterview.Upgrade, error) {
 	u, err := t.previewUpgrade(c, o.to)
 	switch {
 	case errors.Is(err, errUnknownRequest):
@@ -115,20 +80,21 @@ func (t *tool) upgrade(c *cobra.Command, o upgradeOptions) (upgrade, error) {
 	// The request names the version that was shown: another leader may know a later one.
 	a, err := askService(c.Context(), t, changes, quoratev1.NewClusterClient, quoratev1.ClusterClient.Upgrade,
 		&quoratev1.UpgradeRequest{Version: u.To, Message: o.message})
-	return toUpgrade(a), err
+	return clusterview.ToUpgrade(a), err
 }
 
 // maxNewLeader is how long previewUpgrade waits for a leader to know all agents.
 const maxNewLeader = 15 * time.Second
 
-func (t *tool) previewUpgrade(c *cobra.Command, to uint32) (upgrade, error) {
+func (t *tool) previewUpgrade(c *cobra.Command, to uint32) (clusterview.Upgrade, error) {
 	waiting, cancel := context.WithTimeout(c.Context(), maxNewLeader)
 	defer cancel()
 	for {
 		a, err := askService(c.Context(), t, reads, quoratev1.NewClusterClient, quoratev1.ClusterClient.PreviewUpgrade,
 			&quoratev1.PreviewUpgradeRequest{Version: to})
-		u := toUpgrade(a)
-		if !slices.ContainsFunc(u.Obstacles, func(o obstacle) bool { return o.Kind == "leader" }) || !sleep(waiting, 500*time.Millisecond) {
+		u := clusterview.ToUpgrade(a)
+		isNew := slices.ContainsFunc(u.Obstacles, func(o clusterview.Obstacle) bool { return o.Kind == "leader" })
+		if !isNew || !sleep(waiting, 500*time.Millisecond) {
 			return u, err
 		}
 	}
@@ -167,8 +133,8 @@ func leaderIsBehind(nodes []health.Node, known uint32) error {
 }
 
 // confirmUpgrade shows the changes and asks. Without a terminal it refuses.
-func confirmUpgrade(c *cobra.Command, u upgrade) error {
-	fmt.Fprint(c.ErrOrStderr(), u.list())
+func confirmUpgrade(c *cobra.Command, u clusterview.Upgrade) error {
+	fmt.Fprint(c.ErrOrStderr(), u.List())
 	if !logging.Terminal(c.InOrStdin()) {
 		return cli.Fail(cli.No, errors.New("nothing has changed; an upgrade cannot be undone"), "If that is what you want, add --yes.")
 	}
@@ -177,35 +143,4 @@ func confirmUpgrade(c *cobra.Command, u upgrade) error {
 		return cli.Fail(cli.No, errors.New("nothing has changed"), "")
 	}
 	return nil
-}
-
-func (u upgrade) list() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "from cluster version %d to %d:\n", u.From, u.To)
-	for _, c := range u.Changes {
-		fmt.Fprintf(&b, "  - %s\n", c.Text)
-	}
-	return b.String()
-}
-
-func (u upgrade) draw(w io.Writer) error {
-	var b strings.Builder
-	switch {
-	case u.From == u.To:
-		fmt.Fprintf(&b, "cluster version %d: no change\n", u.From)
-	case u.Changed:
-		fmt.Fprintf(&b, "%scluster version %d: upgraded\n", u.list(), u.To)
-	case len(u.Obstacles) == 0:
-		fmt.Fprintf(&b, "%sall coordinators and agents know version %d; dry run, nothing has changed\n", u.list(), u.To)
-	default:
-		fmt.Fprintf(&b, "%snot possible yet, nothing has changed:\n", u.list())
-	}
-	for _, o := range u.Obstacles {
-		if o.Region != "" {
-			o.Name += " of region " + o.Region
-		}
-		fmt.Fprintf(&b, "  %s %s %s\n", o.Kind, o.Name, o.Reason)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
 }

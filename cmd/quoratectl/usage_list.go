@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,11 +11,11 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// currentPeriod is the default of --period.
-const currentPeriod = "current"
 
 func (t *tool) usageCommand() *cobra.Command {
 	q := &quoratev1.ListUsageRequest{}
@@ -55,30 +52,18 @@ func (t *tool) usageCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&q.Domain, "domain", "", "domain of the budgets")
-	c.Flags().StringVar(&q.Period, "period", currentPeriod, "current, previous, all, a date like 2026-01-17, or a month like 2026-01")
+	c.Flags().StringVar(&q.Period, "period", budgetview.CurrentPeriod,
+		"current, previous, all, a date like 2026-01-17, or a month like 2026-01")
 	c.Flags().BoolVar(&q.Below, "below", false, "list all accounts whose keys include these")
 	t.allowCSV(c)
 	return c
-}
-
-// usageEnd follows the budgets in the answer of `usage`.
-type usageEnd struct {
-	// Warnings say why rows may be missing, or be charged in another period.
-	Warnings []string `json:"warnings"`
-}
-
-func (e *usageEnd) warn(w io.Writer, text string) {
-	if !slices.Contains(e.Warnings, text) {
-		e.Warnings = append(e.Warnings, text)
-		fmt.Fprintln(w, "warning:", output.Line(text))
-	}
 }
 
 // listUsage prints all pages.
 func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error {
 	next := func() (*quoratev1.ListUsageResponse, error) {
 		a, err := askService(c.Context(), t, reads, quoratev1.NewAccountsClient, quoratev1.AccountsClient.ListUsage, q)
-		if err == nil && a.GetPeriod() == "" && (q.GetPeriod() != currentPeriod || t.format == csvFormat) {
+		if err == nil && a.GetPeriod() == "" && (q.GetPeriod() != budgetview.CurrentPeriod || t.format == listing.CSV) {
 			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without closed periods and exports"), upgradeHint)
 		}
 		if err == nil && q.GetBelow() && !a.GetBelow() {
@@ -91,20 +76,23 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 	if err != nil {
 		return err
 	}
-	report := usageReport{Domain: q.GetDomain(), AsOf: toSecond(a.GetAsOfUs()), Away: toAway(a.GetAway()), Budgets: []budgetUse{}}
+	report := budgetview.UsageReport{
+		Domain: q.GetDomain(), AsOf: show.ToSecond(a.GetAsOfUs()), Away: budgetview.ToAway(a.GetAway()),
+		Budgets: []budgetview.BudgetUse{},
+	}
 	for _, away := range report.Away {
 		fmt.Fprintln(c.ErrOrStderr(), away)
 	}
-	period := cmp.Or(a.GetPeriod(), currentPeriod)
-	list := usageListing(c.OutOrStdout(), t.format, &t.csv, report, period, a.GetKeyNames())
-	end := usageEnd{Warnings: []string{}}
+	period := cmp.Or(a.GetPeriod(), budgetview.CurrentPeriod)
+	list := budgetview.UsageListing(c.OutOrStdout(), t.format, &t.csv, report, period, a.GetKeyNames())
+	end := budgetview.UsageEnd{Warnings: []string{}}
 	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
-		list.order = func(a, b budgetUse) int {
+		list.Order = func(a, b budgetview.BudgetUse) int {
 			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
 		}
 	}
 	for {
-		if err := addUsage(c.ErrOrStderr(), list, &end, a); err != nil {
+		if err := budgetview.AddUsage(c.ErrOrStderr(), list, &end, a); err != nil {
 			return err
 		}
 		if len(q.GetPage()) == 0 {
@@ -114,15 +102,16 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 			return err
 		}
 	}
-	if list.len() == 0 && period != currentPeriod {
-		end.warn(c.ErrOrStderr(), fmt.Sprintf("no customer has a period for --period %s; periods are kept once they have ended in a cluster of version 4", period))
+	if list.Len() == 0 && period != budgetview.CurrentPeriod {
+		end.Warn(c.ErrOrStderr(), fmt.Sprintf("no customer has a period for --period %s; "+
+			"periods are kept once they have ended in a cluster of version 4", period))
 	}
-	if err := list.end(end); err != nil || t.format != output.Table {
+	if err := list.End(end); err != nil || t.format != output.Table {
 		return err
 	}
 	asOf := "as of " + report.AsOf.Format(time.RFC3339)
 	switch {
-	case list.len() > 0 || period != currentPeriod:
+	case list.Len() > 0 || period != budgetview.CurrentPeriod:
 	case q.GetBelow():
 		asOf = "no account has these keys, " + asOf
 	default:
@@ -130,69 +119,6 @@ func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error 
 	}
 	fmt.Fprintln(c.OutOrStdout(), asOf)
 	return nil
-}
-
-func addUsage(stderr io.Writer, list *listing[budgetUse], end *usageEnd, a *quoratev1.ListUsageResponse) error {
-	for _, text := range a.GetWarnings() {
-		end.warn(stderr, text)
-	}
-	for _, m := range a.GetBudgets() {
-		for _, region := range m.GetAwayAtEnd() {
-			end.warn(stderr, region+" was away when periods ended: some of its use in them is charged in the next ones; see away_at_end")
-		}
-		if err := list.add(toBudgetUse(m)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// usageColumns follow the keys in the CSV.
-var usageColumns = slices.Concat([]string{
-	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start",
-	"away_at_end",
-	"account", "shortened",
-}, correctionColumns, []string{"unplaced"})
-
-func usageListing(w io.Writer, format output.Format, csv *csvGuard, head usageReport, period string, keys []string) *listing[budgetUse] {
-	list := &listing[budgetUse]{w: w, format: format, head: head}
-	switch {
-	case format == csvFormat:
-		text := csv.Text
-		list.header = csv.header(keys, usageColumns)
-		list.cells = func(u budgetUse) []string {
-			cells := append(csv.keyCells(keys, u.Keys),
-				text(u.Budget), timeText(u.Start), timeText(u.End), strconv.FormatBool(u.Closed),
-				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
-				text(strings.Join(u.AwayAtStart, " ")), text(strings.Join(u.AwayAtEnd, " ")),
-				text(u.Key), strconv.FormatBool(u.Shortened))
-			return append(append(cells, u.Corrections.cells()...), u.Unplaced.String())
-		}
-	case period == currentPeriod:
-		list.header = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}
-		list.cells = func(u budgetUse) []string {
-			cells := []string{u.Descriptor, u.name(), u.limit(), u.used(), u.left(), u.span()}
-			return u.withRemarks(cells)
-		}
-	default:
-		list.header = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}
-		list.cells = func(u budgetUse) []string {
-			cells := []string{
-				u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.span(),
-				strings.Join(u.AwayAtEnd, ", "),
-			}
-			return u.withRemarks(cells)
-		}
-	}
-	return list
-}
-
-// timeText returns a time, "" for nil.
-func timeText(t *time.Time) string {
-	if t == nil {
-		return ""
-	}
-	return t.Format(time.RFC3339)
 }
 
 const upgradeHint = "Upgrade the coordinators and the agents, and then run quoratectl cluster upgrade."

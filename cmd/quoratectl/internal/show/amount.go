@@ -1,4 +1,5 @@
-// Package show prints what quoratectl has learned: amounts, lists and customers, for people and as JSON.
+// Package show has what the answers of all commands of quoratectl share: amounts, times and names, for people and as
+// JSON.
 package show
 
 import (

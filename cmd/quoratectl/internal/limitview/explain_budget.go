@@ -1,33 +1,38 @@
-package main
+package limitview
 
 import (
 	"fmt"
 	"io"
 
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 )
 
 // drawBudget is draw for a budget. head has the line of the rule.
 func (e explained) drawBudget(w io.Writer, head [][]string) error {
 	b := e.Budget
-	limit, span, left := fmt.Sprintf("%s per %s%s", b.Limit, b.Period, e.algorithm()), b.span(), fmt.Sprintf("%s of %s", b.Left, b.Limit)
+	limit := fmt.Sprintf("%s per %s%s", b.Limit, b.Period, e.algorithm())
+	span := b.Span()
+	left := fmt.Sprintf("%s of %s", b.Left, b.Limit)
 	if b.OwnLimit {
 		limit += ", by the customer's record"
 	}
 	if b.Anchor != "" {
 		span += ", by the anchor " + b.Anchor
 	}
-	if b.Balance != 0 || b.Period == prepaid {
-		left = b.left()
+	if b.Balance != 0 || b.Period == budgetview.Prepaid {
+		left = b.LeftText()
 	}
-	if b.Period == prepaid {
+	if b.Period == budgetview.Prepaid {
 		limit = "none: the customer spends their balance"
 	}
 	if b.Meter {
 		limit = "none: a meter only counts"
 		left = "no limit"
 	}
-	head = append(head, []string{"key", b.Key}, []string{"limit", limit}, []string{"period", span}, []string{"used", b.used()}, []string{"left", left})
+	head = append(head, []string{"key", b.Key}, []string{"limit", limit}, []string{"period", span},
+		[]string{"used", b.UsedText()}, []string{"left", left})
 	head = append(head, e.temporaryLines()...)
 	for _, a := range e.Away {
 		head = append(head, []string{"away", a.String()})
@@ -38,11 +43,12 @@ func (e explained) drawBudget(w io.Writer, head [][]string) error {
 	fmt.Fprintln(w)
 	var rows [][]string
 	for _, d := range e.Demand {
-		heard := ago(d.ReportedMS)
+		heard := show.Ago(d.ReportedMS)
 		if d.ReportedMS == nil {
 			heard = "never"
 		}
-		rows = append(rows, []string{d.Region, d.Allowance.String(), perSecond(d.Admitted), perSecond(d.Denied), heard, d.Reason})
+		rows = append(rows, []string{d.Region, d.Allowance.String(), show.PerSecond(d.Admitted), show.PerSecond(d.Denied),
+			heard, d.Reason})
 	}
 	return output.Columns(w, []string{"REGION", "ALLOWANCE", "ADMITS/S", "DENIES/S", "HEARD", "DENIES BECAUSE"}, rows)
 }

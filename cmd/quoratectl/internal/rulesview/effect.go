@@ -1,4 +1,4 @@
-package main
+package rulesview
 
 import (
 	"fmt"
@@ -10,8 +10,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// keysEffect is what an edit of the rules does to the keys in use. Scripts depend on the JSON names.
-type keysEffect struct {
+// KeysEffect is what an edit of the rules does to the keys in use. Scripts depend on the JSON names.
+type KeysEffect struct {
 	LostKeys    int64 `json:"lost_keys"`    // how many keys with an account lose their limit
 	ChangedKeys int64 `json:"changed_keys"` // how many have another limit then, or none
 	// Estimate is null after an edit, and if nothing can be said.
@@ -30,8 +30,8 @@ type estimate struct {
 	Admitted float64 `json:"admitted"`
 }
 
-func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
-	out := keysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys()}
+func toEffect(a *quoratev1.ApplyRulesResponse) KeysEffect {
+	out := KeysEffect{LostKeys: a.GetLostKeys(), ChangedKeys: a.GetChangedKeys()}
 	out.Stranded = show.ToStranded(a.GetStranded())
 	out.BegunAnew = a.GetRatesBegunAnew()
 	if e := a.GetEstimate(); e != nil {
@@ -40,13 +40,13 @@ func toEffect(a *quoratev1.ApplyRulesResponse) keysEffect {
 	return out
 }
 
-// draw prints the numbers that say something.
-func (e keysEffect) draw(w io.Writer) {
+// Draw prints the numbers that say something.
+func (e KeysEffect) Draw(w io.Writer) {
 	if e.ChangedKeys > 0 {
 		fmt.Fprintf(w, "keys with an account whose limit changes: %d\n", e.ChangedKeys)
 	}
 	if len(e.BegunAnew) > 0 {
-		fmt.Fprintln(w, "rates that begin anew, so that no earlier use counts:", some(e.BegunAnew))
+		fmt.Fprintln(w, "rates that begin anew, so that no earlier use counts:", show.Some(e.BegunAnew))
 	}
 	if e.Stranded != nil {
 		fmt.Fprintln(w, e.Stranded)
@@ -62,7 +62,8 @@ func (e keysEffect) draw(w io.Writer) {
 		if len(more) == 0 {
 			more = []string{"decided about the same"}
 		}
-		fmt.Fprintf(w, "in the last 2 minutes it would have %s: an estimate from %s in use, without limits by the hour or longer\n",
-			strings.Join(more, " and "), plural(int(one.Keys), "key"))
+		fmt.Fprintf(w, "in the last 2 minutes it would have %s: an estimate from %s in use, without limits by the hour or "+
+			"longer\n",
+			strings.Join(more, " and "), show.Plural(int(one.Keys), "key"))
 	}
 }

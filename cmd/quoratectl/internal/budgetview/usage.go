@@ -1,30 +1,39 @@
-package main
+package budgetview
 
 import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// usageReport is the answer of `usage`. Scripts depend on the JSON names, also of the types below.
-type usageReport struct {
+// withRemarks is the function of that name for a row of usage.
+func (u BudgetUse) withRemarks(cells []string) []string {
+	if u.Unplaced == 0 {
+		return withRemarks(cells, u.Shortened, u.Corrections)
+	}
+	return withRemarks(cells, u.Shortened, u.Corrections, "refunds of "+u.Unplaced.String()+" have found no charge")
+}
+
+// UsageReport is the answer of `usage`. Scripts depend on the JSON names, also of the types below.
+type UsageReport struct {
 	Domain string `json:"domain"`
 	// AsOf is the time until which all use is counted, except that in the regions that are away.
 	AsOf    time.Time    `json:"as_of"`
-	Away    []awayRegion `json:"away"`
-	Budgets []budgetUse  `json:"budgets"` // the last field: see listing
+	Away    []AwayRegion `json:"away"`
+	Budgets []BudgetUse  `json:"budgets"` // the last field: see listing
 }
 
-// budgetUse is what a customer has used of one budget.
-type budgetUse struct {
+// BudgetUse is what a customer has used of one budget.
+type BudgetUse struct {
 	// Descriptor is the key for people. Hidden values are digests.
-	Descriptor string `json:"descriptor"`
-	Limit      tokens `json:"limit"`
-	Used       tokens `json:"used"`
-	Left       tokens `json:"left"`
-	Period     string `json:"period"`
+	Descriptor string      `json:"descriptor"`
+	Limit      show.Tokens `json:"limit"`
+	Used       show.Tokens `json:"used"`
+	Left       show.Tokens `json:"left"`
+	Period     string      `json:"period"`
 	// Start and End are those of a fixed window, and null for other algorithms.
 	Start     *time.Time `json:"period_start"`
 	End       *time.Time `json:"period_end"`
@@ -43,56 +52,61 @@ type budgetUse struct {
 	OwnLimit bool   `json:"own_limit"`
 	Anchor   string `json:"anchor"`
 	// Balance is part of Left, and 0 in a closed period.
-	Balance tokens `json:"balance"`
+	Balance show.Tokens `json:"balance"`
 	// Charged is all costs less all refunds, also what a reset has forgiven. FromBalance is a part of it, and not of Used.
-	Charged     tokens `json:"charged"`
-	FromBalance tokens `json:"from_balance"`
-	Closed      bool   `json:"closed"`
-	// AwayAtStart and AwayAtEnd are the regions that were cut off then. What they had spent before is charged after that time.
+	Charged     show.Tokens `json:"charged"`
+	FromBalance show.Tokens `json:"from_balance"`
+	Closed      bool        `json:"closed"`
+	// AwayAtStart and AwayAtEnd are the regions that were cut off then. What they had spent before is charged after
+	// that time.
 	AwayAtStart []string `json:"away_at_start"`
 	AwayAtEnd   []string `json:"away_at_end"`
 	// Shortened says that a restore has lost a part of the period's use.
 	Shortened bool `json:"shortened"`
 	// Unplaced is the refunds that have found no charge.
-	Unplaced tokens `json:"unplaced"`
+	Unplaced show.Tokens `json:"unplaced"`
 	// Corrections came in this period, for closed ones. They are not part of Charged.
 	Corrections corrections `json:"corrections"`
 	// Meter says that the budget only counts. Limit and Left are 0.
 	Meter bool `json:"meter,omitempty"`
 }
 
-// awayRegion is a region whose use since some time is not counted yet.
-type awayRegion struct {
+// AwayRegion is a region whose use since some time is not counted yet.
+type AwayRegion struct {
 	Region string    `json:"region"`
 	Since  time.Time `json:"since"`
 	// OrLonger says that the region was away already when the leader was elected.
 	OrLonger bool `json:"or_longer"`
 }
 
-func toBudgetUse(m *quoratev1.BudgetUsage) budgetUse {
-	u := budgetUse{
-		Descriptor: m.GetDescriptor_(), Limit: tokens(m.GetLimitMicrotokens()), Used: tokens(m.GetUsedMicrotokens()), Left: tokens(m.GetLeftMicrotokens()),
-		Period: m.GetPeriod(), Algorithm: m.GetAlgorithm(), Rule: m.GetRule(), LimitName: m.GetLimitName(), Counter: m.GetCounter(),
-		Override: m.GetOverride(), Key: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), OwnLimit: m.GetOwnLimit(), Anchor: m.GetAnchor(),
-		Balance: tokens(m.GetBalanceMicrotokens()), Charged: tokens(m.GetChargedMicrotokens()), FromBalance: tokens(m.GetFromBalanceMicrotokens()),
-		Closed: m.GetClosed(), AwayAtStart: notNull(m.GetAwayAtStart()), AwayAtEnd: notNull(m.GetAwayAtEnd()),
+func toBudgetUse(m *quoratev1.BudgetUsage) BudgetUse {
+	u := BudgetUse{
+		Descriptor: m.GetDescriptor_(), Limit: show.Tokens(m.GetLimitMicrotokens()),
+		Used: show.Tokens(m.GetUsedMicrotokens()), Left: show.Tokens(m.GetLeftMicrotokens()),
+		Period: m.GetPeriod(), Algorithm: m.GetAlgorithm(), Rule: m.GetRule(), LimitName: m.GetLimitName(),
+		Counter:  m.GetCounter(),
+		Override: m.GetOverride(), Key: m.GetKey(), Keys: m.GetKeys(), Budget: m.GetName(), OwnLimit: m.GetOwnLimit(),
+		Anchor:  m.GetAnchor(),
+		Balance: show.Tokens(m.GetBalanceMicrotokens()), Charged: show.Tokens(m.GetChargedMicrotokens()),
+		FromBalance: show.Tokens(m.GetFromBalanceMicrotokens()),
+		Closed:      m.GetClosed(), AwayAtStart: show.NotNull(m.GetAwayAtStart()), AwayAtEnd: show.NotNull(m.GetAwayAtEnd()),
 		Shortened: m.GetShortened(), Corrections: toBudgetCorrections(m.GetCorrections()), Meter: m.GetMeter(),
-		Unplaced: tokens(m.GetUnplacedMicrotokens()),
+		Unplaced: show.Tokens(m.GetUnplacedMicrotokens()),
 	}
 	if u.Keys == nil { // a leader of an earlier release has no records
 		u.Keys, u.Charged = map[string]string{}, u.Used
 	}
 	if m.GetWindowEndUs() > 0 {
-		u.End = new(toSecond(m.GetWindowEndUs()))
+		u.End = new(show.ToSecond(m.GetWindowEndUs()))
 	}
 	if u.End != nil && !m.GetPrepaid() || m.GetWindowStartUs() > 0 {
-		u.Start = new(toSecond(m.GetWindowStartUs()))
+		u.Start = new(show.ToSecond(m.GetWindowStartUs()))
 	}
 	return u
 }
 
-// toBudget is toBudgetUse for a message that can be absent.
-func toBudget(m *quoratev1.BudgetUsage) *budgetUse {
+// ToBudget is toBudgetUse for a message that can be absent.
+func ToBudget(m *quoratev1.BudgetUsage) *BudgetUse {
 	if m == nil {
 		return nil
 	}
@@ -100,18 +114,15 @@ func toBudget(m *quoratev1.BudgetUsage) *budgetUse {
 	return &u
 }
 
-func toAway(all []*quoratev1.AwayRegion) []awayRegion {
-	away := []awayRegion{}
+func ToAway(all []*quoratev1.AwayRegion) []AwayRegion {
+	away := []AwayRegion{}
 	for _, m := range all {
-		away = append(away, awayRegion{m.GetRegion(), toSecond(m.GetSinceUs()), m.GetOrLonger()})
+		away = append(away, AwayRegion{m.GetRegion(), show.ToSecond(m.GetSinceUs()), m.GetOrLonger()})
 	}
 	return away
 }
 
-// toSecond returns the second of a Unix time in microseconds.
-func toSecond(us int64) time.Time { return time.UnixMicro(us).UTC().Truncate(time.Second) }
-
-func (a awayRegion) String() string {
+func (a AwayRegion) String() string {
 	since := a.Since.Format(time.RFC3339)
 	if a.OrLonger {
 		since += " or longer"
@@ -120,7 +131,7 @@ func (a awayRegion) String() string {
 }
 
 // name says which of a customer's budgets this is.
-func (u budgetUse) name() string {
+func (u BudgetUse) name() string {
 	switch {
 	case u.Counter != "":
 		return "counter " + u.Counter
@@ -130,16 +141,16 @@ func (u budgetUse) name() string {
 	return u.LimitName
 }
 
-// span says in which time the limit counts.
-func (u budgetUse) span() string {
+// Span says in which time the limit counts.
+func (u BudgetUse) Span() string {
 	switch {
 	case u.End != nil && u.Period == "": // no rule counts it any more
-		return timeText(u.Start) + " to " + timeText(u.End)
+		return show.TimeText(u.Start) + " to " + show.TimeText(u.End)
 	case u.End != nil && u.Start == nil:
-		return u.Period + ", until " + timeText(u.End)
+		return u.Period + ", until " + show.TimeText(u.End)
 	case u.End != nil:
 		return fmt.Sprintf("%s, %s to %s", u.Period, u.Start.Format(time.RFC3339), u.End.Format(time.RFC3339))
-	case u.Algorithm == rules.FixedWindow.String(), u.Period == prepaid, u.Period == "":
+	case u.Algorithm == rules.FixedWindow.String(), u.Period == Prepaid, u.Period == "":
 		return u.Period
 	case u.Algorithm == rules.SlidingWindow.String():
 		return u.Period + ", sliding"
@@ -147,12 +158,12 @@ func (u budgetUse) span() string {
 	return u.Period + ", refilled evenly"
 }
 
-// prepaid is the period of a budget that has none.
-const prepaid = "prepaid"
+// Prepaid is the period of a budget that has none.
+const Prepaid = "prepaid"
 
-func (u budgetUse) limit() string {
+func (u BudgetUse) limit() string {
 	switch {
-	case u.Period == prepaid:
+	case u.Period == Prepaid:
 		return ""
 	case u.Meter:
 		return "meter"
@@ -162,26 +173,26 @@ func (u budgetUse) limit() string {
 	return u.Limit.String()
 }
 
-func (u budgetUse) used() string {
-	if u.Period == prepaid {
+func (u BudgetUse) UsedText() string {
+	if u.Period == Prepaid {
 		return u.Charged.String()
 	}
 	return withPaid(u.Used, u.FromBalance)
 }
 
 // withPaid returns what is used of a limit, and what the balance has paid beyond it.
-func withPaid(used, paid tokens) string {
+func withPaid(used, paid show.Tokens) string {
 	if paid == 0 {
 		return used.String()
 	}
 	return fmt.Sprintf("%s + %s from the balance", used, paid)
 }
 
-func (u budgetUse) left() string {
+func (u BudgetUse) LeftText() string {
 	if u.Meter {
 		return ""
 	}
-	if u.Balance == 0 || u.Balance == u.Left && u.Period == prepaid {
+	if u.Balance == 0 || u.Balance == u.Left && u.Period == Prepaid {
 		return u.Left.String()
 	}
 	return fmt.Sprintf("%s (balance %s)", u.Left, u.Balance)

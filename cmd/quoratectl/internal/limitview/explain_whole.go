@@ -1,4 +1,4 @@
-package main
+package limitview
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package main
+package listing
 
 import (
 	"bytes"
@@ -20,28 +20,31 @@ func TestAListingIsOneDocument(t *testing.T) {
 		Items []int  `json:"items"`
 	}
 	for format, lengths := range map[output.Format][]int{
-		output.JSON: {0, 1, encodedItems, heldItems, heldItems + 2}, output.YAML: {0, 1, 2*encodedItems + 1}, csvFormat: {0, 1, heldItems + 2},
+		output.JSON: {0, 1, encodedItems, heldItems, heldItems + 2}, output.YAML: {0, 1, 2*encodedItems + 1},
+		CSV: {0, 1, heldItems + 2},
 	} {
 		for _, n := range lengths {
 			var out bytes.Buffer
-			list := &listing[int]{
-				w: &out, format: format, head: head{"[]", []int{}}, order: cmp.Compare[int],
-				header: []string{"item"}, cells: func(i int) []string { return []string{strconv.Itoa(i)} },
+			list := &List[int]{
+				W: &out, Format: format, Head: head{"[]", []int{}}, Order: cmp.Compare[int],
+				Header: []string{"item"}, Cells: func(i int) []string { return []string{strconv.Itoa(i)} },
 			}
 			var want []int
 			for i := n; i > 0; i-- {
-				if want = append(want, i); list.add(i) != nil || len(list.held) > heldItems {
+				if want = append(want, i); list.Add(i) != nil || len(list.held) > heldItems {
 					t.Fatalf("%s: cannot add %d, or it holds %d", format, i, len(list.held))
 				}
 			}
 			if n <= heldItems {
 				slices.Sort(want)
 			}
-			if err := list.end(map[string]int{"count": n}); err != nil {
+			if err := list.End(map[string]int{"count": n}); err != nil {
 				t.Fatal(err)
 			}
-			if have, err := decodeListing(format, out.Bytes()); err != nil || !slices.Equal(have.Items, want) || have.Count != n || have.Name == "" {
-				t.Errorf("%s with %d items: have %d, the count %d and the name %q; %v\n%.200s", format, n, len(have.Items), have.Count, have.Name, err, &out)
+			if have, err := decodeListing(format, out.Bytes()); err != nil || !slices.Equal(have.Items, want) ||
+				have.Count != n || have.Name == "" {
+				t.Errorf("%s with %d items: have %d, the count %d and the name %q; %v\n%.200s", format, n, len(have.Items),
+					have.Count, have.Name, err, &out)
 			}
 		}
 	}

@@ -1,21 +1,22 @@
-package main
+package budgetview
 
 import (
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // correction is what was given back of a period's charges after it had closed. Scripts depend on the JSON names.
 type correction struct {
 	// Start and End are those of the closed period.
-	Start    *time.Time `json:"period_start"`
-	End      *time.Time `json:"period_end"`
-	Refunded tokens     `json:"refunded"`
+	Start    *time.Time  `json:"period_start"`
+	End      *time.Time  `json:"period_end"`
+	Refunded show.Tokens `json:"refunded"`
 	// ToBalance is the part of Refunded that has gone back to the balance.
-	ToBalance tokens `json:"to_balance"`
+	ToBalance show.Tokens `json:"to_balance"`
 }
 
 // corrections are those that came in one period.
@@ -25,7 +26,8 @@ func toCorrections(all []*quoratev1.Correction) corrections {
 	out := corrections{}
 	for _, m := range all {
 		out = append(out, correction{
-			toTime(m.GetPeriodStart()), toTime(m.GetPeriodEnd()), fromRequests(m.GetRefunded()), fromRequests(m.GetToBalance()),
+			show.ToTime(m.GetPeriodStart()), show.ToTime(m.GetPeriodEnd()), fromRequests(m.GetRefunded()),
+			fromRequests(m.GetToBalance()),
 		})
 	}
 	return out
@@ -35,8 +37,8 @@ func toBudgetCorrections(all []*quoratev1.BudgetCorrection) corrections {
 	out := corrections{}
 	for _, m := range all {
 		out = append(out, correction{
-			new(toSecond(m.GetWindowStartUs())), new(toSecond(m.GetWindowEndUs())),
-			tokens(m.GetRefundedMicrotokens()), tokens(m.GetToBalanceMicrotokens()),
+			new(show.ToSecond(m.GetWindowStartUs())), new(show.ToSecond(m.GetWindowEndUs())),
+			show.Tokens(m.GetRefundedMicrotokens()), show.Tokens(m.GetToBalanceMicrotokens()),
 		})
 	}
 	return out
@@ -47,22 +49,14 @@ var correctionColumns = []string{"corrected", "corrected_to_balance", "corrects"
 
 // cells returns the sums for the CSV, and the starts of the periods that are corrected.
 func (all corrections) cells() []string {
-	var refunded, toBalance tokens
+	var refunded, toBalance show.Tokens
 	var starts []string
 	for _, x := range all {
 		refunded += x.Refunded
 		toBalance += x.ToBalance
-		starts = append(starts, timeText(x.Start))
+		starts = append(starts, show.TimeText(x.Start))
 	}
 	return []string{refunded.String(), toBalance.String(), strings.Join(starts, " ")}
-}
-
-// withRemarks is the function of that name for a row of usage.
-func (u budgetUse) withRemarks(cells []string) []string {
-	if u.Unplaced == 0 {
-		return withRemarks(cells, u.Shortened, u.Corrections)
-	}
-	return withRemarks(cells, u.Shortened, u.Corrections, "refunds of "+u.Unplaced.String()+" have found no charge")
 }
 
 // withRemarks adds to a row of a table what else a reader must know of a period, if there is anything.
@@ -72,7 +66,7 @@ func withRemarks(cells []string, shortened bool, all corrections, remarks ...str
 	}
 	for _, x := range all {
 		remarks = append(remarks, fmt.Sprintf("corrects the period from %s: %s refunded, %s of it to the balance",
-			timeText(x.Start), x.Refunded, x.ToBalance))
+			show.TimeText(x.Start), x.Refunded, x.ToBalance))
 	}
 	if len(remarks) == 0 {
 		return cells

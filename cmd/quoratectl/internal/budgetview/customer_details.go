@@ -1,0 +1,119 @@
+package budgetview
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// drawRate is draw for a customer without a budget.
+func (d CustomerDetails) drawRate(w io.Writer) error {
+	lines := [][]string{{"customer", d.Name()}, {"rate", d.rate()}}
+	if d.NoEffect != "" {
+		lines = append(lines, []string{"no effect", d.NoEffect})
+	}
+	return output.Columns(w, nil, lines)
+}
+
+// CustomerDetails is the answer of `customers get`.
+type CustomerDetails struct {
+	Customer
+	AsOf          *time.Time        `json:"as_of"`
+	Regions       []customerRegion  `json:"regions"`
+	ClosedPeriods []*customerPeriod `json:"closed_periods"`
+	Edits         []customerEdit    `json:"edits"`
+}
+
+type customerRegion struct {
+	Region    string      `json:"region"`
+	Allowance show.Tokens `json:"allowance"`
+	AwaySince *time.Time  `json:"away_since"`
+}
+
+type customerEdit struct {
+	Time      *time.Time  `json:"time"`
+	Who       string      `json:"who"`
+	Reason    string      `json:"reason"`
+	OwnLimit  *uint32     `json:"own_limit"`
+	Anchor    string      `json:"anchor"`
+	TopUpID   string      `json:"top_up_id"`
+	TopUp     show.Tokens `json:"top_up"`
+	RenewalID string      `json:"renewal_id"`
+}
+
+func ToCustomerDetails(a *quoratev1.GetCustomerResponse) CustomerDetails {
+	d := CustomerDetails{ToCustomer(a.GetCustomer()), show.ToTime(a.GetAsOf()), []customerRegion{}, []*customerPeriod{},
+		[]customerEdit{}}
+	for _, m := range a.GetRegions() {
+		d.Regions = append(d.Regions, customerRegion{m.GetRegion(), fromRequests(m.GetAllowance()),
+			show.ToTime(m.GetAwaySince())})
+	}
+	for _, m := range a.GetClosedPeriods() {
+		d.ClosedPeriods = append(d.ClosedPeriods, toCustomerPeriod(m))
+	}
+	for _, m := range a.GetEdits() {
+		d.Edits = append(d.Edits, customerEdit{
+			show.ToTime(m.GetTime()), m.GetWho(), m.GetReason(), m.OwnLimit, m.GetAnchor(),
+			m.GetTopUpId(), fromRequests(m.GetTopUp()), m.GetRenewalId(),
+		})
+	}
+	return d
+}
+
+func (d CustomerDetails) Draw(w io.Writer) error {
+	if d.hasNoBudget() {
+		return d.drawRate(w)
+	}
+	record := "none"
+	if d.Version > 0 {
+		record = fmt.Sprint("version ", d.Version)
+	}
+	used, period := d.Used.String(), ""
+	if p := d.Period; p != nil {
+		used = withPaid(d.Used, p.FromBalance)
+		span := show.TimeText(p.Start) + " to " + cmp.Or(show.TimeText(p.End), "no end")
+		period = strings.Join(withRemarks([]string{span}, p.Shortened, p.Corrections), "; ")
+	}
+	var allowances []string
+	for _, r := range d.Regions {
+		allowances = append(allowances, r.Region+" "+r.Allowance.String())
+	}
+	head := slices.DeleteFunc([][]string{
+		{"customer", d.Name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"rate", d.rate()},
+		{"anchor", d.Anchor}, {"period", period},
+		{"used", used}, {"balance", d.Balance.String()}, {"left", d.left()}, {"allowances", strings.Join(allowances, ", ")},
+	}, func(line []string) bool { return line[1] == "" })
+	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "AWAY AT ITS END"}}
+	for _, p := range d.ClosedPeriods {
+		periods = append(periods, withRemarks([]string{
+			show.TimeText(p.Start) + " to " + show.TimeText(p.End),
+			p.Limit.String(), p.Charged.String(), p.FromBalance.String(), strings.Join(p.AwayAtEnd, ", "),
+		}, p.Shortened, p.Corrections))
+	}
+	edits := [][]string{{"CHANGED", "BY", "LIMIT", "ANCHOR", "TOP-UP", "REASON"}}
+	for _, e := range d.Edits {
+		topUp := ""
+		if e.TopUpID != "" {
+			topUp = fmt.Sprintf("%s (%s)", e.TopUp, e.TopUpID)
+		}
+		if e.RenewalID != "" {
+			e.Reason = strings.TrimSuffix("renewal "+e.RenewalID+": "+e.Reason, ": ")
+		}
+		edits = append(edits, []string{show.TimeText(e.Time), e.Who, limitText(e.OwnLimit), e.Anchor, topUp, e.Reason})
+	}
+	err := output.Columns(w, nil, head)
+	for _, table := range [][][]string{periods, edits} {
+		if err == nil && len(table) > 1 {
+			fmt.Fprintln(w)
+			err = output.Columns(w, table[0], table[1:])
+		}
+	}
+	return err
+}

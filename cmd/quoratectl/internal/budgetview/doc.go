@@ -1,0 +1,5 @@
+// Package budgetview has what quoratectl prints of budgets: use, customers, events and erasures.
+//
+// A function ToX turns an answer of the cluster into the type X. Its JSON and YAML are for scripts, and its method Draw
+// prints it for people.
+package budgetview

@@ -1,0 +1,93 @@
+package budgetview
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// Event is a threshold that a customer has reached, their refusal, or the end of a period.
+// Scripts depend on the JSON names.
+type Event struct {
+	Type   string            `json:"type"`
+	ID     string            `json:"id"`
+	Time   *time.Time        `json:"time"`
+	Domain string            `json:"domain"`
+	Keys   map[string]string `json:"keys"`
+	Budget string            `json:"budget"`
+	// Threshold is in percent, and 0 for the other types.
+	Threshold   uint32      `json:"threshold"`
+	PeriodStart *time.Time  `json:"period_start"`
+	PeriodEnd   *time.Time  `json:"period_end"`
+	Limit       show.Tokens `json:"limit"`
+	Charged     show.Tokens `json:"charged"`
+	FromBalance show.Tokens `json:"from_balance"`
+	Balance     show.Tokens `json:"balance"`
+	// Needed is what a refused request needed.
+	Needed show.Tokens `json:"needed"`
+	// These three are for the end of a period, as in the export.
+	Shortened          bool        `json:"shortened"`
+	Corrected          show.Tokens `json:"corrected"`
+	CorrectedToBalance show.Tokens `json:"corrected_to_balance"`
+}
+
+func ToEvent(m *quoratev1.CustomerEvent) Event {
+	return Event{
+		m.GetType(), m.GetId(), show.ToTime(m.GetTime()), m.GetDomain(), m.GetKeys(), m.GetBudget(), m.GetThreshold(),
+		show.ToTime(m.GetPeriodStart()), show.ToTime(m.GetPeriodEnd()),
+		fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()),
+		fromRequests(m.GetBalance()),
+		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
+		fromRequests(m.GetCorrectedToBalance()),
+	}
+}
+
+var eventHeader = []string{"ID", "TIME", "DOMAIN", "KEY", "EVENT", "CHARGED", "LIMIT", "BALANCE"}
+
+func (e Event) cells() []string {
+	what := "period ended"
+	switch {
+	case e.Threshold > 0:
+		what = fmt.Sprintf("reached %d %%", e.Threshold)
+	case e.Needed > 0:
+		what = "refused " + e.Needed.String()
+	case e.Shortened:
+		what += ", shortened"
+	}
+	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), what,
+		e.Charged.String(), e.Limit.String(), e.Balance.String()}
+}
+
+// EventsEnd follows the events in JSON and YAML.
+type EventsEnd struct {
+	// NextCursor is for --after, the next time.
+	NextCursor string `json:"next_cursor"`
+	// Missed says that some events after the cursor are not kept any more.
+	Missed bool `json:"missed"`
+}
+
+// PrintEvent prints one event of a list without an end.
+func PrintEvent(w io.Writer, format output.Format, e Event) error {
+	if format == output.JSON {
+		return listing.PrintLine(w, e)
+	}
+	return output.Write(w, format, []Event{e}, func(w io.Writer) error {
+		what := e.cells()[:slices.Index(eventHeader, "CHARGED")]
+		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(what, "  "),
+			e.Charged, e.Limit, e.Balance)))
+		return err
+	})
+}
+
+func EventListing(w io.Writer, format output.Format) *listing.List[Event] {
+	return &listing.List[Event]{W: w, Format: format, Header: eventHeader, Cells: Event.cells, Head: struct {
+		Events []Event `json:"events"`
+	}{[]Event{}}}
+}

@@ -1,0 +1,88 @@
+package budgetview
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// CurrentPeriod is the default of --period.
+const CurrentPeriod = "current"
+
+// UsageEnd follows the budgets in the answer of `usage`.
+type UsageEnd struct {
+	// Warnings say why rows may be missing, or be charged in another period.
+	Warnings []string `json:"warnings"`
+}
+
+func (e *UsageEnd) Warn(w io.Writer, text string) {
+	if !slices.Contains(e.Warnings, text) {
+		e.Warnings = append(e.Warnings, text)
+		fmt.Fprintln(w, "warning:", output.Line(text))
+	}
+}
+
+func AddUsage(stderr io.Writer, list *listing.List[BudgetUse], end *UsageEnd, a *quoratev1.ListUsageResponse) error {
+	for _, text := range a.GetWarnings() {
+		end.Warn(stderr, text)
+	}
+	for _, m := range a.GetBudgets() {
+		for _, region := range m.GetAwayAtEnd() {
+			end.Warn(stderr, region+" was away when periods ended: some of its use in them is charged in the next ones; see "+
+				"away_at_end")
+		}
+		if err := list.Add(toBudgetUse(m)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// usageColumns follow the keys in the CSV.
+var usageColumns = slices.Concat([]string{
+	"budget", "period_start", "period_end", "closed", "limit", "charged", "from_balance", "away_at_start",
+	"away_at_end",
+	"account", "shortened",
+}, correctionColumns, []string{"unplaced"})
+
+func UsageListing(
+	w io.Writer, format output.Format, csv *listing.Guard, head UsageReport, period string, keys []string,
+) *listing.List[BudgetUse] {
+	list := &listing.List[BudgetUse]{W: w, Format: format, Head: head}
+	switch {
+	case format == listing.CSV:
+		text := csv.Text
+		list.Header = csv.Header(keys, usageColumns)
+		list.Cells = func(u BudgetUse) []string {
+			cells := append(csv.KeyCells(keys, u.Keys),
+				text(u.Budget), show.TimeText(u.Start), show.TimeText(u.End), strconv.FormatBool(u.Closed),
+				u.Limit.String(), u.Charged.String(), u.FromBalance.String(),
+				text(strings.Join(u.AwayAtStart, " ")), text(strings.Join(u.AwayAtEnd, " ")),
+				text(u.Key), strconv.FormatBool(u.Shortened))
+			return append(append(cells, u.Corrections.cells()...), u.Unplaced.String())
+		}
+	case period == CurrentPeriod:
+		list.Header = []string{"KEY", "BUDGET", "LIMIT", "USED", "LEFT", "PERIOD"}
+		list.Cells = func(u BudgetUse) []string {
+			cells := []string{u.Descriptor, u.name(), u.limit(), u.UsedText(), u.LeftText(), u.Span()}
+			return u.withRemarks(cells)
+		}
+	default:
+		list.Header = []string{"KEY", "BUDGET", "LIMIT", "CHARGED", "FROM BALANCE", "PERIOD", "AWAY AT ITS END"}
+		list.Cells = func(u BudgetUse) []string {
+			cells := []string{
+				u.Descriptor, u.name(), u.limit(), u.Charged.String(), u.FromBalance.String(), u.Span(),
+				strings.Join(u.AwayAtEnd, ", "),
+			}
+			return u.withRemarks(cells)
+		}
+	}
+	return list
+}

@@ -1,0 +1,110 @@
+package limitview
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// Block is a key that is blocked. Scripts depend on the JSON names.
+type Block struct {
+	Domain     string            `json:"domain"`
+	Descriptor string            `json:"descriptor"`
+	Entries    map[string]string `json:"entries"`
+	Until      *string           `json:"until"` // null without an end
+	Time       *string           `json:"time"`
+	Who        string            `json:"who"`
+	Proven     bool              `json:"proven"` // by a certificate
+	Reason     string            `json:"reason"`
+}
+
+func (b Block) who() string { return temporaryLimit{Who: b.Who, Proven: b.Proven}.who() }
+
+// drawBlocks prints the lines with which an explanation begins.
+func drawBlocks(w io.Writer, all []Block) {
+	for _, b := range all {
+		line := "BLOCKED: the request is denied whatever its limits say, because " + b.who() + " has blocked " + b.Descriptor
+		if b.Until != nil {
+			line += " until " + *b.Until
+		}
+		if b.Reason != "" {
+			line += ": " + b.Reason
+		}
+		fmt.Fprintln(w, line)
+	}
+}
+
+func ToBlock(m *quoratev1.Block) Block {
+	b := Block{
+		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), Entries: map[string]string{},
+		Until: show.Until(m.GetUntil().GetSeconds()),
+		Time:  show.Until(m.GetTime().GetSeconds()), Who: m.GetWho(), Proven: m.GetProven(), Reason: m.GetReason(),
+	}
+	for _, e := range m.GetEntries() {
+		b.Entries[e.GetKey()] = e.GetValue()
+	}
+	return b
+}
+
+// BlockList is the answer of `blocks`.
+type BlockList struct {
+	Blocks []Block `json:"blocks"`
+}
+
+func (result BlockList) Draw(w io.Writer) error {
+	var rows [][]string
+	for _, b := range result.Blocks {
+		rows = append(rows, []string{b.Domain, b.Descriptor, show.OrEmpty(b.Time), show.OrEmpty(b.Until), b.who(), b.Reason})
+	}
+	return output.Columns(w, []string{"DOMAIN", "KEY", "SINCE", "UNTIL", "WHO", "REASON"}, rows)
+}
+
+// BlocksChange is the result of block and unblock. Scripts depend on the JSON names.
+type BlocksChange struct {
+	Domain string `json:"domain"`
+	// Changed is how many keys are blocked now and were not, or the other way round. Unchanged are the others.
+	Changed   int32 `json:"changed"`
+	Unchanged int32 `json:"unchanged"`
+	// Descriptors are the first 100 keys.
+	Descriptors    []string `json:"descriptors"`
+	Until          *string  `json:"until"` // null without an end
+	DryRun         bool     `json:"dry_run"`
+	Warnings       []string `json:"warnings"`
+	PendingRegions []string `json:"pending_regions"`
+}
+
+// Text says what a command has done, block or unblock.
+func (r BlocksChange) Text(command string) string {
+	who := strings.Join(r.Descriptors[:min(1, len(r.Descriptors))], "")
+	if more := r.Changed + r.Unchanged - 1; more > 0 { // the first key shows whether a file was read as it was meant
+		who += fmt.Sprintf(" and %d more", more)
+	}
+	who = r.Domain + ", " + who + ": "
+	what, others := command+"ed", "blocked already"
+	if command == "unblock" {
+		others = "not blocked"
+	}
+	if r.Until != nil {
+		what += " until " + *r.Until
+	}
+	switch {
+	case command == "unblock" && r.Changed == 0:
+		return who + others
+	case r.Unchanged > 0 && len(r.Descriptors) == 1:
+		what += " (it was " + others + ")"
+	case r.Unchanged > 0:
+		what += fmt.Sprintf(" (%d repeated or %s)", r.Unchanged, others)
+	}
+	switch {
+	case r.DryRun:
+		return who + "would be " + what + "; nothing was changed"
+	case len(r.PendingRegions) > 0:
+		return who + what + ", not yet in force in " + strings.Join(r.PendingRegions,
+			", ") + ". You need not do anything: a region follows when it reaches the coordinators"
+	}
+	return who + what + ", in force in all regions"
+}

@@ -1,0 +1,116 @@
+package limitview
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// temporaryLimit is the limit of a single key for a time, or a reset. Scripts depend on the JSON names.
+type temporaryLimit struct {
+	Domain     string  `json:"domain"`
+	Descriptor string  `json:"descriptor"`
+	LimitName  string  `json:"limit_name"`
+	Reset      bool    `json:"reset"`
+	Limit      string  `json:"limit"` // empty for a reset
+	RuleLimit  string  `json:"rule_limit"`
+	Until      *string `json:"until"` // null for a reset
+	Time       string  `json:"time"`
+	Who        string  `json:"who"`
+	Proven     bool    `json:"proven"` // by a certificate
+	Reason     string  `json:"reason"`
+	// NoEffect says why it has no effect now. It is empty if it has one.
+	NoEffect string `json:"no_effect"`
+	// MoreFrom is the time by which a sliding window has all additional requests of a higher limit, null if it has them.
+	MoreFrom *string `json:"more_from"`
+	// OwnRate says that it is a customer's own rate, which has no end. Only explain shows these.
+	OwnRate bool `json:"own_rate,omitempty"`
+}
+
+func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
+	return temporaryLimit{
+		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), LimitName: m.GetLimitName(),
+		Reset: m.GetKeyLimit().GetResetNumber() > 0,
+		Limit: m.GetLimit(), RuleLimit: m.GetRuleLimit(), Until: show.Until(m.GetUntilS()), Time: m.GetTime(),
+		Who:    m.GetWho(),
+		Proven: m.GetProven(), Reason: m.GetReason(), NoEffect: m.GetNoEffect(), MoreFrom: show.Until(m.GetMoreFromS()),
+		OwnRate: m.GetOwnRate(),
+	}
+}
+
+// what says what counts instead of the rule, and until when.
+func (l temporaryLimit) what() string {
+	switch {
+	case l.Reset:
+		return "what was spent is forgiven"
+	case l.Until == nil || l.NoEffect != "":
+		return "no effect: " + l.NoEffect
+	}
+	return l.Limit + " until " + *l.Until
+}
+
+func (l temporaryLimit) who() string {
+	if !l.Proven {
+		return l.Who + "?"
+	}
+	return l.Who
+}
+
+// LimitChange is the answer to a change of a temporary limit.
+type LimitChange struct {
+	Limit         temporaryLimit   `json:"limit"`
+	Removed       bool             `json:"removed"`
+	ConfigVersion uint64           `json:"config_version"`
+	Outstanding   show.Outstanding `json:"outstanding"`
+	// ResetLimits names each limit that a reset has reset.
+	ResetLimits []string `json:"reset_limits,omitempty"`
+}
+
+func ToLimitChange(a *quoratev1.LimitChange, o show.Outstanding) LimitChange {
+	return LimitChange{toTemporaryLimit(a.GetLimit()), false, a.GetConfigVersion(), o, a.GetResetLimits()}
+}
+
+func (result LimitChange) Draw(w io.Writer) error {
+	l := result.Limit
+	what := l.what()
+	if result.Removed {
+		what = "the rule counts again"
+	}
+	if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
+		what += " (the rule allows " + l.RuleLimit + ")"
+	}
+	_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what,
+		result.Outstanding.Where())
+	for _, name := range result.ResetLimits {
+		fmt.Fprintln(w, "  reset:", output.Line(name))
+	}
+	if err == nil && l.MoreFrom != nil && !result.Removed {
+		_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` "+
+			"gives them now.\n", *l.MoreFrom)
+	}
+	return err
+}
+
+// LimitList is the answer of `limits ls`.
+type LimitList struct {
+	Limits []temporaryLimit `json:"limits"`
+}
+
+func ToLimitList(a *quoratev1.ListLimitsResponse) LimitList {
+	result := LimitList{[]temporaryLimit{}}
+	for _, l := range a.GetLimits() {
+		result.Limits = append(result.Limits, toTemporaryLimit(l))
+	}
+	return result
+}
+
+func (result LimitList) Draw(w io.Writer) error {
+	var rows [][]string
+	for _, l := range result.Limits {
+		rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.what(), l.RuleLimit, l.who(), l.Reason})
+	}
+	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "NOW", "RULE", "WHO", "REASON"}, rows)
+}

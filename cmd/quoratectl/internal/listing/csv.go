@@ -1,0 +1,62 @@
+package listing
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+)
+
+// Guard marks the cells of text in a list, so that they stay text for its audience.
+type Guard struct {
+	Audience sheet.Audience
+	// marked counts the keys that it has changed.
+	marked int
+}
+
+// Text returns a value for a cell of text.
+func (g *Guard) Text(value string) string { return g.Audience.Text(value) }
+
+// KeyCells returns the first cells of a row: a value for each name.
+func (g *Guard) KeyCells(names []string, keys map[string]string) []string {
+	cells := make([]string, len(names))
+	for i, name := range names {
+		cells[i] = g.Text(keys[name])
+		if cells[i] != keys[name] {
+			g.marked++
+		}
+	}
+	return cells
+}
+
+// Header returns a column for each key, and then the others. A key that could be taken for one of these, or for one
+// that an import reads, gets a prefix.
+func (g *Guard) Header(keys, others []string) (header []string) {
+	taken := slices.Concat(others, customerlist.TermColumns)
+	for _, key := range keys {
+		if name := customerlist.PlainName(key); slices.Contains(taken, name) || slices.Contains(taken, key) {
+			key = sheet.KeyPrefix + key
+		}
+		header = append(header, g.Text(key))
+	}
+	header = append(header, others...)
+	if g.Audience == sheet.Spreadsheet {
+		header[0] = "\ufeff" + header[0] // without this mark, Excel does not take CSV for UTF-8
+	}
+	return header
+}
+
+// Warn says that keys were changed, unless that was asked for.
+func (g *Guard) Warn(w io.Writer) {
+	if g.Audience == sheet.Anybody && g.marked > 0 {
+		fmt.Fprintf(w, "warning: %s got a ' so that no spreadsheet runs a formula; "+
+			"--for program leaves keys unchanged\n", show.Plural(g.marked, "key"))
+	}
+}
+
+// CSV is the format of the commands that list customers for other systems.
+const CSV output.Format = "csv"
