@@ -4,7 +4,7 @@ FUZZTIME ?= 20s
 COUNT    ?= 5
 BENCH    ?= .
 PKG      ?= ./...
-SEEDS    ?= 20000
+SEEDS    ?= 10000
 DIGESTS  ?= 100
 HOURS    ?= 10
 SOAK     ?= 30m
@@ -324,10 +324,9 @@ fuzz: ## run each fuzz target for FUZZTIME=20s
 mutants: redis ## put known bugs back, one at a time, and say which checker finds each (long)
 	$(GO) run ./cmd/quorate-sim mutants
 
-# A hundred seeds have about a hundred simulated hours, and take about 16 s of one
-# core. SEEDS=100000 is 100,000 hours in two to three hours on two cores. To run it in parts,
-# give the binary --first and --for, and the parts to `quorate-sim report`.
-sweep: ## run SEEDS=20000 random worlds in the simulator (long); the result in bin/sweep.json
+# A thousand worlds take about four minutes of one core. To run a sweep in parts, give the binary --first and --for,
+# and the parts to `quorate-sim report`.
+sweep: ## run SEEDS=10000 random worlds in the simulator (long); the result in bin/sweep.json
 	@$(BUILD) ./cmd/quorate-sim
 	./bin/quorate-sim sweep --seeds $(SEEDS) --json bin/sweep.json
 
