@@ -47,7 +47,7 @@ func checksumOf(entry []byte) uint32 {
 	return crc32.Update(head, castagnoli, entry[len(checkedHead):len(entry)-crc32.Size])
 }
 
-// getsChecksum reports whether all nodes that can follow a batch know checksums. The batch itself may raise the version.
+// getsChecksum reports whether all nodes that can follow a batch know checksums. It may raise the version itself.
 func getsChecksum(b ledger.Batch, cluster quota.ClusterVersion) bool {
 	for _, op := range b.Ops {
 		switch op := op.(type) {

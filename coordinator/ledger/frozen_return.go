@@ -6,8 +6,8 @@ import "github.com/quorate/quorate/coordinator/quota"
 // that is removed and added again has the same keys. So its accounts stay until their pools are full, and go on if it
 // comes back. Regions begin with full shares all the same, because to them it is a new rule.
 //
-// That has four faults. Each is in what an entry of such a log means, so only the upgrade mends it. All need a rate that
-// comes back before its old accounts are gone:
+// That has four faults. Each is in what an entry of such a log means, so only the upgrade mends it. All need a rate
+// that comes back before its old accounts are gone:
 //
 //   - Its new shares are set aside at once, beside its old leases. A pool can be negative without a lowered limit (I1).
 //   - If the weights have changed too, such a share can hide an old lease from Account.Overdrawn. Then a region whose
