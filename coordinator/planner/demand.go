@@ -34,6 +34,7 @@ type demand struct {
 	starvedAt quota.Micros
 	// roomChangedAt is when the region last got room for its largest request, or lost it: see turns.go.
 	roomChangedAt quota.Micros
+	saving        saving
 
 	bucket levelGuess
 	slots  slotAnswer
@@ -72,6 +73,7 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 	}
 	if asked > 0 || u.Largest > 0 {
 		d.noteStarving(now, u, s)
+		d.saving.observe(now, u)
 		d.lastRequest, d.bucket.at, d.emptied = now, now, u.Level < max(u.Largest, quota.Token)
 		// Smaller requests that are admitted meanwhile do not help the one that was refused.
 		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {

@@ -157,12 +157,12 @@ func (p *stocks) topUp() (lack int64) {
 
 // setTargets divides the tokens that are left, in four turns: what requests wait for, what active
 // regions need soon, what paused regions want, and then more for all of these. If some region is not active, a part is
-// kept for it. Shares that cannot sleep keep their tokens. The winner gets enough for its next
-// request.
+// kept for it. Shares that cannot sleep keep their tokens, and regions their savings. The winner gets enough for
+// its next request.
 func (p *stocks) setTargets(left int64, winner *stock) {
 	total, asking, least := left, 0, int64(0)
 	for _, s := range p.near {
-		s.target = min(s.has, s.floor()[burst])
+		s.target = max(min(s.has, s.floor()[burst]), s.savings(p.now, winner))
 		if s == winner {
 			s.target = max(s.target, min(withMargin(s.largestCost), (s.largestCost+left)/2)) // others keep half of the rest
 		}

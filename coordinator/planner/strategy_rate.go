@@ -87,7 +87,7 @@ func rateWish(now quota.Micros, a *allocation, s scale) wish {
 	if d.waits(now) > 0 { // tokens travel only with more burst
 		size = max(size, math.Ceil(min(tokens(a.lease().Burst-d.bucket.level+d.stillWaiting(now)), float64(s.burst))))
 	}
-	if d.fresh(now) {
+	if d.fresh(now) && !a.saves(now) {
 		room := size
 		if a.leased() {
 			room = max(1, min(size, tokens(d.bucket.burst)))

@@ -67,6 +67,9 @@ func tokenWish(now quota.Micros, a *allocation, asked float64, s scale) wish {
 		return wish{part: part{0, s.burst}, low: true, waiting: d.waits(now)}
 	}
 	perSecond, size := d.needs(now, asked, dampingOf(a.region), s)
+	if a.saves(now) {
+		return d.wish(now, perSecond, size, s)
+	}
 	fill := tokens(d.bucket.level) / max(1, tokens(d.bucket.burst))
 	over := min(max(fill-targetFill, 0)/(1-targetFill), 1)
 	return d.wish(now, perSecond*(1-over*over), size, s)
@@ -122,7 +125,10 @@ func (p *tokenPlan) joinParts() (some bool) {
 	need, sum := quota.Whole(uint64(next.largestCost))-next.exact, p.level
 	var others []*stock
 	for _, s := range p.near {
-		if s != next && s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
+		if s == next || s.savings(p.now, next) > 0 {
+			continue
+		}
+		if s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
 			others, sum = append(others, s), sum+s.exact
 		}
 	}

@@ -9,7 +9,8 @@ import (
 
 // A bucket that is smaller than a request never admits it. So if the burst is too small for one request in each region,
 // fair parts of it would help nobody, and the regions take turns in order. A region keeps its room for a whole turn,
-// or until it pauses. Then the region that has been without room for longest is next.
+// or until it pauses, and beyond that while it saves for a request. Then the region that has been without room for
+// longest is next.
 
 // shortestTurn is in seconds. Rate on its way from one region to the next serves nobody, for a round trip and a commit.
 // With a round trip of 240 ms, turns of this length lose about 4 %.
@@ -78,7 +79,7 @@ func (div *division) standingOf(a *allocation) standing {
 		return bystander
 	case !d.fitsInto(lease):
 		return inLine
-	case div.now-d.roomChangedAt < div.turnTime(a.largestCost):
+	case div.now-d.roomChangedAt < div.turnTime(a.largestCost), a.saves(div.now):
 		return inItsTurn
 	}
 	return overtime
