@@ -221,9 +221,8 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	if f.sum(`^overshoot +(\S+) tokens`) != 0 {
 		t.Errorf("%s says that no limit was exceeded, but %s has an overshoot", p.path, f.path)
 	}
-	replayed := readPage(t, "../sim/seeds_test.go").text
 	for _, m := range regexp.MustCompile(`(?m)^seed (\d+); see how`).FindAllStringSubmatch(f.text, -1) {
-		if !strings.Contains(replayed, "\t"+m[1]+":") {
+		if kept, _ := filepath.Glob("../sim/testdata/found/" + m[1] + ".yaml"); len(kept) == 0 {
 			t.Errorf("%s has a broken promise for seed %s, and no test shows that it is mended", f.path, m[1])
 		}
 	}

@@ -1,6 +1,8 @@
 package ledgercheck
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -54,7 +56,7 @@ func (c *Checker) checkAccount(acct *ledger.Account) {
 		return
 	}
 	for _, r := range c.ledger.Regions() {
-		if r.Confirmed == 0 {
+		if isUnpaced(acct) && !c.counts(r.Confirmed, acct.Key) {
 			c.joined[holder{acct.Key, r.Name}] = true
 		}
 		if h, _ := acct.Holding(r.Name); h.Flight != nil && r.Session == nil {
@@ -102,12 +104,26 @@ func (c *Checker) woken(acct *ledger.Account) (sum quota.Capacity) {
 	return sum
 }
 
-// grown returns by how much edits have raised the shares of a window in which no offer waits for room: a fixed one, or
-// a sliding one of an hour or more. A share that has grown can stay as a lease. The new room brings no
-// tokens, which the promise Tokens checks.
+// isUnpaced reports whether regions get larger shares of an account without waiting for room. That is so in a fixed
+// window, and in a sliding one of an hour or more. The new room brings no tokens, which the promise Tokens checks.
+func isUnpaced(acct *ledger.Account) bool {
+	return acct.InFixedWindow() || acct.Limit().Window >= 3600*quota.Second
+}
+
+// counts reports whether the configuration with some version has a limit for a key.
+func (c *Checker) counts(version uint64, k quota.Key) bool {
+	i := slices.IndexFunc(c.configs, func(config *ledger.Config) bool { return config.Version == version })
+	if i < 0 {
+		return false
+	}
+	_, l := c.configs[i].Rules().LimitOf(k)
+	return l != nil
+}
+
+// grown returns by how much edits have raised the shares of such an account. A share that has grown can stay as a lease.
 func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
-	if !acct.InFixedWindow() && acct.Limit().Window < 3600*quota.Second {
+	if !isUnpaced(acct) {
 		return sum
 	}
 	for _, r := range c.ledger.Regions() {

@@ -27,7 +27,8 @@ type Checker struct {
 	configs []*ledger.Config // all so far
 	clock   quota.Micros     // the ledger's, after the last entry
 	term    uint64           // the newest so far
-	// joined has the regions that have got their first rules, and so all of their share, while an account was open.
+	// joined has the regions that have got their first rules for a key, and so all of their share, while its account
+	// was open.
 	joined map[holder]bool
 }
 

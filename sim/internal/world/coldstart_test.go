@@ -17,7 +17,7 @@ func TestTheFirstRequestOfAKeyWaitsForItsLease(t *testing.T) {
 		admitted, waited bool
 	}{
 		{"the coordinator is near", 20_000, true, true},
-		{"farther away than the wait is long", 400_000, false, true},
+		{"farther away than the wait is long", 600_000, false, true},
 	} {
 		p := quiet(20, "burst: 40, standing_share: 0")
 		p.Faults.Network.Delay = tt.oneWay
