@@ -63,8 +63,28 @@ func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar
 	at := max(post.Now, b.now)
 	if at > 0 {
 		post.Windows = b.windowsAt(at, more)
+		post.Turn = b.turnAfterSkip(at, post.Windows)
 	}
 	return post, !sure && wall-latest > clockSlack
+}
+
+// turnAfterSkip returns all shards that are due, if some calendar skips a whole window. The books remember only one
+// window before the present one. So if the next one came before a turn, a period that readers have seen closed would
+// get another end.
+func (b *Books) turnAfterSkip(at quota.Micros, windows []Window) (turn Set) {
+	skips := func(w Window) bool {
+		old, had := b.calendars.windows[w.Calendar]
+		return had && w.Start > old.End
+	}
+	if !slices.ContainsFunc(windows, skips) {
+		return 0
+	}
+	for shard := range Shards {
+		if b.needsTurn(shard, at) {
+			turn |= Only(shard)
+		}
+	}
+	return turn
 }
 
 // windowsAt returns the windows of a time that the books lack, also those of some more calendars.

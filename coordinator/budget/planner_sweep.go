@@ -56,7 +56,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	s := &p.sweeper
 	post, _ = p.clock.posting(now, wall, b)
 	at := max(post.Now, b.now)
-	post.Turn = s.turn(b, at)
+	post.Turn |= s.turn(b, at)
 	post.Absences = p.absences(now, at, b)
 	post.Close = slices.Concat(s.close, s.forget)
 	post.Forget = s.forget
