@@ -102,3 +102,26 @@ func TestSmallShares(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOverrideHasAnotherKeyWithEachEnforcement(t *testing.T) {
+	o, _ := NewOverride(5, UnitMinute)
+	sets := map[quota.Key]*Set{}
+	for _, enforcement := range enforcementNames {
+		set, err := Parse([]quota.Source{{Text: "{domain: a, enforcement: " + enforcement + ", descriptors: [{key: ip}]}"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _, k := set.Overridden("a", []Entry{{"ip", "1"}}, o)
+		sets[k] = set
+	}
+	if len(sets) != len(enforcementNames) || sets["a|ip=1##override+60+5"] == nil {
+		t.Fatalf("have the keys %v, want one for each enforcement, and the strict one without a generation", sets)
+	}
+	for own, set := range sets {
+		for k := range sets {
+			if _, l := set.LimitOf(k); (l != nil) != (k == own) {
+				t.Errorf("the rules of %s have the limit %v for %s", own, l, k)
+			}
+		}
+	}
+}

@@ -10,7 +10,8 @@ import (
 
 // The key of a rate has a generation, which is 0 and not written in most keys. It rises when no rate has counted the
 // key for a time, or when the rate gets another enforcement. So a key that has ended never comes back, and nothing
-// that regions or the ledger still have of it can count again. Budgets and overrides have no generations.
+// that regions or the ledger still have of it can count again. Budgets have no generations, and overrides
+// one for each enforcement.
 //
 // Keys do not name their rule. So an edit that moves a key to another rule keeps its generation, and with it its
 // count. succession.go works that out.

@@ -21,7 +21,11 @@ func (s *Set) LimitOf(k quota.Key) (*Rule, *Limit) {
 		n = n.countedChild(parts[i])
 	}
 	if !span.Override.IsZero() && s.domains[domain] != nil && limit == "" {
-		return s.domains[domain].overriddenOf(n, parts, span.Override)
+		rule, l := s.domains[domain].overriddenOf(n, parts, span.Override)
+		if l == nil || GenerationOf(k) != l.overrideGeneration() {
+			return nil, nil
+		}
+		return rule, l
 	}
 	if n == nil || n.rule == nil {
 		return nil, nil

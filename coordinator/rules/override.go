@@ -164,9 +164,14 @@ func (s *Set) overridden(domain string, entries []Entry, o Override, digests boo
 		encodings = withDigests(encodings, entries)
 	}
 	var buf [256]byte
-	k := appendSpan(appendEntries(buf[:0], domain, entries, encodings), Span{Override: o}, false)
-	return rule, rule.override(o), quota.Key(k)
+	limit := rule.override(o)
+	k, named := appendName(appendEntries(buf[:0], domain, entries, encodings), "", limit.overrideGeneration())
+	return rule, limit, quota.Key(appendSpan(k, Span{Override: o}, named))
 }
+
+// overrideGeneration is the generation in the keys of a limit that a request brings. It is one for each enforcement,
+// and 0 for strict. Otherwise an edit of the rule would turn a region's bucket of the whole limit into a lease.
+func (l *Limit) overrideGeneration() uint64 { return uint64(l.Enforcement) }
 
 // encodingsOf returns how the key has the entries of a request that no rule matches. taken are
 // the descriptors that match its first entries. They say which of these values are hidden, so
