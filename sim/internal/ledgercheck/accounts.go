@@ -75,6 +75,10 @@ func (c *Checker) checkAccount(acct *ledger.Account) {
 
 // explains reports whether tolerances account for all that a negative pool lacks.
 func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
+	pool.Rate.Tokens += c.roundedUp(acct)
+	if !IsNegative(pool) {
+		return true
+	}
 	for _, cause := range []struct {
 		why    *tolerance.Tolerance
 		amount func(*ledger.Account) quota.Capacity
@@ -90,6 +94,17 @@ func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 		}
 	}
 	return false
+}
+
+// roundedUp returns the rate that an account counts and nobody has: after a change of unit, it rounds what each region
+// holds up to a millionth of a token.
+func (c *Checker) roundedUp(acct *ledger.Account) quota.Tokens {
+	for _, config := range c.configs {
+		if _, l := config.Rules().LimitOf(acct.Key); l != nil && l.Rate.Per != acct.Limit().Rate.Per {
+			return quota.Tokens(len(c.ledger.Regions()))
+		}
+	}
+	return 0
 }
 
 // woken returns the shares of a bucket whose regions have no session. Others may still have them, and have to give

@@ -81,6 +81,9 @@ func (c *counter) follow(e edit) {
 			p.own.raise(c.World.Now(), highest)
 		}
 	}
+	if l.Whole && Higher(was.Capacity, l.Capacity) != was.Capacity {
+		c.raiseWhole()
+	}
 	c.lowered = nil
 	if Higher(l.Capacity, highest) != l.Capacity {
 		c.lowered = c.newGauge()

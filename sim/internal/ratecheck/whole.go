@@ -23,6 +23,16 @@ func (c *counter) beginWhole() {
 	c.shared = newGauge(ahead, 0, c.DriftPPM)
 }
 
+// raiseWhole is for an edit that raises such a limit. Its buckets remember no earlier numbers: they refill at the new
+// rate since their last use, and one that was full is full at the new burst.
+func (c *counter) raiseWhole() {
+	c.Log.Apply(tolerance.Raised, c.key)
+	for _, p := range c.parts {
+		p.own.fill()
+	}
+	clear(c.memories)
+}
+
 // Ahead returns how much so many regions may admit of a local_first rate beyond its refill.
 func Ahead(limit quota.Capacity, regions int) quota.Tokens {
 	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)

@@ -45,6 +45,8 @@ var (
 	LostDebt = add("a store has lost a debt", "Redis keeps what it has acknowledged")
 	// Refund is what was refunded while a raise had left room that a central bucket lacks.
 	Refund = add("a refund during an overflow", "| refunds |")
+	// Uncharged gives back what an agent had admitted from memory when it ended.
+	Uncharged = add("an agent has ended without its store", "| an agent ends while Redis is away |")
 	// LoneAgent is what an agent admits from memory while its neighbours can use the store.
 	LoneAgent = add("only some agents are without their store", "| only some agents of a region lose Redis |")
 )
@@ -57,6 +59,8 @@ var (
 	Uncounted = add("the leader may not count a region's use", "shows how much is not counted")
 	// LostCount fills a region's own bucket once.
 	LostCount = add("a store has lost a region's own count", "Redis keeps what it has acknowledged")
+	// Raised fills each region's own bucket once, when an edit raises its limit.
+	Raised = add("a limit that each region has whole is raised", "| you raise the limit |")
 	// FullPart is one bucket for each process of an agent, on top of the Bound.
 	FullPart = add("an agent's part begins full", "| Redis is away, with `local_full` |")
 )

@@ -53,6 +53,7 @@ const poll = 50 * quota.Second / 1000 // as uplink's
 // start starts a new process of the agent after a delay.
 func (a *agent) start(in quota.Micros) {
 	w := a.region.w
+	a.forgetOwed()
 	a.lives++
 	a.name = fmt.Sprintf("%s-%d.%d", a.region.name, a.number, a.lives)
 	c := w.newClock()

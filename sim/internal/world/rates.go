@@ -258,6 +258,17 @@ func (a *agent) refundFromMemory(k quota.Key, cost quota.Tokens, d *enforce.Deci
 	}
 }
 
+// forgetOwed is for a process that ends. Its store is never charged with what it has admitted from memory.
+func (a *agent) forgetOwed() {
+	w := a.region.w
+	for k, owed := range a.owed {
+		if owed > 0 {
+			w.tolerances.Apply(tolerance.Uncharged, k)
+			w.rates.GiveBack(a.region.number, k, owed)
+		}
+	}
+}
+
 // largestPart returns the largest part of a key that one of so many agents has had in the region.
 func (r *region) largestPart(k quota.Key, agents int) (most quota.Capacity) {
 	for _, config := range r.w.audit.configs {

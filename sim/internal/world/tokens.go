@@ -27,7 +27,7 @@ const (
 func (w *World) checkTokens() {
 	for _, k := range w.keysToLookAt() {
 		headroom, known := w.rates.Headroom(k)
-		if !known {
+		if !known || !w.isOpen(rules.WindowOf(k)) {
 			continue
 		}
 		if _, debt := w.rates.Highest(k); debt == 0 {
@@ -46,6 +46,16 @@ func (w *World) checkTokens() {
 		every = lookRarely
 	}
 	w.loop.After(every, w.checkTokens)
+}
+
+// isOpen reports whether some agent counts requests in a fixed window now. It is true for no window.
+func (w *World) isOpen(win rules.Window) bool {
+	isIn := func(a *agent) bool { return a.isIn(win) }
+	return slices.ContainsFunc(w.regions, func(r *region) bool { return slices.ContainsFunc(r.agents, isIn) })
+}
+
+func (a *agent) isIn(win rules.Window) bool {
+	return win.IsZero() || win.Start <= a.wall() && a.wall() < win.End
 }
 
 // keysToLookAt returns the present names of the plan's first keys, and other keys that are in use.
@@ -147,7 +157,7 @@ func (w *World) overflow(acct *ledger.Account, rate quota.Rate) quota.Tokens {
 func (r *region) spendable(adoption *lease.Adoption, k quota.Key) (most quota.Tokens) {
 	now, win := r.time(), rules.WindowOf(k)
 	for _, a := range r.agents {
-		if !win.IsZero() && (a.wall() < win.Start || a.wall() >= win.End) {
+		if !a.isIn(win) {
 			continue
 		}
 		_, v := r.store.Take(now, []bucket.Ask{{Key: k, Standing: adoption.StandingAt(k, now, a.wall())}})
