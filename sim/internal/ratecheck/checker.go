@@ -64,7 +64,7 @@ func (c *Checker) of(k quota.Key) *counter {
 	if one := c.byKey[k]; one != nil {
 		return one
 	}
-	one := &counter{Checker: c, key: k, parts: make([]part, len(c.Regions)), memories: map[string]*gauge{}}
+	one := &counter{Checker: c, key: k, parts: make([]part, len(c.Regions)), memories: map[string]*memory{}}
 	for _, e := range c.edits {
 		one.follow(e)
 	}

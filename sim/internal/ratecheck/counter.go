@@ -27,7 +27,7 @@ type counter struct {
 	// shared is the central bucket of a limit that each region has whole, and else nil.
 	shared *gauge
 	// memories are the buckets of agents without their store, by the names of their processes.
-	memories map[string]*gauge
+	memories map[string]*memory
 
 	// extra is what Allow has added, for extraFor.
 	extra      quota.Tokens

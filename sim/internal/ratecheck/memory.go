@@ -8,6 +8,12 @@ import (
 // With on_store_failure: local_full, each process of an agent has one bucket for a key, which begins full and is on
 // top of the Bound. It is the same bucket in all outages of the store.
 
+// memory is such a bucket, and when it was last used.
+type memory struct {
+	*gauge
+	used quota.Micros
+}
+
 // FromMemory is a request that an agent has admitted by that bucket.
 type FromMemory struct {
 	Agent string
@@ -29,12 +35,13 @@ func (c *Checker) AdmitFromMemory(m FromMemory) {
 	c.Log.Apply(tolerance.FullPart, m.Key)
 	g := one.memories[m.Agent]
 	if g == nil {
-		g = newGauge(m.Part, one.limit.Window, c.DriftPPM)
+		g = &memory{gauge: newGauge(m.Part, one.limit.Window, c.DriftPPM)}
 		one.memories[m.Agent] = g
 	}
 	if highest := Higher(g.limit, m.Part); highest != g.limit {
-		g.raise(m.Came, highest)
+		g.raise(g.used, highest) // the bucket refills by its present part since its last use
 	}
+	g.used = max(g.used, m.Came)
 	g.central.Admit(m.Came, m.Cost)
 	if over := -g.headroom(c.World.Now()) - one.debt; over > 0 {
 		one.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)

@@ -45,6 +45,7 @@ type agent struct {
 
 	refunded quota.Tokens               // tokens that buckets have gained from a refund
 	owed     map[quota.Key]quota.Tokens // what was admitted without the store and is not charged yet
+	settled  map[quota.Key]quota.Tokens // the part of owed that was spent already, and needed no tokens
 	owedFull map[quota.Key]quota.Tokens // the same with local_full
 }
 
@@ -61,6 +62,7 @@ func (a *agent) start(in quota.Micros) {
 	w.setWall(a)
 	a.stepping, a.watching, a.polling = a.newAlarm(a.step), a.newAlarm(a.watch), false
 	a.record, a.waiters, a.owed = bucket.Adopted{}, nil, map[quota.Key]quota.Tokens{}
+	a.settled = map[quota.Key]quota.Tokens{}
 	a.owedFull = map[quota.Key]quota.Tokens{}
 	a.region.trouble(in)
 	a.serving = 0

@@ -51,6 +51,7 @@ func (p port) Charge(_ context.Context, incarnation string, charges []bucket.Cha
 	for _, c := range charges {
 		if c.Tokens > 0 {
 			delete(p.a.owed, c.Key)
+			delete(p.a.settled, c.Key)
 		}
 	}
 	return nil

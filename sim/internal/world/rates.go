@@ -90,9 +90,13 @@ func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config u
 func (w rateWorld) Owed(region int, k quota.Key) quota.Tokens {
 	r := w.regions[region]
 	owed := r.debt(k)
-	if _, debt := w.rates.Highest(k); debt > 0 || len(r.agents) > 1 && !r.down {
-		for _, a := range r.agents {
+	_, debt := w.rates.Highest(k)
+	mayOweAll := debt > 0 || len(r.agents) > 1 && !r.down
+	for _, a := range r.agents {
+		if mayOweAll {
 			owed += a.owed[k]
+		} else {
+			owed += min(a.owed[k], a.settled[k])
 		}
 	}
 	return owed
@@ -238,6 +242,9 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	if d.Degraded {
 		a.owed[k] += cost
 	}
+	if d.Degraded && c.req.Settle {
+		a.settled[k] += cost
+	}
 	if d.Degraded && len(r.agents) > 1 && !r.down {
 		w.tolerances.Apply(tolerance.LoneAgent, k)
 	}
@@ -280,6 +287,15 @@ func (r *region) largestPart(k quota.Key, agents int) (most quota.Capacity) {
 	return most
 }
 
+// lost returns the tokens that a charge has taken from the limit. A region without a share repays a debt by the rate of
+// its agent's part, which is on top of the limit.
+func lost(c bucket.Charge, before, after quota.Tokens) quota.Tokens {
+	if c.Standing.Burst == 1 {
+		return max(0, before) - max(0, after)
+	}
+	return before - after
+}
+
 // charge charges the store with what an agent has admitted without it, and tells the auditor.
 func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
 	r := a.region
@@ -296,7 +312,7 @@ func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
 	}
 	for i, c := range charges {
 		if owed := a.owedFull[c.Key]; owed > 0 && c.Tokens > 0 && r.w.rates != nil {
-			r.w.rates.Charged(c.Key, min(owed, before[i]-level(c)))
+			r.w.rates.Charged(c.Key, min(owed, lost(c, before[i], level(c))))
 			delete(a.owedFull, c.Key)
 		}
 		if c.Standing.Burst == 1 && r.w.rates != nil { // a region without a share repays into a bucket of a millionth
