@@ -14,7 +14,7 @@ import (
 type Player struct{ player *world.Player }
 
 // NewPlayer returns a cluster that is ready for requests from a Unix time on. It uses the regions,
-// rules, faults and timing of the plan, and needs no keys and no load.
+// rules, faults and timing of the plan, and needs no keys and no load. The times of events count from then.
 func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
 	player, err := world.NewPlayer(p.internal(), from)
 	if err != nil {

@@ -21,13 +21,13 @@ type Result struct {
 	// TimeToFairMS is the time from a step of demand until the region has a lease of 95 % of its
 	// fair share, 0 if the workload has no step.
 	TimeToFairMS float64 `json:"time_to_fair_ms"`
-	// LogEntriesPerS and MessagesPerS are the cost of coordination.
+	// LogEntriesPerS and MessagesPerS are the cost of coordination. They are not measured for local_first.
 	LogEntriesPerS float64 `json:"log_entries_per_s"`
 	MessagesPerS   float64 `json:"messages_per_s"`
 }
 
 // Systems are the names of the measured systems, quorate first.
-var Systems = []string{"quorate", "ideal", "static", "independent", "gossip"}
+var Systems = []string{"quorate", "ideal", "static", "independent", "gossip", localFirst}
 
 // Run measures a workload on every system, with the same requests from a seed.
 func Run(w Workload, seed uint64) ([]Result, error) {
@@ -44,6 +44,10 @@ func Run(w Workload, seed uint64) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	decided, err := playLocalFirst(w.Plan, seed)
+	if err != nil {
+		return nil, fmt.Errorf("workload %s: %w", w.Name, err)
+	}
 	results := []Result{own}
 	central := newBuckets(limit)
 	for _, s := range []struct {
@@ -54,6 +58,7 @@ func Run(w Workload, seed uint64) ([]Result, error) {
 		{"static", newBuckets(share)},
 		{"independent", newBuckets(limit)},
 		{"gossip", newGossip(limit, w.Plan)},
+		{localFirst, decided},
 	} {
 		r := measure(w.Plan, seed, limit, s.system)
 		r.Workload, r.System = w.Name, s.name

@@ -25,6 +25,10 @@ func TestEveryWorkloadOnEverySystem(t *testing.T) {
 				if r.OvershootTokens != 0 || r.Utilization > most {
 					t.Errorf("%s: %s overshoots by %v, utilization %v", w.Name, r.System, r.OvershootTokens, r.Utilization)
 				}
+			case localFirst:
+				if w.NoWrongDenials && r.WrongDenials != 0 {
+					t.Errorf("%s: %s wrongly denies %v", w.Name, r.System, r.WrongDenials)
+				}
 			case "ideal":
 				if r.OvershootTokens != 0 || r.Utilization != 1 {
 					t.Errorf("%s: the ideal overshoots by %v, utilization %v", w.Name, r.OvershootTokens, r.Utilization)

@@ -21,7 +21,7 @@ const (
 
 	barHeight  = 10.0
 	barPitch   = 15.0
-	groupPitch = 4*barPitch + 18
+	groupPitch = 5*barPitch + 18
 
 	// Columns, from left to right: names, systems, utilization, overshoot, goal.
 	aboutColumns = 29 // characters of a line of Workload.About
@@ -85,9 +85,10 @@ text{fill:#e6e9ee}
 // does describes each system in a few words.
 var does = map[string]string{
 	"quorate":     "leases parts of one limit",
-	"static":      "each region has 1/N of the limit",
-	"independent": "each region has the whole limit",
-	"gossip":      "regions tell what they admitted",
+	"static":      "each region has 1/N",
+	"independent": "each region has all of it",
+	"gossip":      "regions exchange counts",
+	localFirst:    "quorate; an excess is repaid",
 }
 
 // WriteChart writes a comparison as an SVG picture.
@@ -180,14 +181,14 @@ func (c Comparison) tiles(d *drawing) {
 			class = "big over-text"
 		}
 		d.text(x+14, tilesTop+72, class, percent(use)+" %")
-		d.text(x+14, tilesTop+91, "muted small", "median utilization")
+		d.text(x+14, tilesTop+91, "muted small", "median use")
 		class = "big"
 		if over > 0 {
 			class = "big over-text"
 		}
-		right := x + width/2 + 14
+		right := x + width/2 + 10
 		d.text(right, tilesTop+72, class, tokens(over))
-		d.text(right, tilesTop+91, "muted small", "worst overshoot")
+		d.text(right, tilesTop+91, "muted small", "worst excess")
 	}
 }
 

@@ -10,6 +10,7 @@
 //	independent  each region has the whole limit
 //	gossip       each region counts all admissions that it knows of, and sends
 //	             its own to the others every 100 ms
+//	local_first  quorate with that enforcement; otherwise its rate is strict
 //
 // Utilization is what a system admitted, as a part of what the ideal admitted. It includes what was
 // admitted beyond the Bound, so it may be above 1. Overshoot is the worst of all windows, measured

@@ -221,6 +221,8 @@ fair after     from a step of demand until the region has 95 %% of its fair shar
 static         each region has an equal part of the limit
 independent    each region has the whole limit
 gossip         each region counts what it knows of the others, who tell it every 100 ms
+local_first    quorate with that enforcement: each region has the whole limit, and an
+               excess is repaid. In the other columns of quorate, the rate is strict
 
 `, met, asked)
 	for _, w := range c.Workloads {

@@ -18,7 +18,7 @@ type Player struct {
 const warmUp = 10 * quota.Second
 
 // NewPlayer returns a cluster that is ready for requests from a Unix time on. It uses the regions,
-// rules, faults and timing of the plan, and needs no keys and no load.
+// rules, faults and timing of the plan, and needs no keys and no load. The times of events count from then.
 func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
 	w, err := assemble(p, 1)
 	if err != nil {
@@ -26,6 +26,9 @@ func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
 	}
 	w.unixZero = from - warmUp
 	w.sweepAt = bucket.Forever // sweep does it
+	for _, e := range p.Events {
+		w.loop.At(warmUp+e.At, func() { w.happen(e) })
+	}
 	w.loop.Run(warmUp)
 	return &Player{w: w, swept: make([]int, len(w.regions))}, nil
 }
