@@ -152,12 +152,12 @@ func (c *Checker) Highest(k quota.Key) (limit quota.Capacity, debt quota.Tokens)
 	return quota.Capacity{}, 0
 }
 
-// Overshoot returns the most by which some keys have exceeded their Bound.
-func (c *Checker) Overshoot(of func(quota.Key) bool) (most quota.Tokens) {
+// Overshoots returns the most by which keys have exceeded their Bound, by their rules.EntriesOf.
+func (c *Checker) Overshoots() map[string]quota.Tokens {
+	most := map[string]quota.Tokens{}
 	for _, one := range c.counters {
-		if of(one.key) {
-			most = max(most, one.overshoot)
-		}
+		entries := rules.EntriesOf(one.key)
+		most[entries] = max(most[entries], one.overshoot)
 	}
 	return most
 }

@@ -60,8 +60,9 @@ func (w *World) report() Report {
 	for _, region := range w.regions {
 		r.Cells[region.name] = region.cells
 	}
+	overshoots := w.rates.Overshoots()
 	for k := range w.keys {
-		r.Keys = append(r.Keys, w.reportKey(k))
+		r.Keys = append(r.Keys, w.reportKey(k, overshoots))
 	}
 	for what, n := range map[string]int{
 		"messages lost": w.net.Lost, "messages repeated": w.net.Repeated, "messages cut off": w.net.Blocked,
@@ -74,7 +75,7 @@ func (w *World) report() Report {
 	return r
 }
 
-func (w *World) reportKey(i int) KeyReport {
+func (w *World) reportKey(i int, overshoots map[string]quota.Tokens) KeyReport {
 	t, key := w.audit.keys[i], w.keys[i]
 	k := KeyReport{
 		Key: key.key, Offered: t.offered, Denied: t.denied, WrongDenials: t.wrong,
@@ -85,9 +86,7 @@ func (w *World) reportKey(i int) KeyReport {
 		w.reportBudget(&k, key.account)
 		return k
 	}
-	k.Overshoot = w.rates.Overshoot(func(name quota.Key) bool {
-		return rules.EntriesOf(name) == rules.EntriesOf(key.key)
-	})
+	k.Overshoot = overshoots[rules.EntriesOf(key.key)]
 	return k
 }
 
