@@ -74,6 +74,13 @@ var versionChanges = [...][]string{
 		"While Redis is away, token buckets without `on_store_failure` admit each agent's part at once (`local_full`).",
 		"A rate that is removed and added again, or gets another `enforcement`, begins anew.",
 		"Without `cold_start_wait`, a request waits up to 900 ms for a lease if the coordinators are far away, and not 500.",
+		"Rules may use `ignore_case`, with which the values of a key are compared without letter case and surrounding space.",
+		"A refund takes back only charges that were made by its time, and waits a day for them.",
+		"The newest request chooses a customer's plan, and an erasure covers all that was served before it.",
+		"Prepaid budgets have months in the export. A take-back also takes what open reservations return.",
+		"A renewal whose id comes again with other values is refused.",
+		"The coordinators keep the deferred settlements of an agent that stops.",
+		"Entries of the log get a checksum. A node stops at a damaged one.",
 	},
 }
 
