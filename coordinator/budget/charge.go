@@ -1,10 +1,6 @@
 package budget
 
-import (
-	"cmp"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "github.com/quorate/quorate/coordinator/quota"
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked. Refunds come last,
 // because their charges can be in the same batch.
@@ -20,22 +16,14 @@ func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	return charged
 }
 
-// dated returns an entry in which each refund has a time, and no time is far ahead. A region's entries have none until
-// it has heard that the cluster was upgraded.
+// dated returns an entry in which each refund has a time, and no time is far ahead.
 func (b *Books) dated(e Entry) Entry {
-	if e.isDated() {
-		e.Made = min(e.Made, b.now+clockSlack)
-		e.Latest = min(e.Latest, b.now+clockSlack)
-		e.Netted = min(e.Netted, b.now+clockSlack)
-		return e
+	if !e.isDated() {
+		return b.datedOnArrival(e)
 	}
-	if IsLate(e.Key) {
-		e.Key, e.Made = SplitLate(e.Key)
-		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
-	}
-	if e.isRefund() {
-		e.Made = cmp.Or(e.Made, b.now)
-	}
+	e.Made = min(e.Made, b.now+clockSlack)
+	e.Latest = min(e.Latest, b.now+clockSlack)
+	e.Netted = min(e.Netted, b.now+clockSlack)
 	return e
 }
 
@@ -53,7 +41,6 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
 		e.Net = -b.refundMerged(e, a, heir, to)
 	}
 	e.Key = heir
-	e.Chosen = 0
 	b.change(heir, to, func() { b.charge(to, e) })
 	b.checkRoom(heir, to)
 	b.shards[ShardOf(heir)].edits++

@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -100,6 +101,18 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 	return slices.ContainsFunc(b.absences, func(x Absence) bool {
 		return x.Region == from.region && x.concerns(start) && b.now-x.Until <= 2*silentAfter
 	})
+}
+
+// datedOnArrival gives a time to a refund of a region that has not heard yet that the cluster was upgraded.
+func (b *Books) datedOnArrival(e Entry) Entry {
+	if IsLate(e.Key) {
+		e.Key, e.Made = SplitLate(e.Key)
+		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+	}
+	if e.isRefund() {
+		e.Made = cmp.Or(e.Made, b.now)
+	}
+	return e
 }
 
 func (version6) needsMonth(*account) bool { return false }

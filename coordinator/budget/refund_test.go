@@ -103,7 +103,8 @@ func TestARefundCancelsNoLaterChargeInAnyOrder(t *testing.T) {
 func TestARefundThatWaitsCancelsNoneOfManyLaterCharges(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
-	for _, net := range []int{100, -900, 10, 10, 10, 10, 10, 10, 10, 10} {
+	nets := slices.Concat(slices.Repeat([]int{100, -200}, 8), slices.Repeat([]int{10}, 8))
+	for _, net := range nets {
 		w.pass(quota.Second)
 		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(net)))
 	}
@@ -150,6 +151,41 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 		if net, unplaced := w.invoiced(ann); net != want || unplaced != 0 {
 			t.Fatalf("seed %d: of %v, %v are invoiced and %v unplaced, want %v", seed, batches, net, unplaced, want)
 		}
+	}
+}
+
+func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	late := Ask{Key: ann, Made: began + w.now}
+	for range KeptPeriods + 2 {
+		w.skip(day)
+		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(500)))
+	}
+	w.skip((KeptPeriods + 1) * day)
+	w.hand(late.Entry(tokens(400)))
+	w.hand(late.Entry(tokens(-390)))
+	if p := w.books.Usage(ann).Period(); p.Charged != tokens(10) || p.Unplaced != 0 {
+		t.Errorf("have %+v", p)
+	}
+}
+
+func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
+	plans := func(counter string) string {
+		plan := "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +
+			"{unit: day, requests_per_unit: %d, quota: {algorithm: fixed_window, counter: " + counter + "}}}]}"
+		return "{domain: shop, descriptors: [" + fmt.Sprintf(plan+", "+plan, "free", 100, "pro", 900) + "]}"
+	}
+	w := newestWorld(t, plans("calls"))
+	ask := Ask{Key: "shop|user=ann##counter+calls", Chosen: tokens(100), Made: began + w.now}
+	w.hand(ask.Entry(tokens(10)))
+	w.edit(plans("jobs"))
+	w.pass(3 * quota.Second)
+	ask.Chosen = tokens(900)
+	ask.Made = began + w.now
+	w.hand(ask.Entry(tokens(10)))
+	if u := w.books.Usage("shop|user=ann##counter+jobs"); u.Limit != tokens(900) || u.Used != tokens(20) {
+		t.Errorf("have %+v", u)
 	}
 }
 

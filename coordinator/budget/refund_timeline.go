@@ -22,7 +22,7 @@ type Stretch struct {
 	Net      quota.Tokens
 }
 
-// keptStretches bounds a timeline.
+// keptStretches bounds a timeline. It has one more for each refund that waits, so that later charges stay apart from it.
 const keptStretches = 4
 
 func (s Stretch) invalid() bool { return s.From > s.To || outside(-quota.MaxTokens, s.Net) }
@@ -42,7 +42,7 @@ func (a *account) note(s Stretch) {
 	}
 	var room [keptStretches + 1]Stretch
 	all := slices.Replace(append(room[:0], a.timeline...), first, end, s)
-	if len(all) > keptStretches {
+	for len(all) > keptStretches+len(a.of().Waiting) {
 		i := least(len(all)-1, func(i int) quota.Micros { return a.costOfJoining(all[i], all[i+1]) })
 		all = slices.Replace(all, i, i+2, all[i].joined(all[i+1]))
 	}
@@ -78,10 +78,19 @@ func least(n int, length func(int) quota.Micros) (first int) {
 
 // madeAfter returns how much of what an account's periods have is out of reach for a refund of some time.
 func (a *account) madeAfter(made quota.Micros) (most quota.Tokens) {
+	made = max(made, a.keptSince()-1) // what was made earlier may be in periods that are gone
 	var sum quota.Tokens
 	for i := len(a.timeline) - 1; i >= 0 && a.timeline[i].From > made; i-- {
 		sum = add(sum, a.timeline[i].Net)
 		most = max(most, sum)
 	}
 	return most
+}
+
+// keptSince returns the start of the oldest period that an account has.
+func (a *account) keptSince() quota.Micros {
+	if closed := a.of().Closed; len(closed) > 0 {
+		return closed[0].Start
+	}
+	return a.period.Start
 }
