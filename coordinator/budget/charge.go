@@ -74,6 +74,15 @@ func (b *Books) prepare(a *account, e Entry) {
 	b.notify(e.Key, a)
 }
 
+// choose gives an account the plan of an entry, unless a newer request has chosen another one. A clock that is ahead
+// cannot keep its choice in force.
+func (b *Books) choose(a *account, e Entry) {
+	if e.Chosen > 0 && e.replaces(a.chosen, a.chosenAt) {
+		a.chosen = e.Chosen
+		a.chosenAt = min(e.Latest, b.now)
+	}
+}
+
 // payUnder is pay for a cost that was made under some plan. The balance pays nothing that this plan had room for, also
 // if the customer has a smaller one by now.
 func (a *account) payUnder(chosen, cost quota.Tokens) quota.Tokens {

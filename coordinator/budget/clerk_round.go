@@ -24,7 +24,6 @@ const (
 )
 
 const (
-	millisecond = quota.Second / 1000
 	// leastPause is the time between two rounds of an agent, each of which is a log entry.
 	leastPause = 10 * millisecond
 	// A charge waits for its round for bookEvery, times the agents of the region, and for at most bookWithin.

@@ -86,26 +86,6 @@ type TopUp struct {
 	Terms uint64 `json:"terms,omitempty"`
 }
 
-// Terms is what regions know of a record. Like all hints it admits nothing. The zero value changes nothing of a rule.
-type Terms struct {
-	// Own says that Limit and Burst take the place of the rule's.
-	Own          bool
-	Limit, Burst quota.Tokens
-	Balance      quota.Tokens // never below 0
-	Anchor       rules.Date
-	// Period is the running one, if that is not the window that follows from the rule and Anchor. It says nothing once
-	// it has ended.
-	Period rules.Window
-}
-
-// Total returns what a customer may use, under a rule with this burst.
-func (t Terms) Total(burst quota.Tokens) quota.Tokens {
-	if t.Own {
-		burst = t.Burst
-	}
-	return add(burst, t.Balance)
-}
-
 // nobody is the Customer of the accounts that have none.
 var nobody Customer
 

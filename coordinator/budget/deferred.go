@@ -13,14 +13,6 @@ import (
 //
 // The books do not read it. It can be offered to several agents, because the marks let only one of them settle it.
 
-// Deferred is a settlement that waits for its region's store.
-type Deferred struct {
-	// ID is never 0.
-	ID uint64
-	// Body is for package settle. Nobody changes it.
-	Body []byte
-}
-
 // KeptDeferred is a Deferred in the books.
 type KeptDeferred struct {
 	Deferred
@@ -32,26 +24,11 @@ type KeptDeferred struct {
 const (
 	// KeepDeferred is how long the books keep a settlement. Later a store may have forgotten that it was made.
 	KeepDeferred = 24 * 3600 * quota.Second
-	// maxDeferredBytes bounds the settlements that the books keep for a region, and deferredBytes those of a message.
-	maxDeferredBytes, deferredBytes = 64 << 20, 1 << 20
-	// deferredLine is the line whose round is asked for, when settlements wait for any round.
-	deferredLine = 0
+	// maxDeferredBytes bounds the settlements that the books keep for a region.
+	maxDeferredBytes = 64 << 20
 	// offerEvery is the time between two offers to a region.
 	offerEvery = quota.Second
 )
-
-func (d Deferred) bytes() int { return keyBytes("") + len(d.Body) }
-
-func (d Deferred) invalid() bool { return d.ID == 0 || len(d.Body) == 0 }
-
-// firstDeferred returns as many as one message takes.
-func firstDeferred(all []Deferred) []Deferred {
-	n := 0
-	for bytes := 0; n < len(all) && bytes < deferredBytes; n++ {
-		bytes += all[n].bytes()
-	}
-	return all[:n:n]
-}
 
 // deferrals are the settlements that the books keep for one region.
 type deferrals struct {

@@ -12,7 +12,7 @@ import (
 // An entry says when it was made, and under which plan. So it does not matter how late it is booked, or in which order:
 //
 //	a refund takes back only charges that were made by its time (refund.go)
-//	the newest request chooses the plan (choose)
+//	the newest request chooses the plan (charge.go)
 //	an erasure drops what was made before it (erasure.go)
 //
 // These times are those of the agents' clocks. A reservation carries the time of its charge, so the clocks need not
@@ -62,15 +62,6 @@ func (w *Want) entry(net quota.Tokens) Entry {
 // replaces reports whether the plan of an entry takes the place of one that was chosen at some time.
 func (e Entry) replaces(chosen quota.Tokens, at quota.Micros) bool {
 	return !e.isDated() || chosen == 0 || e.Latest != 0 && e.Latest >= at
-}
-
-// choose gives an account the plan of an entry, unless a newer request has chosen another one. A clock that is ahead
-// cannot keep its choice in force.
-func (b *Books) choose(a *account, e Entry) {
-	if e.Chosen > 0 && e.replaces(a.chosen, a.chosenAt) {
-		a.chosen = e.Chosen
-		a.chosenAt = min(e.Latest, b.now)
-	}
 }
 
 // summed returns one entry for each key of a batch, with its refunds taken off.

@@ -11,6 +11,8 @@ import (
 // Shards is the number of shards. Stored data depends on it.
 const Shards = 64
 
+const millisecond = quota.Second / 1000
+
 // ShardOf returns the shard of a key. All limits of one descriptor have the same, which is also their partition in a Redis Cluster.
 func ShardOf(k quota.Key) int {
 	h := uint32(2166136261) // FNV-1a

@@ -6,18 +6,6 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A region knows its own charges at once, and those of other regions when they matter. So what it says is left of a key
-// is exact for a customer who stays in one region. In the last tenth of a limit it hears of each booking. Otherwise it
-// can be too high: by a part that the leader has not told, and for a second by a part that each other region has not
-// booked.
-const (
-	untoldParts   = 200
-	unbookedParts = 400
-)
-
-// nearsItsEnd reports whether so little is left of a limit that each charge matters.
-func nearsItsEnd(left, total quota.Tokens) bool { return left <= total/10 }
-
 // tellAll makes a key news for all regions that are not silent. The others catch up when they are heard again.
 func (p *Planner) tellAll(now quota.Micros, b *Books, k quota.Key) {
 	for _, r := range b.regions {

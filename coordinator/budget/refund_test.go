@@ -162,11 +162,11 @@ func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 		w.skip(day)
 		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(500)))
 	}
-	w.skip((KeptPeriods + 1) * day)
+	before, _ := w.invoiced(ann)
 	w.hand(late.Entry(tokens(400)))
 	w.hand(late.Entry(tokens(-390)))
-	if p := w.books.Usage(ann).Period(); p.Charged != tokens(10) || p.Unplaced != 0 {
-		t.Errorf("have %+v", p)
+	if net, unplaced := w.invoiced(ann); net-before != tokens(10) || unplaced != 0 {
+		t.Errorf("%v more are invoiced, and %v unplaced", net-before, unplaced)
 	}
 }
 
