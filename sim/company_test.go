@@ -33,5 +33,7 @@ func TestCompaniesGetRightInvoices(t *testing.T) {
 
 var companyStates = []string{
 	"events of the type period.ended", "events of the type threshold.reached", "events of the type customer.refused",
-	"periods with corrections", "restores of a company", "companies whose every request is booked",
+	"periods with corrections", "restores of a company", "customers whose invoices are checked to the token",
+	"renewals with open reservations", "changes of plan with open reservations", "erasures with open reservations",
+	"settlements deferred", "settlements repeated",
 }

@@ -46,7 +46,7 @@ import (
 //	          the same bookings has left, and no more. A region that is cut off keeps only what it
 //	          holds from the others, and serves its share of each window.
 //
-// With Plan.Company, package invoicecheck has the promises Tile, Bill, Close, Fund and Tell.
+// With Plan.Company, package invoicecheck has the promises Tile, Bill, Close, Fund, Tell, Cost, Plan, Erase and Bound.
 // Package tolerance lists what the checkers let pass, each with its row in the guarantees.
 func Run(p Plan, seed uint64) (Report, error) { return Trace(p, seed, nil) }
 

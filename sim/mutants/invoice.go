@@ -45,7 +45,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "charge-into-an-ended-period",
 	Breaks: "V2: a charge is booked before the period that has ended is closed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account.go",
+		File: "coordinator/budget/charge.go",
 		Old:  "	b.roll(e.Key, a)\n",
 		New:  "",
 	}},
@@ -70,8 +70,8 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V3: a refund for a closed period counts in the running one.",
 	Edits: []Edit{{
 		File: "coordinator/budget/refund.go",
-		Old:  "		refund -= a.correct(from.reserved, refund)\n",
-		New:  "		_ = from\n",
+		Old:  "	for _, p := range closed {\n		left -= a.correct(p, left)\n	}\n",
+		New:  "",
 	}},
 }, {
 	Name:   "correction-keeps-the-credit",
@@ -141,7 +141,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "former-keys-are-lost",
 	Breaks: "V5: what regions report under a former key does not reach the account.",
 	Edits: []Edit{{
-		File: "coordinator/budget/booking.go",
+		File: "coordinator/budget/charge.go",
 		Old:  "	heir := b.heirOf(e.Key)\n",
 		New:  "	heir := quota.Key(\"\")\n",
 	}},

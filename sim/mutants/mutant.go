@@ -67,7 +67,7 @@ func Find(name string) (Mutant, bool) {
 func (m Mutant) needs() string {
 	for feature, group := range map[*draw.Feature][]Mutant{
 		draw.Budgets:    slices.Concat(budgetMutants, stepMutants),
-		draw.Company:    invoiceMutants,
+		draw.Company:    slices.Concat(invoiceMutants, refundMutants),
 		draw.LocalFirst: localFirstMutants,
 		draw.Edits:      generationMutants,
 	} {
@@ -84,7 +84,7 @@ func All() []Mutant {
 	for _, some := range [][]Mutant{
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
-		localFirstMutants, localFullMutants, generationMutants,
+		localFirstMutants, localFullMutants, generationMutants, refundMutants,
 	} {
 		all = append(all, some...)
 	}

@@ -21,8 +21,12 @@ type account struct {
 	limit           *rules.Limit // nil while no rule counts the key
 	was             *rules.Limit // the last one that was not nil
 	chosen          quota.Tokens
+	chosenAt        quota.Micros // when the request was made that has chosen
 	at              quota.Micros // how far time has passed for it
 	strict, lenient central
+	// credit is what refunds have not found in lenient. They get it from charges that were made until reach.
+	credit float64
+	reach  quota.Micros
 }
 
 func (a account) clone() account {
@@ -78,6 +82,7 @@ type central []booking
 type booking struct {
 	at     quota.Micros
 	tokens float64
+	made   quota.Micros // when its oldest request was
 }
 
 func (c central) sum() (sum float64) {
@@ -90,20 +95,27 @@ func (c central) sum() (sum float64) {
 func (c central) used() quota.Tokens { return quota.Tokens(math.Round(c.sum())) }
 
 // at returns the same usage, as if it was all booked at one time.
-func (c central) at(now quota.Micros) central { return central{{now, c.sum()}} }
+func (c central) at(now quota.Micros) central { return central{{now, c.sum(), c.latest()}} }
 
-// book adds a charge. A refund frees the newest tokens.
-func (c *central) book(now quota.Micros, net quota.Tokens) {
-	if net > 0 {
-		*c = append(*c, booking{now, float64(net)})
+// latest returns a time by which all its bookings were made.
+func (c central) latest() (made quota.Micros) {
+	for _, b := range c {
+		made = max(made, b.made)
 	}
-	for rest := float64(-net); rest > 0 && len(*c) > 0; {
-		b := &(*c)[len(*c)-1]
-		freed := min(rest, b.tokens)
-		if b.tokens, rest = b.tokens-freed, rest-freed; b.tokens == 0 {
-			*c = (*c)[:len(*c)-1]
+	return made
+}
+
+// free takes a refund off the newest bookings that were made by some time. It returns what it has not found.
+func (c *central) free(refund float64, made quota.Micros) (rest float64) {
+	for i := len(*c) - 1; i >= 0; i-- {
+		if b := &(*c)[i]; b.made <= made {
+			freed := min(refund, b.tokens)
+			b.tokens -= freed
+			refund -= freed
 		}
 	}
+	*c = slices.DeleteFunc(*c, func(b booking) bool { return b.tokens == 0 })
+	return refund
 }
 
 // advance lets the time from a.at to now pass. Bookings leave a window late by some time. A bucket regains nothing for the time before
@@ -114,6 +126,6 @@ func (c *central) advance(a *account, now, late quota.Micros, windowAt func(quot
 			*c = (*c)[1:]
 		}
 	} else if len(*c) > 0 {
-		*c = central{{now, max(0, c.sum()-a.regains(now-(*c)[0].at))}}
+		*c = central{{now, max(0, c.sum()-a.regains(now-(*c)[0].at)), c.latest()}}
 	}
 }

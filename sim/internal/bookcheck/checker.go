@@ -52,6 +52,7 @@ type charge struct {
 	checked, allowance quota.Tokens
 	step               int
 	booked             int  // the step, 0 while it is not
+	placed             int  // that step, or a later one in which a refund may have found its charge
 	excused            bool // a fault may lose it
 	late               bool // it needed no allowance
 	moment
@@ -139,20 +140,29 @@ func (c *Checker) book(region string, bk *budget.Booking) {
 			c.Violate("Booked", "a charge of %v to %s in %s is booked again", ch.net, ch.key, region)
 		}
 		ch.booked = step
+		ch.placed = step
 		differs[ch.key] -= ch.net
 	}
-	for _, e := range bk.Entries {
+	for _, e := range refundsLast(bk.Entries) {
 		if c.Ignores(e.Key) {
 			continue
 		}
 		differs[e.Key] += e.Net
-		c.of(e.Key).book(step, c.now, region, e)
+		if h := c.of(e.Key); h.book(step, c.now, region, e) {
+			isOther := func(ch *charge) bool { return ch.key != e.Key || ch.net > 0 }
+			h.waiting = append(h.waiting, slices.DeleteFunc(slices.Clone(b.charges), isOther)...)
+		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(differs)) {
 		if differs[k] != 0 {
 			c.Violate("Booked", "a batch of %s differs by %v from what was charged to %s", region, differs[k], k)
 		}
 	}
+}
+
+func refundsLast(entries []budget.Entry) []budget.Entry {
+	largestFirst := func(x, y budget.Entry) int { return cmp.Compare(min(y.Net, 0), min(x.Net, 0)) }
+	return slices.SortedStableFunc(slices.Values(entries), largestFirst)
 }
 
 func (c *Checker) batch(id batchID) *batch {

@@ -25,6 +25,9 @@ type history struct {
 	// movedAt is the true time of the last one that does. Books that have stood still count them from then.
 	isMoving bool
 	movedAt  quota.Micros
+	// latest is the latest time in its entries, and waiting are the refunds that may not have found their charges.
+	latest  quota.Micros
+	waiting []*charge
 	account
 }
 
@@ -99,15 +102,54 @@ func (h *history) windowAt(at quota.Micros) quota.Micros {
 	return h.window.Start
 }
 
-func (h *history) book(step int, now quota.Micros, region string, e budget.Entry) {
+// book takes an entry. It reports whether that is a refund which may have to wait for a charge.
+func (h *history) book(step int, now quota.Micros, region string, e budget.Entry) (mayWait bool) {
 	h.advance(now)
-	h.strict.book(now, e.Net)
-	h.lenient.book(now, e.Net)
-	if e.Chosen > 0 && e.Chosen != h.chosen {
-		h.chosen = e.Chosen
-		h.note(step)
+	h.latest = max(h.latest, e.Made, e.Netted)
+	if e.Net < 0 {
+		mayWait = h.refund(now, e)
+	} else {
+		h.charge(step, now, e)
+	}
+	isNewest := e.Made == 0 || h.chosen == 0 || e.Latest != 0 && e.Latest >= h.chosenAt
+	if e.Chosen > 0 && isNewest {
+		h.chosenAt = min(e.Latest, now)
+		if e.Chosen != h.chosen {
+			h.chosen = e.Chosen
+			h.note(step)
+		}
 	}
 	h.checks[region] = append(h.checks[region], step)
+	return mayWait
+}
+
+func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
+	refund, made := float64(-e.Net), cmp.Or(e.Made, now)
+	h.credit += h.lenient.free(refund, math.MaxInt64)
+	mayBeCorrection := h.limit != nil && h.limit.InFixedWindows() && e.Made != 0 &&
+		made < h.windowAt(now)+tolerance.BooksClock
+	mayWait = mayBeCorrection || h.strict.free(refund, made) > 0
+	if mayWait {
+		h.reach = max(h.reach, h.latest, made)
+	}
+	return mayWait
+}
+
+// charge takes costs. If they were made early enough, the refunds that wait may be for them.
+func (h *history) charge(step int, now quota.Micros, e budget.Entry) {
+	cost := booking{now, float64(e.Net), e.Made}
+	if e.Net > 0 {
+		h.strict = append(h.strict, cost)
+		h.lenient = append(h.lenient, cost)
+	}
+	if e.Made > h.reach || h.reach == 0 {
+		return
+	}
+	h.reach = max(h.reach, e.Netted)
+	h.credit = h.lenient.free(h.credit, math.MaxInt64)
+	for _, refund := range h.waiting {
+		refund.placed = step
+	}
 }
 
 func (h *history) forgive() {
@@ -134,7 +176,7 @@ func (h *history) highest(region string, step int) (most quota.Tokens) {
 }
 
 // overshoot returns by how much the worst span exceeds its bound, and the admission that ends it. A refund counts from when it is made
-// until it is booked, so what a span has used is the difference of two running sums. The spans that end with an admission need only the
+// until it is placed, so what a span has used is the difference of two running sums. The spans that end with an admission need only the
 // smallest sum at their beginnings.
 func (h *history) overshoot() (worst quota.Tokens, last *charge) {
 	type beginning struct {
@@ -142,14 +184,14 @@ func (h *history) overshoot() (worst quota.Tokens, last *charge) {
 		sum float64
 	}
 	refunds := slices.DeleteFunc(slices.Clone(h.charges), func(ch *charge) bool { return ch.net >= 0 || ch.booked == 0 })
-	slices.SortFunc(refunds, func(x, y *charge) int { return cmp.Compare(x.booked, y.booked) })
+	slices.SortFunc(refunds, func(x, y *charge) int { return cmp.Compare(x.placed, y.placed) })
 	var admitted, refunded, booked quota.Tokens
 	var smallest []beginning // ascending, in steps and in sums
 	for _, ch := range h.charges {
 		if refunded -= min(0, ch.net); ch.checked == 0 || ch.booked == 0 && ch.excused {
 			continue
 		}
-		for ; len(refunds) > 0 && refunds[0].booked < ch.step; refunds = refunds[1:] {
+		for ; len(refunds) > 0 && refunds[0].placed < ch.step; refunds = refunds[1:] {
 			booked -= refunds[0].net
 		}
 		b := beginning{ch, float64(admitted-booked) - ch.refill}

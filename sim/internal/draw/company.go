@@ -27,6 +27,15 @@ var (
 	Imports        = ofCompany("imported balances")
 	CustomerResets = ofCompany("resets of customers")
 	TariffEdits    = ofCompany("edits of a tariff")
+	Plans          = ofCompany("changes of plan")
+	Erasures       = ofCompany("erasures")
+	Prepaid        = ofCompany("prepaid budgets")
+	MergedAccounts = ofCompany("merged accounts")
+
+	UnnamedRefunds   = add(Feature{Name: "refunds without a reservation", OneIn: 2, Needs: all(Company)})
+	StrandedAccounts = add(Feature{Name: "edits that strand accounts", OneIn: 3, Needs: all(TariffEdits)})
+	// Stalls lets a refund at one agent overtake its charge, which is in the memory of the other.
+	Stalls = add(Feature{Name: "stalls of stores with two agents", Needs: all(Company, TwoAgents), Not: all(Calm)})
 )
 
 func ofCompany(name string) *Feature {

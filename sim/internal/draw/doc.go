@@ -9,12 +9,12 @@
 //
 // Declare it in a file of its own:
 //
-//	var Erasures = add(Feature{Name: "erasures", OneIn: 4, Needs: all(Company)})
+//	var Stalls = add(Feature{Name: "stalls", OneIn: 4, Needs: all(Company)})
 //
 // If it changes the rules or the load, give it a function Rate, Edit or Plan. If it is something that happens during
 // the run, package world gets a file as well:
 //
-//	var _ = activity(draw.Erasures, func(w *World) { w.often(8*quota.Second, w.company.erase) })
+//	var _ = activity(draw.Stalls, func(w *World) { w.often(8*quota.Second, w.company.stall) })
 //
 // Use Not for what the product refuses, or what contradicts itself. Never use it to avoid a violation.
 package draw

@@ -12,7 +12,7 @@ var Calm = add(Feature{Name: "no faults", OneIn: 10, Not: all(Long)})
 
 // SoundStores worlds have no fault that can lose a charge, so that each request must be on an invoice.
 var SoundStores = add(Feature{
-	Name: "no faults of stores and agents", OneIn: 3, Needs: all(Company), Not: all(Calm, Long),
+	Name: "no faults that lose charges", OneIn: 2, Needs: all(Company), Not: all(Calm, Long),
 })
 
 func (w *World) drawFaults(r *rand.Rand) {
@@ -29,10 +29,8 @@ func (w *World) drawFaults(r *rand.Rand) {
 		w.Faults.Network.Loss /= 8
 	}
 	if w.Has(SoundStores) {
-		f := w.Faults
-		w.Faults = fault.Plan{
-			Network: f.Network, Log: f.Log, Elections: f.Elections, Partitions: f.Partitions, Edits: f.Edits,
-		}
+		w.Faults.Resets = 0
+		w.Faults.Kills = 0
 	}
 }
 
@@ -68,7 +66,7 @@ var (
 		Plan: func(w *World, _ *rand.Rand) { w.Faults.Frozen = 0.5 },
 	})
 	// SlowStores lets calls of a store take time, overlap, and be answered late.
-	SlowStores   = add(Feature{Name: "slow stores", OneIn: 3, Not: all(Calm, SoundStores)})
+	SlowStores   = add(Feature{Name: "slow stores", OneIn: 3, Not: all(Calm)})
 	StorePauses  = add(Feature{Name: "stores that pause", OneIn: 2, Needs: all(SlowStores)})
 	PlannedStops = add(Feature{Name: "agents that stop as planned", OneIn: 4, Not: all(Calm)})
 

@@ -9,14 +9,31 @@ type sheet struct {
 }
 
 // checkAmounts checks that a step has changed the amounts by what has happened in it, and by nothing else.
-func (a *Auditor) checkAmounts(c *customer, s *Step, rolled bool) {
-	after := &s.After
-	have := sheet{after.Running.Charged, after.Running.Paid, after.Used, after.Balance, after.Corrections}
-	// Nobody knows when a refund without a reservation was made. If it is too large, it may be for the last period.
+func (a *Auditor) checkAmounts(c *customer, s *Step, ended []Period) {
+	rolled := len(ended) > 0
+	if s.Dated {
+		a.checkDated(c, s, ended)
+	} else {
+		a.checkUndated(c, s, rolled)
+	}
+	c.addCorrections(s.After.Corrections, rolled)
+}
+
+func (s *Statement) sheet() sheet {
+	return sheet{s.Running.Charged, s.Running.Paid, s.Used, s.Balance, s.Corrections}
+}
+
+func (a *Auditor) checkUndated(c *customer, s *Step, rolled bool) {
+	have := s.After.sheet()
+	// These cluster versions guess the period of a refund without a time. If it is too large, it may be for the last one.
 	want := c.add(s, rolled, false)
 	if other := c.add(s, rolled, true); other.equals(have) {
 		want = other
 	}
+	a.compare(c, s, want, have)
+}
+
+func (a *Auditor) compare(c *customer, s *Step, want, have sheet) {
 	switch {
 	case !maps.Equal(have.corrections, want.corrections):
 		a.fail("Close", c, "after %+v the corrections are %v, and should be %v", s.Charges, have.corrections,
@@ -27,7 +44,10 @@ func (a *Auditor) checkAmounts(c *customer, s *Step, rolled bool) {
 	case !have.equals(want):
 		a.fail("Bill", c, "after %+v and %+v the period has %+v, and should have %+v", s.Order, s.Charges, have, want)
 	}
-	for start, x := range after.Corrections {
+}
+
+func (c *customer) addCorrections(corrections map[int64]Correction, rolled bool) {
+	for start, x := range corrections {
 		sum, before := c.corrected[start], c.last.Corrections[start]
 		if rolled {
 			before = Correction{}
@@ -43,8 +63,8 @@ func (x sheet) equals(y sheet) bool {
 		maps.Equal(x.corrections, y.corrections)
 }
 
-// add returns the amounts that a step should leave.
-func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
+// opening returns the amounts with which a step begins.
+func (c *customer) opening(s *Step, rolled bool) sheet {
 	x := sheet{balance: c.last.Balance, corrections: map[int64]Correction{}}
 	endedUnkept := s.After.Running.Start != c.last.Running.Start && c.last.Running.End != 0 && c.last.Running.End <= s.Now
 	if !rolled && !endedUnkept {
@@ -53,6 +73,12 @@ func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
 		x.used = c.last.Used
 		maps.Copy(x.corrections, c.last.Corrections)
 	}
+	return x
+}
+
+// add returns the amounts that a step without dates should leave.
+func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
+	x := c.opening(s, rolled)
 	x.follow(s.Order)
 	corrected := maps.Clone(c.corrected)
 	for _, charge := range s.Charges {

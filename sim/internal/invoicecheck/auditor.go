@@ -31,6 +31,8 @@ type customer struct {
 	corrected map[int64]Correction
 	// ids are those of the orders that have counted.
 	ids map[string]bool
+	// recent are the dated charges and refunds that came in the running period.
+	recent []Charge
 	told
 }
 
@@ -58,7 +60,7 @@ func (a *Auditor) Step(name string, s Step) {
 		c.ids[s.Order.ID] = true
 	}
 	ended := a.checkPeriods(c, &s)
-	a.checkAmounts(c, &s, len(ended) > 0)
+	a.checkAmounts(c, &s, ended)
 	a.checkEvents(c, &s, ended)
 	c.last = s.After
 	c.calendar = s.Calendar
@@ -72,6 +74,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.closed = maps.Clone(c.closed)
 		copied.corrected = maps.Clone(c.corrected)
 		copied.ids = maps.Clone(c.ids)
+		copied.recent = slices.Clone(c.recent)
 		copied.told = c.told.clone()
 		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {
 			copied.shortenedBefore = running.Start

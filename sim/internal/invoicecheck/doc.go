@@ -7,10 +7,18 @@
 //	Tile    Periods follow each other without a gap, and end at the boundaries of the customer's calendar or at a
 //	        renewal. Only a period without use changes its start.
 //	Bill    Each charge is in the running period, once. Nothing else changes a period, so an edit keeps the account.
+//	        A refund is taken off, or is shown as unplaced. It is not unplaced while the period has its charge.
 //	Close   A closed period never changes, and none is below 0. A refund for one is a correction that makes no room.
 //	        Exactly the periods of which a restore has lost a part are marked.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
+//
+// A Till is told each request and each settlement as well, and so checks the whole way from an agent to the export:
+//
+//	Cost    A customer's invoices, less their corrections, add up to what their requests have really cost.
+//	Plan    No request chooses the limit that is older than one which is booked.
+//	Erase   Nothing that was served before an erasure brings the customer back.
+//	Bound   In a period, stores admit no more than the highest limit and all top-ups, plus what was refunded.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

@@ -37,7 +37,7 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 			clear(c.thresholds)
 		}
 	}
-	if s.Order.Resets || s.After.Running.Limit != c.last.Running.Limit {
+	if s.Order.Resets || s.mayChangeLimit(c.last.Running.Limit) {
 		for percent := range c.thresholds {
 			c.thresholds[percent] = false
 		}
@@ -53,6 +53,12 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 		a.checkEvent(c, s, e)
 	}
 	a.checkSilence(c, s)
+}
+
+// mayChangeLimit reports whether the limit was another one than before, at the end of a step or during it.
+func (s *Step) mayChangeLimit(before int64) bool {
+	choosesAnother := func(x Charge) bool { return x.Latest != 0 && x.Plan != before }
+	return s.After.Running.Limit != before || s.After.ByPlan && slices.ContainsFunc(s.Charges, choosesAnother)
 }
 
 // checkEvent checks that an event has a reason.

@@ -4,6 +4,7 @@ package invoicecheck
 type Period struct {
 	Start, End           int64
 	Limit, Charged, Paid int64
+	Unplaced             int64
 	Shortened            bool
 }
 
@@ -19,10 +20,23 @@ type Statement struct {
 	Corrections   map[int64]Correction
 	Used, Balance int64
 	HasRecord     bool
+	// Missing is what take-backs have not found in the balance.
+	Missing int64
+	// Latest has the latest time in each closed period, by its start, if an agent's clock was ahead.
+	Latest map[int64]int64
+	// Waiting are the refunds that wait for their charges.
+	Waiting []Waiting
+	// ByPlan says that requests choose the limit, and Uncounted that no rule counts the account.
+	ByPlan, Uncounted bool
 }
 
+// Waiting is a refund that waits for its charge until some time.
+type Waiting struct{ Tokens, Until int64 }
+
 // Charge is what a region has reported. Below 0 it is a refund, which may have the time of its reservation.
-type Charge struct{ Net, Reserved int64 }
+// In a dated step it has Made instead: the time of its request, or of the one that it corrects.
+// Latest is the time of its newest request, and Plan the limit that this one names, or 0.
+type Charge struct{ Net, Reserved, Made, Latest, Plan int64 }
 
 // Order is a change that the company has asked for. Only one of its kinds is set.
 type Order struct {
@@ -57,6 +71,8 @@ type Event struct {
 // Step is what one entry of the log has done to a customer.
 type Step struct {
 	Now int64
+	// Dated says that the books go by when an entry was made.
+	Dated bool
 	// Heard says that a region has reported, about any customer.
 	Heard bool
 	// Calendar is nil while no rule counts the customer. Named is false until the leader has looked it up.

@@ -64,7 +64,7 @@ func (a *agent) leave() {
 	booked := a.serving == 0
 	if a.rounds != nil {
 		owed, strays := a.rounds.clerk.Owed()
-		booked = booked && len(owed)+strays == 0
+		booked = booked && len(owed)+strays+a.rounds.settler.Waiting()+a.rounds.clerk.Unkept() == 0
 	}
 	w.note("agent %s leaves%s", a.name, only(!booked, " before all is booked"))
 	if !booked {

@@ -172,9 +172,15 @@ func (w *World) tracePosting(p *budget.Posting, booked budget.Set) {
 	for _, k := range p.Forgive {
 		w.note("log: forgive %s", k)
 	}
+	if p.Amendment != nil {
+		w.note("log: amend %+v", p.Amendment.Changes)
+	}
 	for _, bk := range p.Bookings {
 		if !booked.Has(bk.Shard) {
 			continue
+		}
+		for _, e := range bk.Denied {
+			w.note("log: %s has denied %v", p.Region, e)
 		}
 		w.note("log: book batch %x of line %d of %s at %d: %v, wishes %v", bk.ID, bk.Shard, p.Region, p.Now, bk.Entries, bk.Wishes)
 		for _, e := range bk.Entries {

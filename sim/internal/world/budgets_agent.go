@@ -14,9 +14,10 @@ import (
 // calls do nothing for nil.
 type rounds struct {
 	*agentloop.Rounds
-	a     *agent
-	life  int
-	clerk *budget.Clerk
+	a       *agent
+	life    int
+	clerk   *budget.Clerk
+	settler *settler
 	// strays has the visit of each stray that the clerk has not undone yet, by its first ask. It may be nil.
 	strays map[*budget.Ask]*visit
 	// leader has answered the last sync, nil if none has. incarnation is the store that the syncs speak for.
@@ -46,7 +47,10 @@ func (a *agent) newRounds() *rounds {
 		Agents: func() int { return a.local.Agents() },
 		Wake:   func() { r.wake(0) },
 		Undone: r.undone,
+		Waived: func(int) { a.region.w.company.doubt("an agent stops without knowing what its store has") },
+		Adopt:  func(all []budget.Deferred) { r.settler.adopt(all) },
 	})
+	r.settler = r.newSettler()
 	return r
 }
 
@@ -122,9 +126,11 @@ func (r *rounds) inForce() bool {
 
 // leave begins the last rounds of the agent.
 func (r *rounds) leave() {
-	r.leaving = true
-	r.Leave()
-	r.wake(0)
+	r.settler.close(func() {
+		r.leaving = true
+		r.Leave()
+		r.wake(0)
+	})
 }
 
 // step begins a round if one is due.

@@ -57,6 +57,7 @@ func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
 	if !certain {
 		a.region.w.count("calls undone in doubt")
 		v.had(unknown)
+		a.region.w.company.undoneInDoubt(asks)
 	}
 	for i, tokens := range net {
 		if tokens != 0 {
@@ -73,4 +74,5 @@ func (r *rounds) orphanStrays() {
 	for _, v := range r.strays {
 		v.had(orphaned)
 	}
+	r.a.region.w.company.doubt("an agent has lost its memory")
 }

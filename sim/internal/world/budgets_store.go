@@ -14,6 +14,8 @@ type lines struct {
 	r     *region
 	store *budget.Lines
 	seen  *bookcheck.Store
+	// marks are those of settlements.
+	marks map[string]string
 	// wipe makes the store empty, and rollBack makes it as it was at the last replicate.
 	wipe, rollBack func()
 }
@@ -22,7 +24,7 @@ func newLines(r *region) *lines {
 	if r.w.budgets == nil {
 		return nil
 	}
-	l := &lines{r: r, store: new(budget.Lines), seen: r.w.budgets.check.Store(r.name)}
+	l := &lines{r: r, store: new(budget.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
 	l.replicate()
 	l.wipe = l.rollBack
 	return l
@@ -36,6 +38,7 @@ func (l *lines) replicate() {
 	replica, rolledBack := l.store.Clone(), l.seen.Replica()
 	l.rollBack = func() {
 		l.store = replica.Clone()
+		l.r.w.company.doubt("a store has lost data")
 		rolledBack()
 	}
 }
@@ -94,6 +97,9 @@ func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 		}
 		if twice := executed(l.time(), added); twice {
 			w.count("budgets charged again after an outage")
+			for _, e := range b.Entries {
+				w.company.doubtOf(e.Key, "a store has forgotten what it has added")
+			}
 		}
 	}); err != nil {
 		return false, err

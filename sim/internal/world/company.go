@@ -1,19 +1,17 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
-	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // company is the billing system and the customers of a world with Plan.Company. Its methods that the world calls do
@@ -24,36 +22,45 @@ type company struct {
 	// tariffs has all that were proposed, by their texts. tariff is the one in the log.
 	tariffs map[string]tariff
 	tariff  tariff
-	// served is what each customer has been served, less their refunds.
-	served map[string]quota.Tokens
-	// exact says that nothing has happened by which a charge may get lost.
-	exact bool
-	audit companyAudit
+	// renamed says that an edit has moved the accounts of regulars.
+	renamed bool
+	// buyers begins with companyCustomers.
+	buyers []*buyer
+	// keptSince is since when the books keep deferred settlements, 0 while they have none.
+	keptSince quota.Micros
+	// settlements and orders count the ids so far.
+	settlements, orders int
+	till                *invoicecheck.Till
+	audit               companyAudit
 }
 
+// companyCustomers are the regulars.
 var companyCustomers = []string{"ann", "meg", "bob"}
 
 // openCompany schedules the requests of a company's customers.
 func (w *World) openCompany() {
-	first := firstTariff(w.seed)
+	first := firstTariff(&w.plan, w.seed)
 	c := &company{
-		w: w, rand: rand.New(rand.NewPCG(w.seed, 0xc0117a10)), tariff: first, served: map[string]quota.Tokens{},
-		tariffs: map[string]tariff{first.text(): first}, exact: !w.mayLoseCharges(),
+		w: w, rand: rand.New(rand.NewPCG(w.seed, 0xc0117a10)), tariff: first,
+		tariffs: map[string]tariff{first.text(): first}, till: invoicecheck.NewTill(w.violate),
 	}
 	c.audit = companyAudit{auditor: invoicecheck.New(w.violate)}
 	c.audit.begin(first)
 	w.company = c
-	w.loop.At(w.activitiesBegin(), func() { w.often(quota.Second/5, c.request) })
-}
-
-// mayLoseCharges reports whether a world has faults of stores or agents, or removes regions.
-func (w *World) mayLoseCharges() bool {
-	f := w.plan.Faults
-	hasOutage := slices.ContainsFunc(w.plan.Events, func(e Event) bool { return e.Kind == plan.Outage })
-	if f.Resets+f.Outages+f.Kills+f.Steps > 0 || f.LostReplies > 0 || hasOutage {
-		return true
+	for _, name := range companyCustomers {
+		c.sign(name, regular)
 	}
-	return slices.ContainsFunc([]*draw.Feature{draw.SlowStores, draw.LostLines, draw.RemovedRegions}, w.has)
+	if first.prepaid {
+		c.sign(prepaidCustomer, prepaid)
+	}
+	if first.lines {
+		c.sign(mergedCustomer, merged)
+	}
+	if w.has(draw.RemovedRegions) {
+		c.doubt("regions are removed")
+	}
+	c.till.Undated = !c.isDated()
+	w.loop.At(w.activitiesBegin(), func() { w.often(quota.Second/8, c.request) })
 }
 
 var _ = []bool{
@@ -66,6 +73,11 @@ var _ = []bool{
 	selling(draw.Imports, (*company).bring, 10),
 	selling(draw.CustomerResets, (*company).reset, 10),
 	selling(draw.TariffEdits, (*company).edit, 4),
+	selling(draw.Plans, (*company).changePlan, 2),
+	selling(draw.Erasures, (*company).replaceGuest, 5),
+	selling(draw.Prepaid, (*company).fundPrepaid, 3),
+	selling(draw.MergedAccounts, (*company).merge, 15),
+	selling(draw.Stalls, (*company).stall, 4, 10),
 	selling(draw.QuietTimes, (*company).skip, 3, 6, 12),
 }
 
@@ -78,65 +90,39 @@ func selling(f *draw.Feature, do func(c *company), seconds ...quota.Micros) bool
 	})
 }
 
-func (c *company) anyCustomer() string { return draw.OneOf(c.rand, companyCustomers...) }
+func (c *company) anyRegular() *buyer { return c.buyers[c.rand.IntN(len(companyCustomers))] }
 
 func (c *company) anyAmount() quota.Tokens { return quota.Whole(1 + c.rand.Uint64N(80)) }
 
-// request sends a request. Most are reservations, which are settled some seconds later.
-func (c *company) request() {
-	w, customer := c.w, c.anyCustomer()
-	r := draw.OneOf(c.rand, w.regions...)
-	look := []budget.Ask{{Key: c.tariff.account(customer)}}
-	// The first round drops what shadow mode has served.
-	if c.exact && r.lines.store.Take(r.lines.time(), look)[0].Unready {
-		return
-	}
-	descriptor := enforce.Descriptor{Entries: []rules.Entry{{Key: "customer", Value: customer}}}
-	asked := enforce.Request{Domain: "firm", Descriptors: []enforce.Descriptor{descriptor}}
-	estimate := 1 + c.rand.Uint64N(1+c.rand.Uint64N(40))
-	req := asked
-	req.Hits = uint32(estimate)
-	r.anyAgent(c.rand).decide(req, func(d enforce.Decision, ok bool) {
-		if !ok || d.Over || d.Statuses[0].Rule == nil {
-			return
-		}
-		c.served[customer] += quota.Whole(estimate)
-		if c.rand.IntN(3) == 0 || !d.Statuses[0].Charged() {
-			return
-		}
-		actual := c.rand.Uint64N(estimate)
-		settlement, _ := enforce.Settlement(asked, estimate, actual) // asked has no costs
-		if c.rand.IntN(5) > 0 {
-			settlement.Reserved = w.wall()
-		}
-		w.loop.After(w.between(0, 6*quota.Second), func() {
-			r.anyAgent(c.rand).decide(settlement, func(d enforce.Decision, ok bool) {
-				if ok && d.Statuses[0].Rule != nil {
-					c.served[customer] -= quota.Whole(estimate - actual)
-				}
-			})
-		})
-	})
-}
-
 // skip lets time pass: until just before a customer's period ends, or for up to two and a half periods.
 func (c *company) skip() {
-	w := c.w
+	w, b := c.w, c.anyRegular()
 	length := map[string]quota.Micros{"day": 1, "week": 7, "month": 30}[c.tariff.unit] * 24 * 3600 * quota.Second
 	d := w.between(0, draw.OneOf(c.rand, length/4, length, 5*length/2))
-	if end := w.truth.Books().Usage(c.tariff.account(c.anyCustomer())).Window.End; end > w.wall() && c.rand.IntN(3) > 0 {
+	if end := w.truth.Books().Usage(c.tariff.account(b.name)).Window.End; end > w.wall() && c.rand.IntN(3) > 0 {
 		d = max(0, end-w.wall()-w.between(0, 3*quota.Second))
 	}
 	w.skip(d)
+	c.serve(b) // so that an answer is in progress when the period ends
 }
 
-// amend has the leader change the record of some customer, as package billing does.
+// skipped is called when time has passed at once.
+func (c *company) skipped() {
+	if c == nil {
+		return
+	}
+	for _, b := range c.buyers {
+		b.NewSpan() // a region's load expires, whether or not the books have seen the period end
+	}
+}
+
+// amend has the leader change the record of a regular, or of the key that the change has, as package billing does.
 func (c *company) amend(change budget.Change) {
 	l := c.w.leaders[len(c.w.leaders)-1]
 	if l.memory == nil {
 		return
 	}
-	change.Key = c.tariff.account(c.anyCustomer())
+	change.Key = cmp.Or(change.Key, c.tariff.account(c.anyRegular().name))
 	m := &budget.Amendment{At: l.wall(), Who: "billing", Changes: []budget.Change{change}}
 	post := l.books.Amend(l.booksNow(), l.wall(), l.ledger.Books(), m)
 	l.propose([]ledger.Op{ledger.Post{Posting: post}}, func(errs []error) {
@@ -169,10 +155,28 @@ func (c *company) setAnchor() {
 	}
 }
 
+// renew renews the period of a customer while some of their answers are in progress.
 func (c *company) renew() {
-	now := c.local(c.w.wall())
-	id := fmt.Sprint("invoice-", c.rand.IntN(4))
-	c.amend(budget.Change{Renewal: id, Anchor: new(rules.DateOf(now)), AnchorTime: rules.TimeOfDayOf(now)})
+	b := c.anyRegular()
+	c.serve(b)
+	c.serve(b)
+	c.w.loop.After(c.w.between(0, quota.Second/2), func() {
+		now := c.local(c.w.wall())
+		if b.open > 0 {
+			c.w.count("renewals with open reservations")
+		}
+		c.amend(budget.Change{
+			Key: c.tariff.account(b.name), Renewal: fmt.Sprint("invoice-", c.rand.IntN(4)),
+			Anchor: new(rules.DateOf(now)), AnchorTime: rules.TimeOfDayOf(now),
+		})
+	})
+}
+
+// fundPrepaid tops up the prepaid customer, or takes something back.
+func (c *company) fundPrepaid() {
+	c.orders++
+	amount := draw.OneOf(c.rand, c.anyAmount(), c.anyAmount(), 2*c.anyAmount(), -c.anyAmount())
+	c.amend(budget.Change{Key: prepaidAccount, ID: fmt.Sprint("credit-", c.orders), TopUp: amount})
 }
 
 // topUp and takeBack have few ids, so that many are repeated.
@@ -193,12 +197,24 @@ func (c *company) bring() {
 }
 
 func (c *company) reset() {
-	forgive := budget.Posting{Forgive: []quota.Key{c.tariff.account(c.anyCustomer())}}
+	forgive := budget.Posting{Forgive: []quota.Key{c.tariff.account(c.anyRegular().name)}}
 	c.w.propose(ledger.Post{Posting: forgive}, func() {})
 }
 
 func (c *company) edit() {
-	next := c.tariff.edited(c.rand, len(c.tariffs))
+	c.apply(c.tariff.edited(c.rand, len(c.tariffs), c.w.has(draw.StrandedAccounts)))
+}
+
+// merge gives the two budgets of the merged customer one counter.
+func (c *company) merge() {
+	if next := c.tariff; !next.merged {
+		next.merged = true
+		c.apply(next)
+	}
+}
+
+// apply proposes a tariff.
+func (c *company) apply(next tariff) {
 	c.tariffs[next.text()] = next
 	now := c.w.truth.Current()
 	op := ledger.SetRules{Sources: withTariff(now.Sources, next), IfVersion: new(now.RulesVersion)}
@@ -212,7 +228,7 @@ func (c *company) backUp() (restored func()) {
 	return func() {
 		c.w.count("restores of a company")
 		restoreAuditor()
-		c.exact = false
+		c.doubt("the cluster is restored")
 		c.tariff = tariff
 		c.audit.begin(tariff)
 	}

@@ -18,10 +18,8 @@ type companyAudit struct {
 	owners map[quota.Key]string
 	// last is the key that each customer had in the last step.
 	last map[string]quota.Key
-	// batches are those that are booked.
+	// batches are those that the log has had.
 	batches map[batchName]bool
-	// booked is the sum of each customer's charges in them.
-	booked map[string]quota.Tokens
 	// cursor is the last event that the auditor has got.
 	cursor uint64
 	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
@@ -44,7 +42,7 @@ type batchName struct {
 func (a *companyAudit) begin(t tariff) {
 	*a = companyAudit{
 		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
-		booked: map[string]quota.Tokens{}, zones: map[string]*time.Location{}, last: map[string]quota.Key{},
+		zones: map[string]*time.Location{}, last: map[string]quota.Key{},
 		foreseen: map[eventName]bool{},
 	}
 	a.follow(t)
@@ -81,14 +79,17 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 		case ledger.SetRules:
 			concerned = true
 			sources := c.w.truth.Current().Sources
-			c.tariff = c.tariffs[sources[len(sources)-1].Text]
-			c.audit.follow(c.tariff)
-			c.exact = c.exact && !c.tariff.stranded
+			c.follow(c.tariffs[sources[len(sources)-1].Text])
 		case ledger.Post:
 			concerned = true
 			heard = heard || len(op.Bookings) > 0
+			if op.Erase != nil {
+				c.erased(op.Erase)
+			}
 			c.readOrders(&op.Posting, res.Err(i), steps)
-			c.readBookings(&op.Posting, steps)
+			if res.Err(i) == nil {
+				c.readBookings(&op.Posting, steps)
+			}
 			for i := 0; c.w.budgets.tookOver && i < len(op.Handed); i++ {
 				c.readCharges(op.Handed[i].Entries, steps)
 			}
@@ -103,6 +104,24 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 		steps[customer].Heard = heard
 		c.complete(books, customer, steps[customer])
 		c.audit.auditor.Step(customer, *steps[customer])
+	}
+	c.tellTill(books)
+}
+
+// follow takes the tariff that the log has now.
+func (c *company) follow(t tariff) {
+	c.renamed = c.renamed || t.account("") != c.tariff.account("")
+	for _, b := range c.buyers {
+		if b.kind == merged && t.merged {
+			b.Merge()
+		}
+		// A region that is cut off can spend its allowance of the former key on top.
+		b.Unbounded = b.Unbounded || c.renamed && b.kind != prepaid
+	}
+	c.tariff = t
+	c.audit.follow(t)
+	if t.stranded {
+		c.doubt("accounts are stranded")
 	}
 }
 
@@ -128,11 +147,17 @@ func (c *company) booksForBilling() *budget.Books {
 func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]*invoicecheck.Step) {
 	for _, key := range p.Forgive {
 		steps[c.audit.owners[key]].Order.Resets = true
+		if b := c.ownerOf(key); b != nil {
+			b.Order(invoicecheck.Order{Resets: true})
+		}
 	}
 	if p.Amendment == nil {
 		return
 	}
 	for _, change := range p.Amendment.Changes {
+		if b := c.ownerOf(change.Key); b != nil && refusal == nil {
+			b.Order(invoicecheck.Order{ID: change.ID, Amount: int64(change.TopUp + change.Brought.Balance)})
+		}
 		switch order := &steps[c.audit.owners[change.Key]].Order; {
 		case change.Remove:
 			order.Removes = refusal == nil
@@ -152,15 +177,17 @@ func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]
 func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck.Step) {
 	for _, bk := range p.Bookings {
 		name := batchName{p.Region, bk.Shard, bk.ID}
-		hasCustomer := func(customer string) bool { return budget.ShardOf(c.tariff.account(customer)) == bk.Shard }
-		if !slices.ContainsFunc(companyCustomers, hasCustomer) || c.audit.batches[name] {
+		isRepeated := c.audit.batches[name]
+		c.audit.batches[name] = true
+		concerns := func(e budget.Entry) bool { return isOfCompany(e.Key) }
+		if isRepeated || !slices.ContainsFunc(slices.Concat(bk.Entries, bk.Denied), concerns) {
 			continue
 		}
 		read := &budget.Request{Read: budget.Only(bk.Shard)}
 		if lines := c.w.budgets.observer.Answer(0, c.w.truth.Books(), p.Region, read).Tables; lines[0].Last != bk.ID {
 			continue
 		}
-		c.audit.batches[name] = true
+		c.w.note("log: the company gets %v of %s at %d", bk.Entries, p.Region, p.Now)
 		c.readCharges(bk.Entries, steps)
 		for _, e := range bk.Denied {
 			if customer := c.audit.owners[e.Key]; e.Key == c.tariff.account(customer) {
@@ -175,14 +202,20 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 	for _, late := range []bool{false, true} {
 		for _, e := range entries {
 			key, reserved := budget.SplitLate(e.Key)
-			if late != (reserved != 0) {
+			charge := invoicecheck.Charge{Net: int64(e.Net), Reserved: int64(reserved)}
+			isLate := reserved != 0
+			if c.isDated() {
+				charge = c.datedCharge(e)
+				isLate = e.Net < 0
+			}
+			if isLate != late {
 				continue
 			}
-			customer := c.audit.owners[key]
-			steps[customer].Charges = append(steps[customer].Charges, invoicecheck.Charge{
-				Net: int64(e.Net), Reserved: int64(reserved),
-			})
-			c.audit.booked[customer] += e.Net
+			step := steps[c.audit.owners[key]]
+			step.Charges = append(step.Charges, charge)
+			if b := c.ownerOf(key); b != nil {
+				b.Book(int64(c.w.truth.Books().Now()), charge)
+			}
 		}
 	}
 }
@@ -203,6 +236,7 @@ func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck
 			continue
 		}
 		c.w.count("events of the type " + e.Type())
+		c.w.note("event %s of %s", e.Type(), e.Key)
 		kinds := map[string]int{
 			budget.PeriodEnded: invoicecheck.Ended, budget.ThresholdReached: invoicecheck.Threshold,
 			budget.CustomerRefused: invoicecheck.Refused,
@@ -225,18 +259,8 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 	c.audit.last[customer] = key
 	s.Now = int64(books.Now())
 	s.Thresholds = tariffThresholds
-	s.After = invoicecheck.Statement{
-		Running: auditedPeriod(u.Period()), Corrections: map[int64]invoicecheck.Correction{},
-		Used: int64(u.Used), Balance: int64(u.Customer.Balance), HasRecord: u.Customer.Record != nil,
-	}
-	for _, p := range u.Customer.Closed {
-		s.After.Closed = append(s.After.Closed, auditedPeriod(p))
-	}
-	for _, x := range u.Customer.CorrectionsIn(u.Period()) {
-		s.After.Corrections[int64(x.Of.Start)] = invoicecheck.Correction{
-			Refunded: int64(x.Refunded), ToBalance: int64(x.ToBalance),
-		}
-	}
+	s.Dated = c.isDated()
+	s.After = statementOf(u)
 	if c.tariff.stranded {
 		return
 	}
@@ -251,13 +275,6 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 	})
 }
 
-func auditedPeriod(p budget.Period) invoicecheck.Period {
-	return invoicecheck.Period{
-		Start: int64(p.Start), End: int64(p.End), Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid),
-		Shortened: p.Shortened,
-	}
-}
-
 // finish makes the checks that need a cluster which has come to rest.
 func (c *company) finish() {
 	if c == nil {
@@ -267,13 +284,8 @@ func (c *company) finish() {
 	for name := range c.audit.foreseen {
 		c.w.violate("Tell", "an event of %s never came, which the account had when it caught up earlier", name.key)
 	}
-	if !c.exact {
-		return
-	}
-	c.w.count("companies whose every request is booked")
-	for _, customer := range companyCustomers {
-		if served, booked := c.served[customer], c.audit.booked[customer]; served != booked {
-			c.w.violate("Bill", "%s was served %v, and %v are booked", customer, served, booked)
-		}
+	c.checkErased()
+	if exact := c.till.Finish(); exact > 0 {
+		c.w.counts["customers whose invoices are checked to the token"] += exact
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
@@ -18,31 +19,58 @@ type tariff struct {
 	requests int
 	// name is that of the limit, and counter that of its counter. No edit brings back an earlier one.
 	name, counter string
+	// was is the former counter, if the last edit says so.
+	was string
 	// counters says that edits give the limit counters, and never another number.
 	counters bool
 	// beside adds a rate.
 	beside, shadow bool
 	// stranded misspells the domain, so that no rule counts the customers.
 	stranded bool
+	// free is the name of the smaller of two plans that share the counter, and empty without plans.
+	free string
+	// prepaid adds a prepaid budget. lines adds two budgets for one customer, and merged gives these one counter.
+	prepaid, lines, merged bool
 }
+
+const (
+	prepaidCustomer, mergedCustomer = "pam", "max"
+
+	prepaidAccount = "firm|credit=" + prepaidCustomer
+	// proTimes is how much larger the plan pro is.
+	proTimes    = 3
+	mergedLimit = 150
+)
 
 var (
 	tariffZones      = []string{"UTC", "UTC", "America/New_York", "Asia/Kolkata"}
 	tariffThresholds = []int64{50, 100, 150}
 )
 
-func firstTariff(seed uint64) tariff {
+func firstTariff(p *Plan, seed uint64) tariff {
 	r := rand.New(rand.NewPCG(seed, 0x7a21ff))
-	return tariff{
+	has := func(f *draw.Feature) bool { return slices.Contains(p.Features, f.Name) }
+	t := tariff{
 		unit: draw.OneOf(r, "day", "week", "month", "month"), zone: draw.OneOf(r, tariffZones...), requests: 20 + r.IntN(100),
-		counters: r.IntN(2) == 0, shadow: r.IntN(6) == 0,
+		counters: r.IntN(2) == 0, shadow: r.IntN(6) == 0, prepaid: has(draw.Prepaid), lines: has(draw.MergedAccounts),
 	}
+	if has(draw.Plans) {
+		t.free = "free"
+		t.counter = "calls"
+		t.counters = true
+	}
+	return t
 }
 
 // edited returns the tariff after an edit. serial is a number that no edit has had.
-func (t tariff) edited(r *rand.Rand, serial int) tariff {
+func (t tariff) edited(r *rand.Rand, serial int, mayStrand bool) tariff {
+	t.was = ""
 	if t.stranded {
 		t.stranded = false
+		return t
+	}
+	if t.free != "" && r.IntN(4) == 0 {
+		t.free = fmt.Sprint("starter-", serial)
 		return t
 	}
 	switch r.IntN(9) {
@@ -55,6 +83,7 @@ func (t tariff) edited(r *rand.Rand, serial int) tariff {
 		t.beside = r.IntN(2) == 0
 	case 4, 5:
 		if t.counters {
+			t.was = draw.OneOf(r, "", t.counter)
 			t.counter = fmt.Sprint("calls-", serial)
 		} else {
 			t.requests = 20 + r.IntN(100)
@@ -64,7 +93,7 @@ func (t tariff) edited(r *rand.Rand, serial int) tariff {
 	case 7:
 		t.unit = draw.OneOf(r, "day", "week", "month")
 	default:
-		t.stranded = true
+		t.stranded = mayStrand
 	}
 	return t
 }
@@ -81,22 +110,80 @@ func withTariff(sources []quota.Source, t tariff) []quota.Source {
 func isOfCompany(k quota.Key) bool { return strings.HasPrefix(string(k), "firm|") }
 
 func (t tariff) text() string {
+	all := []string{t.rule(t.requests)}
+	if t.free != "" {
+		all = []string{under("plan", t.free, t.rule(t.requests)), under("plan", "pro", t.rule(proTimes*t.requests))}
+	}
+	if t.prepaid {
+		all = append(all, "{key: credit, rate_limit: {quota: {prepaid: true}}}")
+	}
+	if t.lines {
+		const rule = "{key: member, rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window%s}}}"
+		member := fmt.Sprintf(rule, mergedLimit, only(t.merged, ", counter: lines"))
+		all = append(all, under("line", "a", member), under("line", "b", member))
+	}
+	return fmt.Sprintf("{domain: %s, descriptors: [%s]}\n", either(t.stranded, "frim", "firm"), strings.Join(all, ", "))
+}
+
+func under(key, value, rule string) string {
+	return fmt.Sprintf("{key: %s, value: %s, descriptors: [%s]}", key, value, rule)
+}
+
+// rule returns the rule for regulars and guests, with some limit.
+func (t tariff) rule(requests int) string {
 	block := fmt.Sprintf(`algorithm: fixed_window, time_zone: %s, starts: "%02d:00", notify_at: %s`,
 		t.zone, t.hour, strings.ReplaceAll(fmt.Sprint(tariffThresholds), " ", ", "))
 	if t.counter != "" {
-		block += ", counter: " + t.counter
+		block += ", counter: " + t.counter + only(t.was != "", ", was: "+t.was)
 	}
-	limit := fmt.Sprintf("unit: %s, requests_per_unit: %d, quota: {%s}", t.unit, t.requests, block)
+	limit := fmt.Sprintf("unit: %s, requests_per_unit: %d, quota: {%s}", t.unit, requests, block)
 	limits := "rate_limit: {" + limit + "}"
 	if t.name != "" {
 		rate := only(t.beside, ", {name: fast, unit: second, requests_per_unit: 200}")
 		limits = fmt.Sprintf("rate_limits: [{name: %s, %s}%s]", t.name, limit, rate)
 	}
-	return fmt.Sprintf("{domain: %s, descriptors: [{key: customer, shadow_mode: %t, %s}]}\n",
-		either(t.stranded, "frim", "firm"), t.shadow, limits)
+	return fmt.Sprintf("{key: customer, shadow_mode: %t, %s}", t.shadow, limits)
 }
 
-// account returns the key of a customer's account.
+// entries returns the descriptor of a request. Its last entry has the customer's name.
+func (t tariff) entries(b *buyer, r *rand.Rand) []rules.Entry {
+	switch {
+	case b.kind == prepaid:
+		return []rules.Entry{{Key: "credit", Value: b.name}}
+	case b.kind == merged:
+		return []rules.Entry{{Key: "line", Value: draw.OneOf(r, "a", "b")}, {Key: "member", Value: b.name}}
+	case t.free == "":
+		return []rules.Entry{{Key: "customer", Value: b.name}}
+	}
+	return []rules.Entry{{Key: "plan", Value: either(b.pro, "pro", t.free)}, {Key: "customer", Value: b.name}}
+}
+
+// limitOf returns the limit of the plan that a customer's requests name.
+func (t tariff) limitOf(b *buyer) quota.Tokens {
+	switch {
+	case b.kind == prepaid:
+		return 0
+	case b.kind == merged:
+		return quota.Whole(mergedLimit)
+	case t.free != "" && b.pro:
+		return quota.Whole(uint64(proTimes * t.requests))
+	}
+	return quota.Whole(uint64(t.requests))
+}
+
+// accounts returns the keys under which the export can have a customer.
+func (t tariff) accounts(b *buyer) []quota.Key {
+	switch b.kind {
+	case prepaid:
+		return []quota.Key{prepaidAccount}
+	case merged:
+		const member = "|member=" + mergedCustomer
+		return []quota.Key{"firm|line=a" + member, "firm|line=b" + member, "firm" + member + "##counter+lines"}
+	}
+	return []quota.Key{t.account(b.name)}
+}
+
+// account returns the key of the account of a regular or a guest.
 func (t tariff) account(customer string) quota.Key {
 	key := "firm|customer=" + customer
 	switch {

@@ -22,6 +22,7 @@ func (x *explorer) skip() {
 func (w *World) skip(d quota.Micros) {
 	w.unixZero += d
 	w.budgets.skipped += d
+	w.company.skipped()
 	w.count("quiet times skipped")
 	w.note("%v pass; it is %d", d.Duration(), w.wall())
 }

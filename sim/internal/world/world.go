@@ -111,7 +111,7 @@ func newWorld(p Plan, seed uint64) (*World, error) {
 		p.Features = draw.Activities(p, seed)
 	}
 	if p.Company {
-		p.Rules = withTariff(p.Rules, firstTariff(seed))
+		p.Rules = withTariff(p.Rules, firstTariff(&p, seed))
 	}
 	w, err := assemble(p, seed)
 	if err != nil {

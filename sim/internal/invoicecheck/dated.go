@@ -1,0 +1,118 @@
+package invoicecheck
+
+import "maps"
+
+// checkDated checks the amounts of a step whose entries say when they were made.
+func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
+	want := c.opening(s, len(ended) > 0)
+	unplaced := c.last.Running.Unplaced
+	for _, p := range ended {
+		unplaced -= p.Unplaced
+	}
+	if s.After.Running.Start != c.last.Running.Start {
+		c.recent = nil
+	}
+	short := want.shortOf(s.Order)
+	want.follow(s.Order)
+	have := s.After.sheet()
+	if collected := c.last.Missing + short - s.After.Missing; !s.Order.Removes {
+		have.balance += collected
+		if collected < 0 {
+			a.fail("Fund", c, "after %+v take-backs lack %d, which is too much", s.Order, s.After.Missing)
+		}
+	}
+	c.recent = append(c.recent, s.Charges...)
+	if unplaced != 0 || s.After.Running.Unplaced != 0 {
+		a.checkUnplaced(c, s, want, have, unplaced)
+		return
+	}
+	booked := c.booked(want, s, s.After.Running.Limit)
+	if s.After.ByPlan && len(s.Charges) > 1 { // a later entry of the step may have chosen that limit
+		for _, earlier := range []int64{c.last.Running.Limit, 0} {
+			if other := c.booked(want, s, earlier); other.equals(have) {
+				booked = other
+			}
+		}
+	}
+	a.compare(c, s, booked, have)
+}
+
+// booked returns a sheet with the charges of a step, under some limit.
+func (c *customer) booked(x sheet, s *Step, limit int64) sheet {
+	x.corrections = maps.Clone(x.corrections)
+	corrected := maps.Clone(c.corrected)
+	for _, charge := range s.Charges {
+		switch {
+		case charge.Net < 0:
+			x.takeBack(&s.After, corrected, charge)
+		case s.After.ByPlan: // a balance pays nothing that the request's own plan had room for
+			x.charge(charge.Net, max(limit, charge.Plan))
+		default:
+			x.charge(charge.Net, limit)
+		}
+	}
+	return x
+}
+
+// shortOf returns the part of a take-back that the balance does not have.
+func (x sheet) shortOf(o Order) int64 { return max(0, -o.Amount-x.balance) }
+
+// takeBack gives a refund to the periods that can have its charge, the oldest first.
+func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charge Charge) {
+	refund := -charge.Net
+	for _, p := range after.Closed {
+		if charge.Made < p.End || charge.Made <= after.Latest[p.Start] {
+			refund -= x.correct(after.Closed, corrected, p.Start, refund)
+		}
+	}
+	x.charged -= refund - x.refund(refund) // what finds no charge must be unplaced, so this fails
+}
+
+// checkUnplaced checks a step with refunds that wait for their charges. Each token must be charged, corrected or
+// unplaced, and a refund must not wait while the running period has enough that was made by its time.
+func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unplaced int64) {
+	var net int64
+	hasCause := false
+	for _, charge := range s.Charges {
+		net += charge.Net
+		hasCause = hasCause || charge.Net < 0 && c.leftBy(charge.Made) < unplaced
+	}
+	grown := s.After.Running.Unplaced - unplaced
+	if booked := after.owed() - before.owed() - grown; booked != net {
+		a.fail("Bill", c, "of %+v the books have got %d, from %+v to %+v", s.Charges, booked, before, after)
+	}
+	if grown > 0 && !hasCause {
+		a.fail("Bill", c, "of %+v %d are unplaced, although the period has %+v", s.Charges, grown, c.recent)
+	}
+	if after.funds() != before.funds() {
+		a.fail("Fund", c, "after %+v and %+v there is %+v, from %+v", s.Order, s.Charges, after, before)
+	}
+}
+
+// leftBy returns the running period's charges that were made by some time, less all its refunds.
+func (c *customer) leftBy(made int64) (left int64) {
+	for _, charge := range c.recent {
+		if charge.Net < 0 || charge.Made <= made {
+			left += charge.Net
+		}
+	}
+	return left
+}
+
+// owed returns what the invoice of the running period says.
+func (x sheet) owed() int64 {
+	owed := x.charged
+	for _, correction := range x.corrections {
+		owed -= correction.Refunded
+	}
+	return owed
+}
+
+// funds returns the balance as it would be if it had paid nothing in the running period, and had got nothing back.
+func (x sheet) funds() int64 {
+	funds := x.balance + x.paid
+	for _, correction := range x.corrections {
+		funds -= correction.ToBalance
+	}
+	return funds
+}

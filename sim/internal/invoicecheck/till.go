@@ -1,0 +1,216 @@
+package invoicecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Till knows what each request has really cost, and what the export says. An Auditor sees only what reaches the books,
+// so it misses what an agent or a region loses on the way.
+type Till struct {
+	// Undated is for a cluster that begins with a version whose entries have no times. It promises only that they are
+	// booked, and not that each refund is taken off an invoice.
+	Undated bool
+
+	violate func(promise, format string, args ...any)
+	buyers  map[string]*Buyer
+	// doubted says that a fault may have lost charges of anybody.
+	doubted bool
+}
+
+// Buyer is one customer of a Till.
+type Buyer struct {
+	till *Till
+	name string
+	// doubted says that a fault may have lost their charges or refunds.
+	doubted bool
+	// least and most bound what their requests have cost. unplaceable is the refunds that need not find their charges.
+	// The manual has the cause of each difference.
+	least, most, unplaceable int64
+	// booked is the sum of their entries.
+	booked int64
+	// accounts has the last statement of each, and ended the invoices of the periods before these.
+	accounts map[string]Statement
+	ended    int64
+	// expired is the refunds that have stopped waiting, and expiredAt when the last one did.
+	expired, expiredAt int64
+	// starts are those of all their periods.
+	starts         map[int64]bool
+	unnamedRefunds []Unnamed
+	merged         bool
+
+	plans
+	bound
+	erasure
+}
+
+// NewTill returns a till that calls violate for each broken promise.
+func NewTill(violate func(promise, format string, args ...any)) *Till {
+	return &Till{violate: violate, buyers: map[string]*Buyer{}}
+}
+
+// Buyer returns the customer with a name.
+func (t *Till) Buyer(name string) *Buyer {
+	if t.buyers[name] == nil {
+		t.buyers[name] = &Buyer{till: t, name: name, accounts: map[string]Statement{}, starts: map[int64]bool{}}
+	}
+	return t.buyers[name]
+}
+
+// Doubt says that a fault may have lost charges or refunds of any customer.
+func (t *Till) Doubt() { t.doubted = true }
+
+// Doubt says that a fault may have lost charges or refunds of the customer.
+func (b *Buyer) Doubt() { b.doubted = true }
+
+// IsExact reports whether the customer's invoices are still checked.
+func (b *Buyer) IsExact() bool { return !b.doubted && !b.till.doubted }
+
+func (b *Buyer) fail(promise, format string, args ...any) {
+	if b.IsExact() {
+		b.till.violate(promise, "%s: %s", b.name, fmt.Sprintf(format, args...))
+	}
+}
+
+// Owe adds to what the customer has to pay. It is below 0 for a refund.
+func (b *Buyer) Owe(amount int64) {
+	b.least += amount
+	b.most += amount
+}
+
+// Waive says that a cost need not be billed, because it is above the permitted debt, or in doubt.
+func (b *Buyer) Waive(amount int64) { b.least -= amount }
+
+// Unnamed is a refund that has named no charge, and so is dated by its arrival.
+type Unnamed struct {
+	Amount int64
+	// Start is what LastStart has returned when its charge was asked for. Charged and Made are the times of the two.
+	Start, Charged, Made int64
+}
+
+// LastStart returns the latest start of a period that the export has had.
+func (b *Buyer) LastStart() (start int64) {
+	for seen := range b.starts {
+		start = max(start, seen)
+	}
+	return start
+}
+
+// RefundUnnamed takes a refund without a reservation off what the customer has to pay.
+func (b *Buyer) RefundUnnamed(refund Unnamed) {
+	b.Owe(-refund.Amount)
+	b.unnamedRefunds = append(b.unnamedRefunds, refund)
+}
+
+// Merge says that a refund without a reservation may come to another account than its charge.
+func (b *Buyer) Merge() { b.merged = true }
+
+// missesItsCharge reports whether such a refund is dated before its charge, or in a later period.
+func (b *Buyer) missesItsCharge(refund Unnamed) bool {
+	for start := range b.starts {
+		if refund.Start < start && start <= refund.Made {
+			return true
+		}
+	}
+	return refund.Made < refund.Charged || b.merged
+}
+
+// Book tells an entry that the books have got at some time. Call it before the Export of that step.
+func (b *Buyer) Book(now int64, charge Charge) {
+	b.booked += charge.Net
+	b.newest = max(b.newest, min(charge.Latest, now))
+	if charge.Net < 0 && b.predatesKeptPeriods(charge.Made, now) {
+		b.unplaceable -= charge.Net
+	}
+	if charge.Net > 0 && charge.Made <= b.expiredAt { // it has come too late for its refund
+		b.unplaceable += b.expired
+		b.expired = 0
+	}
+}
+
+// predatesKeptPeriods reports whether an account may have dropped the period of a time. It keeps three closed ones, and
+// days are the shortest that close by themselves.
+func (b *Buyer) predatesKeptPeriods(made, now int64) bool {
+	const kept, day = 3, 24 * 3600 * 1_000_000
+	for _, s := range b.accounts {
+		isStale := s.Running.End != 0 && now-s.Running.End >= (kept-1)*day
+		if isStale || len(s.Closed) == kept && (made < s.Closed[0].Start || s.Running.End <= now) {
+			return true
+		}
+	}
+	return false
+}
+
+// Export tells what the export says of one of the customer's accounts after an entry.
+func (b *Buyer) Export(now int64, account string, s Statement) {
+	was := b.accounts[account]
+	if s.Running.Start != was.Running.Start {
+		if was.hasEnded(now, s.Closed) {
+			b.ended += was.sheet().owed()
+		}
+		b.NewSpan()
+	}
+	for _, refund := range was.Waiting {
+		if refund.Until <= now && !slices.Contains(s.Waiting, refund) {
+			b.expired += refund.Tokens
+			b.expiredAt = now
+		}
+	}
+	b.accounts[account] = s
+	b.starts[s.Running.Start] = true
+	for _, p := range s.Closed {
+		b.starts[p.Start] = true
+	}
+	b.peak = max(b.peak, s.Running.Limit)
+	b.checkErased(now, &s)
+	if !b.till.Undated {
+		b.checkPlan(&s)
+	}
+}
+
+// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, or has moved to another key.
+func (s *Statement) hasEnded(now int64, closed []Period) bool {
+	isClosed := slices.ContainsFunc(closed, func(p Period) bool { return p.Start == s.Running.Start })
+	return isClosed || s.Uncounted || s.Running.End != 0 && s.Running.End <= now
+}
+
+// invoiced returns what all periods have charged, less their corrections.
+func (b *Buyer) invoiced() int64 {
+	sum := b.ended
+	for _, s := range b.accounts {
+		sum += s.sheet().owed()
+	}
+	return sum
+}
+
+// Finish checks that each customer is invoiced what their requests have cost. Call it when all is booked. It returns
+// how many customers it has checked to the token.
+func (t *Till) Finish() (exact int) {
+	for _, name := range slices.Sorted(maps.Keys(t.buyers)) {
+		b := t.buyers[name]
+		if b.erasedAt != 0 {
+			continue
+		}
+		if b.booked < b.least || b.booked > b.most {
+			b.fail("Cost", "%d are booked, and the requests have cost %d to %d", b.booked, b.least, b.most)
+		}
+		if t.Undated {
+			continue
+		}
+		for _, refund := range b.unnamedRefunds {
+			if b.missesItsCharge(refund) {
+				b.unplaceable += refund.Amount
+			}
+		}
+		if invoiced := b.invoiced(); invoiced < b.least || invoiced > b.most+b.unplaceable {
+			b.fail("Cost", "the invoices have %d, and the requests have cost %d to %d, with %d that may be unplaced: %+v",
+				invoiced, b.least, b.most, b.unplaceable, b.accounts)
+		}
+		b.checkPrepaid()
+		if b.IsExact() && b.least == b.most+b.unplaceable {
+			exact++
+		}
+	}
+	return exact
+}

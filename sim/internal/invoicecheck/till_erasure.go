@@ -1,0 +1,31 @@
+package invoicecheck
+
+// erasure is what a Buyer knows of their end.
+type erasure struct {
+	// erasedAt is the time of the erasure, 0 before it.
+	erasedAt int64
+}
+
+// erasedFor is how long the books remember an erasure.
+const erasedFor = 24 * 3600 * 1_000_000
+
+// Erase tells that the customer is erased with all that was served until some time. They send no further request.
+// lastServed is the time of their last one, by its agent's clock.
+func (b *Buyer) Erase(at, lastServed int64) {
+	b.erasedAt = at
+	if lastServed > at || b.till.Undated { // that clock is ahead, or the books cannot tell
+		b.Doubt()
+	}
+}
+
+// IsErased reports whether the books must have nothing of the customer at some time.
+func (b *Buyer) IsErased(now int64) bool {
+	return b.erasedAt != 0 && now < b.erasedAt+erasedFor && b.IsExact()
+}
+
+func (b *Buyer) checkErased(now int64, s *Statement) {
+	hasAmounts := s.Running.Charged != 0 || s.Running.Unplaced != 0 || len(s.Closed) > 0
+	if hasAmounts && b.IsErased(now) {
+		b.fail("Erase", "they were erased at %d, and the export has %+v", b.erasedAt, *s)
+	}
+}

@@ -1,0 +1,30 @@
+package invoicecheck
+
+// plans is what a Buyer knows of the plans that their requests name.
+type plans struct {
+	// asked has when the last request under each plan was made, by the plan's limit.
+	asked map[int64]int64
+	// newest is when the newest request was made that is booked.
+	newest int64
+}
+
+// Ask tells that a request under the plan with some limit is made, at a time of its agent's clock.
+func (b *Buyer) Ask(at, limit int64) {
+	if b.asked == nil {
+		b.asked = map[int64]int64{}
+	}
+	b.asked[limit] = max(b.asked[limit], at)
+	b.peak = max(b.peak, limit)
+}
+
+// checkPlan checks that no request has chosen the limit which is older than one that is booked.
+func (b *Buyer) checkPlan(s *Statement) {
+	switch {
+	case !s.ByPlan, b.erasedAt != 0:
+	case s.Used == 0 && s.Running.Charged == 0 && !s.HasRecord: // an idle account is deleted with its plan
+		b.newest = 0
+	case b.asked[s.Running.Limit] < b.newest:
+		b.fail("Plan", "the limit is %d, last asked for at %d, although a request of %d is booked",
+			s.Running.Limit, b.asked[s.Running.Limit], b.newest)
+	}
+}

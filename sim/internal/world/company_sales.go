@@ -1,0 +1,194 @@
+package world
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/settle"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+)
+
+// buyer is a customer of a company.
+type buyer struct {
+	*invoicecheck.Buyer
+	name string
+	kind buyerKind
+	// pro says which plan their requests name, if the tariff has plans.
+	pro bool
+	// asking counts the requests without an answer, and open the reservations that are not settled.
+	asking, open int
+	// lastAsked is the latest time of their requests, by the clocks of the agents.
+	lastAsked quota.Micros
+	// leaving says that their keys are revoked.
+	leaving bool
+}
+
+// buyerKind says which rule counts a customer. Only regulars have records with limits, anchors and renewals.
+type buyerKind int
+
+const (
+	regular buyerKind = iota
+	guest             // who is counted like a regular, and is erased some day
+	prepaid
+	merged // who has two budgets until an edit gives them one counter
+)
+
+func (c *company) sign(name string, kind buyerKind) *buyer {
+	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind}
+	b.Prepaid = kind == prepaid
+	b.Unbounded = kind == merged || kind == guest && c.renamed
+	c.buyers = append(c.buyers, b)
+	return b
+}
+
+// buyerOf returns the customer whose name is among some entries.
+func (c *company) buyerOf(entries []rules.Entry) *buyer {
+	for _, b := range c.buyers {
+		if b.name == entries[len(entries)-1].Value {
+			return b
+		}
+	}
+	return nil
+}
+
+// sale is a request that a region has admitted.
+type sale struct {
+	buyer  *buyer
+	region *region
+	// asked is the request without its cost.
+	asked       enforce.Request
+	estimate    uint64
+	reservation settle.Reservation
+	// start is that of the customer's period when it was asked.
+	start int64
+}
+
+func (c *company) request() { c.serve(draw.OneOf(c.rand, c.buyers...)) }
+
+// serve sends a request of a customer. Most are reservations, which are settled some seconds later.
+func (c *company) serve(b *buyer) {
+	r := draw.OneOf(c.rand, c.w.regions...)
+	if b.leaving || b.IsExact() && !c.isReady(r, b) {
+		return
+	}
+	s := sale{buyer: b, region: r, start: b.LastStart(), estimate: 1 + c.rand.Uint64N(1+c.rand.Uint64N(40))}
+	s.asked = enforce.Request{Domain: "firm", Descriptors: []enforce.Descriptor{{Entries: c.tariff.entries(b, c.rand)}}}
+	req := s.asked
+	req.Hits = uint32(s.estimate)
+	req.Reserves = true
+	a, span, limit := r.anyAgent(c.rand), b.Span(), c.tariff.limitOf(b)
+	stamp := func() {
+		b.lastAsked = max(b.lastAsked, a.wall())
+		b.Ask(int64(a.wall()), int64(limit))
+	}
+	stamp()
+	b.asking++
+	a.decide(req, func(d enforce.Decision, ok bool) {
+		b.asking--
+		stamp()
+		if !ok || d.Over || d.Statuses[0].Rule == nil {
+			return
+		}
+		cost := int64(quota.Whole(s.estimate))
+		b.Owe(cost)
+		if !d.Degraded && !d.Statuses[0].Rule.Shadow {
+			b.Admit(span, cost)
+		}
+		s.reservation = settle.Reserve(&d, a.wall())
+		if c.rand.IntN(4) > 0 {
+			b.open++
+			takes := c.w.between(0, draw.OneOf(c.rand, quota.Second/4, 6*quota.Second))
+			c.w.loop.After(takes, func() { c.end(s) })
+		}
+	})
+}
+
+// isReady reports whether a region has the tables of a customer's lines. The first round drops what shadow mode has
+// served before.
+func (c *company) isReady(r *region, b *buyer) bool {
+	for _, key := range c.tariff.accounts(b) {
+		if r.lines.store.Take(r.lines.time(), []budget.Ask{{Key: key}})[0].Unready {
+			return false
+		}
+	}
+	return true
+}
+
+// end settles a sale. Most cost less than their estimate.
+func (c *company) end(s sale) {
+	actual := c.rand.Uint64N(s.estimate)
+	if c.w.has(draw.UnnamedRefunds) && s.buyer.kind != guest && c.rand.IntN(4) == 0 {
+		c.refundUnnamed(s, actual)
+		return
+	}
+	if c.rand.IntN(8) == 0 {
+		actual += s.estimate
+	}
+	req, _ := enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	s.reservation.Complete(&req)
+	more := int64(quota.Whole(actual) - quota.Whole(s.estimate))
+	s.buyer.Owe(more)
+	s.buyer.Refund(max(0, -more), true)
+	c.settlements++
+	id := fmt.Sprint("reservation ", c.settlements)
+	c.send(s.region, id, req, func() { s.buyer.open-- })
+	if c.rand.IntN(5) == 0 { // its caller has missed the answer
+		c.w.loop.After(c.w.between(0, 2*quota.Second), func() { c.send(s.region, id, req, func() {}) })
+	}
+}
+
+// send sends a settlement to the agents of a region, until one accepts it.
+func (c *company) send(r *region, id string, req enforce.Request, accepted func()) {
+	r.anyAgent(c.rand).rounds.settler.settle(id, req, func(ok bool) {
+		if ok {
+			accepted()
+			return
+		}
+		c.w.loop.After(quota.Second/2, func() { c.send(r, id, req, accepted) })
+	})
+}
+
+// settled is told the decision of each settlement with an id.
+func (c *company) settled(req enforce.Request, d enforce.Decision) {
+	if first := req.Descriptors[0]; !first.Refund {
+		c.buyerOf(first.Entries).Waive(int64(d.Statuses[0].Uncharged))
+	}
+}
+
+// refundUnnamed settles a sale without its reservation, and once. So the present rules and the present time count.
+func (c *company) refundUnnamed(s sale, actual uint64) {
+	req, _ := enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	a, b, refund := s.region.anyAgent(c.rand), s.buyer, int64(quota.Whole(s.estimate-actual))
+	unnamed := invoicecheck.Unnamed{
+		Amount: refund, Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.wall()),
+	}
+	b.Refund(refund, false)
+	a.decide(req, func(d enforce.Decision, ok bool) {
+		b.open--
+		if ok && d.Statuses[0].Rule != nil {
+			b.RefundUnnamed(unnamed)
+		}
+	})
+}
+
+// changePlan moves a customer to their other plan, while an answer of the old one is in progress.
+func (c *company) changePlan() {
+	b := draw.OneOf(c.rand, c.buyers...)
+	c.serve(b)
+	b.pro = !b.pro
+	if b.open+b.asking > 0 {
+		c.w.count("changes of plan with open reservations")
+	}
+}
+
+// stall lets a region's store answer nothing for a moment.
+func (c *company) stall() {
+	r := draw.OneOf(c.rand, c.w.regions...)
+	lasts := c.w.between(quota.Second/2, 4*quota.Second)
+	r.trouble(lasts)
+	r.outage(lasts, false)
+}

@@ -1,0 +1,112 @@
+package world
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+)
+
+// isDated reports whether the books go by when an entry was made.
+func (c *company) isDated() bool { return c.w.truth.Version() >= quota.EnforcementVersion }
+
+// doubt says that something has happened by which the manual lets a charge or a refund of any customer get lost.
+func (c *company) doubt(cause string) {
+	if c != nil {
+		c.w.count("invoices in doubt: " + cause)
+		c.till.Doubt()
+	}
+}
+
+// doubtOf is doubt for the customer of one key.
+func (c *company) doubtOf(key quota.Key, cause string) {
+	if b := c.ownerOf(key); b != nil {
+		c.w.count("invoices in doubt: " + cause)
+		b.Doubt()
+	}
+}
+
+// undoneInDoubt says that a store has not told what it has done with some asks. That goes in the customer's favour.
+func (c *company) undoneInDoubt(asks []budget.Ask) {
+	for _, a := range asks {
+		if b := c.ownerOf(a.Key); b != nil {
+			amount := int64(max(a.Cost, -a.Cost))
+			b.Waive(amount)
+			b.Refund(amount, false)
+		}
+	}
+}
+
+// ownerOf returns the customer whom a key names last, nil if it is not of the company.
+func (c *company) ownerOf(key quota.Key) *buyer {
+	if c == nil || !isOfCompany(key) {
+		return nil
+	}
+	entries, _, _ := strings.Cut(string(key), "#")
+	for _, b := range c.buyers {
+		if strings.Contains(entries+"|", "="+b.name+"|") {
+			return b
+		}
+	}
+	return nil
+}
+
+// datedCharge returns an entry as the auditors take it.
+func (c *company) datedCharge(e budget.Entry) invoicecheck.Charge {
+	_, reserved := budget.SplitLate(e.Key)
+	return invoicecheck.Charge{
+		Net: int64(e.Net), Plan: int64(e.Chosen),
+		Made: int64(cmp.Or(e.Made, reserved, c.w.truth.Books().Now())), Latest: int64(e.Latest),
+	}
+}
+
+// tellTill shows the till what the export has of each customer.
+func (c *company) tellTill(books *budget.Books) {
+	if c.keptSince != 0 && books.Now()-c.keptSince >= budget.KeepDeferred {
+		c.doubt("a settlement has waited for a day")
+	}
+	c.keptSince = cmp.Or(c.keptSince, books.Now())
+	if books.DeferredSettlements() == 0 {
+		c.keptSince = 0
+	}
+	for _, b := range c.buyers {
+		for i, key := range c.tariff.accounts(b) {
+			b.Export(int64(books.Now()), fmt.Sprint(i), statementOf(books.Usage(key)))
+		}
+	}
+}
+
+func statementOf(u budget.Usage) invoicecheck.Statement {
+	s := invoicecheck.Statement{
+		Running: auditedPeriod(u.Period()), Used: int64(u.Used), Balance: int64(u.Customer.Balance),
+		HasRecord: u.Customer.Record != nil, Uncounted: u.Counted == nil,
+		ByPlan:      u.Counted != nil && u.Counted.Chosen() && !u.HasOwnLimit(),
+		Corrections: map[int64]invoicecheck.Correction{}, Latest: map[int64]int64{},
+	}
+	for _, p := range u.Customer.Closed {
+		s.Closed = append(s.Closed, auditedPeriod(p))
+		s.Latest[int64(p.Start)] = int64(p.Latest)
+	}
+	for _, x := range u.Customer.CorrectionsIn(u.Period()) {
+		s.Corrections[int64(x.Of.Start)] = invoicecheck.Correction{
+			Refunded: int64(x.Refunded), ToBalance: int64(x.ToBalance),
+		}
+	}
+	for _, p := range u.Customer.Missing {
+		s.Missing += int64(p.Tokens)
+	}
+	for _, p := range u.Customer.Waiting {
+		s.Waiting = append(s.Waiting, invoicecheck.Waiting{Tokens: int64(p.Tokens), Until: int64(p.Until)})
+	}
+	return s
+}
+
+func auditedPeriod(p budget.Period) invoicecheck.Period {
+	return invoicecheck.Period{
+		Start: int64(p.Start), End: int64(p.End), Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid),
+		Shortened: p.Shortened, Unplaced: int64(p.Unplaced),
+	}
+}

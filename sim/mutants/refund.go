@@ -1,0 +1,69 @@
+package mutants
+
+// refundMutants let the books guess again when and under which terms an entry was made (V7 and V8 of package budget),
+// or lose it on its way. The till of the worlds with a company finds them.
+var refundMutants = []Mutant{{
+	Name:   "refund-without-its-time",
+	Breaks: "V8: a refund does not name its charge, so it is lost if the period has ended meanwhile.",
+	Edits: []Edit{{
+		File: "regional/enforce/budgets_accounts.go",
+		Old:  "			ac.made = t.req.Reserved\n",
+		New:  "			ac.made = t.plan.plannedAt\n",
+	}},
+}, {
+	Name:   "refund-waits-for-no-charge",
+	Breaks: "V8: a refund that overtakes its charge, which is in an agent's memory, is never taken off.",
+	Edits: []Edit{{
+		File: "coordinator/budget/charge.go",
+		Old:  "		b.retryRefunds(a, e.Made)\n",
+		New:  "",
+	}},
+}, {
+	Name:   "undo-without-its-time",
+	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_undo.go",
+		Old:  "			open.add(now, a.Entry(-tokens), a.Expires)\n",
+		New:  "			open.add(now, Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
+	}},
+}, {
+	Name:   "last-entry-chooses-the-plan",
+	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
+	Edits: []Edit{{
+		File: "coordinator/budget/charge.go",
+		Old:  "	if e.Chosen > 0 && e.replaces(a.chosen, a.chosenAt) {\n",
+		New:  "	if e.Chosen > 0 {\n",
+	}},
+}, {
+	Name:   "erasure-ends-with-two-batches",
+	Breaks: "V7: what an agent delivers after its region has confirmed an erasure brings the customer back.",
+	Edits: []Edit{{
+		File: "coordinator/budget/erasure.go",
+		Old:  "	if !e.isDated() || e.Made > es.latest {\n",
+		New:  "	if true {\n",
+	}},
+}, {
+	Name:   "settlement-by-the-present-rules",
+	Breaks: "V8: a settlement does not find its account after the plan was renamed.",
+	Edits: []Edit{{
+		File: "regional/enforce/decide.go",
+		Old:  "	t.followAccounts()\n",
+		New:  "",
+	}},
+}, {
+	Name:   "stop-drops-deferred-settlements",
+	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_deferred.go",
+		Old:  "	c.mailbox.leaving = append(c.mailbox.leaving, all...)\n",
+		New:  "",
+	}},
+}, {
+	Name:   "balance-leaves-twice-its-room",
+	Breaks: "R7: regions may spend a customer's balance twice.",
+	Edits: []Edit{{
+		File: "coordinator/budget/account.go",
+		Old:  "	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)\n",
+		New:  "	return leftOf(a.capacity().Burst, b.used(a), 2*a.of().Balance)\n",
+	}},
+}}
