@@ -7,6 +7,7 @@
 // release from the git history into .cache/releases. Three coordinators and two regions of it serve
 // audited load, while one process after the other is replaced by a build of the working tree. From 0.2.0
 // on, customers with records and balances are in the middle of their months, and their export must not change.
+// From 0.3.0 on, they have open reservations, which must settle rightly.
 //
 // # Frozen samples
 //

@@ -56,12 +56,15 @@ func (r *rollout) dialLeader(t *testing.T) *grpc.ClientConn {
 	return dial(t, leader)
 }
 
-// export returns the books, without the token buckets, which refill.
+// export returns the books, without the token buckets, which refill, and without the customer who keeps reserving.
 func (r *rollout) export(t *testing.T) answers {
 	t.Helper()
 	b := askBooks(t, r.dialLeader(t), r.payers)
 	b.Usage.m.Rows = slices.DeleteFunc(b.Usage.m.GetRows(), func(row *quoratev1.UsageRow) bool {
-		return row.GetKeys()["bucket"] != ""
+		return row.GetKeys()["bucket"] != "" || row.GetKeys()["job"] == "passing"
+	})
+	b.Records.m.Customers = slices.DeleteFunc(b.Records.m.GetCustomers(), func(c *quoratev1.Customer) bool {
+		return c.GetKeys()["job"] == "passing"
 	})
 	return answers{Books: b}
 }
@@ -96,6 +99,25 @@ func charged(b *books, track *live.Track) (sum quota.Tokens) {
 // exportIsTheSame compares the books with those of the old release. No monthly customer has asked since.
 func (r *rollout) exportIsTheSame(t *testing.T) {
 	compare(t, r.export(t), r.exported, records, use, edits, invoices, events)
+}
+
+// exportGetsMonths is exportIsTheSame for the newest cluster version, in which the period of a prepaid budget ends.
+func (r *rollout) exportGetsMonths(t *testing.T) {
+	var now answers
+	eventually(t, "prepaid periods have an end", func() error {
+		now = r.export(t)
+		for _, row := range now.Books.Usage.m.GetRows() {
+			if row.GetKeys()["credit"] == "" {
+				continue
+			}
+			if row.GetPeriod().GetEnd() == nil {
+				return fmt.Errorf("have %v", row)
+			}
+			row.Period.End = nil
+		}
+		return nil
+	})
+	compare(t, now, r.exported, records, use, edits, invoices, events)
 }
 
 func (r *rollout) topUpsCountOnce(t *testing.T) { repeatTopUps(t, r.dialLeader(t), r.payers) }

@@ -19,15 +19,15 @@ import (
 // release is a commit that users run.
 type release struct {
 	name, commit string
-	// sells says that it has customers' records and balances.
-	sells bool
+	// sells says that it has customers' records and balances, and renews that it has renewals, too.
+	sells, renews bool
 }
 
 // releases are what TestRollingUpgrade begins with.
 var releases = []release{
 	{name: "0.1.0", commit: "2816024"},
 	{name: "0.2.0", commit: "1369d76a", sells: true},
-	{name: "0.3.0", commit: "5409220f", sells: true},
+	{name: "0.3.0", commit: "5409220f", sells: true, renews: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
@@ -40,6 +40,8 @@ type rollout struct {
 	// payers are the monthly customers with a record, and exported is the books after their last request.
 	payers   []payer
 	exported answers
+
+	reservations reservations
 }
 
 // TestRollingUpgrade upgrades a cluster of each release under load, one process at a time. Old
@@ -49,9 +51,12 @@ func TestRollingUpgrade(t *testing.T) {
 	next := present(t)
 	for _, from := range releases {
 		old := released(t, from.commit) // before any cluster has load, which a compiler would starve
+		r := &rollout{old: old, next: next}
+		if from.renews {
+			r = &rollout{old: withClientToken(t, old), next: withClientToken(t, next)}
+		}
 		t.Run(from.name, func(t *testing.T) {
 			t.Parallel()
-			r := &rollout{old: old, next: next}
 			r.play(t, from)
 		})
 	}
@@ -84,16 +89,23 @@ func (r *rollout) steps(from release) []step {
 	}
 	exact := step{"the invoices are exact", r.invoicesAreExact}
 	same := step{"the export is that of the old release", r.exportIsTheSame}
-	return slices.Concat(
-		[]step{{"customers buy plans and top up", r.sellPlans}, spend, exact},
-		replace,
-		[]step{same, raise, same, {"old top-ups count once", r.topUpsCountOnce}, refuse, finish, exact})
+	months := step{"prepaid budgets get months, and the export is otherwise the same", r.exportGetsMonths}
+	before := []step{{"customers buy plans and top up", r.sellPlans}, spend}
+	after := []step{same, raise, months, {"old top-ups count once", r.topUpsCountOnce}}
+	if from.renews {
+		before = append(before, step{"customers reserve, and one is renewed", r.holdReservations})
+		after = append(after, step{"reservations settle rightly", r.reservationsSettleRightly})
+	}
+	return slices.Concat(before, []step{exact}, replace, after, []step{refuse, finish, exact})
 }
 
 func (r *rollout) play(t *testing.T, from release) {
 	rules := customerRules(t)
 	if from.sells {
 		rules += payingRules
+	}
+	if from.renews {
+		rules += reservingRules
 	}
 	r.cluster = startCluster(t, live.Options{
 		Binaries: string(r.old), Rules: rules,
@@ -108,6 +120,7 @@ func (r *rollout) play(t *testing.T, from release) {
 	for _, step := range r.steps(from) {
 		if !t.Run(step.name, func(t *testing.T) {
 			step.do(t)
+			r.passReservations(t)
 			r.areServed(t)
 			r.nodesAgree(t)
 			must(t, r.Died())
