@@ -116,7 +116,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Settled"}
         "202":
-          description: Deferred. Redis is away; the agent settles it if Redis is back within 10 minutes and before the agent stops.
+          description: Deferred. Redis is away; the agent settles it if Redis is back within 10 minutes. An agent that stops leaves it with the coordinators.
           content: *settled
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -210,7 +210,7 @@ components:
     Reset: {description: "The seconds until more is left, or a Unix time if the agent is set up so.", schema: *count}
     RateLimit: {description: "What is left of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
     Policy: {description: "Every limit, as in the same draft.", schema: *string}
-    RetryAfter: {description: The seconds until the request may pass., required: true, schema: {type: integer, format: int64, minimum: 1}}
+    RetryAfter: {description: The seconds until the request may pass. Absent if its cost is above the whole limit., schema: {type: integer, format: int64, minimum: 1}}
     XRetryAfter: {description: As Retry-After., schema: *count}
     Rule: {description: The rule that denies., schema: *string}
     Reason: {description: "Why it denies. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
