@@ -23,6 +23,7 @@ const (
 type activity struct {
 	metrics *metrics
 	denials *budgetDenials // may be nil
+	latest  *latestDenials // may be nil
 	version string
 
 	reported, now decided   // as last delivered, and as last collected
@@ -65,6 +66,9 @@ func (a *activity) Collect() *quota.Activity {
 	if a.denials != nil {
 		out.Denials = a.denials.take()
 	}
+	if a.latest != nil {
+		out.Latest = a.latest.collect(began)
+	}
 	if n := a.now.answers - a.reported.answers; n > 0 {
 		out.Answer = time.Duration((a.now.seconds - a.reported.seconds) / float64(n) * float64(time.Second))
 	}
@@ -72,7 +76,12 @@ func (a *activity) Collect() *quota.Activity {
 }
 
 // Delivered says that the coordinator has got what Collect returned last.
-func (a *activity) Delivered() { a.reported = a.now }
+func (a *activity) Delivered() {
+	a.reported = a.now
+	if a.latest != nil {
+		a.latest.delivered()
+	}
+}
 
 // read returns the counts of all decisions so far.
 func (m *metrics) read(now time.Time) decided {

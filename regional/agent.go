@@ -50,6 +50,7 @@ type Agent struct {
 	uplink       *uplink.Uplink
 	carrier      *carrier
 	settler      *once.Settler
+	latest       *latestDenials // nil without coordinators
 	clerk        *countingClerk // nil if the coordinators do not count its budgets
 	blocks       *blocks
 
@@ -112,6 +113,9 @@ func (a *Agent) assemble() error {
 		WakeAfter: cfg.Timing.WakeAfter, Wall: wall,
 	}
 	a.clerk = clerk
+	if !cfg.Alone {
+		a.latest = a.newLatestDenials()
+	}
 	clerk.serve(&decisions)
 	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })
@@ -132,7 +136,9 @@ func (a *Agent) assemble() error {
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
 		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle, Blocks: a.blocks,
 		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
-		Activity: &activity{metrics: a.metrics, denials: denials, version: cfg.Version, reported: decided{at: a.start}},
+		Activity: &activity{
+			metrics: a.metrics, denials: denials, latest: a.latest, version: cfg.Version, reported: decided{at: a.start},
+		},
 		Eviction: evictionOf(a.store),
 		Logger:   a.log, Registerer: a.registry,
 	})

@@ -41,6 +41,9 @@ func (a *Agent) notice(req *enforce.Request, d *enforce.Decision, i int) {
 		a.metrics.countUnmatched(req, d)
 		a.unmatched.saw(req.Domain, req.Descriptors[i].Entries, d.UnknownDomain)
 	}
+	if a.latest != nil && d.Over && s.Denies() {
+		a.latest.add(req.Domain, req.Descriptors[i].Entries, s)
+	}
 	if a.denials != nil && (s.Over || s.Shadowed) {
 		a.denials.saw(time.Now(), req, i, d)
 	}

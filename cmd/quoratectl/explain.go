@@ -70,6 +70,7 @@ func (t *tool) explainCommand() *cobra.Command {
 				all.RulesVersion = a.GetRulesVersion()
 				all.Keys, all.Limits = append(all.Keys, a.GetKeys()...), append(all.Limits, a.GetLimits()...)
 				all.Considered = append(all.Considered, a.GetConsidered()...)
+				all.Denials = append(all.Denials, a.GetDenials()...)
 				matched = matched && found
 			}
 			return t.printExplanation(c, all, blocks, matched, trace)
@@ -120,4 +121,6 @@ const explainFields = `Fields:
   WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
   DENIES/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
-  DENIES BECAUSE          the reason (docs/reference.md#reasons)`
+  DENIES BECAUSE          the reason (docs/reference.md#reasons)
+  LAST DENIED             the customer's latest denials, also under other plans and with further keys. The leader
+                          keeps them for up to a day, and a new leader begins without them`

@@ -26,7 +26,8 @@ type Log struct {
 	mu      sync.Mutex
 	keys    map[quota.Key]*entry // by nameOf
 	regions map[string]*region
-	rules   map[string]*counts // requests, by the id of the rule
+	rules   map[string]*counts      // requests, by the id of the rule
+	denied  map[string]*ruleDenials // by the id of the rule
 	finds   map[string]quota.Micros
 	bars    [3]float64   // by Order: what a new key must exceed
 	missed  quota.Micros // when a request came last that was not counted; at first, when the counts begin
@@ -36,7 +37,7 @@ type Log struct {
 // New returns an empty Log.
 func New() *Log {
 	return &Log{
-		keys: map[quota.Key]*entry{}, regions: map[string]*region{},
+		keys: map[quota.Key]*entry{}, regions: map[string]*region{}, denied: map[string]*ruleDenials{},
 		rules: map[string]*counts{}, finds: map[string]quota.Micros{}, missed: -earlier * quota.Second,
 	}
 }
@@ -152,6 +153,7 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 	if req.Activity != nil {
 		l.activity(sent, r, req.Agent, req.Activity)
 		l.denials(sent, quota.MicrosOf(req.Activity.Window), req.Region, req.Activity.Denials)
+		l.latest(sent, req.Region, req.Activity.Latest)
 	}
 }
 

@@ -24,6 +24,7 @@ import (
 // company has plans with a rate and a budget. A team has no budget of its own, and a session only a rate.
 const company = `
 domain: shop
+strict: true
 descriptors:
 - {key: requests, value: free, descriptors: [{key: org, rate_limit: {unit: minute, requests_per_unit: 60}}]}
 - {key: requests, value: pro, descriptors: [{key: org, rate_limit: {unit: minute, requests_per_unit: 600}}]}
@@ -61,6 +62,7 @@ func TestOrganisationInARealCluster(t *testing.T) {
 	s.readOrganisation()
 	s.findOthers()
 	s.findNobody()
+	s.explainDenials()
 	if all := s.Complaints(); len(all) > 0 {
 		t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
 	}
@@ -161,6 +163,27 @@ func (s shop) findOthers() {
 	}
 	s.Do(s.find("s-17"), chromedp.WaitVisible("#blocks li"))
 	s.says("blocks", "session=s-17 is blocked")
+}
+
+// explainDenials finds out why a key was denied, and a customer whose only request has misspelt their plan.
+func (s shop) explainDenials() {
+	deny := func(query string) {
+		resp := must(http.Get(s.cluster.Region("eu").URL + "/v1/check?domain=shop&" + query))
+		if resp.Body.Close(); resp.StatusCode != http.StatusTooManyRequests {
+			s.t.Errorf("%s has the status %s", query, resp.Status)
+		}
+	}
+	s.spend("eu", "org=acme&api_key=production&hits=8500")
+	deny("org=acme&api_key=production&hits=2000")
+	deny("tokens=pro&org=acme&hits=60000")
+	deny("tokens=Pro&org=newcomer")
+	s.follow(s.find("acme"))
+	s.says("denials", "api_key=production", "Too little was left", "1 request in eu", "global_exhausted", "burst_exceeded")
+	s.says("used-up", "Used up: api_key=production (500 left)")
+	s.says("standing", "A key is used up")
+	s.pictures("denials")
+	s.Do(s.find("newcomer"), chromedp.WaitVisible("#denials li"))
+	s.says("denials", "tokens=Pro", "No rule matches this descriptor")
 }
 
 func (s shop) findNobody() {

@@ -102,7 +102,8 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	}
 	belongs := s.organisationOf(r.Context(), c)
 	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
-	seen := belongs.seen || len(blocks) > 0
+	denials, denialsErr := s.denials(r.Context(), c)
+	seen := belongs.seen || len(blocks)+len(denials) > 0
 	if err != nil && !seen {
 		answer(w, troubleOf(err))
 		return
@@ -116,6 +117,11 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		belongs.Meters = slices.DeleteFunc(belongs.Meters, isShown)
 	}
 	out.Organisation = belongs
+	out.UsedUp = belongs.sayUsedUp(denials)
+	out.Denials = sayDenials(denials)
+	if denialsErr != nil {
+		out.Doubts = append(out.Doubts, "The latest denials are not known. "+sayCause(denialsErr))
+	}
 	out.Blocks = blocks
 	if blocksErr != nil {
 		out.BlocksProblem = sayBlocksProblem(blocksErr)

@@ -68,7 +68,8 @@ func holdersAmong(domain string, accounts []*quoratev1.BudgetUsage, value string
 	return all
 }
 
-// holdersWithoutAccounts finds those who have the value in a block, in an own rate or in a recent request.
+// holdersWithoutAccounts finds those who have the value in a block, in an own rate, or in a recent request or
+// denial.
 func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, domain, value string) ([]holder, error) {
 	keys := slices.Sorted(maps.Keys(variableKeys(set, domain)))
 	found, err := askEach(keys, func(key string) ([]holder, error) {
@@ -79,7 +80,8 @@ func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, dom
 		}
 		// The leader follows only a few searches at a time, so all keys share one.
 		rates, err := s.ratesOf(ctx, set, c, c.keys[key])
-		if len(blocks) > 0 || slices.ContainsFunc(rates, rate.isSeen) {
+		denials, _ := s.denials(ctx, c) // the page says if they are not known
+		if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rate.isSeen) {
 			return []holder{{customer: c}}, nil
 		}
 		return nil, err

@@ -38,6 +38,9 @@ type account struct {
 	PeriodsSay string   `json:"periods_say"`
 	Edits      []edit   `json:"edits"`
 	EditsSay   string   `json:"edits_say"`
+	// UsedUp names the keys that are, and is empty if none is. Denials are the latest ones, the newest first.
+	UsedUp  string `json:"used_up"`
+	Denials []edit `json:"denials"`
 	// Blocks is empty if the customer is not blocked, or if BlocksProblem says why that is not known.
 	Blocks        []edit `json:"blocks"`
 	BlocksProblem string `json:"blocks_problem,omitempty"`
@@ -198,6 +201,9 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	if p.GetShortened() {
 		notes = append(notes, "A restore has lost a part of its use.")
 	}
+	if n := p.GetUnplaced(); n > 0 {
+		notes = append(notes, "Refunds of "+number(n)+" have found no charge.")
+	}
 	for _, x := range p.GetCorrections() {
 		notes = append(notes, "Corrects the period from "+x.GetPeriodStart().AsTime().Format("2 Jan 2006")+": "+
 			number(x.GetRefunded())+" refunded, "+number(x.GetToBalance())+" of it to the balance.")
@@ -208,6 +214,8 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	when := start.Format(layout+at) + " – " + end.Format("2 Jan 2006"+at)
 	if p.GetEnd() == nil {
 		when = "since " + start.Format("2 Jan 2006")
+	} else if p.GetStart() == nil {
+		when = "until " + end.Format("2 Jan 2006")
 	}
 	return period{
 		When: when, Note: strings.Join(notes, " "),

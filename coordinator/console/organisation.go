@@ -40,6 +40,9 @@ type row struct {
 	// Used is the part of the limit that is used. It is null for a meter, and for a rate without recent requests.
 	Used    *float64 `json:"used"`
 	Figures []figure `json:"figures"`
+
+	// usage is nil for a rate.
+	usage *quoratev1.BudgetUsage
 }
 
 // organisationOf asks for all that belongs to a customer. What it cannot learn becomes a doubt.
@@ -132,6 +135,7 @@ func accountRow(domain string, further customer, b *quoratev1.BudgetUsage) row {
 		Terms:    sayTerms(b),
 		Customer: customerOf(domain, b).query(),
 		Figures:  []figure{{Name: "Used", Value: number(spent(b))}},
+		usage:    b,
 	}
 	if b.GetPrepaid() {
 		out.Figures[0].Value = number(math.Ceil(tokens(b.GetChargedMicrotokens())))
@@ -156,14 +160,8 @@ func (c customer) beyond(keys map[string]string) customer {
 
 // variableKeys returns the keys that say who a request is from. The others, like a plan, have only fixed values.
 func variableKeys(set *rules.Set, domain string) map[string]bool {
-	variable := map[string]bool{}
-	for _, rule := range set.Rules() {
-		for _, e := range rule.Path() {
-			if rule.Domain == domain && !isFixed(e) {
-				variable[e.Key] = true
-			}
-		}
-	}
+	variable := set.EntryKeys(domain)
+	maps.DeleteFunc(variable, func(_ string, isVariable bool) bool { return !isVariable })
 	return variable
 }
 

@@ -98,6 +98,8 @@ type Activity struct {
 	Version string
 	Rules   []RuleActivity
 	Denials []BudgetDenials
+	// Latest says who was denied, by any kind of limit.
+	Latest []Denial
 }
 
 // BudgetDenials is what an agent has denied of one budget.

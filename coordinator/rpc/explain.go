@@ -37,7 +37,11 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 	}
 	var cluster string
 	var agents []agentID
+	var seen View
+	var set *rules.Set
 	err := a.read(ctx, func(v View) {
+		seen = View{Activity: v.Activity, Now: v.Now}
+		set = v.Ledger.Current().Rules()
 		cluster, x.resp.RulesVersion = v.Ledger.Cluster(), v.Ledger.Current().RulesVersion
 		for _, c := range v.Term.Contacts(v.Now) {
 			if len(c.Agents) > 0 {
@@ -46,10 +50,13 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		}
 		if key := quota.Key(req.GetKey()); key != "" {
 			x.addKey(v, key)
-		} else {
+		} else if !req.GetOnlyDenials() {
 			x.addReadings(v, req.GetDomain(), entries, o)
 		}
 	})
+	if err == nil && len(entries) > 0 {
+		x.resp.Denials = denialsOf(seen, set, req.GetDomain(), entries)
+	}
 	if err != nil || len(x.rates)+len(x.budgets) == 0 {
 		return x.resp, err
 	}

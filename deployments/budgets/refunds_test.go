@@ -29,6 +29,7 @@ func TestNoRefundIsLost(t *testing.T) {
 		{"a reservation settles after its plan was renamed", settlementOfARenamedPlan},
 		{"a stop loses no settlement, and a retry counts once", stopInAStall},
 		{"a cost above the plan is told what is left", costAboveThePlan},
+		{"support sees why a customer was denied", denialsOfACustomer},
 		{"a take-back takes what a reservation returns", takeBackOfAReservation},
 	} {
 		t.Run(story.name, func(t *testing.T) {

@@ -19,7 +19,7 @@ var forPeople = []string{
 	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
 	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
-	"coordinator/internal/billing/usage_periods.go",
+	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
 	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
 }
 

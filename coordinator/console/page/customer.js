@@ -25,6 +25,7 @@ const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('
 function standing(a) {
   if (a.blocks.length) return ['Blocked', true]
   if (a.spent) return ['Nothing left', true]
+  if (a.used_up) return ['A key is used up', true]
   return a.blocks_problem ? ['Perhaps blocked', true] : ['Not blocked', false]
 }
 
@@ -41,6 +42,10 @@ function draw(a) {
   $('standing').classList.toggle('warn', bad)
   $('blocked').hidden = !a.blocks.length
   lines('blocks', a.blocks, change)
+  $('used-up').hidden = !a.used_up
+  say($('used-up'), a.used_up)
+  $('denials-card').hidden = !a.denials.length
+  lines('denials', a.denials, change)
   const doubts = [...a.doubts, ...a.organisation.doubts, ...a.blocks_problem ? [a.blocks_problem] : []]
   lines('doubts', doubts, text => html('li', { class: 'alert' }, text))
   drawOrganisation(a.organisation)

@@ -165,6 +165,12 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	return m
 }
 
+// Describe returns the entries of a key for people, and as the keys of a customer.
+func Describe(k quota.Key) (descriptor string, keys map[string]string) {
+	o := whose(k)
+	return o.descriptor, o.keys
+}
+
 // Escaped returns a text that clients have chosen, as in a Go string if some of it does not print.
 func Escaped(text string) string {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || !unicode.IsPrint(r) }) {

@@ -2363,7 +2363,9 @@ type ExplainRequest struct {
 	// override is the limit that the request brings, for example 10/minute. It can be empty.
 	Override string `protobuf:"bytes,3,opt,name=override,proto3" json:"override,omitempty"`
 	// key, if set, takes the place of the other fields. It is that of a KeyActivity.
-	Key           []byte `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"`
+	Key []byte `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"`
+	// only_denials asks for nothing but the denials. An entry without a key then stands for its value under any key.
+	OnlyDenials   bool `protobuf:"varint,5,opt,name=only_denials,json=onlyDenials,proto3" json:"only_denials,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2424,6 +2426,13 @@ func (x *ExplainRequest) GetKey() []byte {
 		return x.Key
 	}
 	return nil
+}
+
+func (x *ExplainRequest) GetOnlyDenials() bool {
+	if x != nil {
+		return x.OnlyDenials
+	}
+	return false
 }
 
 type RegionDemand struct {
@@ -3104,7 +3113,10 @@ type ExplainResponse struct {
 	// this order. For /v1/check, agents sort them.
 	Keys []string `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty"`
 	// notes say for people which keys the request has named, if its values have another normal form.
-	Notes         []string `protobuf:"bytes,5,rep,name=notes,proto3" json:"notes,omitempty"`
+	Notes []string `protobuf:"bytes,5,rep,name=notes,proto3" json:"notes,omitempty"`
+	// denials are the latest ones of the customer whom the entries name, under any plan and with any further keys. The
+	// newest is first. The leader keeps them in memory, so a new one begins without them.
+	Denials       []*Denial `protobuf:"bytes,6,rep,name=denials,proto3" json:"denials,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3174,6 +3186,116 @@ func (x *ExplainResponse) GetNotes() []string {
 	return nil
 }
 
+func (x *ExplainResponse) GetDenials() []*Denial {
+	if x != nil {
+		return x.Denials
+	}
+	return nil
+}
+
+// Denial is the requests that a region has denied with one descriptor, for one reason.
+type Denial struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// descriptor is for people. keys has its entries as those of a customer. Hidden values are digests.
+	Descriptor_ string            `protobuf:"bytes,1,opt,name=descriptor,proto3" json:"descriptor,omitempty"`
+	Keys        map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Rule        string            `protobuf:"bytes,3,opt,name=rule,proto3" json:"rule,omitempty"`
+	LimitName   string            `protobuf:"bytes,4,opt,name=limit_name,json=limitName,proto3" json:"limit_name,omitempty"`
+	Reason      string            `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Region      string            `protobuf:"bytes,6,opt,name=region,proto3" json:"region,omitempty"`
+	Count       int64             `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
+	// last_us is the Unix time of the last one.
+	LastUs        int64 `protobuf:"varint,8,opt,name=last_us,json=lastUs,proto3" json:"last_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Denial) Reset() {
+	*x = Denial{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Denial) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Denial) ProtoMessage() {}
+
+func (x *Denial) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Denial.ProtoReflect.Descriptor instead.
+func (*Denial) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *Denial) GetDescriptor_() string {
+	if x != nil {
+		return x.Descriptor_
+	}
+	return ""
+}
+
+func (x *Denial) GetKeys() map[string]string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *Denial) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *Denial) GetLimitName() string {
+	if x != nil {
+		return x.LimitName
+	}
+	return ""
+}
+
+func (x *Denial) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Denial) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Denial) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Denial) GetLastUs() int64 {
+	if x != nil {
+		return x.LastUs
+	}
+	return 0
+}
+
 type NodeStatusRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -3182,7 +3304,7 @@ type NodeStatusRequest struct {
 
 func (x *NodeStatusRequest) Reset() {
 	*x = NodeStatusRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3194,7 +3316,7 @@ func (x *NodeStatusRequest) String() string {
 func (*NodeStatusRequest) ProtoMessage() {}
 
 func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[40]
+	mi := &file_quorate_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3207,7 +3329,7 @@ func (x *NodeStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusRequest.ProtoReflect.Descriptor instead.
 func (*NodeStatusRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{40}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
 }
 
 type AddNodeRequest struct {
@@ -3219,7 +3341,7 @@ type AddNodeRequest struct {
 
 func (x *AddNodeRequest) Reset() {
 	*x = AddNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3231,7 +3353,7 @@ func (x *AddNodeRequest) String() string {
 func (*AddNodeRequest) ProtoMessage() {}
 
 func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[41]
+	mi := &file_quorate_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3244,7 +3366,7 @@ func (x *AddNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddNodeRequest.ProtoReflect.Descriptor instead.
 func (*AddNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{41}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AddNodeRequest) GetNode() string {
@@ -3264,7 +3386,7 @@ type RemoveNodeRequest struct {
 
 func (x *RemoveNodeRequest) Reset() {
 	*x = RemoveNodeRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3276,7 +3398,7 @@ func (x *RemoveNodeRequest) String() string {
 func (*RemoveNodeRequest) ProtoMessage() {}
 
 func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[42]
+	mi := &file_quorate_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3289,7 +3411,7 @@ func (x *RemoveNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveNodeRequest.ProtoReflect.Descriptor instead.
 func (*RemoveNodeRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{42}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RemoveNodeRequest) GetMember() string {
@@ -3307,7 +3429,7 @@ type StepDownRequest struct {
 
 func (x *StepDownRequest) Reset() {
 	*x = StepDownRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3319,7 +3441,7 @@ func (x *StepDownRequest) String() string {
 func (*StepDownRequest) ProtoMessage() {}
 
 func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[43]
+	mi := &file_quorate_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3332,7 +3454,7 @@ func (x *StepDownRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepDownRequest.ProtoReflect.Descriptor instead.
 func (*StepDownRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{43}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
 }
 
 type MembersChange struct {
@@ -3343,7 +3465,7 @@ type MembersChange struct {
 
 func (x *MembersChange) Reset() {
 	*x = MembersChange{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3355,7 +3477,7 @@ func (x *MembersChange) String() string {
 func (*MembersChange) ProtoMessage() {}
 
 func (x *MembersChange) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[44]
+	mi := &file_quorate_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3368,7 +3490,7 @@ func (x *MembersChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersChange.ProtoReflect.Descriptor instead.
 func (*MembersChange) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{44}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
 }
 
 type Member struct {
@@ -3386,7 +3508,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3398,7 +3520,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[45]
+	mi := &file_quorate_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3411,7 +3533,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{45}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Member) GetId() string {
@@ -3459,7 +3581,7 @@ type WaitingNode struct {
 
 func (x *WaitingNode) Reset() {
 	*x = WaitingNode{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3471,7 +3593,7 @@ func (x *WaitingNode) String() string {
 func (*WaitingNode) ProtoMessage() {}
 
 func (x *WaitingNode) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[46]
+	mi := &file_quorate_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3484,7 +3606,7 @@ func (x *WaitingNode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingNode.ProtoReflect.Descriptor instead.
 func (*WaitingNode) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{46}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WaitingNode) GetNode() string {
@@ -3546,7 +3668,7 @@ type NodeStatusResponse struct {
 
 func (x *NodeStatusResponse) Reset() {
 	*x = NodeStatusResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3558,7 +3680,7 @@ func (x *NodeStatusResponse) String() string {
 func (*NodeStatusResponse) ProtoMessage() {}
 
 func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[47]
+	mi := &file_quorate_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3571,7 +3693,7 @@ func (x *NodeStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeStatusResponse.ProtoReflect.Descriptor instead.
 func (*NodeStatusResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{47}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *NodeStatusResponse) GetNode() string {
@@ -3751,7 +3873,7 @@ type WebhookStatus struct {
 
 func (x *WebhookStatus) Reset() {
 	*x = WebhookStatus{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3763,7 +3885,7 @@ func (x *WebhookStatus) String() string {
 func (*WebhookStatus) ProtoMessage() {}
 
 func (x *WebhookStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[48]
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3776,7 +3898,7 @@ func (x *WebhookStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookStatus.ProtoReflect.Descriptor instead.
 func (*WebhookStatus) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{48}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *WebhookStatus) GetWaiting() int64 {
@@ -3824,7 +3946,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3836,7 +3958,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3849,7 +3971,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ActivityRequest) GetKey() []byte {
@@ -3913,7 +4035,7 @@ type KeyActivity struct {
 
 func (x *KeyActivity) Reset() {
 	*x = KeyActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3925,7 +4047,7 @@ func (x *KeyActivity) String() string {
 func (*KeyActivity) ProtoMessage() {}
 
 func (x *KeyActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3938,7 +4060,7 @@ func (x *KeyActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyActivity.ProtoReflect.Descriptor instead.
 func (*KeyActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *KeyActivity) GetKey() []byte {
@@ -4053,7 +4175,7 @@ type Chart struct {
 
 func (x *Chart) Reset() {
 	*x = Chart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4065,7 +4187,7 @@ func (x *Chart) String() string {
 func (*Chart) ProtoMessage() {}
 
 func (x *Chart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4078,7 +4200,7 @@ func (x *Chart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chart.ProtoReflect.Descriptor instead.
 func (*Chart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Chart) GetKey() *KeyActivity {
@@ -4129,7 +4251,7 @@ type ChartRegion struct {
 
 func (x *ChartRegion) Reset() {
 	*x = ChartRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4141,7 +4263,7 @@ func (x *ChartRegion) String() string {
 func (*ChartRegion) ProtoMessage() {}
 
 func (x *ChartRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4154,7 +4276,7 @@ func (x *ChartRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChartRegion.ProtoReflect.Descriptor instead.
 func (*ChartRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ChartRegion) GetRegion() string {
@@ -4226,7 +4348,7 @@ type RegionActivity struct {
 
 func (x *RegionActivity) Reset() {
 	*x = RegionActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4238,7 +4360,7 @@ func (x *RegionActivity) String() string {
 func (*RegionActivity) ProtoMessage() {}
 
 func (x *RegionActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4251,7 +4373,7 @@ func (x *RegionActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionActivity.ProtoReflect.Descriptor instead.
 func (*RegionActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RegionActivity) GetRegion() string {
@@ -4343,7 +4465,7 @@ type RuleTotal struct {
 
 func (x *RuleTotal) Reset() {
 	*x = RuleTotal{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4355,7 +4477,7 @@ func (x *RuleTotal) String() string {
 func (*RuleTotal) ProtoMessage() {}
 
 func (x *RuleTotal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4368,7 +4490,7 @@ func (x *RuleTotal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleTotal.ProtoReflect.Descriptor instead.
 func (*RuleTotal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RuleTotal) GetRule() string {
@@ -4408,7 +4530,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4420,7 +4542,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4433,7 +4555,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ActivityResponse) GetLeader() *NodeStatusResponse {
@@ -4486,7 +4608,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4498,7 +4620,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4511,7 +4633,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
 }
 
 type BackupResponse struct {
@@ -4524,7 +4646,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4536,7 +4658,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4549,7 +4671,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -4744,12 +4866,13 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x0etotal_accounts\x18\x02 \x01(\x03R\rtotalAccounts\"/\n" +
 	"\x05Entry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"\x83\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\xa6\x01\n" +
 	"\x0eExplainRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x1a\n" +
 	"\boverride\x18\x03 \x01(\tR\boverride\x12\x10\n" +
-	"\x03key\x18\x04 \x01(\fR\x03key\"\xdd\x02\n" +
+	"\x03key\x18\x04 \x01(\fR\x03key\x12!\n" +
+	"\fonly_denials\x18\x05 \x01(\bR\vonlyDenials\"\xdd\x02\n" +
 	"\fRegionDemand\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12$\n" +
 	"\x0earrivals_per_s\x18\x02 \x01(\x01R\farrivalsPerS\x12$\n" +
@@ -4824,7 +4947,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"AwayRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x19\n" +
 	"\bsince_us\x18\x02 \x01(\x03R\asinceUs\x12\x1b\n" +
-	"\tor_longer\x18\x03 \x01(\bR\borLonger\"\xb4\x01\n" +
+	"\tor_longer\x18\x03 \x01(\bR\borLonger\"\xe2\x01\n" +
 	"\x0fExplainResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.ExplainedLimitR\x06limits\x12\x1e\n" +
 	"\n" +
@@ -4832,7 +4955,23 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"considered\x12#\n" +
 	"\rrules_version\x18\x03 \x01(\x04R\frulesVersion\x12\x12\n" +
 	"\x04keys\x18\x04 \x03(\tR\x04keys\x12\x14\n" +
-	"\x05notes\x18\x05 \x03(\tR\x05notes\"\x13\n" +
+	"\x05notes\x18\x05 \x03(\tR\x05notes\x12,\n" +
+	"\adenials\x18\x06 \x03(\v2\x12.quorate.v1.DenialR\adenials\"\xa5\x02\n" +
+	"\x06Denial\x12\x1e\n" +
+	"\n" +
+	"descriptor\x18\x01 \x01(\tR\n" +
+	"descriptor\x120\n" +
+	"\x04keys\x18\x02 \x03(\v2\x1c.quorate.v1.Denial.KeysEntryR\x04keys\x12\x12\n" +
+	"\x04rule\x18\x03 \x01(\tR\x04rule\x12\x1d\n" +
+	"\n" +
+	"limit_name\x18\x04 \x01(\tR\tlimitName\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x16\n" +
+	"\x06region\x18\x06 \x01(\tR\x06region\x12\x14\n" +
+	"\x05count\x18\a \x01(\x03R\x05count\x12\x17\n" +
+	"\alast_us\x18\b \x01(\x03R\x06lastUs\x1a7\n" +
+	"\tKeysEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x13\n" +
 	"\x11NodeStatusRequest\"$\n" +
 	"\x0eAddNodeRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\"+\n" +
@@ -4992,7 +5131,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -5034,38 +5173,40 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*BudgetCorrection)(nil),    // 37: quorate.v1.BudgetCorrection
 	(*AwayRegion)(nil),          // 38: quorate.v1.AwayRegion
 	(*ExplainResponse)(nil),     // 39: quorate.v1.ExplainResponse
-	(*NodeStatusRequest)(nil),   // 40: quorate.v1.NodeStatusRequest
-	(*AddNodeRequest)(nil),      // 41: quorate.v1.AddNodeRequest
-	(*RemoveNodeRequest)(nil),   // 42: quorate.v1.RemoveNodeRequest
-	(*StepDownRequest)(nil),     // 43: quorate.v1.StepDownRequest
-	(*MembersChange)(nil),       // 44: quorate.v1.MembersChange
-	(*Member)(nil),              // 45: quorate.v1.Member
-	(*WaitingNode)(nil),         // 46: quorate.v1.WaitingNode
-	(*NodeStatusResponse)(nil),  // 47: quorate.v1.NodeStatusResponse
-	(*WebhookStatus)(nil),       // 48: quorate.v1.WebhookStatus
-	(*ActivityRequest)(nil),     // 49: quorate.v1.ActivityRequest
-	(*KeyActivity)(nil),         // 50: quorate.v1.KeyActivity
-	(*Chart)(nil),               // 51: quorate.v1.Chart
-	(*ChartRegion)(nil),         // 52: quorate.v1.ChartRegion
-	(*RegionActivity)(nil),      // 53: quorate.v1.RegionActivity
-	(*RuleTotal)(nil),           // 54: quorate.v1.RuleTotal
-	(*ActivityResponse)(nil),    // 55: quorate.v1.ActivityResponse
-	(*BackupRequest)(nil),       // 56: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 57: quorate.v1.BackupResponse
-	nil,                         // 58: quorate.v1.BudgetUsage.KeysEntry
-	nil,                         // 59: quorate.v1.NodeStatusResponse.TimeZonesEntry
-	(*Source)(nil),              // 60: quorate.v1.Source
-	(*KeyLimit)(nil),            // 61: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 62: quorate.v1.Capacity
-	(*Assignment)(nil),          // 63: quorate.v1.Assignment
+	(*Denial)(nil),              // 40: quorate.v1.Denial
+	(*NodeStatusRequest)(nil),   // 41: quorate.v1.NodeStatusRequest
+	(*AddNodeRequest)(nil),      // 42: quorate.v1.AddNodeRequest
+	(*RemoveNodeRequest)(nil),   // 43: quorate.v1.RemoveNodeRequest
+	(*StepDownRequest)(nil),     // 44: quorate.v1.StepDownRequest
+	(*MembersChange)(nil),       // 45: quorate.v1.MembersChange
+	(*Member)(nil),              // 46: quorate.v1.Member
+	(*WaitingNode)(nil),         // 47: quorate.v1.WaitingNode
+	(*NodeStatusResponse)(nil),  // 48: quorate.v1.NodeStatusResponse
+	(*WebhookStatus)(nil),       // 49: quorate.v1.WebhookStatus
+	(*ActivityRequest)(nil),     // 50: quorate.v1.ActivityRequest
+	(*KeyActivity)(nil),         // 51: quorate.v1.KeyActivity
+	(*Chart)(nil),               // 52: quorate.v1.Chart
+	(*ChartRegion)(nil),         // 53: quorate.v1.ChartRegion
+	(*RegionActivity)(nil),      // 54: quorate.v1.RegionActivity
+	(*RuleTotal)(nil),           // 55: quorate.v1.RuleTotal
+	(*ActivityResponse)(nil),    // 56: quorate.v1.ActivityResponse
+	(*BackupRequest)(nil),       // 57: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 58: quorate.v1.BackupResponse
+	nil,                         // 59: quorate.v1.BudgetUsage.KeysEntry
+	nil,                         // 60: quorate.v1.Denial.KeysEntry
+	nil,                         // 61: quorate.v1.NodeStatusResponse.TimeZonesEntry
+	(*Source)(nil),              // 62: quorate.v1.Source
+	(*KeyLimit)(nil),            // 63: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 64: quorate.v1.Capacity
+	(*Assignment)(nil),          // 65: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	60, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	62, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
 	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	60, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	60, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	62, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	62, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
@@ -5075,17 +5216,17 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	61, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	63, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	20, // 17: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	22, // 18: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	21, // 19: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	62, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	63, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	62, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	62, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	62, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	62, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	64, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	65, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	64, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	64, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	64, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	64, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	29, // 26: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	30, // 27: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	32, // 28: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -5094,66 +5235,68 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	16, // 31: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
 	36, // 32: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
 	38, // 33: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	58, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	59, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
 	37, // 35: quorate.v1.BudgetUsage.corrections:type_name -> quorate.v1.BudgetCorrection
 	35, // 36: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
-	45, // 37: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
-	46, // 38: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	59, // 39: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
-	48, // 40: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
-	36, // 41: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	50, // 42: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	52, // 43: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	47, // 44: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	51, // 45: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	50, // 46: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	54, // 47: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	53, // 48: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 49: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	3,  // 50: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	6,  // 51: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	7,  // 52: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	12, // 53: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	13, // 54: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	14, // 55: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	17, // 56: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	19, // 57: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	24, // 58: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	25, // 59: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	26, // 60: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	28, // 61: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	33, // 62: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	40, // 63: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	49, // 64: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	56, // 65: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	41, // 66: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	42, // 67: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	43, // 68: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 69: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	5,  // 70: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	8,  // 71: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	8,  // 72: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	15, // 73: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	15, // 74: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	15, // 75: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	18, // 76: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	23, // 77: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	27, // 78: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	27, // 79: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	27, // 80: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	31, // 81: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	39, // 82: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	47, // 83: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	55, // 84: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	57, // 85: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	44, // 86: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	44, // 87: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	44, // 88: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	69, // [69:89] is the sub-list for method output_type
-	49, // [49:69] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	40, // 37: quorate.v1.ExplainResponse.denials:type_name -> quorate.v1.Denial
+	60, // 38: quorate.v1.Denial.keys:type_name -> quorate.v1.Denial.KeysEntry
+	46, // 39: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
+	47, // 40: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
+	61, // 41: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
+	49, // 42: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
+	36, // 43: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	51, // 44: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	53, // 45: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	48, // 46: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	52, // 47: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	51, // 48: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	55, // 49: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	54, // 50: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	0,  // 51: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 52: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 53: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 54: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 55: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 56: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 57: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 58: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 59: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 60: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 61: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 62: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 63: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 64: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	41, // 65: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	50, // 66: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	57, // 67: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	42, // 68: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	43, // 69: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	44, // 70: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 71: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 72: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 73: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 74: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 75: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 76: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 77: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 78: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 79: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 80: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 81: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 82: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 83: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 84: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	48, // 85: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	56, // 86: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	58, // 87: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	45, // 88: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	45, // 89: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	45, // 90: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	71, // [71:91] is the sub-list for method output_type
+	51, // [51:71] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -5164,14 +5307,14 @@ func file_quorate_v1_admin_proto_init() {
 	file_quorate_v1_lease_proto_init()
 	file_quorate_v1_admin_proto_msgTypes[6].OneofWrappers = []any{}
 	file_quorate_v1_admin_proto_msgTypes[35].OneofWrappers = []any{}
-	file_quorate_v1_admin_proto_msgTypes[47].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[48].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   60,
+			NumMessages:   62,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -48,6 +48,7 @@ func FromRequest(r quota.SyncRequest) *SyncRequest {
 		for _, r := range a.Rules {
 			m.Activity.Rules = append(m.Activity.Rules, &RuleActivity{Rule: r.Rule, Admitted: r.Admitted, Denied: r.Denied})
 		}
+		m.Activity.Latest = fromDenials(a.Latest)
 		for _, d := range a.Denials {
 			m.Activity.Denials = append(m.Activity.Denials, &BudgetDenials{Key: []byte(d.Key), Microtokens: int64(d.Tokens), LastMicrotokens: int64(d.Last)})
 		}
@@ -122,6 +123,7 @@ func toActivity(m *Activity) *quota.Activity {
 		a.Rules = append(a.Rules, quota.RuleActivity{Rule: r.GetRule(), Admitted: max(r.GetAdmitted(), 0), Denied: max(r.GetDenied(), 0)})
 	}
 	amount := func(n int64) quota.Tokens { return min(max(quota.Tokens(n), 0), quota.MaxTokens) }
+	a.Latest = toDenials(m.GetLatest())
 	for _, d := range m.GetDenials() {
 		a.Denials = append(a.Denials, quota.BudgetDenials{Key: quota.Key(d.GetKey()), Tokens: amount(d.GetMicrotokens()), Last: amount(d.GetLastMicrotokens())})
 	}

@@ -581,6 +581,7 @@ type Activity struct {
 	Version       string           `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
 	Rules         []*RuleActivity  `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
 	Denials       []*BudgetDenials `protobuf:"bytes,5,rep,name=denials,proto3" json:"denials,omitempty"`
+	Latest        []*AgentDenial   `protobuf:"bytes,6,rep,name=latest,proto3" json:"latest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -650,6 +651,99 @@ func (x *Activity) GetDenials() []*BudgetDenials {
 	return nil
 }
 
+func (x *Activity) GetLatest() []*AgentDenial {
+	if x != nil {
+		return x.Latest
+	}
+	return nil
+}
+
+// AgentDenial is the requests that an agent has denied with one descriptor, for one reason. key has the domain and the
+// entries, and age_us says how long before the message the last one was.
+type AgentDenial struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Rule          string                 `protobuf:"bytes,2,opt,name=rule,proto3" json:"rule,omitempty"`
+	Limit         string                 `protobuf:"bytes,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Count         int64                  `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
+	AgeUs         int64                  `protobuf:"varint,6,opt,name=age_us,json=ageUs,proto3" json:"age_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AgentDenial) Reset() {
+	*x = AgentDenial{}
+	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AgentDenial) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AgentDenial) ProtoMessage() {}
+
+func (x *AgentDenial) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AgentDenial.ProtoReflect.Descriptor instead.
+func (*AgentDenial) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *AgentDenial) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *AgentDenial) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *AgentDenial) GetLimit() string {
+	if x != nil {
+		return x.Limit
+	}
+	return ""
+}
+
+func (x *AgentDenial) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *AgentDenial) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *AgentDenial) GetAgeUs() int64 {
+	if x != nil {
+		return x.AgeUs
+	}
+	return 0
+}
+
 // BudgetDenials is what an agent has denied of one budget: all costs together, and that of the last request.
 type BudgetDenials struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
@@ -662,7 +756,7 @@ type BudgetDenials struct {
 
 func (x *BudgetDenials) Reset() {
 	*x = BudgetDenials{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	mi := &file_quorate_v1_lease_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -674,7 +768,7 @@ func (x *BudgetDenials) String() string {
 func (*BudgetDenials) ProtoMessage() {}
 
 func (x *BudgetDenials) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[8]
+	mi := &file_quorate_v1_lease_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -687,7 +781,7 @@ func (x *BudgetDenials) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BudgetDenials.ProtoReflect.Descriptor instead.
 func (*BudgetDenials) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *BudgetDenials) GetKey() []byte {
@@ -763,7 +857,7 @@ type SyncRequest struct {
 
 func (x *SyncRequest) Reset() {
 	*x = SyncRequest{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[9]
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -775,7 +869,7 @@ func (x *SyncRequest) String() string {
 func (*SyncRequest) ProtoMessage() {}
 
 func (x *SyncRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[9]
+	mi := &file_quorate_v1_lease_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -788,7 +882,7 @@ func (x *SyncRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
 func (*SyncRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SyncRequest) GetSeq() uint64 {
@@ -985,7 +1079,7 @@ type UseReport struct {
 
 func (x *UseReport) Reset() {
 	*x = UseReport{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -997,7 +1091,7 @@ func (x *UseReport) String() string {
 func (*UseReport) ProtoMessage() {}
 
 func (x *UseReport) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[10]
+	mi := &file_quorate_v1_lease_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1010,7 +1104,7 @@ func (x *UseReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseReport.ProtoReflect.Descriptor instead.
 func (*UseReport) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *UseReport) GetTerm() uint64 {
@@ -1068,7 +1162,7 @@ type UseAnswer struct {
 
 func (x *UseAnswer) Reset() {
 	*x = UseAnswer{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1080,7 +1174,7 @@ func (x *UseAnswer) String() string {
 func (*UseAnswer) ProtoMessage() {}
 
 func (x *UseAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[11]
+	mi := &file_quorate_v1_lease_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1093,7 +1187,7 @@ func (x *UseAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseAnswer.ProtoReflect.Descriptor instead.
 func (*UseAnswer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *UseAnswer) GetTerm() uint64 {
@@ -1156,7 +1250,7 @@ type Level struct {
 
 func (x *Level) Reset() {
 	*x = Level{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1262,7 @@ func (x *Level) String() string {
 func (*Level) ProtoMessage() {}
 
 func (x *Level) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[12]
+	mi := &file_quorate_v1_lease_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1275,7 @@ func (x *Level) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Level.ProtoReflect.Descriptor instead.
 func (*Level) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Level) GetKey() []byte {
@@ -1212,7 +1306,7 @@ type Assignment struct {
 
 func (x *Assignment) Reset() {
 	*x = Assignment{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +1318,7 @@ func (x *Assignment) String() string {
 func (*Assignment) ProtoMessage() {}
 
 func (x *Assignment) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[13]
+	mi := &file_quorate_v1_lease_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +1331,7 @@ func (x *Assignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assignment.ProtoReflect.Descriptor instead.
 func (*Assignment) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Assignment) GetKey() []byte {
@@ -1297,7 +1391,7 @@ type Elsewhere struct {
 
 func (x *Elsewhere) Reset() {
 	*x = Elsewhere{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1309,7 +1403,7 @@ func (x *Elsewhere) String() string {
 func (*Elsewhere) ProtoMessage() {}
 
 func (x *Elsewhere) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[14]
+	mi := &file_quorate_v1_lease_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1322,7 +1416,7 @@ func (x *Elsewhere) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Elsewhere.ProtoReflect.Descriptor instead.
 func (*Elsewhere) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Elsewhere) GetKey() []byte {
@@ -1367,7 +1461,7 @@ type Asleep struct {
 
 func (x *Asleep) Reset() {
 	*x = Asleep{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1379,7 +1473,7 @@ func (x *Asleep) String() string {
 func (*Asleep) ProtoMessage() {}
 
 func (x *Asleep) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[15]
+	mi := &file_quorate_v1_lease_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1392,7 +1486,7 @@ func (x *Asleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Asleep.ProtoReflect.Descriptor instead.
 func (*Asleep) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Asleep) GetSession() uint64 {
@@ -1447,7 +1541,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1459,7 +1553,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[16]
+	mi := &file_quorate_v1_lease_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1472,7 +1566,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Source) GetName() string {
@@ -1499,7 +1593,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1511,7 +1605,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[17]
+	mi := &file_quorate_v1_lease_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1524,7 +1618,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Share) GetRegion() string {
@@ -1559,7 +1653,7 @@ type Config struct {
 
 func (x *Config) Reset() {
 	*x = Config{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1571,7 +1665,7 @@ func (x *Config) String() string {
 func (*Config) ProtoMessage() {}
 
 func (x *Config) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[18]
+	mi := &file_quorate_v1_lease_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1584,7 +1678,7 @@ func (x *Config) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Config.ProtoReflect.Descriptor instead.
 func (*Config) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Config) GetVersion() uint64 {
@@ -1650,7 +1744,7 @@ type Generation struct {
 
 func (x *Generation) Reset() {
 	*x = Generation{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1662,7 +1756,7 @@ func (x *Generation) String() string {
 func (*Generation) ProtoMessage() {}
 
 func (x *Generation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[19]
+	mi := &file_quorate_v1_lease_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1675,7 +1769,7 @@ func (x *Generation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Generation.ProtoReflect.Descriptor instead.
 func (*Generation) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Generation) GetRule() string {
@@ -1721,7 +1815,7 @@ type KeyLimit struct {
 
 func (x *KeyLimit) Reset() {
 	*x = KeyLimit{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[20]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1733,7 +1827,7 @@ func (x *KeyLimit) String() string {
 func (*KeyLimit) ProtoMessage() {}
 
 func (x *KeyLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[20]
+	mi := &file_quorate_v1_lease_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1746,7 +1840,7 @@ func (x *KeyLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLimit.ProtoReflect.Descriptor instead.
 func (*KeyLimit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *KeyLimit) GetKey() []byte {
@@ -1787,7 +1881,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[21]
+	mi := &file_quorate_v1_lease_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1799,7 +1893,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[21]
+	mi := &file_quorate_v1_lease_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1812,7 +1906,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Refusal) GetCode() RefusalCode {
@@ -1862,7 +1956,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_quorate_v1_lease_proto_msgTypes[22]
+	mi := &file_quorate_v1_lease_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1874,7 +1968,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_lease_proto_msgTypes[22]
+	mi := &file_quorate_v1_lease_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1887,7 +1981,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{22}
+	return file_quorate_v1_lease_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SyncResponse) GetSeq() uint64 {
@@ -2045,13 +2139,21 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\fRuleActivity\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x1a\n" +
 	"\badmitted\x18\x02 \x01(\x03R\badmitted\x12\x16\n" +
-	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\xc3\x01\n" +
+	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\xf4\x01\n" +
 	"\bActivity\x12\x1b\n" +
 	"\twindow_us\x18\x01 \x01(\x03R\bwindowUs\x12\x1b\n" +
 	"\tanswer_us\x18\x02 \x01(\x03R\banswerUs\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12.\n" +
 	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\x123\n" +
-	"\adenials\x18\x05 \x03(\v2\x19.quorate.v1.BudgetDenialsR\adenials\"n\n" +
+	"\adenials\x18\x05 \x03(\v2\x19.quorate.v1.BudgetDenialsR\adenials\x12/\n" +
+	"\x06latest\x18\x06 \x03(\v2\x17.quorate.v1.AgentDenialR\x06latest\"\x8e\x01\n" +
+	"\vAgentDenial\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
+	"\x04rule\x18\x02 \x01(\tR\x04rule\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\tR\x05limit\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05count\x18\x05 \x01(\x03R\x05count\x12\x15\n" +
+	"\x06age_us\x18\x06 \x01(\x03R\x05ageUs\"n\n" +
 	"\rBudgetDenials\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12)\n" +
@@ -2192,7 +2294,7 @@ func file_quorate_v1_lease_proto_rawDescGZIP() []byte {
 }
 
 var file_quorate_v1_lease_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_quorate_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_quorate_v1_lease_proto_goTypes = []any{
 	(RefusalCode)(0),      // 0: quorate.v1.RefusalCode
 	(*LeaderHint)(nil),    // 1: quorate.v1.LeaderHint
@@ -2203,51 +2305,53 @@ var file_quorate_v1_lease_proto_goTypes = []any{
 	(*Applied)(nil),       // 6: quorate.v1.Applied
 	(*RuleActivity)(nil),  // 7: quorate.v1.RuleActivity
 	(*Activity)(nil),      // 8: quorate.v1.Activity
-	(*BudgetDenials)(nil), // 9: quorate.v1.BudgetDenials
-	(*SyncRequest)(nil),   // 10: quorate.v1.SyncRequest
-	(*UseReport)(nil),     // 11: quorate.v1.UseReport
-	(*UseAnswer)(nil),     // 12: quorate.v1.UseAnswer
-	(*Level)(nil),         // 13: quorate.v1.Level
-	(*Assignment)(nil),    // 14: quorate.v1.Assignment
-	(*Elsewhere)(nil),     // 15: quorate.v1.Elsewhere
-	(*Asleep)(nil),        // 16: quorate.v1.Asleep
-	(*Source)(nil),        // 17: quorate.v1.Source
-	(*Share)(nil),         // 18: quorate.v1.Share
-	(*Config)(nil),        // 19: quorate.v1.Config
-	(*Generation)(nil),    // 20: quorate.v1.Generation
-	(*KeyLimit)(nil),      // 21: quorate.v1.KeyLimit
-	(*Refusal)(nil),       // 22: quorate.v1.Refusal
-	(*SyncResponse)(nil),  // 23: quorate.v1.SyncResponse
+	(*AgentDenial)(nil),   // 9: quorate.v1.AgentDenial
+	(*BudgetDenials)(nil), // 10: quorate.v1.BudgetDenials
+	(*SyncRequest)(nil),   // 11: quorate.v1.SyncRequest
+	(*UseReport)(nil),     // 12: quorate.v1.UseReport
+	(*UseAnswer)(nil),     // 13: quorate.v1.UseAnswer
+	(*Level)(nil),         // 14: quorate.v1.Level
+	(*Assignment)(nil),    // 15: quorate.v1.Assignment
+	(*Elsewhere)(nil),     // 16: quorate.v1.Elsewhere
+	(*Asleep)(nil),        // 17: quorate.v1.Asleep
+	(*Source)(nil),        // 18: quorate.v1.Source
+	(*Share)(nil),         // 19: quorate.v1.Share
+	(*Config)(nil),        // 20: quorate.v1.Config
+	(*Generation)(nil),    // 21: quorate.v1.Generation
+	(*KeyLimit)(nil),      // 22: quorate.v1.KeyLimit
+	(*Refusal)(nil),       // 23: quorate.v1.Refusal
+	(*SyncResponse)(nil),  // 24: quorate.v1.SyncResponse
 }
 var file_quorate_v1_lease_proto_depIdxs = []int32{
 	2,  // 0: quorate.v1.Capacity.rate:type_name -> quorate.v1.Rate
 	7,  // 1: quorate.v1.Activity.rules:type_name -> quorate.v1.RuleActivity
-	9,  // 2: quorate.v1.Activity.denials:type_name -> quorate.v1.BudgetDenials
-	4,  // 3: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
-	5,  // 4: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
-	6,  // 5: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
-	8,  // 6: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
-	13, // 7: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
-	11, // 8: quorate.v1.SyncRequest.use:type_name -> quorate.v1.UseReport
-	3,  // 9: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
-	17, // 10: quorate.v1.Config.sources:type_name -> quorate.v1.Source
-	18, // 11: quorate.v1.Config.shares:type_name -> quorate.v1.Share
-	21, // 12: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
-	20, // 13: quorate.v1.Config.generations:type_name -> quorate.v1.Generation
-	0,  // 14: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
-	19, // 15: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
-	14, // 16: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
-	22, // 17: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
-	16, // 18: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
-	15, // 19: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
-	12, // 20: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
-	10, // 21: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
-	23, // 22: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
-	22, // [22:23] is the sub-list for method output_type
-	21, // [21:22] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	10, // 2: quorate.v1.Activity.denials:type_name -> quorate.v1.BudgetDenials
+	9,  // 3: quorate.v1.Activity.latest:type_name -> quorate.v1.AgentDenial
+	4,  // 4: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
+	5,  // 5: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
+	6,  // 6: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
+	8,  // 7: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
+	14, // 8: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
+	12, // 9: quorate.v1.SyncRequest.use:type_name -> quorate.v1.UseReport
+	3,  // 10: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
+	18, // 11: quorate.v1.Config.sources:type_name -> quorate.v1.Source
+	19, // 12: quorate.v1.Config.shares:type_name -> quorate.v1.Share
+	22, // 13: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
+	21, // 14: quorate.v1.Config.generations:type_name -> quorate.v1.Generation
+	0,  // 15: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
+	20, // 16: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
+	15, // 17: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
+	23, // 18: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
+	17, // 19: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
+	16, // 20: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
+	13, // 21: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
+	11, // 22: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
+	24, // 23: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
+	23, // [23:24] is the sub-list for method output_type
+	22, // [22:23] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_lease_proto_init() }
@@ -2261,7 +2365,7 @@ func file_quorate_v1_lease_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_lease_proto_rawDesc), len(file_quorate_v1_lease_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -23,12 +23,14 @@ type Explanation struct {
 	Considered []string    `json:"considered"`
 	// Blocks deny the request whatever its limits say.
 	Blocks []Block `json:"blocks,omitempty"`
+	// Denials are the latest ones of the customer.
+	Denials []denial `json:"denials,omitempty"`
 }
 
 func ToExplanation(a *quoratev1.ExplainResponse, blocks []Block, matched bool) Explanation {
 	result := Explanation{
 		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
-		append([]string{}, a.GetConsidered()...), blocks,
+		append([]string{}, a.GetConsidered()...), blocks, toDenials(a.GetDenials()),
 	}
 	for _, l := range a.GetLimits() {
 		result.Limits = append(result.Limits, toExplained(l))
@@ -55,7 +57,7 @@ func (result Explanation) Draw(w io.Writer, trace bool) error {
 			return err
 		}
 	}
-	return nil
+	return drawDenials(w, result.Denials)
 }
 
 // explained is the answer for one limit. Scripts depend on the JSON names.

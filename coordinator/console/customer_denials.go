@@ -1,0 +1,80 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// denials returns the latest denials of a customer, the newest first.
+func (s *Server) denials(ctx context.Context, c customer) ([]*quoratev1.Denial, error) {
+	a, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain,
+		&quoratev1.ExplainRequest{Domain: c.domain, Entries: c.entries(), OnlyDenials: true})
+	return a.GetDenials(), err
+}
+
+// denialWords says what each reason of a denial means.
+var denialWords = map[string]string{
+	"global_exhausted":        "Too little was left of the limit.",
+	"burst_exceeded":          "The request cost more than the whole limit.",
+	"lease_empty":             "The region had used its part, and the caller could not wait for more.",
+	"coordinator_unreachable": "The region was cut off from the coordinators, and had used its part.",
+	"store_degraded":          "The region's Redis was away.",
+	"unknown_region":          "The coordinators did not know the region.",
+	"delay_too_long":          "The request would have been held back for too long.",
+	"zero_limit":              "The limit was 0.",
+	"blocked":                 "A block denied it.",
+	"unmatched":               "No rule matches this descriptor. Check its spelling and its capital letters.",
+}
+
+// sayDenials words denials like changes. The list is not nil.
+func sayDenials(all []*quoratev1.Denial) []edit {
+	out := []edit{}
+	for _, d := range all {
+		by := "Rule " + d.GetRule()
+		if d.GetLimitName() != "" {
+			by += ", limit " + d.GetLimitName()
+		}
+		count := "1 request"
+		if d.GetCount() != 1 {
+			count = number(float64(d.GetCount())) + " requests"
+		}
+		out = append(out, edit{
+			Lines: []string{d.GetDescriptor_(), cmp.Or(denialWords[d.GetReason()], "It was denied.")},
+			When:  time.UnixMicro(d.GetLastUs()).UTC().Format("2 Jan 2006, 15:04:05 UTC"),
+			By:    count + " in " + d.GetRegion() + ". " + by + ", reason " + d.GetReason() + ".",
+		})
+	}
+	return out
+}
+
+// isUsedUp reports whether a budget has nothing left, or so little that a request was denied for it.
+func isUsedUp(b *quoratev1.BudgetUsage, denials []*quoratev1.Denial) bool {
+	wasDenied := func(d *quoratev1.Denial) bool {
+		return d.GetReason() == "global_exhausted" && maps.Equal(d.GetKeys(), b.GetKeys())
+	}
+	return left(b) == 0 || usedOf(b) >= 0.9 && slices.ContainsFunc(denials, wasDenied)
+}
+
+// sayUsedUp says which keys of an organisation are used up, for the top of its page. It is empty if none is.
+func (o *organisation) sayUsedUp(denials []*quoratev1.Denial) string {
+	const named = 3
+	var names []string
+	for _, one := range o.Keys {
+		if isUsedUp(one.usage, denials) {
+			names = append(names, one.Text+" ("+number(left(one.usage))+" left)")
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return ""
+	case len(names) > named:
+		names = append(names[:named], "and "+number(float64(len(names)-named))+" more")
+	}
+	return "Used up: " + strings.Join(names, ", ") + ". A key's own limit denies its requests, whatever else is left."
+}

@@ -1,0 +1,32 @@
+package quoratev1
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func fromDenials(all []quota.Denial) (out []*AgentDenial) {
+	valid := func(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
+	for _, d := range all {
+		out = append(out, &AgentDenial{
+			Key: []byte(d.Key), Rule: valid(d.Rule), Limit: valid(d.Limit), Reason: d.Reason, Count: d.Count,
+			AgeUs: d.Age.Microseconds(),
+		})
+	}
+	return out
+}
+
+// toDenials refuses none, like toActivity.
+func toDenials(all []*AgentDenial) (out []quota.Denial) {
+	for _, m := range all {
+		out = append(out, quota.Denial{
+			Key: quota.Key(m.GetKey()), Rule: m.GetRule(), Limit: m.GetLimit(), Reason: m.GetReason(),
+			Count: min(max(m.GetCount(), 0), math.MaxInt32),
+			Age:   time.Duration(min(max(m.GetAgeUs(), 0), math.MaxInt64/1000)) * time.Microsecond,
+		})
+	}
+	return out
+}
