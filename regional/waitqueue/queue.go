@@ -30,7 +30,8 @@ type queue struct {
 	// fresh is the first ticket that was not compared with a supply, nil for none. Those behind it were not, either.
 	fresh *list.Element
 	// denial is the last one of any head, and empty before the first. It is never changed in place.
-	denial enforce.Decision
+	denial   enforce.Decision
+	deniedAt time.Duration
 	// rivalUntil is until when heads look for claims before they ask.
 	rivalUntil time.Duration
 }
@@ -52,6 +53,8 @@ const (
 	maxCost = 1 << 36
 	// rivalLife is how long an agent remembers that it has met a claim on a name.
 	rivalLife = 10 * time.Second
+	// denialLife is how long a denial speaks for its queue. An older one may be by a block or a limit that has ended.
+	denialLife = 3 * longestPause
 )
 
 // Len returns how many requests wait.
@@ -138,6 +141,7 @@ func (t *ticket) denied(d enforce.Decision, now time.Duration) {
 	t.queues.mu.Lock()
 	defer t.queues.mu.Unlock()
 	t.queue.denial = clone(d)
+	t.queue.deniedAt = now
 	t.queue.supply = suppliesOf(d, t.cost, now)
 	t.queue.judge()
 }
@@ -163,11 +167,15 @@ func (q *queue) judge() {
 	}
 }
 
-// leave gives up the ticket. If it was the head, the next one is. It returns the queue's last denial.
+// leave gives up the ticket. If it was the head, the next one is. It returns the queue's last denial, if that is
+// recent.
 func (t *ticket) leave(now time.Duration) enforce.Decision {
 	qs, q := t.queues, t.queue
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
+	if now-q.deniedAt > denialLife {
+		q.denial = enforce.Decision{}
+	}
 	if t.at == nil {
 		return q.denial
 	}

@@ -118,3 +118,15 @@ func TestRivalsAreForgotten(t *testing.T) {
 		t.Error("a queue stays behind")
 	}
 }
+
+func TestAnOldDenialAnswersNobody(t *testing.T) {
+	var qs Queues
+	head, _ := qs.enter("k", 1, Forever, func() {})
+	head.denied(oneASecond(1), 0)
+	for now, want := range []bool{true, false} {
+		behind, _ := qs.enter("k", 1, Forever, func() {})
+		if d := behind.leave(denialLife + time.Duration(now)); d.Over != want {
+			t.Errorf("%d ns after the end of its life: have %+v", now, d)
+		}
+	}
+}
