@@ -106,5 +106,32 @@ var regionMutants = []Mutant{
 			New:  "var err error",
 		}},
 		Test: Test{"regional/enforce", "TestADebtWaitsForTheRulesThatCountIt"},
+	}, {
+		Name:   "claim-ignored",
+		Breaks: "The head of a queue asks although an older wait at another agent claims the tokens.",
+		Edits: []Edit{{
+			File: "regional/waitqueue/claim.go",
+			Old:  "		if left == 0 {\n",
+			New:  "		if left >= 0 {\n",
+		}},
+		Test: Test{"sim/internal/world", "TestNoWaitingCallerStarves"},
+	}, {
+		Name:   "short-wait-overtakes",
+		Breaks: "A wait that has no chance asks once, and gets the tokens that the head of its queue has been saving.",
+		Edits: []Edit{{
+			File: "regional/waitqueue/wait.go",
+			Old:  "	return d, isFree\n",
+			New:  "	return d, true\n",
+		}},
+		Test: Test{"sim/internal/world", "TestNoWaitingCallerStarves"},
+	}, {
+		Name:   "savings-given-away",
+		Breaks: "The tokens that a region saves for a costly call go to cheap calls of other regions.",
+		Edits: []Edit{{
+			File: "coordinator/planner/saving.go",
+			Old:  "	return s.cost > 0 && ",
+			New:  "	return s.cost < 0 && ",
+		}},
+		Test: Test{"sim/internal/world", "TestNoWaitingCallerStarves"},
 	},
 }

@@ -1,0 +1,140 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/waitqueue"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// In a long world, the workers begin shortly before the healing.
+var _ = activity(draw.WaitingCallers, func(w *World) {
+	w.loop.At(max(w.loop.Now(), w.faultsEnd()-draw.FaultsFor), w.startWorkers)
+})
+
+// worker waits for turn after turn at one agent. If the agent ends, it asks the next process.
+type worker struct {
+	agent *agent
+	key   *key
+	hall  *hall
+	cost  uint32
+	// most is how long one wait may last, 0 for ever.
+	most quota.Micros
+	// pause is the time between two waits.
+	pause quota.Micros
+	// patience is how long a turn may take after the healing, if the worker waits for ever.
+	patience quota.Micros
+	// isTooLarge says that its region can never hold its cost.
+	isTooLarge bool
+
+	since quota.Micros // when it has begun to wait for this turn
+	call  *waitingCall // the last one
+}
+
+// startWorkers gives each region two cheap workers and one that gives up soon at its first agent, and a costly one at
+// its last.
+func (w *World) startWorkers() {
+	at := slices.IndexFunc(w.keys, func(k *key) bool { return k.Entries[0].Value == draw.Partner })
+	if at < 0 {
+		return // a scenario that has the feature without the key
+	}
+	k := w.keys[at]
+	burst := k.limit.Burst
+	for _, l := range k.more {
+		burst = min(burst, l.Burst)
+	}
+	crew := crew{w: w, key: k, cheap: uint32(max(1, burst.Floor()/40))}
+	for range w.regions {
+		crew.costly = append(crew.costly, uint32(max(1, burst.Floor()/draw.OneOf[int64](w.rand, 2, 5, 10))))
+	}
+	for _, r := range w.regions {
+		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap, patience: crew.patienceIn(r)}
+		cheap.pause = draw.OneOf(w.rand, millisecond, 300*millisecond)
+		hasty := cheap
+		hasty.most = draw.OneOf(w.rand, 100*millisecond, 2*quota.Second)
+		hasty.pause = 200 * millisecond
+		large := cheap
+		large.agent = r.agents[len(r.agents)-1]
+		large.cost = crew.costly[r.number]
+		large.isTooLarge = crew.isTooLargeIn(r)
+		for _, one := range []worker{cheap, cheap, hasty, large} {
+			one.begin()
+			w.atEnd(one.finish)
+		}
+	}
+}
+
+func (wk *worker) world() *World { return wk.agent.region.w }
+
+// begin begins to wait for the next turn.
+func (wk *worker) begin() {
+	wk.since = wk.world().loop.Now()
+	wk.ask()
+}
+
+// ask sends one request that waits.
+func (wk *worker) ask() {
+	req := enforce.Request{
+		Domain: wk.key.Domain, Hits: wk.cost, MaxDelay: wk.most.Duration(),
+		Descriptors: []enforce.Descriptor{{Entries: wk.key.Entries}},
+	}
+	wk.call = &waitingCall{agent: wk.agent, life: wk.agent.lives, hall: wk.hall, req: req, ends: never}
+	wait := &waitqueue.Wait{
+		Queues: wk.hall.queuesOf(wk.agent), Name: draw.Partner, Costs: []uint64{uint64(wk.cost)},
+		Deadline: waitqueue.Forever, Caller: wk.call,
+	}
+	if wk.most > 0 {
+		wait.Deadline = wk.agent.now() + wk.most.Duration()
+		wk.call.ends = wk.world().loop.Now() + wk.most
+	}
+	wk.call.start(wait, wk.answered)
+}
+
+// answered goes on as a client does.
+func (wk *worker) answered(d enforce.Decision, admitted bool) {
+	w := wk.world()
+	switch {
+	case admitted:
+		w.count("turns of waiting callers")
+		w.note("%s gives a turn to a call of %d", wk.agent.name, wk.cost)
+		w.loop.After(quota.MicrosOf(d.Delay), func() {
+			wk.checkTurn()
+			wk.since = never
+			w.loop.After(wk.pause, wk.begin)
+		})
+	case wk.most > 0:
+		w.count("waits that were given up")
+		w.loop.After(wk.pause, wk.begin)
+	default:
+		w.count("waits that were sent again")
+		w.loop.After(quota.Second, wk.ask)
+	}
+}
+
+// checkTurn checks that a worker who does not give up has not waited for too long since the world is sound again.
+func (wk *worker) checkTurn() {
+	w := wk.world()
+	if wk.most > 0 || !w.measures() {
+		return
+	}
+	if wk.isTooLarge {
+		w.tolerances.Apply(tolerance.TooLarge, wk.key.key)
+		return
+	}
+	if wk.patience < w.plan.Duration-w.measureFrom() {
+		w.count("turns that were timed")
+	}
+	if waited := w.loop.Now() - max(wk.since, w.measureFrom()); waited > wk.patience {
+		w.violate("Turns", "a call of %d has waited at %s for %v, and may take %v",
+			wk.cost, wk.agent.name, waited.Duration(), wk.patience.Duration())
+	}
+}
+
+// finish is for the end of the run.
+func (wk *worker) finish() {
+	wk.checkTurn()
+	wk.call.stop()
+}
