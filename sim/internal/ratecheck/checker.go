@@ -54,7 +54,7 @@ func New(c Config) *Checker { return &Checker{Config: c, byKey: map[quota.Key]*c
 func (c *Checker) Edited(version uint64, set *rules.Set) {
 	e := edit{version, set}
 	c.edits = append(c.edits, e)
-	for _, one := range c.recent {
+	for _, one := range c.counters { // the ledger keeps the account of a window for a while after its end
 		one.follow(e)
 	}
 }
