@@ -221,7 +221,8 @@ func (c *Checker) Finish() (overshoot map[quota.Key]quota.Tokens, lost int) {
 	for _, h := range slices.SortedFunc(maps.Values(c.keys), func(x, y *history) int { return cmp.Compare(x.key, y.key) }) {
 		if over, last := h.overshoot(); over > 0 {
 			overshoot[h.key] = over
-			c.Violate("Bound", "%v tokens more of %s than its bound of %v, after %s has admitted %v at %d", over, h.key, last.most, last.region, last.net, last.clock)
+			c.Violate("Bound", "%v tokens more of %s than its bound of %v, after %s has admitted %v at %d",
+				over, h.key, last.most, last.region, last.net, last.clock)
 		}
 		gone := slices.DeleteFunc(slices.Clone(h.charges), func(ch *charge) bool { return ch.booked > 0 || waiting[ch] })
 		lost += len(gone)
@@ -249,6 +250,7 @@ func (c *Checker) checkLoss(h *history, s *Store, gone []*charge) {
 		lost, allowance = lost+ch.checked+min(0, ch.net), max(allowance, ch.allowance)
 	}
 	if lost > tolerance.LostAllowances*allowance*quota.Tokens(s.faults+max(0, windows-1)) {
-		c.Violate("Booked", "%s has lost %v of %s in %d faults, with allowances up to %v", s.region, lost, h.key, s.faults, allowance)
+		c.Violate("Booked", "%s has lost %v of %s in %d faults, with allowances up to %v",
+			s.region, lost, h.key, s.faults, allowance)
 	}
 }

@@ -39,8 +39,8 @@ type number struct {
 
 // moment is when a charge was made, as far as the bound cares.
 type moment struct {
-	// clock is the time of the books, or the true time less tolerance.BooksClock while they stand still. Earlier charges than from have left its
-	// window.
+	// clock is the time of the books, or the true time less tolerance.BooksClock while they stand still. Earlier
+	// charges than from have left its window.
 	clock, from quota.Micros
 	span        int
 	refill      float64

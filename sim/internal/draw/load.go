@@ -101,8 +101,8 @@ var (
 	// for a report that is late or misread.
 	_ = add(Feature{Name: "callers who send in a row", OneIn: 10, Plan: sendInRows})
 
-	_ = afterwards("refunds of rates", plan.Refund)
-	_ = afterwards("settlements of rates", plan.Settle)
+	_ = add(afterwards("refunds of rates", plan.Refund))
+	_ = add(afterwards("settlements of rates", plan.Settle))
 )
 
 // sendInRows lets the requests before the healing come in rows. There are as many as without.
@@ -122,8 +122,8 @@ func sendInRows(w *World, r *rand.Rand) {
 func drawPause(r *rand.Rand) quota.Micros { return 50 << r.IntN(8) }
 
 // afterwards refunds or settles the requests for one key.
-func afterwards(name string, what plan.Afterwards) *Feature {
-	return add(Feature{
+func afterwards(name string, what plan.Afterwards) Feature {
+	return Feature{
 		Name: name, OneIn: 8, Not: all(NewUsers), When: func(w *World) bool { return !w.Has(Calm) || !w.Has(HalfLoad) },
 		Plan: func(w *World, r *rand.Rand) {
 			k := r.IntN(rateKeys)
@@ -135,5 +135,5 @@ func afterwards(name string, what plan.Afterwards) *Feature {
 				}
 			}
 		},
-	})
+	}
 }

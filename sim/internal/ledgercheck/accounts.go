@@ -135,7 +135,8 @@ func (c *Checker) counts(version uint64, k quota.Key) bool {
 	return l != nil
 }
 
-// grown returns by how much edits have raised the shares of such an account. A share that has grown can stay as a lease.
+// grown returns by how much edits have raised the shares of such an account. A share that has grown can stay as a
+// lease.
 func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
 	if !isUnpaced(acct) {

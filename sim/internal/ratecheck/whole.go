@@ -38,8 +38,8 @@ func Ahead(limit quota.Capacity, regions int) quota.Tokens {
 	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)
 }
 
-// rejoinWhole is for a region whose reports count again, or that has heard of a lower limit. The leader has forgotten an
-// unknown part of the use, so the central bucket begins anew.
+// rejoinWhole is for a region whose reports count again, or that has heard of a lower limit. The leader has forgotten
+// an unknown part of the use, so the central bucket begins anew.
 func (c *counter) rejoinWhole(p *part, returns, hears bool) {
 	if returns {
 		c.shared.fill()

@@ -158,7 +158,8 @@ func (w *World) hasMaxDebt(k quota.Key) bool {
 // debt returns how far below zero the bucket of a key is.
 func (r *region) debt(k quota.Key) quota.Tokens { return max(0, -r.probe(k).Level) }
 
-// probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last written.
+// probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last
+// written.
 func (r *region) probe(k quota.Key) bucket.Verdict {
 	now := r.time()
 	ask := bucket.Ask{Key: k}

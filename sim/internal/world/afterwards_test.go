@@ -29,8 +29,11 @@ func TestTheAuditorKnowsWhatMayBeOwed(t *testing.T) {
 	} {
 		w := begun(t, quiet(1, "burst: 40, max_debt: 20"))
 		r, audit := w.regions[0], w.audit
-		ask := bucket.Ask{Key: w.keys[0].key, Cost: quota.Tokens(tt.cost) * quota.Token, Debt: 20 * quota.Token, Settle: tt.settle}
-		audit.checkDebt(r, ask, bucket.Verdict{Level: quota.Tokens(tt.level) * quota.Token, Uncharged: quota.Tokens(tt.unplaced) * quota.Token})
+		ask := bucket.Ask{Key: w.keys[0].key, Cost: quota.Tokens(tt.cost) * quota.Token, Settle: tt.settle}
+		ask.Debt = 20 * quota.Token
+		audit.checkDebt(r, ask, bucket.Verdict{
+			Level: quota.Tokens(tt.level) * quota.Token, Uncharged: quota.Tokens(tt.unplaced) * quota.Token,
+		})
 		if have := broken(w); (have == "Debt") != tt.broken || have != "" && have != "Debt" {
 			t.Errorf("%s: have %q broken", tt.reason, have)
 		}

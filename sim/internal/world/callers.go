@@ -1,7 +1,7 @@
 package world
 
-// A caller who waits for each answer is silent while a request waits for a lease. So no later request makes up for a report
-// that is late or misread, as it does in a stream of independent requests.
+// A caller who waits for each answer is silent while a request waits for a lease. So no later request makes up for a
+// report that is late or misread, as it does in a stream of independent requests.
 
 // call sends the requests that one caller has left, and at least one.
 func (w *World) call(l *Load, k int, hits uint32, left int, goOn func() bool) {

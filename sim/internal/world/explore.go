@@ -137,7 +137,8 @@ func (x *explorer) grab() {
 			// It asks as if entries expired early, so that the store has to say no.
 			ask := budget.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(x.rand, l.Rate.Per/2, 2*l.Rate.Per)}
 			v := r.lines.store.Take(r.lines.time(), []budget.Ask{ask})[0]
-			x.ask(r, k, x.requestFor(uint64(max(1, draw.OneOf(x.rand, v.Room, v.Room, v.Room, v.Allowance).Floor())), k), func(bool) {})
+			cost := max(1, draw.OneOf(x.rand, v.Room, v.Room, v.Room, v.Allowance).Floor())
+			x.ask(r, k, x.requestFor(uint64(cost), k), func(bool) {})
 		}
 	}
 }

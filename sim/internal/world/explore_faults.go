@@ -7,7 +7,8 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// skip lets hours or weeks pass at once: a part of the period, a little less or more than all of it, or until just before a window ends.
+// skip lets hours or weeks pass at once: a part of the period, a little less or more than all of it, or until just
+// before a window ends.
 func (x *explorer) skip() {
 	l := x.w.keys[x.keys[0]].first
 	d := quota.Micros(float64(l.Rate.Per) * draw.OneOf(x.rand, x.rand.Float64()/10, x.rand.Float64(), 0.997, 1.01, 1.15))
@@ -28,10 +29,12 @@ func (w *World) skip(d quota.Micros) {
 }
 
 func (x *explorer) forgive() {
-	x.w.propose(ledger.Post{Posting: budget.Posting{Forgive: []quota.Key{x.w.keys[x.anyKey()].account}}}, func() { x.w.count("budgets reset") })
+	forgive := budget.Posting{Forgive: []quota.Key{x.w.keys[x.anyKey()].account}}
+	x.w.propose(ledger.Post{Posting: forgive}, func() { x.w.count("budgets reset") })
 }
 
-// loseLines wipes the lines of a store, or takes them back by some seconds. Nobody is told, as when a node of a Redis Cluster fails over.
+// loseLines wipes the lines of a store, or takes them back by some seconds. Nobody is told, as when a node of a Redis
+// Cluster fails over.
 func (x *explorer) loseLines() {
 	w, r, all := x.w, x.anyRegion(), x.rand.IntN(3) == 0
 	r.lines.replicate()

@@ -40,9 +40,9 @@ func (w *World) noteGrace() {
 	}
 }
 
-// checkFinalDenials checks that customers who ask for less than their limit are served after healing, for token buckets. Some
-// tokens may be missing then, and near small limits some requests are denied: see the list of wrong denials in the ledger's
-// page. Nobody else gets the shares of a sliding window that their regions do not use.
+// checkFinalDenials checks that customers who ask for less than their limit are served after healing, for token
+// buckets. Some tokens may be missing then, and near small limits some requests are denied: see the list of wrong
+// denials in the ledger's page. Nobody else gets the shares of a sliding window that their regions do not use.
 func (w *World) checkFinalDenials(k int) {
 	wants, limit := 0.0, w.keys[k].limit
 	if limit.Window > 0 || w.keys[k].first.InFixedWindows() {
@@ -62,7 +62,8 @@ func (w *World) checkFinalDenials(k int) {
 		most += owed
 	}
 	if wants <= 0.75*limit.Steady(limit.Capacity).PerSecond() && t.finalWrong > most {
-		w.violate("Denials", "after healing, %v of %v tokens of %s were wrongly denied", t.finalWrong, t.finalOffered, w.keys[k].key)
+		w.violate("Denials", "after healing, %v of %v tokens of %s were wrongly denied",
+			t.finalWrong, t.finalOffered, w.keys[k].key)
 	}
 }
 
@@ -120,7 +121,8 @@ func (w *World) checkLiveness(k int) {
 		// Arrivals are random, and tokens come whole.
 		slack := 4*math.Sqrt(want*cost) + 2*cost
 		if want > 0 && have < tolerance.FairShare*want*slotEfficiency(limit, fair[i])-slack {
-			w.violate("Liveness", "%s admitted %.0f of %s in the last %.0f s; its fair share is %.0f", r.name, have, w.keys[k].key, span, want)
+			w.violate("Liveness", "%s admitted %.0f of %s in the last %.0f s; its fair share is %.0f",
+				r.name, have, w.keys[k].key, span, want)
 		}
 	}
 }

@@ -16,7 +16,8 @@ func (a *audit) servedAt(k int) *served {
 	return &a.keys[k].served
 }
 
-// ServedCounts returns the names of two counts: of the requests that are measured, and of those that were wrongly denied.
+// ServedCounts returns the names of two counts: of the requests that are measured, and of those that were wrongly
+// denied.
 func ServedCounts(faults bool) (offered, wrong string) {
 	when := "without faults"
 	if faults {
@@ -25,8 +26,8 @@ func ServedCounts(faults bool) (offered, wrong string) {
 	return "requests at half of a limit, " + when, "wrong denials at half of a limit, " + when
 }
 
-// checkServed checks that a customer loses at most 5 % of his requests, one more, and what the regions still owed for him when the faults
-// were over. A sweep adds up the counts: all customers together lose much less.
+// checkServed checks that a customer loses at most 5 % of his requests, one more, and what the regions still owed for
+// him when the faults were over. A sweep adds up the counts: all customers together lose much less.
 func (w *World) checkServed(k int) {
 	if w.plan.Served == 0 {
 		return
@@ -40,6 +41,7 @@ func (w *World) checkServed(k int) {
 		most += owed
 	}
 	if t.served.wrong > most {
-		w.violate("Denials", "at half of its limit, %v of %v tokens of %s were wrongly denied", t.served.wrong, t.served.offered, w.keys[k].key)
+		w.violate("Denials", "at half of its limit, %v of %v tokens of %s were wrongly denied",
+			t.served.wrong, t.served.offered, w.keys[k].key)
 	}
 }

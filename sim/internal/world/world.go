@@ -168,7 +168,8 @@ func assemble(p Plan, seed uint64) (*World, error) {
 	if p.Lower != nil {
 		first = p.Lower
 	}
-	w.log.Append(ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "sim", Shares: p.InitialShares(), Version: version}, ledger.SetRules{Sources: first}}})
+	found := ledger.Found{Cluster: "sim", Shares: p.InitialShares(), Version: version}
+	w.log.Append(ledger.Batch{Ops: []ledger.Op{found, ledger.SetRules{Sources: first}}})
 	for _, r := range p.Regions {
 		w.regions = append(w.regions, w.newRegion(r))
 	}
