@@ -175,7 +175,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V6: the leader turns no shard, so the periods of idle customers have no event.",
 	Edits: []Edit{{
 		File: "coordinator/budget/planner_sweep.go",
-		Old:  "	post.Turn = s.turn(b, at)\n",
+		Old:  "	post.Turn |= s.turn(b, at)\n",
 		New:  "",
 	}},
 }}
