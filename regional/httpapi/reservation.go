@@ -30,7 +30,10 @@ type reservation struct {
 	Estimate uint64 `json:"e"`
 	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
 	Estimates []uint64 `json:"es,omitempty"`
-	settle.Reservation
+	// Waived, At and Accounts are those of a settle.Reservation.
+	Waived   uint64            `json:"w,omitempty"`
+	At       quota.Micros      `json:"t,omitempty"`
+	Accounts []enforce.Account `json:"a,omitzero"`
 	// Request has domain, descriptors and override, as the body of a check has them.
 	Request json.RawMessage `json:"q"`
 }
@@ -69,7 +72,8 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 		fields["override"] = override
 	}
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
-	r.Reservation = settle.Reservation{Waived: math.MaxUint64, At: wall()} // so that the id has its whole length
+	r.Waived = math.MaxUint64 // so that the id has its whole length
+	r.At = wall()
 	req.Reserves = true
 	r.Request, _ = json.Marshal(fields) // it has only text
 	if estimates.differ() {
@@ -98,7 +102,10 @@ func overrideField(descriptors []enforce.Descriptor) any {
 
 // admitted notes what d has charged. An id that has no room for its accounts goes by the rules when it is settled.
 func (r *reservation) admitted(d enforce.Decision) {
-	r.Reservation = settle.Reserve(&d, wall())
+	charged := settle.Reserve(&d, wall())
+	r.Waived = charged.Waived
+	r.At = charged.At
+	r.Accounts = charged.Accounts
 	if len(r.id()) > maxReservation {
 		r.Accounts = nil
 	}
@@ -141,7 +148,7 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	if err != nil {
 		return req, err
 	}
-	r.Complete(&req)
+	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts}.Complete(&req)
 	if err := req.CheckAccounts(); err != nil || r.At < 0 || r.At > quota.Micros(quota.MaxTokens) {
 		return req, errChanged
 	}

@@ -9,14 +9,14 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// Reservation is what a check has charged. Ids have it as JSON, and those of each release stay readable.
+// Reservation is what a check has charged. Its id carries it to the settlement.
 type Reservation struct {
 	// Waived has bit i set if descriptor i was admitted without a charge. There are at most 64 descriptors.
-	Waived uint64 `json:"w,omitempty"`
+	Waived uint64
 	// At is the Unix time of the charge. It is 0 in the ids of release 0.2.0.
-	At quota.Micros `json:"t,omitempty"`
+	At quota.Micros
 	// Accounts are the budgets that were charged. It is nil in the ids of release 0.3.0 and older.
-	Accounts []enforce.Account `json:"a,omitzero"`
+	Accounts []enforce.Account
 }
 
 // Reserve returns the reservation of a request that Reserves, and that d has admitted just before the Unix time wall.

@@ -2,7 +2,6 @@ package settle
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -127,25 +126,6 @@ func TestTheFormOfMarksStays(t *testing.T) {
 	m := newRegion(1).agent().newAttempt(nil, `key "d" "job-7"`, job("seven", 12)).marks[0]
 	if have, want := fmt.Sprint(m.Name, " ", m.Value[:contentsLength], " ", len(m.Value)), "q6ZD7uN5c8r683IN 6GwkBZ 14"; have != want {
 		t.Errorf("have %s, want %s", have, want)
-	}
-}
-
-func TestAReservationTellsNoAccountsFromUnknownOnes(t *testing.T) {
-	for text, want := range map[string][]enforce.Account{
-		`{"t":5}`:                           nil,
-		`{"t":5,"a":[]}`:                    {},
-		`{"t":5,"a":[{"k":"d|j=a","p":9}]}`: {{Key: "d|j=a", Plan: 9}},
-	} {
-		var r Reservation
-		if err := json.Unmarshal([]byte(text), &r); err != nil {
-			t.Fatal(err)
-		}
-		req := job("a", 1)
-		r.Complete(&req)
-		again, _ := json.Marshal(r)
-		if !reflect.DeepEqual(req.Accounts, want) || req.Reserved != 5 || string(again) != text {
-			t.Errorf("%s settles as %+v, and is written as %s", text, req, again)
-		}
 	}
 }
 
