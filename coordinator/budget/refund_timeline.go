@@ -87,10 +87,15 @@ func (a *account) madeAfter(made quota.Micros) (most quota.Tokens) {
 	return most
 }
 
-// keptSince returns the start of the oldest period that an account has.
+// keptSince returns the time from which an account has all charges. One whose agent's clock was ahead can be in a
+// period that had ended by its time.
 func (a *account) keptSince() quota.Micros {
-	if closed := a.of().Closed; len(closed) > 0 {
+	switch closed := a.of().Closed; len(closed) {
+	case 0:
+		return a.period.Start
+	case KeptPeriods:
+		return closed[0].Start + clockSlack
+	default:
 		return closed[0].Start
 	}
-	return a.period.Start
 }
