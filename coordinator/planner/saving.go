@@ -35,12 +35,13 @@ func (a *allocation) saves(now quota.Micros) bool {
 	return a.demand != nil && a.demand.saving.lasts(now)
 }
 
-// savings returns how many of its tokens a region keeps from another, which may be nil.
-func (s *stock) savings(now quota.Micros, from *stock) int64 {
-	if !s.saves(now) {
+// savings returns how many of its tokens a region keeps from another, which may be nil. It keeps none that a
+// lowered limit lacks.
+func (p *stocks) savings(s, from *stock) int64 {
+	if !s.saves(p.now) || p.level < 0 || p.pool.Burst < 0 {
 		return 0
 	}
-	if from != nil && from.saves(now) && from.demand.saving.since < s.demand.saving.since {
+	if from != nil && from.saves(p.now) && from.demand.saving.since < s.demand.saving.since {
 		return 0
 	}
 	return min(s.has, ceilTokens(s.demand.saving.cost))

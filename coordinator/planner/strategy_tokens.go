@@ -125,7 +125,7 @@ func (p *tokenPlan) joinParts() (some bool) {
 	need, sum := quota.Whole(uint64(next.largestCost))-next.exact, p.level
 	var others []*stock
 	for _, s := range p.near {
-		if s == next || s.savings(p.now, next) > 0 {
+		if s == next || p.savings(s, next) > 0 {
 			continue
 		}
 		if s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
