@@ -13,7 +13,7 @@ const (
 	grace = time.Second
 	// shortestYield and longestYield bound the pause between two looks at the claim of another.
 	shortestYield, longestYield = 2 * time.Millisecond, 250 * time.Millisecond
-	// lookEvery is the least time between two looks of an agent for waits that did not have to wait.
+	// lookEvery is the least time between two looks of an agent in the background.
 	lookEvery = 250 * time.Millisecond
 )
 
@@ -77,16 +77,17 @@ func (w *Wait) claim(life time.Duration) time.Duration {
 	return left
 }
 
-// lookLater lets an agent learn of claims although none of its waits has to wait. Otherwise cheap calls that stay just
-// below the limit would leave a costly one at another agent only the rest. The request does not wait for the look.
+// lookLater lets an agent learn of claims although none of its waits is denied: they may stay just below the limit, or
+// get their tokens while they wait for a lease. The request does not wait for the look.
 func (w *Wait) lookLater(d enforce.Decision) {
 	if len(d.Statuses) == 0 || d.Degraded {
 		return
 	}
+	now := w.Caller.Now()
 	due := w.Queues.lookAt.Load()
-	if int64(w.began) < due || !w.Queues.lookAt.CompareAndSwap(due, int64(w.began+lookEvery)) {
+	if int64(now) < due || !w.Queues.lookAt.CompareAndSwap(due, int64(now+lookEvery)) {
 		return
 	}
-	look := Wait{Queues: w.Queues, Name: w.Name, Caller: w.Caller, began: w.began}
+	look := Wait{Queues: w.Queues, Name: w.Name, Caller: w.Caller, began: now}
 	w.Caller.Go(func() { look.claim(0) })
 }

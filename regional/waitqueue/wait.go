@@ -78,6 +78,7 @@ func (w *Wait) Run() (d enforce.Decision, err error) {
 	for {
 		d, err = w.queue(d)
 		if err != nil || !d.Over {
+			w.lookLater(d)
 			return d, err
 		}
 		// The region cannot hold so many tokens now. Until it can, others need not wait.

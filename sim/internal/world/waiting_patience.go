@@ -39,7 +39,10 @@ func (c crew) patienceIn(r *region) (longest quota.Micros) {
 // limit needs for their costs and its debt, and twice the time for which a window can give nothing.
 func (c crew) round(r *region, l *rules.Limit) quota.Micros {
 	part := l.Steady(l.Capacity).PerSecond()
-	if l.Enforcement != rules.EnforcementPerRegion {
+	switch {
+	case l.Enforcement == rules.EnforcementLocalFirst: // it has no weights
+		part /= float64(len(c.w.regions))
+	case !l.Whole:
 		wants := map[string]float64{}
 		for _, other := range c.w.regions {
 			wants[other.name] = part
