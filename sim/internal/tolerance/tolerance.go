@@ -89,6 +89,9 @@ var (
 	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
 	// has used counts from when the books have caught up with the edit.
 	Recounted = add("an edit has counted a budget anew", "and so do [most edits]")
+	// LatePlan lets a customer wait for another plan for as long as the clocks of two agents differ.
+	LatePlan = add("a plan comes from a clock that is behind",
+		"| a customer changes plans, and the agents' clocks differ |")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
 	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.

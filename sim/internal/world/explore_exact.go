@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 const (
@@ -144,7 +145,7 @@ func (x *explorer) spend(k int, amount int64, in []*region) (lacks int64) {
 	if way < 2 {
 		in = []*region{draw.OneOf(x.rand, in...)}
 	}
-	for until := x.w.loop.Now() + patience; amount > 0 && x.w.loop.Now() < until; {
+	for until := x.w.loop.Now() + patience + x.planLag(k); amount > 0 && x.w.loop.Now() < until; {
 		cost := amount
 		if way == 1 {
 			cost = min(amount, 1+amount/3)
@@ -156,6 +157,27 @@ func (x *explorer) spend(k int, amount int64, in []*region) (lacks int64) {
 		}
 	}
 	return max(0, amount)
+}
+
+// planLag returns for how long the plan that a key's requests bring can seem older than another one. Agents date
+// requests by their own clocks.
+func (x *explorer) planLag(k int) quota.Micros {
+	key := x.w.keys[k]
+	hasOtherPlan := func(other int) bool { return other != k && x.w.keys[other].account == key.account }
+	if !slices.ContainsFunc(x.keys, hasOtherPlan) {
+		return 0
+	}
+	var skews []quota.Micros
+	for _, r := range x.w.regions {
+		for _, a := range r.agents {
+			skews = append(skews, a.skew)
+		}
+	}
+	lag := slices.Max(skews) - slices.Min(skews)
+	if lag > 0 {
+		x.w.tolerances.Apply(tolerance.LatePlan, key.account)
+	}
+	return lag
 }
 
 // askAll sends the same request to some regions, waits for their answers, and returns what they have admitted.
