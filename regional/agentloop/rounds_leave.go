@@ -11,9 +11,9 @@ type departure struct {
 }
 
 const (
-	// lastPasses is how many rounds each line has before its agent stops. In the first one a drained region gives up its
-	// allowances, and the second one confirms that.
-	lastPasses = 2
+	// lastPasses is how many rounds each line has before its agent stops. The first one may only repeat a batch whose
+	// answer was lost. In the second one a drained region gives up its allowances, and the third one confirms that.
+	lastPasses = 3
 	// lastTries is how many of these rounds may fail.
 	lastTries = 3
 )
