@@ -83,7 +83,7 @@ func double(number *yaml.Node) {
 }
 
 // withoutOthers gives a region that is alone the whole limit as its standing share. So it needs no
-// coordinators.
+// coordinators. With one region, every enforcement means the same.
 func withoutOthers(limit *yaml.Node) {
 	if value(limit, "unlimited") != nil {
 		return
@@ -95,7 +95,9 @@ func withoutOthers(limit *yaml.Node) {
 	}
 	remove(q, "weights")
 	remove(q, "standing_share")
+	remove(q, "enforcement")
 	q.Content = append(q.Content, text("standing_share"), text("1"))
+	q.Content = append(q.Content, text("enforcement"), text("strict")) // also if the document has another
 }
 
 func text(value string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: value} }
