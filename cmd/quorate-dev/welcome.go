@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/rules"
@@ -47,8 +48,14 @@ func limits(r *rules.Rule, regions int) string {
 		all = append(all, l.String())
 	}
 	text := r.ID + " allows " + strings.Join(all, " and ")
-	if regions > 1 {
-		text += ", in all regions together"
+	perRegion := func(l rules.Limit) bool { return l.Enforcement == rules.EnforcementPerRegion }
+	switch {
+	case regions <= 1:
+		return text
+	case !slices.ContainsFunc(r.Limits, perRegion):
+		return text + ", in all regions together"
+	case len(r.Limits) == 1:
+		return text + ", in each region"
 	}
 	return text
 }

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+)
+
+const allKinds = `domain: shop
+descriptors:
+  - key: server
+    rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: per_region}}
+  - key: address
+    rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: local_first}}
+  - key: user
+    rate_limit: {unit: minute, requests_per_unit: 5}
+`
+
+func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
+	dir := t.TempDir()
+	if out, err := exec.Command("go", "build", "-o", dir, "../quoratectl").CombinedOutput(); err != nil {
+		t.Fatalf("build quoratectl: %v\n%s", err, out)
+	}
+	write(t, dir, "shop.yaml", allKinds)
+	p := start(t, dir, "--ready-file", "ready.json", "shop.yaml")
+	p.says(t, "(?s)shop/server allows 10 per hour, in each region.*Ctrl-C")
+	text, err := os.ReadFile(filepath.Join(dir, "ready.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r ready
+	if err := json.Unmarshal(text, &r); err != nil {
+		t.Fatalf("%v in %s", err, text)
+	}
+	// prints runs a command until it prints something. A region's answer can be late on a busy machine.
+	prints := func(pattern string, args ...string) {
+		t.Helper()
+		args = append(args, "--endpoints", r.Coordinator)
+		deadline := time.Now().Add(time.Minute)
+		for {
+			out, _ := exec.Command(filepath.Join(dir, "quoratectl"), args...).CombinedOutput() // doctor wants three nodes
+			if regexp.MustCompile(pattern).Match(out) {
+				return
+			}
+			if time.Now().After(deadline) {
+				t.Fatalf("%v does not print %q:\n%s", args, pattern, out)
+			}
+		}
+	}
+
+	for _, key := range []string{"server", "address"} {
+		if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+key+"=a"); have != http.StatusOK {
+			t.Fatalf("the whole limit of one %s: have %d, want 200", key, have)
+		}
+	}
+	prints(`(?s)per_region: each region counts by itself.*eu +10 .*us +0\b`, "explain", "--domain", "shop", "server=a")
+	prints(`(?s)local_first: .*us +0\b.*global_exhausted`, "explain", "--domain", "shop", "address=a")
+	prints("shares +warning +`shop/user` leaves .*enforcement: local_first", "doctor")
+}
