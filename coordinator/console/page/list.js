@@ -84,8 +84,8 @@ export function drawList(state, now) {
   say($('found'), (rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
     : 'The busiest of the keys that were used in the last two minutes.'
     : state.asked.page ? 'The list has become shorter.'
-    : find ? 'No key with this text was used just now. Press Enter to see which limit it has.'
-    : 'Keys appear here with their first request.') + lacks + below)
+    : find ? 'The list has no key with this text. Press Enter to see which limit it has.'
+    : 'Keys of strict rates and budgets appear here with their first request.') + lacks + below)
 }
 
 function drawRules(rules, lacks) {

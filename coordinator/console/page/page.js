@@ -100,6 +100,10 @@ function empty() {
   say($('name'), '')
   say($('title'), 'One limit for all regions')
   say($('happens'), 'Each region gets the part that it needs, and decides by itself.')
+  if (state.rules.length) {
+    return blank('empty', 'Requests come, but no key has a chart',
+      'Keys of local-first and per-region rates stay in their regions. Choose "By rule", or type a key and press Enter.')
+  }
   blank('empty', 'No requests in the last two minutes', state.try ? 'Send the first one:' : 'The chart begins with the next one.', state.try)
 }
 
@@ -146,7 +150,10 @@ function lost(news, now) {
 // The reason is asked for when a key is chosen, and again while it is shown.
 let explaining = 0, answered = 0
 async function why(aloud, query = { key: chosen ?? '' }) {
-  if (!query.key && !query.find) return say($('why'), 'Nothing was denied yet.')
+  if (!query.key && !query.find) {
+    const denied = state.rules.some(r => r.denied)
+    return say($('why'), denied ? 'Type a key into the search, and press Enter.' : 'Nothing was denied yet.')
+  }
   const turn = ++explaining
   const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['It is not known at the moment.', 'No leader has answered.'] }))
   if (turn !== explaining) return
