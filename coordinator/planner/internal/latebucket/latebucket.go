@@ -61,6 +61,9 @@ func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota
 	answer := quota.UseAnswer{Counted: now-r.Since <= quota.MaxUseAge}
 	forgottenBefore := c.table.forgotten
 	for i, use := range r.Keys {
+		if i%fetchAhead == 0 {
+			c.table.fetch(r.Keys[i:min(i+fetchAhead, len(r.Keys))])
+		}
 		b := c.bucketFor(now, use, answer.Counted)
 		if b == nil {
 			continue

@@ -126,7 +126,7 @@ func TestAFullTableForgetsTheBucketsThatAreNearlyFull(t *testing.T) {
 
 // BenchmarkCount is for the page of measurements.
 func BenchmarkCount(b *testing.B) {
-	for _, keys := range []int{100_000, 1_000_000} {
+	for _, keys := range []int{100_000, 1_000_000, 10_000_000} {
 		reports := crowd(keys)
 		b.Run(fmt.Sprint(keys), func(b *testing.B) {
 			var c *Buckets

@@ -19,6 +19,8 @@ type table struct {
 	forgotten int
 	// tidied is the number of turns that tidy has given to shards.
 	tidied int64
+	// fetched means nothing. It keeps the compiler from dropping the reads of fetch.
+	fetched quota.Micros
 }
 
 // shard is a hash table with linear probing. It always has a free slot, or no slots at all.
@@ -37,7 +39,19 @@ const (
 	tidyTurn = quota.Second / 4
 	// sampleSize is how many buckets of a shard decide what counts as nearly full.
 	sampleSize = 64
+	// fetchAhead is how many keys are fetched at a time.
+	fetchAhead = 32
 )
+
+// fetch reads the first slots of some keys. A large table is not in the processor's cache, and reads that do not depend
+// on each other wait for the memory together.
+func (t *table) fetch(keys []quota.KeyUse) {
+	for _, k := range keys {
+		if s := &t.shards[k.Fingerprint%shards]; len(s.slots) > 0 {
+			t.fetched += s.slots[s.home(k.Fingerprint)].fullAt
+		}
+	}
+}
 
 // find returns the bucket of a fingerprint, nil if it is full.
 func (t *table) find(now quota.Micros, fingerprint uint64) *bucket {
@@ -97,13 +111,19 @@ func (s *shard) slot(fingerprint uint64) *bucket {
 	if n == 0 {
 		return nil
 	}
-	i, _ := bits.Mul64(fingerprint, n)
+	i := s.home(fingerprint)
 	for s.slots[i].fullAt != 0 && s.slots[i].fingerprint != fingerprint {
 		if i++; i == n {
 			i = 0
 		}
 	}
 	return &s.slots[i]
+}
+
+// home returns the first slot that a fingerprint may be in.
+func (s *shard) home(fingerprint uint64) uint64 {
+	i, _ := bits.Mul64(fingerprint, uint64(len(s.slots)))
+	return i
 }
 
 // isCrowded reports whether one more bucket would be too many for the slots.
