@@ -55,7 +55,8 @@ type tracer struct {
 
 // below follows a group of keys that lead to n in one set. In the other set they lead to other, which may be nil.
 func (t *tracer) below(n, other *node, keys tracedKeys) {
-	if t.left -= descriptorSteps; t.left <= 0 {
+	t.left -= descriptorSteps
+	if t.left <= 0 {
 		return
 	}
 	if other == nil {

@@ -31,7 +31,8 @@ const byRule = "rule"
 
 // setLimit and setAnchor give a row the value of a cell.
 func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
-	if row.ClearLimit = c.Is(byRule); row.GetClearLimit() {
+	row.ClearLimit = c.Is(byRule)
+	if row.GetClearLimit() {
 		return nil
 	}
 	n, err := c.Number(math.MaxUint32)
@@ -44,7 +45,8 @@ func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
 }
 
 func setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) (err error) {
-	if row.Anchor = new(""); !c.Is(byRule) {
+	row.Anchor = new("")
+	if !c.Is(byRule) {
 		*row.Anchor, err = c.Date()
 	}
 	return err
