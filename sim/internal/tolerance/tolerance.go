@@ -76,28 +76,6 @@ var (
 	GrownShare = add("a share has grown within a window", "| an edit, a change of regions, lost Redis data |")
 )
 
-// For budgets.
-var (
-	// LateCost leaves out of the Bound what needed no allowance.
-	LateCost = add("a cost is known afterwards", "The use can exceed the limit, and is billed.")
-	// WithoutStore leaves out what agents count in memory.
-	WithoutStore = add("a budget is served from memory", "| Redis is away, and agents restart or only some lose it |")
-	// OldAllowance holds a region to the limit under which the books checked its allowance, and to its own algorithm.
-	OldAllowance = add("a region has not heard of a lower budget", "| you lower a customer's limit |")
-	// LostCharge lets a fault of a region lose LostAllowances of a key.
-	LostCharge = add("a fault has lost charges", "| a region's Redis loses its data, or you remove a region by force |")
-	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
-	// has used counts from when the books have caught up with the edit.
-	Recounted = add("an edit has counted a budget anew", "and so do [most edits]")
-	// LatePlan lets a customer wait for another plan for as long as the clocks of two agents differ.
-	LatePlan = add("a plan comes from a clock that is behind",
-		"| a customer changes plans, and the agents' clocks differ |")
-	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
-	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
-	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.
-	Unanswered = add("a store has not answered", "a request that Redis never answers")
-)
-
 // For wrong denials.
 var (
 	// MovingDemand is the part of requests in the constants below.
@@ -107,9 +85,6 @@ var (
 )
 
 const (
-	// BooksClock is how far the time of the books may be from the true time: what the clocks of agents are wrong by,
-	// and what a leader may add to that.
-	BooksClock = 180 * quota.Second
 	// ReportsLate is how late the leader may hear of what a region has admitted, and the region of the answer.
 	ReportsLate = 3 * quota.Second
 	// TroubleLasts is how long after a fault a region's reports may go uncounted. A sync that takes longer than SlowSync
@@ -117,8 +92,6 @@ const (
 	TroubleLasts, SlowSync = 8 * quota.Second, 9 * quota.Second / 10
 	// RecallTakes is how long connected regions may keep more than a lowered limit, and a sliding window longer.
 	RecallTakes = 60 * quota.Second
-	// LostAllowances is the size of LostCharge, for each fault and window.
-	LostAllowances = 3
 
 	// One in so many tokens may be wrongly denied: at half of a limit, and at up to three quarters of it.
 	DeniedAtHalf, DeniedBelowLimit = 20, 5
