@@ -14,7 +14,7 @@ import (
 // one for each enforcement.
 //
 // Keys do not name their rule. So an edit that moves a key to another rule keeps its generation, and with it its
-// count. succession.go works that out.
+// count. generation_after_edit.go works that out.
 
 // generation is what a rate knows of the generations of its keys.
 type generation struct {

@@ -10,7 +10,7 @@ import (
 
 // ask is the stage that takes the tokens of the enforced rules.
 func (t *task) ask(ctx context.Context) stage {
-	t.dateRefunds(ctx)
+	t.dateRefundsV6(ctx)
 	var end ending
 	end, t.err = t.takeOrCount(ctx, &t.enforced)
 	switch {

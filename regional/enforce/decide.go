@@ -153,7 +153,7 @@ func (t *task) planBy(s *snapshot) {
 	t.outcome.reset(&t.plan)
 	t.stampAccounts()
 	t.markShadows()
-	t.assumeLateRefunds()
+	t.assumeLateRefundsV6()
 }
 
 // degrade says that the fallback answers. It decides by the newest rules.

@@ -40,7 +40,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-again-in-each-outage",
 	Breaks: "An agent forgets its bucket when the store is charged, so a store that comes and goes gives further bursts.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/full.go",
+		File: "regional/enforce/internal/outage/bucket_begins_full.go",
 		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
 		New:  "f.owed == 0",
 	}},
@@ -48,7 +48,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-burst-for-each-agent",
 	Breaks: "Each agent begins with the burst of its whole region.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/full.go",
+		File: "regional/enforce/internal/outage/bucket_begins_full.go",
 		Old:  "	part.Burst /= b.agents\n",
 		New:  "",
 	}},
@@ -56,7 +56,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-refills-while-lent",
 	Breaks: "An agent's bucket refills from a share that another region has borrowed.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/full.go",
+		File: "regional/enforce/internal/outage/bucket_begins_full.go",
 		Old:  "		refill.Rate.Tokens = 0\n",
 		New:  "",
 	}},
@@ -65,7 +65,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-advance-never-repaid",
 	Breaks: "After a long outage, a customer far below the limit still owes the first burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/full.go",
+		File: "regional/enforce/internal/outage/bucket_begins_full.go",
 		Old:  "f.advance - repaid",
 		New:  "f.advance",
 	}},
@@ -77,7 +77,7 @@ var generationMutants = []Mutant{{
 	Name:   "rate-returns-to-its-keys",
 	Breaks: "A rate that is added again gets its first generation, in which old leases still count.",
 	Edits: []Edit{{
-		File: "coordinator/rules/succession.go",
+		File: "coordinator/rules/generation_after_edit.go",
 		Old:  "g.raise(keys.within(), e.unused)",
 		New:  "g.raise(keys.within(), 0)",
 	}},
@@ -85,7 +85,7 @@ var generationMutants = []Mutant{{
 	Name:   "enforcement-keeps-its-keys",
 	Breaks: "A rate with another enforcement keeps its keys, so one record is a share and a whole limit.",
 	Edits: []Edit{{
-		File: "coordinator/rules/succession.go",
+		File: "coordinator/rules/generation_after_edit.go",
 		Old:  "case was.Enforcement != l.Enforcement:",
 		New:  "case false:",
 	}},
@@ -93,7 +93,7 @@ var generationMutants = []Mutant{{
 	Name:   "every-edit-begins-anew",
 	Breaks: "An ordinary edit gives a rate a new generation, and its customers another burst.",
 	Edits: []Edit{{
-		File: "coordinator/rules/succession.go",
+		File: "coordinator/rules/generation_after_edit.go",
 		Old:  "case was.Enforcement != l.Enforcement:",
 		New:  "case true:",
 	}},

@@ -14,7 +14,7 @@
 // 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
 // would be denied waits longer for a slow store.
 //
-// That is on_store_failure: local. full.go has local_full, whose buckets begin full.
+// That is on_store_failure: local. bucket_begins_full.go has local_full.
 //
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
 package outage

@@ -15,9 +15,9 @@ func (t *task) isDatedRefund(it *item) bool {
 	return it.budget && it.ask.Cost < 0 && it.limit.InFixedWindows()
 }
 
-// assumeLateRefunds takes the refunds of a reservation for late, until dateRefunds knows better. The books count a late
-// one rightly in any case: it only frees its room a round later.
-func (t *task) assumeLateRefunds() {
+// assumeLateRefundsV6 takes the refunds of a reservation for late, until dateRefundsV6 knows better. The books count a
+// late one rightly in any case: it only frees its room a round later.
+func (t *task) assumeLateRefundsV6() {
 	if t.req.Reserved == 0 || t.snap.Cluster < quota.InvoiceVersion || t.hasTimes() {
 		return
 	}
@@ -28,9 +28,9 @@ func (t *task) assumeLateRefunds() {
 	}
 }
 
-// dateRefunds looks up the periods of the customers who get a refund for a reservation. After an error the refunds stay
-// late.
-func (t *task) dateRefunds(ctx context.Context) {
+// dateRefundsV6 looks up the periods of the customers who get a refund for a reservation. After an error the refunds
+// stay late.
+func (t *task) dateRefundsV6(ctx context.Context) {
 	if t.req.Reserved == 0 {
 		return
 	}
