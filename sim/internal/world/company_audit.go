@@ -25,6 +25,8 @@ type companyAudit struct {
 	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
 	foreseen map[eventName]bool
 	zones    map[string]*time.Location
+	// traced is the last statement of each account in the trace.
+	traced map[quota.Key]string
 }
 
 type eventName struct {
@@ -43,7 +45,7 @@ func (a *companyAudit) begin(t tariff) {
 	*a = companyAudit{
 		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
 		zones: map[string]*time.Location{}, last: map[string]quota.Key{},
-		foreseen: map[eventName]bool{},
+		foreseen: map[eventName]bool{}, traced: map[quota.Key]string{},
 	}
 	a.follow(t)
 }

@@ -74,8 +74,21 @@ func (c *company) tellTill(books *budget.Books) {
 	}
 	for _, b := range c.buyers {
 		for i, key := range c.tariff.accounts(b) {
-			b.Export(int64(books.Now()), fmt.Sprint(i), statementOf(books.Usage(key)))
+			s := statementOf(books.Usage(key))
+			c.traceExport(key, s)
+			b.Export(int64(books.Now()), fmt.Sprint(i), s)
 		}
+	}
+}
+
+// traceExport writes a statement into the trace, if it has changed.
+func (c *company) traceExport(key quota.Key, s invoicecheck.Statement) {
+	if c.w.trace == nil {
+		return
+	}
+	if text := fmt.Sprintf("%+v", s); text != c.audit.traced[key] {
+		c.audit.traced[key] = text
+		c.w.note("export: %s at %d: %s", key, c.w.truth.Books().Now(), text)
 	}
 }
 
