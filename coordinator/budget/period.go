@@ -36,6 +36,9 @@ type Period struct {
 
 func (p Period) has(at quota.Micros) bool { return p.Start <= at && at < p.End }
 
+// mayHave reports whether a closed period can have a charge that was made at some time.
+func (p Period) mayHave(made quota.Micros) bool { return made < p.End || made <= p.Latest }
+
 // Running is the period into which an account's charges go. Its Limit counts only while no rule counts the account.
 type Running struct {
 	Period
@@ -244,6 +247,9 @@ func (a *account) closePeriod(p Period) {
 	}
 	c := a.own()
 	a.expireRefunds(p.End)
+	if len(c.Closed) == KeptPeriods {
+		a.trimTimeline(c.Closed[0])
+	}
 	c.keep(p)
 	if !a.isPrepaid() { // its events are about top-ups, and not about months
 		c.forgetEvents()
@@ -255,6 +261,7 @@ func (a *account) closePeriod(p Period) {
 	if !a.inFixedWindows() {
 		a.period = Running{}
 	}
+	a.trimTimeline(c.Closed...)
 	c.Closed = nil
 	if !c.matters() && len(c.Former) == 0 {
 		a.customer = nil

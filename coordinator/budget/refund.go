@@ -75,7 +75,7 @@ func (a *account) closedSince(made quota.Micros) (earlier, closed []Period) {
 	}
 	closed = a.of().Closed
 	n := 0
-	for n < len(closed) && closed[n].End <= made && closed[n].Latest < made {
+	for n < len(closed) && !closed[n].mayHave(made) {
 		n++
 	}
 	if a.isPrepaid() {

@@ -170,6 +170,22 @@ func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 	}
 }
 
+func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	first := Ask{Key: ann, Made: began + w.now}
+	second := Ask{Key: ann, Made: first.Made + quota.Second}
+	w.hand(first.Entry(tokens(500)))
+	for range KeptPeriods + 2 {
+		w.skip(day)
+	}
+	w.hand(first.Entry(tokens(-300)))
+	w.hand(second.Entry(tokens(400)))
+	if net, unplaced := w.invoiced(ann); net != tokens(400) || unplaced != tokens(300) {
+		t.Errorf("%v are invoiced and %v unplaced", net, unplaced)
+	}
+}
+
 func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
 	plans := func(counter string) string {
 		plan := "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +

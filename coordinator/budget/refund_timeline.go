@@ -78,7 +78,6 @@ func least(n int, length func(int) quota.Micros) (first int) {
 
 // madeAfter returns how much of what an account's periods have is out of reach for a refund of some time.
 func (a *account) madeAfter(made quota.Micros) (most quota.Tokens) {
-	made = max(made, a.keptSince()-1) // what was made earlier may be in periods that are gone
 	var sum quota.Tokens
 	for i := len(a.timeline) - 1; i >= 0 && a.timeline[i].From > made; i-- {
 		sum = add(sum, a.timeline[i].Net)
@@ -87,15 +86,11 @@ func (a *account) madeAfter(made quota.Micros) (most quota.Tokens) {
 	return most
 }
 
-// keptSince returns the time from which an account has all charges. One whose agent's clock was ahead can be in a
-// period that had ended by its time.
-func (a *account) keptSince() quota.Micros {
-	switch closed := a.of().Closed; len(closed) {
-	case 0:
-		return a.period.Start
-	case KeptPeriods:
-		return closed[0].Start + clockSlack
-	default:
-		return closed[0].Start
+// trimTimeline is called with closed periods that an account drops. The stretches that can have their charges go too.
+func (a *account) trimTimeline(dropped ...Period) {
+	for _, p := range dropped {
+		for len(a.timeline) > 0 && p.mayHave(a.timeline[0].From) {
+			a.timeline = a.timeline[1:]
+		}
 	}
 }
