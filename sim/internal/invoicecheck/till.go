@@ -43,6 +43,7 @@ type Buyer struct {
 	plans
 	bound
 	erasure
+	retention
 }
 
 // NewTill returns a till that calls violate for each broken promise.
@@ -120,26 +121,11 @@ func (b *Buyer) missesItsCharge(refund Unnamed) bool {
 func (b *Buyer) Book(now int64, charge Charge) {
 	b.booked += charge.Net
 	b.newest = max(b.newest, min(charge.Latest, now))
-	if charge.Net < 0 && b.predatesKeptPeriods(charge.Made, now) {
-		b.unplaceable -= charge.Net
-	}
+	b.noteEntry(now, charge)
 	if charge.Net > 0 && charge.Made <= b.expiredAt { // it has come too late for its refund
 		b.unplaceable += b.expired
 		b.expired = 0
 	}
-}
-
-// predatesKeptPeriods reports whether an account may have dropped the period of a time. It keeps three closed ones, and
-// days are the shortest that close by themselves.
-func (b *Buyer) predatesKeptPeriods(made, now int64) bool {
-	const kept, day = 3, 24 * 3600 * 1_000_000
-	for _, s := range b.accounts {
-		isStale := s.Running.End != 0 && now-s.Running.End >= (kept-1)*day
-		if isStale || len(s.Closed) == kept && (made < s.Closed[0].Start || s.Running.End <= now) {
-			return true
-		}
-	}
-	return false
 }
 
 // Export tells what the export says of one of the customer's accounts after an entry.
@@ -148,6 +134,7 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 	if s.Running.Start != was.Running.Start {
 		if was.hasEnded(now, s.Closed) {
 			b.ended += was.sheet().owed()
+			b.noteClosed(account, was.Running)
 		}
 		b.NewSpan()
 	}
@@ -162,6 +149,7 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 	for _, p := range s.Closed {
 		b.starts[p.Start] = true
 	}
+	b.excuseOldRefunds(now, account, &s)
 	b.peak = max(b.peak, s.Running.Limit)
 	b.checkErased(now, &s)
 	if !b.till.Undated {

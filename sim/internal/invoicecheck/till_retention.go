@@ -1,0 +1,84 @@
+package invoicecheck
+
+import "slices"
+
+// keptPeriods is how many closed periods the export has of an account.
+const keptPeriods = 3
+
+// retention is what a Buyer knows of the periods that leave the export. A refund of their charges may be unplaced.
+type retention struct {
+	// latest is the latest time in the charges so far, and exported what it was at each account's last statement.
+	latest   int64
+	exported map[string]int64
+	// kept are the closed periods with charges that the export still has.
+	kept []keptPeriod
+	// goneUntil is the latest time in the charges of the others.
+	goneUntil int64
+	// refunds were booked at refundsAt, and have no excuse yet.
+	refunds   []Charge
+	refundsAt int64
+}
+
+type keptPeriod struct {
+	account       string
+	start, latest int64
+}
+
+func (r *retention) noteEntry(now int64, charge Charge) {
+	if charge.Net >= 0 {
+		r.latest = max(r.latest, charge.Made, charge.Latest)
+		return
+	}
+	if now != r.refundsAt {
+		r.refunds = nil
+		r.refundsAt = now
+	}
+	r.refunds = append(r.refunds, charge)
+}
+
+func (r *retention) noteClosed(account string, p Period) {
+	if p.Charged > 0 {
+		r.kept = append(r.kept, keptPeriod{account, p.Start, r.exported[account]})
+	}
+}
+
+// excuseOldRefunds lets the refunds of this step be unplaced whose charges may have left the export.
+func (b *Buyer) excuseOldRefunds(now int64, account string, s *Statement) {
+	if b.exported == nil {
+		b.exported = map[string]int64{}
+	}
+	b.exported[account] = b.latest
+	var kept []keptPeriod
+	for _, p := range b.kept {
+		isShown := slices.ContainsFunc(s.Closed, func(shown Period) bool { return shown.Start == p.start })
+		if p.account != account || isShown || b.mostPeriodsAfter(p.start, now) <= keptPeriods {
+			kept = append(kept, p)
+		} else {
+			b.goneUntil = max(b.goneUntil, p.latest)
+		}
+	}
+	b.kept = kept
+
+	var others []Charge
+	for _, refund := range b.refunds {
+		if now == b.refundsAt && refund.Made <= b.goneUntil {
+			b.unplaceable -= refund.Net
+		} else {
+			others = append(others, refund)
+		}
+	}
+	b.refunds = others
+}
+
+// mostPeriodsAfter returns how many periods can have begun after some start: those that the export has shown, and one
+// for each day, in which it may not have been read.
+func (b *Buyer) mostPeriodsAfter(start, now int64) int64 {
+	const day = 24 * 3600 * 1_000_000
+	n := (now - start) / day
+	for seen := range b.starts {
+		if seen > start {
+			n++
+		}
+	}
+	return n
+}

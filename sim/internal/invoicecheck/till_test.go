@@ -1,0 +1,30 @@
+package invoicecheck
+
+import "testing"
+
+func TestARefundMayBeUnplacedOnlyIfItsPeriodHasLeftTheExport(t *testing.T) {
+	const day = 24 * 3600 * 1_000_000
+	first := Period{Start: day, End: 2 * day, Charged: 10}
+	for name, c := range map[string]struct {
+		now    int64
+		closed []Period
+		broken bool
+	}{
+		"it is gone after three more": {now: 5 * day},
+		"it is gone too early":        {now: 2 * day, broken: true},
+		"it is still there":           {now: 9 * day, closed: []Period{first}, broken: true},
+	} {
+		broken := false
+		till := NewTill(func(string, string, ...any) { broken = true })
+		b := till.Buyer("ann")
+		b.Owe(10 - 4)
+		b.Book(day, Charge{Net: 10, Made: day})
+		b.Export(day, "", Statement{Running: first})
+		b.Book(c.now, Charge{Net: -4, Made: day})
+		b.Export(c.now, "", Statement{Closed: c.closed, Running: Period{Start: c.now, End: c.now + day, Unplaced: 4}})
+		till.Finish()
+		if broken != c.broken {
+			t.Errorf("%s: broken is %t", name, broken)
+		}
+	}
+}
