@@ -282,7 +282,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	if bk.Prev != booked.last {
 		return
 	}
-	bk = b.withoutErased(booked, *bk)
+	bk = b.conduct.withoutErased(b, booked, *bk)
 	first := booked.at == 0
 	charged := b.conduct.chargeAll(b, r, bk)
 	for _, e := range bk.Denied {

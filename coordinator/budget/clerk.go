@@ -180,9 +180,9 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 	return false
 }
 
-// want returns a want for a hint, with the plan that an ask chooses.
+// want returns a want for a hint, with the time and the plan of an ask.
 func (a *Ask) want() Want {
-	if a.Settles || a.Chosen == 0 {
+	if a.Settles {
 		return Want{Key: a.Key}
 	}
 	return Want{Key: a.Key, Chosen: a.Chosen, Made: a.Made}

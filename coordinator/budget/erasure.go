@@ -177,26 +177,26 @@ func (b *Books) isErased(booked *bookedLine, e Entry) bool {
 	return b.erasures.follows(e) || b.awaitsErasure(booked) && b.erasures.covers(e.Key, booked.erasure.Confirmed)
 }
 
-// withoutErased returns a booking without what would bring erased keys back.
-func (b *Books) withoutErased(booked *bookedLine, bk Booking) *Booking {
-	if !b.awaitsErasure(booked) && !slices.ContainsFunc(bk.Entries, b.erasures.follows) {
+// withoutErased returns a booking without what would bring erased keys back. A wish has no time, and can stem from a
+// request of before the erasure. So it stays only beside an entry that does.
+func (today) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking {
+	if len(b.erasures.kept) == 0 {
 		return &bk
 	}
-	var dropped keys
-	erased := func(e Entry) bool {
-		if !b.isErased(booked, e) {
-			return false
-		}
-		dropped.add(e.Key)
-		return true
-	}
+	b.dropErased(booked, &bk, func(k quota.Key) bool {
+		return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return e.Key == k })
+	})
+	return &bk
+}
+
+// dropErased takes the erased entries out of a booking, and then the wishes for erased keys that are not back.
+func (b *Books) dropErased(booked *bookedLine, bk *Booking, isBack func(quota.Key) bool) {
+	erased := func(e Entry) bool { return b.isErased(booked, e) }
 	bk.Entries = slices.DeleteFunc(slices.Clone(bk.Entries), erased)
 	bk.Denied = slices.DeleteFunc(slices.Clone(bk.Denied), erased)
 	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w Allowance) bool {
-		_, isDropped := dropped[quota.Key(w.Name)]
-		return (isDropped || b.awaitsErasure(booked)) && b.IsErased(quota.Key(w.Name))
+		return b.IsErased(quota.Key(w.Name)) && !isBack(quota.Key(w.Name))
 	})
-	return &bk
 }
 
 // confirmErasures is called for a batch that is booked, after the line's table has turned. first says that the line

@@ -123,6 +123,24 @@ func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 	}
 }
 
+func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
+	w := newestWorld(t, orgsAndKeys)
+	large := func() Ask { return w.ask(900, pair("org", "leaver"), user("ann")) }
+	earlier := large()
+	erasure := eraseOrg("leaver")
+	erasure.Erase.At = began + w.now
+	w.post(erasure)
+	w.pass(2 * quota.Second)
+	w.site("eu").take(earlier)
+	w.pass(2 * quota.Second)
+	if places := w.traces("=leaver|"); len(places) > 0 {
+		t.Errorf("the name is back in %v", places)
+	}
+	if o, _ := w.site("eu").await(large(), quota.Second); !o.Fits {
+		t.Errorf("a later request is denied: %+v", o)
+	}
+}
+
 func TestAnErasureKeepsThePlacesOfEvents(t *testing.T) {
 	w := withTwoOrgs(t, 1)
 	before := w.books.Queue()

@@ -115,6 +115,13 @@ func (b *Books) datedOnArrival(e Entry) Entry {
 	return e
 }
 
+func (version6) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking {
+	if b.awaitsErasure(booked) {
+		b.dropErased(booked, &bk, func(quota.Key) bool { return false })
+	}
+	return &bk
+}
+
 func (version6) needsMonth(*account) bool { return false }
 
 func (version6) rememberTerms(*Books, *Change, *Customer) {}

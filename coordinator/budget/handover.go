@@ -26,7 +26,8 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	}
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
-		for _, k := range b.conduct.chargeAll(b, r, b.withoutErased(&r.lines[bk.Shard], bk)) {
+		kept := b.conduct.withoutErased(b, &r.lines[bk.Shard], bk)
+		for _, k := range b.conduct.chargeAll(b, r, kept) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}

@@ -64,7 +64,7 @@ type Want struct {
 	// Least is what the smallest of them needs, and Total what all do. Both are 0 to ask only for a hint.
 	Least, Total quota.Tokens
 	Chosen       quota.Tokens // as in Entry
-	// Made is when the request was made that has chosen.
+	// Made is when the newest of them was made, which has chosen.
 	Made quota.Micros
 	// Denied is what a request needed that is denied if the budget is spent. It is 0 if that would be no event.
 	Denied quota.Tokens

@@ -29,7 +29,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	}
 	for _, w := range wants {
 		e := concerned[w.Key]
-		if b.bringsAnotherLimit(w, e) {
+		if b.bringsAnotherLimit(w, e) || b.followsErasure(w) {
 			bk.Entries = append(bk.Entries, w.entry(0))
 			e = w.entry(e.Net)
 		}
@@ -73,6 +73,11 @@ func (b *Books) bringsAnotherLimit(w Want, e Entry) bool {
 	had := a.chosen
 	b.choose(&a, w.entry(0))
 	return a.chosen != had
+}
+
+// followsErasure reports whether a request waits that was made after the erasure of its key. It needs a new account.
+func (b *Books) followsErasure(w Want) bool {
+	return w.Least > 0 && w.Made != 0 && b.IsErased(w.Key) && !b.erasures.follows(w.entry(0))
 }
 
 // wish returns the exception that a region should have for a key, or None.

@@ -26,6 +26,7 @@ type postingConduct interface {
 	passTime(b *Books, p *Posting)
 	needsPeriod(a *account) bool
 	needsMonth(a *account) bool
+	withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking
 	chargeAll(b *Books, r *region, bk *Booking) []quota.Key
 	forgive(b *Books, k quota.Key, a *account)
 	check(c *Change, has *Customer) error
