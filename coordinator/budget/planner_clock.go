@@ -79,6 +79,9 @@ func (b *Books) turnAfterSkip(at quota.Micros, windows []Window) (turn Set) {
 	if !slices.ContainsFunc(windows, skips) {
 		return 0
 	}
+	if at-b.now > longJump { // entries from before the jump may be on their way, and make any shard due
+		return All
+	}
 	for shard := range Shards {
 		if b.needsTurn(shard, at) {
 			turn |= Only(shard)
