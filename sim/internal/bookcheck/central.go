@@ -27,6 +27,8 @@ type account struct {
 	// credit is what refunds have not found in lenient. They get it from charges that were made until reach.
 	credit float64
 	reach  quota.Micros
+	// period is its last fixed window. That closes at its end, also if another algorithm counts the key by then.
+	period rules.Window
 }
 
 func (a account) clone() account {
@@ -100,9 +102,18 @@ func (c central) at(now quota.Micros) central { return central{{now, c.sum(), c.
 // latest returns a time by which all its bookings were made.
 func (c central) latest() (made quota.Micros) {
 	for _, b := range c {
-		made = max(made, b.made)
+		if b.tokens > 0 {
+			made = max(made, b.made)
+		}
 	}
 	return made
+}
+
+// close puts all bookings out of the reach of refunds, because a correction makes no room.
+func (c central) close() {
+	for i := range c {
+		c[i].made = math.MaxInt64
+	}
 }
 
 // free takes a refund off the newest bookings that were made by some time. It returns what it has not found.

@@ -64,6 +64,7 @@ func (h *history) edit(e edit, now quota.Micros) {
 	if differently {
 		h.span, h.window = h.span+1, rules.Window{}
 	}
+	h.followPeriod(now)
 	h.note(e.step)
 }
 
@@ -83,8 +84,30 @@ func (h *history) advance(now quota.Micros) {
 		}
 		h.strict.advance(&h.account, now, h.limit.Window/slots, h.windowAt)
 		h.lenient.advance(&h.account, now, 0, h.windowAt)
+		h.followPeriod(now)
 		h.at = now
 	}
+}
+
+// followPeriod notes the period of a key in fixed windows, and closes the one that is left from such a time.
+func (h *history) followPeriod(now quota.Micros) {
+	isDated := h.latest > 0
+	switch {
+	case h.limit == nil:
+	case h.limit.InFixedWindows():
+		h.windowAt(now)
+		h.period = h.window
+	case isDated && h.at < h.period.End && h.period.End <= now:
+		h.strict.close()
+	}
+}
+
+// closedUntil returns the end of the key's last closed period, 0 if it has had none.
+func (h *history) closedUntil(now quota.Micros) quota.Micros {
+	if h.period.End <= now {
+		return h.period.End
+	}
+	return h.period.Start
 }
 
 // windowAt returns the earliest time that is in one window with a time, 0 for a bucket.
@@ -126,8 +149,7 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
 	refund, made := float64(-e.Net), cmp.Or(e.Made, now)
 	h.credit += h.lenient.free(refund, math.MaxInt64)
-	mayBeCorrection := h.limit != nil && h.limit.InFixedWindows() && e.Made != 0 &&
-		made < h.windowAt(now)+tolerance.BooksClock
+	mayBeCorrection := e.Made != 0 && made < h.closedUntil(now)+tolerance.BooksClock
 	mayWait = mayBeCorrection || h.strict.free(refund, made) > 0
 	if mayWait {
 		h.reach = max(h.reach, h.latest, made)
