@@ -9,6 +9,22 @@ import (
 // occasion returns Event.Occasion for a kind of event, and the numbers that tell it from the others of its account.
 func occasion(kind string, numbers ...int64) uint64 { return digest(kind, numbers...) | 1 }
 
+// inUnit returns an occasion as an account's event has it. A day and a month can begin together, and an idle account
+// forgets that it has had the day. So the unit is a part of the name, unless it is the usual one.
+func (today) inUnit(a *account, name uint64) uint64 {
+	const month = 30 * 24 * 3600 * quota.Second
+	if !a.inFixedWindows() || a.limit.Rate.Per == month {
+		return name
+	}
+	return occasion("unit", int64(name), int64(a.limit.Rate.Per))
+}
+
+// announce notes an event of an account.
+func (b *Books) announce(a *account, e Event) {
+	e.Occasion = b.conduct.inUnit(a, e.Occasion)
+	b.events.note(e)
+}
+
 func (a *account) notifies() bool { return a.limit != nil && len(a.limit.NotifyAt()) > 0 }
 
 // gauge returns the account's period as thresholds see it, and how much of its Limit counts.
@@ -43,7 +59,7 @@ func (b *Books) notify(k quota.Key, a *account) {
 		}
 		reached = percent
 		if percent > c.Told {
-			b.events.note(Event{Key: k, Percent: percent, Period: p, Balance: c.Balance, Occasion: b.threshold(a, p, percent)})
+			b.announce(a, Event{Key: k, Percent: percent, Period: p, Balance: c.Balance, Occasion: b.threshold(a, p, percent)})
 		}
 	}
 	if reached > c.Told || anew && c.Told > 0 {
@@ -107,7 +123,7 @@ func (b *Books) refuse(denied Entry) {
 			return
 		}
 		p, _ := b.gauge(a)
-		b.events.note(Event{Key: k, Period: p, Balance: a.of().Balance, Needed: denied.Net, Occasion: next})
+		b.announce(a, Event{Key: k, Period: p, Balance: a.of().Balance, Needed: denied.Net, Occasion: next})
 		a.own().Refused = next
 	})
 }

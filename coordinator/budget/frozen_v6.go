@@ -122,6 +122,8 @@ func (version6) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking
 	return &bk
 }
 
+func (version6) inUnit(_ *account, name uint64) uint64 { return name }
+
 func (version6) needsMonth(*account) bool { return false }
 
 func (version6) rememberTerms(*Books, *Change, *Customer) {}

@@ -231,7 +231,7 @@ func (b *Books) endPeriod(k quota.Key, a *account, p Period) {
 	}
 	hasAmounts := p.Charged != 0 || e.Corrected != 0
 	if c.Record != nil || hasAmounts && a.notifies() {
-		b.events.note(e)
+		b.announce(a, e)
 	}
 	a.closePeriod(p)
 	if a.limit == nil {

@@ -24,8 +24,11 @@ type customer struct {
 
 	name string
 	last Statement
-	// calendar is that of the last step.
-	calendar *Calendar
+	// calendar and namingUnit are those of the last step.
+	calendar   *Calendar
+	namingUnit string
+	// movedBackTo is the last start of a running period that was earlier than the one before.
+	movedBackTo int64
 	// closed has all periods that have closed, and corrected the sums of their corrections, by their starts.
 	closed    map[int64]Period
 	corrected map[int64]Correction
@@ -64,6 +67,7 @@ func (a *Auditor) Step(name string, s Step) {
 	a.checkEvents(c, &s, ended)
 	c.last = s.After
 	c.calendar = s.Calendar
+	c.namingUnit = s.namingUnit()
 }
 
 // Backup returns a function that takes the auditor back to the present, for a cluster that is restored.

@@ -8,6 +8,7 @@ import (
 
 // told is what a customer's events have said since the cluster began.
 type told struct {
+	// names says of each whether its step was dated.
 	names map[uint64]bool
 	// awaited are the closed periods that have had no event yet, by their starts.
 	awaited map[int64]Period
@@ -31,6 +32,9 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 			c.awaited[p.Start] = p
 		}
 	}
+	if s.After.Running.Start < c.last.Running.Start {
+		c.movedBackTo = s.After.Running.Start
+	}
 	if s.After.Running.Start != c.last.Running.Start {
 		c.refused = false
 		if c.last.Running.Start != 0 { // or it is the same period, and has only got its times
@@ -46,13 +50,35 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 		c.refused = false
 	}
 	for _, e := range s.Events {
-		if c.names[e.Name] {
-			a.fail("Tell", c, "the event %+v has the name of an earlier one", e)
-		}
-		c.names[e.Name] = true
+		a.checkName(c, s, e)
 		a.checkEvent(c, s, e)
 	}
 	a.checkSilence(c, s)
+}
+
+// ReusedName is reported in place of Tell if an event of an undated step has had the name, and the customer's period has
+// since moved back to the same start.
+const ReusedName = "Tell, after a longer unit"
+
+func (a *Auditor) checkName(c *customer, s *Step, e Event) {
+	wasDated, had := c.names[e.Name]
+	c.names[e.Name] = s.Dated
+	if !had {
+		return
+	}
+	promise := "Tell"
+	if !wasDated && e.Period.Start == c.movedBackTo {
+		promise = ReusedName
+	}
+	a.fail(promise, c, "the event %+v has the name of an earlier one", e)
+}
+
+// namingUnit returns the unit that is a part of the names of a step's events, "" for none.
+func (s *Step) namingUnit() string {
+	if !s.Dated || s.Calendar == nil || s.Calendar.Unit == "month" {
+		return ""
+	}
+	return s.Calendar.Unit
 }
 
 // mayChangeLimit reports whether the limit was another one than before, at the end of a step or during it.
@@ -69,7 +95,7 @@ func (a *Auditor) checkEvent(c *customer, s *Step, e Event) {
 			a.fail("Tell", c, "the period %+v has the event %+v", p, e)
 		}
 		delete(c.awaited, e.Period.Start)
-		period := fmt.Sprint(c.name, " ", e.Period.Start)
+		period := fmt.Sprint(c.name, " ", e.Period.Start, " ", c.namingUnit, " ", s.namingUnit())
 		if name, had := a.names[period]; had && name != e.Name {
 			a.fail("Tell", c, "the period %+v has ended under two names", e.Period)
 		}

@@ -31,3 +31,10 @@ const (
 	// LostAllowances is the size of LostCharge, for each fault and window.
 	LostAllowances = 3
 )
+
+// ReusedEventID concerns an event whose id an older cluster has given to one of a shorter period with the same start.
+// These ids are a part of the state, so to mend it would change what the logs of such clusters mean.
+var ReusedEventID = Finding{
+	Name: "an event's id of before cluster version 7 comes again",
+	Row:  "can get an event with the id of an earlier one",
+}

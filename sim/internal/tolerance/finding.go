@@ -16,4 +16,4 @@ var ReturnedRate = Finding{
 }
 
 // Findings returns all known findings.
-func Findings() []Finding { return []Finding{ReturnedRate} }
+func Findings() []Finding { return []Finding{ReturnedRate, ReusedEventID} }

@@ -44,7 +44,7 @@ func (w *World) openCompany() {
 		w: w, rand: rand.New(rand.NewPCG(w.seed, 0xc0117a10)), tariff: first,
 		tariffs: map[string]tariff{first.text(): first}, till: invoicecheck.NewTill(w.violate),
 	}
-	c.audit = companyAudit{auditor: invoicecheck.New(w.violate)}
+	c.audit = companyAudit{auditor: invoicecheck.New(c.violate)}
 	c.audit.begin(first)
 	w.company = c
 	for _, name := range companyCustomers {

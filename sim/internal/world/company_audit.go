@@ -1,6 +1,7 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // companyAudit turns the entries of the log into the steps of the auditor.
@@ -64,6 +66,18 @@ func (a *companyAudit) zone(name string) *time.Location {
 		a.zones[name], _ = time.LoadLocation(name) // the rules have loaded it, too
 	}
 	return a.zones[name]
+}
+
+// violate takes what the auditor reports, which may be a known finding.
+func (c *company) violate(promise, format string, args ...any) {
+	if promise != invoicecheck.ReusedName {
+		c.w.violate(promise, format, args...)
+		return
+	}
+	if len(c.w.audit.known) == 0 {
+		v := Violation{tolerance.ReusedEventID.Name, c.w.loop.Now(), fmt.Sprintf(format, args...)}
+		c.w.audit.known = append(c.w.audit.known, v)
+	}
 }
 
 // applied audits an entry that the truth has applied.

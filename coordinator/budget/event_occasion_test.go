@@ -1,0 +1,28 @@
+package budget
+
+import "testing"
+
+func TestADayAndAMonthThatBeginTogetherHaveDifferentEvents(t *testing.T) {
+	const block = "algorithm: fixed_window, notify_at: [50%]"
+	w := newestWorld(t, limit(100, "day", block))
+	charge := func() Event {
+		w.hand((&Ask{Key: "shop|user=ann", Made: began + w.now}).Entry(tokens(60)))
+		events := w.books.Queue().Events
+		return events[len(events)-1]
+	}
+	w.skip(monthAfter(began, 1) - began)
+	daily := charge()
+	for range KeptPeriods + 1 {
+		w.skip(day)
+	}
+	w.edit(limit(100, "month", block))
+	w.skip(day)
+	monthly := charge()
+	if daily.Period.Start != monthly.Period.Start || daily.Occasion == monthly.Occasion {
+		t.Errorf("have %+v and %+v", daily, monthly)
+	}
+	before7 := occasion("threshold", int64(daily.Period.Start), 50, int64(tokens(100)), 0)
+	if monthly.Occasion != before7 {
+		t.Error("the upgrade renames the events of months")
+	}
+}
