@@ -10,13 +10,7 @@ type erasure struct {
 const erasedFor = 24 * 3600 * 1_000_000
 
 // Erase tells that the customer is erased with all that was served until some time. They send no further request.
-// lastServed is the time of their last one, by its agent's clock.
-func (b *Buyer) Erase(at, lastServed int64) {
-	b.erasedAt = at
-	if lastServed > at || b.till.Undated { // that clock is ahead, or the books cannot tell
-		b.Doubt()
-	}
-}
+func (b *Buyer) Erase(at int64) { b.erasedAt = at }
 
 // IsErased reports whether the books must have nothing of the customer at some time.
 func (b *Buyer) IsErased(now int64) bool {

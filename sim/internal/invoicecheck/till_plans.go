@@ -17,13 +17,20 @@ func (b *Buyer) Ask(at, limit int64) {
 	b.peak = max(b.peak, limit)
 }
 
+// HasPlan reports whether a request is booked that has chosen a plan.
+func (b *Buyer) HasPlan() bool { return b.newest != 0 }
+
+// ForgetPlan tells that the customer's account is deleted.
+func (b *Buyer) ForgetPlan() { b.newest = 0 }
+
+// IsIdle reports whether a customer has no record, no use and no closed period.
+func (s *Statement) IsIdle() bool {
+	return !s.HasRecord && s.Used == 0 && s.Running.Charged == 0 && len(s.Closed) == 0
+}
+
 // checkPlan checks that no request has chosen the limit which is older than one that is booked.
 func (b *Buyer) checkPlan(s *Statement) {
-	switch {
-	case !s.ByPlan, b.erasedAt != 0:
-	case s.Used == 0 && s.Running.Charged == 0 && !s.HasRecord: // an idle account is deleted with its plan
-		b.newest = 0
-	case b.asked[s.Running.Limit] < b.newest:
+	if s.ByPlan && b.erasedAt == 0 && b.asked[s.Running.Limit] < b.newest {
 		b.fail("Plan", "the limit is %d, last asked for at %d, although a request of %d is booked",
 			s.Running.Limit, b.asked[s.Running.Limit], b.newest)
 	}

@@ -16,12 +16,31 @@ var (
 	// has used counts from when the books have caught up with the edit.
 	Recounted = add("an edit has counted a budget anew", "and so do [most edits]")
 	// LatePlan lets a customer wait for another plan for as long as the clocks of two agents differ.
-	LatePlan = add("a plan comes from a clock that is behind",
-		"| a customer changes plans, and the agents' clocks differ |")
+	LatePlan = add("a plan comes from a clock that is behind", "for as long as the clocks differ")
+	// IdlePlan lets any request choose the plan of a customer whose idle account is deleted.
+	IdlePlan = add("an idle account has forgotten its plan", "without a record or any use forgets its plan")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
 	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.
 	Unanswered = add("a store has not answered", "a request that Redis never answers")
+)
+
+// For invoices in doubt. Each ends the comparison of a customer's invoices with their requests, for the rest of a run.
+// What reaches the books is still audited. The first three concern all customers, the others only those who are hit.
+var (
+	LostInvoice = add("invoices in doubt: a region has lost its lines",
+		"| a region's Redis loses its data, or you remove a region by force |")
+	RestoredInvoice = add("invoices in doubt: a restore", "| you restore a backup | The use since the backup")
+	StrandedInvoice = add("invoices in doubt: stranded accounts", "After an edit that [strands accounts]")
+
+	LostMemory = add("invoices in doubt: an agent's memory is lost", "| an agent is killed while Redis is away or slow |")
+	LostCall   = add("invoices in doubt: an agent has ended amid a call", "| an agent dies in the middle of a")
+	UnsureStop = add("invoices in doubt: a stop without the store's answer", "If it cannot find out, the customer")
+	AddedTwice = add("invoices in doubt: a store has forgotten a delivery", "| Redis takes what an agent has served from")
+
+	ExpiredSettlement = add("invoices in doubt: a settlement has expired", "After that time, the customer pays the")
+	EarlyErasure      = add("invoices in doubt: a clock is ahead of an erasure", "goes by the agents' clocks")
+	OlderInvoice      = add("invoices in doubt: a cluster before version 7", "Clusters before version 7 promise")
 )
 
 const (

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/settle"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // settler drives settle.Settler from the event loop, as package once does from a goroutine.
@@ -50,7 +51,7 @@ func (s *settler) apply(ctx context.Context, req enforce.Request) (enforce.Decis
 	d, err := s.a.enforcer.Decide(ctx, s.a.now(), req)
 	s.a.reportSoon()
 	if err == nil {
-		s.a.region.w.company.settled(req, d)
+		s.a.region.w.company.settled(s.a.region, req, d)
 	}
 	return d, err
 }
@@ -89,7 +90,7 @@ func (s *settler) retrySoon() {
 func (s *settler) retry() {
 	work := func() {
 		if dropped, _ := s.Retry(context.Background()); dropped > 0 {
-			s.a.region.w.company.doubt("settlements that waited too long")
+			s.a.region.w.company.doubtCalls(s.a.region, tolerance.ExpiredSettlement)
 		}
 	}
 	s.a.spawn(nil, work, func(finished bool) {
@@ -111,7 +112,7 @@ func (s *settler) close(then func()) {
 		switch rules := s.a.enforcer.InForce(); {
 		case len(left) == 0:
 		case rules == nil || rules.Cluster < quota.EnforcementVersion:
-			s.a.region.w.company.doubt("settlements that an older cluster does not keep")
+			s.a.region.w.company.doubtCalls(s.a.region, tolerance.OlderInvoice)
 		default:
 			s.a.region.w.count("agents that stop with deferred settlements")
 			s.a.rounds.clerk.Defer(left)

@@ -20,6 +20,10 @@ type rounds struct {
 	settler *settler
 	// strays has the visit of each stray that the clerk has not undone yet, by its first ask. It may be nil.
 	strays map[*budget.Ask]*visit
+	// strayAsks has all their asks in the same way.
+	strayAsks map[*budget.Ask][]budget.Ask
+	// adding has the entries of each line that the store was sent, and has not confirmed.
+	adding map[int][]budget.Entry
 	// leader has answered the last sync, nil if none has. incarnation is the store that the syncs speak for.
 	leader      *leader
 	incarnation string
@@ -42,12 +46,14 @@ func (a *agent) newRounds() *rounds {
 		return nil
 	}
 	r := &rounds{a: a, life: a.lives, strays: map[*budget.Ask]*visit{}}
+	r.strayAsks = map[*budget.Ask][]budget.Ask{}
+	r.adding = map[int][]budget.Entry{}
 	r.clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: linesPort{port{a}}, Rand: b.rand.Uint64, Failed: func(error) {},
 		Agents: func() int { return a.local.Agents() },
 		Wake:   func() { r.wake(0) },
 		Undone: r.undone,
-		Waived: func(int) { a.region.w.company.doubt("an agent stops without knowing what its store has") },
+		Waived: r.waived,
 		Adopt:  func(all []budget.Deferred) { r.settler.adopt(all) },
 	})
 	r.settler = r.newSettler()

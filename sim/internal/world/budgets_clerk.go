@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // clerk is an agent's clerk as its decisions use it. It has the clock in which time is skipped, and tells the checkers
@@ -47,6 +48,7 @@ func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Ou
 
 func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
 	c.r.strays[&s.Asks[0]] = c.r.a.region.w.visitNow()
+	c.r.strayAsks[&s.Asks[0]] = s.Asks
 	c.r.clerk.Undo(c.r.now(), s)
 }
 
@@ -54,6 +56,7 @@ func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
 func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
 	a, v := r.a, r.strays[&asks[0]]
 	delete(r.strays, &asks[0])
+	delete(r.strayAsks, &asks[0])
 	if !certain {
 		a.region.w.count("calls undone in doubt")
 		v.had(unknown)
@@ -74,5 +77,20 @@ func (r *rounds) orphanStrays() {
 	for _, v := range r.strays {
 		v.had(orphaned)
 	}
-	r.a.region.w.company.doubt("an agent has lost its memory")
+	c := r.a.region.w.company
+	for _, asks := range r.strayAsks {
+		for _, a := range asks {
+			c.ownerOf(a.Key).doubt(tolerance.LostMemory)
+		}
+	}
+	owed, _ := r.clerk.Owed()
+	c.doubtEntries(owed, tolerance.LostMemory)
+	c.doubtCalls(r.a.region, tolerance.LostCall)
+}
+
+// waived is ClerkConfig.Waived.
+func (r *rounds) waived(int) {
+	for _, entries := range r.adding {
+		r.a.region.w.company.doubtEntries(entries, tolerance.UnsureStop)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // lines is the part of a region's store that keeps budgets. All methods of nil do nothing.
@@ -38,7 +39,7 @@ func (l *lines) replicate() {
 	replica, rolledBack := l.store.Clone(), l.seen.Replica()
 	l.rollBack = func() {
 		l.store = replica.Clone()
-		l.r.w.company.doubt("a store has lost data")
+		l.r.w.company.doubt(tolerance.LostInvoice)
 		rolledBack()
 	}
 }
@@ -89,6 +90,8 @@ func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 	l, w := p.a.region.lines, p.a.region.w
 	executed := l.seen.Adding(p.a.name, &b)
+	adding := p.a.rounds.adding
+	adding[b.Shard] = b.Entries
 	var added bool
 	if _, err := p.call(ctx, patient, func() {
 		added = l.store.Add(l.time(), b)
@@ -97,12 +100,13 @@ func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 		}
 		if twice := executed(l.time(), added); twice {
 			w.count("budgets charged again after an outage")
-			for _, e := range b.Entries {
-				w.company.doubtOf(e.Key, "a store has forgotten what it has added")
-			}
+			w.company.doubtEntries(b.Entries, tolerance.AddedTwice)
 		}
 	}); err != nil {
 		return false, err
+	}
+	if added {
+		delete(adding, b.Shard)
 	}
 	return added, nil
 }

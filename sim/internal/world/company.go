@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // company is the billing system and the customers of a world with Plan.Company. Its methods that the world calls do
@@ -26,6 +27,8 @@ type company struct {
 	renamed bool
 	// buyers begins with companyCustomers.
 	buyers []*buyer
+	// doubted is why the till checks nobody any more, nil while it does.
+	doubted *tolerance.Tolerance
 	// keptSince is since when the books keep deferred settlements, 0 while they have none.
 	keptSince quota.Micros
 	// settlements and orders count the ids so far.
@@ -55,9 +58,6 @@ func (w *World) openCompany() {
 	}
 	if first.lines {
 		c.sign(mergedCustomer, merged)
-	}
-	if w.has(draw.RemovedRegions) {
-		c.doubt("regions are removed")
 	}
 	c.till.Undated = !c.isDated()
 	w.loop.At(w.activitiesBegin(), func() { w.often(quota.Second/8, c.request) })
@@ -228,7 +228,7 @@ func (c *company) backUp() (restored func()) {
 	return func() {
 		c.w.count("restores of a company")
 		restoreAuditor()
-		c.doubt("the cluster is restored")
+		c.doubt(tolerance.RestoredInvoice)
 		c.tariff = tariff
 		c.audit.begin(tariff)
 	}

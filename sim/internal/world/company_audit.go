@@ -137,7 +137,7 @@ func (c *company) follow(t tariff) {
 	c.tariff = t
 	c.audit.follow(t)
 	if t.stranded {
-		c.doubt("accounts are stranded")
+		c.doubt(tolerance.StrandedInvoice)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // replaceGuest revokes the keys of the last guest and erases them. Another one signs up.
@@ -44,7 +45,14 @@ func (c *company) erased(op *budget.Erase) {
 	for _, b := range c.buyers {
 		if slices.Equal(b.selector().Terms, op.Selector.Terms) {
 			c.w.count(either(b.open > 0, "erasures with open reservations", "erasures"))
-			b.Erase(int64(max(op.At, c.w.truth.Books().Now())), int64(b.lastAsked))
+			at := max(op.At, c.w.truth.Books().Now())
+			b.Erase(int64(at))
+			switch {
+			case c.till.Undated:
+				b.doubt(tolerance.OlderInvoice)
+			case b.lastAsked > at:
+				b.doubt(tolerance.EarlyErasure)
+			}
 		}
 	}
 }

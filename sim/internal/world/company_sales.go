@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/regional/settle"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // buyer is a customer of a company.
@@ -21,6 +22,10 @@ type buyer struct {
 	pro bool
 	// asking counts the requests without an answer, and open the reservations that are not settled.
 	asking, open int
+	// calls counts the requests and settlements that each region has been sent, and has not decided.
+	calls map[*region]int
+	// doubted is why the till does not check them any more, nil while it does.
+	doubted *tolerance.Tolerance
 	// lastAsked is the latest time of their requests, by the clocks of the agents.
 	lastAsked quota.Micros
 	// leaving says that their keys are revoked.
@@ -38,7 +43,7 @@ const (
 )
 
 func (c *company) sign(name string, kind buyerKind) *buyer {
-	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind}
+	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind, calls: map[*region]int{}}
 	b.Prepaid = kind == prepaid
 	b.Unbounded = kind == merged || kind == guest && c.renamed
 	c.buyers = append(c.buyers, b)
@@ -87,8 +92,10 @@ func (c *company) serve(b *buyer) {
 	}
 	stamp()
 	b.asking++
+	b.calls[r]++
 	a.decide(req, func(d enforce.Decision, ok bool) {
 		b.asking--
+		b.calls[r]--
 		stamp()
 		if !ok || d.Over || d.Statuses[0].Rule == nil {
 			return
@@ -133,6 +140,7 @@ func (c *company) end(s sale) {
 	more := int64(quota.Whole(actual) - quota.Whole(s.estimate))
 	s.buyer.Owe(more)
 	s.buyer.Refund(max(0, -more), true)
+	s.buyer.calls[s.region]++
 	c.settlements++
 	id := fmt.Sprint("reservation ", c.settlements)
 	c.send(s.region, id, req, func() { s.buyer.open-- })
@@ -153,9 +161,12 @@ func (c *company) send(r *region, id string, req enforce.Request, accepted func(
 }
 
 // settled is told the decision of each settlement with an id.
-func (c *company) settled(req enforce.Request, d enforce.Decision) {
-	if first := req.Descriptors[0]; !first.Refund {
-		c.buyerOf(first.Entries).Waive(int64(d.Statuses[0].Uncharged))
+func (c *company) settled(r *region, req enforce.Request, d enforce.Decision) {
+	first := req.Descriptors[0]
+	b := c.buyerOf(first.Entries)
+	b.calls[r]--
+	if !first.Refund {
+		b.Waive(int64(d.Statuses[0].Uncharged))
 	}
 }
 
@@ -167,8 +178,10 @@ func (c *company) refundUnnamed(s sale, actual uint64) {
 		Amount: refund, Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.wall()),
 	}
 	b.Refund(refund, false)
+	b.calls[s.region]++
 	a.decide(req, func(d enforce.Decision, ok bool) {
 		b.open--
+		b.calls[s.region]--
 		if ok && d.Statuses[0].Rule != nil {
 			b.RefundUnnamed(unnamed)
 		}

@@ -8,32 +8,18 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // isDated reports whether the books go by when an entry was made.
 func (c *company) isDated() bool { return c.w.truth.Version() >= quota.EnforcementVersion }
-
-// doubt says that something has happened by which the manual lets a charge or a refund of any customer get lost.
-func (c *company) doubt(cause string) {
-	if c != nil {
-		c.w.count("invoices in doubt: " + cause)
-		c.till.Doubt()
-	}
-}
-
-// doubtOf is doubt for the customer of one key.
-func (c *company) doubtOf(key quota.Key, cause string) {
-	if b := c.ownerOf(key); b != nil {
-		c.w.count("invoices in doubt: " + cause)
-		b.Doubt()
-	}
-}
 
 // undoneInDoubt says that a store has not told what it has done with some asks. That goes in the customer's favour.
 func (c *company) undoneInDoubt(asks []budget.Ask) {
 	for _, a := range asks {
 		if b := c.ownerOf(a.Key); b != nil {
 			amount := int64(max(a.Cost, -a.Cost))
+			c.w.tolerances.Apply(tolerance.Unanswered, b.key())
 			b.Waive(amount)
 			b.Refund(amount, false)
 		}
@@ -66,7 +52,7 @@ func (c *company) datedCharge(e budget.Entry) invoicecheck.Charge {
 // tellTill shows the till what the export has of each customer.
 func (c *company) tellTill(books *budget.Books) {
 	if c.keptSince != 0 && books.Now()-c.keptSince >= budget.KeepDeferred {
-		c.doubt("a settlement has waited for a day")
+		c.doubtCalls(nil, tolerance.ExpiredSettlement)
 	}
 	c.keptSince = cmp.Or(c.keptSince, books.Now())
 	if books.DeferredSettlements() == 0 {
@@ -75,10 +61,24 @@ func (c *company) tellTill(books *budget.Books) {
 	for _, b := range c.buyers {
 		for i, key := range c.tariff.accounts(b) {
 			s := statementOf(books.Usage(key))
+			if b.HasPlan() && s.ByPlan && s.IsIdle() && !hasAccount(books, key) {
+				c.w.tolerances.Apply(tolerance.IdlePlan, b.key())
+				b.ForgetPlan()
+			}
 			c.traceExport(key, s)
 			b.Export(int64(books.Now()), fmt.Sprint(i), s)
 		}
 	}
+	c.logDoubts()
+}
+
+func hasAccount(books *budget.Books, key quota.Key) bool {
+	for u := range books.Usages(budget.ShardOf(key)) {
+		if u.Key == key {
+			return true
+		}
+	}
+	return false
 }
 
 // traceExport writes a statement into the trace, if it has changed.

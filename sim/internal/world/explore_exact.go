@@ -145,13 +145,19 @@ func (x *explorer) spend(k int, amount int64, in []*region) (lacks int64) {
 	if way < 2 {
 		in = []*region{draw.OneOf(x.rand, in...)}
 	}
-	for until := x.w.loop.Now() + patience + x.planLag(k); amount > 0 && x.w.loop.Now() < until; {
+	until := x.w.loop.Now() + patience
+	lagsUntil := until + x.planLag(k, in)
+	for amount > 0 && x.w.loop.Now() < max(until, lagsUntil) {
+		if x.w.loop.Now() >= until {
+			x.w.tolerances.Apply(tolerance.LatePlan, x.w.keys[k].account)
+		}
 		cost := amount
 		if way == 1 {
 			cost = min(amount, 1+amount/3)
 		}
 		if got := x.askAll(k, cost, in); got > 0 {
-			amount, until = amount-got, x.w.loop.Now()+patience
+			amount -= got
+			until = x.w.loop.Now() + patience
 		} else {
 			x.pass(rest)
 		}
@@ -159,25 +165,24 @@ func (x *explorer) spend(k int, amount int64, in []*region) (lacks int64) {
 	return max(0, amount)
 }
 
-// planLag returns for how long the plan that a key's requests bring can seem older than another one. Agents date
-// requests by their own clocks.
-func (x *explorer) planLag(k int) quota.Micros {
+// planLag returns for how long the plan that a key's requests bring to some regions can seem older than another one.
+// Agents date requests by their own clocks.
+func (x *explorer) planLag(k int, in []*region) quota.Micros {
 	key := x.w.keys[k]
 	hasOtherPlan := func(other int) bool { return other != k && x.w.keys[other].account == key.account }
 	if !slices.ContainsFunc(x.keys, hasOtherPlan) {
 		return 0
 	}
-	var skews []quota.Micros
-	for _, r := range x.w.regions {
+	return slices.Max(skewsOf(x.w.regions)) - slices.Min(skewsOf(in))
+}
+
+func skewsOf(regions []*region) (skews []quota.Micros) {
+	for _, r := range regions {
 		for _, a := range r.agents {
 			skews = append(skews, a.skew)
 		}
 	}
-	lag := slices.Max(skews) - slices.Min(skews)
-	if lag > 0 {
-		x.w.tolerances.Apply(tolerance.LatePlan, key.account)
-	}
-	return lag
+	return skews
 }
 
 // askAll sends the same request to some regions, waits for their answers, and returns what they have admitted.
