@@ -108,10 +108,8 @@ func (qs *Queues) noteRival(name string, now time.Duration) {
 func (qs *Queues) enter(name string, cost uint64, deadline time.Duration, wake func()) (t *ticket, isHead bool) {
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
-	q := qs.open(name)
-	t = &ticket{queues: qs, queue: q, name: name, cost: min(cost, maxCost), deadline: deadline, wake: wake}
-	t.at = q.tickets.PushBack(t)
-	q.cost += t.cost
+	t = qs.add(name, cost, deadline, wake)
+	q := t.queue
 	if q.tickets.Len() == 1 {
 		return t, true
 	}
@@ -120,6 +118,25 @@ func (qs *Queues) enter(name string, cost uint64, deadline time.Duration, wake f
 		q.judge()
 	}
 	return t, false
+}
+
+// comeBack is enter for a wait that has been the head. Its place is behind the present one.
+func (qs *Queues) comeBack(name string, cost uint64, deadline time.Duration, wake func()) (t *ticket, isHead bool) {
+	qs.mu.Lock()
+	defer qs.mu.Unlock()
+	t = qs.add(name, cost, deadline, wake)
+	tickets := &t.queue.tickets
+	tickets.MoveAfter(t.at, tickets.Front())
+	return t, tickets.Len() == 1
+}
+
+// add puts a ticket at the end of a queue. The lock is held.
+func (qs *Queues) add(name string, cost uint64, deadline time.Duration, wake func()) *ticket {
+	q := qs.open(name)
+	t := &ticket{queues: qs, queue: q, name: name, cost: min(cost, maxCost), deadline: deadline, wake: wake}
+	t.at = q.tickets.PushBack(t)
+	q.cost += t.cost
+	return t
 }
 
 // isSentAway reports whether the ticket has lost its place, because it has no chance.

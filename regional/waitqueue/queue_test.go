@@ -21,6 +21,19 @@ func oneASecond(cost uint64) enforce.Decision {
 	}}}
 }
 
+func TestAHeadThatComesBackIsNext(t *testing.T) {
+	var qs Queues
+	var woken []string
+	head, _ := qs.enter("a", 1, Forever, nil)
+	qs.enter("a", 1, Forever, func() { woken = append(woken, "cheap") })
+	costly, isHead := qs.comeBack("a", 9, Forever, func() { woken = append(woken, "costly") })
+	head.leave(0)
+	costly.leave(0)
+	if want := []string{"costly", "cheap"}; isHead || !slices.Equal(woken, want) {
+		t.Errorf("have %v behind the head, want %v", woken, want)
+	}
+}
+
 // plainQueue is a queue that sums up anew for each ticket. Time stands still at 0, and the limit gives one hit a
 // second.
 type plainQueue struct {

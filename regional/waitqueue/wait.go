@@ -60,6 +60,8 @@ type Wait struct {
 
 	began      time.Duration
 	holdsClaim bool
+	// wasHead says that it has left the head of its queue, and so came before all who are in that.
+	wasHead bool
 	// denialAhead is the last denial in its queue when it left.
 	denialAhead enforce.Decision
 }
@@ -77,22 +79,37 @@ func (w *Wait) Run() (d enforce.Decision, err error) {
 	}
 	for {
 		d, err = w.queue(d)
+		if err == nil && d.Over {
+			d, err = w.standAside(d)
+		}
 		if err != nil || !d.Over {
 			w.lookLater(d)
 			return d, err
 		}
-		// The region cannot hold so many tokens now. Until it can, others need not wait.
+	}
+}
+
+// standAside is for a head whose cost the region cannot hold now. Until it can, others need not wait. The request goes
+// on asking, because the coordinators make room only for one that they hear of.
+func (w *Wait) standAside(d enforce.Decision) (_ enforce.Decision, err error) {
+	w.wasHead = true
+	for err == nil && d.Over && denies(d, isTooLarge) {
 		if err := w.Caller.Sleep(w.pauseAfter(d)); err != nil {
 			return d, err
 		}
-		d = enforce.Decision{}
+		d, err = w.try()
 	}
+	return d, err
 }
 
 // queue waits for the head of the queue. There it asks until the request is admitted, or too large for the region's
 // part of the limit. d is the denial of a moment ago, or empty.
 func (w *Wait) queue(d enforce.Decision) (enforce.Decision, error) {
-	t, isHead := w.Queues.enter(w.Name, w.cost(), w.Deadline, w.Caller.Wake)
+	enter := w.Queues.enter
+	if w.wasHead {
+		enter = w.Queues.comeBack
+	}
+	t, isHead := enter(w.Name, w.cost(), w.Deadline, w.Caller.Wake)
 	defer func() {
 		w.release()
 		w.denialAhead = t.leave(w.Caller.Now())
