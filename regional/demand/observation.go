@@ -16,7 +16,8 @@ type Observation struct {
 	// Waits says that the request waits for a lease. Waited says that it was observed before, with
 	// Waits. It counts as one arrival: as admitted while it waits, and then by its decision.
 	Waits, Waited bool
-	// Enough says that the bucket had enough after the wait, and another limit of the request denied.
+	// Enough says that the bucket had enough, and another limit of the request denied. Without Waited that is no
+	// arrival. It only says that the cost still needs its room.
 	Enough bool
 	Level  quota.Tokens // after the decision
 	Burst  quota.Tokens // of the capacity in force
@@ -27,6 +28,9 @@ type Observation struct {
 	// Place, if set, saves looking up a key that is observed often.
 	Place *Place
 }
+
+// isHeldUp reports whether the request has lacked nothing of this bucket, and still has not passed.
+func (o *Observation) isHeldUp() bool { return o.Enough && !o.Waited }
 
 // Place is where a tracker keeps a key. The first observation with a zero Place sets it. A Place
 // belongs to one key and one tracker, and is safe for concurrent use.

@@ -30,6 +30,7 @@ type entry struct {
 	touched      quota.Micros
 	levelAt      quota.Micros // when the store made the newest decision that was observed
 	refusedIn    quota.Epoch  // the lease under which a request last found too few tokens
+	roomUntil    quota.Micros // until when a request that another limit holds up is reported
 	dirty        bool
 	dropped      bool // forgotten; it may still be in the dirty list
 	reported     bool // it was reported, so a last empty report is due
@@ -51,6 +52,16 @@ func (s *shard) find(k quota.Key) *entry {
 	s.recent.add(e)
 	s.keys[k] = e
 	return e
+}
+
+// roomLife is for how long a costly request keeps its room while only other limits deny it. It passes only if all have
+// its tokens at once. But the retries of a customer whose budget is spent must not keep them for ever.
+const roomLife = 30 * quota.Second
+
+// keepsRoom reports whether k has admitted or refused a request of several tokens within roomLife.
+func (s *shard) keepsRoom(k quota.Key) bool {
+	e := s.keys[k]
+	return e != nil && s.now < e.roomUntil
 }
 
 // touch returns an entry that is about to change, as the most recent one, with something to report.
@@ -136,6 +147,7 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 	u := &e.usage
 	before := u.Admitted
 	switch {
+	case o.isHeldUp():
 	case o.Admitted || o.Waits:
 		if !o.Waited {
 			u.Admitted = min(u.Admitted+o.Cost, quota.MaxTokens)
@@ -161,6 +173,9 @@ func (e *entry) observe(o *Observation) (urgent bool) {
 		// A caller who waits sends nothing else, so each lease that leaves one waiting is news.
 		urgent = !e.denying || o.Waits && o.Epoch != e.refusedIn
 		e.denying, e.denied, e.refusedIn = true, true, o.Epoch
+	}
+	if !o.Enough && o.Cost > quota.Token {
+		e.roomUntil = e.touched + roomLife
 	}
 	needs, overtaken := o.Cost-o.Owed, e.overtaken(o)
 	u.Largest = max(u.Largest, needs)

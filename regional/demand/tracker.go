@@ -67,6 +67,9 @@ func (t *Tracker) Observe(o Observation) (urgent bool) {
 	s := t.shard(o.Key)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if o.isHeldUp() && !s.keepsRoom(o.Key) {
+		return false
+	}
 	at := s.find(o.Key)
 	if o.Place != nil {
 		o.Place.at.Store(at)

@@ -15,10 +15,15 @@ func (t *task) observe(g *group, waits bool) {
 	urgent := false
 	for _, it := range g.items {
 		// This bucket had enough tokens, but another one denied. So it was neither charged nor
-		// short of tokens. But if the request has waited for them, nobody must think that it still does.
+		// short of tokens. But if the request has waited for them, nobody must think that it still does. And a costly
+		// one still needs its room.
 		charged := it.count.charged
 		enough := !charged && it.v.Admitted
-		if it.count.early != "" || it.basis == unasked || enough && !it.waited {
+		if it.count.early != "" || it.basis == unasked {
+			continue
+		}
+		if enough && !it.waited {
+			observeHeldUp(cfg, it)
 			continue
 		}
 		if o, wanted := demandOf(it, charged); wanted {
@@ -30,6 +35,14 @@ func (t *task) observe(g *group, waits bool) {
 	}
 	if urgent {
 		cfg.Wake()
+	}
+}
+
+// observeHeldUp reports a request of several tokens that only another of its limits has denied.
+func observeHeldUp(cfg *Config, it *item) {
+	if o, wanted := demandOf(it, false); wanted && o.Cost > quota.Token {
+		o.Enough = true
+		cfg.Demand.Observe(o)
 	}
 }
 
