@@ -34,7 +34,9 @@ type demand struct {
 	starvedAt quota.Micros
 	// roomChangedAt is when the region last got room for its largest request, or lost it: see turns.go.
 	roomChangedAt quota.Micros
-	saving        saving
+	// inLineSince is its place in the order of turns: when its requests began, or its last turn ended.
+	inLineSince quota.Micros
+	saving      saving
 
 	bucket levelGuess
 	slots  slotAnswer
@@ -49,9 +51,7 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		d.waitingAt = now
 	}
 	by.observeLevel(&d.bucket, now, u, assigned)
-	if u.Largest >= d.largest || now-d.largestAt > s.idleAfter {
-		d.largest, d.largestAt = u.Largest, now
-	}
+	d.noteLargest(now, u.Largest, s)
 	window := quota.MicrosOf(u.Window)
 	// Clients that retry at once must not look like unlimited demand.
 	denied := min(tokens(u.Denied), s.maxDenied*max(seconds(window), 0.001))
@@ -73,7 +73,10 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 	}
 	if asked > 0 || u.Largest > 0 {
 		d.noteStarving(now, u, s)
-		d.saving.observe(now, u)
+		d.saving.observe(now, u, s)
+		if now-d.lastRequest >= horizon {
+			d.inLineSince = now
+		}
 		d.lastRequest, d.bucket.at, d.emptied = now, now, u.Level < max(u.Largest, quota.Token)
 		// Smaller requests that are admitted meanwhile do not help the one that was refused.
 		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {
@@ -81,6 +84,17 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		} else {
 			d.supplied = u.Level >= d.refused
 		}
+	}
+}
+
+// noteLargest takes the largest cost of a report. The request that the region saves for counts as a part of each.
+func (d *demand) noteLargest(now quota.Micros, cost quota.Tokens, s scale) {
+	if d.saving.lasts(now) {
+		cost = max(cost, d.saving.cost)
+	}
+	if cost >= d.largest || now-d.largestAt > s.idleAfter {
+		d.largest = cost
+		d.largestAt = now
 	}
 }
 

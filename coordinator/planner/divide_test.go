@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Where the largest requests of all regions do not fit into the burst together, the region that has been without room
+// Where the largest requests of all regions do not fit into the burst together, the region that has been in line
 // for longest gets a bucket that takes its own; the rate goes where it can be used.
 func TestLargeRequestsTakeTurns(t *testing.T) {
 	limit := quota.Limit{Capacity: of(100, 100)}
@@ -18,9 +18,9 @@ func TestLargeRequestsTakeTurns(t *testing.T) {
 	divided := func(longest int, largestCost int64) *division {
 		div := &division{now: 60 * quota.Second, limit: limit, strategy: byRate(limit), pool: limit.Capacity}
 		for i, w := range wants {
-			d := &demand{lastRequest: div.now, roomChangedAt: div.now - quota.Second}
+			d := &demand{lastRequest: div.now, inLineSince: div.now - quota.Second}
 			if i == longest {
-				d.roomChangedAt -= quota.Second
+				d.inLineSince -= quota.Second
 			}
 			div.allocations = append(div.allocations, &allocation{
 				region: &region{name: string(rune('a' + i))}, weight: 1, reachable: true, use: active, demand: d,

@@ -130,5 +130,8 @@ func (c leaseChanges) worthGrowth(a *allocation, dim int, to part) bool {
 	if a.low {
 		band = min(max(1, band/10), tenth(cur))
 	}
+	if dim == burst && c.awaitsRoom(a) {
+		band = 1
+	}
 	return to[dim]-cur >= band && !c.policy.tooSoon(a, dim)
 }

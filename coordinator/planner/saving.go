@@ -6,33 +6,73 @@ import "github.com/quorate/quorate/coordinator/quota"
 // look unused meanwhile. If they went to cheap requests of other regions, that request would never pass. So the region
 // keeps them, with their room and its rate. It gives them only to a region that has been saving for longer.
 
-// saving is a request of several tokens that a region has refused again and again, without admitting another.
+// longestSaving is in seconds. No region saves for a request whose cost the whole limit does not refill in this time,
+// because the others would deny small requests for too long.
+const longestSaving = 60
+
+// saving is the largest request of several tokens that a region refuses again and again.
 type saving struct {
 	cost        quota.Tokens // 0 if there is none
 	since, last quota.Micros // the first and the last report of it
+	// spent is what the region has admitted since, while it had room for the request. When that reaches cost, the
+	// request has passed, or others do not queue behind it.
+	spent quota.Tokens
 }
 
 // observe takes a report with requests.
-func (s *saving) observe(now quota.Micros, u quota.Usage) {
-	hasAdmitted := u.Admitted > max(0, u.Undecided) || u.Undecided < 0
+func (s *saving) observe(now quota.Micros, u quota.Usage, by scale) {
+	hasRoom := u.Burst >= s.cost
+	if hasRoom {
+		s.spent += max(0, u.Admitted-u.Undecided)
+	}
+	// A request that has just got room does not ask while an earlier one is the head of its queue.
+	isQueued := hasRoom && u.Refused > 0 && s.lasts(now)
+	// A request that has waited here, and that another limit has then denied, looks admitted and given back.
+	isOver := s.spent >= s.cost && !u.GaveBack
 	switch {
-	case u.Refused <= quota.Token:
+	case isOver || !s.isRecent(now):
 		*s = saving{}
-	case hasAdmitted || u.Refused != s.cost || now-s.last >= pauseAge:
-		*s = saving{cost: u.Refused, since: now, last: now}
-	default:
+	case u.Largest >= s.cost || isQueued:
 		s.last = now
+	}
+	cost := largestRefused(u)
+	if cost > max(s.cost, quota.Token) && tokens(cost) <= by.perSecond*longestSaving {
+		*s = saving{cost: cost, since: now, last: now}
 	}
 }
 
+// largestRefused returns the largest cost that a report may have refused. Its Refused is the smallest.
+func largestRefused(u quota.Usage) quota.Tokens {
+	if u.Denied+max(0, u.Undecided) >= u.Largest {
+		return u.Largest
+	}
+	return u.Refused
+}
+
+// askAge is how long a request that waits may go unreported. It asks every second, and may wait for a lease each time.
+const askAge = 3 * quota.Second
+
+// isRecent reports whether the request still comes.
+func (s *saving) isRecent(now quota.Micros) bool { return s.cost > 0 && now-s.last < askAge }
+
 // lasts reports whether the request still comes, and has for longer than a single one waits for a lease.
 func (s *saving) lasts(now quota.Micros) bool {
-	return s.cost > 0 && s.last-s.since >= pauseAge && now-s.last < pauseAge
+	return s.isRecent(now) && s.last-s.since >= pauseAge
 }
 
 // saves reports whether the region saves for a request.
 func (a *allocation) saves(now quota.Micros) bool {
 	return a.demand != nil && a.demand.saving.lasts(now)
+}
+
+// awaitsRoom reports whether a region is to get room for the request that it saves for. Then no change of a burst is
+// too small, because the request needs the last token as much as the first.
+func (div *division) awaitsRoom(a *allocation) bool {
+	if !a.saves(div.now) {
+		return false
+	}
+	cost := ceilTokens(a.demand.saving.cost)
+	return a.cur()[burst] < cost && cost <= a.fair[burst]
 }
 
 // savings returns how many of its tokens a region keeps from another, which may be nil. It keeps none that a

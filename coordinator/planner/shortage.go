@@ -63,6 +63,8 @@ func (div *division) urgency(dim int) urgency {
 		}
 	}
 	switch missing := div.missing(dim, div.spare()[dim]); {
+	case dim == burst && missing > 0 && slices.ContainsFunc(div.inReach, div.awaitsRoom):
+		return recallAll
 	case starved > 0 && div.needsSmallExcesses(dim, missing-slight, starved):
 		return recallAll
 	case missing > slight:

@@ -188,7 +188,9 @@ func (p *slotPlan) divide() {
 		}
 	}
 	// A turn can take all free slots from the others. A request that only may come is not worth that.
-	p.divideBurst(left, func(a *allocation) bool { return a.needsRoom() && (overrun || a.asks() || a.denies) })
+	p.divideBurst(left, func(a *allocation) bool {
+		return a.needsRoom() && (overrun || a.asks() || a.denies || a.saves(p.now))
+	})
 	p.addSurplus(burst, left)
 }
 
@@ -207,7 +209,8 @@ func (p *slotPlan) divideFreeSlots(left int64) {
 	moreMayBeFree := slices.ContainsFunc(p.near, func(s *slots) bool { return s.freed && s.leased() })
 	for _, s := range p.near {
 		// If some slots are free but too few for its next request, plan for the region's small ones.
-		if !moreMayBeFree && left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse) {
+		tooFew := left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse)
+		if tooFew && !moreMayBeFree && !s.saves(p.now) {
 			s.largestCost, s.waiting = 1, 0
 		}
 	}
@@ -254,7 +257,7 @@ func (p *slotPlan) recallSlots(missing int64) {
 			continue
 		}
 		cur, floor, band := s.cur()[burst], s.floor()[burst], p.slotBand(s.cur()[burst])
-		if must || waits {
+		if must || waits || slices.ContainsFunc(p.inReach, p.awaitsRoom) {
 			band = 1
 		}
 		to := s.goal[burst]
@@ -283,6 +286,9 @@ func (p *slotPlan) fillSlots() {
 		}
 		reserved := partOf(s.reserved())[burst]
 		to, band := reserved+s.growth[burst], p.slotBand(s.cur()[burst])
+		if s.saves(p.now) && s.slotLimit < s.largestCost {
+			band = 1
+		}
 		more := to - s.slotLimit
 		if to > s.goal[burst] && s.growth[burst] <= 0 {
 			more = s.goal[burst] - s.slotLimit // it has enough slots, and may use more of them

@@ -156,6 +156,9 @@ func (p *tokenPlan) setBursts(left int64) {
 	for _, s := range p.near {
 		s.fair[burst], staysInPool = s.floor()[burst], staysInPool-s.fromPool
 	}
+	if slices.ContainsFunc(p.near, func(s *stock) bool { return s.saves(p.now) }) {
+		p.giveRooms(left, p.takesTurns) // else the tokens that lie elsewhere could keep it from its turn
+	}
 	p.claimBursts(0, left)
 	left -= max(0, staysInPool)
 	p.raiseBursts(left, p.takesTurns, func() { p.claimBursts(1, left) })

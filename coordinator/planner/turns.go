@@ -8,9 +8,9 @@ import (
 )
 
 // A bucket that is smaller than a request never admits it. So if the burst is too small for one request in each region,
-// fair parts of it would help nobody, and the regions take turns in order. A region keeps its room for a whole turn,
-// or until it pauses, and beyond that while it saves for a request. Then the region that has been without room for
-// longest is next.
+// fair parts of it would help nobody, and the regions take turns. They stand in one line, and get room from its front,
+// as far as the burst goes. A region keeps its place until it has had room for a whole turn, or pauses with it. If it
+// saves for a request by then, its turn lasts until that has passed. So nobody overtakes the first in line.
 
 // shortestTurn is in seconds. Rate on its way from one region to the next serves nobody, for a round trip and a commit.
 // With a round trip of 240 ms, turns of this length lose about 4 %.
@@ -20,8 +20,7 @@ const shortestTurn = 10
 type standing uint8
 
 const (
-	inItsTurn standing = iota // it has got room a moment ago, and uses it
-	inLine                    // it has a request, and no room for it
+	inLine    standing = iota // it has a request, and its turn has not begun or is not over
 	overtime                  // it still uses its room, but its turn is over
 	bystander                 // it has no request now
 )
@@ -32,16 +31,26 @@ func (div *division) raiseBursts(total int64, takesPart func(*allocation) bool, 
 	before := make([]int64, 0, 8)
 	for _, a := range div.inReach {
 		before = append(before, a.fair[burst])
+		div.endTurn(a)
 	}
 	raise()
 	if !slices.ContainsFunc(div.inReach, func(a *allocation) bool { return takesPart(a) && a.lacksRoom() }) {
 		return false
 	}
-	var line []*allocation
-	free := total
 	for i, a := range div.inReach {
 		a.fair[burst] = before[i]
-		free -= before[i]
+	}
+	div.giveRooms(total, takesPart)
+	raise()
+	return true
+}
+
+// giveRooms raises the fair bursts of those that take part to their largest requests, from the front of the line.
+func (div *division) giveRooms(total int64, takesPart func(*allocation) bool) {
+	var line []*allocation
+	free := total
+	for _, a := range div.inReach {
+		free -= a.fair[burst]
 		if takesPart(a) {
 			line = append(line, a)
 		}
@@ -53,36 +62,64 @@ func (div *division) raiseBursts(total int64, takesPart func(*allocation) bool, 
 			free -= more
 		}
 	}
-	raise()
-	return true
 }
 
-// compareTurns orders regions by their standing. Of two in line, the one that has waited longer comes first. Of two
-// that have room, the one that has had it for a shorter time does.
+// compareTurns orders regions by their standing, and then by their places. Of two whose turns have just ended, the one
+// that has had room for a shorter time comes first.
 func (div *division) compareTurns(a, b *allocation) int {
-	s := div.standingOf(a)
-	byTime := cmp.Compare(b.demand.roomChangedAt, a.demand.roomChangedAt)
-	if s == inLine {
-		byTime = -byTime
+	return cmp.Or(
+		cmp.Compare(div.standingOf(a), div.standingOf(b)),
+		div.comparePlaces(a, b),
+		cmp.Compare(b.demand.roomChangedAt, a.demand.roomChangedAt),
+		cmp.Compare(b.rank, a.rank),
+	)
+}
+
+// comparePlaces compares two regions of the same standing. Without a request, an early place takes room from nobody.
+func (div *division) comparePlaces(a, b *allocation) int {
+	if div.standingOf(a) != inLine {
+		return 0
 	}
-	return cmp.Or(cmp.Compare(s, div.standingOf(b)), byTime, cmp.Compare(b.rank, a.rank))
+	return cmp.Compare(a.demand.inLineSince, b.demand.inLineSince)
 }
 
 func (div *division) standingOf(a *allocation) standing {
 	d := a.demand
-	lease := a.lease()
-	if a.inFlight() {
-		lease = a.arriving()
-	}
 	switch {
+	case a.saves(div.now):
+		return inLine
 	case div.now-d.lastRequest >= pauseAge:
 		return bystander
-	case !d.fitsInto(lease):
+	case !a.hasRoom(), div.now < div.turnEnd(a), d.saving.isRecent(div.now):
 		return inLine
-	case div.now-d.roomChangedAt < div.turnTime(a.largestCost), a.saves(div.now):
-		return inItsTurn
 	}
 	return overtime
+}
+
+// endTurn sends a region to the end of the line if its turn is over. A request that has come since has the place of its
+// arrival. So has one that has its tokens, and lacks those of another limit: the lines of both must agree, or two
+// regions could each keep what the other waits for.
+func (div *division) endTurn(a *allocation) {
+	switch d := a.demand; {
+	case d == nil || !a.hasRoom():
+	case div.standingOf(a) != inLine:
+		d.inLineSince = div.now
+	case d.saving.since >= div.turnEnd(a), a.saves(div.now) && d.bucket.level >= d.saving.cost:
+		d.inLineSince = max(d.inLineSince, d.saving.since)
+	}
+}
+
+// turnEnd returns when the turn of a region with room is over, unless it saves for a request.
+func (div *division) turnEnd(a *allocation) quota.Micros {
+	return a.demand.roomChangedAt + div.turnTime(a.largestCost)
+}
+
+// hasRoom reports whether the region's newest lease has room for its largest request.
+func (a *allocation) hasRoom() bool {
+	if a.inFlight() {
+		return a.demand.fitsInto(a.arriving())
+	}
+	return a.demand.fitsInto(a.lease())
 }
 
 // turnTime returns how long a turn lasts. The whole rate brings the tokens for at least two requests in it.

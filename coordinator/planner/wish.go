@@ -35,6 +35,9 @@ type wish struct {
 // nextCost returns for how large a request the region needs tokens, in whole tokens. A request that it has now comes
 // before a larger one that may come again, for which the tokens could take minutes to be there.
 func (d *demand) nextCost(now quota.Micros) int64 {
+	if d.saving.lasts(now) {
+		return ceilTokens(d.saving.cost)
+	}
 	if d.refusal(now) != noRefusal {
 		return ceilTokens(d.refused)
 	}

@@ -1,0 +1,39 @@
+package planner
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
+	const one, cost = quota.Token, 20 * quota.Token
+	refused := quota.Usage{Denied: cost, Largest: cost, Refused: cost}
+	for _, tt := range []struct {
+		reason    string
+		perSecond float64
+		then      quota.Usage // for five seconds
+		want      bool
+	}{
+		{"it is still refused", 1, refused, true},
+		{"the refill takes too long", 0.1, refused, false},
+		{"it has passed", 1, quota.Usage{Admitted: cost, Largest: cost, Burst: cost}, false},
+		{"its caller has left", 1, quota.Usage{Admitted: one, Largest: one}, false},
+		{"another limit denies it", 1, quota.Usage{Largest: cost, Level: cost, Burst: cost}, true},
+		{"it is behind a cheap one", 1, quota.Usage{Denied: one, Largest: one, Refused: one, Burst: cost}, true},
+		{"cheap ones pass while it has no room", 1, quota.Usage{Admitted: cost, Denied: cost, Largest: cost}, true},
+		{"cheap ones take its tokens", 1, quota.Usage{Admitted: cost, Denied: cost, Largest: cost, Burst: cost}, false},
+	} {
+		var s saving
+		var now quota.Micros
+		for _, u := range []quota.Usage{refused, tt.then} {
+			for range 5 {
+				now += quota.Second
+				s.observe(now, u, scale{perSecond: tt.perSecond})
+			}
+		}
+		if have := s.lasts(now); have != tt.want {
+			t.Errorf("%s: have %v, want %v", tt.reason, have, tt.want)
+		}
+	}
+}
