@@ -31,6 +31,8 @@ import (
 //	Liveness  Three TTLs after healing, every region gets 95 % of its fair share, less what it
 //	          owed then. A fixed window that begins later admits 90 % of what is requested,
 //	          less the standing shares of regions that may have no requests.
+//	Turns     From then on, a caller who waits gets a turn within twice the time of one queue with its
+//	          region's fair share, and ten seconds. If regions take turns, each other one may be first.
 //
 // For budgets, Denials and these take their place:
 //

@@ -5,5 +5,12 @@ import "github.com/quorate/quorate/coordinator/quota"
 // TooLarge lets a call wait for ever that costs more than a sliding window has beside the other regions' shares.
 var TooLarge = add("a call needs the shares of other regions", "| a sliding window is nearly full |")
 
-// LateTurn is what a turn may take beyond the time for its tokens. A region keeps a small burst for ten seconds.
-const LateTurn = 15 * quota.Second
+// NoOrder lets a call wait for ever in fixed windows. Each one is a new key, so nobody knows who has missed the last.
+var NoOrder = add("callers race for each fixed window", "| callers wait for a fixed window |")
+
+const (
+	// LateLease is what a wait may take beyond the time for its tokens, until the leases have followed.
+	LateLease = 10 * quota.Second
+	// LateTurn is what the turn of another region may take beyond that time. It keeps a small burst for ten seconds.
+	LateTurn = 15 * quota.Second
+)

@@ -27,8 +27,8 @@ type worker struct {
 	pause quota.Micros
 	// patience is how long a turn may take after the healing, if the worker waits for ever.
 	patience quota.Micros
-	// isTooLarge says that its region can never hold its cost.
-	isTooLarge bool
+	// excuse is why it may wait for ever, nil if it may not.
+	excuse *tolerance.Tolerance
 
 	since quota.Micros // when it has begun to wait for this turn
 	call  *waitingCall // the last one
@@ -53,13 +53,14 @@ func (w *World) startWorkers() {
 	for _, r := range w.regions {
 		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap, patience: crew.patienceIn(r)}
 		cheap.pause = draw.OneOf(w.rand, millisecond, 300*millisecond)
+		cheap.excuse = crew.excuseFor(r, cheap.cost)
 		hasty := cheap
 		hasty.most = draw.OneOf(w.rand, 100*millisecond, 2*quota.Second)
 		hasty.pause = 200 * millisecond
 		large := cheap
 		large.agent = r.agents[len(r.agents)-1]
 		large.cost = crew.costly[r.number]
-		large.isTooLarge = crew.isTooLargeIn(r)
+		large.excuse = crew.excuseFor(r, large.cost)
 		for _, one := range []worker{cheap, cheap, hasty, large} {
 			one.begin()
 			w.atEnd(one.finish)
@@ -120,8 +121,8 @@ func (wk *worker) checkTurn() {
 	if wk.most > 0 || !w.measures() {
 		return
 	}
-	if wk.isTooLarge {
-		w.tolerances.Apply(tolerance.TooLarge, wk.key.key)
+	if wk.excuse != nil {
+		w.tolerances.Apply(wk.excuse, wk.key.key)
 		return
 	}
 	if wk.patience < w.plan.Duration-w.measureFrom() {

@@ -1,8 +1,11 @@
 package world
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/ratecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -16,63 +19,95 @@ type crew struct {
 
 func (c crew) limits() []rules.Limit { return append([]rules.Limit{*c.key.first}, c.key.more...) }
 
-// patienceIn returns how long a turn may take in a region. If a burst cannot hold the costly calls of all regions, each
-// of the others may have its turn first.
-func (c crew) patienceIn(r *region) (longest quota.Micros) {
-	var together quota.Tokens
-	for _, cost := range c.costly {
-		together += quota.Whole(uint64(cost))
+// patienceIn returns how long a turn may take in a region: twice as long as one queue with the region's part of the
+// slowest limit would take. If the regions take turns at a limit, each of the others may have its turn first.
+func (c crew) patienceIn(r *region) quota.Micros {
+	patience := tolerance.LateLease + 2*c.round(r) + c.repayment()
+	if !slices.ContainsFunc(c.limits(), c.needsTurns) {
+		return patience
 	}
-	for _, l := range c.limits() {
-		var sum quota.Micros
-		for _, other := range c.w.regions {
-			if other == r || !l.Whole && together > l.Burst {
-				sum += c.round(other, &l)
-			}
+	for _, other := range c.w.regions {
+		if other != r {
+			patience += tolerance.LateTurn + c.round(other)
 		}
-		longest = max(longest, sum)
+	}
+	return patience
+}
+
+// needsTurns reports whether a burst cannot hold the costly calls of all regions at once.
+func (c crew) needsTurns(l rules.Limit) bool {
+	var together quota.Tokens
+	for _, r := range c.w.regions {
+		together += max(quota.Whole(uint64(c.costly[r.number])), c.keptBy(r, l.Limit))
+	}
+	return !l.Whole && together > l.Burst
+}
+
+// keptBy returns the part of a burst that a region never lends.
+func (c crew) keptBy(r *region, l quota.Limit) quota.Tokens {
+	if l.Window == 0 || l.Whole {
+		return 0
+	}
+	return l.StandingShare(r.name, c.w.plan.Shares()).Burst
+}
+
+// repayment returns how long a local_first rate may admit nothing, because the regions repay what they were ahead by.
+func (c crew) repayment() quota.Micros {
+	if !c.key.isLocalFirst() {
+		return 0
+	}
+	l := c.key.limit
+	return timeFor(ratecheck.Ahead(l.Capacity, len(c.w.regions))-l.Burst, l.Rate.PerSecond())
+}
+
+// round returns how long one turn for each worker of a region takes, by the slowest limit: what the region's part needs
+// for their costs and its debt, and the time for which a window can give nothing.
+func (c crew) round(r *region) (longest quota.Micros) {
+	for _, l := range c.limits() {
+		tokens := quota.Whole(uint64(3*c.cheap+c.costly[r.number])) + l.MaxDebt
+		if l.OnColdStart == rules.OnColdStartAdmit {
+			tokens += l.Burst
+		}
+		longest = max(longest, timeFor(tokens, c.partOf(r, &l))+l.Window)
 	}
 	return longest
 }
 
-// round returns how long a turn for each worker of a region may take: twice as long as the region's fair part of a
-// limit needs for their costs and its debt, and twice the time for which a window can give nothing.
-func (c crew) round(r *region, l *rules.Limit) quota.Micros {
-	part := l.Steady(l.Capacity).PerSecond()
+// partOf returns the fair part of a region, in tokens a second.
+func (c crew) partOf(r *region, l *rules.Limit) float64 {
+	whole := l.Steady(l.Capacity).PerSecond()
 	switch {
 	case l.Enforcement == rules.EnforcementLocalFirst: // it has no weights
-		part /= float64(len(c.w.regions))
-	case !l.Whole:
-		wants := map[string]float64{}
-		for _, other := range c.w.regions {
-			wants[other.name] = part
-		}
-		part = Divide(l.Limit, c.w.plan.Shares(), wants)[r.name]
+		return whole / float64(len(c.w.regions))
+	case l.Whole:
+		return whole
 	}
-	window := l.Window
-	if l.InFixedWindows() {
-		window = l.Rate.Per
+	wants := map[string]float64{}
+	for _, other := range c.w.regions {
+		wants[other.name] = whole
 	}
-	const longest = 1e9 // seconds, for a region without a part
-	debt := l.MaxDebt
-	if l.OnColdStart == rules.OnColdStartAdmit {
-		debt += l.Burst
-	}
-	oneQueue := min((float64(3*c.cheap+c.costly[r.number])+float64(debt.Floor()))/part, longest)
-	return tolerance.LateTurn + 2*(quota.Micros(oneQueue*float64(quota.Second))+window)
+	return Divide(l.Limit, c.w.plan.Shares(), wants)[r.name]
 }
 
-// isTooLargeIn reports whether the costly call of a region needs shares of other regions that never sleep.
-func (c crew) isTooLargeIn(r *region) bool {
-	l := c.key.limit
-	if l.Window == 0 || l.Whole {
-		return false
+// timeFor returns how long a rate needs for some tokens.
+func timeFor(tokens quota.Tokens, perSecond float64) quota.Micros {
+	const longest = 1e9 // seconds, for a region without a part
+	return quota.Micros(min(float64(tokens.Floor())/perSecond, longest) * float64(quota.Second))
+}
+
+// excuseFor returns why a call of a region may wait for ever, nil if it may not.
+func (c crew) excuseFor(r *region, cost uint32) *tolerance.Tolerance {
+	if c.key.first.InFixedWindows() {
+		return tolerance.NoOrder
 	}
-	left := l.Burst
+	left := c.key.limit.Burst
 	for _, other := range c.w.regions {
 		if other != r {
-			left -= l.StandingShare(other.name, c.w.plan.Shares()).Burst
+			left -= c.keptBy(other, c.key.limit)
 		}
 	}
-	return quota.Whole(uint64(c.costly[r.number])) > left
+	if quota.Whole(uint64(cost)) > left {
+		return tolerance.TooLarge
+	}
+	return nil
 }

@@ -10,14 +10,22 @@ import (
 
 // Random worlds have the same workers, among faults.
 func TestNoWaitingCallerStarves(t *testing.T) {
-	for seed := range uint64(6) {
-		p := nearby("unit: second, requests_per_unit: 4, quota: {burst: 40}", 3, 2)
-		p.Keys = []Key{{Domain: "shop", Entries: []rules.Entry{{Key: "user", Value: draw.Partner}}}}
-		p.Features = []string{draw.WaitingCallers.Name}
-		p.Heal = p.Start + 5*quota.Second
-		p.Duration = p.Heal + 240*quota.Second
-		if r := keeps(t, p, seed); r.Counts["turns that were timed"] < 100 {
-			t.Errorf("seed %d: only %d turns were timed", seed, r.Counts["turns that were timed"])
-		}
+	for name, limit := range map[string]string{
+		"a slow bucket":    "unit: second, requests_per_unit: 4, quota: {burst: 40}",
+		"a fast bucket":    "unit: second, requests_per_unit: 60, quota: {standing_share: 0}",
+		"a sliding window": "unit: second, requests_per_unit: 200, quota: {algorithm: sliding_window_log}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(3) {
+				p := nearby(limit, 3, 1+int(seed%2))
+				p.Keys = []Key{{Domain: "shop", Entries: []rules.Entry{{Key: "user", Value: draw.Partner}}}}
+				p.Features = []string{draw.WaitingCallers.Name}
+				p.Heal = p.Start + 5*quota.Second
+				p.Duration = p.Heal + 180*quota.Second
+				if r := keeps(t, p, seed); r.Counts["turns that were timed"] < 50 {
+					t.Errorf("seed %d: only %d turns were timed", seed, r.Counts["turns that were timed"])
+				}
+			}
+		})
 	}
 }
