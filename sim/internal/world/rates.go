@@ -68,7 +68,8 @@ func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
 }
 
 // Heard is true for a region that lives on its new standing share. One with a lease has heard when the leases are
-// recalled, which begins when all connected regions have the rules.
+// recalled, which begins when all connected regions have the rules. If the rule is removed before, the lower limit
+// never comes into force.
 func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool {
 	r := w.regions[region]
 	if r.decidesBefore(config) {
@@ -83,7 +84,8 @@ func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config u
 	}
 	limit := acct.Limit().Capacity
 	isBehind := func(r *ledger.Region) bool { return r.Confirmed < config }
-	inForce := lower.In(limit.Rate.Per).Covers(limit) || !slices.ContainsFunc(w.truth.Regions(), isBehind)
+	isDue := !acct.Orphaned() && !slices.ContainsFunc(w.truth.Regions(), isBehind)
+	inForce := isDue || lower.In(limit.Rate.Per).Covers(limit)
 	return inForce && !ledgercheck.IsNegative(acct.Pool())
 }
 
