@@ -92,6 +92,7 @@ func (tr *trial) fail(r *rand.Rand) {
 		time.Sleep(lasts / 2)
 		tr.coordinators[0].start(tr.t)
 	case 1:
+		defer tr.drain(distant + "-1")()
 		tr.processes[distant+"-1"].kill(tr.t)
 		tr.processes[distant+"-1"].start(tr.t)
 	case 2:
@@ -100,10 +101,13 @@ func (tr *trial) fail(r *rand.Rand) {
 		tr.links[distant].Heal()
 	case 3:
 		name := fmt.Sprint("us-", 1+r.IntN(2))
+		defer tr.drain(name)()
 		tr.doomed.Store(tr.agent(name))
 		tr.check(tr.stores["us"].Pause())
+		tr.deferring.Store(tr.agent(name))
 		time.Sleep(lasts)
 		tr.processes[name].stop(tr.t)
+		tr.deferring.Store(nil)
 		tr.check(tr.stores["us"].Resume())
 		tr.doomed.Store(nil)
 		tr.processes[name].start(tr.t)

@@ -23,11 +23,18 @@ var (
 // TestARandomCompanysBooksAreRight keeps books of its own. Customers reserve and settle in three regions, a billing
 // system tops up, renews and erases, an operator edits the rules, and things fail. At the end the export must have what
 // was served.
+//
+// Nobody knows what a call has cost whose agent ends in the middle of it. So only every fourth customer is exposed to
+// that. The others meet all failures too, but their gateway drains an agent before it ends, and their sums are exact.
 func TestARandomCompanysBooksAreRight(t *testing.T) {
 	if *trialFor == 0 {
 		t.Skip("run `make long`")
 	}
 	tr := &trial{shop: startShop(t), closed: map[string]string{}, tariff: tariff{counter: "tokens", free: "free"}}
+	tr.gates = map[*agent]*sync.RWMutex{}
+	for _, a := range tr.agents {
+		tr.gates[a] = new(sync.RWMutex)
+	}
 	tr.firm = firm{tr.cluster, t, "api"}
 	tr.firm.sell(tr.tariff.rules())
 	r := rand.New(rand.NewPCG(*trialSeed, 0))
@@ -58,6 +65,9 @@ func TestARandomCompanysBooksAreRight(t *testing.T) {
 	must(t, retry(tr.audit))
 	t.Logf("%d requests, %d accounts of which %d have an exact sum, %d closed periods",
 		tr.served.Load(), tr.accounts, tr.exact, len(tr.closed))
+	if 2*tr.exact <= tr.accounts {
+		t.Error("most accounts must have an exact sum")
+	}
 }
 
 // trial is a company with its own books.
@@ -68,6 +78,10 @@ type trial struct {
 	served  atomic.Int64
 	// doomed is the agent that will stop while its Redis is away. It decides the calls that it has had for the customer.
 	doomed atomic.Pointer[agent]
+	// deferring is that agent once its Redis is away. It gets the settlements of all customers, and must lose none.
+	deferring atomic.Pointer[agent]
+	// gates has a lock for each agent. Calls that must have an exact cost share it, and a drain holds it.
+	gates map[*agent]*sync.RWMutex
 
 	mu     sync.Mutex
 	orgs   []*org
@@ -83,7 +97,7 @@ type trial struct {
 type org struct {
 	name            string
 	pro, prepaid    bool
-	erased          bool
+	exposed, erased bool
 	calls, renewals int
 	bought          int
 	// least and most bound what each of their accounts was served. They differ only after a call without an answer.
@@ -124,6 +138,7 @@ func (tr *trial) sign(r *rand.Rand) {
 	o := &org{pro: r.IntN(2) == 0, prepaid: r.IntN(4) == 0, least: map[string]int{}, most: map[string]int{}}
 	tr.locked(func() {
 		o.name = fmt.Sprintf("org%03dx", len(tr.orgs))
+		o.exposed = len(tr.orgs)%4 == 0
 		tr.orgs = append(tr.orgs, o)
 	})
 	tr.topUp(o, 40_000)
@@ -166,9 +181,22 @@ func (tr *trial) book(o *org, accounts []entries, n int, unanswered, doubtful bo
 	})
 }
 
+// drain waits for the calls of the customers who are not exposed, and keeps further ones from an agent until reopen.
+func (tr *trial) drain(name string) (reopen func()) {
+	gate := tr.gates[tr.agent(name)]
+	gate.Lock()
+	return gate.Unlock
+}
+
 func (tr *trial) request(r *rand.Rand, a *agent) {
 	o, done := tr.pick(r)
 	defer done()
+	if !o.exposed {
+		if !tr.gates[a].TryRLock() {
+			return
+		}
+		defer tr.gates[a].RUnlock()
+	}
 	accounts := []entries{
 		o.account(), {"org": o.name, "api_key": fmt.Sprint("k", r.IntN(3))}, {"org": o.name, "model": fmt.Sprint(r.IntN(2))},
 	}
@@ -199,23 +227,32 @@ func (tr *trial) request(r *rand.Rand, a *agent) {
 		takes := []time.Duration{0, 300 * time.Millisecond, 2 * time.Second, 9 * time.Second}[r.IntN(4)]
 		tr.answers.Go(func() {
 			time.Sleep(takes)
-			unanswered, doubtful := tr.finish(a, ans.Reservation, actual)
+			unanswered, doubtful := tr.finish(o, a, ans.Reservation, actual)
 			tr.book(o, accounts, actual-estimate, unanswered, doubtful)
 		})
 	}
 }
 
-// finish settles at any agent of a's region, until one answers.
-func (tr *trial) finish(a *agent, reservation string, actual int) (unanswered, doubtful bool) {
+// finish settles at any agent of a's region, until one answers. Only an agent that is killed may lose that.
+func (tr *trial) finish(o *org, a *agent, reservation string, actual int) (unanswered, doubtful bool) {
 	region, _, _ := strings.Cut(a.name, "-")
 	tr.check(retry(func() error {
 		at := tr.agents[rand.IntN(len(tr.agents))]
 		if !strings.HasPrefix(at.name, region) {
 			at = a
 		}
+		defers := tr.deferring.Load() == at
+		if !o.exposed && !defers {
+			if !tr.gates[at].TryRLock() {
+				return errors.New(at.name + " is drained")
+			}
+			defer tr.gates[at].RUnlock()
+		}
 		_, err := at.settle(reservation, actual)
-		unanswered = unanswered || err != nil && !errors.Is(err, syscall.ECONNREFUSED)
-		doubtful = doubtful || tr.doomed.Load() == at
+		if !defers {
+			unanswered = unanswered || err != nil && !errors.Is(err, syscall.ECONNREFUSED)
+			doubtful = doubtful || tr.doomed.Load() == at
+		}
 		return err
 	}))
 	return unanswered, doubtful
