@@ -165,6 +165,7 @@ func (version4) absences(b *Books, region string, heard, _ quota.Micros) (all []
 }
 
 func (v version4) restrict(p Posting) Posting {
+	p.Turn = 0
 	p.Handed = nil
 	for i := range p.Windows {
 		p.Windows[i].Earlier = 0

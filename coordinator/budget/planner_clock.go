@@ -72,6 +72,9 @@ func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar
 // window before the present one. So if the next one came before a turn, a period that readers have seen closed would
 // get another end.
 func (b *Books) turnAfterSkip(at quota.Micros, windows []Window) (turn Set) {
+	if slices.ContainsFunc(windows, func(w Window) bool { return b.isNamedLate(w, at) }) {
+		return All // entries that are on their way can make any shard due
+	}
 	skips := func(w Window) bool {
 		old, had := b.calendars.windows[w.Calendar]
 		return had && w.Start > old.End
@@ -79,15 +82,19 @@ func (b *Books) turnAfterSkip(at quota.Micros, windows []Window) (turn Set) {
 	if !slices.ContainsFunc(windows, skips) {
 		return 0
 	}
-	if at-b.now > longJump { // entries from before the jump may be on their way, and make any shard due
-		return All
-	}
 	for shard := range Shards {
 		if b.needsTurn(shard, at) {
 			turn |= Only(shard)
 		}
 	}
 	return turn
+}
+
+// isNamedLate reports whether accounts may have waited for a window since before it began, and it is about to end.
+// Then the next one can come before the leader has turned their shards.
+func (b *Books) isNamedLate(w Window, at quota.Micros) bool {
+	wasNeeded := b.now > 0 && b.edited < w.Start && slices.Contains(b.calendars.needed, w.Calendar)
+	return wasNeeded && w.End-at <= longJump
 }
 
 // windowsAt returns the windows of a time that the books lack, also those of some more calendars.
