@@ -51,6 +51,7 @@ func TestGatewayEnvoyDeniesNobodyWhileRedisPauses(t *testing.T) {
 	us := startRegionOnRedis(t, documents)
 	app := application(t, func(http.ResponseWriter, *http.Request) {})
 	for _, s := range sites {
+		us.awaitRefill(t, s.domain)
 		envoy := samples[0]
 		envoy.edit = []string{
 			"domain: api", "domain: " + s.domain, checkTimeout("1s"), checkTimeout(s.timeout),
@@ -116,6 +117,7 @@ func (s *site) visit(ctx context.Context, t *testing.T, network int) {
 			s.requests.Add(1)
 			if resp.StatusCode == http.StatusTooManyRequests {
 				s.denied.Add(1)
+				t.Logf("%s: request %d got 429 with %v", s.domain, n, resp.Header)
 			}
 		})
 		time.Sleep(100 * time.Millisecond)
@@ -127,6 +129,7 @@ type regionOnRedis struct {
 	redis   *redistest.Server
 	agents  []string // their addresses for Envoy
 	metrics prometheus.Gatherers
+	decider *regional.Agent // one of them
 }
 
 // startRegionOnRedis starts the regions us, eu and ap, and returns the first.
@@ -169,8 +172,25 @@ func startRegionOnRedis(t *testing.T, documents []quota.Source) regionOnRedis {
 		address, _, _ := agent.Addrs()
 		r.agents = append(r.agents, address)
 		r.metrics = append(r.metrics, metrics)
+		r.decider = agent
 	}
 	return r
+}
+
+// awaitRefill waits until the region's own share admits a new address. The region has changed its store, so its strict
+// rates have begun empty, as after a loss of data.
+func (r regionOnRedis) awaitRefill(t *testing.T, domain string) {
+	t.Helper()
+	tries := 0
+	await(t, "the share of "+domain+" has refilled", func() error {
+		tries++
+		address := regional.Descriptor{Entries: []regional.Entry{{Key: "remote_address", Value: fmt.Sprint("probe-", tries)}}}
+		d, err := r.decider.Decide(t.Context(), regional.Request{Domain: domain, Descriptors: []regional.Descriptor{address}})
+		if err == nil && (d.Over || d.Waited || d.Degraded) {
+			return fmt.Errorf("a new address gets %+v", d)
+		}
+		return err
+	})
 }
 
 // decidedWithoutRedis returns how many decisions on_store_failure has made in a domain.
