@@ -162,10 +162,12 @@ func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 
 func TestComparisonIsTheRecordedOne(t *testing.T) {
 	p, front, f := readPage(t, measurements), readPage(t, frontPage), results(t, "bench.txt")
-	const ours, static, gossip, oursOver, staticOver, gossipOver, used = 0, 1, 3, 4, 5, 7, 8
+	const ours, static, gossip, localFirst = 0, 1, 3, 4
+	const oursOver, staticOver, gossipOver, localFirstOver, used = 5, 6, 8, 9, 10
 	for _, row := range p.table(t, "Beside other ways") {
 		c := f.columns("", row[0])
-		p.says(t, "| %s | %s | %s | %s | %s | %s |", row[0], c[ours], c[static], c[gossip], c[gossipOver], c[used])
+		p.says(t, "| %s | %s | %s | %s | %s | %s | %s | %s |",
+			row[0], c[ours], c[localFirst], c[static], c[gossip], c[localFirstOver], c[gossipOver], c[used])
 		if c[oursOver] != "0" || c[staticOver] != "0" {
 			t.Errorf("%s says that quorate and static never overshoot, but in %q they do", p.path, row[0])
 		}
@@ -174,10 +176,12 @@ func TestComparisonIsTheRecordedOne(t *testing.T) {
 
 	for label, workload := range map[string]string{"1.5 times the limit": "one busy of 3, share 0.9", "every 7 seconds": "follow the sun"} {
 		c := f.columns("", workload)
-		front.says(t, "%s | %s | 0 | %s | %s |", label, inPercent(c[ours]), inPercent(c[static]), inPercent(c[gossip]))
+		front.says(t, "%s | %s | %s | 0 | %s | %s |",
+			label, inPercent(c[ours]), inPercent(c[localFirst]), inPercent(c[static]), inPercent(c[gossip]))
 	}
 	c := f.columns("", "flash everywhere")
-	front.says(t, "a rush in all regions | %s | 0 | %s | %s |", c[oursOver], c[staticOver], c[gossipOver])
+	front.says(t, "a rush in all regions | %s | %s | 0 | %s | %s |",
+		c[oursOver], c[localFirstOver], c[staticOver], c[gossipOver])
 }
 
 func inPercent(n string) string {
