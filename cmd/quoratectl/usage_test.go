@@ -271,10 +271,11 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 		s.read(&top, "top", "--find", "acme")
 		return fmt.Sprint(len(top.Keys) == 1 && top.Keys[0].Denied >= 3000)
 	})
-	s.eventually("regions of which explain says why they deny", "1", func() string {
+	s.eventually("regions of which explain says why they deny, and its latest denials", "1 1", func() string {
 		s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
 		_, out, _ := s.run("explain", "--domain", "shop", "customer=acme")
-		return fmt.Sprint(strings.Count(out, "global_exhausted"))
+		regions, denials, _ := strings.Cut(out, "LAST DENIED")
+		return fmt.Sprint(strings.Count(regions, "global_exhausted"), strings.Count(denials, "global_exhausted"))
 	})
 }
 

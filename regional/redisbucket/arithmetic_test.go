@@ -132,7 +132,7 @@ func TestK08K09NothingIsNotEverything(t *testing.T) {
 
 func TestK11CostAboveTheLimitIsNeverSatisfiable(t *testing.T) {
 	inAll(t, user("unit: minute, requests_per_unit: 5"), func(t *testing.T, _ string, a *agent) {
-		if s := a.want("ten of five", 10, false); !s.Never || s.Remaining != 0 || s.Retry < time.Minute {
+		if s := a.want("ten of five", 10, false); !s.Never || s.Remaining != 5 || s.Retry < time.Minute {
 			t.Errorf("have %+v", s)
 		}
 		if have := a.left(); have != 5 {
