@@ -148,9 +148,10 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 
 func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
 	refund, made := float64(-e.Net), cmp.Or(e.Made, now)
-	h.credit += h.lenient.free(refund, math.MaxInt64)
+	unfound := h.lenient.free(refund, math.MaxInt64)
+	h.credit += unfound
 	mayBeCorrection := e.Made != 0 && made < h.closedUntil(now)+tolerance.BooksClock
-	mayWait = mayBeCorrection || h.strict.free(refund, made) > 0
+	mayWait = mayBeCorrection || h.strict.free(refund, made) > 0 || unfound > 0
 	if mayWait {
 		h.reach = max(h.reach, h.latest, made)
 	}
