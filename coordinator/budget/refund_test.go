@@ -186,6 +186,17 @@ func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 	}
 }
 
+func TestAChargeThatComesAfterItsRuleHasGoneStaysInTheExport(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, "domain: shop")
+	w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(40)))
+	w.skip(keepUninvoiced + day)
+	w.pass(3 * quota.Second)
+	if net, _ := w.invoiced(ann); net != tokens(40) {
+		t.Errorf("%v are invoiced", net)
+	}
+}
+
 func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
 	plans := func(counter string) string {
 		plan := "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +

@@ -12,6 +12,7 @@ network: {delay: 20ms, jitter: 80ms, loss: 0.025602127854757326, late: 0.0844436
 log: {commit: 5ms, unknown: 0.14692261701349663}
 faults: {elections: 3s}
 company: true
+features: ["edits of a tariff", "edits that strand accounts", "days that pass at once"]
 settle: 4s
 duration: 1m0s
 load: []
