@@ -204,10 +204,14 @@ func (removed removedWindows) note(l *Ledger, before map[string]*split, b Batch)
 	}
 }
 
-// mayOwe reports whether the account of a limit's unseen keys has the fault of older clusters. That of a single key
-// begins as a copy of its rule's.
-func (removed removedWindows) mayOwe(l *Ledger, id string, u *Account) bool {
-	return !l.hasGenerations() && (removed[id] || removed[u.split.idOf("api/user")]) && !u.over(l.Clock())
+// mayOwe returns how many slots the account of a limit's unseen keys may owe by the fault of older clusters: those that
+// its regions have. That of a single key begins as a copy of its rule's.
+func (removed removedWindows) mayOwe(l *Ledger, id string, u *Account) quota.Tokens {
+	wasRemoved := removed[id] || removed[u.split.idOf("api/user")]
+	if l.hasGenerations() || !wasRemoved || u.over(l.Clock()) {
+		return 0
+	}
+	return u.split.Sum.Burst
 }
 
 // withGenerations returns the keys, and those under which the rules in force count the same requests.
@@ -321,7 +325,7 @@ func anyHistory(t *testing.T, cluster quota.ClusterVersion) { //nolint:gocognit 
 				t.Fatalf("%d accounts are overdrawn, and the ledger counts %d", overdrawn, l.Overdrawn())
 			}
 			for id, u := range l.accounts.unseen {
-				if level := u.Level(l.Clock()); level < 0 && !returns.mayOwe(l, id, u) || level > max(u.Pool().Burst, 0) {
+				if level := u.Level(l.Clock()); level < -returns.mayOwe(l, id, u) || level > max(u.Pool().Burst, 0) {
 					t.Fatalf("I3: pool of the unseen keys of %s has level %v of %v", id, level, u.Pool())
 				}
 			}
