@@ -250,7 +250,26 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	if d.Degraded && len(r.agents) > 1 && !r.down {
 		w.tolerances.Apply(tolerance.LoneAgent, k)
 	}
+	if d.Degraded {
+		cost = a.withinTruePart(k, cost)
+	}
 	w.rates.Admit(r.number, k, cost)
+}
+
+// withinTruePart returns how much of a cost the agent would have admitted if it knew of all its neighbours.
+func (a *agent) withinTruePart(k quota.Key, cost quota.Tokens) quota.Tokens {
+	var serving quota.Tokens
+	for _, other := range a.region.agents {
+		if other.record.Version > 0 {
+			serving++
+		}
+	}
+	known := quota.Tokens(a.local.Agents())
+	if known >= serving {
+		return cost
+	}
+	a.region.w.tolerances.Apply(tolerance.NewAgent, k)
+	return cost.Part(known, serving)
 }
 
 // refundFromMemory counts what an agent no longer owes to its store.
@@ -267,14 +286,17 @@ func (a *agent) refundFromMemory(k quota.Key, cost quota.Tokens, d *enforce.Deci
 	}
 }
 
-// forgetOwed is for a process that ends. Its store is never charged with what it has admitted from memory.
+// forgetOwed is for a process that ends. Its store is never charged with what it has admitted from memory. So that can
+// be admitted again, as far as the store's bucket holds it, and what it has admitted ahead is not repaid.
 func (a *agent) forgetOwed() {
-	w := a.region.w
+	r, w := a.region, a.region.w
 	for k, owed := range a.owed {
-		if owed > 0 {
-			w.tolerances.Apply(tolerance.Uncharged, k)
-			w.rates.GiveBack(a.region.number, k, owed)
+		if owed <= 0 {
+			continue
 		}
+		holds := max(r.probe(k).Capacity.Burst, r.largestPart(k, 1).Burst)
+		w.tolerances.Apply(tolerance.Uncharged, k)
+		w.rates.GiveBack(r.number, k, min(owed, holds+rateWorld{w}.Owed(r.number, k)))
 	}
 }
 
