@@ -23,7 +23,7 @@ func (w *Wait) yield(t *ticket) error {
 		var left time.Duration
 		switch {
 		case w.holdsClaim:
-			left = w.claim(grace)
+			left = w.claim(w.askTakes)
 		case t.hasRival(w.Caller.Now()):
 			left = w.claim(0)
 		}
@@ -48,8 +48,21 @@ func (w *Wait) claimAfter(d enforce.Decision, pause time.Duration) {
 	case slices.ContainsFunc(d.Statuses, awaitsNextWindow):
 		w.release()
 	default:
+		w.askTakes = longestAsk(d)
 		w.claim(pause + grace)
 	}
+}
+
+// longestAsk returns how long the attempt after a denial may take. It can wait for a lease, and the claim must last
+// meanwhile.
+func longestAsk(d enforce.Decision) time.Duration {
+	longest := grace
+	for _, s := range d.Statuses {
+		if s.Limit != nil {
+			longest = max(longest, s.Limit.ColdStartWait+grace/2)
+		}
+	}
+	return longest
 }
 
 // awaitsNextWindow reports whether no tokens come for a while, so that others may as well have what is left.

@@ -60,6 +60,8 @@ type Wait struct {
 
 	began      time.Duration
 	holdsClaim bool
+	// askTakes is the life of its claim while it asks.
+	askTakes time.Duration
 	// wasHead says that it has left the head of its queue, and so came before all who are in that.
 	wasHead bool
 	// denialAhead is the last denial in its queue when it left.

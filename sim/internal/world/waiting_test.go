@@ -11,9 +11,10 @@ import (
 // Random worlds have the same workers, among faults.
 func TestNoWaitingCallerStarves(t *testing.T) {
 	for name, limit := range map[string]string{
-		"a slow bucket":    "unit: second, requests_per_unit: 4, quota: {burst: 40}",
-		"a fast bucket":    "unit: second, requests_per_unit: 60, quota: {standing_share: 0}",
-		"a sliding window": "unit: second, requests_per_unit: 200, quota: {algorithm: sliding_window_log}",
+		"a slow bucket":         "unit: second, requests_per_unit: 4, quota: {burst: 40}",
+		"a fast bucket":         "unit: second, requests_per_unit: 60, quota: {standing_share: 0}",
+		"long waits for leases": "unit: second, requests_per_unit: 4, quota: {burst: 40, cold_start_wait: 2s}",
+		"a sliding window":      "unit: second, requests_per_unit: 200, quota: {algorithm: sliding_window_log}",
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(3) {
