@@ -203,7 +203,20 @@ func (d *demand) justBegan(now quota.Micros) bool {
 // overloaded reports whether the region has denied many of its last requests, or has had a queue for some time. Callers
 // in a queue ask so rarely that their denials alone would show it too late.
 func (d *demand) overloaded(now quota.Micros) bool {
-	return d.deniesMany() || d.starvedAt > 0 && now-d.starvedAt >= pauseAge
+	return d.deniesMany() || d.hasQueue(now)
+}
+
+// hasQueue reports whether some request has found too few tokens in each report for some time.
+func (d *demand) hasQueue(now quota.Micros) bool {
+	return d.starvedAt > 0 && now-d.starvedAt >= pauseAge
+}
+
+// blockingDebt returns the debt that the region has to repay before its queue moves.
+func (d *demand) blockingDebt(now quota.Micros) quota.Tokens {
+	if !d.hasQueue(now) || now-d.lastRequest >= askAge {
+		return 0
+	}
+	return max(0, -d.bucket.counted())
 }
 
 // deniesMany reports whether the region has denied many of its last requests.

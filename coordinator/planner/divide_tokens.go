@@ -162,7 +162,7 @@ func (p *stocks) topUp() (lack int64) {
 func (p *stocks) setTargets(left int64, winner *stock) {
 	total, asking, least := left, 0, int64(0)
 	for _, s := range p.near {
-		s.target = max(min(s.has, s.floor()[burst]), p.savings(s, winner))
+		s.target = min(s.has, max(s.floor()[burst], p.savesFor(s)))
 		if s == winner {
 			s.target = max(s.target, min(withMargin(s.largestCost), (s.largestCost+left)/2)) // others keep half of the rest
 		}

@@ -1,10 +1,14 @@
 package planner
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // A region whose callers wait in a queue admits nothing until the refill has brought the cost of the first. Its tokens
 // look unused meanwhile. If they went to cheap requests of other regions, that request would never pass. So the region
-// keeps them, with their room and its rate. It gives them only to a region that has been saving for longer.
+// keeps them, with their room and its rate. In return it takes none for which another region's queue waits.
 
 // longestSaving is in seconds. No region saves for a request whose cost the whole limit does not refill in this time,
 // because the others would deny small requests for too long.
@@ -75,14 +79,20 @@ func (div *division) awaitsRoom(a *allocation) bool {
 	return a.cur()[burst] < cost && cost <= a.fair[burst]
 }
 
-// savings returns how many of its tokens a region keeps from another, which may be nil. It keeps none that a
-// lowered limit lacks.
-func (p *stocks) savings(s, from *stock) int64 {
-	if !s.saves(p.now) || p.level < 0 || p.pool.Burst < 0 {
+// anySaves reports whether some region in reach saves for a request.
+func (div *division) anySaves() bool {
+	return slices.ContainsFunc(div.inReach, func(a *allocation) bool { return a.saves(div.now) })
+}
+
+// savesFor returns up to how many tokens a region keeps from the others. It keeps none that a lowered limit lacks.
+func (p *stocks) savesFor(s *stock) int64 {
+	switch d := s.demand; {
+	case d == nil || p.level < 0 || p.pool.Burst < 0:
 		return 0
+	case s.saves(p.now):
+		return ceilTokens(d.saving.cost)
+	case d.starvedAt > 0 && p.now-d.lastRequest < askAge && p.anySaves():
+		return ceilTokens(d.refused)
 	}
-	if from != nil && from.saves(p.now) && from.demand.saving.since < s.demand.saving.since {
-		return 0
-	}
-	return min(s.has, ceilTokens(s.demand.saving.cost))
+	return 0
 }

@@ -37,3 +37,17 @@ func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueueBehindADebtNeedsTheRateToRepayIt(t *testing.T) {
+	by := byRate(quota.Limit{Capacity: of(100, 100)})
+	head := quota.Usage{Denied: quota.Token, Largest: quota.Token, Refused: quota.Token, Level: -50 * quota.Token}
+	var d demand
+	var now quota.Micros
+	for range 5 {
+		now += quota.Second
+		d.observe(now, head, "a", 0, by)
+	}
+	if have, _ := d.needs(now, 1, 1, by.scale); have < 50 {
+		t.Errorf("it needs %.1f a second for a debt of 50", have)
+	}
+}

@@ -125,7 +125,7 @@ func (p *tokenPlan) joinParts() (some bool) {
 	need, sum := quota.Whole(uint64(next.largestCost))-next.exact, p.level
 	var others []*stock
 	for _, s := range p.near {
-		if s == next || p.savings(s, next) > 0 {
+		if s == next || p.savesFor(s) > 0 {
 			continue
 		}
 		if s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
@@ -156,8 +156,8 @@ func (p *tokenPlan) setBursts(left int64) {
 	for _, s := range p.near {
 		s.fair[burst], staysInPool = s.floor()[burst], staysInPool-s.fromPool
 	}
-	if slices.ContainsFunc(p.near, func(s *stock) bool { return s.saves(p.now) }) {
-		p.giveRooms(left, p.takesTurns) // else the tokens that lie elsewhere could keep it from its turn
+	if p.anySaves() {
+		p.giveRooms(left, p.takesTurns) // else the tokens that lie elsewhere could keep a region from its turn
 	}
 	p.claimBursts(0, left)
 	left -= max(0, staysInPool)

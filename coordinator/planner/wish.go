@@ -64,6 +64,7 @@ func dampingOf(r *region) float64 { return max(1, min(dampingLags*seconds(r.lag)
 // the arrivals, and the burst is large enough for their noise.
 func (d *demand) needs(now quota.Micros, asked, damping float64, s scale) (perSecond, size float64) {
 	size = max(1, burstDeviations*math.Sqrt(d.requestCost()*damping*min(asked, s.perSecond)), float64(d.largestCost(now, s)))
+	asked += tokens(d.blockingDebt(now)) / damping // a queue asks once a second, however much it needs
 	return asked * headroom * (1 + denialGain*d.denied.read(now)), math.Ceil(min(size, float64(s.burst)))
 }
 
