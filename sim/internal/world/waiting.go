@@ -25,7 +25,7 @@ type worker struct {
 	most quota.Micros
 	// pause is the time between two waits.
 	pause quota.Micros
-	// patience is how long a turn may take after the healing, if the worker waits for ever.
+	// patience is how long a turn may take after the healing, if the worker waits for ever. It is 0 before.
 	patience quota.Micros
 	// excuse is why it may wait for ever, nil if it may not.
 	excuse *tolerance.Tolerance
@@ -51,7 +51,7 @@ func (w *World) startWorkers() {
 		crew.costly = append(crew.costly, uint32(max(1, burst.Floor()/draw.OneOf[int64](w.rand, 2, 5, 10))))
 	}
 	for _, r := range w.regions {
-		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap, patience: crew.patienceIn(r)}
+		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap}
 		cheap.pause = draw.OneOf(w.rand, millisecond, 300*millisecond)
 		cheap.excuse = crew.excuseFor(r, cheap.cost)
 		hasty := cheap
@@ -62,6 +62,7 @@ func (w *World) startWorkers() {
 		large.cost = crew.costly[r.number]
 		large.excuse = crew.excuseFor(r, large.cost)
 		for _, one := range []worker{cheap, cheap, hasty, large} {
+			w.loop.At(w.measureFrom(), func() { one.patience = crew.patienceIn(r) })
 			one.begin()
 			w.atEnd(one.finish)
 		}
@@ -101,6 +102,9 @@ func (wk *worker) answered(d enforce.Decision, admitted bool) {
 	case admitted:
 		w.count("turns of waiting callers")
 		w.note("%s gives a turn to a call of %d", wk.agent.name, wk.cost)
+		if !w.measures() {
+			wk.since = never // its delay may be by a slower limit, and nobody can shorten it
+		}
 		w.loop.After(quota.MicrosOf(d.Delay), func() {
 			wk.checkTurn()
 			wk.since = never

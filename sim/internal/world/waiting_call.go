@@ -165,6 +165,9 @@ func (c *waitingCall) Claim(age, life time.Duration) (time.Duration, error) {
 }
 
 func (c *waitingCall) Sleep(pause time.Duration) error {
+	if c.agent.lives != c.life {
+		return errWaitOver // the pause is by the clocks of two processes
+	}
 	return c.blockUntil(c.agent.region.w.loop.Now()+quota.MicrosOf(pause), func(func()) {})
 }
 

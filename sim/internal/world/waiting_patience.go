@@ -64,10 +64,12 @@ func (c crew) repayment() quota.Micros {
 // for their costs and its debt, and the time for which a window can give nothing.
 func (c crew) round(r *region) (longest quota.Micros) {
 	for _, l := range c.limits() {
-		tokens := quota.Whole(uint64(3*c.cheap+c.costly[r.number])) + l.MaxDebt
+		debt := l.MaxDebt
 		if l.OnColdStart == rules.OnColdStartAdmit {
-			tokens += l.Burst
+			debt += l.Burst
 		}
+		debt = max(debt, r.debt(c.w.current(c.w.life(c.key)))) // from an outage of its store
+		tokens := quota.Whole(uint64(3*c.cheap+c.costly[r.number])) + debt
 		longest = max(longest, timeFor(tokens, c.partOf(r, &l))+l.Window)
 	}
 	return longest
