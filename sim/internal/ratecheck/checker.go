@@ -112,6 +112,17 @@ func (c *Checker) Restored() {
 	}
 }
 
+// Returned tells that a region which the ledger has forgotten has a session again. Its leases can bring the tokens
+// that it has just spent.
+func (c *Checker) Returned(region int) {
+	for _, one := range c.recent {
+		if !one.limit.Whole {
+			c.Log.Apply(tolerance.Forgotten, one.key)
+			one.parts[region].own.fill()
+		}
+	}
+}
+
 // Keys returns the keys that may be in use.
 func (c *Checker) Keys() (keys []quota.Key) {
 	for _, one := range c.recent {

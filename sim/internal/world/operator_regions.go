@@ -47,7 +47,7 @@ func (w *World) presence() (all []presence) {
 	return all
 }
 
-// noteRemovals notes which regions an entry has removed, added or forgotten.
+// noteRemovals notes which regions an entry has removed, added, taken back or forgotten.
 func (w *World) noteRemovals(b ledger.Batch, res ledger.Result, before []presence) {
 	for i := 0; res.Refused == nil && i < len(b.Ops); i++ {
 		if res.Err(i) != nil {
@@ -59,6 +59,10 @@ func (w *World) noteRemovals(b ledger.Batch, res ledger.Result, before []presenc
 			w.removed[op.Region] = w.removed[op.Region] || op.Force
 		case ledger.AddRegion:
 			delete(w.removed, op.Region)
+		case ledger.OpenSession:
+			if r := w.region(op.Region); r.hasUnknownShares() {
+				w.rates.Returned(r.number)
+			}
 		}
 	}
 	for _, was := range before {
