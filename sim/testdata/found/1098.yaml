@@ -14,6 +14,7 @@ log: {commit: 1ms, jitter: 1ms, unknown: 0.1546613536519591}
 clocks: {drift_ppm: 4900}
 faults: {elections: 3s, loyal: 0.36167456646418183, resets: 20s, lost_replies: 0.017904580359270252, kills: 10s}
 company: true
+features: ["anchors", "days that pass at once", "renewals", "restores of a backup", "top-ups"]
 settle: 4s
 duration: 1m0s
 load: []

@@ -13,6 +13,7 @@ log: {commit: 1ms, jitter: 1ms, lost: 0.11625592066695059}
 clocks: {drift_ppm: 4900}
 faults: {elections: 30s, partitions: 15s, lost_replies: 0.06355699905366895}
 company: true
+features: ["anchors", "days that pass at once", "renewals", "restores of a backup", "top-ups"]
 settle: 4s
 duration: 1m0s
 load: []
