@@ -160,15 +160,16 @@ func (c *company) renew() {
 	b := c.anyRegular()
 	c.serve(b)
 	c.serve(b)
-	c.w.loop.After(c.w.between(0, quota.Second/2), func() {
-		now := c.local(c.w.wall())
-		if b.open > 0 {
-			c.w.count("renewals with open reservations")
-		}
-		c.amend(budget.Change{
-			Key: c.tariff.account(b.name), Renewal: fmt.Sprint("invoice-", c.rand.IntN(4)),
-			Anchor: new(rules.DateOf(now)), AnchorTime: rules.TimeOfDayOf(now),
-		})
+	c.w.loop.After(c.w.between(0, quota.Second/2), func() { c.renewNow(b, fmt.Sprint("invoice-", c.rand.IntN(4))) })
+}
+
+func (c *company) renewNow(b *buyer, id string) {
+	now := c.local(c.w.wall())
+	if b.open > 0 {
+		c.w.count("renewals with open reservations")
+	}
+	c.amend(budget.Change{
+		Key: c.tariff.account(b.name), Renewal: id, Anchor: new(rules.DateOf(now)), AnchorTime: rules.TimeOfDayOf(now),
 	})
 }
 

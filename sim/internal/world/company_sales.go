@@ -74,9 +74,10 @@ type sale struct {
 
 func (c *company) request() { c.serve(draw.OneOf(c.rand, c.buyers...)) }
 
-// serve sends a request of a customer. Most are reservations, which are settled some seconds later.
-func (c *company) serve(b *buyer) {
-	r := draw.OneOf(c.rand, c.w.regions...)
+func (c *company) serve(b *buyer) { c.serveIn(draw.OneOf(c.rand, c.w.regions...), b) }
+
+// serveIn sends a request of a customer. Most are reservations, which are settled some seconds later.
+func (c *company) serveIn(r *region, b *buyer) {
 	if b.leaving || b.IsExact() && !c.isReady(r, b) {
 		return
 	}
@@ -198,10 +199,26 @@ func (c *company) changePlan() {
 	}
 }
 
-// stall lets a region's store answer nothing for a moment.
+// stall lets a region's store answer nothing for a moment. If its calls take time, it may execute them afterwards. One
+// customer is busy there meanwhile, and their period may be renewed.
 func (c *company) stall() {
-	r := draw.OneOf(c.rand, c.w.regions...)
-	lasts := c.w.between(quota.Second/2, 4*quota.Second)
+	w := c.w
+	r := draw.OneOf(c.rand, w.regions...)
+	lasts := w.between(quota.Second/2, 4*quota.Second)
 	r.trouble(lasts)
-	r.outage(lasts, false)
+	if w.lag() > 0 && c.rand.IntN(4) > 0 {
+		r.pause(lasts)
+	} else {
+		r.outage(lasts, false)
+	}
+	b := c.anyRegular()
+	c.serveIn(r, b)
+	for range 5 {
+		w.loop.After(w.between(0, lasts), func() { c.serveIn(r, b) })
+	}
+	if w.has(draw.Renewals) {
+		c.orders++
+		id := fmt.Sprint("upgrade-", c.orders)
+		w.loop.After(w.between(0, lasts+quota.Second/2), func() { c.renewNow(b, id) })
+	}
 }

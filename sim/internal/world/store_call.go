@@ -93,10 +93,14 @@ func (w *World) anyLag() quota.Micros {
 	return w.between(1, most)
 }
 
-// pauseStore lets a store execute nothing for a moment. It runs the calls that have come meanwhile afterwards.
 func (w *World) pauseStore() {
 	r := w.anyRegion()
-	d := draw.OneOf[quota.Micros](w.rand, 30, 100, 400, 1500) * millisecond
+	r.pause(draw.OneOf[quota.Micros](w.rand, 30, 100, 400, 1500) * millisecond)
+}
+
+// pause lets a store execute nothing for a moment. It runs the calls that have come meanwhile afterwards.
+func (r *region) pause(d quota.Micros) {
+	w := r.w
 	w.count("stores paused")
 	w.note("store of %s pauses for %v", r.name, d.Duration())
 	r.trouble(d)
