@@ -42,7 +42,8 @@ func (w *World) presence() (all []presence) {
 		return nil
 	}
 	for _, r := range w.truth.Regions() {
-		all = append(all, presence{r.Name, r.Session == nil || r.Session.Silent})
+		isCutOff := w.net.IsCut(r.Name, nodeName) // the leader notices that late in a region without leases
+		all = append(all, presence{r.Name, r.Session == nil || r.Session.Silent || isCutOff})
 	}
 	return all
 }
