@@ -68,6 +68,7 @@ func (m Mutant) needs() string {
 	for feature, group := range map[*draw.Feature][]Mutant{
 		draw.Budgets:    slices.Concat(budgetMutants, stepMutants),
 		draw.Company:    slices.Concat(invoiceMutants, refundMutants),
+		draw.Stalls:     stallMutants,
 		draw.LocalFirst: localFirstMutants,
 		draw.Edits:      generationMutants,
 	} {
@@ -84,7 +85,7 @@ func All() []Mutant {
 	for _, some := range [][]Mutant{
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
-		localFirstMutants, localFullMutants, generationMutants, refundMutants,
+		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants,
 	} {
 		all = append(all, some...)
 	}

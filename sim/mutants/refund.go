@@ -11,22 +11,6 @@ var refundMutants = []Mutant{{
 		New:  "			ac.made = t.plan.plannedAt\n",
 	}},
 }, {
-	Name:   "refund-waits-for-no-charge",
-	Breaks: "V8: a refund that overtakes its charge, which is in an agent's memory, is never taken off.",
-	Edits: []Edit{{
-		File: "coordinator/budget/charge.go",
-		Old:  "		b.retryRefunds(a, e.Made)\n",
-		New:  "",
-	}},
-}, {
-	Name:   "undo-without-its-time",
-	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
-	Edits: []Edit{{
-		File: "coordinator/budget/clerk_undo.go",
-		Old:  "			open.add(now, a.Entry(-tokens), a.Expires)\n",
-		New:  "			open.add(now, Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
-	}},
-}, {
 	Name:   "last-entry-chooses-the-plan",
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
@@ -51,19 +35,38 @@ var refundMutants = []Mutant{{
 		New:  "",
 	}},
 }, {
-	Name:   "stop-drops-deferred-settlements",
-	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
-	Edits: []Edit{{
-		File: "coordinator/budget/clerk_deferred.go",
-		Old:  "	c.mailbox.leaving = append(c.mailbox.leaving, all...)\n",
-		New:  "",
-	}},
-}, {
 	Name:   "balance-leaves-twice-its-room",
 	Breaks: "R7: regions may spend a customer's balance twice.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account.go",
 		Old:  "	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)\n",
 		New:  "	return leftOf(a.capacity().Burst, b.used(a), 2*a.of().Balance)\n",
+	}},
+}}
+
+// stallMutants are those that need a store which is away for a moment.
+var stallMutants = []Mutant{{
+	Name:   "refund-waits-for-no-charge",
+	Breaks: "V8: a refund that overtakes its charge, which is in an agent's memory, is never taken off.",
+	Edits: []Edit{{
+		File: "coordinator/budget/charge.go",
+		Old:  "		b.retryRefunds(a, e.Made)\n",
+		New:  "",
+	}},
+}, {
+	Name:   "undo-without-its-time",
+	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_undo.go",
+		Old:  "			open.add(now, a.Entry(-tokens), a.Expires)\n",
+		New:  "			open.add(now, Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
+	}},
+}, {
+	Name:   "stop-drops-deferred-settlements",
+	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_deferred.go",
+		Old:  "	c.mailbox.leaving = append(c.mailbox.leaving, all...)\n",
+		New:  "",
 	}},
 }}
