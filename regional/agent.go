@@ -139,8 +139,8 @@ func (a *Agent) assemble() error {
 		Activity: &activity{
 			metrics: a.metrics, denials: denials, latest: a.latest, version: cfg.Version, reported: decided{at: a.start},
 		},
-		Eviction: evictionOf(a.store),
-		Logger:   a.log, Registerer: a.registry,
+		Eviction: evictionOf(a.store), StoreTimeout: cfg.storeTimeout(),
+		Logger: a.log, Registerer: a.registry,
 	})
 	if err := a.registry.err; err != nil {
 		return fmt.Errorf("register metrics: %w", err)

@@ -209,6 +209,15 @@ func (c Config) redis() redisbucket.Config {
 	return redisbucket.Config{URL: c.Redis, Access: c.RedisAccess, PoolSize: c.RedisPoolSize, Durable: c.RedisDurable, Budget: c.RedisTimeout, WakeAfter: c.Timing.WakeAfter}
 }
 
+// storeTimeout bounds a call of the store that is no decision, 0 for the uplink's default. An embedded store compiles
+// all scripts in the first call, so on a busy machine a short timeout would keep the agent unready.
+func (c Config) storeTimeout() time.Duration {
+	if c.Redis == Embedded {
+		return time.Minute
+	}
+	return 0
+}
+
 // withDefaults sets empty fields to their defaults.
 func (c Config) withDefaults() Config {
 	if c.Agent == "" {
