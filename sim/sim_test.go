@@ -22,7 +22,7 @@ var (
 func TestSwarmKeepsEveryPromise(t *testing.T) {
 	n := *seeds
 	if testing.Short() {
-		n = min(n, 100)
+		n = min(n, 19) // every twentieth world lasts hours
 	}
 	s, err := RunSweep(context.Background(), SweepOptions{First: *first, Seeds: n})
 	if err != nil {
