@@ -129,8 +129,8 @@ var regionMutants = []Mutant{
 		Breaks: "The tokens that a region saves for a costly call go to cheap calls of other regions.",
 		Edits: []Edit{{
 			File: "coordinator/planner/saving.go",
-			Old:  "	return s.cost > 0 && ",
-			New:  "	return s.cost < 0 && ",
+			Old:  "{ return s.cost > 0 && ",
+			New:  "{ return s.cost < 0 && ",
 		}},
 		Test: Test{"sim/internal/world", "TestNoWaitingCallerStarves"},
 	},
