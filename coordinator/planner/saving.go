@@ -10,14 +10,15 @@ import (
 // look unused meanwhile. If they went to cheap requests of other regions, that request would never pass. So the region
 // keeps them, with their room and its rate. In return it takes none for which another region's queue waits.
 
-// longestSaving is in seconds. No region saves for a request whose cost the whole limit does not refill in this time,
-// because the others would deny small requests for too long.
-const longestSaving = 60
+// proof is for what part of its refill time a request has to keep coming before its region saves for it. Others may
+// deny small requests for all of that time, which a few retries of a huge one are not worth.
+const proof = 1.0 / 30
 
-// saving is the largest request of several tokens that a region refuses again and again.
+// saving is the largest request that a region refuses again and again.
 type saving struct {
 	cost        quota.Tokens // 0 if there is none
 	since, last quota.Micros // the first and the last report of it
+	provenAt    quota.Micros // it counts once last has reached this
 	// spent is what the region has admitted since, while it had room for the request. When that reaches cost, the
 	// request has passed, or others do not queue behind it.
 	spent quota.Tokens
@@ -40,9 +41,15 @@ func (s *saving) observe(now quota.Micros, u quota.Usage, by scale) {
 		s.last = now
 	}
 	cost := largestRefused(u)
-	if cost > max(s.cost, quota.Token) && tokens(cost) <= by.perSecond*longestSaving {
-		*s = saving{cost: cost, since: now, last: now}
+	if cost > s.cost && by.isWorthSaving(cost) {
+		takes := between(0, by.period, proof*tokens(cost)/by.perSecond)
+		*s = saving{cost: cost, since: now, last: now, provenAt: now + max(pauseAge, takes)}
 	}
+}
+
+// isWorthSaving reports whether the refill brings a cost in parts that other regions could take.
+func (s scale) isWorthSaving(cost quota.Tokens) bool {
+	return s.perSecond > 0 && (cost > quota.Token || tokens(cost) > s.perSecond*shortestTurn)
 }
 
 // largestRefused returns the largest cost that a report may have refused. Its Refused is the smallest.
@@ -59,9 +66,9 @@ const askAge = 3 * quota.Second
 // isRecent reports whether the request still comes.
 func (s *saving) isRecent(now quota.Micros) bool { return s.cost > 0 && now-s.last < askAge }
 
-// lasts reports whether the request still comes, and has for longer than a single one waits for a lease.
+// lasts reports whether the request still comes, and has for long enough.
 func (s *saving) lasts(now quota.Micros) bool {
-	return s.isRecent(now) && s.last-s.since >= pauseAge
+	return s.isRecent(now) && s.last >= s.provenAt
 }
 
 // saves reports whether the region saves for a request.

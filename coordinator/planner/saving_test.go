@@ -16,7 +16,9 @@ func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
 		want      bool
 	}{
 		{"it is still refused", 1, refused, true},
-		{"the refill takes too long", 0.1, refused, false},
+		{"its refill takes minutes", 0.1, refused, true},
+		{"its refill takes hours", 0.001, refused, false},
+		{"nothing refills", 0, refused, false},
 		{"it has passed", 1, quota.Usage{Admitted: cost, Largest: cost, Burst: cost}, false},
 		{"its caller has left", 1, quota.Usage{Admitted: one, Largest: one}, false},
 		{"another limit denies it", 1, quota.Usage{Largest: cost, Level: cost, Burst: cost}, true},
@@ -29,12 +31,22 @@ func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
 		for _, u := range []quota.Usage{refused, tt.then} {
 			for range 5 {
 				now += quota.Second
-				s.observe(now, u, scale{perSecond: tt.perSecond})
+				s.observe(now, u, scale{perSecond: tt.perSecond, period: 3600})
 			}
 		}
 		if have := s.lasts(now); have != tt.want {
 			t.Errorf("%s: have %v, want %v", tt.reason, have, tt.want)
 		}
+	}
+}
+
+func TestARegionSavesForOneTokenOnlyOfASlowLimit(t *testing.T) {
+	fast, slow := scale{perSecond: 1}, scale{perSecond: 0.01}
+	if fast.isWorthSaving(quota.Token) {
+		t.Error("a region saves for a token that comes in a second")
+	}
+	if !slow.isWorthSaving(quota.Token) {
+		t.Error("others may take the parts of a token that needs 100 seconds")
 	}
 }
 
