@@ -22,7 +22,7 @@ func (c crew) limits() []rules.Limit { return append([]rules.Limit{*c.key.first}
 // patienceIn returns how long a turn may take in a region: twice as long as one queue with the region's part of the
 // slowest limit would take. If the regions take turns at a limit, each of the others may have its turn first.
 func (c crew) patienceIn(r *region) quota.Micros {
-	patience := tolerance.LateLease + 2*c.round(r) + c.repayment()
+	patience := tolerance.LateLease + 2*c.round(r) + c.repayment() + c.longestDelay()
 	if !slices.ContainsFunc(c.limits(), c.needsTurns) {
 		return patience
 	}
@@ -58,6 +58,14 @@ func (c crew) repayment() quota.Micros {
 	}
 	l := c.key.limit
 	return timeFor(ratecheck.Ahead(l.Capacity, len(c.w.regions))-l.Burst, l.Rate.PerSecond())
+}
+
+// longestDelay returns how long a shaped call may be held back after it was admitted: the time of a full queue.
+func (c crew) longestDelay() quota.Micros {
+	if l := c.key.first; l.Shape {
+		return timeFor(l.Burst, l.Rate.PerSecond())
+	}
+	return 0
 }
 
 // round returns how long one turn for each worker of a region takes, by the slowest limit: what the region's part needs
