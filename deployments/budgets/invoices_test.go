@@ -95,7 +95,7 @@ func refundAfterRenewal(f firm) {
 	f.settles(before, 100)
 	f.settles(after, 200)
 	code, answer := f.post("/v1/customers/renew",
-		`{"domain": "`+f.domain+`", "keys": {"customer": "ann"}, "id": "invoice-1"}`)
+		`{"domain": "`+f.domain+`", "keys": {"customer": "ann"}, "id": "invoice-1", "limit": 2000}`)
 	f.says(fmt.Sprint("a repeated renewal, with ", code), answer, `"changed":false`)
 	rows := f.charged("ann", 600, 200)
 	whole := rows[1].End.Sub(rows[1].Start) > 364*24*time.Hour
