@@ -227,6 +227,7 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 			if isLate != late {
 				continue
 			}
+			c.checkHasTime(e)
 			step := steps[c.audit.owners[key]]
 			step.Charges = append(step.Charges, charge)
 			if b := c.ownerOf(key); b != nil {

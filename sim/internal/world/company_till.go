@@ -49,6 +49,14 @@ func (c *company) datedCharge(e budget.Entry) invoicecheck.Charge {
 	}
 }
 
+// checkHasTime checks that an entry says when it was made. A refund without a time can lower the wrong period, which
+// the sum of a customer's invoices does not show.
+func (c *company) checkHasTime(e budget.Entry) {
+	if !c.till.Undated && e.Net != 0 && e.Made == 0 {
+		c.w.violate("Cost", "%v of %s reach the books without a time", e.Net, e.Key)
+	}
+}
+
 // tellTill shows the till what the export has of each customer.
 func (c *company) tellTill(books *budget.Books) {
 	if c.keptSince != 0 && books.Now()-c.keptSince >= budget.KeepDeferred {
