@@ -87,6 +87,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	check, before := w.budgets.check, w.lastBatches(b)
 	takenBefore := w.hasTaken(b)
 	w.budgets.tookOver = false
+	w.company.applying(b)
 	res := w.truth.Apply(index, b)
 	after := w.lastBatches(b)
 	w.checkTime()

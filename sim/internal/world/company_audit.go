@@ -22,6 +22,8 @@ type companyAudit struct {
 	last map[string]quota.Key
 	// batches are those that the log has had.
 	batches map[batchName]bool
+	// lastBooked has the lines of a removed region that the last entry has booked.
+	lastBooked budget.Set
 	// cursor is the last event that the auditor has got.
 	cursor uint64
 	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
@@ -199,8 +201,7 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 		if isRepeated || !slices.ContainsFunc(slices.Concat(bk.Entries, bk.Denied), concerns) {
 			continue
 		}
-		read := &budget.Request{Read: budget.Only(bk.Shard)}
-		if lines := c.w.budgets.observer.Answer(0, c.w.truth.Books(), p.Region, read).Tables; lines[0].Last != bk.ID {
+		if !c.isBooked(p.Region, &bk) {
 			continue
 		}
 		c.w.note("log: the company gets %v of %s at %d", bk.Entries, p.Region, p.Now)
@@ -208,6 +209,38 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 		for _, e := range bk.Denied {
 			if customer := c.audit.owners[e.Key]; e.Key == c.tariff.account(customer) {
 				steps[customer].Denied = int64(e.Net)
+			}
+		}
+	}
+}
+
+// isBooked reports whether the last entry has booked a batch. That entry may have ended a removed region.
+func (c *company) isBooked(region string, bk *budget.Booking) bool {
+	if c.w.truth.Region(region) == nil {
+		return c.audit.lastBooked.Has(bk.Shard)
+	}
+	return c.lastBatch(region, bk.Shard) == bk.ID
+}
+
+func (c *company) lastBatch(region string, shard int) uint64 {
+	read := &budget.Request{Read: budget.Only(shard)}
+	return c.w.budgets.observer.Answer(0, c.w.truth.Books(), region, read).Tables[0].Last
+}
+
+// applying is called before the truth applies an entry.
+func (c *company) applying(b ledger.Batch) {
+	if c == nil {
+		return
+	}
+	c.audit.lastBooked = 0
+	for _, op := range b.Ops {
+		post, _ := op.(ledger.Post)
+		if r := c.w.truth.Region(post.Region); r == nil || !r.Lingers {
+			continue
+		}
+		for _, bk := range post.Bookings {
+			if bk.Prev == c.lastBatch(post.Region, bk.Shard) {
+				c.audit.lastBooked |= budget.Only(bk.Shard)
 			}
 		}
 	}
