@@ -1,10 +1,16 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked. Refunds come last,
 // because their charges can be in the same batch.
 func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+	b.choosePlans(bk.Entries)
 	charged := make([]quota.Key, 0, len(bk.Entries))
 	for _, refunds := range []bool{false, true} {
 		for _, e := range bk.Entries {
@@ -14,6 +20,36 @@ func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 		}
 	}
 	return charged
+}
+
+// choosePlans gives accounts the plans that they have after a batch, before any of it is charged. Otherwise a request
+// would cause events and spend top-ups under a plan that a newer one of the same batch has ended.
+func (b *Books) choosePlans(entries []Entry) {
+	if !slices.ContainsFunc(entries, b.namesAnotherPlan) {
+		return
+	}
+	for _, e := range entries {
+		if e.Chosen == 0 || IsLate(e.Key) {
+			continue
+		}
+		b.open(e.Key) // which may move its account
+		k := cmp.Or(b.heirOf(e.Key), e.Key)
+		a := b.open(k)
+		b.change(k, a, func() {
+			b.roll(k, a)
+			b.settle(a)
+			b.choose(a, e)
+		})
+	}
+}
+
+// namesAnotherPlan reports whether an entry may have another plan than the account that it is booked into.
+func (b *Books) namesAnotherPlan(e Entry) bool {
+	if e.Chosen == 0 {
+		return false
+	}
+	a := b.account(e.Key)
+	return a == nil || a.limit == nil || b.isBehind(a) || a.chosen != e.Chosen
 }
 
 // dated returns an entry in which each refund has a time, and no time is far ahead.
@@ -49,7 +85,11 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
 
 // charge books an entry.
 func (b *Books) charge(a *account, e Entry) {
-	b.prepare(a, e)
+	choice := e
+	if e.Chosen != a.chosen { // choosePlans has decided against it
+		choice.Chosen = 0
+	}
+	b.prepare(a, choice)
 	a.expireRefunds(b.now)
 	if e.isRefund() {
 		rest := b.refund(a, e.Made, -e.Net)

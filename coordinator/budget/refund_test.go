@@ -197,6 +197,24 @@ func TestAChargeThatComesAfterItsRuleHasGoneStaysInTheExport(t *testing.T) {
 	}
 }
 
+func TestABatchIsChargedUnderThePlanOfItsNewestRequest(t *testing.T) {
+	const ann = quota.Key("shop|user=ann##counter+calls")
+	const plan = "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +
+		"{unit: day, requests_per_unit: %d, quota: {algorithm: fixed_window, notify_at: [50], counter: calls}}}]}"
+	w := newestWorld(t, "{domain: shop, descriptors: ["+fmt.Sprintf(plan+", "+plan, "free", 100, "pro", 900)+"]}")
+	if err := w.amend(Change{Key: ann, ID: "order", TopUp: tokens(70)}); err != nil {
+		t.Fatal(err)
+	}
+	free := Ask{Key: ann, Chosen: tokens(100), Made: began + w.now - 1}
+	pro := Ask{Key: ann, Chosen: tokens(900), Made: began + w.now}
+	batch := Booking{Shard: ShardOf(ann), ID: 1, Entries: []Entry{free.Entry(tokens(120)), pro.Entry(tokens(1))}}
+	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{batch}})
+	u := w.books.Usage(ann)
+	if events := w.books.Queue().Events; len(events) > 0 || u.Limit != tokens(900) || u.Customer.Balance != tokens(70) {
+		t.Errorf("have %+v and the events %+v", u, events)
+	}
+}
+
 func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
 	plans := func(counter string) string {
 		plan := "{key: plan, value: %s, descriptors: [{key: user, rate_limit: " +

@@ -26,15 +26,7 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return
 	}
-	booked := c.booked(want, s, s.After.Running.Limit)
-	if s.After.ByPlan && len(s.Charges) > 1 { // a later entry of the step may have chosen that limit
-		for _, earlier := range []int64{c.last.Running.Limit, 0} {
-			if other := c.booked(want, s, earlier); other.equals(have) {
-				booked = other
-			}
-		}
-	}
-	a.compare(c, s, booked, have)
+	a.compare(c, s, c.booked(want, s, s.After.Running.Limit), have)
 }
 
 // booked returns a sheet with the charges of a step, under some limit.
