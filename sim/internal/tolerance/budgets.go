@@ -19,6 +19,8 @@ var (
 	LatePlan = add("a plan comes from a clock that is behind", "for as long as the clocks differ")
 	// IdlePlan lets any request choose the plan of a customer whose idle account is deleted.
 	IdlePlan = add("an idle account has forgotten its plan", "without a record or any use forgets its plan")
+	// RemovedShadow leaves out of the invoices a request that a removed region denies, and that shadow mode lets pass.
+	RemovedShadow = add("a removed region serves in shadow mode", "What shadow mode lets pass in a removed region")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
 	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.

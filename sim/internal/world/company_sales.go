@@ -92,6 +92,7 @@ func (c *company) serveIn(r *region, b *buyer) {
 		b.Ask(int64(a.wall()), int64(limit))
 	}
 	stamp()
+	wasRemoved := a.isRemoved()
 	b.asking++
 	b.calls[r]++
 	a.decide(req, func(d enforce.Decision, ok bool) {
@@ -99,6 +100,14 @@ func (c *company) serveIn(r *region, b *buyer) {
 		b.calls[r]--
 		stamp()
 		if !ok || d.Over || d.Statuses[0].Rule == nil {
+			return
+		}
+		isUncharged := d.Statuses[0].Rule.Shadow && len(d.Charges.Accounts) == 0
+		if isUncharged && (wasRemoved || a.isRemoved()) {
+			c.w.tolerances.Apply(tolerance.RemovedShadow, b.key())
+			if c.till.Undated { // its decisions may name no accounts although they have charged
+				b.doubt(tolerance.OlderInvoice)
+			}
 			return
 		}
 		cost := int64(quota.Whole(s.estimate))
@@ -113,6 +122,12 @@ func (c *company) serveIn(r *region, b *buyer) {
 			c.w.loop.After(takes, func() { c.end(s) })
 		}
 	})
+}
+
+// isRemoved reports whether an agent knows that its region is removed.
+func (a *agent) isRemoved() bool {
+	adopted := a.enforcer.InForce()
+	return adopted != nil && adopted.Unknown
 }
 
 // isReady reports whether a region has the tables of a customer's lines. The first round drops what shadow mode has
