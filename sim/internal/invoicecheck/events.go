@@ -56,8 +56,8 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 	a.checkSilence(c, s)
 }
 
-// ReusedName is reported in place of Tell if an event of an undated step has had the name, and the customer's period has
-// since moved back to the same start.
+// ReusedName is reported in place of Tell if an event of an undated step has had the name, and the customer's period
+// has since moved back to the same start.
 const ReusedName = "Tell, after a longer unit"
 
 func (a *Auditor) checkName(c *customer, s *Step, e Event) {
