@@ -124,10 +124,10 @@ func (c *company) serveIn(r *region, b *buyer) {
 	})
 }
 
-// isRemoved reports whether an agent knows that its region is removed.
+// isRemoved reports whether an agent takes its region for removed. That ends only when its store has newer rules.
 func (a *agent) isRemoved() bool {
-	adopted := a.enforcer.InForce()
-	return adopted != nil && adopted.Unknown
+	adopted := a.enforcer.Adoption()
+	return adopted != nil && (adopted.Unknown || a.enforcer.InForce().Unknown)
 }
 
 // isReady reports whether a region has the tables of a customer's lines. The first round drops what shadow mode has
