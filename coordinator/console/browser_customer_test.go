@@ -175,7 +175,7 @@ func (s shop) searchAndMarkup() {
 	s.follow(chromedp.Click(`#accounts a[href*="wallet"]`))
 	s.says("title", "wallet="+evil)
 	s.says("edits", "Topped up 300 ("+evil+")")
-	s.says("periods-say", "No period is known.")
+	s.says("periods", "now Charged 0 From balance 0 Limit none")
 	s.Picture("customer-prepaid")
 	if s.Is(`window.hacked || document.querySelector('main img')`) {
 		s.t.Error("a value has become a part of the page")

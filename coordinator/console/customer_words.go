@@ -175,9 +175,14 @@ func periods(has *quoratev1.GetCustomerResponse) (all []period, says string) {
 	for _, p := range slices.Backward(has.GetClosedPeriods()) {
 		all = append(all, sayPeriod(p))
 	}
+	if usageOf(has.GetCustomer()).GetPrepaid() {
+		for i := range all {
+			all[i].Limit = "none"
+		}
+	}
 	switch {
 	case len(all) == 0:
-		return all, "No period is known. Only limits in fixed windows have periods, and only once a region has connected."
+		return all, "No period is known. Only fixed windows and prepaid budgets have them, once a region has connected."
 	case len(has.GetClosedPeriods()) == 0:
 		return all, "No earlier period is known. Times are in UTC."
 	}
