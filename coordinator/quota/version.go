@@ -79,6 +79,7 @@ var versionChanges = [...][]string{
 		"The newest request chooses a customer's plan, and an erasure covers all that was served before it.",
 		"Prepaid budgets have months in the export. A take-back also takes what open reservations return.",
 		"A renewal whose id comes again with other values is refused.",
+		"The id of a new event also depends on its budget's unit, unless that is a month.",
 		"The coordinators keep the deferred settlements of an agent that stops.",
 		"Entries of the log get a checksum. A node stops at a damaged one.",
 	},
