@@ -40,5 +40,6 @@ func (t *tool) allowCSV(c *cobra.Command) {
 	}
 	c.PostRun = func(c *cobra.Command, _ []string) { t.csv.Warn(c.ErrOrStderr()) }
 	// It fails only if the flag has a completion already, but the flag is new.
-	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]cobra.Completion{"table", "csv", "json", "yaml"}, cobra.ShellCompDirectiveNoFileComp))
+	formats := []cobra.Completion{"table", "csv", "json", "yaml"}
+	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
 }

@@ -73,8 +73,8 @@
 //	frozen_*.go  what only older cluster versions do; version.go chooses among them
 //	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
 //
-// The clerk with its lines shares only message*.go, entry.go, store.go and terms.go with the planner and the books. A test
-// compiles each side without the other. They are one package because their types are released.
+// The clerk with its lines shares only message*.go, entry.go, store.go and terms.go with the planner and the books. A
+// test compiles each side without the other. They are one package because their types are released.
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.

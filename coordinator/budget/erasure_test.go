@@ -12,8 +12,8 @@ import (
 const orgsAndKeys = `{domain: shop, descriptors: [{key: org, descriptors: [{key: user, rate_limit:
   {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, notify_at: [1%]}}}]}]}`
 
-func eraseOrg(name string) Posting {
-	return Posting{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", name)}), Shards: All}}
+func eraseLeaver() Posting {
+	return Posting{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver")}), Shards: All}}
 }
 
 // withTwoOrgs returns a world in which two organisations have a record, use in both regions, and events.
@@ -67,7 +67,7 @@ func TestARegionThatIsAwayBringsNoErasedNameBack(t *testing.T) {
 			}
 			w.pass(2 * quota.Second) // the first requests are sealed, and the others open
 		}
-		w.post(eraseOrg("leaver"))
+		w.post(eraseLeaver())
 		w.pass(5 * quota.Second)
 		if have := fmt.Sprint(w.traces("=leaver|"), w.books.Erasing()); have != "[books us] [us]" {
 			t.Fatalf("seed %d: while us is away, the name is in and the books wait for %s", seed, have)
@@ -106,7 +106,7 @@ func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 	}
 	request := w.ask(1, pair("org", "leaver"), user("ann"))
 	w.site("eu").take(request)
-	w.post(eraseOrg("leaver"))
+	w.post(eraseLeaver())
 	w.pass(2 * quota.Second)
 	if dropped != 1 || reopened != 0 {
 		t.Errorf("before the erasure: %d entries are dropped and %d reopen, want 1 and 0", dropped, reopened)
@@ -127,7 +127,7 @@ func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
 	w := newestWorld(t, orgsAndKeys)
 	large := func() Ask { return w.ask(900, pair("org", "leaver"), user("ann")) }
 	earlier := large()
-	erasure := eraseOrg("leaver")
+	erasure := eraseLeaver()
 	erasure.Erase.At = began + w.now
 	w.post(erasure)
 	w.pass(2 * quota.Second)
@@ -144,7 +144,7 @@ func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
 func TestAnErasureKeepsThePlacesOfEvents(t *testing.T) {
 	w := withTwoOrgs(t, 1)
 	before := w.books.Queue()
-	w.post(eraseOrg("leaver"))
+	w.post(eraseLeaver())
 	after := w.books.Snapshot().Queue
 	if len(before.Events) != 2 || len(after.Events) != 2 {
 		t.Fatalf("the events %v have become %v", before.Events, after.Events)

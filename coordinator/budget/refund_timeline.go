@@ -22,7 +22,8 @@ type Stretch struct {
 	Net      quota.Tokens
 }
 
-// keptStretches bounds a timeline. It has one more for each refund that waits, so that later charges stay apart from it.
+// keptStretches bounds a timeline. It has one more for each refund that waits, so that later charges stay apart from
+// it.
 const keptStretches = 4
 
 func (s Stretch) invalid() bool { return s.From > s.To || outside(-quota.MaxTokens, s.Net) }

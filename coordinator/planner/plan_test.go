@@ -327,7 +327,8 @@ func benchmarkPlan(b *testing.B, rules []quota.Source, span string) {
 		if d.term.schedule.nextDue() > d.at() {
 			b.Fatal("nothing is due")
 		}
-		if ops := d.term.schedule.planFirst(d.term.schedule.dueLanes(d.at())[0], nil, d.at(), d.l, d.term.regions); len(ops) > 0 {
+		due := d.term.schedule.dueLanes(d.at())[0]
+		if ops := d.term.schedule.planFirst(due, nil, d.at(), d.l, d.term.regions); len(ops) > 0 {
 			d.term.Done(d.at(), d.l, ops, nil)
 		}
 	}

@@ -163,8 +163,8 @@ func (o *org) account() entries {
 	return entries{"org": o.name}
 }
 
-// book notes what a call has added to some accounts. One without an answer may have counted or not. A call that an agent
-// has undone in doubt can also count less.
+// book notes what a call has added to some accounts. One without an answer may have counted or not. A call that an
+// agent has undone in doubt can also count less.
 func (tr *trial) book(o *org, accounts []entries, n int, unanswered, doubtful bool) {
 	tr.locked(func() {
 		least, most := n, n

@@ -19,7 +19,8 @@ import (
 )
 
 // reservingRules continues payingRules for a release that has reservations and renewals.
-const reservingRules = `  - {key: job, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window}}}
+const reservingRules = `  - key: job
+    rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window}}
 `
 
 const (
@@ -61,7 +62,8 @@ func withClientToken(t *testing.T, b binaries) binaries {
 // post calls an agent, and decodes its answer.
 func post(t *testing.T, a *live.Agent, path, body string, into any) error {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+a.HTTPAddr()+path, strings.NewReader(body))
+	url := "http://" + a.HTTPAddr() + path
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader(body))
 	must(t, err)
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Authorization", "Bearer "+clientToken)

@@ -81,7 +81,9 @@ func (s *Settler) Adopt(all []budget.Deferred) error {
 func readHanded(body []byte) ([]mark, enforce.Request, error) {
 	var h handed
 	err := json.Unmarshal(body, &h)
-	req := enforce.Request{Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts}
+	req := enforce.Request{
+		Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts,
+	}
 	if err != nil {
 		return nil, req, err
 	}

@@ -124,7 +124,8 @@ func TestAnAdoptedSettlementIsTheOneThatArrived(t *testing.T) {
 // Agents of different releases must find each other's marks.
 func TestTheFormOfMarksStays(t *testing.T) {
 	m := newRegion(1).agent().newAttempt(nil, `key "d" "job-7"`, job("seven", 12)).marks[0]
-	if have, want := fmt.Sprint(m.Name, " ", m.Value[:contentsLength], " ", len(m.Value)), "q6ZD7uN5c8r683IN 6GwkBZ 14"; have != want {
+	have := fmt.Sprint(m.Name, " ", m.Value[:contentsLength], " ", len(m.Value))
+	if want := "q6ZD7uN5c8r683IN 6GwkBZ 14"; have != want {
 		t.Errorf("have %s, want %s", have, want)
 	}
 }

@@ -35,7 +35,8 @@ func fixed() Comparison {
 			Result{Workload: w.Name, System: "ideal", Utilization: 1},
 			Result{Workload: w.Name, System: "static", Utilization: 1.0 / 3, WrongDenials: 2.0 / 3},
 			Result{Workload: w.Name, System: "independent", Utilization: 1.3 + n, OvershootTokens: []float64{0.04, 9.96, 1211.4, 123456, 0}[i]},
-			Result{Workload: w.Name, System: "gossip", Utilization: 1, OvershootTokens: []float64{0, 0.1, 36.7, 99.4, 0}[i], MessagesPerS: 60},
+			Result{Workload: w.Name, System: "gossip", Utilization: 1,
+				OvershootTokens: []float64{0, 0.1, 36.7, 99.4, 0}[i], MessagesPerS: 60},
 			Result{Workload: w.Name, System: localFirst, Utilization: 1.02, OvershootTokens: 1000 * n})
 	}
 	return c

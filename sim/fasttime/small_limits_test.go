@@ -119,9 +119,10 @@ func TestAVisitorWithinTheShareCostsOtherRegionsNothing(t *testing.T) {
 // status returns the leader's status.
 func (w *world) status() *quoratev1.NodeStatusResponse {
 	w.t.Helper()
-	s, err := ask(w, w.leader(), func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.NodeStatusResponse, error) {
+	call := func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.NodeStatusResponse, error) {
 		return c.NodeStatus(ctx, &quoratev1.NodeStatusRequest{})
-	})
+	}
+	s, err := ask(w, w.leader(), call)
 	if err != nil {
 		w.t.Fatal(err)
 	}

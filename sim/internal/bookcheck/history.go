@@ -199,8 +199,8 @@ func (h *history) highest(region string, step int) (most quota.Tokens) {
 }
 
 // overshoot returns by how much the worst span exceeds its bound, and the admission that ends it. A refund counts from when it is made
-// until it is placed, so what a span has used is the difference of two running sums. The spans that end with an admission need only the
-// smallest sum at their beginnings.
+// until it is placed, so what a span has used is the difference of two running sums. The spans that end with an
+// admission need only the smallest sum at their beginnings.
 func (h *history) overshoot() (worst quota.Tokens, last *charge) {
 	type beginning struct {
 		*charge

@@ -157,7 +157,8 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 	}
 }
 
-// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, or has moved to another key.
+// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, or has moved to another
+// key.
 func (s *Statement) hasEnded(now int64, closed []Period) bool {
 	isClosed := slices.ContainsFunc(closed, func(p Period) bool { return p.Start == s.Running.Start })
 	if s.Running.End == 0 { // it ends when the account is deleted

@@ -179,8 +179,9 @@ func (t tariff) accounts(b *buyer) []quota.Key {
 	case merged:
 		const member = "|member=" + mergedCustomer
 		return []quota.Key{"firm|line=a" + member, "firm|line=b" + member, "firm" + member + "##counter+lines"}
+	default:
+		return []quota.Key{t.account(b.name)}
 	}
-	return []quota.Key{t.account(b.name)}
 }
 
 // account returns the key of the account of a regular or a guest.

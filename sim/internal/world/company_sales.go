@@ -42,12 +42,11 @@ const (
 	merged // who has two budgets until an edit gives them one counter
 )
 
-func (c *company) sign(name string, kind buyerKind) *buyer {
+func (c *company) sign(name string, kind buyerKind) {
 	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind, calls: map[*region]int{}}
 	b.Prepaid = kind == prepaid
 	b.Unbounded = kind == merged || kind == guest && c.renamed
 	c.buyers = append(c.buyers, b)
-	return b
 }
 
 // buyerOf returns the customer whose name is among some entries.

@@ -12,7 +12,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// denial is the requests that a region has denied with one descriptor, for one reason. Scripts depend on the JSON names.
+// denial is the requests that a region has denied with one descriptor, for one reason. Scripts depend on the JSON
+// names.
 type denial struct {
 	Last       time.Time `json:"last"`
 	Region     string    `json:"region"`
