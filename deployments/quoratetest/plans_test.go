@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
@@ -84,8 +85,14 @@ func TestEachDescriptorHasItsOwnCost(t *testing.T) {
 	const both = `"domain":"llm","descriptors":[{"calls":"acme"},{"tokens":"acme"}]`
 	wantLeft := func(what string, calls, tokens int) {
 		t.Helper()
+		left := fmt.Sprintf(`"plan";r=%d;t=\d+, "plan-2";r=%d;t=\d+`, calls, tokens)
 		a := post("check", `{%s,"hits":0}`, both)
-		a.want(t, what, a.has("RateLimit", fmt.Sprintf(`"plan";r=%d;t=\d+, "plan-2";r=%d;t=\d+`, calls, tokens)))
+		// If a charge has left the region, its refund shows once it is booked.
+		for end := time.Now().Add(time.Minute); !a.has("RateLimit", left) && time.Now().Before(end); {
+			time.Sleep(20 * time.Millisecond)
+			a = post("check", `{%s,"hits":0}`, both)
+		}
+		a.want(t, what, a.has("RateLimit", left))
 	}
 	first := post("check", `{%s,"hits":[1,2000],"reserve":true}`, both)
 	wantLeft("after an estimate", 4, 3000)
