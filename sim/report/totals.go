@@ -69,9 +69,12 @@ func (p *page) sums() quota.Tokens {
 // verdict says whether every promise was kept.
 func (p *page) verdict() {
 	p.line("")
-	if !p.result.Broken() {
+	if !p.result.Broken() && len(p.result.Known) == 0 {
 		p.line("every promise kept")
 		return
+	}
+	for _, v := range p.result.Known {
+		p.line("KNOWN FINDING: %s, at %v: %s", v.Promise, (v.At - p.plan.Start).Duration(), v.What)
 	}
 	for _, v := range p.result.Violations {
 		p.line("BROKEN: %s at %v: %s", v.Promise, (v.At - p.plan.Start).Duration(), v.What)
