@@ -120,7 +120,8 @@ WITH_SLOW = $(call list,$(call having,^func $(SLOW)\b))
 
 # Many tests only wait for real redis-servers, Raft nodes and processes. So two groups run at once, each with
 # several packages at a time, whatever the machine has. `make test` calls `go vet` itself.
-TEST      = $(GO) test -vet=off -count=1 -timeout 30m
+# Compiler, linker and simulations keep little memory and allocate much, so they collect garbage less often.
+TEST      = GOGC=300 $(GO) test -vet=off -count=1 -timeout 30m
 TEST_RACE = CGO_ENABLED=$(if $(RACE),1,0) $(TEST) $(RACE)
 AT_ONCE   = --no-print-directory -k -j 2
 WORKING   = .ci/working
@@ -324,7 +325,7 @@ fuzz: ## run each fuzz target for FUZZTIME=20s
 mutants: redis ## put known bugs back, one at a time, and say which checker finds each (long)
 	$(GO) run ./cmd/quorate-sim mutants
 
-# A thousand worlds take about four minutes of one core. To run a sweep in parts, give the binary --first and --for,
+# A thousand worlds take about six minutes of one core. To run a sweep in parts, give the binary --first and --for,
 # and the parts to `quorate-sim report`.
 sweep: ## run SEEDS=10000 random worlds in the simulator (long); the result in bin/sweep.json
 	@$(BUILD) ./cmd/quorate-sim
