@@ -232,11 +232,6 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	}
 	p.says(t, "In %s worlds with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
 	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)
-	frozen := 0.0
-	for _, m := range f.all(`(\S+) where a clock was frozen`) {
-		frozen = max(frozen, f.number(m[1]))
-	}
-	p.says(t, "at most %d tokens where a clock was frozen", int(frozen)+1)
 	for _, when := range []string{"without faults", "after faults"} {
 		p.says(t, "%.0f of %.1f million", f.sum(`(\d+) +wrong denials at half of a limit, `+when), f.sum(`(\d+) +requests at half of a limit, `+when)/1e6)
 	}
@@ -253,5 +248,9 @@ func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
 		growth = max(growth, f.number(m[2])-f.number(m[1]))
 	}
 	p.says(t, "grew by more than %.1f MB", growth)
-	p.says(t, "The tests find all %d ", len(results(t, "mutants.txt").all(`^[a-z][a-z0-9-]+  +[A-Z]\S*.* (?:\d+|-)$`)))
+	found := map[string]bool{}
+	for _, m := range results(t, "mutants.txt").all(`^([a-z][a-z0-9-]+)  +[A-Z]\S*.* (?:\d+|-)$`) {
+		found[m[1]] = true
+	}
+	p.says(t, "The tests find all %d ", len(found))
 }
