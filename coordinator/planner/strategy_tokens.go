@@ -161,7 +161,8 @@ func (p *tokenPlan) setBursts(left int64) {
 	}
 	p.claimBursts(0, left)
 	left -= max(0, staysInPool)
-	p.raiseBursts(left, p.takesTurns, func() { p.claimBursts(1, left) })
+	inTurns := p.raiseBursts(left, p.takesTurns, func() { p.claimBursts(1, left) })
+	p.inTurns = inTurns && p.anySaves() // savings stay where they are, so a bucket without room would run over
 	p.claimBursts(2, left)
 	p.claimBursts(3, left)
 }
