@@ -12,6 +12,8 @@ const testRules = `domain: tests
 descriptors:
   - {key: few, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
   - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - key: sold
+    rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, cold_start_wait: 5s}}
   - {key: closed, rate_limit: {unit: minute, requests_per_unit: 0}}
   - {key: open, rate_limit: {unlimited: true}}
   - {key: paced, rate_limit: {unit: second, requests_per_unit: 1, quota: {standing_share: 1}}}

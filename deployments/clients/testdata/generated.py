@@ -16,17 +16,17 @@ stranger = agent_api.Client(os.environ["AGENT"])
 NAME = "generated=a&b"
 LARGE = 4_000_000_000  # more than 31 bits
 
-record = models.SetCustomerRequest.from_dict({"domain": "tests", "keys": {"tokens": NAME}, "limit": LARGE})
+record = models.SetCustomerRequest.from_dict({"domain": "tests", "keys": {"sold": NAME}, "limit": LARGE})
 changed = set_customer.sync(client=billing, body=record)
 assert changed.changed is True, changed
-found = get_customer.sync(client=billing, domain="tests", keys=["tokens=" + NAME])
+found = get_customer.sync(client=billing, domain="tests", keys=["sold=" + NAME])
 assert isinstance(found, models.GetCustomerResponse), found
 assert str(LARGE) in str(found.to_dict()), found
 
-few, tokens = (agent_models.Descriptor.from_dict({key: NAME}) for key in ("few", "tokens"))
+few, sold = (agent_models.Descriptor.from_dict({key: NAME}) for key in ("few", "sold"))
 plain = check.sync(client=stranger, body=agent_models.Check(domain="tests", descriptors=[few]))
 assert isinstance(plain, agent_models.Allowed), plain
-both = agent_models.Check(domain="tests", descriptors=[few, tokens], hits=[1, 900], reserve=True)
+both = agent_models.Check(domain="tests", descriptors=[few, sold], hits=[1, 900], reserve=True)
 reserved = check.sync(client=agent, body=both)
 assert isinstance(reserved, agent_models.Allowed), reserved
 settled = settle.sync(
@@ -38,6 +38,6 @@ assert isinstance(denied, agent_models.Denial), denied
 assert denied.never, denied
 
 deadline = time.monotonic() + 120
-while "617" not in str(usage := export_usage.sync(client=billing, domain="tests", keys=["tokens=" + NAME]).to_dict()):
+while "617" not in str(usage := export_usage.sync(client=billing, domain="tests", keys=["sold=" + NAME]).to_dict()):
     assert time.monotonic() < deadline, usage
     time.sleep(0.1)
