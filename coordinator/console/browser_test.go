@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -106,11 +107,13 @@ func testKeyboard(t *testing.T, browser context.Context) {
 	v.Do(chromedp.KeyEvent("/"), chromedp.KeyEvent("acme"))
 	v.Await("the leader is asked for the text", `document.getElementById('found').textContent.startsWith('Keys with this text')`)
 	v.Await("the health is not read aloud in place of the answer", `document.getElementById('spoken').textContent === 'All regions connected'`)
-	s.set(func(s *story) {
-		if have := s.asked.GetFind(); have != "acme" {
-			t.Errorf("the leader is asked for %q", have)
+	asked := "" // an older poll can come last, until the next one
+	for end := time.Now().Add(time.Minute); asked != "acme"; time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the leader is asked for %q", asked)
 		}
-	})
+		s.set(func(s *story) { asked = s.asked.GetFind() })
+	}
 	v.Do(chromedp.Focus("#keys tr:nth-child(2) button"), chromedp.KeyEvent(kb.Enter))
 	v.Await("the second key is explained", `document.getElementById('why-for').textContent === 'api_key=acme' && document.querySelector('#why p').textContent === 'Yes: its whole limit is used.'`)
 	v.Await("the answer is read aloud", `document.getElementById('answered').textContent === 'api_key=acme: Yes: its whole limit is used.'`)
