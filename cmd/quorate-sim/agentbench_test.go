@@ -34,11 +34,14 @@ func TestBenchAgent(t *testing.T) {
 		if want := []float64{0, 0.5, 0.1}[i/len(agentbench.Systems)]; r.Pace != want || r.HalfLoad != (want == 0.5) || r.ServerUS <= 0 {
 			t.Errorf("result %d: want the pace %v and CPU time, have %+v", i, want, r)
 		}
+		// An agent's rounds make calls, too. At a paced load a slow machine can have as many rounds as decisions,
+		// so only the full load has an upper bound: there, the twenty callers share their calls.
+		onRates := r.System == agentbench.Quorate || r.System == agentbench.Exact
 		switch {
 		case r.System == agentbench.Empty && r.Calls != 0,
-			r.System == "quorate, budget" && r.Calls <= 0, // its rounds make calls, too
+			r.System != agentbench.Empty && r.Calls <= 0,
 			r.System == agentbench.Each && (r.Calls < 0.9 || r.Calls > 1.1),
-			(r.System == agentbench.Quorate || r.System == agentbench.Exact) && (r.Calls <= 0 || r.Calls > 1.1):
+			onRates && r.Pace == 0 && r.Calls > 1.1:
 			t.Errorf("%s: %v script calls for each decision", r.System, r.Calls)
 		}
 	}
