@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/redisbucket"
@@ -45,8 +44,8 @@ func (a *Agent) runSettler(ctx context.Context) (stop func()) {
 	return func() {
 		cancel()
 		left := <-done
-		if rules := a.enforcer.InForce(); a.clerk == nil || rules == nil || rules.Cluster < quota.EnforcementVersion {
-			a.settler.Drop(len(left), "the agent stops, and only a cluster of version 7 would keep them")
+		if why := a.whyUnkept(); why != "" {
+			a.settler.Drop(len(left), why)
 			return
 		}
 		a.clerk.Defer(left)

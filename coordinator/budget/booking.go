@@ -176,12 +176,12 @@ func (bk *Booking) valid() bool {
 		return false
 	}
 	for _, e := range bk.Denied {
-		if outside(1, e.Net) || outside(0, e.Chosen) || e.hasWrongTimes() {
+		if outside(1, e.Net) || e.hasWrongTerms() {
 			return false
 		}
 	}
 	for _, e := range bk.Entries {
-		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || outside(0, e.Chosen) || e.hasWrongTimes() {
+		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || e.hasWrongTerms() {
 			return false
 		}
 	}
@@ -197,6 +197,8 @@ func (bk *Booking) valid() bool {
 	}
 	return true
 }
+
+func (e Entry) hasWrongTerms() bool { return outside(0, e.Chosen) || e.form().hasWrongTimes(e) }
 
 // longJump is a step of time after which a calendar may be more than one window further.
 const longJump = 3600 * quota.Second

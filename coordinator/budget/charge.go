@@ -15,7 +15,7 @@ func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	for _, refunds := range []bool{false, true} {
 		for _, e := range bk.Entries {
 			if e.isRefund() == refunds {
-				charged = b.chargeOne(charged, b.dated(e))
+				charged = b.chargeOne(charged, b.clamped(e))
 			}
 		}
 	}
@@ -29,18 +29,22 @@ func (b *Books) choosePlans(entries []Entry) {
 		return
 	}
 	for _, e := range entries {
-		if e.Chosen == 0 || IsLate(e.Key) {
-			continue
-		}
-		b.open(e.Key) // which may move its account
-		k := cmp.Or(b.heirOf(e.Key), e.Key)
-		a := b.open(k)
-		b.change(k, a, func() {
-			b.roll(k, a)
-			b.settle(a)
-			b.choose(a, e)
-		})
+		b.choosePlan(e)
 	}
+}
+
+func (b *Books) choosePlan(e Entry) {
+	if e.Chosen == 0 {
+		return
+	}
+	b.open(e.Key) // which may move its account
+	k := cmp.Or(b.heirOf(e.Key), e.Key)
+	a := b.open(k)
+	b.change(k, a, func() {
+		b.roll(k, a)
+		b.settle(a)
+		b.choose(a, e)
+	})
 }
 
 // namesAnotherPlan reports whether an entry may have another plan than the account that it is booked into.
@@ -52,11 +56,8 @@ func (b *Books) namesAnotherPlan(e Entry) bool {
 	return a == nil || a.limit == nil || b.isBehind(a) || a.chosen != e.Chosen
 }
 
-// dated returns an entry in which each refund has a time, and no time is far ahead.
-func (b *Books) dated(e Entry) Entry {
-	if !e.isDated() {
-		return b.datedOnArrival(e)
-	}
+// clamped returns an entry in which no time is far ahead.
+func (b *Books) clamped(e Entry) Entry {
 	e.Made = min(e.Made, b.now+clockSlack)
 	e.Latest = min(e.Latest, b.now+clockSlack)
 	e.Netted = min(e.Netted, b.now+clockSlack)
@@ -117,7 +118,7 @@ func (b *Books) prepare(a *account, e Entry) {
 // choose gives an account the plan of an entry, unless a newer request has chosen another one. A clock that is ahead
 // cannot keep its choice in force.
 func (b *Books) choose(a *account, e Entry) {
-	if e.Chosen > 0 && e.replaces(a.chosen, a.chosenAt) {
+	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {
 		a.chosen = e.Chosen
 		a.chosenAt = min(e.Latest, b.now)
 	}

@@ -129,7 +129,7 @@ func (c *Clerk) giveBack(now quota.Micros, asks []Ask, net []quota.Tokens, certa
 		}
 		a := &asks[i]
 		shard := ShardOf(asks[i].Key)
-		if open := &c.outage.lines.lines[shard].open; a.isDatedRefund() { // so that it meets the refund that Alone has made
+		if open := &c.outage.lines.lines[shard].open; a.isRefund() { // so that it meets the refund that Alone has made
 			open.putApart(now, Entry{Key: a.Key, Net: -tokens, Made: a.Made})
 		} else {
 			open.add(now, a.Entry(-tokens), a.Expires)

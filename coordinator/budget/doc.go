@@ -70,10 +70,10 @@
 //	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
-//	frozen_*.go  what only older cluster versions do; version.go chooses among them
+//	frozen_*.go  what only older cluster versions do; version*.go choose among them
 //	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
 //
-// The clerk with its lines shares only message*.go, entry.go, store.go and terms.go with the planner and the books. A
+// The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. A
 // test compiles each side without the other. They are one package because their types are released.
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell

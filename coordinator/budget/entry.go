@@ -26,7 +26,7 @@ type Entry struct {
 	// Chosen is the limit of the plan under which it was made, 0 if the key itself says which limit counts it.
 	Chosen quota.Tokens
 	// Made is the Unix time of its oldest request. A settlement or a refund has the time of the request that it
-	// corrects. It is 0 if the region's rules are of a cluster that has no such times.
+	// corrects.
 	Made quota.Micros
 	// Latest is the time of its newest request, whose plan is Chosen. It is 0 if it has only settlements and refunds.
 	Latest quota.Micros
@@ -34,14 +34,17 @@ type Entry struct {
 	Netted quota.Micros
 }
 
-func (e Entry) isDated() bool { return e.Made != 0 }
-
 func (e Entry) isRefund() bool { return e.Net < 0 }
 
-func (e Entry) hasWrongTimes() bool {
-	if !e.isDated() {
-		return e.Latest != 0 || e.Netted != 0
-	}
+// takesBack reports whether an amount is for a charge of its own time, and so may need an entry of its own (R2).
+func (dated) takesBack(net quota.Tokens) bool { return net < 0 }
+
+func (dated) isMadeBy(e Entry, at quota.Micros) bool { return e.Made <= at }
+
+// bytes is about what a message needs for an entry and its times.
+func (dated) bytes(k quota.Key) int { return keyBytes(k) + keyBytes("") }
+
+func (dated) hasWrongTimes(e Entry) bool {
 	return outside(0, quota.Tokens(e.Made), quota.Tokens(e.Latest), quota.Tokens(e.Netted))
 }
 
@@ -60,13 +63,26 @@ func (w *Want) entry(net quota.Tokens) Entry {
 }
 
 // replaces reports whether the plan of an entry takes the place of one that was chosen at some time.
-func (e Entry) replaces(chosen quota.Tokens, at quota.Micros) bool {
-	return !e.isDated() || chosen == 0 || e.Latest != 0 && e.Latest >= at
+func (dated) replaces(e Entry, chosen quota.Tokens, at quota.Micros) bool {
+	return chosen == 0 || e.Latest != 0 && e.Latest >= at
+}
+
+// times are those of an entry in a line, as in Entry. first is that of its oldest request, and not of a settlement.
+type times struct{ made, first, latest, netted quota.Micros }
+
+// merged returns the times of an entry in a line after e is added to it.
+func (dated) merged(had times, e Entry) times {
+	return times{
+		made:   min(had.made, e.Made),
+		first:  cmp.Or(min(had.first, e.Latest), had.first, e.Latest),
+		latest: max(had.latest, e.Latest),
+		netted: max(had.netted, e.Netted),
+	}
 }
 
 // summed returns one entry for each key of a batch, with its refunds taken off.
 func summed(entries []Entry) []Entry {
-	if !slices.ContainsFunc(entries, Entry.isDated) || !slices.ContainsFunc(entries, Entry.isRefund) {
+	if !slices.ContainsFunc(entries, Entry.isRefund) {
 		return entries
 	}
 	var sums []Entry
@@ -80,7 +96,7 @@ func summed(entries []Entry) []Entry {
 		}
 		sum := &sums[i]
 		sum.Net = add(sum.Net, e.Net)
-		if e.replaces(sum.Chosen, sum.Latest) {
+		if e.form().replaces(e, sum.Chosen, sum.Latest) {
 			sum.Chosen = cmp.Or(e.Chosen, sum.Chosen)
 			sum.Latest = e.Latest
 		}
@@ -113,8 +129,12 @@ func SplitLate(late quota.Key) (k quota.Key, reserved quota.Micros) {
 
 // Listed returns an entry that a line has under the name e.Key as a batch has it.
 func (e Entry) Listed() Entry {
-	if e.isDated() {
-		e.Key, _ = SplitLate(e.Key)
-	}
+	e.Key = e.form().keyOf(e.Key)
 	return e
+}
+
+// keyOf returns the key of the entry that a line has under a name.
+func (dated) keyOf(name quota.Key) quota.Key {
+	k, _ := SplitLate(name)
+	return k
 }

@@ -91,7 +91,7 @@ func (es *erasures) covers(k quota.Key, n uint64) bool {
 
 // follows reports whether an erasure of its key has come after an entry was made.
 func (es *erasures) follows(e Entry) bool {
-	if !e.isDated() || e.Made > es.latest {
+	if !e.form().isMadeBy(e, es.latest) {
 		return false
 	}
 	return es.has(e.Key, func(_ uint64, erasure *Erasure) bool { return e.Made <= erasure.At })

@@ -103,8 +103,36 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 	})
 }
 
-// datedOnArrival gives a time to a refund of a region that has not heard yet that the cluster was upgraded.
+// withStragglers is today, but also takes batches of regions that have not heard yet that the cluster was upgraded.
+type withStragglers struct{ today }
+
+func (v withStragglers) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
+	if !slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() }) {
+		return v.today.chargeAll(b, r, bk)
+	}
+	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
+		for _, e := range bk.Entries {
+			if !IsLate(e.Key) {
+				b.choosePlan(e)
+			}
+		}
+	}
+	charged := make([]quota.Key, 0, len(bk.Entries))
+	for _, refunds := range []bool{false, true} {
+		for _, e := range bk.Entries {
+			if e.isRefund() == refunds {
+				charged = b.chargeOne(charged, b.datedOnArrival(e))
+			}
+		}
+	}
+	return charged
+}
+
+// datedOnArrival gives a time to a refund that has none.
 func (b *Books) datedOnArrival(e Entry) Entry {
+	if e.isDated() {
+		return b.clamped(e)
+	}
 	if IsLate(e.Key) {
 		e.Key, e.Made = SplitLate(e.Key)
 		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch

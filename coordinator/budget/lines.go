@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -41,8 +40,7 @@ type entry struct {
 	load   quota.Tokens // what counts against the allowance, never below 0
 	chosen quota.Tokens
 	at     quota.Micros // the last change
-	// made, latest and netted are as in Entry. first is the time of its oldest request, which leaves out settlements.
-	made, first, latest, netted quota.Micros
+	times
 }
 
 // loadAt is R5.
@@ -136,10 +134,10 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 		h.addTo(&v, now)
 	}
 	most := MaxOpen
-	if known || a.isDatedRefund() {
+	if known || a.isRefund() {
 		most = MaxOpenKnown
 	}
-	needsPlace := a.Cost != 0 && !entered || a.isDatedRefund()
+	needsPlace := a.Cost != 0 && !entered || a.isRefund()
 	v.Crowded = needsPlace && l.open.places >= most
 	return v
 }
@@ -182,7 +180,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict, needsT
 
 // add is R2. It returns by how much the load has changed.
 func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
-	if !e.isRefund() || !e.isDated() {
+	if !e.form().takesBack(e.Net) {
 		return es.put(now, e, expires)
 	}
 	var netted quota.Tokens
@@ -219,15 +217,11 @@ func (es *entries) put(now quota.Micros, e Entry, expires quota.Micros) quota.To
 	}
 	was := old.loadAt(now, expires)
 	load := max(0, add(was, e.Net))
-	next := entry{net: add(old.net, e.Net), load: load, chosen: old.chosen, at: now, made: min(old.made, e.Made)}
-	if e.replaces(old.chosen, old.latest) {
+	next := entry{net: add(old.net, e.Net), load: load, chosen: old.chosen, at: now}
+	if e.form().replaces(e, old.chosen, old.latest) {
 		next.chosen = e.Chosen
 	}
-	if next.made != 0 {
-		next.first = cmp.Or(min(old.first, e.Latest), old.first, e.Latest)
-		next.latest = max(old.latest, e.Latest)
-		next.netted = max(old.netted, e.Netted)
-	}
+	next.times = formOf(min(old.made, e.Made)).merged(old.times, e)
 	es.byKey[e.Key] = next
 	return load - was
 }

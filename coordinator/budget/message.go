@@ -144,10 +144,7 @@ func keyBytes[S ~string](k S) int { return len(k) + 24 }
 
 func (b *Batch) bytes() (n int) {
 	for _, e := range b.Entries {
-		n += keyBytes(e.Key)
-		if e.isDated() {
-			n += keyBytes("")
-		}
+		n += e.form().bytes(e.Key)
 	}
 	return n
 }

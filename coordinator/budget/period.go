@@ -358,7 +358,7 @@ func (g gap) touches(w rules.Window) bool {
 
 // add books a net charge, of which the balance has paid a part. Refunds take neither sum below 0.
 func (p *Period) add(net, paid quota.Tokens) {
-	p.Charged = max(min(0, p.Charged), add(p.Charged, net)) // one from before the upgrade can be below 0
+	p.Charged = max(min(0, p.Charged), add(p.Charged, net)) // one that is below 0 falls no further
 	p.Paid = max(0, add(p.Paid, paid))
 }
 

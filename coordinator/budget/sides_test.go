@@ -11,7 +11,7 @@ import (
 
 func TestTheClerkAndTheBooksCompileWithoutEachOther(t *testing.T) {
 	t.Parallel()
-	isShared := regexp.MustCompile(`^(message.*|entry|store|terms)\.go$`).MatchString
+	isShared := regexp.MustCompile(`^(message.*|.*entry|store|terms)\.go$`).MatchString
 	isClerks := regexp.MustCompile(`^(clerk.*|lines)\.go$`).MatchString
 	files, err := filepath.Glob("*.go")
 	if err != nil {

@@ -35,7 +35,7 @@ type Ask struct {
 	Most quota.Tokens
 	// Limit is the number that counts the request, as far as the rules say. Chosen is as in Entry.
 	Limit, Chosen quota.Tokens
-	// Made is the Unix time of the request, or of the one that it settles or refunds. It is 0 as in Entry.
+	// Made is the Unix time of the request, or of the one that it settles or refunds.
 	Made quota.Micros
 	// Settles says that the ask only corrects an earlier request, and so chooses no plan.
 	Settles bool
@@ -47,13 +47,13 @@ type Ask struct {
 	// Notify says that the leader is to be told if the budget is spent. Stores ignore it.
 	Notify bool
 	// Meter says that the key needs no allowance, and its Need is 0. A line that is Unready leaves its cost uncharged,
-	// because the answer that brings the table would drop it. It does the same with a refund that has a time.
+	// because the answer that brings the table would drop it. It does the same with a refund.
 	Meter bool
 }
 
-func (a *Ask) isDatedRefund() bool { return a.Cost < 0 && a.Made != 0 }
+func (a *Ask) isRefund() bool { return formOf(a.Made).takesBack(a.Cost) }
 
-func (a *Ask) needsTable() bool { return a.Meter || a.isDatedRefund() }
+func (a *Ask) needsTable() bool { return a.Meter || a.isRefund() }
 
 // Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier asks for the key.
 type Verdict struct {

@@ -64,7 +64,7 @@ func (today) restrict(p Posting) Posting { return p }
 func conductOf(v quota.ClusterVersion) conduct {
 	switch {
 	case v >= quota.EnforcementVersion:
-		return today{}
+		return withStragglers{}
 	case v == quota.ScaleVersion:
 		return version6{}
 	case v == quota.InvoiceVersion:

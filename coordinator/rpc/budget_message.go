@@ -85,13 +85,8 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	for i, e := range m.GetEntries() {
 		made, latest, netted := e.GetMadeUs(), e.GetLatestUs(), e.GetNettedUs()
 		k, err := keyIn(e.GetKey(), budget.Only(b.Shard))
-		if err == nil && made == 0 { // refunds with a time have entries of their own
-			_, err = seen.add(e.GetKey(), budget.Only(b.Shard))
-		}
 		err = cmp.Or(err, within("made_us", made, 0), within("latest_us", latest, 0), within("netted_us", netted, 0))
-		if made == 0 && max(latest, netted) != 0 {
-			err = malformed("made_us", "latest_us and netted_us need it")
-		}
+		err = cmp.Or(err, seen.checkForm(e, b.Shard))
 		net, chosen := e.GetNetMicrotokens(), e.GetChosenMicrotokens()
 		if err = cmp.Or(err, within("net_microtokens", net, -quota.MaxTokens), within("chosen_microtokens", chosen, 0)); err != nil {
 			return b, fmt.Errorf("decode entries[%d]: %w", i, err)

@@ -10,9 +10,8 @@ import (
 
 // ask is the stage that takes the tokens of the enforced rules.
 func (t *task) ask(ctx context.Context) stage {
-	t.dateRefundsV6(ctx)
 	var end ending
-	end, t.err = t.takeOrCount(ctx, &t.enforced)
+	end, t.err = t.snap.conduct.takeEnforced(ctx, t)
 	switch {
 	case t.err != nil:
 		return stageDiagnose
@@ -21,6 +20,10 @@ func (t *task) ask(ctx context.Context) stage {
 	}
 	t.observe(&t.enforced, false)
 	return stageShadow
+}
+
+func (today) takeEnforced(ctx context.Context, t *task) (ending, error) {
+	return t.takeOrCount(ctx, &t.enforced)
 }
 
 // shadow is the stage that does what cannot change the decision. Shadow rules are counted whatever the others said.

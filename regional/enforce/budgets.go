@@ -36,14 +36,13 @@ type Clerk interface {
 
 // account is a budget of a request, and the last that was heard of it.
 type account struct {
-	limit  *rules.Limit
-	chosen quota.Tokens // as in budget.Entry
+	conduct accountConduct
+	limit   *rules.Limit
+	chosen  quota.Tokens // as in budget.Entry
 	// made and settles are as in budget.Ask. meter says that it is charged like one.
 	made    quota.Micros
 	settles bool
 	meter   bool
-	// reserved is the time of the reservation whose refund is late, in a cluster whose entries have no times.
-	reserved quota.Micros
 	// shadow says that the budget counts all that is served.
 	shadow bool
 	budget.Outcome
@@ -56,7 +55,7 @@ func accountOf(q *question, others []item) *account {
 			return o.account
 		}
 	}
-	return &account{limit: q.limit, chosen: planOf(q.limit)}
+	return &account{conduct: today{}, limit: q.limit, chosen: planOf(q.limit)}
 }
 
 // need returns how much room an ask needs, 0 if nothing denies it.
@@ -75,9 +74,13 @@ func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) -
 
 // ask returns what a is for the kernel, while a policy or none decides it.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
+	return ac.conduct.ask(ac, *a, policy)
+}
+
+func (today) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
 	l := ac.limit
 	b := budget.Ask{
-		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
+		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(&a),
 		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
 		Made: ac.made, Settles: ac.settles,
 	}
@@ -96,9 +99,6 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 		b.Most = quota.MaxTokens
 		b.Meter = true
 	}
-	if ac.reserved != 0 && a.Cost < 0 {
-		b.Key = budget.LateKey(b.Key, ac.reserved)
-	}
 	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
 	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	return b
@@ -106,15 +106,13 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 
 // hear takes an outcome, and returns the verdict.
 func (ac *account) hear(o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+	return ac.conduct.hear(ac, o, policy)
+}
+
+func (today) hear(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
 	if policy == bucket.Denied {
 		o.Fits = false
 		o.Coming = false
-	}
-	if ac.reserved != 0 && ac.Verdict != (budget.Verdict{}) { // o is about the late key, the look about the customer
-		looked := ac.Verdict
-		looked.Fits = o.Fits
-		looked.Uncharged = o.Uncharged
-		o.Verdict = looked
 	}
 	ac.Outcome = o
 	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Level: o.Room, Uncharged: o.Uncharged}
@@ -187,10 +185,10 @@ func (t *task) undo(it *item) bool {
 
 // keepRefunds counts in this agent's memory the refunds that the store has not taken, because their line has no table
 // yet, or no place.
-func (t *task) keepRefunds() {
+func (today) keepRefunds(t *task) {
 	for i := range t.items {
 		it := &t.items[i]
-		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 || it.account.made == 0 {
+		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 {
 			continue
 		}
 		if rest := it.ask; it.v.Uncharged > 0 && !it.account.Alone {

@@ -16,7 +16,7 @@ import (
 
 // Charges says what the settlement of an admitted request must know about its budgets.
 type Charges struct {
-	// At is for Request.Reserved. It is 0 if the request has no budgets, or the cluster's entries have no times.
+	// At is for Request.Reserved. It is 0 if no budget has noted a time.
 	At quota.Micros
 	// Accounts is for Request.Accounts. It is nil if the coordinators count no budgets.
 	Accounts []Account
@@ -84,8 +84,8 @@ func (t *task) charges() (c Charges) {
 			}
 		}
 	}
-	if len(c.Accounts) > 0 && t.hasTimes() {
-		c.At = t.plan.plannedAt
+	if len(c.Accounts) > 0 {
+		c.At = t.snap.conduct.chargedAt(t)
 	}
 	return c
 }
@@ -144,11 +144,6 @@ func (t *task) followAccounts() {
 	}
 }
 
-// hasTimes reports whether the entries of budgets say when they were made.
-func (t *task) hasTimes() bool {
-	return t.snap.Cluster >= quota.EnforcementVersion && t.e.cfg.Wall != nil
-}
-
 // stampAccounts tells the accounts of a plan when the request was made, and under which terms.
 func (t *task) stampAccounts() {
 	for i := range t.items {
@@ -161,16 +156,22 @@ func (t *task) stampAccounts() {
 		if at := slices.IndexFunc(t.req.Accounts, func(a Account) bool { return a.Key == it.ask.Key }); at >= 0 {
 			ac.chosen = t.req.Accounts[at].Plan
 		}
-		if !t.hasTimes() {
-			continue
-		}
-		if t.plan.plannedAt == 0 {
-			t.plan.plannedAt = t.e.cfg.Wall()
-		}
-		ac.settles = t.req.Settle || it.count.spent
-		ac.made = t.plan.plannedAt
-		if t.req.Reserved > 0 {
-			ac.made = t.req.Reserved
-		}
+		t.snap.conduct.dateAccount(t, it)
 	}
 }
+
+// dateAccount gives the account of an item the time of the request, or that of the reservation which it settles.
+func (today) dateAccount(t *task, it *item) {
+	if t.plan.plannedAt == 0 {
+		t.plan.plannedAt = t.e.cfg.Wall()
+	}
+	ac := it.account
+	ac.settles = t.req.Settle || it.count.spent
+	ac.made = t.plan.plannedAt
+	if t.req.Reserved > 0 {
+		ac.made = t.req.Reserved
+	}
+}
+
+// chargedAt returns the time that the charges of a reservation have.
+func (today) chargedAt(t *task) quota.Micros { return t.plan.plannedAt }

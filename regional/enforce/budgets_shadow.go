@@ -7,13 +7,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Shadow mode serves requests that a limit would deny. From quota.InvoiceVersion on, a budget counts exactly what is
-// served, so that the use above its limit can be billed.
+// Shadow mode serves requests that a limit would deny. A budget counts exactly what is served, so that the use above
+// its limit can be billed.
 
 // billsShadow reports whether an item is a budget that denies nothing, and counts what is served.
-func (t *task) billsShadow(it *item) bool {
+func (today) billsShadow(t *task, it *item) bool {
 	isShadow := it.count.rule.Shadow || t.e.cfg.ShadowMode
-	return it.budget && isShadow && !it.count.meter && t.snap.Cluster >= quota.InvoiceVersion
+	return it.budget && isShadow && !it.count.meter
 }
 
 // isServed reports whether the caller may go on, as far as is known.
@@ -25,7 +25,7 @@ func (t *task) chargeServed(ctx context.Context) {
 	for i := range t.items {
 		it := &t.items[i]
 		unpaid := !it.count.charged && it.ask.Cost != 0 && it.count.early != UnknownRegion
-		if unpaid && t.billsShadow(it) && t.isServed() {
+		if unpaid && t.snap.conduct.billsShadow(t, it) && t.isServed() {
 			late := it.ask
 			late.Settle = true
 			s.add(it, &late)
@@ -51,7 +51,7 @@ func (t *task) chargeServed(ctx context.Context) {
 // markShadows tells the accounts of a plan whether they are in shadow mode.
 func (t *task) markShadows() {
 	for i := range t.items {
-		if it := &t.items[i]; t.billsShadow(it) {
+		if it := &t.items[i]; t.snap.conduct.billsShadow(t, it) {
 			it.account.shadow = true
 		}
 	}

@@ -90,7 +90,7 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 		case stageAnswer:
 			t.chargeServed(ctx)
 			t.chargeMeters(ctx)
-			t.keepRefunds()
+			t.snap.conduct.keepRefunds(t)
 			t.lookAtTooLarge(ctx)
 			t.answer(into)
 			if into.Prefetched {
@@ -153,13 +153,12 @@ func (t *task) planBy(s *snapshot) {
 	t.outcome.reset(&t.plan)
 	t.stampAccounts()
 	t.markShadows()
-	t.assumeLateRefundsV6()
 }
 
 // degrade says that the fallback answers. It decides by the newest rules.
 func (t *task) degrade() {
 	if newer := t.e.newerRules(); newer != nil {
-		t.planBy(&snapshot{Adoption: newer})
+		t.planBy(t.e.newSnapshot(newer))
 	}
 	t.degraded = true
 }

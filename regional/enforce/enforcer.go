@@ -92,6 +92,7 @@ func (v *View) justBegan() bool {
 // snapshot is an adoption, and the latest time of the store's clock that was seen with it.
 type snapshot struct {
 	*lease.Adoption
+	conduct conduct
 	seen    atomic.Int64
 	repeats *repeats // what was matched by these rules, nil without Config.Copies
 	// borrowed says that the rules are from the coordinators, and none were read from the store yet: see Borrow.
@@ -174,7 +175,7 @@ func New(cfg Config) *Enforcer {
 // Adopt puts an adoption in force for all decisions that start from now on. It ignores nil.
 func (e *Enforcer) Adopt(a *lease.Adoption) {
 	if a != nil {
-		s := &snapshot{Adoption: a}
+		s := e.newSnapshot(a)
 		if s.saw(a.Read); e.cfg.Copies {
 			s.repeats = &repeats{seed: maphash.MakeSeed()}
 		}

@@ -83,7 +83,9 @@ func (e *Enforcer) Borrow(region string, c quota.Config) error {
 	if err != nil {
 		return err
 	}
-	if e.snap.CompareAndSwap(was, &snapshot{Adoption: a, borrowed: true}) {
+	s := e.newSnapshot(a)
+	s.borrowed = true
+	if e.snap.CompareAndSwap(was, s) {
 		e.outage.SetAhead(nil)
 	}
 	return nil

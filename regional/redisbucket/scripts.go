@@ -32,6 +32,8 @@ const (
 	// servingParts has the short path ahead of all that only the general one needs.
 	servingParts = "take " + bucketParts + " cost prefetch take_general"
 	takeParts    = "region refill no_budgets " + servingParts
+	// chargeParts are the files that charge and refund budgets. refund.lua is for rates only.
+	chargeParts = "budget_line budget_entry frozen_v6_entry"
 )
 
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
@@ -50,8 +52,8 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 		return s
 	}
 	sc.take = one(node, place, takeParts)
-	sc.takeBoth = one(node, place, "region refill budget_line budget_hint budget_take", servingParts)
-	sc.takeBudgets = one("layout now budget_line budget_hint budget_take take_budgets")
+	sc.takeBoth = one(node, place, "region refill", chargeParts, "budget_hint budget_take", servingParts)
+	sc.takeBudgets = one("layout now", chargeParts, "budget_hint budget_take take_budgets")
 	sc.refund = one(node, place, "region", "refill", bucketParts, "refund")
 	sc.receipt = one("layout", "receipt")
 	sc.charge = one(node, place, "region", "refill", bucketParts, "charge")
@@ -69,9 +71,9 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.budgetSeal = one("layout", "budget_line", "budget_list", "budget_seal")
 	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
 	sc.budgetApply = one("layout", "budget_line", "budget_apply")
-	sc.budgetAdd = one("layout", "budget_line", "budget_late", "budget_add")
+	sc.budgetAdd = one("layout", chargeParts, "budget_open", "budget_add")
 	sc.budgetMark = one("layout", "budget_mark")
-	sc.budgetMove = one(node, place, "region", "refill", bucketParts, "budget_line", "budget_late", "budget_move")
+	sc.budgetMove = one(node, place, "region", "refill", bucketParts, chargeParts, "budget_open", "budget_move")
 	if inCluster {
 		sc.part = one("layout", node, "part")
 		sc.seal = one("layout", node, "seal")

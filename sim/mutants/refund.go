@@ -7,15 +7,15 @@ var refundMutants = []Mutant{{
 	Breaks: "V8: a refund does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
 		File: "regional/enforce/budgets_accounts.go",
-		Old:  "			ac.made = t.req.Reserved\n",
-		New:  "			ac.made = t.plan.plannedAt\n",
+		Old:  "		ac.made = t.req.Reserved\n",
+		New:  "		ac.made = t.plan.plannedAt\n",
 	}},
 }, {
 	Name:   "last-entry-chooses-the-plan",
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
 		File: "coordinator/budget/charge.go",
-		Old:  "	if e.Chosen > 0 && e.replaces(a.chosen, a.chosenAt) {\n",
+		Old:  "	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {\n",
 		New:  "	if e.Chosen > 0 {\n",
 	}},
 }, {
@@ -23,7 +23,7 @@ var refundMutants = []Mutant{{
 	Breaks: "V7: what an agent delivers after its region has confirmed an erasure brings the customer back.",
 	Edits: []Edit{{
 		File: "coordinator/budget/erasure.go",
-		Old:  "	if !e.isDated() || e.Made > es.latest {\n",
+		Old:  "	if !e.form().isMadeBy(e, es.latest) {\n",
 		New:  "	if true {\n",
 	}},
 }, {

@@ -93,10 +93,10 @@ do
   -- For each set with budgets, how many of its requests are admitted; and whether any is.
   local outcomes, charged = { ARGV[lastSet + 1] }, false
 
-  -- Whether the line of a budget has no place for it, although it has MAX_OPEN in use. A refund with a time may need
+  -- Whether the line of a budget has no place for it, although it has MAX_OPEN in use. A refund may need
   -- an entry of its own.
-  local function lacksPlace(budget, isDatedRefund)
-    if isDatedRefund then return budget.line.places >= MAX_OPEN_KNOWN end
+  local function lacksPlace(budget, refunds)
+    if refunds then return budget.line.places >= MAX_OPEN_KNOWN end
     if budget.at then return false end
     local known = budget.exception or readHint(budget.hint)
     return not known or budget.line.places >= MAX_OPEN_KNOWN
@@ -114,7 +114,7 @@ do
     if budget.at then load = add(load, loadAt(budget.load, budget.at, now, terms.expires)) end
     if budget.sealedAt then load = add(load, loadAt(budget.sealedLoad, budget.sealedAt, now, terms.expires)) end
     local room = allowance - load
-    local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget, cost < 0 and madeOf[i] > 0)
+    local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget, isRefund(cost, madeOf[i]))
     if crowded then flags = flags + CROWDED end
     local fits = need <= 0 or not crowded and add(budget.earlier, need) <= room
     if cost > 0 and i < asks then budget.earlier = add(budget.earlier, cost) end
@@ -130,7 +130,7 @@ do
   local function lateCost(i)
     local budget, terms = asked[i], termsOf[i]
     local crowded = flagsOf[i] % (2 * CROWDED) >= CROWDED
-    local needsTable = terms.need < 0 or terms.cost < 0 and madeOf[i] > 0
+    local needsTable = terms.need < 0 or isRefund(terms.cost, madeOf[i])
     if crowded or needsTable and not budget.line.ready then return 0 end
     return min(terms.cost, roomForLate(budget.hint, terms, loadOf[i], budget.change))
   end

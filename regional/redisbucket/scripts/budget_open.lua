@@ -1,4 +1,4 @@
--- Reads the line at KEYS[k] for late costs.
+-- Reads enough of the line at KEYS[k] to add to its open entries.
 local function readOpen(k)
   local turn, last = unpack(call('HMGET', KEYS[k], 'turn', 'last'))
   local open = turned(k, turn)

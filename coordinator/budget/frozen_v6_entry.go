@@ -1,0 +1,25 @@
+package budget
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// Frozen: logs of cluster version 6 and older must keep their meaning.
+
+// form6 is that of an entry without times: Made is 0. The last one chooses the plan. A refund just lowers the open
+// entry, unless the agent has found it late: then it reaches the books under its LateKey.
+type form6 struct{}
+
+func (e Entry) isDated() bool { return e.Made != 0 }
+
+func (form6) takesBack(quota.Tokens) bool { return false }
+
+func (form6) replaces(Entry, quota.Tokens, quota.Micros) bool { return true }
+
+func (form6) isMadeBy(Entry, quota.Micros) bool { return false }
+
+func (form6) hasWrongTimes(e Entry) bool { return e.Latest != 0 || e.Netted != 0 }
+
+func (form6) merged(times, Entry) times { return times{} }
+
+func (form6) keyOf(name quota.Key) quota.Key { return name }
+
+func (form6) bytes(k quota.Key) int { return keyBytes(k) }

@@ -1,0 +1,91 @@
+package enforce
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// This file serves the cluster versions 5 and 6, whose entries have no times. There a refund frees room in the region
+// at once. That is wrong if its reservation belongs to a period that has closed. So such a refund is reported under
+// budget.LateKey, and the books make a correction of it.
+
+type version6 struct{ today }
+
+func (version6) chargedAt(*task) quota.Micros { return 0 }
+
+func (version6) keepRefunds(*task) {}
+
+// dateAccount takes the refund of a reservation for late, until dateRefundsV6 knows better. The books count a late one
+// rightly in any case: it only frees its room a round later.
+func (version6) dateAccount(t *task, it *item) {
+	if t.req.Reserved != 0 && it.refundsWindow() {
+		it.account.conduct = lateRefund{reserved: t.req.Reserved}
+	}
+}
+
+func (v version6) takeEnforced(ctx context.Context, t *task) (ending, error) {
+	t.dateRefundsV6(ctx)
+	return v.today.takeEnforced(ctx, t)
+}
+
+// lateRefund is the conduct of an account whose refund is for a reservation of a closed period.
+type lateRefund struct{ reserved quota.Micros }
+
+func (l lateRefund) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
+	b := today{}.ask(ac, a, policy)
+	if a.Cost < 0 {
+		b.Key = budget.LateKey(b.Key, l.reserved)
+	}
+	return b
+}
+
+func (lateRefund) hear(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+	if ac.Verdict != (budget.Verdict{}) { // o is about the late key, the look about the customer
+		looked := ac.Verdict
+		looked.Fits = o.Fits
+		looked.Uncharged = o.Uncharged
+		o.Verdict = looked
+	}
+	return today{}.hear(ac, o, policy)
+}
+
+// refundsWindow reports whether an item gives back a part of a reservation whose period may have closed.
+func (it *item) refundsWindow() bool {
+	return it.budget && it.ask.Cost < 0 && it.limit.InFixedWindows()
+}
+
+// dateRefundsV6 looks up the periods of the customers who get a refund for a reservation. After an error the refunds
+// stay late.
+func (t *task) dateRefundsV6(ctx context.Context) {
+	if t.req.Reserved == 0 {
+		return
+	}
+	var looks step
+	for i := range t.items {
+		if it := &t.items[i]; it.refundsWindow() && it.account.conduct != (today{}) {
+			it.account.conduct = today{}
+			looks.addLook(it)
+		}
+	}
+	if len(looks.items) == 0 {
+		return
+	}
+	_, err := t.send(ctx, &looks)
+	for _, it := range looks.items {
+		if err != nil || t.req.Reserved < it.account.periodStart(it.question) {
+			it.account.conduct = lateRefund{reserved: t.req.Reserved}
+		}
+	}
+}
+
+// periodStart returns when the customer's running period has begun, as far as the region knows.
+func (ac *account) periodStart(asked *question) quota.Micros {
+	running := ac.withTerms(asked).window
+	if running == ac.Terms.Period {
+		return running.Start
+	}
+	return max(running.Start, ac.Terms.Period.End) // the terms may be those of the period before
+}

@@ -1,0 +1,109 @@
+-- How charges and refunds change the open entries of a line. It needs budget_line.lua.
+local FOUR = INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER
+local ENTRY = FOUR .. ' ' .. FOUR -- net load chosen at made first latest netted
+
+-- Reads the text of an entry into a table that has an empty one. Without a readable text, its time stays false.
+local function readEntry(entry, text)
+  local net, load, chosen, at, made, first, latest, netted =
+    match(text, '^(%-?%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d+)$')
+  if not net then return end
+  net, load, chosen, at = net + 0, load + 0, chosen + 0, at + 0
+  made, first, latest, netted = made + 0, first + 0, latest + 0, netted + 0
+  if max(-net, net, load, chosen, at, made, first, latest, netted) > MAX then return end
+  entry.net, entry.load, entry.chosen, entry.at = net, load, chosen, at
+  entry.made, entry.first, entry.latest, entry.netted = made, first, latest, netted
+end
+
+-- The load and the time of a sealed entry, nothing if they cannot be read.
+local function readLoad(text)
+  local load, at = match(text, '^%-?%d+ (%d+) %d+ (%d+)')
+  if load and load + 0 <= MAX and at + 0 <= MAX then return load + 0, at + 0 end
+end
+
+-- The open entry of a line that has a name. It is read once in a call.
+local function entryOf(line, key)
+  line.entries = line.entries or {}
+  local entry = line.entries[key]
+  if entry then return entry end
+  entry = { key = key, net = 0, load = 0, chosen = 0, at = false, made = 0, first = 0, latest = 0, netted = 0 }
+  local text = call('HGET', line.open, key)
+  if text then readEntry(entry, text) end
+  line.entries[key] = entry
+  return entry
+end
+
+-- R5.
+local function loadAt(load, at, now, expires)
+  if load > 0 and expires > 0 and now - at >= expires then return 0 end
+  return load
+end
+
+-- Adds to an open entry in memory, and returns by how much its load has changed. chosen, made and latest are as in
+-- budget.Entry. For writeOpen, the entries that have changed form a chain that begins at line.changed, and a new entry
+-- gets its number.
+local function put(line, entry, cost, chosen, made, latest, now, expires)
+  if not entry.changed then
+    entry.changed = true
+    entry.changedBefore = line.changed
+    line.changed = entry
+  end
+  if not entry.at then
+    line.count = line.count + 1
+    line.places = line.places + floor((#entry.key + 63) / 64)
+    entry.number = line.count
+    entry.made = made
+  end
+  if entry.chosen == 0 or latest > 0 and latest >= entry.latest then entry.chosen = chosen end
+  if made < entry.made then entry.made = made end
+  if latest > 0 then
+    if entry.first == 0 or latest < entry.first then entry.first = latest end
+    if latest > entry.latest then entry.latest = latest end
+  end
+  local was = loadAt(entry.load, entry.at, now, expires)
+  entry.net = add(entry.net, cost)
+  entry.load = max(0, add(was, cost))
+  entry.at = now
+  return entry.load - was
+end
+
+-- Whether a cost of some time takes back a charge of that time.
+local function isRefund(cost, _) return cost < 0 end
+
+-- R2. It is put, but a refund lowers the entry only if its charge has not left yet. The rest goes into an
+-- entry of its own, under budget.LateKey.
+local function charge(line, entry, cost, chosen, made, latest, now, expires)
+  if isRefund(cost, made) then
+    local netted = 0
+    if entry.first > 0 and entry.first <= made then netted = min(-cost, max(0, entry.net)) end
+    if cost + netted < 0 then
+      put(line, entryOf(line, entry.key .. '#%t' .. int(made)), cost + netted, 0, made, 0, now, 0)
+    end
+    if netted == 0 then return 0 end
+    cost = -netted
+    entry.netted = max(entry.netted, made)
+  end
+  return put(line, entry, cost, chosen, made, latest, now, expires)
+end
+
+-- The text of an entry.
+local function textOf(entry)
+  return format(ENTRY, entry.net, entry.load, entry.chosen, entry.at,
+    entry.made, entry.first, entry.latest, entry.netted)
+end
+
+-- Writes what charge has changed. No charge may follow.
+local function writeOpen(line)
+  local entry = line.changed
+  while entry do
+    local text = textOf(entry)
+    if entry.number then
+      local count = int(line.count)
+      local number = entry.number == line.count and count or int(entry.number)
+      local places = line.places == line.count and count or int(line.places)
+      call('HSET', line.open, entry.key, text, '#' .. number, entry.key, '#count', count, '#places', places)
+    else
+      call('HSET', line.open, entry.key, text)
+    end
+    entry = entry.changedBefore
+  end
+end
