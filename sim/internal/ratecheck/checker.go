@@ -20,6 +20,8 @@ type World interface {
 	Owed(region int, k quota.Key) quota.Tokens
 	// Burst returns the size of a region's bucket for a key.
 	Burst(region int, k quota.Key) quota.Tokens
+	// Overflow returns the tokens of a key that the ledger keeps for the empty part of the regions' buckets.
+	Overflow(k quota.Key) quota.Tokens
 	// Violate takes a broken promise.
 	Violate(promise string, k quota.Key, format string, args ...any)
 }

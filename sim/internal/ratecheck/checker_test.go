@@ -14,13 +14,14 @@ const ann quota.Key = "api|user=ann"
 // stage is a world with two regions in which nothing happens by itself.
 type stage struct {
 	*Checker
-	t       *testing.T
-	now     quota.Micros
-	version uint64
-	excuses [2]*tolerance.Tolerance
-	behind  [2]bool
-	owes    [2]quota.Tokens
-	broken  string
+	t        *testing.T
+	now      quota.Micros
+	version  uint64
+	excuses  [2]*tolerance.Tolerance
+	behind   [2]bool
+	owes     [2]quota.Tokens
+	overflow quota.Tokens
+	broken   string
 }
 
 func newStage(t *testing.T, requests int) *stage {
@@ -36,6 +37,8 @@ func (s *stage) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool { ret
 func (s *stage) Owed(r int, _ quota.Key) quota.Tokens                      { return s.owes[r] }
 
 func (s *stage) Burst(int, quota.Key) quota.Tokens { return 2 * quota.Token }
+
+func (s *stage) Overflow(quota.Key) quota.Tokens { return s.overflow }
 
 func (s *stage) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
 
@@ -109,6 +112,11 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.admit(us, 5)
 			s.behind[eu] = false
 		}, 3, "Bound"},
+		{"a refund during an overflow is on top of a full bucket, up to what is left of the overflow", func(s *stage) {
+			s.Allow(tolerance.Refund, ann, 9*quota.Token, 0)
+			s.overflow = 4 * quota.Token
+		}, 64, "Bound"},
+		{"and ends with it", func(s *stage) { s.Allow(tolerance.Refund, ann, 9*quota.Token, 0) }, 60, "Bound"},
 		{"a refund", func(s *stage) {
 			s.admit(eu, 60)
 			s.GiveBack(eu, ann, 3*quota.Token)

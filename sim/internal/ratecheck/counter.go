@@ -138,11 +138,20 @@ func (c *counter) look() {
 	}
 	all := cmp.Or(c.shared, c.all)
 	if now := c.World.Now(); c.extra > 0 && now >= c.extraUntil && all.headroom(now) >= all.limit.Burst {
-		c.extra = 0
+		c.extra = c.extraBeyondBurst()
 	}
 	if c.extra > 0 {
 		c.Log.Apply(c.extraFor, c.key)
 	}
+}
+
+// extraBeyondBurst returns what is left of extra when a central limiter is full. A refund has filled room for which the
+// overflow stands too, so it can be spent again for as long as that lasts.
+func (c *counter) extraBeyondBurst() quota.Tokens {
+	if c.extraFor != tolerance.Refund {
+		return 0
+	}
+	return min(c.extra, c.World.Overflow(c.key))
 }
 
 func (c *counter) fill() {

@@ -108,6 +108,14 @@ func (w rateWorld) Burst(region int, k quota.Key) quota.Tokens {
 	return w.regions[region].probe(k).Capacity.Burst
 }
 
+func (w rateWorld) Overflow(k quota.Key) quota.Tokens {
+	acct := w.truth.Draft(k)
+	if acct == nil || acct.InFixedWindow() {
+		return 0
+	}
+	return w.truth.Overflow(&acct.Account)
+}
+
 // countTwice allows for the tokens that a forgotten region has in its shares when it returns.
 func (r *region) countTwice() {
 	w := r.w
@@ -150,7 +158,7 @@ func (r *region) auditRefunds(asks []bucket.Ask, before []quota.Tokens) (first q
 	for i, a := range refunds {
 		gain := min(after[i]-before[i], -a.Cost)
 		w.rates.GiveBack(r.number, a.Key, gain)
-		if acct := w.truth.Draft(a.Key); acct != nil && !acct.InFixedWindow() && w.truth.Overflow(&acct.Account) > 0 {
+		if (rateWorld{w}).Overflow(a.Key) > 0 {
 			w.rates.Allow(tolerance.Refund, a.Key, gain, 0)
 		}
 	}
