@@ -82,6 +82,9 @@ var (
 var (
 	// MovingDemand is the part of requests in the constants below.
 	MovingDemand = add("leases follow demand late", "| demand moves to another region |")
+	// CannotWait counts a request as served if its region had no part for it, the caller's deadline has ended its wait,
+	// and the tokens were there within cold_start_wait.
+	CannotWait = add("a caller cannot wait for a lease", "so such a request is denied, and its retry passes")
 	// Recovering is the time after the healing in which denials are not counted yet.
 	Recovering = add("the cluster recovers", "| an edit, a change of regions, lost Redis data |")
 )

@@ -49,6 +49,8 @@ type tally struct {
 	admitted        map[string]quota.Tokens // by region
 	final           map[string]quota.Tokens // by region, while liveness is measured
 	owedAtStart     map[string]quota.Tokens // by region, debts when that began
+	// retried is what tolerance.CannotWait has counted as served, by window.
+	retried map[rules.Window]quota.Tokens
 	// givenBack was refunded, and uncharged was settled and not charged.
 	givenBack, uncharged quota.Tokens
 }
@@ -59,8 +61,8 @@ func newAudit(w *World) *audit {
 	for _, k := range w.keys {
 		a.keys = append(a.keys, &tally{
 			meters: metersOf(k), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
-			references: newReferences(k),
-			admitted:   map[string]quota.Tokens{}, final: map[string]quota.Tokens{}, owedAtStart: map[string]quota.Tokens{},
+			references: newReferences(k), retried: map[rules.Window]quota.Tokens{},
+			admitted: map[string]quota.Tokens{}, final: map[string]quota.Tokens{}, owedAtStart: map[string]quota.Tokens{},
 		})
 	}
 	return a
@@ -160,14 +162,16 @@ func (a *audit) denied(r *region, k int, at moment, cost quota.Tokens, d enforce
 	reason := string(d.Statuses[0].Reason)
 	a.keys[k].denied += cost
 	a.w.count("denied: " + reason)
-	a.wrongly(r, k, at, cost, reason)
+	if a.wrongly(r, k, at, cost, reason) && d.Waited {
+		a.expectLease(r, k, at.window, cost)
+	}
 }
 
-// wrongly counts a request that was not admitted, if one central limiter had the tokens.
-func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason string) {
+// wrongly counts a request that was not admitted, if one central limiter had the tokens. It reports whether it had.
+func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason string) bool {
 	t, now := a.keys[k], a.w.loop.Now()
 	if !at.reference.Deny(now, cost) {
-		return
+		return false
 	}
 	t.wrong += cost
 	if a.w.measures() || a.w.plan.Served > 0 && now >= a.w.plan.Served {
@@ -181,6 +185,7 @@ func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason s
 	if a.firstWrong == "" {
 		a.firstWrong = fmt.Sprintf("%v of %s in %s at %v: %s", cost, a.w.keys[k].key, r.name, (now - a.w.plan.Start).Duration(), reason)
 	}
+	return true
 }
 
 // checkReserved checks that a region admits requests with no more than the ledger reserves for it

@@ -5,7 +5,9 @@ import (
 	"sort"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // waiter is a request that waits for leases of its keys. It stands for a goroutine that
@@ -56,5 +58,30 @@ func (a *agent) notify(k quota.Key) {
 			}
 		})
 		return true
+	})
+}
+
+// expectLease is for a request that has waited, and was wrongly denied. If its caller had no time for a first lease,
+// the promise is that a retry passes. Simulated callers do not retry, so it looks into the store in their place.
+func (a *audit) expectLease(r *region, k int, win rules.Window, cost quota.Tokens) {
+	w := a.w
+	wait := quota.MicrosOf(w.keys[k].first.ColdStartWait)
+	isHasty := w.plan.Deadline > 0 && w.plan.Deadline < wait
+	if !isHasty || !w.measures() || w.keys[k].account != "" {
+		return
+	}
+	name := w.current(w.life(w.keys[k]))
+	if r.probe(name).Capacity.Burst >= cost {
+		return
+	}
+	w.loop.After(wait, func() {
+		if r.probe(name).Level < cost {
+			return
+		}
+		w.tolerances.Apply(tolerance.CannotWait, name)
+		t := a.keys[k]
+		t.finalWrong -= cost
+		t.final[r.name] += cost
+		t.retried[win] += cost
 	})
 }

@@ -42,3 +42,19 @@ func TestTheFirstRequestOfAKeyWaitsForItsLease(t *testing.T) {
 		}
 	}
 }
+
+// Without a standing share, each of these rare requests needs a new lease, for which its caller has no time.
+func TestAHastyCallerIsOwedALeaseForTheRetry(t *testing.T) {
+	for delay, wantBroken := range map[quota.Micros]bool{20 * millisecond: false, 400 * millisecond: true} {
+		p := nearby("unit: minute, requests_per_unit: 5, quota: {standing_share: 0}", 2, 1)
+		p.Faults.Network.Delay = delay
+		p.Deadline = 20 * millisecond
+		p.Heal = p.Start
+		p.Duration = 3600 * quota.Second
+		p.Final = []Load{{Region: "eu", Curve: workload.Steady(0.008), Cost: 1}}
+		r, err := Run(p, 1, Options{})
+		if err != nil || (len(r.Violations) > 0) != wantBroken {
+			t.Errorf("%v from the coordinators: have %v, %v", delay.Duration(), r.Violations, err)
+		}
+	}
+}

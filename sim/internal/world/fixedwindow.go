@@ -105,7 +105,7 @@ func (w *World) checkWindows(k int) {
 		}
 		owned := limit.Burst / quota.PPM * quota.Tokens(limit.Standing)
 		want := min(m.ideal.Admitted(), limit.Burst-owned)
-		if have := m.admitted; float64(have+2*quota.Token) < tolerance.WindowUse*float64(want) {
+		if have := m.admitted + t.retried[win]; float64(have+2*quota.Token) < tolerance.WindowUse*float64(want) {
 			w.violate("Liveness", "%v of %s were admitted, and %v could have been", have, w.keys[k].in(win), want)
 		}
 		w.count("windows measured after healing")
