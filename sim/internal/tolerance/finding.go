@@ -1,6 +1,6 @@
 package tolerance
 
-// Finding is a fault of the product that is known and not mended. Unlike a Tolerance it has no size: the checkers still
+// Finding is a fault of the product that is known and not mended. Unlike with a Tolerance, the checkers still
 // report it, and a sweep lists its worlds apart from those that break a promise.
 type Finding struct {
 	Name string
@@ -15,5 +15,12 @@ var ReturnedRate = Finding{
 	Row:  "A rate that is removed and added again can be exceeded.",
 }
 
+// NewAgent is an overshoot by no more than an agent without its store has admitted beyond its true part, because it had
+// not heard of a neighbour.
+var NewAgent = Finding{
+	Name: "an agent does not know of its neighbour",
+	Row:  "| an agent starts, and Redis fails before",
+}
+
 // Findings returns all known findings.
-func Findings() []Finding { return []Finding{ReturnedRate, ReusedEventID} }
+func Findings() []Finding { return []Finding{ReturnedRate, NewAgent, NoOrder, ReusedEventID} }

@@ -47,8 +47,6 @@ var (
 	Refund = add("a refund during an overflow", "| refunds |")
 	// Uncharged gives back what an agent had admitted from memory when it ended, up to its region's bucket.
 	Uncharged = add("an agent has ended without its store", "| an agent ends while Redis is away |")
-	// NewAgent leaves out by how much an agent's part is too large while it has not heard of a neighbour.
-	NewAgent = add("an agent does not know of its neighbour", "| an agent starts, and Redis fails before")
 	// LoneAgent is what an agent admits from memory while its neighbours can use the store.
 	LoneAgent = add("only some agents are without their store", "| only some agents of a region lose Redis |")
 )

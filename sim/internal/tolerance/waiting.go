@@ -5,8 +5,8 @@ import "github.com/quorate/quorate/coordinator/quota"
 // TooLarge lets a call wait for ever that costs more than a sliding window has beside the other regions' shares.
 var TooLarge = add("a call needs the shares of other regions", "| a sliding window is nearly full |")
 
-// NoOrder lets a call wait for ever in fixed windows. Each one is a new key, so nobody knows who has missed the last.
-var NoOrder = add("callers race for each fixed window", "| callers wait for a fixed window |")
+// NoOrder is a call that waits too long in fixed windows. Each is a new key, so nobody knows who has missed the last.
+var NoOrder = Finding{Name: "callers race for each fixed window", Row: "| callers wait for a fixed window |"}
 
 const (
 	// LateLease is what a wait may take beyond the time for its tokens, until the leases have followed.

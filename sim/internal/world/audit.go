@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -62,7 +63,8 @@ func newAudit(w *World) *audit {
 		a.keys = append(a.keys, &tally{
 			meters: metersOf(k), limit: k.limit.Capacity, windows: map[rules.Window]*meters{},
 			references: newReferences(k), retried: map[rules.Window]quota.Tokens{},
-			admitted: map[string]quota.Tokens{}, final: map[string]quota.Tokens{}, owedAtStart: map[string]quota.Tokens{},
+			admitted: map[string]quota.Tokens{}, final: map[string]quota.Tokens{},
+			owedAtStart: map[string]quota.Tokens{},
 		})
 	}
 	return a
@@ -85,8 +87,13 @@ func (w *World) violateFor(promise string, k quota.Key, format string, args ...a
 		w.violate(promise, format, args...)
 		return
 	}
-	if len(w.audit.known) == 0 {
-		v := Violation{tolerance.ReturnedRate.Name, w.loop.Now(), promise + ": " + fmt.Sprintf(format, args...)}
+	w.meet(tolerance.ReturnedRate, promise+": "+format, args...)
+}
+
+// meet records a known finding, once in a run.
+func (w *World) meet(f tolerance.Finding, format string, args ...any) {
+	if !slices.ContainsFunc(w.audit.known, func(v Violation) bool { return v.Promise == f.Name }) {
+		v := Violation{f.Name, w.loop.Now(), fmt.Sprintf(format, args...)}
 		w.audit.known = append(w.audit.known, v)
 		w.note("known finding: %s: %s", v.Promise, v.What)
 	}

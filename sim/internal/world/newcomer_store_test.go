@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // The region's share is 90 a second. Each of its agents in turn is killed while the store is away.
@@ -38,5 +40,23 @@ func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 	}
 	if len(w.audit.violations) > 0 {
 		t.Errorf("have %v", w.audit.violations)
+	}
+}
+
+// An agent starts in a region that is cut off, and so takes itself for the only one when the store fails.
+func TestAnUnknownNeighbourIsAKnownFinding(t *testing.T) {
+	p := nearby("unit: second, requests_per_unit: 20, quota: {enforcement: per_region, on_store_failure: local}", 1, 2)
+	w := begun(t, p)
+	us := w.region("us")
+	us.agents[1].kill()
+	w.happen(Event{Kind: plan.Cut, Region: "us"})
+	w.pass(70 * quota.Second) // until its shares are awake
+	us.outage(60*quota.Second, false)
+	for range 1000 {
+		w.request(us, 0, 1, "")
+		w.pass(10 * millisecond)
+	}
+	if known := w.audit.known; broken(w) != "" || len(known) != 1 || known[0].Promise != tolerance.NewAgent.Name {
+		t.Errorf("have the findings %v, and the violations %v", known, w.audit.violations)
 	}
 }

@@ -47,6 +47,8 @@ func (w rateWorld) Violate(promise string, k quota.Key, format string, args ...a
 	w.violateFor(promise, k, format, args...)
 }
 
+func (w rateWorld) Meet(f tolerance.Finding, format string, args ...any) { w.meet(f, format, args...) }
+
 func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
 	r := w.regions[region]
 	if r.excuses.missedEdit && !r.hasUnknownShares() {
@@ -258,14 +260,15 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	if d.Degraded && len(r.agents) > 1 && !r.down {
 		w.tolerances.Apply(tolerance.LoneAgent, k)
 	}
+	var surplus quota.Tokens
 	if d.Degraded {
-		cost = a.withinTruePart(k, cost)
+		surplus = cost - a.withinTruePart(cost)
 	}
-	w.rates.Admit(r.number, k, cost)
+	w.rates.AdmitWithSurplus(r.number, k, cost, surplus)
 }
 
 // withinTruePart returns how much of a cost the agent would have admitted if it knew of all its neighbours.
-func (a *agent) withinTruePart(k quota.Key, cost quota.Tokens) quota.Tokens {
+func (a *agent) withinTruePart(cost quota.Tokens) quota.Tokens {
 	var serving quota.Tokens
 	for _, other := range a.region.agents {
 		if other.record.Version > 0 {
@@ -276,7 +279,6 @@ func (a *agent) withinTruePart(k quota.Key, cost quota.Tokens) quota.Tokens {
 	if known >= serving {
 		return cost
 	}
-	a.region.w.tolerances.Apply(tolerance.NewAgent, k)
 	return cost.Part(known, serving)
 }
 

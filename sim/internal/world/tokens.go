@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 const (
@@ -34,8 +35,7 @@ func (w *World) checkTokens() {
 			headroom = max(0, headroom) // the Bound has judged what took it below that
 		}
 		if sum, ok := w.spendable(k); ok && sum > headroom && sum-w.owed(k) > headroom {
-			w.violateFor("Tokens", k, "%v tokens of %s could be spent at once, and a central bucket would have %v",
-				sum-w.owed(k), k, headroom)
+			w.tooManyTokens(k, sum-w.owed(k), headroom)
 		}
 	}
 	for _, r := range w.regions {
@@ -46,6 +46,15 @@ func (w *World) checkTokens() {
 		every = lookRarely
 	}
 	w.loop.After(every, w.checkTokens)
+}
+
+func (w *World) tooManyTokens(k quota.Key, have, headroom quota.Tokens) {
+	const format = "%v tokens of %s could be spent at once, and a central bucket would have %v"
+	if have <= headroom+w.rates.Surplus(k) {
+		w.meet(tolerance.NewAgent, "Tokens: "+format, have, k, headroom)
+		return
+	}
+	w.violateFor("Tokens", k, format, have, k, headroom)
 }
 
 // isOpen reports whether some agent counts requests in a fixed window now. It is true for no window.

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -132,10 +133,17 @@ func (wk *worker) checkTurn() {
 	if wk.patience < w.plan.Duration-w.measureFrom() {
 		w.count("turns that were timed")
 	}
-	if waited := w.loop.Now() - max(wk.since, w.measureFrom()); waited > wk.patience {
-		w.violate("Turns", "a call of %d has waited at %s for %v, and may take %v",
-			wk.cost, wk.agent.name, waited.Duration(), wk.patience.Duration())
+	waited := w.loop.Now() - max(wk.since, w.measureFrom())
+	if waited <= wk.patience {
+		return
 	}
+	what := fmt.Sprintf("a call of %d has waited at %s for %v, and may take %v",
+		wk.cost, wk.agent.name, waited.Duration(), wk.patience.Duration())
+	if wk.key.first.InFixedWindows() {
+		w.meet(tolerance.NoOrder, "Turns: %s", what)
+		return
+	}
+	w.violate("Turns", "%s", what)
 }
 
 // finish is for the end of the run.

@@ -78,6 +78,9 @@ func (c crew) round(r *region) (longest quota.Micros) {
 		}
 		debt = max(debt, r.debt(c.w.current(c.w.life(c.key)))) // from an outage of its store
 		tokens := quota.Whole(uint64(3*c.cheap+c.costly[r.number])) + debt
+		if l.InFixedWindows() { // it gives as much as a sliding one
+			l.Window = l.Rate.Per
+		}
 		longest = max(longest, timeFor(tokens, c.partOf(r, &l))+l.Window)
 	}
 	return longest
@@ -107,9 +110,6 @@ func timeFor(tokens quota.Tokens, perSecond float64) quota.Micros {
 
 // excuseFor returns why a call of a region may wait for ever, nil if it may not.
 func (c crew) excuseFor(r *region, cost uint32) *tolerance.Tolerance {
-	if c.key.first.InFixedWindows() {
-		return tolerance.NoOrder
-	}
 	left := c.key.limit.Burst
 	for _, other := range c.w.regions {
 		if other != r {

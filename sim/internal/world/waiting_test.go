@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // Random worlds have the same workers, among faults.
@@ -28,5 +29,17 @@ func TestNoWaitingCallerStarves(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestStarvingInFixedWindowsIsAKnownFinding(t *testing.T) {
+	p := nearby("unit: minute, requests_per_unit: 60, quota: {algorithm: fixed_window}", 3, 2)
+	p.Faults.Network.Delay = 75 * millisecond
+	p.Keys = []Key{{Domain: "shop", Entries: []rules.Entry{{Key: "user", Value: draw.Partner}}}}
+	p.Features = []string{draw.WaitingCallers.Name}
+	p.Heal = p.Start
+	p.Duration = p.Heal + 1800*quota.Second
+	if r := keeps(t, p, 1); len(r.Known) != 1 || r.Known[0].Promise != tolerance.NoOrder.Name {
+		t.Errorf("have the findings %v in %d turns", r.Known, r.Counts["turns that were timed"])
 	}
 }
