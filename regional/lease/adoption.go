@@ -50,8 +50,15 @@ type Adoption struct {
 
 // generation is one configuration.
 type generation struct {
-	set    *rules.Set
-	shares quota.Shares
+	version uint64
+	set     *rules.Set
+	shares  quota.Shares
+}
+
+// precedesReset reports whether a key has its name from a later reset, so that nothing was counted under it. l is its
+// limit. It does not know a reset that has ended either, but that one has the number of an earlier configuration.
+func (g *generation) precedesReset(key quota.Key, l *rules.Limit) bool {
+	return !l.Knows(key) && rules.ResetOf(key) > g.version
 }
 
 // limit holds what all keys of a limit have in common.
@@ -128,7 +135,7 @@ func load(rec bucket.Adopted) (blob, generation, error) {
 	if err != nil {
 		return blob{}, generation{}, fmt.Errorf("parse configuration %d: %w: %w", rec.Version, ErrConfig, err)
 	}
-	return b, generation{set: set.With(c.Limits), shares: c.Shares}, nil
+	return b, generation{version: b.Version, set: set.With(c.Limits), shares: c.Shares}, nil
 }
 
 // rulesCome is how long a region whose store has lost all data waits for rules from the coordinators. With them it gets a
@@ -243,7 +250,7 @@ func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, co
 	}
 	r, l := a.prev.set.LimitOf(key)
 	switch {
-	case l == nil || !l.Knows(key):
+	case l == nil || a.prev.precedesReset(key, l):
 		return share, a.grown, false
 	case l.Override: // it belongs to no rule, but its share grows with the share table, too
 		last := a.grown.At
