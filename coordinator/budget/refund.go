@@ -41,13 +41,13 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest quota.Tokens) {
 	c := a.of()
 	balance := c.Balance
-	earlier, closed := a.closedSince(made)
+	spare, closed := a.closedSince(made)
 	running := max(0, a.period.Charged)
 	if !a.hasPeriod() {
 		running = add(a.used, c.Paid)
 	}
 	has := running
-	for _, p := range slices.Concat(earlier, closed) {
+	for _, p := range slices.Concat(spare, closed) {
 		has = add(has, max(0, c.uncorrected(p).Charged))
 	}
 	placed := min(amount, max(0, has-a.madeAfter(made)))
@@ -59,7 +59,7 @@ func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest
 	running = min(left, running)
 	b.bill(a, -running, a.pay(-running))
 	left -= running
-	for _, p := range slices.Backward(earlier) {
+	for _, p := range slices.Backward(spare) {
 		left -= a.correct(p, left)
 	}
 	a.note(Stretch{From: made, To: made, Net: -placed})
@@ -67,21 +67,24 @@ func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest
 	return amount - placed
 }
 
-// closedSince returns the closed periods that may have a charge of some time. The months of a prepaid budget only
-// divide its export, so the earlier ones serve a refund, too, when the others have nothing left.
-func (a *account) closedSince(made quota.Micros) (earlier, closed []Period) {
+// closedSince returns the closed periods that may have a charge of some time. The spare ones serve its refund only when
+// these and the running one have nothing left. They are:
+//
+//   - the other months of a prepaid budget, which only divide its export;
+//   - those after a period with charges from a clock that is ahead, which may have served their refunds.
+func (a *account) closedSince(made quota.Micros) (spare, closed []Period) {
 	if !a.hasPeriod() {
 		return nil, nil
 	}
-	closed = a.of().Closed
-	n := 0
-	for n < len(closed) && !closed[n].mayHave(made) {
-		n++
+	for _, p := range a.of().Closed {
+		switch {
+		case p.mayHave(made):
+			closed = append(closed, p)
+		case a.isPrepaid() || len(closed) > 0:
+			spare = append(spare, p)
+		}
 	}
-	if a.isPrepaid() {
-		earlier = closed[:n]
-	}
-	return earlier, closed[n:]
+	return spare, closed
 }
 
 // refundMerged is refund for an account whose use and balance were merged into an heir, while its periods stayed. The

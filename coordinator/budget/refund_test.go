@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // newestWorld returns books of the newest version whose time has begun, with one region.
@@ -316,5 +317,22 @@ func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 	w.skip(KeepDeferred)
 	if n := w.books.DeferredSettlements(); n != 0 {
 		t.Errorf("after a day, %d are kept", n)
+	}
+}
+
+func TestARefundSparesAPeriodThatEndedBeforeItsCharge(t *testing.T) {
+	ahead := Period{Window: rules.Window{Start: 10, End: 20}, Charged: 6, Latest: 50}
+	between := Period{Window: rules.Window{Start: 20, End: 30}, Charged: 23}
+	for name, tc := range map[string]struct{ running, wantRunning, wantBetween quota.Tokens }{
+		"the running period has the rest": {100, 80, 23},
+		"no other period has the rest":    {5, 0, 8},
+	} {
+		a := &account{used: tc.running, customer: &Customer{Closed: []Period{ahead, between}}}
+		a.period = Running{Period: Period{Window: rules.Window{Start: 30}, Charged: tc.running}, Calendar: noCalendar}
+		rest := NewBooks().refund(a, 35, 26)
+		have := a.customer.uncorrected(between).Charged
+		if rest != 0 || a.period.Charged != tc.wantRunning || have != tc.wantBetween {
+			t.Errorf("%s: %d are unplaced, and the periods have %d and %d", name, rest, have, a.period.Charged)
+		}
 	}
 }

@@ -1,6 +1,9 @@
 package invoicecheck
 
-import "maps"
+import (
+	"maps"
+	"slices"
+)
 
 // checkDated checks the amounts of a step whose entries say when they were made.
 func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
@@ -49,15 +52,24 @@ func (c *customer) booked(x sheet, s *Step, limit int64) sheet {
 // shortOf returns the part of a take-back that the balance does not have.
 func (x sheet) shortOf(o Order) int64 { return max(0, -o.Amount-x.balance) }
 
-// takeBack gives a refund to the periods that can have its charge, the oldest first.
+// takeBack gives a refund to the periods that can have its charge, the oldest first. One with charges from a clock that
+// is ahead may have served the refunds of those that follow it. So these have the rest.
 func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charge Charge) {
 	refund := -charge.Net
-	for _, p := range after.Closed {
+	var following []Period
+	for i, p := range after.Closed {
 		if charge.Made < p.End || charge.Made <= after.Latest[p.Start] {
 			refund -= x.correct(after.Closed, corrected, p.Start, refund)
+			if following == nil {
+				following = after.Closed[i+1:]
+			}
 		}
 	}
-	x.charged -= refund - x.refund(refund) // what finds no charge must be unplaced, so this fails
+	refund -= x.refund(refund)
+	for _, p := range slices.Backward(following) {
+		refund -= x.correct(after.Closed, corrected, p.Start, refund)
+	}
+	x.charged -= refund // what finds no charge must be unplaced, so this fails
 }
 
 // checkUnplaced checks a step with refunds that wait for their charges. Each token must be charged, corrected or
