@@ -40,8 +40,8 @@ type ClerkConfig struct {
 	// Undone is called for each stray when it is undone, with what it had charged to each ask. If that is not certain, all
 	// its costs are given back. It must not call the clerk.
 	Undone func(asks []Ask, net []quota.Tokens, certain bool)
-	// Waived is called with a number of entries that an agent which stops does not hand over, because the store may have
-	// them already. It must not call the clerk.
+	// Waived is called with a number of entries whose costs are dropped, because the store may have them already: the
+	// agent stops, or the store will soon forget what it has added. It must not call the clerk.
 	Waived func(entries int)
 	// Adopt is called with settlements that other agents of the region have left. Call Finished for each when it is made.
 	// It must not block.

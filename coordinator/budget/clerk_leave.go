@@ -37,23 +37,16 @@ func (c *Clerk) takeOwed(lines Set) (all []Batch) {
 	for shard := range lines.Each() {
 		l := &o.lines.lines[shard]
 		for len(l.open.keys)+len(l.sealed.keys) > 0 && bytes < maxRequest/2 {
-			b := o.lines.Seal(Only(shard), 0, c.newID())[0]
 			if o.unsure.Has(shard) {
-				c.waiveCosts(&b)
+				c.waiveCosts(shard)
 			}
+			b := o.lines.Seal(Only(shard), 0, c.newID())[0]
 			l.endBatch()
-			o.unsure &^= Only(shard)
 			all = append(all, Batch{Shard: shard, ID: b.ID, Entries: b.Entries})
 			bytes += b.bytes()
 		}
 	}
 	return all
-}
-
-// waiveCosts leaves only the refunds in a batch that the store may have already. So no cost is booked twice.
-func (c *Clerk) waiveCosts(b *Batch) {
-	c.cfg.Waived(len(b.Entries))
-	b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return e.Net > 0 })
 }
 
 // Owed returns what only this agent knows of: the entries in its memory, and how many strays are not undone. That is

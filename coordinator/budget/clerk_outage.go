@@ -3,6 +3,7 @@ package budget
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -17,9 +18,15 @@ type outage struct {
 	away   atomic.Uint64
 	lines  Lines
 	readAt [Shards]quota.Micros
-	// unsure are the lines whose sealed batch the store may have added, without saying so.
-	unsure Set
+	// unsure are the lines whose sealed batch the store may have added, without saying so. unsureSince is a time
+	// before the first such call.
+	unsure      Set
+	unsureSince [Shards]quota.Micros
 }
+
+// repeatFor is how long a batch that the store may have is sent again with its costs. After addedFor the store would
+// add them twice. The difference is for clocks and slow calls.
+const repeatFor = addedFor - 600*quota.Second
 
 // readEvery is how often a table is read again. It changes only if other agents reach the store.
 const readEvery = 2 * quota.Second
@@ -84,16 +91,16 @@ const addsInARow = 3
 
 // comeBack ends the outage of lines that the store has answered for. It comes after their round, because a break would drop
 // what it adds.
-func (c *Clerk) comeBack(ctx context.Context, reached Set) error {
+func (c *Clerk) comeBack(ctx context.Context, now quota.Micros, reached Set) error {
 	var errs []error
 	for shard := range reached.Each() {
 		for range addsInARow {
-			b := c.owed(shard)
+			b := c.owed(now, shard)
 			if b == nil {
 				break
 			}
 			added, err := c.cfg.Store.Add(ctx, *b)
-			c.paid(shard, added, err)
+			c.paid(now, shard, added, err)
 			errs = append(errs, err)
 			if !added {
 				break
@@ -104,23 +111,37 @@ func (c *Clerk) comeBack(ctx context.Context, reached Set) error {
 }
 
 // owed returns what a line has counted in memory, nil for nothing.
-func (c *Clerk) owed(shard int) *Batch {
+func (c *Clerk) owed(now quota.Micros, shard int) *Batch {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.outage
-	if l := &o.lines.lines[shard]; len(l.open.keys)+len(l.sealed.keys) == 0 {
+	if l := &o.lines.lines[shard]; len(l.open.keys) == 0 && l.sealedID == 0 {
 		o.away.And(^uint64(Only(shard)))
 		*l = line{}
 		return nil
 	}
+	if o.unsure.Has(shard) && now-o.unsureSince[shard] >= repeatFor {
+		c.waiveCosts(shard)
+		o.lines.lines[shard].sealedID = c.newID() // the store may know the old id from a part without these refunds
+	}
 	return &o.lines.Seal(Only(shard), 0, c.newID())[0]
 }
 
+// waiveCosts leaves only the refunds in a sealed batch that the store may have already. So no cost is booked twice.
+// The caller holds the lock.
+func (c *Clerk) waiveCosts(shard int) {
+	sealed := &c.outage.lines.lines[shard].sealed
+	c.cfg.Waived(len(sealed.keys))
+	sealed.keys = slices.DeleteFunc(sealed.keys, func(k quota.Key) bool { return sealed.byKey[k].net > 0 })
+	c.outage.unsure &^= Only(shard)
+}
+
 // paid takes the store's answer to what owed has returned. If it has not added that, the outage goes on.
-func (c *Clerk) paid(shard int, added bool, err error) {
+func (c *Clerk) paid(now quota.Micros, shard int, added bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err != nil {
+	if err != nil && !c.outage.unsure.Has(shard) {
+		c.outage.unsureSince[shard] = now
 		c.outage.unsure |= Only(shard)
 	}
 	if !added {

@@ -32,7 +32,9 @@ var budgetMutants = []Mutant{
 		Edits: []Edit{{
 			File: "coordinator/budget/lines.go",
 			Old:  "l.sealedID = id\n",
-			New:  "l.sealedID = id\n			if keys := l.sealed.keys; len(keys) > 1 {\n				e := l.sealed.byKey[keys[0]]\n				l.open.add(e.at, Entry{Key: keys[0], Net: e.net, Chosen: e.chosen}, 0)\n				l.sealed.keys = keys[1:]\n			}\n",
+			New: "l.sealedID = id\n			if keys := l.sealed.keys; len(keys) > 1 {\n				e := l.sealed.byKey[keys[0]]\n" +
+				"				l.open.add(e.at, Entry{Key: keys[0], Net: e.net, Chosen: e.chosen}, 0)\n" +
+				"				l.sealed.keys = keys[1:]\n			}\n",
 		}},
 	}, {
 		Name:   "batch-ids-count-up",

@@ -201,6 +201,16 @@ func (s *Store) Adding(agent string, b *budget.Batch) (executed func(now quota.M
 	}
 }
 
+// GaveUp tells that an agent has dropped the costs of a batch that it has tried to add. b is what is left of it.
+func (s *Store) GaveUp(agent string, b *budget.Batch) {
+	if s == nil {
+		return
+	}
+	own := &s.memory(agent)[b.Shard]
+	own.sealed = s.waive(own.sealed, &budget.Batch{ID: own.sealedID, Entries: b.Entries})
+	own.sealedID = b.ID
+}
+
 // Handing tells that an agent hands some batches to the leader. A batch that the agent has tried to add before has only
 // its refunds: its costs may be in the store, or are waived.
 // It may keep them if the store has refused every call.

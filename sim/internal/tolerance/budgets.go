@@ -37,9 +37,9 @@ var (
 
 	LostMemory = add("invoices in doubt: an agent's memory is lost", "| an agent is killed while Redis is away or slow |")
 	LostCall   = add("invoices in doubt: an agent has ended amid a call", "| an agent dies in the middle of a")
-	UnsureStop = add("invoices in doubt: a stop without the store's answer", "If it cannot find out, the customer")
 	AddedTwice = add("invoices in doubt: a store has forgotten a delivery", "| Redis takes what an agent has served from")
 
+	UnsureDelivery    = add("invoices in doubt: a delivery without an answer", "If it cannot find out, the customer")
 	ExpiredSettlement = add("invoices in doubt: a settlement has expired", "After that time, the customer pays the")
 	EarlyErasure      = add("invoices in doubt: a clock is ahead of an erasure", "goes by the agents' clocks")
 	OlderInvoice      = add("invoices in doubt: a cluster before version 7", "Clusters before version 7 promise")
@@ -51,6 +51,8 @@ const (
 	BooksClock = 180 * quota.Second
 	// LostAllowances is the size of LostCharge, for each fault and window.
 	LostAllowances = 3
+	// DeliverFor is how long an agent that goes on running must repeat a delivery before UnsureDelivery applies.
+	DeliverFor = 3000 * quota.Second
 )
 
 // ReusedEventID concerns an event whose id an older cluster has given to one of a shorter period with the same start.

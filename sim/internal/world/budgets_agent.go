@@ -22,8 +22,10 @@ type rounds struct {
 	strays map[*budget.Ask]*visit
 	// strayAsks has all their asks in the same way.
 	strayAsks map[*budget.Ask][]budget.Ask
-	// adding has the entries of each line that the store was sent, and has not confirmed.
-	adding map[int][]budget.Entry
+	// adding has the batch of each line that the store was sent, and has not confirmed.
+	adding map[int]unconfirmed
+	// began is when the last round has begun.
+	began quota.Micros
 	// leader has answered the last sync, nil if none has. incarnation is the store that the syncs speak for.
 	leader      *leader
 	incarnation string
@@ -47,7 +49,7 @@ func (a *agent) newRounds() *rounds {
 	}
 	r := &rounds{a: a, life: a.lives, strays: map[*budget.Ask]*visit{}}
 	r.strayAsks = map[*budget.Ask][]budget.Ask{}
-	r.adding = map[int][]budget.Entry{}
+	r.adding = map[int]unconfirmed{}
 	r.clerk = budget.NewClerk(budget.ClerkConfig{
 		Store: linesPort{port{a}}, Rand: b.rand.Uint64, Failed: func(error) {},
 		Agents: func() int { return a.local.Agents() },
@@ -155,6 +157,7 @@ func (r *rounds) step() {
 		return
 	}
 	r.busy = true
+	r.began = r.now()
 	r.a.spawn(nil, func() { r.open = r.Begin(context.Background()) }, func(finished bool) {
 		switch {
 		case !finished:
@@ -170,7 +173,7 @@ func (r *rounds) step() {
 // ends as soon as a sync would.
 func (r *rounds) send(round *agentloop.Round) {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
-	r.a.region.lines.seen.Handing(r.a.name, round.Request.Handed)
+	r.noteHanding(round.Request.Handed)
 	if l == nil { // the link has ended during the seal
 		r.end(round, nil, errNoAnswer)
 		return

@@ -90,7 +90,36 @@ func (r *rounds) orphanStrays() {
 
 // waived is ClerkConfig.Waived.
 func (r *rounds) waived(int) {
-	for _, entries := range r.adding {
-		r.a.region.w.company.doubtEntries(entries, tolerance.UnsureStop)
+	for _, b := range r.adding {
+		r.a.region.w.company.doubtEntries(b.Entries, tolerance.UnsureDelivery)
+	}
+}
+
+// unconfirmed is a batch that an agent has tried to add to its store since some time.
+type unconfirmed struct {
+	budget.Batch
+	since quota.Micros
+}
+
+// noteAdding notes a call of Add. Only a batch that was first sent tolerance.DeliverFor ago may give way to another.
+func (r *rounds) noteAdding(b budget.Batch) {
+	sent, isOpen := r.adding[b.Shard]
+	if sent.ID == b.ID {
+		return
+	}
+	if isOpen && r.now()-sent.since >= tolerance.DeliverFor {
+		r.a.region.w.count("budgets waived after an outage")
+		r.a.region.lines.seen.GaveUp(r.a.name, &b)
+	}
+	r.adding[b.Shard] = unconfirmed{b, r.began}
+}
+
+// noteHanding notes the batches that go to the leader in the place of the store.
+func (r *rounds) noteHanding(handed []budget.Batch) {
+	r.a.region.lines.seen.Handing(r.a.name, handed)
+	for _, b := range handed {
+		if r.adding[b.Shard].ID == b.ID {
+			delete(r.adding, b.Shard)
+		}
 	}
 }

@@ -89,9 +89,9 @@ func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 
 func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 	l, w := p.a.region.lines, p.a.region.w
-	executed := l.seen.Adding(p.a.name, &b)
 	adding := p.a.rounds.adding
-	adding[b.Shard] = b.Entries
+	p.a.rounds.noteAdding(b)
+	executed := l.seen.Adding(p.a.name, &b)
 	var added bool
 	if _, err := p.call(ctx, patient, func() {
 		added = l.store.Add(l.time(), b)
