@@ -35,6 +35,8 @@ type Buyer struct {
 	ended    int64
 	// expired is the refunds that have stopped waiting, and expiredAt when the last one did.
 	expired, expiredAt int64
+	// chargedAt is when the books last got charges, and chargedFrom when the oldest of these was made.
+	chargedAt, chargedFrom int64
 	// starts are those of all their periods.
 	starts         map[int64]bool
 	unnamedRefunds []Unnamed
@@ -122,6 +124,10 @@ func (b *Buyer) Book(now int64, charge Charge) {
 	b.booked += charge.Net
 	b.newest = max(b.newest, min(charge.Latest, now))
 	b.noteEntry(now, charge)
+	if charge.Net > 0 && (now != b.chargedAt || charge.Made < b.chargedFrom) {
+		b.chargedAt = now
+		b.chargedFrom = charge.Made
+	}
 	if charge.Net > 0 && charge.Made <= b.expiredAt { // it has come too late for its refund
 		b.unplaceable += b.expired
 		b.expired = 0
@@ -139,7 +145,11 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 		b.NewSpan()
 	}
 	for _, refund := range was.Waiting {
-		if refund.Until <= now && !slices.Contains(s.Waiting, refund) {
+		switch {
+		case refund.Until > now || slices.Contains(s.Waiting, refund):
+		case b.chargedAt == now && b.chargedFrom < refund.Until: // the step that ends its wait may have its charge
+			b.unplaceable += refund.Tokens
+		default:
 			b.expired += refund.Tokens
 			b.expiredAt = now
 		}

@@ -28,3 +28,27 @@ func TestARefundMayBeUnplacedOnlyIfItsPeriodHasLeftTheExport(t *testing.T) {
 		}
 	}
 }
+
+func TestARefundCanExpireInTheStepOfItsCharge(t *testing.T) {
+	for name, tc := range map[string]struct {
+		made, booked int64
+		broken       bool
+	}{
+		"the charge comes too late": {10, 200, false},
+		"the charge comes in time":  {10, 50, true},
+		"it is another charge":      {150, 200, true},
+	} {
+		broken := false
+		till := NewTill(func(string, string, ...any) { broken = true })
+		b := till.Buyer("ann")
+		b.Owe(3)
+		b.Book(20, Charge{Net: -5, Made: 10})
+		b.Export(20, "calls", Statement{Running: Period{Unplaced: 5}, Waiting: []Waiting{{Tokens: 5, Until: 100}}})
+		b.Book(tc.booked, Charge{Net: 8, Made: tc.made})
+		b.Export(tc.booked, "calls", Statement{Running: Period{Charged: 8, Unplaced: 5}})
+		till.Finish()
+		if broken != tc.broken {
+			t.Errorf("%s: broken is %v", name, broken)
+		}
+	}
+}
