@@ -336,3 +336,18 @@ func TestARefundSparesAPeriodThatEndedBeforeItsCharge(t *testing.T) {
 		}
 	}
 }
+
+func TestARefundThatWaitsGetsNothingOfAChargeAfterAnotherRefund(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	w.skip(hour)
+	entries := []struct{ second, net int }{
+		{100, 1}, {200, 1}, {300, 1}, {400, 1}, {600, -4}, {500, -9}, {601, 60}, {700, 9},
+	}
+	for _, e := range entries {
+		w.hand(Entry{Key: ann, Net: tokens(e.net), Made: began + quota.Micros(e.second)*quota.Second})
+	}
+	if net, unplaced := w.invoiced(ann); net != tokens(69) || unplaced != tokens(9) {
+		t.Errorf("%v are invoiced and %v unplaced, want 69 and 9", net, unplaced)
+	}
+}

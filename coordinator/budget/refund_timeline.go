@@ -44,7 +44,13 @@ func (a *account) note(s Stretch) {
 	var room [keptStretches + 1]Stretch
 	all := slices.Replace(append(room[:0], a.timeline...), first, end, s)
 	for len(all) > keptStretches+len(a.of().Waiting) {
-		i := least(len(all)-1, func(i int) quota.Micros { return a.costOfJoining(all[i], all[i+1]) })
+		barriers := a.barriersIn(all)
+		i := least(len(all)-1, func(i int) quota.Micros {
+			if slices.Contains(barriers, i+1) {
+				return never
+			}
+			return a.costOfJoining(all[i], all[i+1])
+		})
 		all = slices.Replace(all, i, i+2, all[i].joined(all[i+1]))
 	}
 	a.timeline = append(a.timeline[:0], all...)
@@ -54,15 +60,15 @@ func (s Stretch) joined(other Stretch) Stretch {
 	return Stretch{From: min(s.From, other.From), To: max(s.To, other.To), Net: add(s.Net, other.Net)}
 }
 
-// costOfJoining returns the length of the stretch that two neighbours would make. It is the largest if that would
+// costOfJoining returns the length of the stretch that two neighbours would make. It is huge if that would
 // bring later charges within the reach of a refund that waits, or of one for a closed period.
 func (a *account) costOfJoining(earlier, later Stretch) quota.Micros {
 	isBetween := func(p Pending) bool { return earlier.From <= p.Made && p.Made < later.From }
 	if slices.ContainsFunc(a.of().Waiting, isBetween) {
-		return never
+		return never - 1
 	}
 	if earlier.To < a.period.Start && a.period.Start <= later.From {
-		return never - 1
+		return never - 2
 	}
 	return later.To - earlier.From
 }
@@ -78,13 +84,33 @@ func least(n int, length func(int) quota.Micros) (first int) {
 }
 
 // madeAfter returns how much of what an account's periods have is out of reach for a refund of some time.
-func (a *account) madeAfter(made quota.Micros) (most quota.Tokens) {
-	var sum quota.Tokens
-	for i := len(a.timeline) - 1; i >= 0 && a.timeline[i].From > made; i-- {
-		sum = add(sum, a.timeline[i].Net)
-		most = max(most, sum)
-	}
+func (a *account) madeAfter(made quota.Micros) quota.Tokens {
+	most, _ := largestTail(a.timeline, made)
 	return most
+}
+
+// largestTail returns the largest sum of the last stretches that begin after some time, and the place of the first.
+func largestTail(timeline []Stretch, made quota.Micros) (most quota.Tokens, first int) {
+	var sum quota.Tokens
+	first = len(timeline)
+	for i := len(timeline) - 1; i >= 0 && timeline[i].From > made; i-- {
+		sum = add(sum, timeline[i].Net)
+		if sum > most {
+			most = sum
+			first = i
+		}
+	}
+	return most, first
+}
+
+// barriersIn returns where the charges begin that each waiting refund must not reach. If they joined an earlier refund,
+// they would seem to have served it, and its own charge would seem free again.
+func (a *account) barriersIn(timeline []Stretch) (places []int) {
+	for _, p := range a.of().Waiting {
+		_, first := largestTail(timeline, p.Made)
+		places = append(places, first)
+	}
+	return places
 }
 
 // trimTimeline is called with closed periods that an account drops. The stretches that can have their charges go too.
