@@ -76,6 +76,16 @@ func (c *Customer) tell(percent uint32) {
 	c.Told = percent
 }
 
+// hasTold reports whether the running period has had a threshold's event. That outlasts the use, which refunds or a
+// reset may take back: a new account would tell it again, under the same name.
+func (a *account) hasTold() bool {
+	c := a.of()
+	return a.period.End != 0 && !a.isPrepaid() && (c.Told > 0 || c.Round > 0)
+}
+
+// followsThresholds reports whether an unused account has events to mind when it gets another key or period.
+func (today) followsThresholds(a *account) bool { return a.hasTold() }
+
 // threshold returns the occasion of a threshold's event.
 func (b *Books) threshold(a *account, p Period, percent uint32) uint64 {
 	var when int64

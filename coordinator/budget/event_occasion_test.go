@@ -26,3 +26,32 @@ func TestADayAndAMonthThatBeginTogetherHaveDifferentEvents(t *testing.T) {
 		t.Error("the upgrade renames the events of months")
 	}
 }
+
+func TestARefundedThresholdIsToldOnceInEachPeriod(t *testing.T) {
+	const block = "algorithm: fixed_window, notify_at: [50%], counter: calls"
+	for name, tc := range map[string]struct {
+		unit, more string
+		want       int
+	}{
+		"the account is idle":     {"day", "", 1},
+		"the account moves":       {"day", "-2", 1},
+		"it takes another period": {"month", "", 2},
+	} {
+		w := newestWorld(t, limit(100, "day", block))
+		book := func(cost int) {
+			a := w.ask(cost, user("ann"))
+			w.hand(a.Entry(a.Cost))
+		}
+		book(60)
+		book(-60)
+		w.edit(limit(100, tc.unit, block+tc.more))
+		for range 3 {
+			w.skip(2 * idleAfter)
+			w.pass(2 * TickEvery)
+		}
+		book(60)
+		if events := w.books.Queue().Events; len(events) != tc.want {
+			t.Errorf("%s: have %+v, want %d", name, events, tc.want)
+		}
+	}
+}

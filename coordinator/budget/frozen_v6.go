@@ -152,6 +152,8 @@ func (version6) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking
 
 func (version6) inUnit(_ *account, name uint64) uint64 { return name }
 
+func (version6) followsThresholds(*account) bool { return false }
+
 func (version6) needsMonth(*account) bool { return false }
 
 func (version6) rememberTerms(*Books, *Change, *Customer) {}

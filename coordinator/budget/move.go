@@ -46,7 +46,8 @@ func (b *Books) forwarded(m *Amendment) *Amendment {
 
 // mayMove reports whether an account that has its limit from before an edit may have an heir, and something to bring.
 func (b *Books) mayMove(a *account) bool {
-	return (a.limit == nil || b.moves.To(a.limit.Class()) != "") && !a.isBlank()
+	brings := !a.isBlank() || b.conduct.followsThresholds(a)
+	return brings && (a.limit == nil || b.moves.To(a.limit.Class()) != "")
 }
 
 // isBlank reports whether an account has nothing that a new one would lack.

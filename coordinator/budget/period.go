@@ -196,6 +196,9 @@ func (b *Books) align(a *account) (ended bool) {
 	}
 	if w, byCalendar := b.window(a); byCalendar {
 		regionsMustKnow := a.period.End != 0 || a.anchor().Time != 0
+		if w.Start != a.period.Start && b.conduct.followsThresholds(a) { // it is another period
+			a.customer.tell(0)
+		}
 		a.period.Window = w
 		a.period.Calendar = a.calendar()
 		if regionsMustKnow && w.End > b.now {

@@ -163,7 +163,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 			if !b.own[k] && !b.excepted(k) {
 				idle = append(idle, k)
 			}
-		case a.of().Record == nil && (b.used(a) > 0 || a.matters()):
+		case b.mayForget(a):
 			counts[a.limit.Class()]++
 		}
 	}
@@ -178,9 +178,14 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	p.reviewDefaults(now, b, shard)
 }
 
+// mayForget reports whether an account counts against MaxAccounts. The others have a record, or are closed when idle.
+func (b *Books) mayForget(a *account) bool {
+	return a.of().Record == nil && (b.used(a) > 0 || a.matters() || a.hasTold())
+}
+
 // hasExpired reports whether an account is spare, and has been left alone for long enough to be closed.
 func (b *Books) hasExpired(a *account) bool {
-	if !b.isSpare(a) {
+	if !b.isSpare(a) || a.hasTold() {
 		return false
 	}
 	age := b.now - a.at
@@ -208,10 +213,7 @@ func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]
 func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
 	var all []Usage
 	for u := range b.Usages(shard) {
-		if u.Counted.Class() != class || u.Customer.Record != nil {
-			continue
-		}
-		if u.Used <= 0 && u.Running.Charged == 0 && !u.Customer.matters() { // it is closed as an idle one
+		if u.Counted.Class() != class || !b.mayForget(b.account(u.Key)) {
 			continue
 		}
 		for _, p := range u.Customer.Closed {
@@ -222,7 +224,7 @@ func smallest(b *Books, shard int, class string, n int) (keys []quota.Key) {
 	slices.SortFunc(all, func(x, y Usage) int {
 		return cmp.Or(cmp.Compare(x.Used, y.Used), cmp.Compare(y.Changed, x.Changed), cmp.Compare(x.Key, y.Key))
 	})
-	for _, u := range all[:n] {
+	for _, u := range all[:min(n, len(all))] {
 		keys = append(keys, u.Key)
 	}
 	return keys

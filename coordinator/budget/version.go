@@ -32,6 +32,7 @@ type postingConduct interface {
 	check(c *Change, has *Customer) error
 	amend(b *Books, m *Amendment)
 	rememberTerms(b *Books, c *Change, own *Customer)
+	followsThresholds(a *account) bool
 	inUnit(a *account, name uint64) uint64
 	openLoneKeys(b *Books, shard int)
 	largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens
