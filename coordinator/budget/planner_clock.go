@@ -16,6 +16,8 @@ type clock struct {
 	offset quota.Micros
 	// witnesses has the wall clock of the last agent of each region, less the monotonic clock.
 	witnesses map[string]quota.Micros
+	// expected are the calendars that postings on their way give to accounts, with the times of these postings.
+	expected map[rules.Calendar]quota.Micros
 }
 
 const (
@@ -62,10 +64,38 @@ func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar
 	}
 	at := max(post.Now, b.now)
 	if at > 0 {
-		post.Windows = b.windowsAt(at, more)
+		overtaken := c.overtaken(b, at)
+		post.Windows = b.windowsAt(at, slices.Concat(more, overtaken))
 		post.Turn = b.turnAfterSkip(at, post.Windows)
+		if len(overtaken) > 0 {
+			post.Turn = All
+		}
+		c.expect(more, at)
 	}
 	return post, !sure && wall-latest > clockSlack
+}
+
+func (c *clock) expect(calendars []rules.Calendar, at quota.Micros) {
+	if c.expected == nil {
+		c.expected = map[rules.Calendar]quota.Micros{}
+	}
+	for _, calendar := range calendars {
+		c.expected[calendar] = at
+	}
+}
+
+// overtaken returns the expected calendars that a jump of the time would leave with an old window, in no order. Readers
+// would see periods closed by that window, and the next one would give them other ends.
+func (c *clock) overtaken(b *Books, at quota.Micros) (all []rules.Calendar) {
+	for calendar, since := range c.expected {
+		switch {
+		case b.now > since, slices.Contains(b.calendars.needed, calendar):
+			delete(c.expected, calendar)
+		case at-since > longJump:
+			all = append(all, calendar)
+		}
+	}
+	return all
 }
 
 // turnAfterSkip returns all shards that are due, if some calendar skips a whole window. The books remember only one

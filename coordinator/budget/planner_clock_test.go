@@ -3,8 +3,10 @@ package budget
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestAJumpToTheEndOfAWindowChangesNoClosedPeriod(t *testing.T) {
@@ -38,4 +40,23 @@ func TestAJumpTurnsNoShardBeforeVersion5(t *testing.T) {
 	w.skip(monthAfter(began, 1) - began - w.now - 10*quota.Second)
 	w.site("eu").spend(20, 10, user("ann"))
 	w.pass(2 * quota.Second)
+}
+
+func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))
+	w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(60)))
+	soon := time.UnixMicro(int64(began)).UTC().Add(time.Minute)
+	anchor := Change{Key: ann, Anchor: new(rules.DateOf(soon)), AnchorTime: rules.TimeOfDayOf(soon)}
+	onItsWay := w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}})
+	w.now += 17 * day
+	jump, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
+	jump.Turn = 0 // the leader need not know of the account either
+	w.post(onItsWay)
+	w.post(jump)
+	seen := w.books.Usage(ann).Customer.Closed
+	w.pass(2 * TickEvery)
+	if closed := w.books.Usage(ann).Customer.Closed; len(seen) == 0 || !slices.Equal(closed, seen) {
+		t.Errorf("%+v have become %+v", seen, closed)
+	}
 }
