@@ -83,7 +83,7 @@ func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
 	corrected := maps.Clone(c.corrected)
 	for _, charge := range s.Charges {
 		if charge.Net >= 0 {
-			x.charge(charge.Net, s.After.Running.Limit)
+			x.charge(charge.Net, s.undatedLimit(charge))
 			continue
 		}
 		refund := -charge.Net
@@ -94,6 +94,14 @@ func (c *customer) add(s *Step, rolled, refundsAreOld bool) sheet {
 		}
 	}
 	return x
+}
+
+// undatedLimit returns the limit under which a charge without a time is booked. A later entry can choose another one.
+func (s *Step) undatedLimit(charge Charge) int64 {
+	if s.After.ByPlan && charge.Plan != 0 {
+		return charge.Plan
+	}
+	return s.After.Running.Limit
 }
 
 func (x *sheet) follow(o Order) {

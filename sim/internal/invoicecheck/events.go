@@ -37,7 +37,7 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 	}
 	if s.After.Running.Start != c.last.Running.Start {
 		c.refused = false
-		if c.last.Running.Start != 0 { // or it is the same period, and has only got its times
+		if c.last.Running.Start != 0 || len(ended) > 0 { // or it is the same period, and has only got its times
 			clear(c.thresholds)
 		}
 	}

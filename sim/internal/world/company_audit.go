@@ -60,6 +60,9 @@ func (a *companyAudit) follow(t tariff) {
 	}
 	for _, customer := range companyCustomers {
 		a.owners[t.account(customer)] = customer
+		if t.was != "" { // also in a restored cluster, which has not seen the edit
+			a.owners[tariff{counter: t.was}.account(customer)] = customer
+		}
 	}
 }
 
@@ -252,6 +255,9 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 		for _, e := range entries {
 			key, reserved := budget.SplitLate(e.Key)
 			charge := invoicecheck.Charge{Net: int64(e.Net), Reserved: int64(reserved)}
+			if key == c.tariff.account(c.audit.owners[key]) { // without a time, it chooses no plan for an heir
+				charge.Plan = int64(e.Chosen)
+			}
 			isLate := reserved != 0
 			if c.isDated() {
 				charge = c.datedCharge(e)
