@@ -212,7 +212,7 @@ func (a *agent) ratesOf(c *caller, asked *enforce.Descriptor, s *enforce.Status)
 		if s.Limit != nil && s.Limit.Override {
 			_, _, k := a.enforcer.InForce().Set.Overridden(c.req.Domain, asked.Entries, asked.Override)
 			if isRate(s.Limit) {
-				yield(k, s.Limit)
+				yield(overrideKey(k, s.Limit), s.Limit)
 			}
 			return
 		}
@@ -230,6 +230,17 @@ func (a *agent) ratesOf(c *caller, asked *enforce.Descriptor, s *enforce.Status)
 			}
 		}
 	}
+}
+
+// overrideKey returns the key under which the limit of a request has counted. k is its key by the agent's present
+// rules, which can have another enforcement than those that have decided.
+func overrideKey(k quota.Key, decided *rules.Limit) quota.Key {
+	id, err := rules.DecodeKey(k)
+	if err != nil {
+		return k
+	}
+	id.Generation = uint64(decided.Enforcement)
+	return id.Key()
 }
 
 func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
