@@ -132,6 +132,14 @@ func (c *Checker) Returned(region int) {
 	}
 }
 
+// Credited tells that a lease has brought tokens to such a region. They are the limit's, and its shares are on top.
+func (c *Checker) Credited(region int, k quota.Key, credit quota.Tokens) {
+	if one := c.byKey[k]; one != nil && credit > 0 {
+		c.Log.Apply(tolerance.Forgotten, k)
+		one.parts[region].own.central.GiveBack(c.World.Now(), credit)
+	}
+}
+
 // Keys returns the keys that may be in use.
 func (c *Checker) Keys() (keys []quota.Key) {
 	for _, one := range c.recent {
