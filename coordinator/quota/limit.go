@@ -54,6 +54,7 @@ type KeyLimit struct {
 	Requests int64
 	Per      Micros
 	// Reset gives the key a new name, so that it begins with a full bucket: requests are counted under
-	// the key with this number. It is 0 for another number of requests.
+	// the key with this number, which is that of the first configuration with the reset.
+	// It is 0 for another number of requests.
 	Reset uint64
 }

@@ -200,7 +200,6 @@ type edits struct {
 	*transcript.Story
 	w           *World
 	limit       uint64
-	resets      uint64
 	name        string // of the key in the rule
 	unit, quota string
 	carol, plan uint64
@@ -269,9 +268,9 @@ func (e *edits) run(c transcript.Command) {
 			e.edit(ledger.SetLimits{Remove: one})
 		}
 	case "forgive":
-		e.resets++
 		_, k := e.key(0)
-		e.edit(ledger.SetLimits{Set: []ledger.KeyLimit{{KeyLimit: quota.KeyLimit{Key: rules.Renamed(k, 0), Reset: e.resets}}}})
+		reset := quota.KeyLimit{Key: rules.Renamed(k, 0), Reset: e.w.truth.Current().Version + 1}
+		e.edit(ledger.SetLimits{Set: []ledger.KeyLimit{{KeyLimit: reset}}})
 	case "lose":
 		e.w.region(c.Words[1]).reset(true)
 	case "cut", "outage", "kill", "elect":
