@@ -245,7 +245,10 @@ func overrideKey(k quota.Key, decided *rules.Limit) quota.Key {
 
 func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
 	r, w := a.region, a.region.w
-	if cost <= 0 {
+	isFull := d.Degraded && l.StoreFailureAt(a.enforcer.InForce().Cluster) == rules.OnStoreFailureLocalFull
+	// If only the store's answer was lost, the cost is audited there. The agent's bucket still refills by its part.
+	hasRefilled := isFull && c.takenOf(k) > 0
+	if cost < 0 || cost == 0 && !hasRefilled {
 		return
 	}
 	allowsAll := l.OnStoreFailure == rules.OnStoreFailureAllow || l.OnDisconnect == rules.OnDisconnectAllow
@@ -253,7 +256,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 		w.tolerances.Apply(tolerance.Policy, k)
 		return
 	}
-	if by := a.enforcer.InForce(); d.Degraded && l.StoreFailureAt(by.Cluster) == rules.OnStoreFailureLocalFull {
+	if isFull {
 		a.owedFull[k] += cost
 		if !c.req.Settle { // nothing denies that
 			w.rates.AdmitFromMemory(ratecheck.FromMemory{
