@@ -2,6 +2,7 @@ package world
 
 import (
 	"context"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
@@ -19,6 +20,8 @@ type caller struct {
 	visit *visit // nil unless the request is the explorer's
 	// config is the configuration by which the agent decided when the request came.
 	config uint64
+	// now is the time of the request on the agent's clock: when it came, plus its waits.
+	now time.Duration
 	// waited says that the request has waited for a lease or an allowance.
 	waited bool
 	// done gets the decision. ok is false if there is none.
@@ -36,6 +39,7 @@ func (a *agent) decideVisit(v *visit, req enforce.Request, done func(d enforce.D
 	w := a.region.w
 	c := &caller{ctx: w.callerContext(), req: req, wall: a.wall(), came: w.loop.Now(), life: a.lives, visit: v, done: done}
 	c.config = a.config()
+	c.now = a.now()
 	if a.stopping {
 		a.tell(c, enforce.Decision{}, false)
 		return

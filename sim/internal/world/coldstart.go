@@ -3,6 +3,7 @@ package world
 import (
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -31,7 +32,8 @@ func (a *agent) await(wait *enforce.Wait, c *caller) {
 		one.wake = nil
 		c.waited = true
 		a.serve(c, func() (enforce.Decision, *enforce.Wait, error) {
-			return wait.Resume(c.ctx, (w.loop.Now() - start).Duration(), applied)
+			waited := (w.loop.Now() - start).Duration()
+			return wait.Resume(c.ctx, a.addWait(c, waited), applied || waited >= wait.Most)
 		})
 	}
 	place := sort.Search(len(a.waiters), func(i int) bool { return a.waiters[i].came > c.came })
@@ -42,6 +44,16 @@ func (a *agent) await(wait *enforce.Wait, c *caller) {
 			one.wake(false)
 		}
 	})
+}
+
+// addWait returns by how much a wait in true time moves the time of a request. While the store is away, buckets in
+// memory refill by that time, so it must not pass the agent's clock.
+func (a *agent) addWait(c *caller, waited time.Duration) time.Duration {
+	if a.region.down {
+		waited = max(0, min(waited, a.now()-c.now))
+	}
+	c.now += waited
+	return waited
 }
 
 // notify wakes the requests that waited only for an assignment of the key k. They resume after the

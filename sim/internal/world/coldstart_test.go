@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/vclock"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -56,5 +57,19 @@ func TestAHastyCallerIsOwedALeaseForTheRetry(t *testing.T) {
 		if err != nil || (len(r.Violations) > 0) != wantBroken {
 			t.Errorf("%v from the coordinators: have %v, %v", delay.Duration(), r.Violations, err)
 		}
+	}
+}
+
+func TestWaitsDoNotRefillABucketAheadOfASlowClock(t *testing.T) {
+	w := begun(t, quiet(20, ""))
+	a := w.regions[0].agents[0]
+	a.mono = vclock.NewClock(0, -4900)
+	c := &caller{now: a.now()}
+	for _, a.region.down = range []bool{false, true} {
+		w.pass(quota.Second)
+		a.addWait(c, quota.Second.Duration())
+	}
+	if c.now != a.now() {
+		t.Errorf("the request is at %v, and its agent at %v", c.now, a.now())
 	}
 }
