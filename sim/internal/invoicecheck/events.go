@@ -83,7 +83,10 @@ func (s *Step) namingUnit() string {
 
 // mayChangeLimit reports whether the limit was another one than before, at the end of a step or during it.
 func (s *Step) mayChangeLimit(before int64) bool {
-	choosesAnother := func(x Charge) bool { return x.Latest != 0 && x.Plan != before }
+	choosesAnother := func(x Charge) bool {
+		chooses := x.Latest != 0 || !s.Dated && x.Plan != 0 // without times, a refund does too
+		return chooses && x.Plan != before
+	}
 	return s.After.Running.Limit != before || s.After.ByPlan && slices.ContainsFunc(s.Charges, choosesAnother)
 }
 
