@@ -29,6 +29,8 @@ type account struct {
 	reach  quota.Micros
 	// period is its last fixed window. That closes at its end, also if another algorithm counts the key by then.
 	period rules.Window
+	// deleted says that the books have deleted the idle account since a plan was chosen. So any entry chooses the next.
+	deleted bool
 }
 
 func (a account) clone() account {

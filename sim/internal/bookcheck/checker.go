@@ -131,6 +131,14 @@ func (c *Checker) Posted(p *budget.Posting, booked budget.Set, taken bool) {
 	}
 }
 
+// Deleted tells that the books have deleted an idle account, with its plan.
+func (c *Checker) Deleted(k quota.Key) {
+	if h := c.keys[k]; h != nil && h.chosen > 0 {
+		c.Log.Apply(tolerance.IdlePlan, k)
+		h.deleted = true
+	}
+}
+
 func (c *Checker) book(region string, bk *budget.Booking) {
 	b, step := c.batch(batchID{region, bk.Shard, bk.ID}), c.next()
 	b.booked = step

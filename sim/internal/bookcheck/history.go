@@ -135,7 +135,8 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 		h.charge(step, now, e)
 	}
 	isNewest := e.Made == 0 || h.chosen == 0 || e.Latest != 0 && e.Latest >= h.chosenAt
-	if e.Chosen > 0 && isNewest {
+	if e.Chosen > 0 && (isNewest || h.deleted) {
+		h.deleted = false
 		h.chosenAt = min(e.Latest, now)
 		if e.Chosen != h.chosen {
 			h.chosen = e.Chosen

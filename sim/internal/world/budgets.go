@@ -111,6 +111,11 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 			w.budgets.tookOver = true
 		}
 		check.Posted(&post.Posting, booked, taken)
+		for _, k := range post.Close {
+			if !hasAccount(w.truth.Books(), k) {
+				check.Deleted(k)
+			}
+		}
 		w.tracePosting(&post.Posting, booked)
 	}
 	check.Edited(w.truth.Current().Rules(), w.truth.BooksAreBehind())
