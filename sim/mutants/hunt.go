@@ -80,7 +80,7 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 		}
 	} else {
 		var trace Trace
-		trace, err = h.sweep(ctx, dir, edits, "-with", m.needs())
+		trace, err = h.sweep(ctx, dir, edits, m.hunterFlags()...)
 		f.Found, f.Checker, f.Seeds = trace.Promise != "", trace.Promise, int(trace.Seed)
 	}
 	if err != nil {

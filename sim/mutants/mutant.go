@@ -2,10 +2,7 @@ package mutants
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-
-	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 // Mutant is one known bug.
@@ -38,7 +35,7 @@ type Finding struct {
 	Found  bool   `json:"found"`
 	// Checker is the promise that broke, see sim.Run, or the test that failed.
 	Checker string `json:"checker"`
-	// Seeds is the number of random worlds until the bug was found, 0 for a test.
+	// Seeds is the seed of the world that found the bug, 0 for a test. A sweep needs at most so many worlds.
 	Seeds int `json:"seeds"`
 }
 
@@ -61,22 +58,6 @@ func Find(name string) (Mutant, bool) {
 		}
 	}
 	return Mutant{}, false
-}
-
-// needs returns the name of a feature without which no world can find the mutant, "" for none.
-func (m Mutant) needs() string {
-	for feature, group := range map[*draw.Feature][]Mutant{
-		draw.Budgets:    slices.Concat(budgetMutants, stepMutants),
-		draw.Company:    slices.Concat(invoiceMutants, refundMutants),
-		draw.Stalls:     stallMutants,
-		draw.LocalFirst: localFirstMutants,
-		draw.Edits:      generationMutants,
-	} {
-		if slices.ContainsFunc(group, func(o Mutant) bool { return o.Name == m.Name }) {
-			return feature.Name
-		}
-	}
-	return ""
 }
 
 // All returns every mutant, grouped by the rules that they break.

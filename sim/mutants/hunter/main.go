@@ -20,17 +20,32 @@ func main() {
 	seeds := flag.Int("seeds", 1, "the number of seeds at most")
 	budgets := flag.Bool("budgets", false, "leave out the worlds without budgets")
 	companies := flag.Bool("companies", false, "leave out the worlds without a company")
-	with := flag.String("with", "", "leave out the worlds without this feature")
+	with := listFlag("with", "leave out the worlds without this feature")
+	without := listFlag("without", "leave out the worlds with this feature")
 	flag.Parse()
 	isWanted := func(p *sim.Plan) bool {
-		hasFeature := *with == "" || slices.Contains(p.Features, *with)
-		return hasFeature && (p.Explore || !*budgets) && (p.Company || !*companies)
+		has := func(feature string) bool { return slices.Contains(p.Features, feature) }
+		lacks := func(feature string) bool { return !has(feature) }
+		if slices.ContainsFunc(*with, lacks) || slices.ContainsFunc(*without, has) {
+			return false
+		}
+		return (p.Explore || !*budgets) && (p.Company || !*companies)
 	}
 	debug.SetGCPercent(1000) // a world keeps little memory, and allocates much
 	if err := run(*first, *seeds, isWanted); err != nil {
 		fmt.Fprintln(os.Stderr, "hunter:", err)
 		os.Exit(1)
 	}
+}
+
+// listFlag defines a flag that may be given several times.
+func listFlag(name, usage string) *[]string {
+	var values []string
+	flag.Func(name, usage, func(value string) error {
+		values = append(values, value)
+		return nil
+	})
+	return &values
 }
 
 func run(first uint64, seeds int, isWanted func(*sim.Plan) bool) error {

@@ -1,0 +1,90 @@
+package mutants
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+// A hunt saves time by playing only the worlds that have what a bug needs. They are worlds of an ordinary sweep,
+// unchanged, so a sweep finds the bug at that seed at the latest.
+
+// costly are the features that make a world slow. A hunt leaves out their worlds, unless the mutant needs them.
+var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
+
+// groupNeeds has the mutants that all need a feature.
+var groupNeeds = map[*draw.Feature][]Mutant{
+	draw.Budgets:        slices.Concat(budgetMutants, stepMutants),
+	draw.Company:        slices.Concat(invoiceMutants, refundMutants, stallMutants),
+	draw.Stalls:         stallMutants,
+	draw.LocalFirst:     localFirstMutants,
+	draw.Outages:        localFullMutants,
+	draw.Edits:          slices.Concat(generationMutants, overflowMutants),
+	draw.Prefetching:    prefetchMutants,
+	draw.FixedWindows:   windowMutants,
+	draw.SlidingWindows: slidingMutants,
+}
+
+// ownNeeds has what single mutants need besides, by the names that a sweep prints.
+var ownNeeds = map[string][]string{
+	"credit-beside-a-growing-share":   {"edits of rules and weights"},
+	"refund-on-expiry":                {"partitions"},
+	"refund-of-credit-in-flight":      {"partitions"},
+	"demand-by-consumption":           {"steady demand after the healing"},
+	"slow-leases-are-not-refilled":    {"hours instead of a minute"},
+	"half-windows":                    {"fixed windows"},
+	"raised-again-is-new":             {"lowered rates"},
+	"overflow-stays":                  {"raised rates"},
+	"adopted-by-the-first":            {"edits of rules and weights", "two agents in each region"},
+	"outage-starts-full":              {"store outages", "on_store_failure: local"},
+	"unseen-keys-are-full":            {"edits of rules and weights"},
+	"refund-sent-again":               {"refunds of rates", "lost replies of stores"},
+	"refund-above-the-burst":          {"refunds of rates"},
+	"refund-frees-too-much":           {"settlements of rates", "sliding windows"},
+	"debt-without-end":                {"max_debt"},
+	"advance-without-end":             {"on_cold_start: admit"},
+	"debt-on-a-debt":                  {"max_debt"},
+	"debt-ends-with-the-lease":        {"max_debt"},
+	"debt-ends-with-an-assignment":    {"max_debt"},
+	"settlement-without-debt":         {"settlements of rates", "max_debt"},
+	"settlement-without-floor":        {"settlements of rates"},
+	"uncharged-and-untold":            {"settlements of rates"},
+	"window-share-grows-with-tokens":  {"edits of rules and weights"},
+	"grown-share-is-free":             {"edits of rules and weights"},
+	"refund-before-its-booking":       {"refunds of budgets"},
+	"older-rules-hold-nothing":        {"edits of rules and weights"},
+	"new-line-after-the-old-batch":    {"removed regions"},
+	"handover-is-dropped":             {"agents that stop as planned", "store outages"},
+	"backup-without-shortened":        {"restores of a backup"},
+	"restore-marks-nothing":           {"restores of a backup"},
+	"period-named-by-its-charges":     {"restores of a backup"},
+	"stop-drops-deferred-settlements": {"agents that stop as planned"},
+	"full-burst-for-each-agent":       {"two agents in each region"},
+	"rate-returns-to-its-keys":        {"rates that are removed and come back"},
+	"enforcement-keeps-its-keys":      {"changes of enforcement"},
+}
+
+// needs returns the names of the features that the worlds of the mutant's hunt have.
+func (m Mutant) needs() []string {
+	names := slices.Clone(ownNeeds[m.Name])
+	for feature, group := range groupNeeds {
+		if slices.ContainsFunc(group, func(o Mutant) bool { return o.Name == m.Name }) {
+			names = append(names, feature.Name)
+		}
+	}
+	return names
+}
+
+// hunterFlags returns the flags with which the hunter chooses these worlds.
+func (m Mutant) hunterFlags() (flags []string) {
+	needs := m.needs()
+	for _, name := range needs {
+		flags = append(flags, "-with", name)
+	}
+	for _, feature := range costly {
+		if !slices.Contains(needs, feature.Name) {
+			flags = append(flags, "-without", feature.Name)
+		}
+	}
+	return flags
+}
