@@ -25,7 +25,8 @@ func TestTheFirstRequestOfAKeyWaitsForItsLease(t *testing.T) {
 		p.Faults.Log.Commit = 5000
 		// One burst of requests, after the regions have their sessions.
 		p.Load = []Load{{Region: p.Regions[0].Name, Cost: 1, Curve: workload.Curve{Points: []workload.Point{
-			{At: 0}, {At: 10 * time.Second}, {At: 10 * time.Second, PerSecond: 40}, {At: 10*time.Second + 200*time.Millisecond, PerSecond: 40}, {At: 10*time.Second + 200*time.Millisecond},
+			{At: 0}, {At: 10 * time.Second}, {At: 10 * time.Second, PerSecond: 40},
+			{At: 10*time.Second + 200*time.Millisecond, PerSecond: 40}, {At: 10*time.Second + 200*time.Millisecond},
 		}}}}
 		r, err := Run(p, 1, Options{})
 		if err != nil {
