@@ -1,7 +1,6 @@
 package world
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -79,10 +78,7 @@ func (c *company) violate(promise, format string, args ...any) {
 		c.w.violate(promise, format, args...)
 		return
 	}
-	if len(c.w.audit.known) == 0 {
-		v := Violation{tolerance.ReusedEventID.Name, c.w.loop.Now(), fmt.Sprintf(format, args...)}
-		c.w.audit.known = append(c.w.audit.known, v)
-	}
+	c.w.meet(tolerance.ReusedEventID, format, args...)
 }
 
 // applied audits an entry that the truth has applied.
