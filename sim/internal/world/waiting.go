@@ -16,6 +16,9 @@ var _ = activity(draw.WaitingCallers, func(w *World) {
 	w.loop.At(max(w.loop.Now(), w.faultsEnd()-draw.FaultsFor), w.startWorkers)
 })
 
+// longPause is the pause of a worker whose work takes time.
+const longPause = 300 * millisecond
+
 // worker waits for turn after turn at one agent. If the agent ends, it asks the next process.
 type worker struct {
 	agent *agent
@@ -53,7 +56,10 @@ func (w *World) startWorkers() {
 	}
 	for _, r := range w.regions {
 		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap}
-		cheap.pause = draw.OneOf(w.rand, millisecond, 300*millisecond)
+		cheap.pause = draw.OneOf(w.rand, millisecond, longPause)
+		if k.first.Settle {
+			cheap.pause = longPause // such a limit denies no cost, so nothing else slows the worker
+		}
 		cheap.excuse = crew.excuseFor(r, cheap.cost)
 		hasty := cheap
 		hasty.most = draw.OneOf(w.rand, 100*millisecond, 2*quota.Second)
