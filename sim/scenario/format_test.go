@@ -34,6 +34,20 @@ func TestADrawnPlanRunsTheSameFromItsText(t *testing.T) {
 	}
 }
 
+// What `replay` prints, `run` reads.
+func TestEveryDrawnPlanCanBeRead(t *testing.T) {
+	for seed := range uint64(300) {
+		text := Format(sim.Draw(seed), seed)
+		s, err := Parse("drawn.yaml", text)
+		if err != nil {
+			t.Fatalf("seed %d: %v in\n%s", seed, err, text)
+		}
+		if again := Format(s.Plan, s.Seed); again != text {
+			t.Fatalf("seed %d: have\n%s\nwant\n%s", seed, again, text)
+		}
+	}
+}
+
 // Each key of a group sends its own burst, and the text of such a plan says so.
 func TestBurstsOfManyKeys(t *testing.T) {
 	s, err := Parse("people.yaml", `

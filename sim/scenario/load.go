@@ -7,7 +7,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/workload"
 )
@@ -88,9 +87,6 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 	if every, ok := there["every"]; ok {
 		r.every(every, there, curves)
 	}
-	if one.Afterwards == sim.Settle {
-		r.bounded(there["afterwards"], p, asked)
-	}
 	for i, region := range regions {
 		for _, g := range asked {
 			l := one
@@ -109,20 +105,6 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 		}
 	}
 	return all
-}
-
-// bounded checks that costs which are known afterwards cannot exceed the limits of some keys without end.
-func (r *reader) bounded(f field, p *sim.Plan, asked []group) {
-	set, err := rules.Parse(p.Rules)
-	if err != nil {
-		return // which is a problem already
-	}
-	for _, g := range asked {
-		if l := limitOf(set, p.Keys[g.first]); l != nil && l.MaxDebt == 0 && l.Window == 0 {
-			f.Problem("costs that are settled afterwards need a `max_debt` in the limit; else nothing bounds what is admitted")
-			return
-		}
-	}
 }
 
 // some reads one of the known words, or a list of them.
