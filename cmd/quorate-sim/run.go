@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
+	"os/signal"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -102,6 +105,7 @@ type traceLine struct {
 // simulate runs a scenario and prints what happened. It prints a random scenario before the run, so
 // that it is known even if the run crashes.
 func simulate(c *cobra.Command, s scenario.Scenario, random, trace bool, format output.Format) error {
+	signal.Reset(os.Interrupt, syscall.SIGTERM) // a run has no partial result, so the first signal ends it
 	out := c.OutOrStdout()
 	s.Plan.KeepLeases = true // for the report
 	text := scenario.Format(s.Plan, s.Seed)
