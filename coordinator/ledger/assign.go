@@ -53,10 +53,22 @@ func (op Assign) check(l *Ledger, r *Region, a *Account, opened bool) error {
 		return ErrFull
 	case growth.Rate.Tokens > max(pool.Rate.Tokens, 0) || growth.Burst > max(pool.Burst, 0):
 		return ErrNoRoom
+	case op.Release && l.wakesLentShare(a, r):
+		return ErrNoRoom
 	case op.Credit > 0 && (op.Credit > growth.Burst || op.Credit > a.Level(l.clock)):
 		return ErrCredit
 	}
 	return a.split.algorithm.check(a, r, op, growth.Burst)
+}
+
+// wakesLentShare reports whether a release would wake a share that others may still have. A region that has not heard
+// of a lower limit wakes with its part of the old one, which is more than the pool counts: see usable.
+func (l *Ledger) wakesLentShare(a *Account, r *Region) bool {
+	if l.Version() < quota.EnforcementVersion || !a.Sleeps() || !a.Overdrawn() {
+		return false
+	}
+	oldShare, _ := a.split.counts.usable(r, a.split.Limit.Capacity, l.limits)
+	return !a.Reserved(r.Name).Max(a.Share(r.Name)).Covers(oldShare)
 }
 
 func (op Confirm) apply(l *Ledger) error {

@@ -246,3 +246,27 @@ func TestNoSessionOpensWhileAnAccountIsOverdrawn(t *testing.T) {
 	d.must(d.confirmation("eu", 0))
 	d.must(OpenSession{Region: "us", Incarnation: "us-2"}, OpenSession{Region: "ap", Incarnation: "ap-2"})
 }
+
+// eu has missed an edit, and lends its share of 30 to us. When the limit goes to 0, the pool counts no share for eu.
+// But eu would wake with 30.
+func TestAnOldShareWakesOnlyWhenOthersHaveGivenItBack(t *testing.T) {
+	limit := func(n int) SetRules {
+		return SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(n, "second", 0.9)}}}
+	}
+	d := foundAt(t, quota.EnforcementVersion, limit(100).Sources)
+	d.end("eu")
+	d.must(limit(99))
+	d.adopt("ap")
+	d.adopt("us")
+	d.must(OpenSession{Region: "eu", Incarnation: "eu-1"})
+	d.hold("eu", 0, 0, 0)
+	d.hold("us", 69, 0, 0)
+	d.must(limit(0))
+	d.adopt("ap")
+	d.adopt("us")
+	if err := d.do(d.releasing("eu")); !errors.Is(err, ErrNoRoom) {
+		t.Fatalf("have %v, want %v", err, ErrNoRoom)
+	}
+	d.hold("us", 0, 0, 0)
+	d.must(d.releasing("eu"))
+}
