@@ -11,6 +11,8 @@ import (
 const (
 	// slots is into how many parts the books may divide a sliding window.
 	slots = 64
+	// keptApart is how many waiting refunds the books tell apart by their times.
+	keptApart = 16
 	// keptUncounted is how long the books keep an account that no rule counts.
 	keptUncounted = 7 * 24 * 3600 * quota.Second
 )
@@ -24,9 +26,9 @@ type account struct {
 	chosenAt        quota.Micros // when the request was made that has chosen
 	at              quota.Micros // how far time has passed for it
 	strict, lenient central
-	// credit is what refunds have not found in lenient. They get it from charges that were made until reach.
-	credit float64
-	reach  quota.Micros
+	// credits are what refunds have not found in lenient. They get it from charges that were made until reach.
+	credits []booking
+	reach   quota.Micros
 	// period is its last fixed window. That closes at its end, also if another algorithm counts the key by then.
 	period rules.Window
 	// deleted says that the books have deleted the idle account since a plan was chosen. So any entry chooses the next.
@@ -35,6 +37,7 @@ type account struct {
 
 func (a account) clone() account {
 	a.strict, a.lenient = slices.Clone(a.strict), slices.Clone(a.lenient)
+	a.credits = slices.Clone(a.credits)
 	return a
 }
 

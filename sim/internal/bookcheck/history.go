@@ -150,7 +150,9 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
 	refund, made := float64(-e.Net), cmp.Or(e.Made, now)
 	unfound := h.lenient.free(refund, math.MaxInt64)
-	h.credit += unfound
+	if unfound > 0 {
+		h.credits = append(h.credits, booking{tokens: unfound, made: made})
+	}
 	mayBeCorrection := e.Made != 0 && made < h.closedUntil(now)+tolerance.BooksClock
 	mayWait = mayBeCorrection || h.strict.free(refund, made) > 0 || unfound > 0
 	if mayWait {
@@ -170,10 +172,26 @@ func (h *history) charge(step int, now quota.Micros, e budget.Entry) {
 		return
 	}
 	h.reach = max(h.reach, e.Netted)
-	h.credit = h.lenient.free(h.credit, math.MaxInt64)
+	h.useCredits(min(e.Made, now))
 	for _, refund := range h.waiting {
 		refund.placed = step
 	}
+}
+
+// useCredits gives waiting refunds a charge of some time. Without periods, a refund leaves later charges alone, and so
+// is still there for its own.
+func (h *history) useCredits(charged quota.Micros) {
+	mayTakeAny := !h.period.IsZero() || len(h.credits) > keptApart
+	for i := range h.credits {
+		credit := &h.credits[i]
+		if mayTakeAny {
+			credit.made = h.reach
+		}
+		if charged <= credit.made {
+			credit.tokens = h.lenient.free(credit.tokens, math.MaxInt64)
+		}
+	}
+	h.credits = slices.DeleteFunc(h.credits, func(credit booking) bool { return credit.tokens == 0 })
 }
 
 func (h *history) forgive() {

@@ -17,3 +17,14 @@ func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
 		t.Errorf("%d to %d are used, want 0 to 5", h.lenient.used(), h.strict.used())
 	}
 }
+
+func TestAWaitingRefundLeavesALaterChargeAlone(t *testing.T) {
+	h := &history{checks: map[string][]int{}}
+	const now = 3600 * quota.Second
+	h.book(1, now, "eu", budget.Entry{Net: -7, Made: 10})
+	h.book(2, now, "eu", budget.Entry{Net: -1, Made: 30})
+	h.book(3, now, "us", budget.Entry{Net: 9, Made: 20})
+	if have := h.lenient.used(); have != 8 {
+		t.Errorf("at least %d are used, want 8", have)
+	}
+}
