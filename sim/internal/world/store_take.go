@@ -84,6 +84,7 @@ func (t *take) execute() {
 		t.result.Now = r.store.State(now).Now
 	}
 	t.agent.refunded += r.auditRefunds(t.Asks, before)
+	t.checkRefundedOnce()
 	t.audit()
 	t.tellCheckers()
 }
@@ -110,6 +111,20 @@ func (t *take) tellCheckers() {
 	}
 }
 
+// checkRefundedOnce checks that no earlier take has given back the same refund. The auditor of rates would not see
+// that: it follows what the store gains.
+func (t *take) checkRefundedOnce() {
+	if t.caller == nil || !t.result.Admitted {
+		return
+	}
+	r := t.agent.region
+	for _, a := range t.Asks {
+		if a.Cost < 0 && t.caller.takenOf(a.Key) < 0 {
+			r.w.violate("Tokens", "%s gives back %v of %s a second time", r.name, -a.Cost, a.Key)
+		}
+	}
+}
+
 // audit shows the auditors what the store has taken of rates.
 func (t *take) audit() {
 	r, w := t.agent.region, t.agent.region.w
@@ -128,7 +143,8 @@ func (t *take) audit() {
 			w.tolerances.Apply(tolerance.Policy, a.Key)
 		default:
 			if a.Standing.Whole && v.Level < 0 {
-				w.rates.Allow(tolerance.Debt, a.Key, min(a.Cost-v.Uncharged, -v.Level), 0)
+				const untilAdmitted = 1 // a full central bucket would end the tolerance before it has seen the cost
+				w.rates.Allow(tolerance.Debt, a.Key, min(a.Cost-v.Uncharged, -v.Level), untilAdmitted)
 			}
 			w.rates.Admit(r.number, a.Key, a.Cost-v.Uncharged)
 		}
