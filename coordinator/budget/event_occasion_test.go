@@ -55,3 +55,16 @@ func TestARefundedThresholdIsToldOnceInEachPeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestAFloodOfKeysThatHaveOnlyToldAThresholdIsForgotten(t *testing.T) {
+	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window, notify_at: [50%]"))
+	for _, name := range inShard(w, "ann", 2*MaxOpen) {
+		charge, refund := w.ask(60, user(name)), w.ask(-60, user(name))
+		w.hand(charge.Entry(charge.Cost))
+		w.hand(refund.Entry(refund.Cost))
+	}
+	w.pass(30 * TickEvery)
+	if have := w.books.Len(); have != MaxAccounts/Shards {
+		t.Errorf("the shard has %d accounts, want %d", have, MaxAccounts/Shards)
+	}
+}
