@@ -63,7 +63,7 @@ func TestAFloodOfKeysThatHaveOnlyToldAThresholdIsForgotten(t *testing.T) {
 		w.hand(charge.Entry(charge.Cost))
 		w.hand(refund.Entry(refund.Cost))
 	}
-	w.pass(30 * TickEvery)
+	w.pass(3 * TickEvery)
 	if have := w.books.Len(); have != MaxAccounts/Shards {
 		t.Errorf("the shard has %d accounts, want %d", have, MaxAccounts/Shards)
 	}
