@@ -11,7 +11,8 @@ import (
 	"github.com/quorate/quorate/regional/lease"
 )
 
-// This file has what package agentloop does and asks while the store is away, and charges the debts when it is back. What requests do then is in fallback.go.
+// This file has what package agentloop does and asks while the store is away, and charges the debts when it is back.
+// What requests do then is in store_down_fallback.go.
 
 // Lost tells the enforcer that the store did not answer a call that began at asked, for as long as
 // waited. It is for calls that are no decisions.

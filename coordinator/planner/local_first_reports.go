@@ -2,11 +2,11 @@ package planner
 
 import (
 	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/planner/internal/latebucket"
+	"github.com/quorate/quorate/coordinator/planner/internal/localfirst"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Local-first rates need no plan and no log. A term only counts what regions report of them: see latebucket.
+// Local-first rates need no plan and no log. A term only counts what regions report of them: see localfirst.
 
 // DefaultLocalFirstKeys is how many keys of local-first rates a leader remembers by default, in about 90 MB.
 const DefaultLocalFirstKeys = 2_000_000
@@ -14,7 +14,7 @@ const DefaultLocalFirstKeys = 2_000_000
 // localFirst is what a term keeps for local-first rates.
 type localFirst struct {
 	secret  quota.UseSecret
-	buckets *latebucket.Buckets
+	buckets *localfirst.Buckets
 }
 
 // countedUse is an agent's last report, from its arrival until it is answered.
@@ -26,7 +26,7 @@ type countedUse struct {
 // SetLocalFirst gives the term a random secret for fingerprints, and says how many keys it may remember. Call it before
 // the first sync. Without it, the secret is zero.
 func (t *Term) SetLocalFirst(secret quota.UseSecret, maxKeys int) {
-	t.localFirst = localFirst{secret: secret, buckets: latebucket.New(maxKeys)}
+	t.localFirst = localFirst{secret: secret, buckets: localfirst.New(maxKeys)}
 }
 
 // LocalFirstKeys returns how many keys of local-first rates the term remembers.

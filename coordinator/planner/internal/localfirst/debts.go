@@ -1,11 +1,11 @@
-// Package latebucket keeps the leader's buckets of local-first rates: late, in memory, and without the rules.
+// Package localfirst keeps the leader's buckets of local-first rates: late, in memory, and without the rules.
 //
 // Each region decides with a bucket of the whole limit, and reports what it has admitted. The central bucket of a key
 // adds up the reports of all regions. A region hears of it only in the answer to its own report, and only if another
 // region has used the key, too. So a key costs the same with three regions as with thirty.
 //
 // Whatever is lost here goes in the client's favour: that use counts in its own region only.
-package latebucket
+package localfirst
 
 import (
 	"math"

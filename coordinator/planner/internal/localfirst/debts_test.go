@@ -1,4 +1,4 @@
-package latebucket
+package localfirst
 
 import (
 	"fmt"
