@@ -286,7 +286,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 	bk = b.conduct.withoutErased(b, booked, *bk)
 	first := booked.at == 0
-	charged := b.conduct.chargeAll(b, r, bk)
+	charged := b.conductFor(bk).chargeAll(b, r, bk)
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}

@@ -106,10 +106,11 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 // withStragglers is today, but also takes batches of regions that have not heard yet that the cluster was upgraded.
 type withStragglers struct{ today }
 
-func (v withStragglers) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
-	if !slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() }) {
-		return v.today.chargeAll(b, r, bk)
-	}
+func (bk *Booking) predatesUpgrade() bool {
+	return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() })
+}
+
+func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
 		for _, e := range bk.Entries {
 			if !IsLate(e.Key) {

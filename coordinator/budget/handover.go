@@ -27,7 +27,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
 		kept := b.conduct.withoutErased(b, &r.lines[bk.Shard], bk)
-		for _, k := range b.conduct.chargeAll(b, r, kept) {
+		for _, k := range b.conductFor(kept).chargeAll(b, r, kept) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}

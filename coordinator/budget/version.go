@@ -65,7 +65,7 @@ func (today) restrict(p Posting) Posting { return p }
 func conductOf(v quota.ClusterVersion) conduct {
 	switch {
 	case v >= quota.EnforcementVersion:
-		return withStragglers{}
+		return today{}
 	case v == quota.ScaleVersion:
 		return version6{}
 	case v == quota.InvoiceVersion:
@@ -74,6 +74,15 @@ func conductOf(v quota.ClusterVersion) conduct {
 		return version4{}
 	}
 	return version3{}
+}
+
+// conductFor returns the conduct that charges a batch. It is that of the books, unless the batch is from before their
+// upgrade.
+func (b *Books) conductFor(bk *Booking) conduct {
+	if b.conduct == (today{}) && bk.predatesUpgrade() {
+		return withStragglers{}
+	}
+	return b.conduct
 }
 
 // upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.

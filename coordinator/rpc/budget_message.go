@@ -86,7 +86,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		made, latest, netted := e.GetMadeUs(), e.GetLatestUs(), e.GetNettedUs()
 		k, err := keyIn(e.GetKey(), budget.Only(b.Shard))
 		err = cmp.Or(err, within("made_us", made, 0), within("latest_us", latest, 0), within("netted_us", netted, 0))
-		err = cmp.Or(err, seen.checkForm(e, b.Shard))
+		err = cmp.Or(err, seen.checkIfVersion6(e, b.Shard))
 		net, chosen := e.GetNetMicrotokens(), e.GetChosenMicrotokens()
 		if err = cmp.Or(err, within("net_microtokens", net, -quota.MaxTokens), within("chosen_microtokens", chosen, 0)); err != nil {
 			return b, fmt.Errorf("decode entries[%d]: %w", i, err)

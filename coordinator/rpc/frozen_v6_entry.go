@@ -5,9 +5,9 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkForm refuses only entries in the form of cluster version 6 and older, which lack made_us. Such an entry has no
-// other time either, and is the only one of its key.
-func (s keySet) checkForm(e *quoratev1.Spent, shard int) error {
+// checkIfVersion6 refuses only entries in the form of cluster version 6 and older, which lack made_us. Such an entry
+// has no other time either, and is the only one of its key.
+func (s keySet) checkIfVersion6(e *quoratev1.Spent, shard int) error {
 	if e.GetMadeUs() != 0 {
 		return nil
 	}

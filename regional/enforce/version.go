@@ -36,7 +36,7 @@ func (e *Enforcer) newSnapshot(a *lease.Adoption) *snapshot {
 	switch {
 	case a.Cluster < quota.InvoiceVersion:
 		s.conduct = version4{}
-	case a.Cluster < quota.EnforcementVersion, e.cfg.Wall == nil:
+	case a.Cluster < quota.EnforcementVersion, e.cfg.Wall == nil: // an agent always has a Wall
 		s.conduct = version6{}
 	}
 	return s

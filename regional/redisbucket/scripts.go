@@ -33,6 +33,7 @@ const (
 	servingParts = "take " + bucketParts + " cost prefetch take_general"
 	takeParts    = "region refill no_budgets " + servingParts
 	// chargeParts are the files that charge and refund budgets. refund.lua is for rates only.
+	// The frozen one changes nothing for a cluster of the newest version.
 	chargeParts = "budget_line budget_entry frozen_v6_entry"
 )
 
