@@ -168,9 +168,17 @@ func (c *Checker) book(region string, bk *budget.Booking) {
 	}
 }
 
+// refundsLast keeps the order among refunds, which decides which of them has to wait.
 func refundsLast(entries []budget.Entry) []budget.Entry {
-	largestFirst := func(x, y budget.Entry) int { return cmp.Compare(min(y.Net, 0), min(x.Net, 0)) }
-	return slices.SortedStableFunc(slices.Values(entries), largestFirst)
+	var charges, refunds []budget.Entry
+	for _, e := range entries {
+		if e.Net < 0 {
+			refunds = append(refunds, e)
+		} else {
+			charges = append(charges, e)
+		}
+	}
+	return append(charges, refunds...)
 }
 
 func (c *Checker) batch(id batchID) *batch {

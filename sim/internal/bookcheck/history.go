@@ -182,6 +182,7 @@ func (h *history) charge(step int, now quota.Micros, e budget.Entry) {
 // is still there for its own.
 func (h *history) useCredits(charged quota.Micros) {
 	mayTakeAny := !h.period.IsZero() || len(h.credits) > keptApart
+	slices.SortStableFunc(h.credits, func(x, y booking) int { return cmp.Compare(x.made, y.made) })
 	for i := range h.credits {
 		credit := &h.credits[i]
 		if mayTakeAny {

@@ -90,6 +90,19 @@ func (s *Step) mayChangeLimit(before int64) bool {
 	return s.After.Running.Limit != before || s.After.ByPlan && slices.ContainsFunc(s.Charges, choosesAnother)
 }
 
+// mayRepeat reports whether the plan has changed within a step once for each repeat of a threshold's event. Without
+// times, each entry of a batch chooses the plan in turn.
+func (s *Step) mayRepeat(e Event) bool {
+	if s.Dated || !s.After.ByPlan {
+		return false
+	}
+	isOther := func(o Event) bool { return o.Kind != e.Kind || o.Percent != e.Percent }
+	repeats := len(slices.DeleteFunc(slices.Clone(s.Events), isOther)) - 1
+	samePlan := func(x, y Charge) bool { return x.Plan == y.Plan }
+	changes := len(slices.CompactFunc(slices.Clone(s.Charges), samePlan)) - 1
+	return repeats > 0 && repeats <= changes
+}
+
 // checkEvent checks that an event has a reason.
 func (a *Auditor) checkEvent(c *customer, s *Step, e Event) {
 	switch e.Kind {
@@ -104,7 +117,7 @@ func (a *Auditor) checkEvent(c *customer, s *Step, e Event) {
 		}
 		a.names[period] = e.Name
 	case Threshold:
-		if c.thresholds[e.Percent] {
+		if c.thresholds[e.Percent] && !s.mayRepeat(e) {
 			a.fail("Tell", c, "the threshold of %d %% is told twice in the period %+v", e.Percent, e.Period)
 		}
 		c.thresholds[e.Percent] = true
