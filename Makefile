@@ -323,7 +323,7 @@ fuzz: ## run each fuzz target for FUZZTIME=20s
 	done
 
 mutants: redis ## put known bugs back, one at a time, and say which checker finds each (long)
-	$(GO) run ./cmd/quorate-sim mutants
+	GOGC=400 RAPID_NOFAILFILE=true $(GO) run ./cmd/quorate-sim mutants
 
 # A thousand worlds take about six minutes of one core. To run a sweep in parts, give the binary --first and --for,
 # and the parts to `quorate-sim report`.

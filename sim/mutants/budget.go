@@ -84,6 +84,7 @@ var budgetMutants = []Mutant{
 			Old:  "b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError",
 			New:  "b.Expires = l.LongestWindow() + 0/cache.ClockError",
 		}},
+		Test: Test{"regional/enforce", "TestUnbookedUseOutlastsItsWindowOnAFastClock"},
 	}, {
 		Name:   "repeated-batch-is-booked",
 		Breaks: "R6: a batch that comes twice is booked twice.",
@@ -195,6 +196,7 @@ var budgetMutants = []Mutant{
 			Old:  " && !b.own[k] && !b.excepted(k) {",
 			New:  " && !b.own[k] {",
 		}},
+		Test: Test{"coordinator/budget", "TestAnAccountWithAnExceptionStaysOpen"},
 	}, {
 		Name:   "time-of-the-books-goes-back",
 		Breaks: "R10: the time of the books follows a leader whose clock is behind.",

@@ -58,6 +58,7 @@ var capacityMutants = []Mutant{
 			Old:  "func() { a.split.algorithm.endSession(",
 			New:  "func() {\n				if h.Flight != nil && (leaves || !a.InFixedWindow()) {\n					a.level += h.Flight.Credit\n				}\n				a.split.algorithm.endSession(",
 		}},
+		Test: Test{"coordinator/ledger", "TestTokensTravelWithCapacity"},
 	}, {
 		Name:   "stale-confirmation",
 		Breaks: "An old confirmation ends a newer assignment that is in flight.",
@@ -107,7 +108,7 @@ var capacityMutants = []Mutant{
 			Old:  "	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -div.pool.Rate.Tokens}, Burst: -div.pool.Burst})\n",
 			New:  "	debt := partOf(div.pool.Sub(div.pool))\n",
 		}},
-		Test: Test{"sim", "TestWhatALoweredBucketLeaves"},
+		Test: Test{"sim/internal/world", "TestWhatALoweredBucketLeaves"},
 	}, {
 		Name:   "slow-leases-are-not-refilled",
 		Breaks: "The lease of a limit by the minute, hour or day is never refilled.",

@@ -16,7 +16,7 @@ import (
 const hunterPackage = "./sim/mutants/hunter"
 
 // testTimeout is for tests that hang because of a mutant.
-const testTimeout = 2 * time.Minute
+const testTimeout = 5 * time.Minute
 
 // Trace is the output of a hunter: the first broken promise, or zero if all were kept.
 type Trace struct {
@@ -31,6 +31,8 @@ type Hunt struct {
 	dir   string
 	seeds int
 	sound string // the hunter, built without a mutant
+	// soundTests are the programs with the tests of packages, built without a mutant.
+	soundTests map[string]string
 }
 
 // Open prepares a hunt with at most seeds random worlds per mutant. It needs the source tree around
@@ -44,7 +46,7 @@ func Open(ctx context.Context, seeds int) (*Hunt, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open hunt: %w", err)
 	}
-	h := &Hunt{root: root, dir: dir, seeds: seeds}
+	h := &Hunt{root: root, dir: dir, seeds: seeds, soundTests: map[string]string{}}
 	h.sound, err = h.build(ctx, "sound", hunterPackage, "")
 	if err != nil {
 		_ = h.Close()
@@ -117,24 +119,40 @@ func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seed
 	return t, nil
 }
 
-// test runs a test without the edits, when it must pass, and with them.
+// test runs a test with the edits. Without them it must pass.
 func (h *Hunt) test(ctx context.Context, dir string, t Test, edits string) (found bool, err error) {
-	for _, with := range []string{"", edits} {
-		program, err := h.build(ctx, filepath.Join(dir, "test"), "./"+t.Package, with, "test", "-c")
+	sound := h.soundTests[t.Package]
+	if sound == "" {
+		sound, err = h.build(ctx, fmt.Sprint("sound-", len(h.soundTests)), "./"+t.Package, "", "test", "-c")
 		if err != nil {
 			return false, err
 		}
-		out, err := h.command(ctx, filepath.Join(h.root, filepath.FromSlash(t.Package)), program,
-			"-test.v", "-test.run", "^"+t.Name+"$", "-test.timeout", testTimeout.String())
-		passed, failed := strings.Contains(string(out), "--- PASS: "+t.Name), strings.Contains(string(out), "--- FAIL: "+t.Name)
-		switch {
-		case !passed && !failed:
-			return false, fmt.Errorf("%s neither passed nor failed: %w", t.Name, errors.Join(err, fmt.Errorf("it printed %q", out)))
-		case with == "" && failed:
-			return false, fmt.Errorf("%s fails without the bug as well:\n%s", t.Name, out)
-		case with != "":
-			found = failed
-		}
+		h.soundTests[t.Package] = sound
 	}
-	return found, nil
+	failure, err := h.runTest(ctx, sound, t)
+	if err != nil {
+		return false, err
+	}
+	if failure != "" {
+		return false, fmt.Errorf("%s fails without the bug as well:\n%s", t.Name, failure)
+	}
+	program, err := h.build(ctx, filepath.Join(dir, "test"), "./"+t.Package, edits, "test", "-c", "-vet=off")
+	if err != nil {
+		return false, err
+	}
+	failure, err = h.runTest(ctx, program, t)
+	return failure != "", err
+}
+
+// runTest returns the output of a test that fails, and "" if it passes.
+func (h *Hunt) runTest(ctx context.Context, program string, t Test) (failure string, err error) {
+	out, err := h.command(ctx, filepath.Join(h.root, filepath.FromSlash(t.Package)), program,
+		"-test.v", "-test.run", "^"+t.Name+"$", "-test.timeout", testTimeout.String())
+	switch text := string(out); {
+	case strings.Contains(text, "--- FAIL: "+t.Name):
+		return text, nil
+	case strings.Contains(text, "--- PASS: "+t.Name):
+		return "", nil
+	}
+	return "", fmt.Errorf("%s neither passed nor failed: %w", t.Name, errors.Join(err, fmt.Errorf("it printed %q", out)))
 }

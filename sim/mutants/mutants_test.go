@@ -3,6 +3,9 @@ package mutants
 import (
 	"go/parser"
 	"go/token"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -34,6 +37,20 @@ func TestMutantsFitTheCode(t *testing.T) {
 			if _, err := parser.ParseFile(token.NewFileSet(), file, text, parser.SkipObjectResolution); err != nil {
 				t.Errorf("%s: does not parse any more: %v", m.Name, err)
 			}
+		}
+	}
+}
+
+func TestTheTestsOfMutantsExist(t *testing.T) {
+	for _, m := range All() {
+		name, _, _ := strings.Cut(m.Test.Name, "/")
+		declares := func(file string) bool {
+			text, err := os.ReadFile(file)
+			return err == nil && strings.Contains(string(text), "\nfunc "+name+"(")
+		}
+		files, _ := filepath.Glob(filepath.Join("../..", m.Test.Package, "*_test.go"))
+		if name != "" && !slices.ContainsFunc(files, declares) {
+			t.Errorf("%s: %s has no %s", m.Name, m.Test.Package, name)
 		}
 	}
 }

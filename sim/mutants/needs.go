@@ -29,11 +29,8 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 var ownNeeds = map[string][]string{
 	"credit-beside-a-growing-share":   {"edits of rules and weights"},
 	"refund-on-expiry":                {"partitions"},
-	"refund-of-credit-in-flight":      {"partitions"},
 	"demand-by-consumption":           {"steady demand after the healing"},
-	"slow-leases-are-not-refilled":    {"hours instead of a minute"},
 	"half-windows":                    {"fixed windows"},
-	"raised-again-is-new":             {"lowered rates"},
 	"overflow-stays":                  {"raised rates"},
 	"adopted-by-the-first":            {"edits of rules and weights", "two agents in each region"},
 	"outage-starts-full":              {"store outages", "on_store_failure: local"},
@@ -50,11 +47,9 @@ var ownNeeds = map[string][]string{
 	"settlement-without-floor":        {"settlements of rates"},
 	"uncharged-and-untold":            {"settlements of rates"},
 	"window-share-grows-with-tokens":  {"edits of rules and weights"},
-	"grown-share-is-free":             {"edits of rules and weights"},
 	"refund-before-its-booking":       {"refunds of budgets"},
 	"older-rules-hold-nothing":        {"edits of rules and weights"},
 	"new-line-after-the-old-batch":    {"removed regions"},
-	"handover-is-dropped":             {"agents that stop as planned", "store outages"},
 	"backup-without-shortened":        {"restores of a backup"},
 	"restore-marks-nothing":           {"restores of a backup"},
 	"period-named-by-its-charges":     {"restores of a backup"},
@@ -62,6 +57,19 @@ var ownNeeds = map[string][]string{
 	"full-burst-for-each-agent":       {"two agents in each region"},
 	"rate-returns-to-its-keys":        {"rates that are removed and come back"},
 	"enforcement-keeps-its-keys":      {"changes of enforcement"},
+	"slow-leases-are-not-refilled":    {"hours instead of a minute", "steady demand after the healing"},
+	"raised-again-is-new":             {"temporary limits"},
+	"late-region-starts-full":         {"edits of rules and weights", "lost messages"},
+	"asleep-after-the-session":        {"partitions", "idle regions"},
+	"wakes-with-the-deadline":         {"partitions", "idle regions"},
+	"earlier-sessions-never-slept":    {"partitions", "idle regions"},
+	"window-record-ends-with-it":      {"clocks that are set"},
+	"entries-of-buckets-expire":       {"partitions"},
+	"handover-is-dropped":             {"agents that stop as planned", "store outages", "lost proposals"},
+	"balance-leaves-twice-its-room":   {"top-ups", "prepaid budgets"},
+	"refund-waits-for-no-charge":      {"no faults that lose charges"},
+
+	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
 }
 
 // needs returns the names of the features that the worlds of the mutant's hunt have.

@@ -27,6 +27,7 @@ var sessionMutants = []Mutant{
 			Old:  "return s.ID == r.session && r.ending != s.ID && !s.Silent",
 			New:  "return s.ID == r.session && !s.Silent",
 		}},
+		Test: Test{"coordinator/planner", "TestDropEndsTheSessionAtOnce"},
 	}, {
 		Name:   "renews-what-is-silent",
 		Breaks: "A silent session is renewed without a log entry. The next leader still counts it as silent.",
@@ -59,6 +60,7 @@ var sessionMutants = []Mutant{
 			Old:  "Deadline: s.store + k.usable,",
 			New:  "Deadline: s.store + elapsed + k.usable,",
 		}},
+		Test: Test{"regional/lease", "TestScenarios"},
 	}, {
 		Name:   "expiry-by-another-sync",
 		Breaks: "A late answer counts as the answer to the current sync.",

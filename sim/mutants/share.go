@@ -129,7 +129,7 @@ var shareMutants = []Mutant{
 			Old:  "	smallest, worth := ",
 			New:  "	neededNow = false\n	smallest, worth := ",
 		}},
-		Test: Test{"sim", "TestEachTokenOfASmallLimitAdmitsARequestAnywhere"},
+		Test: Test{"sim/internal/world", "TestEachTokenOfASmallLimitAdmitsARequestAnywhere"},
 	}, {
 		Name:   "a-look-is-not-planned",
 		Breaks: "A region whose tokens went elsewhere does not get one for a request that only looks.",
@@ -138,7 +138,7 @@ var shareMutants = []Mutant{
 			Old:  "u.Denied > 0 || u.Refused > 0 || ",
 			New:  "u.Denied > 0 || ",
 		}},
-		Test: Test{"sim", "TestALookFindsWhatALargeChargeLeftElsewhere"},
+		Test: Test{"sim/internal/world", "TestALookFindsWhatALargeChargeLeftElsewhere"},
 	}, {
 		Name:   "rate-without-room",
 		Breaks: "A region gets the rate of a limit and no room for what it brings. Its bucket is full at once, and the rest of the refill is lost.",
@@ -147,7 +147,7 @@ var shareMutants = []Mutant{
 			Old:  "	case step == 2 && s.leased():",
 			New:  "	case false:",
 		}},
-		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed"},
+		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed/rushes-in-eight-regions.yaml"},
 	}, {
 		Name:   "old-news-of-others",
 		Breaks: "A region believes for ever that others have used a sliding window. So it denies requests without asking for their slots.",
@@ -156,7 +156,7 @@ var shareMutants = []Mutant{
 			Old:  "w > 0 && now-r.at >= w",
 			New:  "w < 0",
 		}},
-		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed"},
+		Test: Test{"sim/report", "TestCustomersAreServedWithEverySeed/short-window-in-turns.yaml"},
 	}, {
 		Name:   "credit-outlives-its-lease",
 		Breaks: "After a lease has ended, the planner counts its tokens for ever. So the region gets none from others.",
@@ -165,7 +165,7 @@ var shareMutants = []Mutant{
 			Old:  "u.Epoch != g.epoch || onShare",
 			New:  "u.Epoch != g.epoch",
 		}},
-		Test: Test{"sim", "TestEdits"},
+		Test: Test{"sim/internal/world", "TestEdits"},
 	}, {
 		Name:   "epoch-of-an-earlier-session",
 		Breaks: "A report from an earlier session seems newer than a lease, so the planner overlooks the tokens of that lease.",

@@ -64,6 +64,7 @@ var slidingMutants = []Mutant{
 			Old:  "		st.Base = before.Burst\n",
 			New:  "		st.Base = share.Burst\n",
 		}},
+		Test: Test{"regional/lease", "TestPlacesOfAMissingRecord"},
 	}, {
 		Name:   "lease-over-a-growing-share",
 		Breaks: "A region gets a lease before it knows that other regions still use slots of its standing share.",

@@ -1,0 +1,23 @@
+package budget
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// R9. The planner may have proposed to close an idle account just before a region got an exception for it.
+func TestAnAccountWithAnExceptionStaysOpen(t *testing.T) {
+	w := newWorld(t, 1, limit(100, "day", "algorithm: token_bucket"), "eu", "us")
+	w.pass(quota.Second)
+	large := w.ask(60, user("ann"))
+	w.site("eu").take(large)
+	w.pass(quota.Second / 2)
+	if !w.books.excepted(large.Key) {
+		t.Fatal("a request beyond the share has brought no exception")
+	}
+	w.post(Posting{Close: []quota.Key{large.Key}})
+	if w.books.account(large.Key) == nil {
+		t.Error("the account is closed")
+	}
+}
