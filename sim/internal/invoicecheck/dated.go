@@ -36,15 +36,22 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 func (c *customer) booked(x sheet, s *Step, limit int64) sheet {
 	x.corrections = maps.Clone(x.corrections)
 	corrected := maps.Clone(c.corrected)
+	var refunds []Charge // with what is left of them: a later batch of the step may bring their charges
 	for _, charge := range s.Charges {
 		switch {
 		case charge.Net < 0:
-			x.takeBack(&s.After, corrected, charge)
+			refunds = append(refunds, charge)
 		case s.After.ByPlan: // a balance pays nothing that the request's own plan had room for
 			x.charge(charge.Net, max(limit, charge.Plan))
 		default:
 			x.charge(charge.Net, limit)
 		}
+		for i := range refunds {
+			refunds[i].Net = -x.takeBack(&s.After, corrected, refunds[i])
+		}
+	}
+	for _, refund := range refunds {
+		x.charged += refund.Net // what finds no charge must be unplaced, so this fails
 	}
 	return x
 }
@@ -54,7 +61,7 @@ func (x sheet) shortOf(o Order) int64 { return max(0, -o.Amount-x.balance) }
 
 // takeBack gives a refund to the periods that can have its charge, the oldest first. One with charges from a clock that
 // is ahead may have served the refunds of those that follow it. So these have the rest.
-func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charge Charge) {
+func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charge Charge) (unplaced int64) {
 	refund := -charge.Net
 	var following []Period
 	for i, p := range after.Closed {
@@ -69,7 +76,7 @@ func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charg
 	for _, p := range slices.Backward(following) {
 		refund -= x.correct(after.Closed, corrected, p.Start, refund)
 	}
-	x.charged -= refund // what finds no charge must be unplaced, so this fails
+	return refund
 }
 
 // checkUnplaced checks a step with refunds that wait for their charges. Each token must be charged, corrected or

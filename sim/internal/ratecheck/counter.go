@@ -47,6 +47,8 @@ type part struct {
 	heard  bool
 	// unseen is the largest bucket that the region has had while some gauge did not count it.
 	unseen quota.Tokens
+	// owed is the region's debt when the gauge of a lowered limit last counted it.
+	owed quota.Tokens
 }
 
 func (c *counter) follow(e edit) {
@@ -105,6 +107,7 @@ func (c *counter) lookAt(region int) {
 	if !p.heard {
 		c.Log.Apply(tolerance.Unheard, c.key)
 	}
+	c.followDebt(region)
 	if was.isSeen() && p.isSeen() {
 		p.unseen = 0
 		return
@@ -122,6 +125,22 @@ func (c *counter) lookAt(region int) {
 	}
 	if c.lowered != nil && (returns || hears) {
 		c.lowered.central.GiveBack(now, p.unseen)
+	}
+}
+
+// followDebt is for a region that goes into debt under a lower limit, and then gets a lease while the higher one is
+// still in force. The tokens of that one repay the debt.
+func (c *counter) followDebt(region int) {
+	p := &c.parts[region]
+	switch {
+	case c.lowered == nil || c.limit.Whole:
+		p.owed = 0
+	case p.heard:
+		p.owed = c.World.Owed(region, c.key)
+	case p.owed > 0:
+		owed := min(p.owed, c.World.Owed(region, c.key))
+		c.lowered.central.GiveBack(c.World.Now(), p.owed-owed)
+		p.owed = owed
 	}
 }
 

@@ -60,10 +60,10 @@ func PartOf(limit, share quota.Capacity, agents int) quota.Capacity {
 	return limit
 }
 
-// GiveBackToMemory tells that a refund has reached such a bucket.
-func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Tokens) {
+// GiveBackToMemory tells that a refund has reached such a bucket. came is as in FromMemory.
+func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Tokens, came quota.Micros) {
 	if one := c.of(k); one != nil && one.memories[agent] != nil {
-		one.memories[agent].central.GiveBack(c.World.Now(), tokens)
+		one.memories[agent].central.GiveBack(came, tokens)
 	}
 }
 

@@ -188,7 +188,7 @@ func (a *agent) auditRates(c *caller, d *enforce.Decision) {
 		for k, l := range a.ratesOf(c, asked, s) {
 			cost := l.Cost(quota.Whole(hits))
 			if asked.Refund {
-				a.refundFromMemory(k, cost, d)
+				a.refundFromMemory(c, k, cost, d)
 			} else {
 				a.admitFromMemory(c, k, l, cost-s.Uncharged-c.takenOf(k), d)
 			}
@@ -297,11 +297,11 @@ func (a *agent) withinTruePart(cost quota.Tokens) quota.Tokens {
 }
 
 // refundFromMemory counts what an agent no longer owes to its store.
-func (a *agent) refundFromMemory(k quota.Key, cost quota.Tokens, d *enforce.Decision) {
+func (a *agent) refundFromMemory(c *caller, k quota.Key, cost quota.Tokens, d *enforce.Decision) {
 	if owed := min(cost, a.owedFull[k]); d.Degraded && owed > 0 {
 		a.owedFull[k] -= owed
 		a.refunded += owed
-		a.region.w.rates.GiveBackToMemory(a.name, k, owed)
+		a.region.w.rates.GiveBackToMemory(a.name, k, owed, c.came)
 	}
 	if owed := min(cost, a.owed[k]); d.Degraded && owed > 0 {
 		a.owed[k] -= owed
