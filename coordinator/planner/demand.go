@@ -71,7 +71,9 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		f := math.Exp(-decided / d.requestCost() / overloadMemory)
 		d.overload = d.overload*f + denied/decided*(1-f)
 	}
-	if asked > 0 || u.Largest > 0 {
+	// A request that waits is counted only once. That report may be lost, or followed by an older one of another agent.
+	waitsUnnoticed := u.Refused > 0 && d.refused == 0
+	if asked > 0 || u.Largest > 0 || waitsUnnoticed {
 		d.noteStarving(now, u, s)
 		d.saving.observe(now, u, s)
 		if now-d.lastRequest >= horizon {

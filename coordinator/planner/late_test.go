@@ -41,3 +41,13 @@ func TestAssignmentsThatAreCommittedLate(t *testing.T) {
 		t.Errorf("after five idle minutes there is still an account with %+v", a.Holdings())
 	}
 }
+
+// The report that has counted a request is lost. The next ones only say that it still waits.
+func TestARequestThatStillWaitsBringsALease(t *testing.T) {
+	d := newDesk(t, document(100, "minute", 100, "0.9"), "ap", "eu", "us")
+	d.sync("us", uses(quota.Usage{Key: shop, Window: time.Second / 10, Refused: quota.Token, Burst: 30 * quota.Token}))
+	d.round()
+	if h := holdingOf(d.l.Account(shop), "us"); h.Flight == nil || h.Flight.Credit < quota.Token {
+		t.Errorf("us has %+v, want a lease with tokens", h)
+	}
+}
