@@ -204,6 +204,10 @@ func (t *take) refundRates(life int) {
 		t.visit.had(orphaned)
 		return
 	}
+	if len(t.Asks) > 0 && !r.store.Current(t.Incarnation, t.Config) {
+		t.visit.had(unanswered) // the script gives nothing back under other rules
+		return
+	}
 	for i := 0; t.result.Admitted && i < len(t.Asks); i++ {
 		if a := t.Asks[i]; a.Cost > 0 && !a.Settle && t.result.Verdicts[i].Holding != bucket.Allowed {
 			a.Cost = -a.Cost
