@@ -34,7 +34,7 @@ var build = sync.OnceValue(func() (err error) {
 	if built, err = os.MkdirTemp("", "quorate-bin-"); err != nil {
 		return err
 	}
-	args := []string{"build", "-o", built}
+	args := []string{"build", "-ldflags=-s", "-o", built} // without symbols the linker is faster
 	for _, name := range []string{"quorate-agent", "quorate-coordinator", "quorate-dev", "quoratectl"} {
 		args = append(args, "../cmd/"+name)
 	}

@@ -242,7 +242,7 @@ func TestEditAfterQuoratectl(t *testing.T) {
 func TestReadyFileAndQuoratectl(t *testing.T) {
 	t.Setenv("QUORATE_ENDPOINTS", "") // as on a laptop without settings
 	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "../quoratectl").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "../quoratectl").CombinedOutput(); err != nil {
 		t.Fatalf("build quoratectl: %v\n%s", err, out)
 	}
 	dir := t.TempDir()

@@ -23,7 +23,7 @@ descriptors:
 
 func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	dir := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", dir, "../quoratectl").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", dir, "../quoratectl").CombinedOutput(); err != nil {
 		t.Fatalf("build quoratectl: %v\n%s", err, out)
 	}
 	write(t, dir, "shop.yaml", allKinds)
