@@ -13,7 +13,7 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 		unplaced -= p.Unplaced
 	}
 	if s.After.Running.Start != c.last.Running.Start {
-		c.recent = nil
+		c.recent = []Charge{{Net: -max(0, unplaced)}} // refunds that still wait can take the new charges
 	}
 	short := want.shortOf(s.Order)
 	want.follow(s.Order)

@@ -49,14 +49,17 @@ type Checker struct {
 type edit struct {
 	version uint64
 	rules   *rules.Set
+	// took is the time from its proposal to its commit.
+	took quota.Micros
 }
 
 // New returns a checker that has seen nothing.
 func New(c Config) *Checker { return &Checker{Config: c, byKey: map[quota.Key]*counter{}} }
 
-// Edited tells a configuration when it is committed, with the limits of single keys.
-func (c *Checker) Edited(version uint64, set *rules.Set) {
-	e := edit{version, set}
+// Edited tells a configuration when it is committed, with the limits of single keys. A higher rate refills from its
+// proposal on, which was some time before.
+func (c *Checker) Edited(version uint64, set *rules.Set, took quota.Micros) {
+	e := edit{version, set, took}
 	c.edits = append(c.edits, e)
 	for _, one := range c.counters { // the ledger keeps the account of a window for a while after its end
 		one.follow(e)

@@ -52,7 +52,7 @@ func (s *stage) edit(requests int) {
 		s.t.Fatal(err)
 	}
 	s.version++
-	s.Edited(s.version, set)
+	s.Edited(s.version, set, 0)
 }
 
 func (s *stage) admit(region int, tokens uint64) { s.Admit(region, ann, quota.Whole(tokens)) }

@@ -78,7 +78,9 @@ func (c *counter) follow(e edit) {
 	}
 	highest := Higher(c.all.limit, l.Capacity)
 	if highest != c.all.limit {
+		early := c.all.gainBy(highest.Rate, e.took)
 		c.all.raise(c.World.Now(), highest)
+		c.all.central.GiveBack(c.World.Now(), early)
 		for _, p := range c.parts {
 			p.own.raise(c.World.Now(), highest)
 		}

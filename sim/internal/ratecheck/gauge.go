@@ -72,6 +72,14 @@ func (g *gauge) raise(now quota.Micros, limit quota.Capacity) {
 	}
 }
 
+// gainBy returns how much more a bucket would refill in some time at a higher rate.
+func (g *gauge) gainBy(rate quota.Rate, d quota.Micros) quota.Tokens {
+	if g.window > 0 || d <= 0 {
+		return 0
+	}
+	return max(0, rate.In(d).Tokens-g.limit.Rate.In(d).Tokens)
+}
+
 // Drifting returns the limit that an auditor with the true time applies if clocks are up to driftPPM too fast. The
 // clocks of a region and of a leader may both be, so the rate is raised by twice as much. The burst is raised by what
 // the rate earns in a microsecond: clocks are read in whole microseconds, so the time between two readings can seem a

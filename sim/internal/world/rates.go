@@ -29,13 +29,23 @@ func (w *World) edited(b ledger.Batch) {
 	config := w.truth.Current()
 	w.checkAnew(config)
 	w.audit.configs = append(w.audit.configs, config)
-	w.rates.Edited(config.Version, config.Rules())
+	w.rates.Edited(config.Version, config.Rules(), w.sinceProposal(b))
 	if _, founds := b.Ops[0].(ledger.Found); founds {
 		return
 	}
 	for _, r := range w.regions {
 		r.excuses.missedEdit = r.excuses.missedEdit || r.hasUnknownShares()
 	}
+}
+
+// sinceProposal returns the age of an entry, on the clock of its leader.
+func (w *World) sinceProposal(b ledger.Batch) quota.Micros {
+	for _, l := range w.leaders {
+		if l.term == b.Term && l.memory != nil {
+			return l.now() - b.At - b.Stood
+		}
+	}
+	return 0
 }
 
 // rateWorld is the ratecheck.World.

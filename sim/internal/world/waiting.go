@@ -139,7 +139,8 @@ func (wk *worker) checkTurn() {
 	if wk.patience < w.plan.Duration-w.measureFrom() {
 		w.count("turns that were timed")
 	}
-	waited := w.loop.Now() - max(wk.since, w.measureFrom())
+	// The last checks of budgets come after the plan's end, and have faults of their own.
+	waited := min(w.loop.Now(), w.plan.Duration) - max(wk.since, w.measureFrom())
 	if waited <= wk.patience {
 		return
 	}
