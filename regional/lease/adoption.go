@@ -265,7 +265,8 @@ func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, co
 		if g, ok := a.others[limitOf(r.ID, l)]; ok {
 			grown = g
 		}
-		if g, ok := a.single[limitOf(rules.EntriesOf(key), l)]; ok {
+		// A reset begins full, but only under its new name. The old names have grown with their rule.
+		if g, ok := a.single[limitOf(rules.EntriesOf(key), l)]; ok && (g.At >= grown.At || l.Renamed(key) == key) {
 			grown = g
 		}
 	}
