@@ -27,7 +27,7 @@
 //   - answer charges shadow budgets and meters that the step has not charged (budgets_shadow.go, meters.go). Then it
 //     turns the outcome into statuses (status.go, remaining.go, retry_after.go).
 //
-// A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in store_down_fallback.go.
+// A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in store_down_admit.go.
 // The stories in testdata show them at work: begin with first_lease.txt.
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no task: cache has

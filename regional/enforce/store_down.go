@@ -12,7 +12,7 @@ import (
 )
 
 // This file has what package agentloop does and asks while the store is away, and charges the debts when it is back.
-// What requests do then is in store_down_fallback.go.
+// What requests do then is in store_down_admit.go.
 
 // Lost tells the enforcer that the store did not answer a call that began at asked, for as long as
 // waited. It is for calls that are no decisions.

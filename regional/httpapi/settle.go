@@ -21,8 +21,8 @@ const (
 // different costs, each number is that of the descriptor with the largest.
 type Settled struct {
 	// Charged is what was charged beyond the estimate. Refunded is what was given back of it, up to a
-	// full bucket; while Redis is away, nothing can be given back. Uncharged could not be charged, because
-	// it is more than max_debt below zero.
+	// full bucket; while Redis is away, nothing can be given back to a rate. Uncharged could not be charged,
+	// because it is more than max_debt below zero.
 	Charged   uint64         `json:"charged"`
 	Refunded  uint64         `json:"refunded"`
 	Uncharged uint64         `json:"uncharged"`
