@@ -66,7 +66,8 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	s.forgotten += len(s.forget)
 	s.forget = nil
 	s.close = nil
-	return b.conduct.restrict(post), b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
+	hasContent := b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
+	return b.conduct.restrict(post), hasContent || b.Behind() != 0 // an edit waits also for a shard that has emptied
 }
 
 // sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick.
