@@ -31,8 +31,6 @@ type Hunt struct {
 	dir   string
 	seeds int
 	sound string // the hunter, built without a mutant
-	// soundTests are the programs with the tests of packages, built without a mutant.
-	soundTests map[string]string
 }
 
 // Open prepares a hunt with at most seeds random worlds per mutant. It needs the source tree around
@@ -46,7 +44,7 @@ func Open(ctx context.Context, seeds int) (*Hunt, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open hunt: %w", err)
 	}
-	h := &Hunt{root: root, dir: dir, seeds: seeds, soundTests: map[string]string{}}
+	h := &Hunt{root: root, dir: dir, seeds: seeds}
 	h.sound, err = h.build(ctx, "sound", hunterPackage, "")
 	if err != nil {
 		_ = h.Close()
@@ -121,13 +119,9 @@ func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seed
 
 // test runs a test with the edits. Without them it must pass.
 func (h *Hunt) test(ctx context.Context, dir string, t Test, edits string) (found bool, err error) {
-	sound := h.soundTests[t.Package]
-	if sound == "" {
-		sound, err = h.build(ctx, fmt.Sprint("sound-", len(h.soundTests)), "./"+t.Package, "", "test", "-c")
-		if err != nil {
-			return false, err
-		}
-		h.soundTests[t.Package] = sound
+	sound, err := h.soundTests(ctx, t.Package)
+	if err != nil {
+		return false, err
 	}
 	failure, err := h.runTest(ctx, sound, t)
 	if err != nil {
@@ -142,6 +136,15 @@ func (h *Hunt) test(ctx context.Context, dir string, t Test, edits string) (foun
 	}
 	failure, err = h.runTest(ctx, program, t)
 	return failure != "", err
+}
+
+// soundTests returns the program with the tests of a package, built without a mutant. A hunt builds it only once.
+func (h *Hunt) soundTests(ctx context.Context, pkg string) (string, error) {
+	program := filepath.Join(h.dir, "sound-"+strings.ReplaceAll(pkg, "/", "-"))
+	if _, err := os.Stat(program); err == nil {
+		return program, nil
+	}
+	return h.build(ctx, program, "./"+pkg, "", "test", "-c")
 }
 
 // runTest returns the output of a test that fails, and "" if it passes.
