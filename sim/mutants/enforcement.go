@@ -5,7 +5,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "leader-sees-one-region",
 	Breaks: "The leader takes a key's last region for its only one, and so tells no region of the others.",
 	Edits: []Edit{{
-		File: "coordinator/planner/internal/localfirst/debts.go",
+		File: "coordinator/planner/internal/localfirst/count_reports.go",
 		Old:  "		b.usedBy = several\n",
 		New:  "		b.usedBy = by\n",
 	}},
@@ -13,7 +13,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "reported-use-counts-too-often",
 	Breaks: "The leader counts each report four times, so customers below the limit are denied.",
 	Edits: []Edit{{
-		File: "coordinator/planner/internal/localfirst/debts.go",
+		File: "coordinator/planner/internal/localfirst/count_reports.go",
 		Old:  "b.fullAt+use.Used",
 		New:  "b.fullAt+4*use.Used",
 	}},
@@ -48,9 +48,9 @@ var localFullMutants = []Mutant{{
 	Name:   "full-burst-for-each-agent",
 	Breaks: "Each agent begins with the burst of its whole region.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_begins_full.go",
-		Old:  "	part.Burst /= b.agents\n",
-		New:  "",
+		File: "regional/enforce/internal/outage/agent_part.go",
+		Old:  "	part := b.partOf(a)\n",
+		New:  "	part := b.partOf(a)\n	part.Burst = a.Standing.Burst\n",
 	}},
 }, {
 	Name:   "full-refills-while-lent",

@@ -94,15 +94,6 @@ func (b Buckets) IfAwake(a *bucket.Ask) (at time.Duration, ok bool) {
 	return b.outage.Since() + soon.Duration(), ok && !b.outage.asleep.complete && b.outage.hasPart()
 }
 
-// perAgent returns the ask for one agent's part of the standing share. Its Debt is also a part. Of a look, it only says that
-// nothing may be left.
-func (b Buckets) perAgent(a bucket.Ask) *bucket.Ask {
-	if a.Cost != 0 {
-		a.Debt /= b.agents
-	}
-	return &a
-}
-
 // refusesDebt reports whether a key can have no new debt now. One reason is that its debt is being
 // charged: otherwise a busy key would always have one. The other is that there is no room for the
 // key.
@@ -113,9 +104,7 @@ func (b Buckets) refusesDebt(k quota.Key) bool {
 
 // balance refills the bucket of an ask.
 func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
-	share := a.Standing.Capacity
-	share.Rate.Tokens /= b.agents
-	share.Burst /= b.agents
+	share := b.partOf(a)
 	back := quota.MicrosOf(max(b.outage.asleep.awakeAt(a.Key), b.outage.part.from))
 	if b.Now < back || !b.outage.hasPart() {
 		share.Rate.Tokens, share.Burst = 0, 0

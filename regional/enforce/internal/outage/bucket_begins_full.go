@@ -47,21 +47,9 @@ type fullBuckets struct {
 // forgetEvery is how often that is.
 const forgetEvery = 5 * time.Second
 
-// partOf returns this agent's part of a limit: of the region's standing share, and at least one request.
-func (b Buckets) partOf(a *bucket.Ask, limit quota.Capacity) quota.Capacity {
-	part := a.Standing.Capacity
-	part.Rate.Tokens /= b.agents
-	part.Burst /= b.agents
-	if part.Burst >= quota.Token || limit.Burst < quota.Token {
-		return part
-	}
-	rate := quota.Rate{Tokens: limit.Rate.Tokens.Part(quota.Token, limit.Burst), Per: limit.Rate.Per}
-	return quota.Capacity{Rate: rate, Burst: quota.Token}
-}
-
 // fullBalance refills the bucket of an ask. It gains nothing while the region's share is known to be lent.
 func (b Buckets) fullBalance(a *bucket.Ask, limit *quota.Limit) bucket.Balance {
-	part := b.partOf(a, limit.Capacity)
+	part := b.fullPartOf(a, limit.Capacity)
 	f := b.outage.full.byKey[a.Key]
 	if f == nil {
 		f = &fullBucket{level: part.Burst, at: b.Now}
