@@ -36,8 +36,9 @@ type Entry struct {
 
 func (e Entry) isRefund() bool { return e.Net < 0 }
 
-// takesBack reports whether an amount is for a charge of its own time, and so may need an entry of its own (R2).
-func (dated) takesBack(net quota.Tokens) bool { return net < 0 }
+// namesCharge reports whether an amount is a refund that names the time of its charge. It may need an entry of its
+// own (R2 in doc.go).
+func (dated) namesCharge(net quota.Tokens) bool { return net < 0 }
 
 func (dated) isMadeBy(e Entry, at quota.Micros) bool { return e.Made <= at }
 

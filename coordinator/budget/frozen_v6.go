@@ -106,10 +106,6 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 // withStragglers is today, but also takes batches of regions that have not heard yet that the cluster was upgraded.
 type withStragglers struct{ today }
 
-func (bk *Booking) predatesUpgrade() bool {
-	return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() })
-}
-
 func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
 		for _, e := range bk.Entries {

@@ -10,7 +10,7 @@ type form6 struct{}
 
 func (e Entry) isDated() bool { return e.Made != 0 }
 
-func (form6) takesBack(quota.Tokens) bool { return false }
+func (form6) namesCharge(quota.Tokens) bool { return false }
 
 func (form6) replaces(Entry, quota.Tokens, quota.Micros) bool { return true }
 

@@ -180,7 +180,7 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict, needsT
 
 // add is R2. It returns by how much the load has changed.
 func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
-	if !e.form().takesBack(e.Net) {
+	if !e.form().namesCharge(e.Net) {
 		return es.put(now, e, expires)
 	}
 	var netted quota.Tokens

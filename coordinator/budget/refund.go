@@ -37,7 +37,8 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 	return all
 }
 
-// refund takes back as much of an amount as a settled account has of charges made by some time. It returns the rest.
+// refund takes an amount off the charges that were made by some time, and returns the part that has found none. The
+// account must have been moved to the present.
 func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest quota.Tokens) {
 	c := a.of()
 	balance := c.Balance
@@ -71,7 +72,8 @@ func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest
 // these and the running one have nothing left. They are:
 //
 //   - the other months of a prepaid budget, which only divide its export;
-//   - those after a period with charges from a clock that is ahead, which may have served their refunds.
+//   - the periods after one that may have the charge. If an agent's clock is ahead, the earlier period has charges
+//     with the times of a later one. Refunds for the later period may then have used it up.
 func (a *account) closedSince(made quota.Micros) (spare, closed []Period) {
 	if !a.hasPeriod() {
 		return nil, nil

@@ -10,7 +10,8 @@ import (
 // A refund can overtake its charge, which may be in the memory of another agent. Then it waits in the account, and
 // is tried again after each charge. Until then, and for good after RefundWait, it is unplaced.
 //
-// A take-back that has found too little waits in the same way, for what reservations of before its time return.
+// A take-back removes a top-up from the balance. If open reservations hold a part of the top-up, it finds too little.
+// The rest waits in the same way, for the refunds of reservations that were made before the take-back.
 
 // RefundWait is how long a refund waits for its charge.
 const RefundWait = 24 * 3600 * quota.Second
@@ -91,7 +92,8 @@ func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 	return sum
 }
 
-// collectMissing takes for take-backs since some time what a refund of that time has just returned to the balance.
+// collectMissing is called when a refund has returned tokens to the balance. The waiting take-backs get them, if they
+// were made after the refund's charge.
 func (a *account) collectMissing(made quota.Micros, returned quota.Tokens) {
 	c := a.of()
 	returned = min(returned, c.Balance) // an overdrawn balance comes first

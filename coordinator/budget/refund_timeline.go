@@ -9,12 +9,15 @@ import (
 // A refund must not cancel a charge that was made after it. So an account has a timeline of its charges and refunds, by
 // when they were made, and no refund may take the sum up to any time below 0:
 //
-//	made at     1       2       3
-//	          +100    -100    +500      a refund of 900 that was made at 2 finds 100, in whichever order they come
+//	made at       1       2       3
+//	charges     +100            +500
+//	refund              -900            finds only the 100, in whichever order the three arrive
 //
 // The timeline has only a few stretches, which do not overlap. Within one the order is not known, which is in the
-// customer's favour. An entry from which its region has taken refunds reaches up to their times, because they may have
-// been for other charges. What the timeline lacks, such as the charges of a backup, counts as older than all.
+// customer's favour. What the timeline lacks, such as the charges of a backup, counts as older than all.
+//
+// A region subtracts a refund from an entry that it has not sent yet, although the refund may be for a later charge.
+// So the stretch of such an entry ends only at the time of its latest refund.
 
 // Stretch is the sum of the charges and refunds that were made from one time to another.
 type Stretch struct {
@@ -103,8 +106,9 @@ func largestTail(timeline []Stretch, made quota.Micros) (most quota.Tokens, firs
 	return most, first
 }
 
-// barriersIn returns where the charges begin that each waiting refund must not reach. If they joined an earlier refund,
-// they would seem to have served it, and its own charge would seem free again.
+// barriersIn returns, for each waiting refund, where the charges begin that are too late for it. No stretch may span
+// such a place. Joined with a refund before it, these charges would cancel that refund in the sum. The charge which
+// that refund has taken would then look free for the waiting one.
 func (a *account) barriersIn(timeline []Stretch) (places []int) {
 	for _, p := range a.of().Waiting {
 		_, first := largestTail(timeline, p.Made)

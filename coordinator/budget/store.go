@@ -51,7 +51,7 @@ type Ask struct {
 	Meter bool
 }
 
-func (a *Ask) isRefund() bool { return formOf(a.Made).takesBack(a.Cost) }
+func (a *Ask) isRefund() bool { return formOf(a.Made).namesCharge(a.Cost) }
 
 func (a *Ask) needsTable() bool { return a.Meter || a.isRefund() }
 

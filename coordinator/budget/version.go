@@ -85,6 +85,10 @@ func (b *Books) conductFor(bk *Booking) conduct {
 	return b.conduct
 }
 
+func (bk *Booking) predatesUpgrade() bool {
+	return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() })
+}
+
 // upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.
 func (b *Books) upgrade(was Config) (edited bool) {
 	b.conduct = conductOf(b.cfg.Cluster)

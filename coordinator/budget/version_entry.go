@@ -7,7 +7,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // form is all that differs between the entries of cluster versions.
 type form interface {
-	takesBack(net quota.Tokens) bool
+	namesCharge(net quota.Tokens) bool
 	replaces(e Entry, chosen quota.Tokens, at quota.Micros) bool
 	isMadeBy(e Entry, at quota.Micros) bool
 	hasWrongTimes(e Entry) bool

@@ -72,7 +72,7 @@ func need(a *bucket.Ask) quota.Tokens {
 // left returns what is left of the limit and the balance, as far as the region knows.
 func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) - ac.Used }
 
-// ask returns what a is for the kernel, while a policy or none decides it.
+// ask translates a into the question for the budget's line. policy is that of an outage, if one applies.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
 	return ac.conduct.ask(ac, *a, policy)
 }

@@ -12,7 +12,8 @@ import (
 )
 
 // A reservation settles where it was charged. Its decision names the accounts, and its settlement brings them back.
-// The present rules then only word the answer: an account that they do not lead to is charged like a meter.
+// The present rules only supply the limits that the answer shows. If no rule leads to one of the accounts any more,
+// that account is charged all the same, as a meter is.
 
 // Charges says what the settlement of an admitted request must know about its budgets.
 type Charges struct {

@@ -133,7 +133,8 @@ func parseReservation(id string) (*reservation, error) {
 	return r, nil
 }
 
-// settlement returns the request that corrects the reservation to the actual cost. It only looks at what was not charged.
+// settlement returns the request that corrects the reservation to the actual cost. A descriptor that was not charged
+// costs nothing in it.
 func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	o := readObject(r.Request, checkFields)
 	req := o.request()

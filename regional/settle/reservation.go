@@ -34,8 +34,8 @@ func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
 	return r
 }
 
-// Complete turns a result of enforce.Settlement into the settlement of this reservation. That only looks at what was
-// not charged.
+// Complete turns a result of enforce.Settlement into the settlement of this reservation. A descriptor that was not
+// charged costs nothing in it.
 func (r Reservation) Complete(req *enforce.Request) {
 	req.Reserved = r.At
 	req.Accounts = r.Accounts

@@ -66,11 +66,11 @@ local function put(line, entry, cost, chosen, made, latest, now, expires)
   return entry.load - was
 end
 
--- Whether a cost of some time takes back a charge of that time.
+-- Whether a cost is a refund. It gets the cost's time too, which only the frozen override reads.
 local function isRefund(cost, _) return cost < 0 end
 
--- R2. It is put, but a refund lowers the entry only if its charge has not left yet. The rest goes into an
--- entry of its own, under budget.LateKey.
+-- Adds a cost to an open entry, as put does (R2 in budget/doc.go). A refund lowers the entry only if its charge has
+-- not left yet. The rest goes into an entry of its own, under budget.LateKey.
 local function charge(line, entry, cost, chosen, made, latest, now, expires)
   if isRefund(cost, made) then
     local netted = 0

@@ -93,8 +93,8 @@ do
   -- For each set with budgets, how many of its requests are admitted; and whether any is.
   local outcomes, charged = { ARGV[lastSet + 1] }, false
 
-  -- Whether the line of a budget has no place for it, although it has MAX_OPEN in use. A refund may need
-  -- an entry of its own.
+  -- Whether a line with MAX_OPEN places in use refuses a budget. A known key or a refund may still get a place, up to
+  -- MAX_OPEN_KNOWN.
   local function lacksPlace(budget, refunds)
     if refunds then return budget.line.places >= MAX_OPEN_KNOWN end
     if budget.at then return false end
