@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/importer"
 )
 
 const planRules = `
@@ -190,7 +191,7 @@ func TestAnImportChangesAllOrNothing(t *testing.T) {
 	s := startShopWith(t, planRules)
 	var rows strings.Builder
 	rows.WriteString("\ufeffAnchor;Region;CUSTOMER;limit\r\n")
-	for i := range chunkRows + 1 {
+	for i := range importer.ChunkRows + 1 {
 		fmt.Fprintf(&rows, "17.01.2026;north;c%d;%d\r\n", i, i)
 	}
 	good := s.file(rows.String())

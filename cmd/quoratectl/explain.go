@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -41,39 +40,15 @@ func (t *tool) explainCommand() *cobra.Command {
 					return cli.Usagef("--override: %v", err)
 				}
 			}
-			all, matched := &quoratev1.ExplainResponse{}, true
-			var blocks []limitview.Block
 			descriptors := [][]string{args}
 			for _, d := range more {
 				descriptors = append(descriptors, strings.Split(d, "&"))
 			}
-			for _, pairs := range descriptors {
-				entries, err := toEntries(pairs)
-				if err != nil {
-					return err
-				}
-				q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries, Override: override}
-				a, err := ask(c.Context(), t, reads, quoratev1.AdminClient.Explain, q)
-				if err != nil {
-					return err
-				}
-				denying, err := t.blocksOf(c.Context(), domain, entries)
-				if err != nil {
-					return err
-				}
-				blocks = append(blocks, denying...)
-				printNotes(c, a.GetNotes())
-				found := len(a.GetLimits()) > 0
-				if found && !slices.EqualFunc(q.GetEntries(), a.GetKeys(), func(e *quoratev1.Entry, key string) bool { return e.GetKey() == key }) {
-					fmt.Fprintf(c.ErrOrStderr(), "the rule takes the keys in the order %s; Envoy must send them in this order\n", strings.Join(a.GetKeys(), ", "))
-				}
-				all.RulesVersion = a.GetRulesVersion()
-				all.Keys, all.Limits = append(all.Keys, a.GetKeys()...), append(all.Limits, a.GetLimits()...)
-				all.Considered = append(all.Considered, a.GetConsidered()...)
-				all.Denials = append(all.Denials, a.GetDenials()...)
-				matched = matched && found
+			result, err := t.explain(c, domain, override, descriptors)
+			if err != nil {
+				return err
 			}
-			return t.printExplanation(c, all, blocks, matched, trace)
+			return t.printExplanation(c, result, trace)
 		},
 	}
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
@@ -81,6 +56,34 @@ func (t *tool) explainCommand() *cobra.Command {
 	c.Flags().StringVar(&override, "override", "", "limit that the request brings, like 10/minute")
 	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was found")
 	return c
+}
+
+// explain asks about each descriptor of a request, and prints the notes on it at once.
+func (t *tool) explain(
+	c *cobra.Command, domain, override string, descriptors [][]string,
+) (limitview.Explanation, error) {
+	var answers []*quoratev1.ExplainResponse
+	var blocks []limitview.Block
+	for _, pairs := range descriptors {
+		entries, err := toEntries(pairs)
+		if err != nil {
+			return limitview.Explanation{}, err
+		}
+		q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries, Override: override}
+		a, err := ask(c.Context(), t, reads, quoratev1.AdminClient.Explain, q)
+		if err != nil {
+			return limitview.Explanation{}, err
+		}
+		denying, err := t.blocksOf(c.Context(), domain, entries)
+		if err != nil {
+			return limitview.Explanation{}, err
+		}
+		printNotes(c, a.GetNotes())
+		limitview.NoteKeyOrder(c.ErrOrStderr(), entries, a)
+		answers = append(answers, a)
+		blocks = append(blocks, denying...)
+	}
+	return limitview.ToExplanation(answers, blocks), nil
 }
 
 // toEntries reads arguments like user=alice. Commands print several of them with commas in between, so these can stay.
@@ -101,10 +104,7 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 	return all, nil
 }
 
-func (t *tool) printExplanation(
-	c *cobra.Command, a *quoratev1.ExplainResponse, blocks []limitview.Block, matched, trace bool,
-) error {
-	result := limitview.ToExplanation(a, blocks, matched)
+func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, trace bool) error {
 	err := t.print(c, result, func(w io.Writer) error { return result.Draw(w, trace) })
 	if err == nil && !result.Matched {
 		return cli.Answer(cli.No)

@@ -1,16 +1,12 @@
 package main
 
 import (
-	"cmp"
+	"context"
 	"errors"
-	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
@@ -61,67 +57,44 @@ func (t *tool) usageCommand() *cobra.Command {
 
 // listUsage prints all pages.
 func (t *tool) listUsage(c *cobra.Command, q *quoratev1.ListUsageRequest) error {
-	next := func() (*quoratev1.ListUsageResponse, error) {
-		a, err := askService(c.Context(), t, reads, quoratev1.NewAccountsClient, quoratev1.AccountsClient.ListUsage, q)
-		if err == nil && a.GetPeriod() == "" && (q.GetPeriod() != budgetview.CurrentPeriod || t.format == listing.CSV) {
-			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without closed periods and exports"), upgradeHint)
-		}
-		if err == nil && q.GetBelow() && !a.GetBelow() {
-			return nil, cli.Fail(cli.No, errors.New("the leader is of a release without --below"), upgradeHint)
-		}
-		q.Page = a.GetNextPage()
-		return a, usageFailure(err)
-	}
-	a, err := next()
+	a, err := t.usagePage(c.Context(), q)
 	if err != nil {
 		return err
 	}
-	report := budgetview.UsageReport{
-		Domain: q.GetDomain(), AsOf: show.ToSecond(a.GetAsOfUs()), Away: budgetview.ToAway(a.GetAway()),
-		Budgets: []budgetview.BudgetUse{},
-	}
-	for _, away := range report.Away {
-		fmt.Fprintln(c.ErrOrStderr(), away)
-	}
-	period := cmp.Or(a.GetPeriod(), budgetview.CurrentPeriod)
-	list := budgetview.UsageListing(c.OutOrStdout(), t.format, &t.csv, report, period, a.GetKeyNames())
-	end := budgetview.UsageEnd{Warnings: []string{}}
-	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
-		list.Order = func(a, b budgetview.BudgetUse) int {
-			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
-		}
-	}
+	list := budgetview.BeginUsage(c.OutOrStdout(), c.ErrOrStderr(), t.format, &t.csv, q, a)
 	for {
-		if err := budgetview.AddUsage(c.ErrOrStderr(), list, &end, a); err != nil {
+		if err := list.Add(a); err != nil {
 			return err
 		}
+		q.Page = a.GetNextPage()
 		if len(q.GetPage()) == 0 {
-			break
+			return list.End()
 		}
-		if a, err = next(); err != nil {
+		a, err = t.usagePage(c.Context(), q)
+		if err != nil {
 			return err
 		}
 	}
-	if list.Len() == 0 && period != budgetview.CurrentPeriod {
-		end.Warn(c.ErrOrStderr(), fmt.Sprintf("no customer has a period for --period %s; "+
-			"periods are kept once they have ended in a cluster of version 4", period))
-	}
-	if err := list.End(end); err != nil || t.format != output.Table {
-		return err
-	}
-	asOf := "as of " + report.AsOf.Format(time.RFC3339)
-	switch {
-	case list.Len() > 0 || period != budgetview.CurrentPeriod:
-	case q.GetBelow():
-		asOf = "no account has these keys, " + asOf
-	default:
-		asOf = "nobody has used a budget of this domain, " + asOf
-	}
-	fmt.Fprintln(c.OutOrStdout(), asOf)
-	return nil
 }
 
-const upgradeHint = "Upgrade the coordinators and the agents, and then run quoratectl cluster upgrade."
+// usagePage asks for one page. It fails if the leader has skipped a part of the request.
+func (t *tool) usagePage(ctx context.Context, q *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
+	a, err := askService(ctx, t, reads, quoratev1.NewAccountsClient, quoratev1.AccountsClient.ListUsage, q)
+	if err != nil {
+		return nil, usageFailure(err)
+	}
+	needsPeriods := q.GetPeriod() != budgetview.CurrentPeriod || t.format == listing.CSV
+	if needsPeriods && a.GetPeriod() == "" {
+		err := errors.New("the leader is of a release without closed periods and exports")
+		return nil, cli.Fail(cli.No, err, upgradeHint)
+	}
+	if q.GetBelow() && !a.GetBelow() {
+		return nil, cli.Fail(cli.No, errors.New("the leader is of a release without --below"), upgradeHint)
+	}
+	return a, nil
+}
+
+const upgradeHint = show.UpgradeHint
 
 // usageFailure adds what to do to an error of the server.
 func usageFailure(err error) error {

@@ -1,7 +1,6 @@
 package budgetview
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -10,40 +9,10 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // CurrentPeriod is the default of --period.
 const CurrentPeriod = "current"
-
-// UsageEnd follows the budgets in the answer of `usage`.
-type UsageEnd struct {
-	// Warnings say why rows may be missing, or be charged in another period.
-	Warnings []string `json:"warnings"`
-}
-
-func (e *UsageEnd) Warn(w io.Writer, text string) {
-	if !slices.Contains(e.Warnings, text) {
-		e.Warnings = append(e.Warnings, text)
-		fmt.Fprintln(w, "warning:", output.Line(text))
-	}
-}
-
-func AddUsage(stderr io.Writer, list *listing.List[BudgetUse], end *UsageEnd, a *quoratev1.ListUsageResponse) error {
-	for _, text := range a.GetWarnings() {
-		end.Warn(stderr, text)
-	}
-	for _, m := range a.GetBudgets() {
-		for _, region := range m.GetAwayAtEnd() {
-			end.Warn(stderr, region+" was away when periods ended: some of its use in them is charged in the next ones; see "+
-				"away_at_end")
-		}
-		if err := list.Add(toBudgetUse(m)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
 // usageColumns follow the keys in the CSV.
 var usageColumns = slices.Concat([]string{
@@ -52,7 +21,7 @@ var usageColumns = slices.Concat([]string{
 	"account", "shortened",
 }, correctionColumns, []string{"unplaced"})
 
-func UsageListing(
+func usageListing(
 	w io.Writer, format output.Format, csv *listing.Guard, head UsageReport, period string, keys []string,
 ) *listing.List[BudgetUse] {
 	list := &listing.List[BudgetUse]{W: w, Format: format, Head: head}

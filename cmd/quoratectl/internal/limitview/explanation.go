@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
@@ -27,15 +28,36 @@ type Explanation struct {
 	Denials []denial `json:"denials,omitempty"`
 }
 
-func ToExplanation(a *quoratev1.ExplainResponse, blocks []Block, matched bool) Explanation {
+// ToExplanation joins the answers for the descriptors of one request. It is matched if a rule matches each of them.
+func ToExplanation(answers []*quoratev1.ExplainResponse, blocks []Block) Explanation {
 	result := Explanation{
-		matched, a.GetRulesVersion(), append([]string{}, a.GetKeys()...), []explained{},
-		append([]string{}, a.GetConsidered()...), blocks, toDenials(a.GetDenials()),
+		Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}, Blocks: blocks,
 	}
-	for _, l := range a.GetLimits() {
-		result.Limits = append(result.Limits, toExplained(l))
+	var denials []*quoratev1.Denial
+	for _, a := range answers {
+		if len(a.GetLimits()) == 0 {
+			result.Matched = false
+		}
+		result.RulesVersion = a.GetRulesVersion()
+		result.Keys = append(result.Keys, a.GetKeys()...)
+		result.Considered = append(result.Considered, a.GetConsidered()...)
+		for _, l := range a.GetLimits() {
+			result.Limits = append(result.Limits, toExplained(l))
+		}
+		denials = append(denials, a.GetDenials()...)
 	}
+	result.Denials = toDenials(denials)
 	return result
+}
+
+// NoteKeyOrder says so if the rule that matches takes the keys in another order than that of the entries.
+func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainResponse) {
+	hasKey := func(e *quoratev1.Entry, key string) bool { return e.GetKey() == key }
+	if len(a.GetLimits()) == 0 || slices.EqualFunc(entries, a.GetKeys(), hasKey) {
+		return
+	}
+	order := strings.Join(a.GetKeys(), ", ")
+	fmt.Fprintf(w, "the rule takes the keys in the order %s; Envoy must send them in this order\n", order)
 }
 
 // Draw prints the blocks and the limits. With trace, it also says how the rules were found.

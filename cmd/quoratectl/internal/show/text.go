@@ -11,6 +11,9 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 )
 
+// UpgradeHint says what to do if the leader's release lacks what a command needs.
+const UpgradeHint = "Upgrade the coordinators and the agents, and then run quoratectl cluster upgrade."
+
 func OrEmpty(text *string) string {
 	if text == nil {
 		return ""

@@ -1,0 +1,109 @@
+package budgetview
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// UsageList prints the answer of `usage` page by page.
+type UsageList struct {
+	rows   *listing.List[BudgetUse]
+	stderr io.Writer
+	period string
+	below  bool
+	asOf   time.Time
+	end    usageEnd
+}
+
+// usageEnd follows the budgets in the answer of `usage`.
+type usageEnd struct {
+	// Warnings say why rows may be missing, or be charged in another period.
+	Warnings []string `json:"warnings"`
+}
+
+// BeginUsage names the regions that are away, and returns an empty list. It takes the head from the first page;
+// pass that page to Add like the others.
+func BeginUsage(
+	stdout, stderr io.Writer, format output.Format, csv *listing.Guard,
+	q *quoratev1.ListUsageRequest, first *quoratev1.ListUsageResponse,
+) *UsageList {
+	head := UsageReport{
+		Domain: q.GetDomain(), AsOf: show.ToSecond(first.GetAsOfUs()), Away: ToAway(first.GetAway()),
+		Budgets: []BudgetUse{},
+	}
+	for _, away := range head.Away {
+		fmt.Fprintln(stderr, away)
+	}
+	period := cmp.Or(first.GetPeriod(), CurrentPeriod)
+	rows := usageListing(stdout, format, csv, head, period, first.GetKeyNames())
+	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
+		rows.Order = func(a, b BudgetUse) int {
+			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
+		}
+	}
+	return &UsageList{
+		rows: rows, stderr: stderr, period: period, below: q.GetBelow(), asOf: head.AsOf,
+		end: usageEnd{Warnings: []string{}},
+	}
+}
+
+// Add takes the budgets of a page, and prints its warnings.
+func (l *UsageList) Add(page *quoratev1.ListUsageResponse) error {
+	for _, text := range page.GetWarnings() {
+		l.warn(text)
+	}
+	for _, m := range page.GetBudgets() {
+		for _, region := range m.GetAwayAtEnd() {
+			l.warn(region + " was away when periods ended: some of its use in them is charged in the next ones; " +
+				"see away_at_end")
+		}
+		if err := l.rows.Add(toBudgetUse(m)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// End prints the rest of the list.
+func (l *UsageList) End() error {
+	if l.rows.Len() == 0 && l.period != CurrentPeriod {
+		l.warn(fmt.Sprintf("no customer has a period for --period %s; "+
+			"periods are kept once they have ended in a cluster of version 4", l.period))
+	}
+	if err := l.rows.End(l.end); err != nil {
+		return err
+	}
+	if l.rows.Format == output.Table {
+		fmt.Fprintln(l.rows.W, l.footer())
+	}
+	return nil
+}
+
+// footer is the line below a table.
+func (l *UsageList) footer() string {
+	asOf := "as of " + l.asOf.Format(time.RFC3339)
+	switch {
+	case l.rows.Len() > 0 || l.period != CurrentPeriod:
+		return asOf
+	case l.below:
+		return "no account has these keys, " + asOf
+	}
+	return "nobody has used a budget of this domain, " + asOf
+}
+
+// warn prints a warning once, and keeps it for the end of JSON and YAML.
+func (l *UsageList) warn(text string) {
+	if !slices.Contains(l.end.Warnings, text) {
+		l.end.Warnings = append(l.end.Warnings, text)
+		fmt.Fprintln(l.stderr, "warning:", output.Line(text))
+	}
+}

@@ -1,0 +1,140 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/budget"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const (
+	// ChunkRows and chunkBytes bound what an import sends at once. The leader holds its lock while it applies a chunk.
+	ChunkRows  = 2000
+	chunkBytes = 256 << 10
+)
+
+// chunk has the rows of one request, and the line of each in the file.
+type chunk struct {
+	rows  []*quoratev1.CustomerRow
+	lines []int
+	bytes int
+}
+
+// check reads the whole file, and notes its wrong rows.
+func (im *importer) check(ctx context.Context, file io.Reader) error {
+	if err := im.file.Load(file); err != nil {
+		return cli.Usagef("%s: %s", im.name, output.Line(err.Error()))
+	}
+	im.lineOf = map[string]int{}
+	err := im.file.Records(func(line int, m *quoratev1.CustomerRow) error {
+		if im.result.Rows == budget.MaxRecords {
+			return cli.Fail(cli.No, fmt.Errorf("nothing is changed: the file has more than %d rows, "+
+				"and a cluster has at most so many records", budget.MaxRecords), "")
+		}
+		im.take(line, m)
+		if len(im.next.rows) < ChunkRows && im.next.bytes <= chunkBytes {
+			return nil
+		}
+		return im.checkChunk(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	return im.checkChunk(ctx)
+}
+
+// take adds a row to the next chunk.
+func (im *importer) take(line int, m *quoratev1.CustomerRow) {
+	im.result.Rows++
+	if m.Balance != nil || m.Used != nil {
+		im.brought++
+	}
+	if m.Rate != nil {
+		im.withRate++
+	}
+	im.next.rows = append(im.next.rows, m)
+	im.next.lines = append(im.next.lines, line)
+	im.next.bytes += proto.Size(m) + len(im.config.Domain)
+}
+
+func (im *importer) checkChunk(ctx context.Context) error {
+	if len(im.next.rows) == 0 {
+		return nil
+	}
+	q := &quoratev1.ImportCustomersRequest{Rows: im.next.rows}
+	encoded, err := proto.Marshal(q)
+	if err != nil {
+		return fmt.Errorf("encode the rows from line %d on: %w", im.next.lines[0], err)
+	}
+	q.DryRun = true
+	a, err := im.send(ctx, q)
+	if err != nil {
+		return err
+	}
+	im.noteRows(a)
+	im.result.Count(a)
+	im.ratesAdded += int(a.GetRatesAdded())
+	im.checked = append(im.checked, encoded)
+	im.next = chunk{}
+	im.progress("checked %d rows", im.result.Rows)
+	return nil
+}
+
+// noteRows notes the problems and warnings in the answer for a chunk, and the customers that the file has twice.
+func (im *importer) noteRows(a *quoratev1.ImportCustomersResponse) {
+	wrong := map[int]string{}
+	for _, p := range a.GetProblems() {
+		wrong[int(p.GetRow())] = p.GetMessage()
+	}
+	for i, id := range a.GetIds() {
+		if first, twice := im.lineOf[id]; twice {
+			wrong[i] = fmt.Sprintf("line %d has the same customer, with other values; keep one of them", first)
+		} else if id != "" {
+			im.lineOf[id] = im.next.lines[i]
+		}
+	}
+	for i, text := range wrong {
+		im.file.Problems.Add(im.next.lines[i], text)
+	}
+	for _, p := range a.GetWarnings() {
+		im.file.Warnings.Add(im.next.lines[p.GetRow()], p.GetMessage())
+	}
+}
+
+// refusal says why the checked file cannot be imported, and is nil if it can. The answer start has the cluster's room.
+func (im *importer) refusal(ctx context.Context, start *quoratev1.ImportCustomersResponse) error {
+	problems := &im.file.Problems
+	switch {
+	case problems.Len() > 0:
+		err := fmt.Errorf("nothing is changed, because of %s:\n%s", show.Plural(problems.Len(), "wrong row"),
+			problems.Text(im.name))
+		return cli.Fail(cli.Usage, err, im.file.Hint())
+	case im.result.Rows == 0 && im.result.Filtered > 0:
+		return cli.Usagef("nothing is changed, because --where leaves out all rows")
+	case im.brought > 0 && im.leader.DropsBalances(ctx):
+		err := errors.New("nothing is changed: the leader is of a release that cannot import balance and used")
+		return cli.Fail(cli.No, err, show.UpgradeHint+" Or leave these columns out with --ignore.")
+	case im.withRate > 0 && im.leader.DropsBalances(ctx):
+		err := errors.New("nothing is changed: the leader is of a release without own rates")
+		return cli.Fail(cli.No, err, show.UpgradeHint+" Or leave the column out with --ignore.")
+	case im.ratesAdded > int(start.GetRateRoom()):
+		err := fmt.Errorf("nothing is changed: the file has %d new own rates, and the cluster has room for %d more",
+			im.ratesAdded, start.GetRateRoom())
+		return cli.Fail(cli.No, err, "Give a rate that many customers share a plan in the rules.")
+	case im.result.Created > int(start.GetRoom()):
+		err := fmt.Errorf("nothing is changed: the file has %d new customers, "+
+			"and the cluster has room for %d more of its %d records",
+			im.result.Created, start.GetRoom(), budget.MaxRecords)
+		return cli.Fail(cli.No, err,
+			"Leave out those who have the rule's limit and periods, or remove records with quoratectl customers rm.")
+	}
+	return nil
+}
