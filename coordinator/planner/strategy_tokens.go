@@ -125,7 +125,7 @@ func (p *tokenPlan) joinParts() (some bool) {
 	need, sum := quota.Whole(uint64(next.largestCost))-next.exact, p.level
 	var others []*stock
 	for _, s := range p.near {
-		if s == next || p.savesFor(s) > 0 {
+		if s == next || p.savesFor(s) > 0 || s.needsItsRefill() && !next.demand.justBegan(p.now) {
 			continue
 		}
 		if s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
@@ -142,6 +142,10 @@ func (p *tokenPlan) joinParts() (some bool) {
 	}
 	return some
 }
+
+// needsItsRefill reports whether a region spends each token as soon as it is whole. Its part of a token is then no spare:
+// a region that took it again and again would get the rate of both.
+func (s *stock) needsItsRefill() bool { return s.active() && !s.paused && s.demand.deniesMany() }
 
 // setBursts turns the targets into bursts, in four steps:
 //
