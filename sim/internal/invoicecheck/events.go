@@ -53,6 +53,11 @@ func (a *Auditor) checkEvents(c *customer, s *Step, ended []Period) {
 		a.checkName(c, s, e)
 		a.checkEvent(c, s, e)
 	}
+	for _, e := range s.Events {
+		if e.Kind == Threshold && e.Period.Limit != s.After.Running.Limit { // the limit has changed since the event
+			c.thresholds[e.Percent] = false
+		}
+	}
 	a.checkSilence(c, s)
 }
 
