@@ -107,6 +107,13 @@ func (c *Checker) GiveBack(region int, k quota.Key, tokens quota.Tokens) {
 	}
 }
 
+// Leased tells that a region has got a lease. One of a higher limit can come and go between two requests.
+func (c *Checker) Leased(region int, k quota.Key) {
+	if one := c.byKey[k]; one != nil {
+		one.lookAt(region)
+	}
+}
+
 // Allow lets a key exceed the Bound by some tokens, until a central limiter is full again, and at least for a time.
 func (c *Checker) Allow(why *tolerance.Tolerance, k quota.Key, tokens quota.Tokens, atLeast quota.Micros) {
 	if one := c.of(k); one != nil && tokens > 0 {

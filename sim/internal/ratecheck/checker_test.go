@@ -114,6 +114,20 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.admit(us, 5)
 			s.behind[eu] = false
 		}, 3, "Bound"},
+		{"also after a lease of the higher one that no request has met", func(s *stage) {
+			s.edit(6)
+			s.admit(us, 5)
+			s.behind[eu] = true
+			s.Leased(eu, ann)
+			s.behind[eu] = false
+		}, 3, "Bound"},
+		{"what a store is charged for an agent's memory is gone", func(s *stage) {
+			s.Charged(eu, ann, 10*quota.Token)
+		}, 50, "Bound"},
+		{"but not from the bucket of an excused region", func(s *stage) {
+			s.excuses[eu] = tolerance.FrozenClock
+			s.Charged(eu, ann, 10*quota.Token)
+		}, 60, "Bound"},
 		{"a refund during an overflow is on top of a full bucket, up to what is left of the overflow", func(s *stage) {
 			s.Allow(tolerance.Refund, ann, 9*quota.Token, 0)
 			s.overflow = 4 * quota.Token

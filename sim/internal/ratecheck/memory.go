@@ -67,9 +67,15 @@ func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Token
 	}
 }
 
-// Charged tells that a store's bucket has lost tokens for what was admitted from memory. They are gone for all.
-func (c *Checker) Charged(k quota.Key, tokens quota.Tokens) {
-	if one := c.of(k); one != nil && tokens > 0 && !one.limit.Whole {
+// Charged tells that a store's bucket has lost tokens for what was admitted from memory. They are gone for all,
+// unless the region is excused: then its bucket is on top of the Bound, as in Admit.
+func (c *Checker) Charged(region int, k quota.Key, tokens quota.Tokens) {
+	one := c.of(k)
+	if one == nil || tokens <= 0 || one.limit.Whole {
+		return
+	}
+	one.lookAt(region)
+	if one.parts[region].excuse == nil {
 		one.all.central.Admit(c.World.Now(), tokens)
 	}
 }

@@ -136,7 +136,7 @@ func (r *region) apply(incarnation string, ask bucket.ApplyAsk) (quota.Applied, 
 	default:
 		if before.Session != a.Session || before.Epoch < a.Epoch {
 			w.checkApplied(r, a)
-			r.auditCredit(a)
+			r.auditLease(a)
 		}
 		had := r.applied[a.Key]
 		w.assigned(r.name, a, applied, had.Session == a.Session && had.Epoch == a.Epoch)

@@ -96,10 +96,3 @@ func (r *region) forgotten(away bool) {
 	seen.Fault()
 	w.company.doubt(tolerance.LostInvoice)
 }
-
-// auditCredit tells the auditor of the tokens that a lease brings to a region whose shares the ledger has forgotten.
-func (r *region) auditCredit(a quota.Assignment) {
-	if r.hasUnknownShares() {
-		r.w.rates.Credited(r.number, a.Key, a.Credit)
-	}
-}

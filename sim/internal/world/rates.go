@@ -141,6 +141,17 @@ func (r *region) countTwice() {
 	}
 }
 
+// auditLease tells the auditor of a new lease, and of its tokens if the ledger has forgotten the region's shares.
+func (r *region) auditLease(a quota.Assignment) {
+	if r.w.rates == nil {
+		return
+	}
+	r.w.rates.Leased(r.number, a.Key)
+	if r.hasUnknownShares() {
+		r.w.rates.Credited(r.number, a.Key, a.Credit)
+	}
+}
+
 // mayAllow reports whether the region may admit all requests for a key, because it is cut off.
 func (r *region) mayAllow(k quota.Key, by *rules.Set) bool {
 	_, l := by.LimitOf(k)
@@ -370,7 +381,7 @@ func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
 	}
 	for i, c := range charges {
 		if owed := a.owedFull[c.Key]; owed > 0 && c.Tokens > 0 && r.w.rates != nil {
-			r.w.rates.Charged(c.Key, min(owed, lost(c, before[i], level(c))))
+			r.w.rates.Charged(r.number, c.Key, min(owed, lost(c, before[i], level(c))))
 			delete(a.owedFull, c.Key)
 		}
 		if c.Standing.Burst == 1 && r.w.rates != nil { // a region without a share repays into a bucket of a millionth
