@@ -56,7 +56,10 @@ func NewTill(violate func(promise, format string, args ...any)) *Till {
 // Buyer returns the customer with a name.
 func (t *Till) Buyer(name string) *Buyer {
 	if t.buyers[name] == nil {
-		t.buyers[name] = &Buyer{till: t, name: name, accounts: map[string]Statement{}, starts: map[int64]bool{}}
+		t.buyers[name] = &Buyer{
+			till: t, name: name, accounts: map[string]Statement{}, starts: map[int64]bool{},
+			bound: bound{counted: map[string]int64{}},
+		}
 	}
 	return t.buyers[name]
 }

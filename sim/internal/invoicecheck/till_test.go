@@ -52,3 +52,29 @@ func TestARefundCanExpireInTheStepOfItsCharge(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatIsBookedCountsAgainstANewKey(t *testing.T) {
+	for name, tc := range map[string]struct {
+		key    string
+		left   int64
+		booked int64
+	}{
+		"only what is booked moves":          {key: "new", booked: 60, left: 40},
+		"an import does not count":           {key: "new", booked: 95, left: 30},
+		"the former key keeps its own count": {key: "former", booked: 60, left: 30},
+	} {
+		broken := false
+		b := NewTill(func(string, string, ...any) { broken = true }).Buyer("ann")
+		b.Ask(1, 100)
+		b.Admit(b.Span(), "former", 70)
+		b.Move("new", Statement{Used: tc.booked})
+		b.Admit(b.Span(), tc.key, tc.left)
+		if broken {
+			t.Errorf("%s: the Bound is broken within %d", name, tc.left)
+		}
+		b.Admit(b.Span(), tc.key, 1)
+		if !broken {
+			t.Errorf("%s: the Bound holds beyond %d", name, tc.left)
+		}
+	}
+}

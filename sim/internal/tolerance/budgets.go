@@ -15,6 +15,8 @@ var (
 	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
 	// has used counts from when the books have caught up with the edit.
 	Recounted = add("an edit has counted a budget anew", "and so do [most edits]")
+	// MovedKey holds what regions admit under a customer's former key to the limit by itself, and not with the new key.
+	MovedKey = add("a region spends the allowance of a former key", "| an edit moves a key to another budget")
 	// LatePlan lets a customer wait for another plan for as long as the clocks of two agents differ.
 	LatePlan = add("a plan comes from a clock that is behind", "for as long as the clocks differ")
 	// IdlePlan lets any request choose the plan of a customer whose idle account is deleted.

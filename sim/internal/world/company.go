@@ -23,8 +23,6 @@ type company struct {
 	// tariffs has all that were proposed, by their texts. tariff is the one in the log.
 	tariffs map[string]tariff
 	tariff  tariff
-	// renamed says that an edit has moved the accounts of regulars.
-	renamed bool
 	// buyers begins with companyCustomers.
 	buyers []*buyer
 	// doubted is why the till checks nobody any more, nil while it does.

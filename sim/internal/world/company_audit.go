@@ -127,13 +127,10 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 
 // follow takes the tariff that the log has now.
 func (c *company) follow(t tariff) {
-	c.renamed = c.renamed || t.account("") != c.tariff.account("")
 	for _, b := range c.buyers {
 		if b.kind == merged && t.merged {
 			b.Merge()
 		}
-		// A region that is cut off can spend its allowance of the former key on top.
-		b.Unbounded = b.Unbounded || c.renamed && b.kind != prepaid
 	}
 	c.tariff = t
 	c.audit.follow(t)

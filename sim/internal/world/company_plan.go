@@ -184,6 +184,18 @@ func (t tariff) accounts(b *buyer) []quota.Key {
 	}
 }
 
+// counting returns those of a customer's accounts that count new requests.
+func (t tariff) counting(b *buyer) []quota.Key {
+	all := t.accounts(b)
+	switch {
+	case b.kind != merged:
+		return all
+	case t.merged:
+		return all[2:]
+	}
+	return all[:2]
+}
+
 // account returns the key of the account of a regular or a guest.
 func (t tariff) account(customer string) quota.Key {
 	key := "firm|customer=" + customer

@@ -18,6 +18,8 @@ type buyer struct {
 	*invoicecheck.Buyer
 	name string
 	kind buyerKind
+	// counts are the keys that count their requests, by the tariff in the log.
+	counts []quota.Key
 	// pro says which plan their requests name, if the tariff has plans.
 	pro bool
 	// asking counts the requests without an answer, and open the reservations that are not settled.
@@ -45,7 +47,7 @@ const (
 func (c *company) sign(name string, kind buyerKind) {
 	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind, calls: map[*region]int{}}
 	b.Prepaid = kind == prepaid
-	b.Unbounded = kind == merged || kind == guest && c.renamed
+	b.counts = c.tariff.counting(b)
 	c.buyers = append(c.buyers, b)
 }
 
@@ -112,7 +114,7 @@ func (c *company) serveIn(r *region, b *buyer) {
 		cost := int64(quota.Whole(s.estimate))
 		b.Owe(cost)
 		if !d.Degraded && !d.Statuses[0].Rule.Shadow {
-			b.Admit(span, cost)
+			c.admit(b, span, d.Statuses[0].Rule.Key(req.Domain, req.Descriptors[0].Entries, 0), cost)
 		}
 		s.reservation = settle.Reserve(&d, a.wall())
 		if c.rand.IntN(4) > 0 {

@@ -3,6 +3,7 @@ package world
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -76,8 +77,30 @@ func (c *company) tellTill(books *budget.Books) {
 			c.traceExport(key, s)
 			b.Export(int64(books.Now()), fmt.Sprint(i), s)
 		}
+		c.noteMove(books, b)
 	}
 	c.logDoubts()
+}
+
+// noteMove tells the till if an edit has given a customer another key.
+func (c *company) noteMove(books *budget.Books, b *buyer) {
+	counts := c.tariff.counting(b)
+	if slices.Equal(counts, b.counts) {
+		return
+	}
+	b.counts = counts
+	c.w.tolerances.Apply(tolerance.MovedKey, b.key())
+	for _, key := range counts {
+		b.Move(string(key), statementOf(books.Usage(key)))
+	}
+}
+
+// admit tells the till a cost that a store has admitted under some key.
+func (c *company) admit(b *buyer, span int, key quota.Key, cost int64) {
+	if !slices.Contains(b.counts, key) {
+		c.w.tolerances.Apply(tolerance.MovedKey, b.key())
+	}
+	b.Admit(span, string(key), cost)
 }
 
 func hasAccount(books *budget.Books, key quota.Key) bool {
