@@ -78,7 +78,7 @@ type Config struct {
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{cells: newCells(), conduct: conductOf(0)}
+	b := &Books{cells: newCells(), conduct: Config{}.conduct()}
 	b.calendars.windows = map[rules.Calendar]Window{}
 	for i := range b.shards {
 		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}

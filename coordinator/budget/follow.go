@@ -74,12 +74,12 @@ func (today) openSingle(b *Books, k quota.Key) { b.checkRoom(k, b.open(k)) }
 func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 	moved := b.conduct.noteEdit(b, was.Rules)
 	b.calendars.needOnly(b.cfg.Rules)
-	if !moved && was.Cluster == b.cfg.Cluster && b.cellsSuffice(was.Rules) {
+	if !moved && b.keepsVersion(was) && b.cellsSuffice(was.Rules) {
 		b.refillCells()
 		b.recountSingles(single)
 	} else {
 		b.cells = newCells()
-		conductOf(was.Cluster).recountAll(b, was, moved, single)
+		was.conduct().recountAll(b, was, moved, single)
 	}
 	b.checkDefaults()
 	b.conduct.checkLoneKeys(b, was.Rules)

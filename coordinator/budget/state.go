@@ -157,7 +157,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b := NewBooks()
 	b.now = s.Now
 	b.cfg = cfg
-	b.conduct = conductOf(cfg.Cluster)
+	b.conduct = cfg.conduct()
 	b.absences = s.Absences
 	b.events = restoreEvents(s.Queue)
 	b.edited = s.Edited

@@ -62,8 +62,8 @@ type today struct{}
 // restrict takes out of a planner's posting what the cluster's version does not have.
 func (today) restrict(p Posting) Posting { return p }
 
-func conductOf(v quota.ClusterVersion) conduct {
-	switch {
+func (c Config) conduct() conduct {
+	switch v := c.Cluster; {
 	case v >= quota.EnforcementVersion:
 		return today{}
 	case v == quota.ScaleVersion:
@@ -91,7 +91,7 @@ func (bk *Booking) predatesUpgrade() bool {
 
 // upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.
 func (b *Books) upgrade(was Config) (edited bool) {
-	b.conduct = conductOf(b.cfg.Cluster)
+	b.conduct = b.cfg.conduct()
 	reaches := func(v quota.ClusterVersion) bool { return was.Cluster < v && v <= b.cfg.Cluster }
 	if reaches(quota.InvoiceVersion) {
 		b.givePeriods()
@@ -103,6 +103,9 @@ func (b *Books) upgrade(was Config) (edited bool) {
 	}
 	return edited
 }
+
+// keepsVersion reports whether the books' configuration has come without an upgrade.
+func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Cluster }
 
 // Needs returns the oldest version of a cluster that has all parts of the posting.
 func (p *Posting) Needs() quota.ClusterVersion {
