@@ -173,7 +173,8 @@ long: redis properties ## run tests with many more seeds and stricter times, on 
 
 HISTORIES  ?= 20000
 PROPERTIES := $(addprefix ./coordinator/,budget fairshare ledger planner quota rules rules/normal) \
-              $(addprefix ./regional/,bucket demand enforce lease)
+              $(addprefix ./regional/,bucket caller demand enforce headers internal/blocklist lease waitqueue) \
+              ./cmd/quoratectl/internal/sheet ./sim/check
 
 .PHONY: properties
 properties: redis ## run the property tests of the pure packages with fresh seeds, for HISTORIES=20000 each (long)

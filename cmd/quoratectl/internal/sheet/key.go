@@ -81,13 +81,14 @@ func (c Cell) exactValue() (string, error) {
 func (k Keys) afterApostrophe(c Cell, rest string) (string, error) {
 	text := strings.TrimSpace(c.text)
 	inWholeColumn := k.cells > 0 && k.apostrophes == k.cells
+	isGuarded := mayBeMarked(unmarkInside(rest)) // Audience.Text has judged the value without its inner marks
 	switch {
 	case inWholeColumn && len(text) > 2 && strings.HasSuffix(text, "'") && !needsMark(rest):
 		return "", fmt.Errorf("%s is in single quotes; remove them, or write %s if they belong to the value", c,
 			c.Exactly())
-	case mayBeMarked(rest) && c.kind == betweenTabs && !needsMark(rest):
+	case isGuarded && c.kind == betweenTabs && !needsMark(rest):
 		return unmarkInside(text[1:]), nil // a drawn table pads its cells
-	case mayBeMarked(rest):
+	case isGuarded:
 		return unmarkInside(rest), nil
 	case !inWholeColumn:
 		return unmarkInside(text), nil
