@@ -44,7 +44,7 @@ var (
 	UnsureDelivery    = add("invoices in doubt: a delivery without an answer", "If it cannot find out, the customer")
 	ExpiredSettlement = add("invoices in doubt: a settlement has expired", "After that time, the customer pays the")
 	EarlyErasure      = add("invoices in doubt: a clock is ahead of an erasure", "goes by the agents' clocks")
-	OlderInvoice      = add("invoices in doubt: a cluster before version 7", "Clusters before version 7 promise")
+	OlderInvoice      = add("invoices in doubt: a cluster before version 7", "A refund that is booked before its")
 )
 
 const (

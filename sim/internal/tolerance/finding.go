@@ -4,7 +4,7 @@ package tolerance
 // report it, and a sweep lists its worlds apart from those that break a promise.
 type Finding struct {
 	Name string
-	// Row is as in Tolerance, or text of docs/upgrade.md for a fault that only older cluster versions have.
+	// Row is as in Tolerance.
 	Row string
 }
 

@@ -8,7 +8,8 @@ import "github.com/quorate/quorate/coordinator/quota"
 // Tolerance is one reason not to report a violation.
 type Tolerance struct {
 	Name string
-	// Row is text that docs/guarantees.md has, or the table "Two failures at once" in docs/design.md.
+	// Row is text that docs/guarantees.md has, or the table "Two failures at once" in docs/design.md. For an older
+	// cluster version, it is of "What an older version lacks" in docs/upgrade.md.
 	Row string
 }
 
@@ -54,7 +55,7 @@ var (
 // For rates that are not strict, and for the default of on_store_failure.
 var (
 	// LocalFirst is a burst and ReportsLate of refill for each region.
-	LocalFirst = add("regions admit ahead of their reports", "**Never too many.**")
+	LocalFirst = add("regions admit ahead of their reports", "**A client in several regions repays the excess.**")
 	// Uncounted leaves out of that bound what a region admits while its reports may not reach the leader in time.
 	Uncounted = add("the leader may not count a region's use", "shows how much is not counted")
 	// LostCount fills a region's own bucket once.
