@@ -28,6 +28,8 @@ type account struct {
 	timeline []Stretch
 	// edition is Books.edition, unless the account is behind.
 	edition uint64
+	// resumed is when a limit last began to count it. It only tells the planner to send hints, and is in no snapshot.
+	resumed quota.Micros
 }
 
 // Slot is what was booked of a sliding window, at the time of its last booking.

@@ -207,6 +207,9 @@ func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
 	if a.hasPeriod() && a.limit != nil {
 		a.period.Limit = a.capacity().Burst
 	}
+	if a.limit == nil {
+		a.resumed = b.now
+	}
 	b.count(a, l)
 	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
 		a.period = Running{}

@@ -154,7 +154,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	counts := map[string]int{} // of the accounts that could be forgotten, by class
 	for k, a := range b.shards[shard].accounts {
 		for _, planned := range lines {
-			if a.at >= planned.newsSince {
+			if max(a.at, a.resumed) >= planned.newsSince {
 				planned.news.add(k)
 			}
 		}
