@@ -28,6 +28,9 @@ type history struct {
 	// latest is the latest time in its entries, and waiting are the refunds that may not have found their charges.
 	latest  quota.Micros
 	waiting []*charge
+	// lacksTimes says that the key has got its first period since its last charge. The books do not know when the
+	// charges before that were made, so the next one lets waiting refunds take them.
+	lacksTimes bool
 	account
 }
 
@@ -95,6 +98,7 @@ func (h *history) followPeriod(now quota.Micros) {
 	switch {
 	case h.limit == nil:
 	case h.limit.InFixedWindows():
+		h.lacksTimes = h.lacksTimes || h.period.IsZero()
 		h.windowAt(now)
 		h.period = h.window
 	case isDated && h.at < h.period.End && h.period.End <= now:
@@ -163,6 +167,10 @@ func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
 
 // charge takes costs. If they were made early enough, the refunds that wait may be for them.
 func (h *history) charge(step int, now quota.Micros, e budget.Entry) {
+	if h.lacksTimes {
+		h.lacksTimes = false
+		h.retryRefunds(step, 0)
+	}
 	cost := booking{now, float64(e.Net), e.Made}
 	if e.Net > 0 {
 		h.strict = append(h.strict, cost)
@@ -172,7 +180,12 @@ func (h *history) charge(step int, now quota.Micros, e budget.Entry) {
 		return
 	}
 	h.reach = max(h.reach, e.Netted)
-	h.useCredits(min(e.Made, now))
+	h.retryRefunds(step, min(e.Made, now))
+}
+
+// retryRefunds lets the refunds that wait find the charges of some time, in a step.
+func (h *history) retryRefunds(step int, charged quota.Micros) {
+	h.useCredits(charged)
 	for _, refund := range h.waiting {
 		refund.placed = step
 	}

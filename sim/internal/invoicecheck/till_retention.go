@@ -61,13 +61,23 @@ func (b *Buyer) excuseOldRefunds(now int64, account string, s *Statement) {
 
 	var others []Charge
 	for _, refund := range b.refunds {
-		if now == b.refundsAt && refund.Made <= b.goneUntil {
+		if now == b.refundsAt && b.chargedFor(refund) <= b.goneUntil {
 			b.unplaceable -= refund.Net
 		} else {
 			others = append(others, refund)
 		}
 	}
 	b.refunds = others
+}
+
+// chargedFor returns the time of a refund's charge. One without a reservation has its own time instead.
+func (b *Buyer) chargedFor(refund Charge) int64 {
+	for _, unnamed := range b.unnamedRefunds {
+		if unnamed.Made == refund.Made {
+			return min(unnamed.Charged, refund.Made)
+		}
+	}
+	return refund.Made
 }
 
 // mostPeriodsAfter returns how many periods can have begun after some start: those that the export has shown, and one
