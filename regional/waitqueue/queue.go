@@ -44,7 +44,9 @@ type ticket struct {
 	at       *list.Element // nil when it has left
 	cost     uint64
 	deadline time.Duration
-	// wake is called once, when a ticket behind others becomes the head or has no chance.
+	// cameBack says that its wait has been the head, before the present one.
+	cameBack bool
+	// wake is called each time that a ticket behind others becomes the head, or when it has no chance.
 	wake func()
 }
 
@@ -125,9 +127,40 @@ func (qs *Queues) comeBack(name string, cost uint64, deadline time.Duration, wak
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
 	t = qs.add(name, cost, deadline, wake)
+	t.cameBack = true
 	tickets := &t.queue.tickets
 	tickets.MoveAfter(t.at, tickets.Front())
 	return t, tickets.Len() == 1
+}
+
+// hasElder reports whether a wait has come back behind the head.
+func (t *ticket) hasElder() bool {
+	t.queues.mu.Lock()
+	defer t.queues.mu.Unlock()
+	return t.elder() != nil
+}
+
+// giveWay lets the head change places with such a wait. It reports whether that was still there.
+func (t *ticket) giveWay() bool {
+	t.queues.mu.Lock()
+	defer t.queues.mu.Unlock()
+	elder := t.elder()
+	if elder == nil {
+		return false
+	}
+	t.queue.tickets.MoveAfter(t.at, elder)
+	t.queue.advance()
+	return true
+}
+
+// elder returns the place of such a wait, nil if there is none. A head that has come back itself has none. The lock is
+// held.
+func (t *ticket) elder() *list.Element {
+	next := t.at.Next()
+	if t.cameBack || next == nil || !ticketAt(next).cameBack {
+		return nil
+	}
+	return next
 }
 
 // add puts a ticket at the end of a queue. The lock is held.

@@ -34,6 +34,25 @@ func TestAHeadThatComesBackIsNext(t *testing.T) {
 	}
 }
 
+func TestAHeadGivesWayOnlyToOneThatCameBack(t *testing.T) {
+	var qs Queues
+	var woken []string
+	head, _ := qs.enter("a", 1, Forever, func() { woken = append(woken, "head") })
+	qs.enter("a", 1, Forever, func() { woken = append(woken, "cheap") })
+	if head.giveWay() {
+		t.Error("the head gives way to a younger wait")
+	}
+	costly, _ := qs.comeBack("a", 9, Forever, func() { woken = append(woken, "costly") })
+	if !head.giveWay() || costly.giveWay() {
+		t.Error("the wait that came back is not the head, or does not stay it")
+	}
+	costly.leave(0)
+	head.leave(0)
+	if want := []string{"costly", "head", "cheap"}; !slices.Equal(woken, want) {
+		t.Errorf("have the heads %v, want %v", woken, want)
+	}
+}
+
 // plainQueue is a queue that sums up anew for each ticket. Time stands still at 0, and the limit gives one hit a
 // second.
 type plainQueue struct {

@@ -139,14 +139,26 @@ func (w *Wait) lead(t *ticket, d enforce.Decision, hasAsked bool) (_ enforce.Dec
 		if err != nil || !d.Over || denies(d, isTooLarge) {
 			return d, err
 		}
-		now := w.Caller.Now()
-		t.denied(d, now)
-		pause := w.pauseAfter(d)
-		w.claimAfter(d, pause)
-		if err := w.Caller.Sleep(now + pause - w.Caller.Now()); err != nil {
+		if err := w.rest(t, d); err != nil {
 			return d, err
 		}
 	}
+}
+
+// rest returns when a head may ask again after the denial d. If its tokens are far off, it gives way to a wait that has
+// come back. That one does not ask behind a head, and the coordinators would take its room away again.
+func (w *Wait) rest(t *ticket, d enforce.Decision) error {
+	now := w.Caller.Now()
+	t.denied(d, now)
+	if d.Retry > longestPause && t.hasElder() {
+		w.release()
+		if t.giveWay() {
+			return w.Caller.Await()
+		}
+	}
+	pause := w.pauseAfter(d)
+	w.claimAfter(d, pause)
+	return w.Caller.Sleep(now + pause - w.Caller.Now())
 }
 
 // try asks once. A denial is an error only if it ends the wait.
