@@ -17,8 +17,8 @@ type Customer struct {
 	// Paid is what the balance has paid: in the present fixed window, ever for a prepaid budget, and otherwise since the limit has last
 	// had room. Refunds go to the balance up to this amount.
 	Paid quota.Tokens `json:"paid,omitempty"`
-	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the refunds of more
-	// than was used. It is 0 if the account has its own period.
+	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the
+	// refunds of more than was used. Only frozen code raises it. Today it is 0, because the period keeps the charges.
 	Waived quota.Tokens `json:"waived,omitempty"`
 	// Told is the highest threshold that has had its event, in percent of ToldOf.
 	Told   uint32       `json:"told,omitempty"`

@@ -70,7 +70,8 @@
 //	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
-//	frozen_*.go  what only older cluster versions do; version*.go choose among them
+//	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
+//	             conduct or form runs the method of the type today or dated, which stands beside its caller
 //	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
 //
 // The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. A

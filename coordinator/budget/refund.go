@@ -72,8 +72,9 @@ func (b *Books) refund(a *account, made quota.Micros, amount quota.Tokens) (rest
 // these and the running one have nothing left. They are:
 //
 //   - the other months of a prepaid budget, which only divide its export;
-//   - the periods after one that may have the charge. If an agent's clock is ahead, the earlier period has charges
-//     with the times of a later one. Refunds for the later period may then have used it up.
+//   - the closed periods after one that may have the charge. Say that a clock is ahead, so that January has a charge
+//     dated March. A refund for February then corrects January first. When the refund of that charge comes, January
+//     has too little left, and February still has what the first refund was for.
 func (a *account) closedSince(made quota.Micros) (spare, closed []Period) {
 	if !a.hasPeriod() {
 		return nil, nil

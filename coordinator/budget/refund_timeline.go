@@ -16,8 +16,8 @@ import (
 // The timeline has only a few stretches, which do not overlap. Within one the order is not known, which is in the
 // customer's favour. What the timeline lacks, such as the charges of a backup, counts as older than all.
 //
-// A region subtracts a refund from an entry that it has not sent yet, although the refund may be for a later charge.
-// So the stretch of such an entry ends only at the time of its latest refund.
+// A region subtracts a refund of time 2 from an unsent entry with a charge of time 1. The refund's own charge may be in
+// another entry. So the stretch of that entry lasts from 1 to 2.
 
 // Stretch is the sum of the charges and refunds that were made from one time to another.
 type Stretch struct {
@@ -107,8 +107,8 @@ func largestTail(timeline []Stretch, made quota.Micros) (most quota.Tokens, firs
 }
 
 // barriersIn returns, for each waiting refund, where the charges begin that are too late for it. No stretch may span
-// such a place. Joined with a refund before it, these charges would cancel that refund in the sum. The charge which
-// that refund has taken would then look free for the waiting one.
+// such a place. Take +100 at time 1, -100 at 3 and +100 at 4, and a refund of time 2 or 3 that waits. If the last two
+// became one stretch of 0, the first charge would look free again.
 func (a *account) barriersIn(timeline []Stretch) (places []int) {
 	for _, p := range a.of().Waiting {
 		_, first := largestTail(timeline, p.Made)

@@ -39,10 +39,11 @@ type account struct {
 	conduct accountConduct
 	limit   *rules.Limit
 	chosen  quota.Tokens // as in budget.Entry
-	// made and settles are as in budget.Ask. meter says that it is charged like one.
+	// made and settles are as in budget.Ask.
 	made    quota.Micros
 	settles bool
-	meter   bool
+	// meter says that the account is charged without a limit, as a meter is.
+	meter bool
 	// shadow says that the budget counts all that is served.
 	shadow bool
 	budget.Outcome

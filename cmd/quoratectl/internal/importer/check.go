@@ -15,19 +15,6 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-const (
-	// ChunkRows and chunkBytes bound what an import sends at once. The leader holds its lock while it applies a chunk.
-	ChunkRows  = 2000
-	chunkBytes = 256 << 10
-)
-
-// chunk has the rows of one request, and the line of each in the file.
-type chunk struct {
-	rows  []*quoratev1.CustomerRow
-	lines []int
-	bytes int
-}
-
 // check reads the whole file, and notes its wrong rows.
 func (im *importer) check(ctx context.Context, file io.Reader) error {
 	if err := im.file.Load(file); err != nil {
@@ -40,7 +27,7 @@ func (im *importer) check(ctx context.Context, file io.Reader) error {
 				"and a cluster has at most so many records", budget.MaxRecords), "")
 		}
 		im.take(line, m)
-		if len(im.next.rows) < ChunkRows && im.next.bytes <= chunkBytes {
+		if !im.next.isFull() {
 			return nil
 		}
 		return im.checkChunk(ctx)
