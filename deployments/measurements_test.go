@@ -240,7 +240,7 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "soak.txt")
 	offered := f.sum(`^offered +(\d+)`)
-	p.says(t, "The overshoot was %s tokens", f.one(`^overshoot +(\S+) tokens`))
+	p.says(t, "The overshoot was %.1f tokens", f.sum(`^overshoot +(\S+) tokens`))
 	p.says(t, "%.1f %% were wrongly denied and %.1f %% got no decision", 100*f.sum(`^wrong denials (\d+)`)/offered, 100*f.sum(`^no decision +(\d+)`)/offered)
 	p.says(t, "between the faults, %.1f %%", 100*f.sum(`^without fault (\d+)`)/f.sum(`^without fault \d+ wrong denials of (\d+)`))
 	growth := 0.0
