@@ -27,6 +27,8 @@ type customer struct {
 	// calendar and namingUnit are those of the last step.
 	calendar   *Calendar
 	namingUnit string
+	// uncountedSince is since when no rule counts them, 0 while one does.
+	uncountedSince int64
 	// movedBackTo is the last start of a running period that was earlier than the one before.
 	movedBackTo int64
 	// closed has all periods that have closed, and corrected the sums of their corrections, by their starts.
@@ -62,6 +64,7 @@ func (a *Auditor) Step(name string, s Step) {
 	if s.Order.ID != "" {
 		c.ids[s.Order.ID] = true
 	}
+	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
 	a.checkAmounts(c, &s, ended)
 	a.checkEvents(c, &s, ended)
@@ -165,6 +168,21 @@ func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
 }
 
 func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) == at }
+
+// followRetention lets the closed periods of a customer without a record go, if no rule has counted them for 100 days.
+func (c *customer) followRetention(s *Step) {
+	const keptUncounted = 100 * 24 * 3600 * 1_000_000
+	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUncounted
+	if isDue && !c.last.HasRecord && s.After.Running.Start == 0 {
+		c.last.Closed = nil
+	}
+	switch {
+	case !s.After.Uncounted:
+		c.uncountedSince = 0
+	case c.uncountedSince == 0:
+		c.uncountedSince = s.Now
+	}
+}
 
 // isInUse reports whether the last statement has something that an invoice needs. Without a record, periods are kept
 // only while one of them has an amount.

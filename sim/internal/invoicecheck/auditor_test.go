@@ -23,3 +23,19 @@ func TestAPeriodKeepsTheMarkOfAnEarlierRestore(t *testing.T) {
 		}
 	}
 }
+
+func TestClosedPeriodsOutlastTheirRuleFor100Days(t *testing.T) {
+	const day = 24 * 3600 * 1_000_000
+	for days, mayGo := range map[int64]bool{99: false, 100: true} {
+		var broken []string
+		a := New(func(promise, _ string, _ ...any) { broken = append(broken, promise) })
+		invoiced := Period{Start: day, End: 2 * day, Charged: 5}
+		kept := Statement{Closed: []Period{invoiced}, Running: Period{Start: 2 * day}, Uncounted: true}
+		a.Step("ann", Step{Now: 2 * day, After: kept})
+		broken = nil // the auditor has not seen how that period came about
+		a.Step("ann", Step{Now: (2 + days) * day, After: Statement{Uncounted: true}})
+		if (len(broken) == 0) != mayGo {
+			t.Errorf("after %d days, have %v broken", days, broken)
+		}
+	}
+}
