@@ -37,6 +37,9 @@
 // Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, local_first.go
 // reports to the leader, and look.go is a dry run.
 //
+// At the newest cluster version, a call of conduct runs the method of the type today, which stands beside its caller.
+// The files frozen_*.go are for older clusters alone.
+//
 // # Invariant
 //
 // Tokens from the store pay for every admitted request, in one step for all its keys, or
