@@ -143,8 +143,8 @@ func (p *tokenPlan) joinParts() (some bool) {
 	return some
 }
 
-// needsItsRefill reports whether a region spends each token as soon as it is whole. Its part of a token is then no spare:
-// a region that took it again and again would get the rate of both.
+// needsItsRefill reports whether a region spends each token as soon as it is whole. Its part of a token is then no
+// spare: a region that took it again and again would get the rate of both.
 func (s *stock) needsItsRefill() bool { return s.active() && !s.paused && s.demand.deniesMany() }
 
 // setBursts turns the targets into bursts, in four steps:

@@ -55,8 +55,8 @@ func (b *Buyer) Refund(amount int64, named bool) {
 	}
 }
 
-// Move tells that an edit has moved the customer to a key, whose export is s. What is booked counts against the new key.
-// What regions have not reported, or still admit under a former key, counts only against that one.
+// Move tells that an edit has moved the customer to a key, whose export is s. What is booked counts against the new
+// key. What regions have not reported, or still admit under a former key, counts only against that one.
 func (b *Buyer) Move(key string, s Statement) {
 	b.counted[key] = min(b.admitted, s.Used+s.Running.Paid)
 }
