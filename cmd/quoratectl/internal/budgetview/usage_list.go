@@ -21,11 +21,11 @@ type UsageList struct {
 	period string
 	below  bool
 	asOf   time.Time
-	end    usageEnd
+	end    UsageEnd
 }
 
-// usageEnd follows the budgets in the answer of `usage`.
-type usageEnd struct {
+// UsageEnd follows the budgets in the answer of `usage`.
+type UsageEnd struct {
 	// Warnings say why rows may be missing, or be charged in another period.
 	Warnings []string `json:"warnings"`
 }
@@ -52,7 +52,7 @@ func BeginUsage(
 	}
 	return &UsageList{
 		rows: rows, stderr: stderr, period: period, below: q.GetBelow(), asOf: head.AsOf,
-		end: usageEnd{Warnings: []string{}},
+		end: UsageEnd{Warnings: []string{}},
 	}
 }
 
