@@ -156,13 +156,21 @@ func keepRunning(t *testing.T, dir, command string) {
 
 func freePort(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	// From port 32,768 on, the system gives ports to connections, and could take this one before a gateway has it.
+	const first, count = 5000, 1000
+	for range count {
+		port := strconv.Itoa(first + (os.Getpid()+int(portsTried.Add(1)))%count)
+		if l, err := net.Listen("tcp", ":"+port); err == nil {
+			_ = l.Close()
+			return port
+		}
 	}
-	defer l.Close()
-	return portOf(t, l.Addr().String())
+	t.Fatalf("none of %d ports from %d on is free", count, first)
+	return ""
 }
+
+// portsTried keeps parallel tests from getting the same port.
+var portsTried atomic.Int64
 
 func portOf(t *testing.T, addr string) string {
 	t.Helper()
