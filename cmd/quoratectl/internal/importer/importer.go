@@ -120,7 +120,9 @@ func (im *importer) report() {
 func (im *importer) apply(ctx context.Context) error {
 	im.lineOf = nil
 	r := &im.result
-	r.Created, r.Updated, r.Unchanged = 0, 0, 0
+	r.Created = 0
+	r.Updated = 0
+	r.Unchanged = 0
 	done := 0
 	for _, encoded := range im.checked {
 		q := &quoratev1.ImportCustomersRequest{}
