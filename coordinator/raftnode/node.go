@@ -70,7 +70,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("open raft node: %w: %w", ErrDataDir, err)
 	}
-	snaps := snapshotStore{files, g}
+	snaps := newSnapshotStore(files, g)
 	if n.joined, err = hasJoined(logs, snaps); err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
 	}

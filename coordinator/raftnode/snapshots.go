@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -53,10 +54,21 @@ func restore(dir string, f func() error) (err error) {
 // snapshotStore guards the writes of snapshots.
 type snapshotStore struct {
 	raft.SnapshotStore
-	guard guard
+	guard    guard
+	creating chan struct{} // full during Create
+}
+
+func newSnapshotStore(files raft.SnapshotStore, g guard) snapshotStore {
+	return snapshotStore{SnapshotStore: files, guard: g, creating: make(chan struct{}, 1)}
 }
 
 func (s snapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, t raft.Transport) (raft.SnapshotSink, error) {
+	// Raft names a snapshot by its last entry and the millisecond, and cannot complete one whose name is taken.
+	// A follower may take its own just after it has received the same one. So each gets a millisecond of its own.
+	s.creating <- struct{}{}
+	defer func() { <-s.creating }()
+	time.Sleep(time.Millisecond)
+
 	var sink raft.SnapshotSink
 	err := s.guard.write("create a snapshot", func() (err error) {
 		sink, err = s.SnapshotStore.Create(v, index, term, c, at, t)

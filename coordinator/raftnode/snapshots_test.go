@@ -8,10 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func TestDamagedSnapshotSaysWhatToDo(t *testing.T) {
@@ -43,6 +46,35 @@ func TestDamagedSnapshotSaysWhatToDo(t *testing.T) {
 	}
 	if _, err := Recover(context.Background(), m.cfg, true); !errors.Is(err, ErrDataDir) || !strings.Contains(err.Error(), "recover another node") {
 		t.Errorf("recover: have %v, want %v and what to do", err, ErrDataDir)
+	}
+}
+
+// A follower may take its own snapshot just after it has received the same one from the leader.
+func TestTwoSnapshotsOfOneEntryAtOnce(t *testing.T) {
+	bubbletest.Run(t, testTwoSnapshotsOfOneEntryAtOnce)
+}
+
+func testTwoSnapshotsOfOneEntryAtOnce(t *testing.T) {
+	files, err := raft.NewFileSnapshotStore(t.TempDir(), snapshotsKept, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	store := newSnapshotStore(files, guard{patient, func(err error) { t.Errorf("the node ends: %v", err) }})
+	var writers sync.WaitGroup
+	for range 2 {
+		writers.Go(func() {
+			sink, err := store.Create(raft.SnapshotVersionMax, 49, 2, raft.Configuration{}, 1, nil)
+			if err == nil {
+				err = listSnapshot("a\n").Persist(sink)
+			}
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	writers.Wait()
+	if all, err := store.List(); err != nil || len(all) != 2 {
+		t.Errorf("have %d snapshots, %v, want 2", len(all), err)
 	}
 }
 
