@@ -37,7 +37,8 @@ const (
 // share last grew. If a store is lost, this costs the shares of the current windows, but no later
 // ones.
 //
-// A window that is over is empty: its record may be forgotten.
+// A window that is over is empty: its record may be forgotten. So is one that a reset has renamed, because only the
+// growth of its new name is known.
 func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now, wall quota.Micros) bucket.Standing {
 	if l.Whole {
 		st := a.whole(l)
@@ -64,7 +65,7 @@ func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now
 	began := now - (wall - w.Start)
 	later := func(than quota.Micros) bool { return than == 0 || began >= than+Skew }
 	switch {
-	case wall >= w.End:
+	case wall >= w.End, l.Renamed(key) != key:
 	case later(since):
 		st.Base = known.share.Burst
 	case a.prev == nil:
