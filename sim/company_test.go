@@ -35,5 +35,5 @@ var companyStates = []string{
 	"events of the type period.ended", "events of the type threshold.reached", "events of the type customer.refused",
 	"periods with corrections", "restores of a company", "customers whose invoices are checked to the token",
 	"renewals with open reservations", "changes of plan with open reservations", "erasures with open reservations",
-	"settlements deferred", "settlements repeated",
+	"settlements deferred", "settlements repeated", "customers held to a lowered limit",
 }

@@ -44,6 +44,7 @@ var states = map[string]state{
 	"events of the type period.ended":      reached,
 	"events of the type threshold.reached": reached,
 	"customers whose invoices are checked to the token": reached,
+	"customers held to a lowered limit":                 reached,
 	"renewals with open reservations":                   reached,
 	"changes of plan with open reservations":            reached,
 	"erasures with open reservations":                   reached,

@@ -18,7 +18,10 @@
 //	Cost    A customer's invoices, less their corrections, add up to what their requests have really cost.
 //	Plan    No request chooses the limit that is older than one which is booked.
 //	Erase   Nothing that was served before an erasure brings the customer back.
-//	Bound   In a period, stores admit no more than the highest limit and all top-ups, plus what was refunded.
+//	Bound   In a period, stores admit no more than the limit and all top-ups, plus what was refunded. A lowered limit
+//	        holds in a region from when the books have answered its next report of that customer.
+//
+// A fault excuses the amounts that it has hit, and no others: see Buyer.Lose.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

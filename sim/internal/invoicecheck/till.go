@@ -15,21 +15,29 @@ type Till struct {
 
 	violate func(promise, format string, args ...any)
 	buyers  map[string]*Buyer
-	// doubted says that a fault may have lost charges of anybody.
-	doubted bool
 }
 
 // Buyer is one customer of a Till.
 type Buyer struct {
-	till *Till
-	name string
-	// doubted says that a fault may have lost their charges or refunds.
-	doubted bool
+	till      *Till
+	name      string
+	abandoned bool
 	// least and most bound what their requests have cost. unplaceable is the refunds that need not find their charges.
 	// The manual has the cause of each difference.
 	least, most, unplaceable int64
-	// booked is the sum of their entries.
-	booked int64
+	unnamedRefunds           []Unnamed
+	merged                   bool
+	// asked has when the last request under each plan was made, by the plan's limit.
+	asked map[int64]int64
+
+	bound
+	books
+}
+
+// books is what a Buyer knows of their accounts. A restore takes it back.
+type books struct {
+	// bookedCosts is the sum of their entries above 0, and bookedRefunds that of the others.
+	bookedCosts, bookedRefunds int64
 	// accounts has the last statement of each, and ended the invoices of the periods before these.
 	accounts map[string]Statement
 	ended    int64
@@ -38,15 +46,16 @@ type Buyer struct {
 	// chargedAt is when the books last got charges, and chargedFrom when the oldest of these was made.
 	chargedAt, chargedFrom int64
 	// starts are those of all their periods.
-	starts         map[int64]bool
-	unnamedRefunds []Unnamed
-	merged         bool
+	starts map[int64]bool
+	// newest is when the newest request was made that is booked.
+	newest int64
 
-	plans
-	bound
+	orders
 	erasure
 	retention
 }
+
+func newBooks() books { return books{accounts: map[string]Statement{}, starts: map[int64]bool{}} }
 
 // NewTill returns a till that calls violate for each broken promise.
 func NewTill(violate func(promise, format string, args ...any)) *Till {
@@ -57,24 +66,14 @@ func NewTill(violate func(promise, format string, args ...any)) *Till {
 func (t *Till) Buyer(name string) *Buyer {
 	if t.buyers[name] == nil {
 		t.buyers[name] = &Buyer{
-			till: t, name: name, accounts: map[string]Statement{}, starts: map[int64]bool{},
-			bound: bound{counted: map[string]int64{}},
+			till: t, name: name, bound: bound{counted: map[string]int64{}}, books: newBooks(),
 		}
 	}
 	return t.buyers[name]
 }
 
-// Doubt says that a fault may have lost charges or refunds of any customer.
-func (t *Till) Doubt() { t.doubted = true }
-
-// Doubt says that a fault may have lost charges or refunds of the customer.
-func (b *Buyer) Doubt() { b.doubted = true }
-
-// IsExact reports whether the customer's invoices are still checked.
-func (b *Buyer) IsExact() bool { return !b.doubted && !b.till.doubted }
-
 func (b *Buyer) fail(promise, format string, args ...any) {
-	if b.IsExact() {
+	if b.IsChecked() {
 		b.till.violate(promise, "%s: %s", b.name, fmt.Sprintf(format, args...))
 	}
 }
@@ -124,7 +123,8 @@ func (b *Buyer) missesItsCharge(refund Unnamed) bool {
 
 // Book tells an entry that the books have got at some time. Call it before the Export of that step.
 func (b *Buyer) Book(now int64, charge Charge) {
-	b.booked += charge.Net
+	b.bookedCosts += max(0, charge.Net)
+	b.bookedRefunds += min(0, charge.Net)
 	b.newest = max(b.newest, min(charge.Latest, now))
 	b.noteEntry(now, charge)
 	if charge.Net > 0 && (now != b.chargedAt || charge.Made < b.chargedFrom) {
@@ -141,7 +141,7 @@ func (b *Buyer) Book(now int64, charge Charge) {
 func (b *Buyer) Export(now int64, account string, s Statement) {
 	was := b.accounts[account]
 	if s.Running.Start != was.Running.Start {
-		if was.hasEnded(now, s.Closed) {
+		if was.hasEnded(now, &s) {
 			b.ended += was.sheet().owed()
 			b.noteClosed(account, was.Running)
 		}
@@ -164,18 +164,19 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 	}
 	b.excuseOldRefunds(now, account, &s)
 	b.peak = max(b.peak, s.Running.Limit)
+	b.noteCeiling()
 	b.checkErased(now, &s)
 	if !b.till.Undated {
 		b.checkPlan(&s)
 	}
 }
 
-// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, or has moved to another
-// key.
-func (s *Statement) hasEnded(now int64, closed []Period) bool {
-	isClosed := slices.ContainsFunc(closed, func(p Period) bool { return p.Start == s.Running.Start })
+// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, has moved to another
+// key, or has got its dates from a rule that is back.
+func (s *Statement) hasEnded(now int64, next *Statement) bool {
+	isClosed := slices.ContainsFunc(next.Closed, func(p Period) bool { return p.Start == s.Running.Start })
 	if s.Running.End == 0 { // it ends when the account is deleted
-		return isClosed || s.Uncounted
+		return isClosed || s.Uncounted && next.Uncounted
 	}
 	return isClosed || s.Running.End <= now
 }
@@ -197,8 +198,8 @@ func (t *Till) Finish() (exact int) {
 		if b.erasedAt != 0 {
 			continue
 		}
-		if b.booked < b.least || b.booked > b.most {
-			b.fail("Cost", "%d are booked, and the requests have cost %d to %d", b.booked, b.least, b.most)
+		if booked := b.bookedCosts + b.bookedRefunds; booked < b.least || booked > b.most {
+			b.fail("Cost", "%d are booked, and the requests have cost %d to %d", booked, b.least, b.most)
 		}
 		if t.Undated {
 			continue
@@ -213,7 +214,7 @@ func (t *Till) Finish() (exact int) {
 				invoiced, b.least, b.most, b.unplaceable, b.accounts)
 		}
 		b.checkPrepaid()
-		if b.IsExact() && b.least == b.most+b.unplaceable {
+		if b.IsChecked() && b.least == b.most+b.unplaceable {
 			exact++
 		}
 	}

@@ -14,9 +14,20 @@ type bound struct {
 	counted map[string]int64
 	// unnamed is all refunds that have named no charge, and so can count in any later span.
 	unnamed int64
-	// peak is the highest limit so far, bought all top-ups, and takenBack all take-backs.
-	peak, bought, takenBack int64
-	ids                     []string
+	// lost is the costs that faults may have kept from the books in this span. They can be spent again.
+	lost int64
+	// stranded is the costs that no rule has counted.
+	stranded int64
+	// peak is the highest limit so far, and funds all top-ups, also those that a restore has lost.
+	peak, funds int64
+	// ceilings has one for each Moment.
+	ceilings []int64
+}
+
+// orders is the top-ups and take-backs that the books have.
+type orders struct {
+	bought, takenBack int64
+	ids               []string
 }
 
 // Span returns the number of the present span.
@@ -30,6 +41,7 @@ func (b *Buyer) NewSpan() {
 		clear(b.counted)
 		b.refunded = 0
 		b.resets = 0
+		b.lost = 0
 	}
 }
 
@@ -40,6 +52,7 @@ func (b *Buyer) Order(o Order) {
 	}
 	b.ids = append(b.ids, o.ID)
 	b.bought += max(0, o.Amount)
+	b.funds += max(0, o.Amount)
 	b.takenBack += max(0, -o.Amount)
 	if o.Resets {
 		b.resets++
@@ -61,17 +74,26 @@ func (b *Buyer) Move(key string, s Statement) {
 	b.counted[key] = min(b.admitted, s.Used+s.Running.Paid)
 }
 
-// Admit checks a cost that a region's store has admitted against its allowance for a key. span is that in which it was
-// asked.
-func (b *Buyer) Admit(span int, key string, cost int64) {
-	if span != b.span {
+// Admission is a cost that a region's store has admitted against its allowance for a key.
+type Admission struct {
+	Key  string
+	Cost int64
+	// Span is that in which it was asked. Checked is when the books had last checked the allowance by then.
+	Span    int
+	Checked Moment
+}
+
+// Admit checks an admission.
+func (b *Buyer) Admit(a Admission) {
+	if a.Span != b.span {
 		return
 	}
-	b.admitted += cost
-	b.counted[key] += cost
-	if most := (1+b.resets)*b.peak + b.bought; b.counted[key]-b.refunded-b.unnamed > most {
-		b.fail("Bound", "%d of %s are admitted and %d refunded, with limits up to %d, %d resets and top-ups of %d",
-			b.counted[key], key, b.refunded+b.unnamed, b.peak, b.resets, b.bought)
+	b.admitted += a.Cost
+	b.counted[a.Key] += a.Cost
+	limit := b.limitSince(a.Checked)
+	if most := limit + b.resets*b.peak + b.funds + b.lost; b.counted[a.Key]-b.refunded-b.unnamed > most {
+		b.fail("Bound", "%d of %s are admitted and %d refunded, %d lost, limits up to %d, %d resets, top-ups of %d",
+			b.counted[a.Key], a.Key, b.refunded+b.unnamed, b.lost, limit, b.resets, b.funds)
 	}
 }
 
@@ -81,7 +103,8 @@ func (b *Buyer) checkPrepaid() {
 		return
 	}
 	for _, s := range b.accounts {
-		if want := b.bought - b.takenBack + s.Missing - b.invoiced(); s.Balance != want {
+		want := b.bought - b.takenBack + s.Missing - b.invoiced()
+		if s.Balance < want || s.Balance > want+b.stranded {
 			b.fail("Fund", "the balance is %d, and should be %d: %+v", s.Balance, want, s)
 		}
 	}

@@ -14,7 +14,7 @@ func (b *Buyer) Erase(at int64) { b.erasedAt = at }
 
 // IsErased reports whether the books must have nothing of the customer at some time.
 func (b *Buyer) IsErased(now int64) bool {
-	return b.erasedAt != 0 && now < b.erasedAt+erasedFor && b.IsExact()
+	return b.erasedAt != 0 && now < b.erasedAt+erasedFor && b.IsChecked()
 }
 
 func (b *Buyer) checkErased(now int64, s *Statement) {

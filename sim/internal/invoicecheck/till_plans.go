@@ -1,13 +1,5 @@
 package invoicecheck
 
-// plans is what a Buyer knows of the plans that their requests name.
-type plans struct {
-	// asked has when the last request under each plan was made, by the plan's limit.
-	asked map[int64]int64
-	// newest is when the newest request was made that is booked.
-	newest int64
-}
-
 // Ask tells that a request under the plan with some limit is made, at a time of its agent's clock.
 func (b *Buyer) Ask(at, limit int64) {
 	if b.asked == nil {
@@ -15,6 +7,7 @@ func (b *Buyer) Ask(at, limit int64) {
 	}
 	b.asked[limit] = max(b.asked[limit], at)
 	b.peak = max(b.peak, limit)
+	b.notePlan(limit)
 }
 
 // HasPlan reports whether a request is booked that has chosen a plan.

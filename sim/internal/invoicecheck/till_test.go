@@ -66,13 +66,91 @@ func TestWhatIsBookedCountsAgainstANewKey(t *testing.T) {
 		broken := false
 		b := NewTill(func(string, string, ...any) { broken = true }).Buyer("ann")
 		b.Ask(1, 100)
-		b.Admit(b.Span(), "former", 70)
+		b.Admit(Admission{Key: "former", Cost: 70})
 		b.Move("new", Statement{Used: tc.booked})
-		b.Admit(b.Span(), tc.key, tc.left)
+		b.Admit(Admission{Key: tc.key, Cost: tc.left})
 		if broken {
 			t.Errorf("%s: the Bound is broken within %d", name, tc.left)
 		}
-		b.Admit(b.Span(), tc.key, 1)
+		b.Admit(Admission{Key: tc.key, Cost: 1})
+		if !broken {
+			t.Errorf("%s: the Bound holds beyond %d", name, tc.left)
+		}
+	}
+}
+
+func TestAFaultExcusesOnlyWhatItHasHit(t *testing.T) {
+	for name, tc := range map[string]struct {
+		lost, booked int64
+		broken       bool
+	}{
+		"a cost is lost":          {lost: 7, booked: 13},
+		"it is booked after all":  {lost: 7, booked: 20},
+		"one more token is lost":  {lost: 7, booked: 12, broken: true},
+		"a token is billed twice": {lost: 7, booked: 21, broken: true},
+		"a refund is lost":        {lost: -7, booked: 27},
+		"a cost is lost with it":  {lost: -7, booked: 19, broken: true},
+	} {
+		broken := false
+		till := NewTill(func(string, string, ...any) { broken = true })
+		b := till.Buyer("ann")
+		b.Owe(20)
+		b.Lose(tc.lost)
+		b.Book(1, Charge{Net: tc.booked, Made: 1})
+		b.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
+		till.Finish()
+		if broken != tc.broken {
+			t.Errorf("%s: broken is %v", name, broken)
+		}
+	}
+}
+
+func TestARestoreExcusesOnlyWhatWasBookedSinceItsBackup(t *testing.T) {
+	for invoiced, wantBroken := range map[int64]bool{10 + 3: false, 10: true, 3: true} {
+		broken := false
+		till := NewTill(func(string, string, ...any) { broken = true })
+		b := till.Buyer("ann")
+		serve := func(cost, exported int64) {
+			b.Owe(cost)
+			b.Book(1, Charge{Net: cost, Made: 1})
+			b.Export(1, "", Statement{Running: Period{Charged: exported}})
+		}
+		serve(10, 10)
+		restored := till.Backup()
+		serve(5, 15)
+		restored()
+		serve(3, invoiced)
+		till.Finish()
+		if broken != wantBroken {
+			t.Errorf("%d are invoiced: broken is %v", invoiced, broken)
+		}
+	}
+}
+
+func TestALoweredLimitHoldsInARegionThatHasHeardOfIt(t *testing.T) {
+	for name, tc := range map[string]struct {
+		hasHeard bool
+		left     int64
+	}{
+		"it has not heard": {left: 90},
+		"it has heard":     {hasHeard: true, left: 20},
+	} {
+		broken := false
+		b := NewTill(func(string, string, ...any) { broken = true }).Buyer("ann")
+		b.Export(1, "", Statement{Running: Period{Limit: 100}, HasRecord: true})
+		a := Admission{Key: "calls", Cost: 10}
+		b.Admit(a)
+		b.Export(2, "", Statement{Running: Period{Limit: 30}, Used: 10, HasRecord: true})
+		if tc.hasHeard {
+			a.Checked = b.Now()
+		}
+		a.Cost = tc.left
+		b.Admit(a)
+		if broken {
+			t.Errorf("%s: the Bound is broken within %d", name, tc.left)
+		}
+		a.Cost = 1
+		b.Admit(a)
 		if !broken {
 			t.Errorf("%s: the Bound holds beyond %d", name, tc.left)
 		}

@@ -10,7 +10,7 @@ var (
 	WithoutStore = add("a budget is served from memory", "| Redis is away, and agents restart or only some lose it |")
 	// OldAllowance holds a region to the limit under which the books checked its allowance, and to its own algorithm.
 	OldAllowance = add("a region has not heard of a lower budget", "| you lower a customer's limit |")
-	// LostCharge lets a fault of a region lose LostAllowances of a key.
+	// LostCharge lets a fault of a region lose what it has not reported, and a key spend LostAllowances again.
 	LostCharge = add("a fault has lost charges", "| a region's Redis loses its data, or you remove a region by force |")
 	// Recounted lets a key have less left after an edit that gives it another algorithm, or brings its rule back: what it
 	// has used counts from when the books have caught up with the edit.
@@ -29,22 +29,24 @@ var (
 	Unanswered = add("a store has not answered", "a request that Redis never answers")
 )
 
-// For invoices in doubt. Each ends the comparison of a customer's invoices with their requests, for the rest of a run.
-// What reaches the books is still audited. The first three concern all customers, the others only those who are hit.
+// For invoices. Each holds for the amounts that its fault has hit.
 var (
-	LostInvoice = add("invoices in doubt: a region has lost its lines",
-		"| a region's Redis loses its data, or you remove a region by force |")
-	RestoredInvoice = add("invoices in doubt: a restore", "| you restore a backup | The use since the backup")
-	StrandedInvoice = add("invoices in doubt: stranded accounts", "After an edit that [strands accounts]")
+	RestoredInvoice = add("a restore has lost charges", "| you restore a backup | The use since the backup")
+	StrandedInvoice = add("an edit has stranded an account", "After an edit that [strands accounts]")
+	LostEdit        = add("a region has the rules of a lost cluster", "| a restore takes back an edit that has renamed")
 
-	LostMemory = add("invoices in doubt: an agent's memory is lost", "| an agent is killed while Redis is away or slow |")
-	LostCall   = add("invoices in doubt: an agent has ended amid a call", "| an agent dies in the middle of a")
-	AddedTwice = add("invoices in doubt: a store has forgotten a delivery", "| Redis takes what an agent has served from")
+	LostMemory = add("an agent's memory is lost", "| an agent is killed while Redis is away or slow |")
+	LostCall   = add("an agent has ended amid a call", "| an agent dies in the middle of a")
+	AddedTwice = add("a store has forgotten a delivery", "| Redis takes what an agent has served from")
 
-	UnsureDelivery    = add("invoices in doubt: a delivery without an answer", "If it cannot find out, the customer")
-	ExpiredSettlement = add("invoices in doubt: a settlement has expired", "After that time, the customer pays the")
-	EarlyErasure      = add("invoices in doubt: a clock is ahead of an erasure", "goes by the agents' clocks")
-	OlderInvoice      = add("invoices in doubt: a cluster before version 7", "A refund that is booked before its")
+	UnsureDelivery    = add("a delivery has got no answer", "If it cannot find out, the customer")
+	ExpiredSettlement = add("a settlement has expired", "After that time, the customer pays the")
+)
+
+// These end the comparison of one customer's invoices with their requests. What reaches the books is still audited.
+var (
+	EarlyErasure = add("invoices in doubt: a clock is ahead of an erasure", "goes by the agents' clocks")
+	OlderInvoice = add("invoices in doubt: a cluster before version 7", "A refund that is booked before its")
 )
 
 const (

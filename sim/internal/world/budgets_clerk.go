@@ -80,18 +80,21 @@ func (r *rounds) orphanStrays() {
 	c := r.a.region.w.company
 	for _, asks := range r.strayAsks {
 		for _, a := range asks {
-			c.ownerOf(a.Key).doubt(tolerance.LostMemory)
+			c.lose(c.ownerOf(a.Key), -a.Cost, tolerance.DeadAgent) // what would have undone it
 		}
 	}
 	owed, _ := r.clerk.Owed()
-	c.doubtEntries(owed, tolerance.LostMemory)
+	c.loseEntries(owed, tolerance.LostMemory)
 	c.doubtCalls(r.a.region, tolerance.LostCall)
 }
 
 // waived is ClerkConfig.Waived.
 func (r *rounds) waived(int) {
+	c := r.a.region.w.company
 	for _, b := range r.adding {
-		r.a.region.w.company.doubtEntries(b.Entries, tolerance.UnsureDelivery)
+		for _, e := range b.Entries { // a cost may be lost, and a refund may count twice
+			c.lose(c.ownerOf(e.Key), max(e.Net, -e.Net), tolerance.UnsureDelivery)
+		}
 	}
 }
 

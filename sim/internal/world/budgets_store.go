@@ -15,6 +15,7 @@ type lines struct {
 	r     *region
 	store *budget.Lines
 	seen  *bookcheck.Store
+	loss  loss
 	// marks are those of settlements.
 	marks map[string]string
 	// wipe makes the store empty, and rollBack makes it as it was at the last replicate.
@@ -38,8 +39,9 @@ func (l *lines) replicate() {
 	}
 	replica, rolledBack := l.store.Clone(), l.seen.Replica()
 	l.rollBack = func() {
+		l.upset()
+		l.revive(replica)
 		l.store = replica.Clone()
-		l.r.w.company.doubt(tolerance.LostInvoice)
 		rolledBack()
 	}
 }
@@ -72,6 +74,7 @@ func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) (
 	if _, err := p.call(ctx, patient, func() {
 		batches = l.store.Seal(due, force, id)
 		l.seen.Sealed(batches)
+		l.noteSealed(batches, id)
 	}); err != nil {
 		return nil, 0, err
 	}
@@ -81,6 +84,8 @@ func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) (
 func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 	l := p.a.region.lines
 	_, err := p.call(ctx, patient, func() {
+		l.noteAnswers(answers)
+		l.r.w.company.heard(l.r, answers)
 		l.store.Apply(l.time(), answers)
 		l.seen.Applied(answers)
 	})
@@ -97,10 +102,13 @@ func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 		added = l.store.Add(l.time(), b)
 		if added {
 			w.count("budgets charged after an outage")
+			for _, e := range b.Entries {
+				l.noteCharge(e.Key, e.Net)
+			}
 		}
 		if twice := executed(l.time(), added); twice {
 			w.count("budgets charged again after an outage")
-			w.company.doubtEntries(b.Entries, tolerance.AddedTwice)
+			w.company.repeatEntries(b.Entries, tolerance.AddedTwice)
 		}
 	}); err != nil {
 		return false, err

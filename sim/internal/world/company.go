@@ -25,8 +25,12 @@ type company struct {
 	tariff  tariff
 	// buyers begins with companyCustomers.
 	buyers []*buyer
-	// doubted is why the till checks nobody any more, nil while it does.
-	doubted *tolerance.Tolerance
+	// checks are those that their region has not heard of.
+	checks map[batchName]checks
+	// orphanedBy is why former keys may have no heirs, nil while all have.
+	orphanedBy *tolerance.Tolerance
+	// isHit is buyer.isHit for all of them.
+	isHit bool
 	// keptSince is since when the books keep deferred settlements, 0 while they have none.
 	keptSince quota.Micros
 	// settlements and orders count the ids so far.
@@ -44,6 +48,7 @@ func (w *World) openCompany() {
 	c := &company{
 		w: w, rand: rand.New(rand.NewPCG(w.seed, 0xc0117a10)), tariff: first,
 		tariffs: map[string]tariff{first.text(): first}, till: invoicecheck.NewTill(w.violate),
+		checks: map[batchName]checks{},
 	}
 	c.audit = companyAudit{auditor: invoicecheck.New(c.violate)}
 	c.audit.begin(first)
@@ -224,10 +229,15 @@ func (c *company) apply(next tariff) {
 func (c *company) backUp() (restored func()) {
 	tariff := c.tariff
 	restoreAuditor := c.audit.auditor.Backup(int64(c.w.truth.Books().Now()))
+	restoreTill := c.till.Backup()
 	return func() {
 		c.w.count("restores of a company")
 		restoreAuditor()
-		c.doubt(tolerance.RestoredInvoice)
+		restoreTill()
+		c.restored()
+		if c.tariff != tariff {
+			c.orphanedBy = tolerance.LostEdit
+		}
 		c.tariff = tariff
 		c.audit.begin(tariff)
 	}

@@ -135,7 +135,8 @@ func (c *company) follow(t tariff) {
 	c.tariff = t
 	c.audit.follow(t)
 	if t.stranded {
-		c.doubt(tolerance.StrandedInvoice)
+		c.isHit = true
+		c.orphanedBy = tolerance.StrandedInvoice
 	}
 }
 
@@ -201,6 +202,7 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 			continue
 		}
 		c.w.note("log: the company gets %v of %s at %d", bk.Entries, p.Region, p.Now)
+		c.noteChecks(name, bk.Entries)
 		c.readCharges(bk.Entries, steps)
 		for _, e := range bk.Denied {
 			if customer := c.audit.owners[e.Key]; e.Key == c.tariff.account(customer) {
@@ -264,6 +266,10 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 			step.Charges = append(step.Charges, charge)
 			if b := c.ownerOf(key); b != nil {
 				b.Book(int64(c.w.truth.Books().Now()), charge)
+				if c.isStranded(b, key) {
+					c.w.tolerances.Apply(c.orphanedBy, b.key())
+					b.Strand(charge.Net)
+				}
 			}
 		}
 	}
@@ -334,6 +340,9 @@ func (c *company) finish() {
 		c.w.violate("Tell", "an event of %s never came, which the account had when it caught up earlier", name.key)
 	}
 	c.checkErased()
+	for _, r := range c.w.regions {
+		r.lines.loseRemains()
+	}
 	if exact := c.till.Finish(); exact > 0 {
 		c.w.counts["customers whose invoices are checked to the token"] += exact
 	}

@@ -1,34 +1,43 @@
 package world
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// The manual lets some faults lose a charge or a refund. After one, the till does not check the customers whom it may
-// have hit. The auditor still checks all that reaches the books.
+// The manual lets some faults lose a charge or a refund, or count it twice. The till is told the amounts that such a
+// fault has hit, and checks all others.
 
-// doubt is for a fault that can hit any customer, also one who comes later.
-func (c *company) doubt(cause *tolerance.Tolerance) {
-	if c != nil && c.doubted == nil {
-		c.doubted = cause
-		c.till.Doubt()
+// lose says that a fault may keep an amount from the books. It is below 0 for a refund. b may be nil.
+func (c *company) lose(b *buyer, amount quota.Tokens, cause *tolerance.Tolerance) {
+	if b != nil {
+		b.isHit = true
+		b.Lose(int64(amount))
+		c.w.tolerances.Apply(cause, b.key())
 	}
 }
 
-func (b *buyer) doubt(cause *tolerance.Tolerance) {
-	if b != nil && b.IsExact() {
-		b.doubted = cause
-		b.Doubt()
-	}
-}
-
-// doubtEntries is for a fault that has hit some entries.
-func (c *company) doubtEntries(entries []budget.Entry, cause *tolerance.Tolerance) {
+// loseEntries says that a fault may keep some entries from the books.
+func (c *company) loseEntries(entries []budget.Entry, cause *tolerance.Tolerance) {
 	for _, e := range entries {
-		c.ownerOf(e.Key).doubt(cause)
+		c.lose(c.ownerOf(e.Key), e.Net, cause)
 	}
+}
+
+// repeatEntries says that the books may get some entries twice.
+func (c *company) repeatEntries(entries []budget.Entry, cause *tolerance.Tolerance) {
+	for _, e := range entries {
+		c.lose(c.ownerOf(e.Key), -e.Net, cause)
+	}
+}
+
+// doubt says that nobody knows whether an amount counts. So the books may have that much more, or less.
+func (c *company) doubt(b *buyer, amount quota.Tokens, cause *tolerance.Tolerance) {
+	c.lose(b, amount, cause)
+	c.lose(b, -amount, cause)
 }
 
 // doubtCalls is for a fault that can hit the requests and settlements that are in progress in a region, or with nil in
@@ -38,23 +47,60 @@ func (c *company) doubtCalls(in *region, cause *tolerance.Tolerance) {
 		return
 	}
 	for _, b := range c.buyers {
-		for r, calls := range b.calls {
-			if calls > 0 && (in == nil || r == in) {
-				b.doubt(cause)
+		for r, open := range b.calls {
+			if open.count > 0 && (in == nil || r == in) {
+				c.doubt(b, open.amount, cause)
 			}
 		}
 	}
 }
 
-// logDoubts tells the log of tolerances whom the till checks now.
-func (c *company) logDoubts() {
+// calls are those that a region has been sent for one customer, and has not decided.
+type calls struct {
+	count int
+	// amount is the sum of their costs and refunds, each without its sign.
+	amount quota.Tokens
+}
+
+func (b *buyer) beginCall(r *region, tokens uint64) {
+	b.calls[r] = calls{b.calls[r].count + 1, b.calls[r].amount + quota.Whole(tokens)}
+}
+
+func (b *buyer) endCall(r *region, tokens uint64) {
+	b.calls[r] = calls{b.calls[r].count - 1, b.calls[r].amount - quota.Whole(tokens)}
+}
+
+// restored says that the books have lost all lines, and the settlements that they kept.
+func (c *company) restored() {
+	for _, b := range c.buyers {
+		c.w.tolerances.Apply(tolerance.RestoredInvoice, b.key())
+	}
+	for _, r := range c.w.regions {
+		r.lines.upset()
+	}
+	c.doubtCalls(nil, tolerance.RestoredInvoice)
+}
+
+// isStranded reports whether a key of a customer may lead to none of their accounts.
+func (c *company) isStranded(b *buyer, key quota.Key) bool {
+	return c.tariff.stranded || c.orphanedBy != nil && !slices.Contains(c.tariff.accounts(b), key)
+}
+
+// abandon ends the till's checks of a customer.
+func (b *buyer) abandon(cause *tolerance.Tolerance) {
+	if b.IsChecked() {
+		b.isHit = true
+		b.abandoned = cause
+		b.Abandon()
+	}
+}
+
+// logAbandoned tells the log of tolerances whom the till checks now.
+func (c *company) logAbandoned() {
 	for _, b := range c.buyers {
 		c.w.tolerances.Use(b.key())
-		switch {
-		case b.doubted != nil:
-			c.w.tolerances.Apply(b.doubted, b.key())
-		case c.doubted != nil:
-			c.w.tolerances.Apply(c.doubted, b.key())
+		if b.abandoned != nil {
+			c.w.tolerances.Apply(b.abandoned, b.key())
 		}
 	}
 }

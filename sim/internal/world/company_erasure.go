@@ -49,9 +49,9 @@ func (c *company) erased(op *budget.Erase) {
 			b.Erase(int64(at))
 			switch {
 			case c.till.Undated:
-				b.doubt(tolerance.OlderInvoice)
+				b.abandon(tolerance.OlderInvoice)
 			case b.lastAsked > at:
-				b.doubt(tolerance.EarlyErasure)
+				b.abandon(tolerance.EarlyErasure)
 			}
 		}
 	}

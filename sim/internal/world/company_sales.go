@@ -24,10 +24,15 @@ type buyer struct {
 	pro bool
 	// asking counts the requests without an answer, and open the reservations that are not settled.
 	asking, open int
-	// calls counts the requests and settlements that each region has been sent, and has not decided.
-	calls map[*region]int
-	// doubted is why the till does not check them any more, nil while it does.
-	doubted *tolerance.Tolerance
+	// calls are those in progress, by region.
+	calls map[*region]calls
+	// checked is when the books checked the allowance that each region has.
+	checked map[*region]invoicecheck.Moment
+	// isHit says that a fault has hit them. Until then they ask only regions that are ready, so that their invoices are
+	// known to the token.
+	isHit bool
+	// abandoned is why the till does not check them any more, nil while it does.
+	abandoned *tolerance.Tolerance
 	// lastAsked is the latest time of their requests, by the clocks of the agents.
 	lastAsked quota.Micros
 	// leaving says that their keys are revoked.
@@ -45,7 +50,8 @@ const (
 )
 
 func (c *company) sign(name string, kind buyerKind) {
-	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind, calls: map[*region]int{}}
+	b := &buyer{Buyer: c.till.Buyer(name), name: name, kind: kind, calls: map[*region]calls{}}
+	b.checked = map[*region]invoicecheck.Moment{}
 	b.Prepaid = kind == prepaid
 	b.counts = c.tariff.counting(b)
 	c.buyers = append(c.buyers, b)
@@ -79,8 +85,14 @@ func (c *company) serve(b *buyer) { c.serveIn(draw.OneOf(c.rand, c.w.regions...)
 
 // serveIn sends a request of a customer. Most are reservations, which are settled some seconds later.
 func (c *company) serveIn(r *region, b *buyer) {
-	if b.leaving || b.IsExact() && !c.isReady(r, b) {
+	if b.leaving {
 		return
+	}
+	if !c.isReady(r, b) {
+		if !b.isHit && !c.isHit {
+			return
+		}
+		r.lines.loss.unsound |= c.linesOf(b) // its first round drops what it has
 	}
 	s := sale{buyer: b, region: r, start: b.LastStart(), estimate: 1 + c.rand.Uint64N(1+c.rand.Uint64N(40))}
 	s.asked = enforce.Request{Domain: "firm", Descriptors: []enforce.Descriptor{{Entries: c.tariff.entries(b, c.rand)}}}
@@ -94,11 +106,13 @@ func (c *company) serveIn(r *region, b *buyer) {
 	}
 	stamp()
 	wasRemoved := a.isRemoved()
+	wasUnsound := r.lines.isUnsound(b)
+	checked := b.checked[r]
 	b.asking++
-	b.calls[r]++
+	b.beginCall(r, s.estimate)
 	a.decide(req, func(d enforce.Decision, ok bool) {
 		b.asking--
-		b.calls[r]--
+		b.endCall(r, s.estimate)
 		stamp()
 		if !ok || d.Over || d.Statuses[0].Rule == nil {
 			return
@@ -107,14 +121,19 @@ func (c *company) serveIn(r *region, b *buyer) {
 		if isUncharged && (wasRemoved || a.isRemoved()) {
 			c.w.tolerances.Apply(tolerance.RemovedShadow, b.key())
 			if c.till.Undated { // its decisions may name no accounts although they have charged
-				b.doubt(tolerance.OlderInvoice)
+				b.abandon(tolerance.OlderInvoice)
 			}
 			return
 		}
 		cost := int64(quota.Whole(s.estimate))
 		b.Owe(cost)
-		if !d.Degraded && !d.Statuses[0].Rule.Shadow {
-			c.admit(b, span, d.Statuses[0].Rule.Key(req.Domain, req.Descriptors[0].Entries, 0), cost)
+		switch {
+		case d.Degraded || d.Statuses[0].Rule.Shadow:
+		case wasUnsound || r.lines.isUnsound(b):
+			c.w.tolerances.Apply(tolerance.LostCharge, b.key())
+		default:
+			key := d.Statuses[0].Rule.Key(req.Domain, req.Descriptors[0].Entries, 0)
+			c.admit(b, invoicecheck.Admission{Key: string(key), Cost: cost, Span: span, Checked: checked})
 		}
 		s.reservation = settle.Reserve(&d, a.wall())
 		if c.rand.IntN(4) > 0 {
@@ -157,7 +176,7 @@ func (c *company) end(s sale) {
 	more := int64(quota.Whole(actual) - quota.Whole(s.estimate))
 	s.buyer.Owe(more)
 	s.buyer.Refund(max(0, -more), true)
-	s.buyer.calls[s.region]++
+	s.buyer.beginCall(s.region, *req.Descriptors[0].Hits)
 	c.settlements++
 	id := fmt.Sprint("reservation ", c.settlements)
 	c.send(s.region, id, req, func() { s.buyer.open-- })
@@ -181,8 +200,14 @@ func (c *company) send(r *region, id string, req enforce.Request, accepted func(
 func (c *company) settled(r *region, req enforce.Request, d enforce.Decision) {
 	first := req.Descriptors[0]
 	b := c.buyerOf(first.Entries)
-	b.calls[r]--
-	if !first.Refund {
+	b.endCall(r, *first.Hits)
+	isStranded := d.Statuses[0].Rule == nil && c.orphanedBy != nil
+	switch {
+	case isStranded && first.Refund:
+		c.lose(b, -quota.Whole(*first.Hits), c.orphanedBy)
+	case isStranded:
+		c.lose(b, quota.Whole(*first.Hits), c.orphanedBy)
+	case !first.Refund:
 		b.Waive(int64(d.Statuses[0].Uncharged))
 	}
 }
@@ -195,10 +220,10 @@ func (c *company) refundUnnamed(s sale, actual uint64) {
 		Amount: refund, Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.wall()),
 	}
 	b.Refund(refund, false)
-	b.calls[s.region]++
+	b.beginCall(s.region, s.estimate-actual)
 	a.decide(req, func(d enforce.Decision, ok bool) {
 		b.open--
-		b.calls[s.region]--
+		b.endCall(s.region, s.estimate-actual)
 		if ok && d.Statuses[0].Rule != nil {
 			b.RefundUnnamed(unnamed)
 		}

@@ -79,7 +79,7 @@ func (c *company) tellTill(books *budget.Books) {
 		}
 		c.noteMove(books, b)
 	}
-	c.logDoubts()
+	c.logAbandoned()
 }
 
 // noteMove tells the till if an edit has given a customer another key.
@@ -95,12 +95,18 @@ func (c *company) noteMove(books *budget.Books, b *buyer) {
 	}
 }
 
-// admit tells the till a cost that a store has admitted under some key.
-func (c *company) admit(b *buyer, span int, key quota.Key, cost int64) {
-	if !slices.Contains(b.counts, key) {
+// admit tells the till what a store has admitted.
+func (c *company) admit(b *buyer, a invoicecheck.Admission) {
+	switch {
+	case !slices.Contains(b.counts, quota.Key(a.Key)):
 		c.w.tolerances.Apply(tolerance.MovedKey, b.key())
+		a.Checked = 0
+	case b.IsLoweredSince(a.Checked):
+		c.w.tolerances.Apply(tolerance.OldAllowance, b.key())
+	case b.IsLoweredSince(0):
+		c.w.count("customers held to a lowered limit")
 	}
-	b.Admit(span, string(key), cost)
+	b.Admit(a)
 }
 
 func hasAccount(books *budget.Books, key quota.Key) bool {

@@ -4,7 +4,6 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/draw"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 var _ = activity(draw.RemovedRegions, func(w *World) { w.often(15*quota.Second, w.removeRegion) })
@@ -94,5 +93,5 @@ func (r *region) forgotten(away bool) {
 		w.violate("Booked", "%s is removed without force, and %d of its charges are not booked", r.name, n)
 	}
 	seen.Fault()
-	w.company.doubt(tolerance.LostInvoice)
+	r.lines.upset()
 }

@@ -108,6 +108,9 @@ func (t *take) tellCheckers() {
 	r.lines.seen.Took(t.Budgets, res.Budgets, res.Admitted, set)
 	if res.Admitted {
 		t.agent.refunded += max(0, -t.Budgets[0].Cost)
+		for _, a := range t.Budgets {
+			r.lines.noteCharge(a.Key, a.Cost)
+		}
 	}
 }
 
