@@ -237,10 +237,24 @@ func (s *scene) serveWithoutRedis(t *testing.T) {
 			s.booked(t)
 		}
 	}()
+	s.awaitOutage(t, s.agent("eu-1"))
+	s.awaitOutage(t, s.agent("eu-2"))
 	s.each(t, "spends without Redis", func(cu *customer) error {
 		return errors.Join(s.spendAllowance(s.agent("eu-1"), cu), s.spendAllowance(s.agent("eu-2"), cu))
 	})
 	s.each(t, "asks for more than is left, without Redis", s.getsNoMore)
+}
+
+// awaitOutage lets a stranger ask until an agent decides from memory. The calls that meet the end of Redis may have no
+// known outcome, and then are not billed.
+func (s *scene) awaitOutage(t *testing.T, a *agent) {
+	t.Helper()
+	stranger := &customer{entry: keys[0] + "=stranger"}
+	const inARow = 10 // more than open the circuit breaker
+	for range inARow {
+		_, err := a.check(s.query(stranger), 1)
+		must(t, err)
+	}
 }
 
 // spendAllowance lets a customer spend what an agent without Redis admits. Of a budget that is running out, other regions may hold
