@@ -237,22 +237,22 @@ func (s *scene) serveWithoutRedis(t *testing.T) {
 			s.booked(t)
 		}
 	}()
-	s.awaitOutage(t, s.agent("eu-1"))
-	s.awaitOutage(t, s.agent("eu-2"))
+	s.openBreaker(t, s.agent("eu-1"))
+	s.openBreaker(t, s.agent("eu-2"))
 	s.each(t, "spends without Redis", func(cu *customer) error {
 		return errors.Join(s.spendAllowance(s.agent("eu-1"), cu), s.spendAllowance(s.agent("eu-2"), cu))
 	})
 	s.each(t, "asks for more than is left, without Redis", s.getsNoMore)
 }
 
-// awaitOutage lets a stranger ask until an agent decides from memory. The calls that meet the end of Redis may have no
-// known outcome, and then are not billed.
-func (s *scene) awaitOutage(t *testing.T, a *agent) {
+// openBreaker makes an agent notice that Redis is away, by requests under a key that the test does not count. The first
+// calls after the end of Redis may have no known outcome, and then are not billed.
+func (s *scene) openBreaker(t *testing.T, a *agent) {
 	t.Helper()
-	stranger := &customer{entry: keys[0] + "=stranger"}
-	const inARow = 10 // more than open the circuit breaker
+	uncounted := &customer{entry: keys[0] + "=uncounted"}
+	const inARow = 10 // more failures than the circuit breaker needs
 	for range inARow {
-		_, err := a.check(s.query(stranger), 1)
+		_, err := a.check(s.query(uncounted), 1)
 		must(t, err)
 	}
 }

@@ -21,7 +21,7 @@
 //	Bound   In a period, stores admit no more than the limit and all top-ups, plus what was refunded. A lowered limit
 //	        holds in a region from when the books have answered its next report of that customer.
 //
-// A fault excuses the amounts that it has hit, and no others: see Buyer.Lose.
+// A fault excuses only the amounts that it may have hit: see Buyer.Lose.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

@@ -20,7 +20,7 @@ type bound struct {
 	stranded int64
 	// peak is the highest limit so far, and funds all top-ups, also those that a restore has lost.
 	peak, funds int64
-	// ceilings has one for each Moment.
+	// ceilings is the history that a Moment indexes: see till_lowered.go.
 	ceilings []int64
 }
 

@@ -25,11 +25,11 @@ type company struct {
 	tariff  tariff
 	// buyers begins with companyCustomers.
 	buyers []*buyer
-	// checks are those that their region has not heard of.
+	// checks has the booked batches whose answers have not reached their regions.
 	checks map[batchName]checks
 	// orphanedBy is why former keys may have no heirs, nil while all have.
 	orphanedBy *tolerance.Tolerance
-	// isHit is buyer.isHit for all of them.
+	// isHit says that a fault has concerned all customers: see buyer.isHit.
 	isHit bool
 	// keptSince is since when the books keep deferred settlements, 0 while they have none.
 	keptSince quota.Micros
