@@ -24,6 +24,8 @@ const (
 	// EnforcementVersion lets each rate choose how regions enforce it, gives rates generations, and has each entry of
 	// the books say when it was made.
 	EnforcementVersion
+	// FailoverVersion lets budgets be local-first, and keeps what is needed to bill a removed region that returns.
+	FailoverVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -82,6 +84,10 @@ var versionChanges = [...][]string{
 		"The id of a new event also depends on its budget's unit, unless that is a month.",
 		"The coordinators keep the deferred settlements of an agent that stops.",
 		"Entries of the log get a checksum. A node stops at a damaged one.",
+	},
+	FailoverVersion: {
+		"Fixed-window and prepaid budgets may use `enforcement: local_first`.",
+		"If a region that was removed with --force is added again with its Redis, its unreported usage is billed.",
 	},
 }
 
