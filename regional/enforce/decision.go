@@ -67,6 +67,8 @@ const (
 	LeaseEmpty Reason = "lease_empty"
 	// GlobalExhausted: the whole limit is spent, as far as the region knows.
 	GlobalExhausted Reason = "global_exhausted"
+	// RegionUnreachable: the limit has room for the request, but a region that the coordinators cannot reach holds it.
+	RegionUnreachable Reason = "region_unreachable"
 	// CoordinatorUnreachable: the region is cut off from the coordinator, and the rule's
 	// on_disconnect decides.
 	CoordinatorUnreachable Reason = "coordinator_unreachable"
@@ -104,7 +106,7 @@ func (r Reason) Scope() string {
 	switch r {
 	case GlobalExhausted:
 		return "world"
-	case LeaseEmpty, CoordinatorUnreachable, UnknownRegion, StoreDegraded, DelayTooLong:
+	case LeaseEmpty, RegionUnreachable, CoordinatorUnreachable, UnknownRegion, StoreDegraded, DelayTooLong:
 		return "region"
 	case BurstExceeded, ZeroLimit, Blocked, Unmatched:
 		return "limit"

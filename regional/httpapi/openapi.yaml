@@ -400,6 +400,7 @@ components:
         - cold_start
         - lease_empty
         - global_exhausted
+        - region_unreachable
         - coordinator_unreachable
         - unknown_region
         - store_degraded

@@ -58,7 +58,8 @@ func Denied(d enforce.Decision) Problem {
 	}
 	p.Rule, p.Reason, p.Source, p.Scope = bind.Rule.ID, bind.Reason, bind.Source, bind.Reason.Scope()
 	p.Detail = detail(bind.Reason, p.RetryAfterS)
-	if bind.Reason == enforce.StoreDegraded || bind.Reason == enforce.CoordinatorUnreachable || bind.Reason == enforce.UnknownRegion {
+	switch bind.Reason {
+	case enforce.StoreDegraded, enforce.CoordinatorUnreachable, enforce.RegionUnreachable, enforce.UnknownRegion:
 		p.Type, p.Title = ReducedCapacity, "Request cannot be satisfied due to temporary server capacity constraints"
 	}
 	return p
@@ -72,6 +73,8 @@ func detail(reason enforce.Reason, retry int64) string {
 		return "what this region holds of the limit is used up" + after
 	case enforce.GlobalExhausted:
 		return "the limit is used up" + after
+	case enforce.RegionUnreachable:
+		return "an unreachable region holds what is left of the limit" + after
 	case enforce.CoordinatorUnreachable:
 		return "this region is cut off from the coordinator and its part of the limit is used up" + after
 	case enforce.UnknownRegion:
