@@ -100,6 +100,9 @@ type Activity struct {
 	Denials []BudgetDenials
 	// Latest says who was denied, by any kind of limit.
 	Latest []Denial
+	// HeavyHitters are the busiest and the most denied of the keys that no other report covers. Their counts are lower
+	// bounds. Burst is 0 if Level is unknown.
+	HeavyHitters []Usage
 }
 
 // BudgetDenials is what an agent has denied of one budget.

@@ -4028,7 +4028,11 @@ type KeyActivity struct {
 	// algorithm is that of the limit, for example token_bucket.
 	Algorithm string `protobuf:"bytes,13,opt,name=algorithm,proto3" json:"algorithm,omitempty"`
 	// budget is set if the coordinators count the limit.
-	Budget        *BudgetUsage `protobuf:"bytes,14,opt,name=budget,proto3" json:"budget,omitempty"`
+	Budget *BudgetUsage `protobuf:"bytes,14,opt,name=budget,proto3" json:"budget,omitempty"`
+	// regions are those that had requests for the key in the last minute, the busiest first.
+	Regions []string `protobuf:"bytes,15,rep,name=regions,proto3" json:"regions,omitempty"`
+	// enforcement is local_first or per_region for a rate limit that each region has whole, and otherwise empty.
+	Enforcement   string `protobuf:"bytes,16,opt,name=enforcement,proto3" json:"enforcement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4159,6 +4163,20 @@ func (x *KeyActivity) GetBudget() *BudgetUsage {
 		return x.Budget
 	}
 	return nil
+}
+
+func (x *KeyActivity) GetRegions() []string {
+	if x != nil {
+		return x.Regions
+	}
+	return nil
+}
+
+func (x *KeyActivity) GetEnforcement() string {
+	if x != nil {
+		return x.Enforcement
+	}
+	return ""
 }
 
 // Chart is one key in detail.
@@ -4520,10 +4538,12 @@ type ActivityResponse struct {
 	// second is the newest second in all lists, counted from when the leader's term began.
 	Second int64 `protobuf:"varint,2,opt,name=second,proto3" json:"second,omitempty"`
 	// chart is absent if no limit was used lately.
-	Chart         *Chart            `protobuf:"bytes,3,opt,name=chart,proto3" json:"chart,omitempty"`
-	Keys          []*KeyActivity    `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty"`
-	Rules         []*RuleTotal      `protobuf:"bytes,5,rep,name=rules,proto3" json:"rules,omitempty"`
-	Regions       []*RegionActivity `protobuf:"bytes,6,rep,name=regions,proto3" json:"regions,omitempty"`
+	Chart   *Chart            `protobuf:"bytes,3,opt,name=chart,proto3" json:"chart,omitempty"`
+	Keys    []*KeyActivity    `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty"`
+	Rules   []*RuleTotal      `protobuf:"bytes,5,rep,name=rules,proto3" json:"rules,omitempty"`
+	Regions []*RegionActivity `protobuf:"bytes,6,rep,name=regions,proto3" json:"regions,omitempty"`
+	// rule_chart takes the place of chart if the request names no key, and no key has requests now.
+	RuleChart     *RuleChart `protobuf:"bytes,7,opt,name=rule_chart,json=ruleChart,proto3" json:"rule_chart,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4600,6 +4620,66 @@ func (x *ActivityResponse) GetRegions() []*RegionActivity {
 	return nil
 }
 
+func (x *ActivityResponse) GetRuleChart() *RuleChart {
+	if x != nil {
+		return x.RuleChart
+	}
+	return nil
+}
+
+// RuleChart is the busiest rule over all its keys, in requests. Its regions have only admitted and denied.
+type RuleChart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rule          string                 `protobuf:"bytes,1,opt,name=rule,proto3" json:"rule,omitempty"`
+	Regions       []*ChartRegion         `protobuf:"bytes,2,rep,name=regions,proto3" json:"regions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RuleChart) Reset() {
+	*x = RuleChart{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RuleChart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RuleChart) ProtoMessage() {}
+
+func (x *RuleChart) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RuleChart.ProtoReflect.Descriptor instead.
+func (*RuleChart) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *RuleChart) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *RuleChart) GetRegions() []*ChartRegion {
+	if x != nil {
+		return x.Regions
+	}
+	return nil
+}
+
 type BackupRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -4608,7 +4688,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4620,7 +4700,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4633,7 +4713,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{58}
 }
 
 type BackupResponse struct {
@@ -4646,7 +4726,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[58]
+	mi := &file_quorate_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4658,7 +4738,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[58]
+	mi := &file_quorate_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4671,7 +4751,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{58}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -5028,7 +5108,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04sort\x18\x02 \x01(\tR\x04sort\x12\x12\n" +
 	"\x04find\x18\x03 \x01(\tR\x04find\x12\x14\n" +
-	"\x05limit\x18\x04 \x01(\x05R\x05limit\"\x92\x03\n" +
+	"\x05limit\x18\x04 \x01(\x05R\x05limit\"\xce\x03\n" +
 	"\vKeyActivity\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1e\n" +
@@ -5048,7 +5128,9 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06denied\x18\v \x01(\x01R\x06denied\x12\x16\n" +
 	"\x06shadow\x18\f \x01(\bR\x06shadow\x12\x1c\n" +
 	"\talgorithm\x18\r \x01(\tR\talgorithm\x12/\n" +
-	"\x06budget\x18\x0e \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\"\x99\x01\n" +
+	"\x06budget\x18\x0e \x01(\v2\x17.quorate.v1.BudgetUsageR\x06budget\x12\x18\n" +
+	"\aregions\x18\x0f \x03(\tR\aregions\x12 \n" +
+	"\venforcement\x18\x10 \x01(\tR\venforcement\"\x99\x01\n" +
 	"\x05Chart\x12)\n" +
 	"\x03key\x18\x01 \x01(\v2\x17.quorate.v1.KeyActivityR\x03key\x12\x1c\n" +
 	"\n" +
@@ -5080,14 +5162,19 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\tRuleTotal\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12$\n" +
 	"\x0eadmitted_per_s\x18\x02 \x01(\x01R\fadmittedPerS\x12\x16\n" +
-	"\x06denied\x18\x03 \x01(\x01R\x06denied\"\x9b\x02\n" +
+	"\x06denied\x18\x03 \x01(\x01R\x06denied\"\xd1\x02\n" +
 	"\x10ActivityResponse\x126\n" +
 	"\x06leader\x18\x01 \x01(\v2\x1e.quorate.v1.NodeStatusResponseR\x06leader\x12\x16\n" +
 	"\x06second\x18\x02 \x01(\x03R\x06second\x12'\n" +
 	"\x05chart\x18\x03 \x01(\v2\x11.quorate.v1.ChartR\x05chart\x12+\n" +
 	"\x04keys\x18\x04 \x03(\v2\x17.quorate.v1.KeyActivityR\x04keys\x12+\n" +
 	"\x05rules\x18\x05 \x03(\v2\x15.quorate.v1.RuleTotalR\x05rules\x124\n" +
-	"\aregions\x18\x06 \x03(\v2\x1a.quorate.v1.RegionActivityR\aregions\"\x0f\n" +
+	"\aregions\x18\x06 \x03(\v2\x1a.quorate.v1.RegionActivityR\aregions\x124\n" +
+	"\n" +
+	"rule_chart\x18\a \x01(\v2\x15.quorate.v1.RuleChartR\truleChart\"R\n" +
+	"\tRuleChart\x12\x12\n" +
+	"\x04rule\x18\x01 \x01(\tR\x04rule\x121\n" +
+	"\aregions\x18\x02 \x03(\v2\x17.quorate.v1.ChartRegionR\aregions\"\x0f\n" +
 	"\rBackupRequest\"$\n" +
 	"\x0eBackupResponse\x12\x12\n" +
 	"\x04json\x18\x01 \x01(\fR\x04json2\xb0\v\n" +
@@ -5131,7 +5218,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -5190,23 +5277,24 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*RegionActivity)(nil),      // 54: quorate.v1.RegionActivity
 	(*RuleTotal)(nil),           // 55: quorate.v1.RuleTotal
 	(*ActivityResponse)(nil),    // 56: quorate.v1.ActivityResponse
-	(*BackupRequest)(nil),       // 57: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 58: quorate.v1.BackupResponse
-	nil,                         // 59: quorate.v1.BudgetUsage.KeysEntry
-	nil,                         // 60: quorate.v1.Denial.KeysEntry
-	nil,                         // 61: quorate.v1.NodeStatusResponse.TimeZonesEntry
-	(*Source)(nil),              // 62: quorate.v1.Source
-	(*KeyLimit)(nil),            // 63: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 64: quorate.v1.Capacity
-	(*Assignment)(nil),          // 65: quorate.v1.Assignment
+	(*RuleChart)(nil),           // 57: quorate.v1.RuleChart
+	(*BackupRequest)(nil),       // 58: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 59: quorate.v1.BackupResponse
+	nil,                         // 60: quorate.v1.BudgetUsage.KeysEntry
+	nil,                         // 61: quorate.v1.Denial.KeysEntry
+	nil,                         // 62: quorate.v1.NodeStatusResponse.TimeZonesEntry
+	(*Source)(nil),              // 63: quorate.v1.Source
+	(*KeyLimit)(nil),            // 64: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 65: quorate.v1.Capacity
+	(*Assignment)(nil),          // 66: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	62, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	63, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
 	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	62, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	62, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	63, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	63, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
@@ -5216,17 +5304,17 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	63, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	64, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
 	20, // 17: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	22, // 18: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	21, // 19: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	64, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	65, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	64, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	64, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	64, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	64, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	65, // 20: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	66, // 21: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	65, // 22: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	65, // 23: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	65, // 24: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	65, // 25: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	29, // 26: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	30, // 27: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	32, // 28: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -5235,14 +5323,14 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	16, // 31: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
 	36, // 32: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
 	38, // 33: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	59, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	60, // 34: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
 	37, // 35: quorate.v1.BudgetUsage.corrections:type_name -> quorate.v1.BudgetCorrection
 	35, // 36: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
 	40, // 37: quorate.v1.ExplainResponse.denials:type_name -> quorate.v1.Denial
-	60, // 38: quorate.v1.Denial.keys:type_name -> quorate.v1.Denial.KeysEntry
+	61, // 38: quorate.v1.Denial.keys:type_name -> quorate.v1.Denial.KeysEntry
 	46, // 39: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
 	47, // 40: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	61, // 41: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
+	62, // 41: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
 	49, // 42: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
 	36, // 43: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
 	51, // 44: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
@@ -5252,51 +5340,53 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	51, // 48: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
 	55, // 49: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
 	54, // 50: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	0,  // 51: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	3,  // 52: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	6,  // 53: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	7,  // 54: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	12, // 55: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	13, // 56: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	14, // 57: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	17, // 58: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	19, // 59: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	24, // 60: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	25, // 61: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	26, // 62: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	28, // 63: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	33, // 64: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	41, // 65: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	50, // 66: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	57, // 67: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	42, // 68: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	43, // 69: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	44, // 70: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 71: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	5,  // 72: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	8,  // 73: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	8,  // 74: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	15, // 75: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	15, // 76: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	15, // 77: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	18, // 78: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	23, // 79: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	27, // 80: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	27, // 81: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	27, // 82: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	31, // 83: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	39, // 84: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	48, // 85: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	56, // 86: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	58, // 87: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	45, // 88: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	45, // 89: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	45, // 90: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	71, // [71:91] is the sub-list for method output_type
-	51, // [51:71] is the sub-list for method input_type
-	51, // [51:51] is the sub-list for extension type_name
-	51, // [51:51] is the sub-list for extension extendee
-	0,  // [0:51] is the sub-list for field type_name
+	57, // 51: quorate.v1.ActivityResponse.rule_chart:type_name -> quorate.v1.RuleChart
+	53, // 52: quorate.v1.RuleChart.regions:type_name -> quorate.v1.ChartRegion
+	0,  // 53: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 54: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 55: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 56: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 57: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 58: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 59: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 60: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 61: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 62: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 63: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 64: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 65: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 66: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	41, // 67: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	50, // 68: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	58, // 69: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	42, // 70: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	43, // 71: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	44, // 72: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 73: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 74: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 75: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 76: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 77: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 78: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 79: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 80: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 81: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 82: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 83: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 84: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 85: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 86: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	48, // 87: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	56, // 88: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	59, // 89: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	45, // 90: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	45, // 91: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	45, // 92: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	73, // [73:93] is the sub-list for method output_type
+	53, // [53:73] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -5314,7 +5404,7 @@ func file_quorate_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   62,
+			NumMessages:   63,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -49,6 +49,9 @@ func FromRequest(r quota.SyncRequest) *SyncRequest {
 			m.Activity.Rules = append(m.Activity.Rules, &RuleActivity{Rule: r.Rule, Admitted: r.Admitted, Denied: r.Denied})
 		}
 		m.Activity.Latest = fromDenials(a.Latest)
+		for _, u := range a.HeavyHitters {
+			m.Activity.HeavyHitters = append(m.Activity.HeavyHitters, FromUsage(u))
+		}
 		for _, d := range a.Denials {
 			m.Activity.Denials = append(m.Activity.Denials, &BudgetDenials{Key: []byte(d.Key), Microtokens: int64(d.Tokens), LastMicrotokens: int64(d.Last)})
 		}
@@ -124,6 +127,11 @@ func toActivity(m *Activity) *quota.Activity {
 	}
 	amount := func(n int64) quota.Tokens { return min(max(quota.Tokens(n), 0), quota.MaxTokens) }
 	a.Latest = toDenials(m.GetLatest())
+	for _, hitter := range m.GetHeavyHitters() {
+		if u, err := ToUsage(hitter); err == nil {
+			a.HeavyHitters = append(a.HeavyHitters, u)
+		}
+	}
 	for _, d := range m.GetDenials() {
 		a.Denials = append(a.Denials, quota.BudgetDenials{Key: quota.Key(d.GetKey()), Tokens: amount(d.GetMicrotokens()), Last: amount(d.GetLastMicrotokens())})
 	}

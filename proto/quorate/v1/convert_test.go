@@ -33,6 +33,9 @@ var (
 			Window: time.Second, Answer: time.Millisecond, Version: "v1",
 			Rules:   []quota.RuleActivity{{Rule: "api/user", Admitted: 13, Denied: 14}},
 			Denials: []quota.BudgetDenials{{Key: "api|user=ann", Tokens: 15, Last: 5}},
+			HeavyHitters: []quota.Usage{
+				{Key: "api|address=192.0.2.1", Window: time.Second, Admitted: 2, Denied: 30, Level: -4, Burst: 10},
+			},
 		},
 	}
 	response = quota.SyncResponse{

@@ -578,10 +578,12 @@ type Activity struct {
 	// answer_us is the average time of a decision.
 	AnswerUs int64 `protobuf:"varint,2,opt,name=answer_us,json=answerUs,proto3" json:"answer_us,omitempty"`
 	// version is that of the agent.
-	Version       string           `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
-	Rules         []*RuleActivity  `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
-	Denials       []*BudgetDenials `protobuf:"bytes,5,rep,name=denials,proto3" json:"denials,omitempty"`
-	Latest        []*AgentDenial   `protobuf:"bytes,6,rep,name=latest,proto3" json:"latest,omitempty"`
+	Version string           `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
+	Rules   []*RuleActivity  `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
+	Denials []*BudgetDenials `protobuf:"bytes,5,rep,name=denials,proto3" json:"denials,omitempty"`
+	Latest  []*AgentDenial   `protobuf:"bytes,6,rep,name=latest,proto3" json:"latest,omitempty"`
+	// heavy_hitters are the busiest and the most denied of the keys that no other report covers.
+	HeavyHitters  []*Usage `protobuf:"bytes,7,rep,name=heavy_hitters,json=heavyHitters,proto3" json:"heavy_hitters,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -654,6 +656,13 @@ func (x *Activity) GetDenials() []*BudgetDenials {
 func (x *Activity) GetLatest() []*AgentDenial {
 	if x != nil {
 		return x.Latest
+	}
+	return nil
+}
+
+func (x *Activity) GetHeavyHitters() []*Usage {
+	if x != nil {
+		return x.HeavyHitters
 	}
 	return nil
 }
@@ -2139,14 +2148,15 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\fRuleActivity\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x1a\n" +
 	"\badmitted\x18\x02 \x01(\x03R\badmitted\x12\x16\n" +
-	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\xf4\x01\n" +
+	"\x06denied\x18\x03 \x01(\x03R\x06denied\"\xac\x02\n" +
 	"\bActivity\x12\x1b\n" +
 	"\twindow_us\x18\x01 \x01(\x03R\bwindowUs\x12\x1b\n" +
 	"\tanswer_us\x18\x02 \x01(\x03R\banswerUs\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12.\n" +
 	"\x05rules\x18\x04 \x03(\v2\x18.quorate.v1.RuleActivityR\x05rules\x123\n" +
 	"\adenials\x18\x05 \x03(\v2\x19.quorate.v1.BudgetDenialsR\adenials\x12/\n" +
-	"\x06latest\x18\x06 \x03(\v2\x17.quorate.v1.AgentDenialR\x06latest\"\x8e\x01\n" +
+	"\x06latest\x18\x06 \x03(\v2\x17.quorate.v1.AgentDenialR\x06latest\x126\n" +
+	"\rheavy_hitters\x18\a \x03(\v2\x11.quorate.v1.UsageR\fheavyHitters\"\x8e\x01\n" +
 	"\vAgentDenial\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04rule\x18\x02 \x01(\tR\x04rule\x12\x14\n" +
@@ -2327,31 +2337,32 @@ var file_quorate_v1_lease_proto_depIdxs = []int32{
 	7,  // 1: quorate.v1.Activity.rules:type_name -> quorate.v1.RuleActivity
 	10, // 2: quorate.v1.Activity.denials:type_name -> quorate.v1.BudgetDenials
 	9,  // 3: quorate.v1.Activity.latest:type_name -> quorate.v1.AgentDenial
-	4,  // 4: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
-	5,  // 5: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
-	6,  // 6: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
-	8,  // 7: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
-	14, // 8: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
-	12, // 9: quorate.v1.SyncRequest.use:type_name -> quorate.v1.UseReport
-	3,  // 10: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
-	18, // 11: quorate.v1.Config.sources:type_name -> quorate.v1.Source
-	19, // 12: quorate.v1.Config.shares:type_name -> quorate.v1.Share
-	22, // 13: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
-	21, // 14: quorate.v1.Config.generations:type_name -> quorate.v1.Generation
-	0,  // 15: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
-	20, // 16: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
-	15, // 17: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
-	23, // 18: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
-	17, // 19: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
-	16, // 20: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
-	13, // 21: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
-	11, // 22: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
-	24, // 23: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
-	23, // [23:24] is the sub-list for method output_type
-	22, // [22:23] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	5,  // 4: quorate.v1.Activity.heavy_hitters:type_name -> quorate.v1.Usage
+	4,  // 5: quorate.v1.SyncRequest.incarnation:type_name -> quorate.v1.Incarnation
+	5,  // 6: quorate.v1.SyncRequest.usage:type_name -> quorate.v1.Usage
+	6,  // 7: quorate.v1.SyncRequest.applied:type_name -> quorate.v1.Applied
+	8,  // 8: quorate.v1.SyncRequest.activity:type_name -> quorate.v1.Activity
+	14, // 9: quorate.v1.SyncRequest.levels:type_name -> quorate.v1.Level
+	12, // 10: quorate.v1.SyncRequest.use:type_name -> quorate.v1.UseReport
+	3,  // 11: quorate.v1.Assignment.lease:type_name -> quorate.v1.Capacity
+	18, // 12: quorate.v1.Config.sources:type_name -> quorate.v1.Source
+	19, // 13: quorate.v1.Config.shares:type_name -> quorate.v1.Share
+	22, // 14: quorate.v1.Config.limits:type_name -> quorate.v1.KeyLimit
+	21, // 15: quorate.v1.Config.generations:type_name -> quorate.v1.Generation
+	0,  // 16: quorate.v1.Refusal.code:type_name -> quorate.v1.RefusalCode
+	20, // 17: quorate.v1.SyncResponse.config:type_name -> quorate.v1.Config
+	15, // 18: quorate.v1.SyncResponse.assignments:type_name -> quorate.v1.Assignment
+	23, // 19: quorate.v1.SyncResponse.refusal:type_name -> quorate.v1.Refusal
+	17, // 20: quorate.v1.SyncResponse.asleep:type_name -> quorate.v1.Asleep
+	16, // 21: quorate.v1.SyncResponse.elsewhere:type_name -> quorate.v1.Elsewhere
+	13, // 22: quorate.v1.SyncResponse.use:type_name -> quorate.v1.UseAnswer
+	11, // 23: quorate.v1.Lease.Sync:input_type -> quorate.v1.SyncRequest
+	24, // 24: quorate.v1.Lease.Sync:output_type -> quorate.v1.SyncResponse
+	24, // [24:25] is the sub-list for method output_type
+	23, // [23:24] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_lease_proto_init() }
