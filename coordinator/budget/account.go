@@ -1,13 +1,21 @@
 package budget
 
 import (
-	"slices"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// This file says what each algorithm has used and left (R10). The periods of fixed windows are in period.go.
+// An account is one customer's usage and money under one budget. The files account*.go have all of it, and know nothing
+// of keys, shards, regions or the log. These operations change it. Each takes the moment at which it happens, and
+// returns the events that it causes:
+//
+//	advance  closes the periods that have ended, and frees what has refilled   (below)
+//	charge   bills a cost: first to the limit, then to the balance             (account_charge.go)
+//	refund   takes a cost back, from the period that was charged with it       (account_refund.go)
+//	amend    changes the customer's record: own limit, anchor, top-up, renewal (account_amend.go)
+//
+// Three amounts are easy to confuse. A customer with a limit of 1,000 and a top-up of 500 who spends 1,200 has used
+// 1,000, the balance has paid 200, and the period has charged 1,200. A reset clears only what is used.
 
 // account is what a customer has used. It knows no regions.
 type account struct {
@@ -26,170 +34,117 @@ type account struct {
 	period Running
 	// timeline has when the charges and refunds of all its periods were made, the oldest first.
 	timeline []Stretch
-	// edition is Books.edition, unless the account is behind.
+	// edition is for the books: it tells them whether the last edit of the rules has reached the account.
 	edition uint64
 	// resumed is when a limit last began to count it. It only tells the planner to send hints, and is in no snapshot.
 	resumed quota.Micros
 }
 
-// Slot is what was booked of a sliding window, at the time of its last booking.
-type Slot struct {
-	At     quota.Micros
-	Tokens quota.Tokens
+// advance brings an account to the present. Charges, refunds and amendments begin with it.
+func (a *account) advance(t *moment) []Event {
+	events := a.rollOver(t)
+	a.refill(t)
+	return events
 }
 
-// slotsPerWindow bounds the slots of an account. Bookings in the same part of a window share a slot, and are free with the last one.
-const slotsPerWindow = 64
+// startAt gives its first time to an account that was opened before the time was known.
+func (a *account) startAt(t *moment, first quota.Micros) {
+	a.at = first
+	a.slots = nil
+	a.setLimit(t, a.limit)
+}
 
-// longest bounds the times in hints.
-const longest = 20 * 365 * 24 * 3600 * quota.Second
+// forgive sets what an account has used to 0. Its period keeps the charges.
+func (newestVersion) forgive(t *moment, a *account) []Event {
+	events := a.rollOver(t)
+	a.used = 0
+	a.slots = nil
+	a.at = t.now
+	if a.customer != nil {
+		a.customer.tell(0)
+	}
+	return events
+}
 
-// capacity returns the account's limit in numbers.
-func (a *account) capacity() quota.Capacity {
-	n := a.ownLimit()
+// dropHistory drops the periods of an account without a record. The balance and the ids of top-ups stay.
+func (a *account) dropHistory(t *moment) []Event {
+	bought := Customer{Balance: a.customerOrZero().Balance, Former: a.customerOrZero().Former}
+	a.customer = nil
+	a.period = Running{}
+	a.timeline = nil
+	if bought.Balance != 0 || len(bought.Former) > 0 {
+		a.customer = &bought
+	}
+	return a.rollOver(t)
+}
+
+// switchLimit gives an account a limit that renews in another way, or none.
+func (a *account) switchLimit(t *moment, l *rules.Limit) (events []Event) {
+	if a.hasPeriod() && a.limit != nil {
+		a.period.Limit = a.capacity().Burst
+	}
+	if a.limit == nil {
+		a.resumed = t.now
+	}
+	a.setLimit(t, l)
+	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
+		a.period = Running{}
+		a.timeline = nil
+	}
+	if l != nil && !a.hasPeriod() {
+		events = t.version.closeIdle(t, a)
+	}
+	return append(events, a.rollOver(t)...)
+}
+
+// keepUninvoiced is how long an account that no rule counts is kept for its closed periods.
+const keepUninvoiced = 100 * 24 * 3600 * quota.Second
+
+// keepIDs is how long an account is kept only for the ids of its top-ups.
+const keepIDs = 400 * 24 * 3600 * quota.Second
+
+// matters reports whether an account has something that a new one would lack, besides its count and such ids.
+func (a *account) matters() bool {
+	refusedInPeriod := a.period.End != 0 && a.customerOrZero().Refused != 0
+	return a.period.Charged != 0 || refusedInPeriod || a.unplacedAt(never) > 0 || a.customerOrZero().matters()
+}
+
+// isSpare reports whether an account has nothing that must be kept.
+func (a *account) isSpare(t *moment) bool {
+	c := a.customerOrZero()
+	age := t.now - a.at
 	switch {
-	case a.limit == nil:
-		return quota.Capacity{}
-	case n != None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
-		return a.limit.ForCustomer(n).Capacity
-	case n != None:
-	case a.chosen == 0 || !a.limit.Chosen():
-		return a.limit.Capacity
-	default:
-		n = a.chosen
+	case len(c.Former) > 0 && age < keepIDs, len(c.Waiting) > 0 && age < RefundWait:
+		return false
+	case a.limit != nil:
+		return a.usedAt(t) == 0 && !a.matters()
+	case c.Record != nil || c.Balance != 0:
+		return false
+	case a.period.Charged != 0: // its period is yet to be invoiced, also if no calendar ends it
+		return false
 	}
-	return quota.Capacity{Rate: quota.Rate{Tokens: n, Per: a.limit.Rate.Per}, Burst: n}
+	return !a.matters() || age >= keepUninvoiced
 }
 
-// used returns what an account has used now.
-func (b *Books) used(a *account) quota.Tokens {
-	switch {
-	case a.used == 0:
-		return 0
-	case a.hasPeriod() && (a.limit == nil || a.limit.InFixedWindows()):
-		if b.hasEnded(a) {
-			return 0
-		}
-		return a.used
-	case a.limit == nil:
-		return a.used
-	case a.limit.Algorithm == rules.FixedWindow:
-		if a.at < b.calendars.present(a.limit).Start {
-			return 0
-		}
-		return a.used
-	case a.limit.Algorithm == rules.SlidingWindow:
-		used := a.used
-		for _, s := range a.slots[:b.expired(a)] {
-			used -= s.Tokens
-		}
-		return used
-	}
-	level, _ := quota.Capacity{Rate: a.capacity().Rate}.Refill(-a.used, b.now-a.at)
-	return -level
+// isBlank reports whether an account has nothing that a new one would lack.
+func (a *account) isBlank() bool {
+	return a.used == 0 && !a.matters() && len(a.customerOrZero().Former)+len(a.customerOrZero().Waiting) == 0
 }
 
-// expired returns how many slots have left the sliding window.
-func (b *Books) expired(a *account) (n int) {
-	for n < len(a.slots) && a.slots[n].At+a.limit.Window <= b.now {
-		n++
+func (a *account) digest(k quota.Key) uint64 {
+	h := digest(k, int64(a.chosen), int64(a.used), int64(a.at))
+	for _, s := range a.slots {
+		h = mix(mix(h, int64(s.At)), int64(s.Tokens))
 	}
-	return n
-}
-
-// left returns what is left of an account's limit and balance. It is below 0 after late costs, or if the limit was lowered.
-func (b *Books) left(a *account) quota.Tokens {
-	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)
-}
-
-// settle moves an account that is rolled to the present.
-func (b *Books) settle(a *account) {
-	a.used = b.used(a)
-	a.at = b.now
-	if a.limit != nil && len(a.slots) > 0 {
-		a.slots = slices.Delete(a.slots, 0, b.expired(a))
+	for _, s := range a.timeline {
+		h = digest("made", int64(h), int64(s.From), int64(s.To), int64(s.Net))
 	}
-}
-
-// use counts an amount against the limit of a settled account. It returns by how much that has changed what is used,
-// which never falls below 0.
-func (b *Books) use(a *account, amount quota.Tokens) (change quota.Tokens) {
-	used := max(0, add(a.used, amount))
-	change = used - a.used
-	a.used = used
-	if a.limit == nil || a.limit.Window == 0 {
-		a.slots = nil
-	} else {
-		b.useSlots(a, change)
+	h = later(h, int64(a.chosenAt))
+	if a.customer != nil {
+		h = a.customer.digest(h)
 	}
-	return change
-}
-
-func (b *Books) useSlots(a *account, change quota.Tokens) {
-	part := a.limit.Window / slotsPerWindow
-	last := len(a.slots) - 1
-	sharesLast := last >= 0 && a.slots[last].At/part == b.now/part
-	if change > 0 && sharesLast {
-		a.slots[last] = Slot{b.now, a.slots[last].Tokens + change}
-	} else if change > 0 {
-		a.slots = append(a.slots, Slot{b.now, change})
-	}
-	for change < 0 { // a refund frees the newest slots
-		s := &a.slots[len(a.slots)-1]
-		freed := min(s.Tokens, -change)
-		s.Tokens -= freed
-		change += freed
-		if s.Tokens == 0 {
-			a.slots = a.slots[:len(a.slots)-1]
-		}
-	}
-}
-
-// count gives an account another limit. What is used stays. The time until now has passed by the old limit, so a mistyped rate
-// counts only while it is in force.
-func (b *Books) count(a *account, l *rules.Limit) {
-	if a.limit != nil && (l == nil || !a.limit.RenewsLike(l)) {
-		b.settle(a)
-	}
-	a.limit = l
-	switch {
-	case l == nil:
-	case l.Window == 0:
-		a.slots = nil
-	case len(a.slots) == 0 && a.used > 0:
-		a.slots = []Slot{{a.at, a.used}}
-	}
-}
-
-// hint returns what regions should know of an account, which may be nil.
-func (b *Books) hint(k quota.Key, a *account) Hint {
-	if a == nil || a.limit == nil {
-		return Hint{Key: k}
-	}
-	a = b.rolled(a)
-	h := Hint{Key: k, Terms: b.terms(a)}
-	h.Used = h.Terms.Total(a.capacity().Burst) - b.left(a)
-	if h.Used <= 0 {
-		return Hint{Key: k, Terms: h.Terms}
-	}
-	if a.of().Balance < 0 { // only a top-up pays it back
-		h.Lasts = longest
-		h.Next = longest
-		return h
-	}
-	switch a.limit.Algorithm {
-	case rules.FixedWindow:
-		h.Lasts = max(quota.Second, b.windowOf(a).End-b.now)
-		h.Next = h.Lasts
-	case rules.SlidingWindow:
-		h.Next = a.slots[b.expired(a)].At + a.limit.Window - b.now
-		h.Lasts = a.slots[len(a.slots)-1].At + a.limit.Window - b.now
-	default:
-		h.Lasts = longest
-		refill := quota.Capacity{Rate: a.capacity().Rate}
-		if lasts, ok := refill.TimeTo(-b.used(a), 0); ok {
-			h.Lasts = min(lasts, longest)
-		}
+	if a.hasPeriod() {
+		h = mix(a.period.digest(h), int64(a.period.Calendar))
 	}
 	return h
 }

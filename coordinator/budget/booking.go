@@ -27,7 +27,7 @@ type Posting struct {
 	Forgive []quota.Key
 	// Forget is Forgive without a trace: these keys also lose their closed periods, unless they have records.
 	Forget []quota.Key
-	// Close deletes accounts, unless a new one would differ (R9). An account that no rule counts goes with what it has used.
+	// Close deletes accounts, unless a new one would differ. One that no rule counts goes with what it has used.
 	Close []quota.Key
 	// Erase removes a customer and all below them.
 	Erase *Erase
@@ -55,7 +55,7 @@ type Booking struct {
 	Wishes   Table
 	// Denied has, as Net, what requests needed that the region has denied.
 	Denied []Entry
-	// StaysStale leaves the check of the shard (R8) to a later batch, if the line is stale.
+	// StaysStale leaves the check of all the shard's allowances to a later batch, if the line is stale.
 	StaysStale bool
 }
 
@@ -86,7 +86,7 @@ func (b *Books) Post(p Posting) error {
 		}
 	}
 	defer b.publish()
-	b.conduct.passTime(b, &p)
+	b.behaviour.passTime(b, &p)
 	for _, x := range p.Absences {
 		b.absences = b.absences.with(x)
 	}
@@ -108,7 +108,7 @@ func (b *Books) Post(p Posting) error {
 	}
 	b.erase(p.Erase)
 	if p.Amendment != nil {
-		b.conduct.amend(b, p.Amendment)
+		b.behaviour.amend(b, p.Amendment)
 	}
 	b.events.deliver(p.Delivered, p.Done)
 	for i := range p.Bookings {
@@ -136,39 +136,19 @@ func (b *Books) forgive(k quota.Key) {
 	if a == nil {
 		return
 	}
-	b.change(k, a, func() { b.conduct.forgive(b, k, a) })
+	b.apply(k, a, func() []Event { return b.behaviour.forgive(&b.moment, a) })
 	b.shards[ShardOf(k)].edits++
-}
-
-// forgive sets what an account has used to 0. Its period keeps the charges.
-func (today) forgive(b *Books, k quota.Key, a *account) {
-	b.roll(k, a)
-	a.used = 0
-	a.slots = nil
-	a.at = b.now
-	if a.customer != nil {
-		a.customer.tell(0)
-	}
 }
 
 // forget drops all that an account without a record has used. What has to do with top-ups stays.
 func (b *Books) forget(k quota.Key) {
 	b.catchUp(k)
 	a := b.account(k)
-	if a == nil || a.of().Record != nil {
+	if a == nil || a.customerOrZero().Record != nil {
 		return
 	}
 	b.forgive(k)
-	b.change(k, a, func() {
-		bought := Customer{Balance: a.of().Balance, Former: a.of().Former}
-		a.customer = nil
-		a.period = Running{}
-		a.timeline = nil
-		if bought.Balance != 0 || len(bought.Former) > 0 {
-			a.customer = &bought
-		}
-		b.roll(k, a)
-	})
+	b.apply(k, a, func() []Event { return a.dropHistory(&b.moment) })
 }
 
 func (bk *Booking) valid() bool {
@@ -204,7 +184,7 @@ func (e Entry) hasWrongTerms() bool { return outside(0, e.Chosen) || e.form().ha
 const longJump = 3600 * quota.Second
 
 // passTime takes the time and the windows of a posting.
-func (today) passTime(b *Books, p *Posting) {
+func (newestVersion) passTime(b *Books, p *Posting) {
 	if p.Now-b.now > longJump {
 		b.turnAllDue() // readers have seen these periods closed by the windows that are about to go
 	}
@@ -216,12 +196,12 @@ func (today) passTime(b *Books, p *Posting) {
 	case !b.lost.isOpen():
 		b.noteLeaderless(p.Now)
 	}
-	b.advance(p)
+	b.setTime(p)
 	b.nameWindows(p.Windows)
 }
 
-// advance is R10.
-func (b *Books) advance(p *Posting) {
+// setTime takes the leader's wall clock from a posting. The time of the books never goes back.
+func (b *Books) setTime(p *Posting) {
 	if b.now == 0 && p.Now > 0 {
 		b.begin(p.Now)
 	}
@@ -252,11 +232,7 @@ func (b *Books) begin(now quota.Micros) {
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts {
 			if a.at == 0 {
-				b.change(k, a, func() {
-					a.at = now
-					a.slots = nil
-					b.count(a, a.limit)
-				})
+				b.change(k, a, func() { a.startAt(&b.moment, now) })
 			}
 		}
 	}
@@ -264,7 +240,7 @@ func (b *Books) begin(now quota.Micros) {
 
 func (b *Books) close(k quota.Key) {
 	b.catchUp(k)
-	if a := b.account(k); a != nil && b.isSpare(a) && !b.own[k] && !b.excepted(k) {
+	if a := b.account(k); a != nil && a.isSpare(&b.moment) && !b.hasKeyLimit[k] && !b.excepted(k) {
 		b.remove(k)
 	}
 }
@@ -278,15 +254,17 @@ func (b *Books) excepted(k quota.Key) bool {
 	})
 }
 
-// book is R6 and R8.
+// book charges a batch if it follows its line's last one, so that each is booked once. Then it gives the line its new
+// allowances, and cuts those that no longer fit: of the batch's keys, or of the whole shard after an edit or when a
+// default has grown.
 func (b *Books) book(r *region, bk *Booking) {
 	booked := &r.lines[bk.Shard]
 	if bk.Prev != booked.last {
 		return
 	}
-	bk = b.conduct.withoutErased(b, booked, *bk)
+	bk = b.behaviour.withoutErased(b, booked, *bk)
 	first := booked.at == 0
-	charged := b.conductFor(bk).chargeAll(b, r, bk)
+	charged := b.behaviourFor(bk).chargeAll(b, r, bk)
 	for _, e := range bk.Denied {
 		b.refuse(e)
 	}
@@ -297,7 +275,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	b.confirmErasures(booked, first)
 	grows := b.setDefaults(r, bk)
 	if grows {
-		b.conduct.openLoneKeys(b, bk.Shard)
+		b.behaviour.openLoneKeys(b, bk.Shard)
 	}
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
@@ -311,7 +289,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 	if grows || booked.stale && !bk.StaysStale {
 		for k, a := range b.shards[bk.Shard].accounts {
-			if b.conduct.rechecks(booked, a) {
+			if b.behaviour.rechecks(booked, a) {
 				recheck(k, a)
 			}
 		}
@@ -321,7 +299,9 @@ func (b *Books) book(r *region, bk *Booking) {
 
 // rechecks reports whether the check of a whole shard concerns an account. A default that grows is only for keys that
 // the rules count. After a rename, there can be as many others.
-func (today) rechecks(booked *bookedLine, a *account) bool { return booked.stale || a.limit != nil }
+func (newestVersion) rechecks(booked *bookedLine, a *account) bool {
+	return booked.stale || a.limit != nil
+}
 
 // setDefaults gives a line the defaults that are wished, as far as keys without an account have room for them. It also cuts those that
 // an edit has left no room for. It reports whether one has grown.
@@ -356,7 +336,7 @@ func (b *Books) allow(r *region, k quota.Key, a *account, wish quota.Tokens) {
 	r.lines[ShardOf(k)].exceptions.set(string(k), b.grant(r, k, a, wish))
 }
 
-// grant returns the exception that R7 makes of a wish, None if the default will do.
+// grant cuts a wish to what is left of a key, less what other regions hold. It returns None if the default will do.
 func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
 	booked := &r.lines[ShardOf(k)]
 	if a.limit == nil {
@@ -364,7 +344,7 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
-	most := b.conduct.largestDefault(b, booked, classes)
+	most := b.behaviour.largestDefault(b, booked, classes)
 	if wish == None {
 		wish = usual
 	}
@@ -377,7 +357,7 @@ func (b *Books) grant(r *region, k quota.Key, a *account, wish quota.Tokens) quo
 
 // largestDefault returns the most that a line admits of a key of some classes, if that has no exception. A key with a
 // rule to itself joins another class when the rule goes, and a region can learn of that before its next batch.
-func (today) largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens {
+func (newestVersion) largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens {
 	most := booked.largestDefault(classes)
 	if b.classes[classes[0]].Only != "" {
 		for _, n := range booked.defaults.now {

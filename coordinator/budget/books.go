@@ -10,7 +10,7 @@ import (
 // Books is the replicated half of the kernel: what each customer has used, and what each region may spend. The same calls of Follow
 // and Post give the same state on every node. It is not safe for concurrent use.
 type Books struct {
-	periods
+	moment
 	shards  [Shards]shard
 	regions []*region // sorted by name
 	sum     uint64    // of the digests of all accounts
@@ -25,20 +25,21 @@ type Books struct {
 	handovers []uint64
 	erasures  erasures
 
-	// former is lag.Former as a set.
-	lag    Lag
-	former *rules.Set
+	// lag says which accounts the last edit of the rules has yet to reach.
+	lag Lag
+	// formerRules are the rules from before that edit, which still count those accounts. It is nil if there are none.
+	formerRules *rules.Set
 	// edition grows when a lag begins. Nodes may differ in its number.
 	edition uint64
 
 	// The rest follows from the accounts and the configuration.
-	tally   tally
-	cfg     Config
-	conduct conduct
-	classes map[string]rules.Budget
-	cells   cells
-	// own has the keys with limits of their own. They always have accounts.
-	own map[quota.Key]bool
+	tally     tally
+	cfg       Config
+	behaviour behaviour
+	classes   map[string]rules.Budget
+	cells     cells
+	// hasKeyLimit has the keys for which an operator has set a limit. They always have accounts.
+	hasKeyLimit map[quota.Key]bool
 	// copies are those that are being taken.
 	copies []*Copy
 }
@@ -49,7 +50,7 @@ type shard struct {
 	directory directory
 	// edits counts the edits and new windows that concern the shard, for the planner.
 	edits uint64
-	// due is a time before which roll changes no account of the shard. Nodes may differ in how early it is.
+	// due is a time before which rollOver changes no account of the shard. Nodes may differ in how early it is.
 	due quota.Micros
 }
 
@@ -78,7 +79,8 @@ type Config struct {
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{cells: newCells(), conduct: Config{}.conduct()}
+	b := &Books{cells: newCells()}
+	b.chooseBehaviour()
 	b.calendars.windows = map[rules.Calendar]Window{}
 	for i := range b.shards {
 		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}
@@ -107,16 +109,16 @@ func (b *Books) defaultRoom(but *region, shard int, class string) (room quota.To
 // index computes what follows from the rules.
 func (b *Books) index() {
 	b.classes = map[string]rules.Budget{}
-	b.own = map[quota.Key]bool{}
+	b.hasKeyLimit = map[quota.Key]bool{}
 	for _, c := range b.cfg.Rules.Budgets() {
 		b.classes[c.Limit.Class()] = c
 	}
 	for _, k := range b.cfg.Rules.SingleBudgets() {
-		b.own[k] = true
+		b.hasKeyLimit[k] = true
 	}
 }
 
-// followRegions gives new regions their lines, and drops those of regions that are gone (R9).
+// followRegions gives new regions their lines, and drops those of regions that are gone.
 func (b *Books) followRegions() {
 	if slices.EqualFunc(b.regions, b.cfg.Regions, func(r *region, name string) bool { return r.name == name }) {
 		return
@@ -157,11 +159,11 @@ func (b *Books) classesOf(dst []string, k quota.Key, a *account) []string {
 	return dst
 }
 
-// room returns what is left of a key, less what all regions but one hold (R7).
+// room returns what is left of a key, less what all regions but one hold.
 func (b *Books) room(but *region, k quota.Key, a *account) quota.Tokens {
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	shard := ShardOf(k)
-	room := b.left(a)
+	room := a.leftAt(&b.moment)
 	for _, r := range b.regions {
 		if r != but {
 			room = add(room, -r.lines[shard].held(k, classes))

@@ -42,7 +42,7 @@ func (b *Books) fallBehind(was Config, moves bool) {
 	if shards != 0 {
 		b.edition++
 		b.lag = Lag{Shards: shards, Former: was.Sources, Moves: moves}
-		b.former = was.Rules
+		b.formerRules = was.Rules
 	}
 }
 
@@ -81,7 +81,7 @@ func (b *Books) fetch(heir quota.Key) {
 	for _, m := range b.moves {
 		if m.To == class {
 			back := rules.Moves{{From: m.To, To: m.From}}
-			b.catchUp(b.former.Heir(heir, back))
+			b.catchUp(b.formerRules.Heir(heir, back))
 		}
 	}
 }
@@ -127,7 +127,7 @@ func (b *Books) catchUpShard(i int) {
 	b.lag.Shards &^= Only(i)
 	if b.lag.Shards == 0 {
 		b.lag = Lag{}
-		b.former = nil
+		b.formerRules = nil
 		b.editAllShards()
 	}
 }
@@ -166,7 +166,7 @@ func (b *Books) restoreLag(lag Lag) (err error) {
 	if lag.Shards == 0 {
 		return nil
 	}
-	b.former, err = rules.Accepted(lag.Former)
+	b.formerRules, err = rules.Accepted(lag.Former)
 	if err != nil {
 		return fmt.Errorf("restore books: the rules before the last edit: %w", err)
 	}
@@ -175,7 +175,7 @@ func (b *Books) restoreLag(lag Lag) (err error) {
 
 // formerLimit returns the limit of an account that is behind, in one of some cells that no edit overwrites.
 func (b *Books) formerLimit(former cells, k quota.Key, a *account) *rules.Limit {
-	_, l := b.former.Counting(k)
+	_, l := b.formerRules.Counting(k)
 	if l == nil {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked. Refunds come last,
 // because their charges can be in the same batch.
-func (today) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+func (newestVersion) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	b.choosePlans(bk.Entries)
 	charged := make([]quota.Key, 0, len(bk.Entries))
 	for _, refunds := range []bool{false, true} {
@@ -40,11 +40,7 @@ func (b *Books) choosePlan(e Entry) {
 	b.open(e.Key) // which may move its account
 	k := cmp.Or(b.heirOf(e.Key), e.Key)
 	a := b.open(k)
-	b.change(k, a, func() {
-		b.roll(k, a)
-		b.settle(a)
-		b.choose(a, e)
-	})
+	b.apply(k, a, func() []Event { return a.advanceWithPlan(&b.moment, e) })
 }
 
 // namesAnotherPlan reports whether an entry may have another plan than the account that it is booked into.
@@ -70,74 +66,46 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
 	charged = append(charged, e.Key)
 	heir := b.heirOf(e.Key)
 	if heir == "" {
-		b.change(e.Key, a, func() { b.charge(a, e) })
+		b.apply(e.Key, a, func() []Event { return a.book(&b.moment, e) })
 		return charged
 	}
 	to := b.open(heir)
 	if e.isRefund() && a.hasPeriod() {
 		e.Net = -b.refundMerged(e, a, heir, to)
 	}
-	e.Key = heir
-	b.change(heir, to, func() { b.charge(to, e) })
+	b.apply(heir, to, func() []Event { return to.book(&b.moment, e) })
 	b.checkRoom(heir, to)
 	b.shards[ShardOf(heir)].edits++
 	return append(charged, heir)
 }
 
-// charge books an entry.
-func (b *Books) charge(a *account, e Entry) {
-	choice := e
-	if e.Chosen != a.chosen { // choosePlans has decided against it
-		choice.Chosen = 0
-	}
-	b.prepare(a, choice)
-	a.expireRefunds(b.now)
-	if e.isRefund() {
-		rest := b.refund(a, e.Made, -e.Net)
-		a.awaitCharge(Pending{Made: e.Made, Tokens: rest, Until: b.now + RefundWait})
-	} else {
-		b.bill(a, e.Net, a.payUnder(e.Chosen, e.Net))
-		a.note(Stretch{From: e.Made, To: max(e.Made, e.Netted), Net: e.Net})
-		if a.hasPeriod() && e.Net > 0 && max(e.Made, e.Latest) > b.now {
-			a.period.Latest = max(a.period.Latest, e.Made, e.Latest)
+// refuse tells an account of a request that was denied.
+func (b *Books) refuse(denied Entry) {
+	a := b.open(denied.Key)
+	b.apply(denied.Key, a, func() []Event { return a.refuse(&b.moment, denied) })
+}
+
+// denials returns Booking.Denied for the entries and the wants of a batch.
+func (b *Books) denials(entries []Entry, wants []Want) (denied []Entry) {
+	for _, w := range wants {
+		need := w.Denied
+		if need == 0 {
+			continue
 		}
-		b.retryRefunds(a, e.Made)
+		a := b.peek(w.Key)
+		a.choosePlan(&b.moment, w.entry(0))
+		if a.refusalOccasion(&b.moment) == 0 {
+			continue
+		}
+		left := a.leftAt(&b.moment)
+		for _, e := range entries {
+			if e.Key == w.Key {
+				left = add(left, -e.Net)
+			}
+		}
+		if left < need {
+			denied = append(denied, w.entry(need))
+		}
 	}
-	b.notify(e.Key, a)
-}
-
-// prepare brings an account to the present, with the plan that counts after an entry.
-func (b *Books) prepare(a *account, e Entry) {
-	b.roll(e.Key, a)
-	a.billUncounted()
-	b.settle(a)
-	b.choose(a, e)
-	b.notify(e.Key, a)
-}
-
-// choose gives an account the plan of an entry, unless a newer request has chosen another one. A clock that is ahead
-// cannot keep its choice in force.
-func (b *Books) choose(a *account, e Entry) {
-	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {
-		a.chosen = e.Chosen
-		a.chosenAt = min(e.Latest, b.now)
-	}
-}
-
-// payUnder is pay for a cost that was made under some plan. The balance pays nothing that this plan had room for, also
-// if the customer has a smaller one by now.
-func (a *account) payUnder(chosen, cost quota.Tokens) quota.Tokens {
-	present := a.chosen
-	a.chosen = max(present, chosen)
-	paid := a.pay(cost)
-	a.chosen = present
-	return paid
-}
-
-// bill adds a net charge to the running period, and the part that the balance has not paid to what is used.
-func (b *Books) bill(a *account, net, paid quota.Tokens) {
-	b.use(a, net-paid)
-	if a.hasPeriod() {
-		a.period.add(net, paid)
-	}
+	return denied
 }

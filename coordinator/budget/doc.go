@@ -27,7 +27,7 @@
 //	           the open entries go, too, because they may be booked already.
 //	R5 Expire  the load of a window's entry that has not changed for a whole window. What is to be booked stays.
 //
-// In the books (books.go, booking.go, account.go). Every answer comes from a committed entry.
+// In the books (books.go, booking.go). Every answer comes from a committed entry.
 //
 //	R6 Book    a batch if it follows the line's last one. A table changes only then.
 //	R7 Room    A region holds the larger of its allowances now and before its last batch. A new allowance is at most
@@ -47,35 +47,37 @@
 // A customer's record changes only what is left: it has a limit, an anchor for the periods, and a balance. The
 // books keep these rules:
 //
-//	V1 Tile    An account's next period begins where the last one ends. A new calendar moves only that end (period.go).
+//	V1 Tile    An account's next period begins where the last one ends. A new calendar moves only that end.
 //	V2 Bill    Each charge is in exactly one period, whatever becomes of its rule or record.
-//	V3 Close   A closed period never changes. A refund for it is a correction, which makes no room (refund.go).
-//	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once (customer*.go).
+//	V3 Close   A closed period never changes. A refund for it is a correction, which makes no room.
+//	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	V5 Keep    An edit that renames a budget moves its accounts (move.go). Others are kept, and counted as stranded.
-//	V6 Tell    An event happens once, under a name that follows from key, period and type (event*.go).
+//	V6 Tell    An event happens once, under a name that follows from key, period and type (account_event.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
-//	           its time, and waits for them if need be (refund*.go). The newest request chooses the plan.
+//	           its time, and waits for them if need be. The newest request chooses the plan.
 //
 // # Size
 //
 // The leader makes no entry of the log that visits all accounts. An edit that lowers
 // nothing changes one cell for each class (cells.go). After other edits, and when periods end, the leader turns one
-// shard after the other (catch_up.go, period.go). A round checks few shards as a whole (planner_visits.go), and a
+// shard after the other (catch_up.go, turn.go). A round checks few shards as a whole (planner_visits.go), and a
 // snapshot is copied in steps (copy.go). An erasure that an edit overtakes does visit them all. The end of a window
 // marks every shard, and so does an upgrade.
 //
 // # Where things are
 //
+//	account*.go  one customer's usage and money: periods, balance, refunds and events; begin with account.go
 //	clerk*.go    an agent's side: when a round is due, what to do without the store, and what to undo
 //	lines.go     the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to wish for, and which hints to send
 //	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
-//	             conduct or form runs the method of the type today or dated, which stands beside its caller
-//	the rest     the books, which every coordinator has; begin with books.go, booking.go and charge.go
+//	             behaviour or form runs the method of newestVersion or dated, which stands beside its caller
+//	the rest     the books: shards, lines, allowances and moves; begin with books.go, booking.go and charge.go
 //
-// The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. A
-// test compiles each side without the other. They are one package because their types are released.
+// The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. An
+// account needs only these and digest.go. A test compiles each part without the others.
+// They are one package because their types are released.
 //
 // The bound does not depend on the Planner, because the books cut every wish by R7. Nor does it depend on hints, which tell
 // regions what is booked, for header fields and to know whether a request should wait.

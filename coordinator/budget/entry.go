@@ -11,8 +11,8 @@ import (
 
 // An entry says when it was made, and under which plan. So it does not matter how late it is booked, or in which order:
 //
-//	a refund takes back only charges that were made by its time (refund.go)
-//	the newest request chooses the plan (charge.go)
+//	a refund takes back only charges that were made by its time (account_refund.go)
+//	the newest request chooses the plan (account_charge.go)
 //	an erasure drops what was made before it (erasure.go)
 //
 // These times are those of the agents' clocks. A reservation carries the time of its charge, so the clocks need not
@@ -37,7 +37,7 @@ type Entry struct {
 func (e Entry) isRefund() bool { return e.Net < 0 }
 
 // namesCharge reports whether an amount is a refund that names the time of its charge. It may need an entry of its
-// own (R2 in doc.go).
+// own.
 func (dated) namesCharge(net quota.Tokens) bool { return net < 0 }
 
 func (dated) isMadeBy(e Entry, at quota.Micros) bool { return e.Made <= at }

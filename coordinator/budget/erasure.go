@@ -158,7 +158,7 @@ func (b *Books) erase(op *Erase) {
 	}
 	for _, k := range e.Keys {
 		b.remove(k)
-		if b.own[k] {
+		if b.hasKeyLimit[k] {
 			b.open(k)
 		}
 	}
@@ -179,7 +179,7 @@ func (b *Books) isErased(booked *bookedLine, e Entry) bool {
 
 // withoutErased returns a booking without what would bring erased keys back. A wish has no time, and can stem from a
 // request of before the erasure. So it stays only beside an entry that does.
-func (today) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking {
+func (newestVersion) withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking {
 	if len(b.erasures.kept) == 0 {
 		return &bk
 	}

@@ -16,27 +16,6 @@ const (
 	KeepEvents = 7 * 24 * 3600 * quota.Second
 )
 
-// Event says that a customer's use has reached a threshold, that they are refused, or that a period has ended.
-type Event struct {
-	// ID is the event's place in the queue: the time of the books, or the next number that is free.
-	ID  uint64
-	Key quota.Key
-	// Percent is the threshold, and 0 for the other types.
-	Percent uint32
-	// Period has a window only if the limit has fixed ones. For a prepaid budget, its Limit is the balance after the last top-up, and
-	// Charged what is gone of that.
-	Period  Period
-	Balance quota.Tokens
-
-	// Occasion tells the event from all others of its key. It follows from the period and the type, so it is the same if
-	// the event happens again after a restore.
-	Occasion uint64
-	// Needed is what a refused request needed, and 0 for the other types.
-	Needed quota.Tokens
-	// Corrected and CorrectedToBalance are the sums of the corrections that came in a period that has ended.
-	Corrected, CorrectedToBalance quota.Tokens
-}
-
 // publish ends a step of an operation: its events get their ids, and old ones go.
 func (b *Books) publish() {
 	b.events.appendNoted(b.now)

@@ -36,15 +36,15 @@ func (b *Books) Follow(cfg Config) {
 // followSingles indexes the new rules. It returns the keys that have a limit of their own, or had one. Their accounts
 // leave their cells, so that recount finds the limit that they had.
 func (b *Books) followSingles() map[quota.Key]bool {
-	single := b.own
+	single := b.hasKeyLimit
 	b.index()
 	if single == nil {
 		single = map[quota.Key]bool{}
 	}
-	maps.Copy(single, b.own)
+	maps.Copy(single, b.hasKeyLimit)
 	for k := range single {
 		if a := b.account(k); a != nil && !b.isBehind(a) {
-			b.change(k, a, func() { b.roll(k, a) })
+			b.apply(k, a, func() []Event { return a.rollOver(&b.moment) })
 			a.limit = b.cells.lasting(a.limit)
 		}
 	}
@@ -56,8 +56,8 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 		b.catchUp(k)
 	}
 	for k := range single {
-		if b.own[k] && b.account(k) == nil {
-			b.conduct.openSingle(b, k)
+		if b.hasKeyLimit[k] && b.account(k) == nil {
+			b.behaviour.openSingle(b, k)
 		}
 		if a := b.account(k); a != nil {
 			b.recount(k, a)
@@ -68,22 +68,22 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 
 // openSingle opens the account of a key that has got a limit of its own. It has the new limit, so recount would see no
 // change.
-func (today) openSingle(b *Books, k quota.Key) { b.checkRoom(k, b.open(k)) }
+func (newestVersion) openSingle(b *Books, k quota.Key) { b.checkRoom(k, b.open(k)) }
 
 // followRules follows an edit of the documents. Overwriting the cells gives the same state as visiting all accounts.
 func (b *Books) followRules(was Config, single map[quota.Key]bool) {
-	moved := b.conduct.noteEdit(b, was.Rules)
+	moved := b.behaviour.noteEdit(b, was.Rules)
 	b.calendars.needOnly(b.cfg.Rules)
 	if !moved && b.keepsVersion(was) && b.cellsSuffice(was.Rules) {
 		b.refillCells()
 		b.recountSingles(single)
 	} else {
 		b.cells = newCells()
-		was.conduct().recountAll(b, was, moved, single)
+		was.behaviour().recountAll(b, was, moved, single)
 	}
 	b.checkDefaults()
-	b.conduct.checkLoneKeys(b, was.Rules)
-	b.conduct.checkLoneKeys(b, b.cfg.Rules)
+	b.behaviour.checkLoneKeys(b, was.Rules)
+	b.behaviour.checkLoneKeys(b, b.cfg.Rules)
 	b.calendars.keepThoseOf(b.cfg.Rules)
 	if b.lag.Shards != 0 {
 		b.calendars.needAllNamed()
@@ -91,7 +91,7 @@ func (b *Books) followRules(was Config, single map[quota.Key]bool) {
 }
 
 // noteEdit notes the time of an edit, and where it takes accounts. It reports whether it takes any to other keys.
-func (today) noteEdit(b *Books, was *rules.Set) (moved bool) {
+func (newestVersion) noteEdit(b *Books, was *rules.Set) (moved bool) {
 	earlier := b.moves
 	b.edited = b.now
 	b.moves = b.moves.Then(was, b.cfg.Rules)
@@ -99,7 +99,7 @@ func (today) noteEdit(b *Books, was *rules.Set) (moved bool) {
 }
 
 // recountAll has all accounts follow an edit: those of single keys now, and the others when they catch up.
-func (today) recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool) {
+func (newestVersion) recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool) {
 	b.fallBehind(was, moved)
 	b.recountSingles(single)
 }
@@ -116,7 +116,7 @@ func (b *Books) cellsSuffice(old *rules.Set) bool {
 	for _, c := range old.Budgets() {
 		was := c.Limit
 		next := b.classes[was.Class()].Limit
-		if !b.conduct.renewsAlike(was, next) || next.Burst < was.Burst || !sameCycles(was, next) {
+		if !b.behaviour.renewsAlike(was, next) || next.Burst < was.Burst || !sameCycles(was, next) {
 			return false
 		}
 	}
@@ -164,7 +164,7 @@ func (b *Books) checkDefaults() {
 
 // checkLoneKeys opens the accounts of keys that have a rule to themselves in some set, if the regions hold too much of
 // them. When such a rule comes or goes, its key changes its class, and a region with older rules uses the old default.
-func (today) checkLoneKeys(b *Books, set *rules.Set) {
+func (newestVersion) checkLoneKeys(b *Books, set *rules.Set) {
 	for _, c := range set.Budgets() {
 		if c.Only == "" || b.account(c.Only) != nil {
 			continue
@@ -177,48 +177,28 @@ func (today) checkLoneKeys(b *Books, set *rules.Set) {
 
 // renewsAlike reports whether an account can change from one limit to another without being settled. An account with
 // its own period finds the new end when it is next rolled.
-func (today) renewsAlike(was, l *rules.Limit) bool {
+func (newestVersion) renewsAlike(was, l *rules.Limit) bool {
 	if was == nil || l == nil || was.Prepaid() != l.Prepaid() {
 		return false
 	}
 	return was.RenewsLike(l) || was.InFixedWindows() && l.InFixedWindows()
 }
 
-// recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard
-// (R8).
+// recount finds the limit of an account again. If the regions hold too much of it, their next batches check the shard.
 func (b *Books) recount(k quota.Key, a *account) {
 	was := a.limit
 	l := b.limitFor(k, a)
-	if b.conduct.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
+	if b.behaviour.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
 		a.limit = l
 		if was.Calendar() != l.Calendar() {
 			b.shards[ShardOf(k)].due = 0
 		}
 	} else {
-		b.change(k, a, func() { b.switchLimit(k, a, l) })
+		b.apply(k, a, func() []Event { return a.switchLimit(&b.moment, l) })
 	}
 	if l != nil && (l.Class() != was.Class() || l.Burst < was.Burst) {
 		b.checkRoom(k, a)
 	}
-}
-
-// switchLimit gives an account a limit that renews in another way, or none.
-func (b *Books) switchLimit(k quota.Key, a *account, l *rules.Limit) {
-	if a.hasPeriod() && a.limit != nil {
-		a.period.Limit = a.capacity().Burst
-	}
-	if a.limit == nil {
-		a.resumed = b.now
-	}
-	b.count(a, l)
-	if l != nil && !l.InFixedWindows() && !l.Prepaid() && a.period.IsZero() { // it would never end
-		a.period = Running{}
-		a.timeline = nil
-	}
-	if l != nil && !a.hasPeriod() {
-		b.conduct.closeIdle(b, k, a)
-	}
-	b.roll(k, a)
 }
 
 // checkRoom has the next batches check the shard of a key, if the regions hold too much of it.
@@ -231,17 +211,20 @@ func (b *Books) checkRoom(k quota.Key, a *account) {
 	}
 }
 
-// limitFor returns the limit for an account: limitOf with its anchor, and in a cell unless it is the key's own.
-func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
+// limitFor returns the limit that should count an account.
+func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit { return b.anchoredLimit(k, a.anchor()) }
+
+// anchoredLimit is limitOf with periods that begin at an anchor. The result is in a cell unless it is the key's own.
+func (b *Books) anchoredLimit(k quota.Key, anchor rules.Anchor) *rules.Limit {
 	l := b.limitOf(k)
 	if l == nil {
 		return nil
 	}
 	isNew := true
-	if b.own[k] {
-		l = l.AnchoredAtHour(a.anchor())
+	if b.hasKeyLimit[k] {
+		l = l.AnchoredAtHour(anchor)
 	} else {
-		l, isNew = b.cells.of(l, a.anchor())
+		l, isNew = b.cells.of(l, anchor)
 	}
 	if isNew {
 		b.calendars.need(l.Calendar())
@@ -250,9 +233,9 @@ func (b *Books) limitFor(k quota.Key, a *account) *rules.Limit {
 }
 
 // limitOf returns the limit of the rules that counts a key, or nil.
-func (b *Books) limitOf(k quota.Key) *rules.Limit { return b.conduct.limitOf(b.cfg.Rules, k) }
+func (b *Books) limitOf(k quota.Key) *rules.Limit { return b.behaviour.limitOf(b.cfg.Rules, k) }
 
-func (today) limitOf(set *rules.Set, k quota.Key) *rules.Limit {
+func (newestVersion) limitOf(set *rules.Set, k quota.Key) *rules.Limit {
 	_, l := set.Counting(k)
 	return l
 }

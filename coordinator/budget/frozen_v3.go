@@ -8,7 +8,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 type version3 struct{ version4 }
 
 func (version3) passTime(b *Books, p *Posting) {
-	b.advance(p)
+	b.setTime(p)
 	b.nameWindows(p.Windows)
 }
 
@@ -16,9 +16,9 @@ func (version3) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	return b.chargeShared(bk.Entries, func(*account, quota.Tokens) {})
 }
 
-func (v version3) forgive(b *Books, k quota.Key, a *account) { v.version5.forgive(b, k, a) }
+func (v version3) forgive(t *moment, a *account) []Event { return v.version5.forgive(t, a) }
 
-func (version3) closeIdle(*Books, quota.Key, *account) {}
+func (version3) closeIdle(*moment, *account) []Event { return nil }
 
 func (version3) absences(*Books, string, quota.Micros, quota.Micros) []Absence { return nil }
 

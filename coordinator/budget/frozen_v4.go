@@ -18,7 +18,7 @@ func (version4) needsPeriod(*account) bool { return false }
 func (version4) isDue(*shard, quota.Micros) bool { return false }
 
 func (version4) passTime(b *Books, p *Posting) {
-	b.advance(p)
+	b.setTime(p)
 	b.closeWindows(b.nameWindows(p.Windows))
 }
 
@@ -42,7 +42,7 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 				continue
 			}
 			if w, ok := ended[a.limit.Calendar()]; ok {
-				b.change(k, a, func() { b.closeShared(k, a, w) })
+				b.apply(k, a, func() []Event { return a.closeShared(&b.moment, w) })
 			}
 		}
 		b.publish() // a shard's events are sorted while they are in the processor's cache
@@ -53,11 +53,11 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 func (b *Books) givePeriods() {
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts {
-			if !b.conduct.needsPeriod(a) {
+			if !b.behaviour.needsPeriod(a) {
 				continue
 			}
 			b.change(k, a, func() {
-				a.used = b.used(a)
+				a.used = a.usedAt(&b.moment)
 				a.beginPeriods(b.calendars.present(a.limit))
 				if a.period.End != 0 {
 					a.period.Calendar = a.calendar()
@@ -78,14 +78,14 @@ func (b *Books) chargeShared(entries []Entry, waive func(*account, quota.Tokens)
 		charged = append(charged, e.Key)
 		a := b.open(e.Key)
 		b.change(e.Key, a, func() {
-			b.settle(a)
+			a.refill(&b.moment)
 			if e.Chosen > 0 {
 				a.chosen = e.Chosen
 			}
-			b.notify(e.Key, a)
-			unpaid := e.Net - a.pay(e.Net)
-			waive(a, unpaid-b.use(a, unpaid))
-			b.notify(e.Key, a)
+			b.noteEvents(e.Key, a.checkThresholds(&b.moment))
+			unpaid := e.Net - a.payFromBalance(a.chosen, e.Net)
+			waive(a, unpaid-a.addUse(&b.moment, unpaid))
+			b.noteEvents(e.Key, a.checkThresholds(&b.moment))
 			a.dropLaterFields()
 		})
 	}
@@ -95,7 +95,7 @@ func (b *Books) chargeShared(entries []Entry, waive func(*account, quota.Tokens)
 // waive keeps an amount for the invoice that does not count against the limit.
 func (a *account) waive(n quota.Tokens) {
 	if n != 0 && a.inFixedWindows() {
-		a.own().Waived = add(a.own().Waived, n)
+		a.ensureCustomer().Waived = add(a.ensureCustomer().Waived, n)
 	}
 }
 
@@ -115,10 +115,11 @@ func (a *account) dropLaterFields() {
 	}
 }
 
-func (v version4) forgive(b *Books, k quota.Key, a *account) {
-	a.waive(b.used(a))
-	v.version5.forgive(b, k, a)
+func (v version4) forgive(t *moment, a *account) []Event {
+	a.waive(a.usedAt(t))
+	events := v.version5.forgive(t, a)
 	a.dropLaterFields()
+	return events
 }
 
 // check refuses to take back more than the balance has.

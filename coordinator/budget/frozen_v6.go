@@ -11,7 +11,7 @@ import (
 
 // version6 gets entries without times, but for the refunds that a region has found to be late. It guesses the period
 // of the others, and drops what does not fit. The entry that is booked last chooses the plan.
-type version6 struct{ today }
+type version6 struct{ newestVersion }
 
 // origin says where and when an entry was made.
 type origin struct {
@@ -58,13 +58,13 @@ func (b *Books) forwardUndated(charged []quota.Key, e Entry, from origin) []quot
 }
 
 func (b *Books) chargeUndated(a *account, e Entry, from origin) {
-	b.prepare(a, e)
+	b.noteEvents(e.Key, a.prepare(&b.moment, e))
 	net := e.Net
 	if net < 0 && a.hasPeriod() {
 		net = -b.refundable(a, -net, from)
 	}
-	b.bill(a, net, a.pay(net))
-	b.notify(e.Key, a)
+	a.bill(&b.moment, a.chosen, net)
+	b.noteEvents(e.Key, a.checkThresholds(&b.moment))
 }
 
 // refundable returns the part of a refund that counts in the running period. It makes corrections of the other parts.
@@ -85,7 +85,7 @@ func (b *Books) refundable(a *account, refund quota.Tokens, from origin) quota.T
 
 // correctAt is correct for the closed period of a time.
 func (a *account) correctAt(reserved quota.Micros, refund quota.Tokens) quota.Tokens {
-	c := a.of()
+	c := a.customerOrZero()
 	i := slices.IndexFunc(c.Closed, func(p Period) bool { return p.has(reserved) })
 	if i < 0 || reserved >= a.period.Start {
 		return 0
@@ -103,8 +103,8 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 	})
 }
 
-// withStragglers is today, but also takes batches of regions that have not heard yet that the cluster was upgraded.
-type withStragglers struct{ today }
+// withStragglers is newestVersion, but also takes batches of regions that have not heard of the upgrade yet.
+type withStragglers struct{ newestVersion }
 
 func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
@@ -153,7 +153,7 @@ func (version6) followsThresholds(*account) bool { return false }
 
 func (version6) needsMonth(*account) bool { return false }
 
-func (version6) rememberTerms(*Books, *Change, *Customer) {}
+func (version6) rememberTerms(*moment, *Change, *Customer) {}
 
 func (version6) openLoneKeys(*Books, int) {}
 
@@ -166,7 +166,7 @@ func (v version6) restrict(p Posting) Posting {
 			all[i].Denied = undated(all[i].Denied)
 		}
 	}
-	return v.today.restrict(p)
+	return v.newestVersion.restrict(p)
 }
 
 // undated returns entries without their times. A region can have such entries if its cluster was restored.

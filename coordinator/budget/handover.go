@@ -26,8 +26,8 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	}
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
-		kept := b.conduct.withoutErased(b, &r.lines[bk.Shard], bk)
-		for _, k := range b.conductFor(kept).chargeAll(b, r, kept) {
+		kept := b.behaviour.withoutErased(b, &r.lines[bk.Shard], bk)
+		for _, k := range b.behaviourFor(kept).chargeAll(b, r, kept) {
 			if b.room(nil, k, b.account(k)) < 0 {
 				b.checkAgain(bk.Shard)
 			}
@@ -36,7 +36,7 @@ func (b *Books) takeOver(r *region, handed []Booking) {
 	}
 }
 
-// checkAgain has the next batch of each region check all accounts of a shard (R8).
+// checkAgain has the next batch of each region check all accounts of a shard.
 func (b *Books) checkAgain(shard int) {
 	for _, r := range b.regions {
 		r.lines[shard].stale = true

@@ -10,7 +10,7 @@ import (
 
 // A lone key has a rule to itself. While such a rule comes or goes, regions take the key for different classes, so the
 // default of the other keys applies to it in some of them. That default is cut to what those keys have room for, which
-// can be more than the lone key has. With an account it gets an exception instead (R8).
+// can be more than the lone key has. With an account it gets an exception instead.
 
 // loneKeys returns the lone keys of a shard that have no account, while some region may have older rules.
 func (b *Books) loneKeys(shard int) (keys []quota.Key) {
@@ -30,7 +30,7 @@ func (b *Books) loneKeys(shard int) (keys []quota.Key) {
 
 // openLoneKeys is called when a default of a shard has grown, before its accounts are checked. So the bound of these
 // keys does not depend on wishForLoneKeys.
-func (today) openLoneKeys(b *Books, shard int) {
+func (newestVersion) openLoneKeys(b *Books, shard int) {
 	for _, k := range b.loneKeys(shard) {
 		b.open(k)
 	}

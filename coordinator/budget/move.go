@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -37,7 +38,7 @@ func (b *Books) forwarded(m *Amendment) *Amendment {
 	out.Changes = slices.Clone(m.Changes)
 	for i, c := range out.Changes {
 		old := b.peek(c.Key)
-		if heir := b.heirOf(c.Key); heir != "" && old.of().Record == nil {
+		if heir := b.heirOf(c.Key); heir != "" && old.customerOrZero().Record == nil {
 			out.Changes[i].Key = heir
 		}
 	}
@@ -46,13 +47,8 @@ func (b *Books) forwarded(m *Amendment) *Amendment {
 
 // mayMove reports whether an account that has its limit from before an edit may have an heir, and something to bring.
 func (b *Books) mayMove(a *account) bool {
-	brings := !a.isBlank() || b.conduct.followsThresholds(a)
+	brings := !a.isBlank() || b.behaviour.followsThresholds(a)
 	return brings && (a.limit == nil || b.moves.To(a.limit.Class()) != "")
-}
-
-// isBlank reports whether an account has nothing that a new one would lack.
-func (a *account) isBlank() bool {
-	return a.used == 0 && !a.matters() && len(a.of().Former)+len(a.of().Waiting) == 0
 }
 
 func (b *Books) move(from, to quota.Key) {
@@ -66,73 +62,33 @@ func (b *Books) move(from, to quota.Key) {
 	if b.excepted(from) { // the planner takes back only the exceptions of accounts
 		b.insert(from, &account{at: b.now})
 	}
-	if a.limit != nil {
-		b.settle(a)
-	}
-	if !b.limitOf(to).Chosen() {
-		a.chosen = 0
-	} else if a.limit != nil && !a.limit.Chosen() {
-		a.chosen = a.limit.Burst
-	}
+	a.prepareMove(&b.moment, b.limitOf(to))
 	b.remove(to)
 	b.insert(to, a)
 	b.recount(to, a)
-	b.change(to, a, func() { b.settle(a) }) // which makes the account news
+	b.change(to, a, func() { a.refill(&b.moment) }) // which makes the account news
 }
 
-// merge gives an heir that is in use what another account has used and bought. The periods stay where they were
-// charged, so that none changes. If both have a record, the other one's stays, too, with its balance.
+// merge gives an heir that is in use what another account has used and bought.
 func (b *Books) merge(from quota.Key, a *account, to quota.Key, heir *account) {
 	var used quota.Tokens
 	var bought Customer
-	b.change(from, a, func() {
-		b.settle(a)
-		used = a.used
-		a.used = 0
-		a.slots = nil
-		if a.customer != nil && (a.customer.Record == nil || heir.of().Record == nil) {
-			bought = a.customer.handOver()
-		}
-	})
-	b.change(to, heir, func() {
-		b.settle(heir)
-		heir.own().takeOver(bought)
-		b.count(heir, b.limitFor(to, heir))
-		b.roll(to, heir)
-		b.use(heir, used)
-	})
+	b.change(from, a, func() { used, bought = a.bequeath(&b.moment, heir) })
+	record := cmp.Or(bought.Record, heir.customerOrZero().Record)
+	limit := b.anchoredLimit(to, anchorOf(record))
+	b.apply(to, heir, func() []Event { return heir.inherit(&b.moment, used, bought, limit) })
 	b.checkRoom(to, heir)
 }
 
-// handOver removes the record, the balance and the ids of top-ups, and returns them.
-func (c *Customer) handOver() Customer {
-	bought := Customer{Record: c.Record, Balance: c.Balance, Former: c.Former, Missing: c.Missing}
-	c.Missing = nil
-	c.Record = nil
-	c.Balance = 0
-	c.Former = nil
-	return bought
-}
-
-// takeOver adds what handOver has returned. At most one of the two has a record.
-func (c *Customer) takeOver(bought Customer) {
-	ids := slices.Concat(c.topUps(), bought.topUps())
-	ids = ids[max(0, len(ids)-KeptTopUps):]
-	c.Balance = add(c.Balance, bought.Balance)
-	for _, p := range bought.Missing {
-		c.Missing = withPending(c.Missing, p)
-	}
-	if bought.Record != nil {
-		c.Record = bought.Record
-	}
-	if c.Record == nil {
-		c.Former = ids
-		return
-	}
-	r := *c.Record
-	r.TopUps = ids
-	c.Record = &r
-	c.Former = nil
+// refundMerged books a refund into an account that was merged into an heir. It returns the part that finds no charge.
+func (b *Books) refundMerged(e Entry, a *account, heir quota.Key, to *account) (unplaced quota.Tokens) {
+	var refund mergedRefund
+	b.apply(e.Key, a, func() (events []Event) {
+		refund, events = a.refundMerged(&b.moment, e)
+		return events
+	})
+	b.apply(heir, to, func() []Event { return to.inheritRefund(&b.moment, refund) })
+	return refund.unplaced
 }
 
 // grantUncounted is grant for a key that no rule counts. A region with older rules goes on with what it has, as long
@@ -140,7 +96,7 @@ func (c *Customer) takeOver(bought Customer) {
 func (b *Books) grantUncounted(booked *bookedLine, k quota.Key, a *account, wish quota.Tokens) quota.Tokens {
 	if to := b.heirOf(k); to != "" && len(b.cfg.Older) > 0 {
 		heir := b.peek(to)
-		left := max(0, b.left(&heir))
+		left := max(0, heir.leftAt(&b.moment))
 		if left < booked.allowance(k, b.classesOf(nil, k, a), present) {
 			return left
 		}

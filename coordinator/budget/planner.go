@@ -46,8 +46,8 @@ type plannedLine struct {
 	// and gets the same news.
 	told     []quota.Key
 	answered uint64
-	// settled is the version of the configuration by which the line has all its defaults.
-	settled uint64
+	// defaultsVersion is the version of the configuration by which the line has all its defaults.
+	defaultsVersion uint64
 	// urgent says that a request or an edit waits for the next batch.
 	urgent bool
 	// booked is when the last batch was booked.
@@ -66,7 +66,6 @@ func (ks *keys) add(k quota.Key) {
 }
 
 const (
-	never = quota.Micros(1<<63 - 1)
 	// PollFor is how long a leader holds an agent's question for Due. So it hears of each region that often.
 	PollFor = quota.Second
 	// silentAfter is when a region that has not called is not expected to give anything back.
@@ -129,7 +128,7 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 
 // Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix time.
 func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
-	return b.conduct.restrict(p.receive(now, wall, b, region, req))
+	return b.behaviour.restrict(p.receive(now, wall, b, region, req))
 }
 
 func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
@@ -198,7 +197,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		if booked.last == batch.ID {
 			a.Table = Table{booked.defaults.changes(), booked.exceptions.changes()}
 			a.Hints = p.booked(now, b, r, batch, wanted[batch.Shard])
-		} else { // a break (R4)
+		} else { // a break: the store has lost track of what is booked, and starts again
 			a.Table = booked.table()
 		}
 		if planned := &pr.lines[batch.Shard]; planned.urgent {
@@ -253,7 +252,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 	}
 	slices.Sort(all)
 	for _, k := range slices.Compact(all) {
-		hints = append(hints, b.hint(k, b.account(k)))
+		hints = append(hints, b.account(k).hint(&b.moment, k))
 	}
 	return hints
 }

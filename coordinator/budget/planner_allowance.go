@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A wish is an allowance that the planner proposes with a booking. The books cut it to what is left (R7). The policy
+// A wish is an allowance that the planner proposes with a booking. The books cut it to what is left. The policy
 // is at the top of planner_divide.go.
 
 // idleAfter is when an account that has used nothing gives up its exceptions.
@@ -53,7 +53,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 		}
 	}
 	slices.SortFunc(bk.Wishes.Exceptions, func(x, y Allowance) int { return cmp.Compare(x.Name, y.Name) })
-	if planned.settled != b.cfg.Version {
+	if planned.defaultsVersion != b.cfg.Version {
 		bk.Wishes.Defaults = defaultWishes(b, r, bk.Shard)
 		wishForLoneKeys(b, bk)
 	}
@@ -69,9 +69,9 @@ func (b *Books) bringsAnotherLimit(w Want, e Entry) bool {
 		return false
 	}
 	a := b.peek(w.Key)
-	b.choose(&a, e)
+	a.choosePlan(&b.moment, e)
 	had := a.chosen
-	b.choose(&a, w.entry(0))
+	a.choosePlan(&b.moment, w.entry(0))
 	return a.chosen != had
 }
 
@@ -93,7 +93,7 @@ func (p *Planner) wish(b *Books, r *region, o *outlook) quota.Tokens {
 		wish = p.allowanceFor(b, r, o)
 	}
 	byDefault := max(0, booked.defaults.get(o.account.limit.Class(), present))
-	if wish == byDefault && p.peer(r).lines[shard].settled == b.cfg.Version {
+	if wish == byDefault && p.peer(r).lines[shard].defaultsVersion == b.cfg.Version {
 		return None // the books would make the same of it
 	}
 	return wish
@@ -109,7 +109,9 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 	}
 
 	wish := r.lines[ShardOf(o.key)].exceptions.get(string(o.key), present)
-	if wish == None { // of a default it keeps one request, also when its share has been halved to nothing
+	if wish == None {
+		// Near the end of a budget, shares are rounded down to 0. A region that has had the default until now keeps
+		// room for one request, so that its next one need not wait for a round.
 		wish = min(me.has, quota.Token)
 	}
 	needsMore := busy > 2*max(me.has, me.due) || me.claim.region != ""
@@ -128,13 +130,13 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 // isIdle reports whether a key has used nothing and needs nothing but the default of its class.
 func (p *Planner) isIdle(b *Books, o *outlook) bool {
 	a := &o.account
-	if o.used+a.of().Paid != 0 || len(p.claims[o.key]) > 0 || o.entry.Chosen != 0 {
+	if o.used+a.customerOrZero().Paid != 0 || len(p.claims[o.key]) > 0 || o.entry.Chosen != 0 {
 		return false
 	}
 	if b.keepsShare(o.key, a) {
 		return false
 	}
-	if a.chosen == 0 && a.of().Record != nil { // the record is within the rule's limit
+	if a.chosen == 0 && a.customerOrZero().Record != nil { // the record is within the rule's limit
 		return true
 	}
 	return b.now-a.at >= idleAfter

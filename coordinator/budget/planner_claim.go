@@ -53,10 +53,10 @@ func (b *Books) isAboutToUseUp(r *region, e Entry) bool {
 	if a == nil || a.limit == nil || a.limit.IsMeter() {
 		return false
 	}
-	if a.used+a.of().Paid <= 0 || b.now-a.at >= steadyWithin {
+	if a.used+a.customerOrZero().Paid <= 0 || b.now-a.at >= steadyWithin {
 		return false
 	}
-	wouldGet := min(b.room(r, e.Key, a), b.left(a)/2) - e.Net
+	wouldGet := min(b.room(r, e.Key, a), a.leftAt(&b.moment)/2) - e.Net
 	return ahead(e.Net) > wouldGet
 }
 
@@ -68,7 +68,7 @@ func (p *Planner) claimNext(now quota.Micros, b *Books, r *region, e Entry) {
 	if has == None || has >= one || len(p.claims[e.Key]) > 0 {
 		return
 	}
-	if a := b.account(e.Key); a != nil && b.left(a) >= one {
+	if a := b.account(e.Key); a != nil && a.leftAt(&b.moment) >= one {
 		p.addClaim(e.Key, claim{region: r.name, least: one, until: now + claimFor})
 	}
 }
@@ -116,8 +116,8 @@ func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota
 	if a.limit == nil || p.closing(b, r) {
 		return 0
 	}
-	b.choose(&a, w.entry(0))
-	left := b.left(&a)
+	a.choosePlan(&b.moment, w.entry(0))
+	left := a.leftAt(&b.moment)
 	classes := b.classesOf(nil, w.Key, &a)
 	for _, other := range b.regions {
 		if p.peer(other).silent(now) {

@@ -27,7 +27,7 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting 
 	}
 	post, _ := p.clock.posting(now, wall, b, calendars...)
 	post.Amendment = m
-	return b.conduct.restrict(post)
+	return b.behaviour.restrict(post)
 }
 
 // Amended tells the regions of changed records. A new leader finds them by its first sweep.
@@ -52,14 +52,14 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 		if pr.heard > 0 {
 			heard = wall - (now - pr.heard)
 		}
-		all = append(all, b.conduct.absences(b, r.name, heard, wall)...)
+		all = append(all, b.behaviour.absences(b, r.name, heard, wall)...)
 	}
 	slices.SortFunc(all, Absence.compare)
 	return slices.Compact(all)
 }
 
 // absences returns what the books should note of a silent region that was last heard at some time.
-func (today) absences(_ *Books, region string, heard, wall quota.Micros) []Absence {
+func (newestVersion) absences(_ *Books, region string, heard, wall quota.Micros) []Absence {
 	if heard <= 0 || heard >= wall {
 		return nil
 	}
@@ -68,10 +68,10 @@ func (today) absences(_ *Books, region string, heard, wall quota.Micros) []Absen
 
 // keepsShare reports whether the regions keep their shares of a key that is not in use, because no default stands in for them.
 func (b *Books) keepsShare(k quota.Key, a *account) bool {
-	if b.own[k] {
+	if b.hasKeyLimit[k] {
 		return true
 	}
-	if a.of().Record == nil || a.limit == nil {
+	if a.customerOrZero().Record == nil || a.limit == nil {
 		return false
 	}
 	return a.limit.Burst == 0 || a.funded() > a.limit.Burst
@@ -79,7 +79,7 @@ func (b *Books) keepsShare(k quota.Key, a *account) bool {
 
 // outgrowsDefault reports whether the regions' shares of a key may differ from the defaults of its class.
 func (b *Books) outgrowsDefault(k quota.Key, a *account) bool {
-	recordInUse := a.of().Record != nil && a.used+a.of().Paid > 0
+	recordInUse := a.customerOrZero().Record != nil && a.used+a.customerOrZero().Paid > 0
 	return a.chosen != 0 || recordInUse || b.keepsShare(k, a)
 }
 

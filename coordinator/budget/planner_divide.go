@@ -20,9 +20,6 @@ import (
 //     Otherwise the others would yield half of the rest again and again, and each time its requests would wait.
 //   - Nothing is taken from a silent region. A timer would overshoot in every long partition.
 
-// whole rounds down to whole tokens.
-func whole(n quota.Tokens) quota.Tokens { return n - n%quota.Token }
-
 // shareOf returns a region's share of a limit with the number burst.
 func shareOf(l *rules.Limit, burst quota.Tokens, region string, all quota.Shares) quota.Tokens {
 	limit := l.Limit
@@ -51,7 +48,7 @@ type party struct {
 	region *region
 	// silent says that the region is not expected to give anything back. Then due and claim are zero.
 	silent bool
-	// has is its allowance. Of a silent region it is what that holds (R7).
+	// has is its allowance. Of a silent region it is the most that it may be using.
 	has quota.Tokens
 	// due is what it should have at least: its share, or its claim.
 	due quota.Tokens
@@ -78,8 +75,8 @@ func (p *Planner) foresee(now quota.Micros, b *Books, k quota.Key, a account, e 
 	if a.limit == nil {
 		return outlook{key: k}
 	}
-	used := b.used(&a)
-	b.choose(&a, e)
+	used := a.usedAt(&b.moment)
+	a.choosePlan(&b.moment, e)
 	used, left := a.after(used, e.Net)
 	parties = p.divide(now, b, k, &a, left, parties)
 	return outlook{key: k, entry: e, account: a, used: used, left: left, parties: parties}

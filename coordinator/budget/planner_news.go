@@ -41,7 +41,7 @@ func (b *Books) mattersElsewhere(e Entry) bool {
 	if a.limit.IsMeter() {
 		return false
 	}
-	left := b.left(a)
+	left := a.leftAt(&b.moment)
 	total := a.funded()
 	if a.limit.Window > 0 || nearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots
 		return true

@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A table changes only with a batch of its line (R6). A review finds the lines that have a reason to send one.
+// A table changes only with a batch of its line. A review finds the lines that have a reason to send one.
 
 // review names a key in the lines whose next batch would change its allowance. They hurry if a claim waits for that.
 func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
@@ -60,12 +60,12 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 				planned.urgent = true
 			}
 		}
-		if planned.settled == b.cfg.Version || pr.silent(now) {
+		if planned.defaultsVersion == b.cfg.Version || pr.silent(now) {
 			continue
 		}
 		wishes := defaultWishes(b, r, shard)
 		if len(wishes) == 0 && len(b.cfg.Older) == 0 {
-			planned.settled = b.cfg.Version
+			planned.defaultsVersion = b.cfg.Version
 		}
 		for _, w := range wishes {
 			room, _ := b.defaultRoom(r, shard, w.Name)

@@ -34,8 +34,6 @@ const (
 	sweepAccounts, sweepAtLeast = 20_000, 1000
 	// keepUncounted is how long an account that no rule counts is kept, in case the rule comes back.
 	keepUncounted = 7 * 24 * 3600 * quota.Second
-	// keepUninvoiced takes its place for an account with closed periods.
-	keepUninvoiced = 100 * 24 * 3600 * quota.Second
 	// maxClose bounds the keys that one posting closes or forgets.
 	maxClose = 20_000
 )
@@ -67,7 +65,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	s.forget = nil
 	s.close = nil
 	hasContent := b.Len()+b.events.queue.len()+len(b.erasures.kept) > 0
-	return b.conduct.restrict(post), hasContent || b.Behind() != 0 // an edit waits also for a shard that has emptied
+	return b.behaviour.restrict(post), hasContent || b.Behind() != 0 // an edit waits also for a shard that has emptied
 }
 
 // sweepNext sweeps the shards whose turn it is. It looks at about as many accounts as were booked since the last Tick.
@@ -161,7 +159,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 		p.review(now, b, k)
 		switch {
 		case b.hasExpired(a):
-			if !b.own[k] && !b.excepted(k) {
+			if !b.hasKeyLimit[k] && !b.excepted(k) {
 				idle = append(idle, k)
 			}
 		case b.mayForget(a):
@@ -181,19 +179,19 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 
 // mayForget reports whether an account counts against MaxAccounts. The others have a record, or are closed when idle.
 func (b *Books) mayForget(a *account) bool {
-	return a.of().Record == nil && (b.used(a) > 0 || a.matters() || a.hasTold())
+	return a.customerOrZero().Record == nil && (a.usedAt(&b.moment) > 0 || a.matters() || a.hasTold())
 }
 
 // hasExpired reports whether an account is spare, and has been left alone for long enough to be closed.
 func (b *Books) hasExpired(a *account) bool {
-	if !b.isSpare(a) || a.hasTold() {
+	if !a.isSpare(&b.moment) || a.hasTold() {
 		return false
 	}
 	age := b.now - a.at
 	if age >= keepUncounted {
 		return true
 	}
-	return age >= idleAfter && b.used(a) == 0
+	return age >= idleAfter && a.usedAt(&b.moment) == 0
 }
 
 // shed has the next Tick close the idle accounts of a shard, and forget some of each class that has too many.

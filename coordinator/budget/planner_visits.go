@@ -110,11 +110,11 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 // With the new rules, each request for that budget would have to wait for a round of its own.
 func (b *Books) AwaitsDefaults(region string) bool {
 	r := b.region(region)
-	return r != nil && b.Len() > sweepAccounts && b.conduct.awaitsDefaults(b, r)
+	return r != nil && b.Len() > sweepAccounts && b.behaviour.awaitsDefaults(b, r)
 }
 
 // awaitsDefaults reports whether a line of a region lacks a default that it could get.
-func (today) awaitsDefaults(b *Books, r *region) bool {
+func (newestVersion) awaitsDefaults(b *Books, r *region) bool {
 	for shard := range r.lines {
 		for _, w := range defaultWishes(b, r, shard) {
 			room, _ := b.defaultRoom(r, shard, w.Name)

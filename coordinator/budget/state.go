@@ -109,7 +109,7 @@ func (b *Books) Accounts() []Account {
 func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
 	for k, a := range b.shards[shard].accounts {
 		stored := a.stored(k, b.edition)
-		stored.Running.Shortened = a.hasPeriod() && b.running(a).Shortened
+		stored.Running.Shortened = a.hasPeriod() && a.runningPeriod(&b.moment).Shortened
 		dst = append(dst, stored)
 	}
 	return dst
@@ -157,7 +157,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	b := NewBooks()
 	b.now = s.Now
 	b.cfg = cfg
-	b.conduct = cfg.conduct()
+	b.chooseBehaviour()
 	b.absences = s.Absences
 	b.events = restoreEvents(s.Queue)
 	b.edited = s.Edited

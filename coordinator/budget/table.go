@@ -120,7 +120,7 @@ func (booked *bookedLine) allowance(k quota.Key, classes []string, e epoch) (n q
 	return n
 }
 
-// held returns the most that the region may be using of a key (R7).
+// held returns the most that the region may be using of a key.
 func (booked *bookedLine) held(k quota.Key, classes []string) quota.Tokens {
 	return max(booked.allowance(k, classes, present), booked.allowance(k, classes, before))
 }
@@ -128,24 +128,4 @@ func (booked *bookedLine) held(k quota.Key, classes []string) quota.Tokens {
 // unconfirmed reports whether the last batch has changed the table. The next one confirms that.
 func (booked *bookedLine) unconfirmed() bool {
 	return len(booked.defaults.before)+len(booked.exceptions.before) > 0
-}
-
-// digest is the part of a name with some numbers in the hash of the books. Snapshots have that hash, so it never changes.
-func digest[S ~string](name S, numbers ...int64) uint64 {
-	h := uint64(14695981039346656037) // FNV-1a
-	for i := range len(name) {
-		h = (h ^ uint64(name[i])) * 1099511628211
-	}
-	for _, n := range numbers {
-		h = mix(h, n)
-	}
-	return h
-}
-
-// mix adds a number to a digest, with the finalizer of SplitMix64.
-func mix(h uint64, n int64) uint64 {
-	h += uint64(n) + 0x9e3779b97f4a7c15
-	h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
-	h = (h ^ h>>27) * 0x94d049bb133111eb
-	return h ^ h>>31
 }

@@ -74,13 +74,13 @@ func (b *Books) Usages(shard int) iter.Seq[Usage] {
 }
 
 func (b *Books) usage(k quota.Key, a *account) Usage {
-	a = b.rolled(a)
+	a = a.rolledOver(&b.moment)
 	u := Usage{
-		Key: k, Counted: b.cells.lasting(a.limit), Limit: a.capacity().Burst, Used: b.used(a), Window: b.windowOf(a),
-		Changed: a.at, Customer: *a.of(),
+		Key: k, Counted: b.cells.lasting(a.limit), Limit: a.capacity().Burst, Used: a.usedAt(&b.moment),
+		Window: a.presentWindow(&b.moment), Changed: a.at, Customer: *a.customerOrZero(),
 	}
 	if a.hasPeriod() {
-		u.Running = Running{b.running(a), a.period.Calendar}
+		u.Running = Running{a.runningPeriod(&b.moment), a.period.Calendar}
 	}
 	return u
 }

@@ -7,65 +7,54 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Only this file knows the cluster's version. It chooses the conduct of the books when that version changes.
+// Only this file knows the cluster's version. It chooses the behaviour of the books when that version changes.
 //
-//	today ◄── version6 ◄── version5 ◄── version4 ◄── version3
+//	newestVersion ◄── version6 ◄── version5 ◄── version4 ◄── version3
 //
-// The methods of today stand beside their callers. Each older conduct is the next one, but for what its file
-// frozen_*.go overrides. Those files serve clusters that are not upgraded, and old logs. Nobody else needs to read
-// them.
+// The methods of newestVersion stand beside their callers. Each older version behaves like the next one, except for
+// what its file frozen_*.go overrides. Those files serve only old logs, and clusters that are not upgraded.
 
-// conduct is all that the books do differently in some cluster version. The methods of today say what each is for.
-type conduct interface {
-	postingConduct
-	editConduct
-	plannerConduct
+// behaviour is all that the books do differently in some cluster version. newestVersion documents the methods.
+type behaviour interface {
+	accountBehaviour
+	postingBehaviour
+	editBehaviour
+	plannerBehaviour
 }
 
-type postingConduct interface {
+type postingBehaviour interface {
 	passTime(b *Books, p *Posting)
-	needsPeriod(a *account) bool
-	needsMonth(a *account) bool
 	withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking
 	chargeAll(b *Books, r *region, bk *Booking) []quota.Key
-	forgive(b *Books, k quota.Key, a *account)
-	check(c *Change, has *Customer) error
 	amend(b *Books, m *Amendment)
-	rememberTerms(b *Books, c *Change, own *Customer)
-	followsThresholds(a *account) bool
-	inUnit(a *account, name uint64) uint64
 	openLoneKeys(b *Books, shard int)
 	largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
 }
 
-type editConduct interface {
+type editBehaviour interface {
 	limitOf(set *rules.Set, k quota.Key) *rules.Limit
 	noteEdit(b *Books, was *rules.Set) (moved bool)
 	renewsAlike(was, l *rules.Limit) bool
 	recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool)
-	closeIdle(b *Books, k quota.Key, a *account)
 	openSingle(b *Books, k quota.Key)
 	checkLoneKeys(b *Books, set *rules.Set)
 }
 
-type plannerConduct interface {
+type plannerBehaviour interface {
 	isDue(s *shard, at quota.Micros) bool
 	absences(b *Books, region string, heard, wall quota.Micros) []Absence
 	awaitsDefaults(b *Books, r *region) bool
 	restrict(p Posting) Posting
 }
 
-// today is the conduct of the newest version.
-type today struct{}
-
 // restrict takes out of a planner's posting what the cluster's version does not have.
-func (today) restrict(p Posting) Posting { return p }
+func (newestVersion) restrict(p Posting) Posting { return p }
 
-func (c Config) conduct() conduct {
+func (c Config) behaviour() behaviour {
 	switch v := c.Cluster; {
 	case v >= quota.EnforcementVersion:
-		return today{}
+		return newestVersion{}
 	case v == quota.ScaleVersion:
 		return version6{}
 	case v == quota.InvoiceVersion:
@@ -76,22 +65,28 @@ func (c Config) conduct() conduct {
 	return version3{}
 }
 
-// conductFor returns the conduct that charges a batch. It is that of the books, unless the batch is from before their
-// upgrade.
-func (b *Books) conductFor(bk *Booking) conduct {
-	if b.conduct == (today{}) && bk.predatesUpgrade() {
+// chooseBehaviour gives the books and their accounts the behaviour of the configured version.
+func (b *Books) chooseBehaviour() {
+	b.behaviour = b.cfg.behaviour()
+	b.version = b.behaviour
+}
+
+// behaviourFor returns the behaviour that charges a batch. It is that of the books, unless the batch is from before
+// their upgrade.
+func (b *Books) behaviourFor(bk *Booking) behaviour {
+	if b.behaviour == (newestVersion{}) && bk.predatesUpgrade() {
 		return withStragglers{}
 	}
-	return b.conduct
+	return b.behaviour
 }
 
 func (bk *Booking) predatesUpgrade() bool {
 	return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() })
 }
 
-// upgrade gives the books the conduct of their configuration. It reports whether that counts as an edit of the rules.
+// upgrade gives the books the behaviour of their configuration. It reports whether that counts as an edit of the rules.
 func (b *Books) upgrade(was Config) (edited bool) {
-	b.conduct = b.cfg.conduct()
+	b.chooseBehaviour()
 	reaches := func(v quota.ClusterVersion) bool { return was.Cluster < v && v <= b.cfg.Cluster }
 	if reaches(quota.InvoiceVersion) {
 		b.givePeriods()
@@ -154,8 +149,4 @@ func (p *Posting) needsInvoices() bool {
 		slices.ContainsFunc(p.Absences, func(x Absence) bool { return x.Until != 0 }) ||
 		slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Running != Running{} }) ||
 		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
-}
-
-func (c *Change) needsInvoices() bool {
-	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
 }

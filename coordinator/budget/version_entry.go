@@ -3,7 +3,7 @@ package budget
 import "github.com/quorate/quorate/coordinator/quota"
 
 // A store does not know the cluster's version, and its entries outlast an upgrade. So each entry chooses its own form.
-// The methods of dated, which is today's, are in entry.go.
+// The methods of dated, the newest form, are in entry.go.
 
 // form is all that differs between the entries of cluster versions.
 type form interface {

@@ -177,8 +177,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R9: a region that is added again goes on after its last batch, and so keeps its old table.",
 		Edits: []Edit{{
 			File: "coordinator/budget/books.go",
-			Old:  "	own map[quota.Key]bool\n",
-			New:  "	own map[quota.Key]bool\n	all []*region\n",
+			Old:  "	hasKeyLimit map[quota.Key]bool\n",
+			New:  "	hasKeyLimit map[quota.Key]bool\n	all []*region\n",
 		}, {
 			File: "coordinator/budget/books.go",
 			Old:  "int64(i)) | 1\n			}\n",
@@ -193,8 +193,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R9: an account is deleted although a region has an exception for it.",
 		Edits: []Edit{{
 			File: "coordinator/budget/booking.go",
-			Old:  " && !b.own[k] && !b.excepted(k) {",
-			New:  " && !b.own[k] {",
+			Old:  " && !b.hasKeyLimit[k] && !b.excepted(k) {",
+			New:  " && !b.hasKeyLimit[k] {",
 		}},
 		Test: Test{"coordinator/budget", "TestAnAccountWithAnExceptionStaysOpen"},
 	}, {

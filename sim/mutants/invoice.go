@@ -5,7 +5,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "anchor-moves-the-start",
 	Breaks: "V1: a new calendar gives a period that is in use another start.",
 	Edits: []Edit{{
-		File: "coordinator/budget/period.go",
+		File: "coordinator/budget/account_period.go",
 		Old:  "	return rules.Window{Start: w.Start, End: next.End}, true\n",
 		New:  "	return next, true\n",
 	}},
@@ -13,7 +13,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "new-key-opened-before-its-account-moves",
 	Breaks: "V5: a charge opens the new key of an account that is behind, so the account is merged instead of moved.",
 	Edits: []Edit{{
-		File: "coordinator/budget/accounts.go",
+		File: "coordinator/budget/books_accounts.go",
 		Old:  "	b.fetch(k)\n",
 		New:  "",
 	}},
@@ -22,14 +22,14 @@ var invoiceMutants = []Mutant{{
 	Breaks: "A backup drops the mark of a period that an earlier restore has shortened.",
 	Edits: []Edit{{
 		File: "coordinator/budget/state.go",
-		Old:  "a.hasPeriod() && b.running(a).Shortened",
+		Old:  "a.hasPeriod() && a.runningPeriod(&b.moment).Shortened",
 		New:  "false",
 	}},
 }, {
 	Name:   "anchor-without-its-minutes",
 	Breaks: "V1: periods begin at the full hour before their anchor.",
 	Edits: []Edit{{
-		File: "coordinator/budget/period.go",
+		File: "coordinator/budget/account_period.go",
 		Old:  "		return anchor.Time.PastHour()\n",
 		New:  "		return 0\n",
 	}},
@@ -37,7 +37,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "renewal-counts-again",
 	Breaks: "V1: a renewal closes a period each time that it is sent.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_change.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "earlier.Tokens == c.TopUp, renewed:",
 		New:  "earlier.Tokens == c.TopUp, renewed && false:",
 	}},
@@ -45,15 +45,15 @@ var invoiceMutants = []Mutant{{
 	Name:   "charge-into-an-ended-period",
 	Breaks: "V2: a charge is booked before the period that has ended is closed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/charge.go",
-		Old:  "	b.roll(e.Key, a)\n",
-		New:  "",
+		File: "coordinator/budget/account_charge.go",
+		Old:  "	events := a.advance(t)\n	a.choosePlan(t, e)\n",
+		New:  "	var events []Event\n	a.refill(t)\n	a.choosePlan(t, e)\n",
 	}},
 }, {
 	Name:   "removal-erases-charges",
 	Breaks: "V2: removing a record takes from the invoice what its balance has paid.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_amend.go",
+		File: "coordinator/budget/account_amend.go",
 		Old:  "	c.Record = nil\n",
 		New:  "	c.Record = nil\n	a.period.add(-a.period.Paid, -a.period.Paid)\n",
 	}},
@@ -61,23 +61,23 @@ var invoiceMutants = []Mutant{{
 	Name:   "reset-erases-charges",
 	Breaks: "V2: a reset takes the charges off the invoice.",
 	Edits: []Edit{{
-		File: "coordinator/budget/booking.go",
-		Old:  "	b.roll(k, a)\n	a.used = 0\n",
-		New:  "	b.roll(k, a)\n	a.period.add(-b.used(a), 0)\n	a.used = 0\n",
+		File: "coordinator/budget/account.go",
+		Old:  "	events := a.rollOver(t)\n	a.used = 0\n",
+		New:  "	events := a.rollOver(t)\n	a.period.add(-a.usedAt(t), 0)\n	a.used = 0\n",
 	}},
 }, {
 	Name:   "late-refund-makes-room",
 	Breaks: "V3: a refund for a closed period counts in the running one.",
 	Edits: []Edit{{
-		File: "coordinator/budget/refund.go",
-		Old:  "	for _, p := range closed {\n		left -= a.correct(p, left)\n	}\n",
+		File: "coordinator/budget/account_refund.go",
+		Old:  "	for _, p := range likely {\n		remaining -= a.correct(p, remaining)\n	}\n",
 		New:  "",
 	}},
 }, {
 	Name:   "correction-keeps-the-credit",
 	Breaks: "V3: a correction does not return what the balance has paid.",
 	Edits: []Edit{{
-		File: "coordinator/budget/refund.go",
+		File: "coordinator/budget/account_refund.go",
 		Old:  "	c.Balance = add(c.Balance, toBalance)\n",
 		New:  "",
 	}},
@@ -85,7 +85,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "corrections-without-end",
 	Breaks: "V3: each correction may be as large as its period, whatever earlier ones took.",
 	Edits: []Edit{{
-		File: "coordinator/budget/refund.go",
+		File: "coordinator/budget/account_refund.go",
 		Old:  "			p.Charged -= x.Refunded\n",
 		New:  "",
 	}},
@@ -101,7 +101,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removed-customer-keeps-balance",
 	Breaks: "V4: a removed customer keeps their balance.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_amend.go",
+		File: "coordinator/budget/account_amend.go",
 		Old:  "	c.Balance = 0\n",
 		New:  "",
 	}},
@@ -109,7 +109,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removal-forgets-ids",
 	Breaks: "V4: a top-up counts again after its record was removed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_amend.go",
+		File: "coordinator/budget/account_amend.go",
 		Old:  "	c.Former = c.Record.TopUps\n",
 		New:  "	c.Former = nil\n",
 	}},
@@ -117,7 +117,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "take-back-overdraws",
 	Breaks: "V4: taking back more than is left leaves a debt.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_amend.go",
+		File: "coordinator/budget/account_amend.go",
 		Old:  "t.Tokens+t.Missing)",
 		New:  "t.Tokens)",
 	}},
@@ -125,7 +125,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "import-counts-again",
 	Breaks: "V4: a repeated import brings its balance again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/customer_amend.go",
+		File: "coordinator/budget/account_amend.go",
 		Old:  "!had && c.Brought.Balance != 0",
 		New:  "(had || !had) && c.Brought.Balance != 0",
 	}},
@@ -149,7 +149,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "period-named-by-its-charges",
 	Breaks: "V6: the name of a period's end depends on its sum, so a restore changes it.",
 	Edits: []Edit{{
-		File: "coordinator/budget/period.go",
+		File: "coordinator/budget/account_period.go",
 		Old:  "occasion(\"ended\", int64(p.Start))",
 		New:  "occasion(\"ended\", int64(p.Start), int64(p.Charged))",
 	}},
@@ -157,15 +157,15 @@ var invoiceMutants = []Mutant{{
 	Name:   "refused-again-and-again",
 	Breaks: "V6: each denied request is an event.",
 	Edits: []Edit{{
-		File: "coordinator/budget/event_occasion.go",
-		Old:  "		a.own().Refused = next\n",
+		File: "coordinator/budget/account_event.go",
+		Old:  "	c.Refused = next\n",
 		New:  "",
 	}},
 }, {
 	Name:   "refused-only-once",
 	Breaks: "V6: a customer who is refused again after a top-up has no event.",
 	Edits: []Edit{{
-		File: "coordinator/budget/event_occasion.go",
+		File: "coordinator/budget/account_event.go",
 		Old:  "int64(period), int64(c.Funding))",
 		New:  "int64(period))",
 	}},

@@ -14,7 +14,7 @@ var refundMutants = []Mutant{{
 	Name:   "last-entry-chooses-the-plan",
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
-		File: "coordinator/budget/charge.go",
+		File: "coordinator/budget/account_charge.go",
 		Old:  "	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {\n",
 		New:  "	if e.Chosen > 0 {\n",
 	}},
@@ -38,9 +38,9 @@ var refundMutants = []Mutant{{
 	Name:   "balance-leaves-twice-its-room",
 	Breaks: "R7: regions may spend a customer's balance twice.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account.go",
-		Old:  "	return leftOf(a.capacity().Burst, b.used(a), a.of().Balance)\n",
-		New:  "	return leftOf(a.capacity().Burst, b.used(a), 2*a.of().Balance)\n",
+		File: "coordinator/budget/account_use.go",
+		Old:  "	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)\n",
+		New:  "	return leftOf(a.capacity().Burst, a.usedAt(t), 2*a.customerOrZero().Balance)\n",
 	}},
 }}
 
@@ -49,8 +49,8 @@ var stallMutants = []Mutant{{
 	Name:   "refund-waits-for-no-charge",
 	Breaks: "V8: a refund that overtakes its charge, which is in an agent's memory, is never taken off.",
 	Edits: []Edit{{
-		File: "coordinator/budget/charge.go",
-		Old:  "		b.retryRefunds(a, e.Made)\n",
+		File: "coordinator/budget/account_charge.go",
+		Old:  "	a.retryRefunds(t, e.Made)\n",
 		New:  "",
 	}},
 }, {

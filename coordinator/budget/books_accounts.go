@@ -24,7 +24,7 @@ type tally struct {
 
 // count adds an account with sign 1, and takes it away with -1.
 func (t *tally) count(k quota.Key, a *account, sign int) {
-	c := a.of()
+	c := a.customerOrZero()
 	if c.Record != nil {
 		t.records += sign
 	}
@@ -55,6 +55,9 @@ func (b *Books) Stranded() (accounts int, balance quota.Tokens) {
 	return b.tally.stranded, b.tally.strandedBalance
 }
 
+// Unplaced returns how many accounts have refunds without a charge in their running period.
+func (b *Books) Unplaced() int { return b.tally.unplaced }
+
 // account returns the account of a key, nil if there is none.
 func (b *Books) account(k quota.Key) *account { return b.shards[ShardOf(k)].accounts[k] }
 
@@ -75,7 +78,7 @@ func (b *Books) open(k quota.Key) *account {
 	if a == nil {
 		a = &account{at: b.now}
 		a.limit = b.limitFor(k, a)
-		b.roll(k, a)
+		b.noteEvents(k, a.rollOver(&b.moment))
 		b.insert(k, a)
 	}
 	return a
@@ -106,6 +109,19 @@ func (b *Books) change(k quota.Key, a *account, f func()) {
 	b.enter(k, a)
 }
 
+// apply is change for an operation that returns events.
+func (b *Books) apply(k quota.Key, a *account, operation func() []Event) {
+	b.change(k, a, func() { b.noteEvents(k, operation()) })
+}
+
+// noteEvents gives the events of an account its key, and notes them for the queue.
+func (b *Books) noteEvents(k quota.Key, events []Event) {
+	for _, e := range events {
+		e.Key = k
+		b.events.note(e)
+	}
+}
+
 // keepForCopies is called before the account of a key changes. a is nil if there is none.
 func (b *Books) keepForCopies(k quota.Key, a *account) {
 	for _, c := range b.copies {
@@ -122,54 +138,10 @@ func (b *Books) leave(k quota.Key, a *account) {
 func (b *Books) enter(k quota.Key, a *account) {
 	b.sum += a.digest(k)
 	b.tally.count(k, a, 1)
-	if due := b.dueAt(a); due != never {
+	if due := a.dueAt(&b.moment); due != never {
 		s := &b.shards[ShardOf(k)]
 		s.due = min(s.due, due)
 	}
-}
-
-func (a *account) digest(k quota.Key) uint64 {
-	h := digest(k, int64(a.chosen), int64(a.used), int64(a.at))
-	for _, s := range a.slots {
-		h = mix(mix(h, int64(s.At)), int64(s.Tokens))
-	}
-	for _, s := range a.timeline {
-		h = digest("made", int64(h), int64(s.From), int64(s.To), int64(s.Net))
-	}
-	h = later(h, int64(a.chosenAt))
-	if a.customer != nil {
-		h = a.customer.digest(h)
-	}
-	if a.hasPeriod() {
-		h = mix(a.period.digest(h), int64(a.period.Calendar))
-	}
-	return h
-}
-
-// keepIDs is how long an account is kept only for the ids of its top-ups.
-const keepIDs = 400 * 24 * 3600 * quota.Second
-
-// matters reports whether an account has something that a new one would lack, besides its count and such ids.
-func (a *account) matters() bool {
-	refusedInPeriod := a.period.End != 0 && a.of().Refused != 0
-	return a.period.Charged != 0 || refusedInPeriod || a.unplacedAt(never) > 0 || a.of().matters()
-}
-
-// isSpare reports whether an account has nothing that must be kept.
-func (b *Books) isSpare(a *account) bool {
-	c := a.of()
-	age := b.now - a.at
-	switch {
-	case len(c.Former) > 0 && age < keepIDs, len(c.Waiting) > 0 && age < RefundWait:
-		return false
-	case a.limit != nil:
-		return b.used(a) == 0 && !a.matters()
-	case c.Record != nil || c.Balance != 0:
-		return false
-	case a.period.Charged != 0: // its period is yet to be invoiced, also if no calendar ends it
-		return false
-	}
-	return !a.matters() || age >= keepUninvoiced
 }
 
 // Uncounted returns the keys of a shard that no rule counts, and whose accounts have something, in no particular order.

@@ -29,10 +29,18 @@ type Stretch struct {
 // it.
 const keptStretches = 4
 
+// A full timeline joins the two neighbours that cost least, usually by the length of the joined stretch. These costs
+// are above any length, and rank the joins that would let a refund reach later charges, the most harmful first.
+const (
+	costAcrossBarrier = never - iota
+	costAcrossWaitingRefund
+	costAcrossPeriodStart
+)
+
 func (s Stretch) invalid() bool { return s.From > s.To || outside(-quota.MaxTokens, s.Net) }
 
-// note adds to the timeline what the periods of an account have just got. An account without periods has none.
-func (a *account) note(s Stretch) {
+// addToTimeline notes what the periods of an account have just got. An account without periods has none.
+func (a *account) addToTimeline(s Stretch) {
 	if s.From == 0 || s.Net == 0 && s.From == s.To || !a.hasPeriod() {
 		return
 	}
@@ -46,11 +54,11 @@ func (a *account) note(s Stretch) {
 	}
 	var room [keptStretches + 1]Stretch
 	all := slices.Replace(append(room[:0], a.timeline...), first, end, s)
-	for len(all) > keptStretches+len(a.of().Waiting) {
+	for len(all) > keptStretches+len(a.customerOrZero().Waiting) {
 		barriers := a.barriersIn(all)
 		i := least(len(all)-1, func(i int) quota.Micros {
 			if slices.Contains(barriers, i+1) {
-				return never
+				return costAcrossBarrier
 			}
 			return a.costOfJoining(all[i], all[i+1])
 		})
@@ -67,11 +75,11 @@ func (s Stretch) joined(other Stretch) Stretch {
 // bring later charges within the reach of a refund that waits, or of one for a closed period.
 func (a *account) costOfJoining(earlier, later Stretch) quota.Micros {
 	isBetween := func(p Pending) bool { return earlier.From <= p.Made && p.Made < later.From }
-	if slices.ContainsFunc(a.of().Waiting, isBetween) {
-		return never - 1
+	if slices.ContainsFunc(a.customerOrZero().Waiting, isBetween) {
+		return costAcrossWaitingRefund
 	}
 	if earlier.To < a.period.Start && a.period.Start <= later.From {
-		return never - 2
+		return costAcrossPeriodStart
 	}
 	return later.To - earlier.From
 }
@@ -110,7 +118,7 @@ func largestTail(timeline []Stretch, made quota.Micros) (most quota.Tokens, firs
 // such a place. Take +100 at time 1, -100 at 3 and +100 at 4, and a refund of time 2 or 3 that waits. If the last two
 // became one stretch of 0, the first charge would look free again.
 func (a *account) barriersIn(timeline []Stretch) (places []int) {
-	for _, p := range a.of().Waiting {
+	for _, p := range a.customerOrZero().Waiting {
 		_, first := largestTail(timeline, p.Made)
 		places = append(places, first)
 	}

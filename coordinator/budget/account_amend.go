@@ -4,67 +4,58 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// amend applies an amendment that Check has passed. No line becomes stale: with thousands of changes a second every
-// batch would check its whole shard. The planner names the keys instead.
-func (today) amend(b *Books, m *Amendment) {
-	for i := range m.Changes {
-		c := &m.Changes[i]
-		a := b.open(c.Key)
-		r := m.revise(c, a.of())
-		if !r.differs && c.Chosen == 0 {
-			continue
-		}
-		b.change(c.Key, a, func() {
-			b.roll(c.Key, a)
-			b.settle(a)
-			if c.Remove {
-				a.removeRecord()
-			} else {
-				b.setRecord(c, a, r)
-			}
-			b.count(a, b.limitFor(c.Key, a))
-			b.roll(c.Key, a)
-			if r.used > 0 {
-				a.billUncounted()
-				b.use(a, r.used)
-			}
-			b.notify(c.Key, a)
-		})
+// amend applies a change of the customer's record. r is what revise has made of the change, and limit counts the
+// account afterwards: it has the new anchor.
+func (a *account) amend(t *moment, c *Change, r revision, limit *rules.Limit) []Event {
+	events := a.advance(t)
+	if c.Remove {
+		a.removeRecord()
+	} else {
+		events = append(events, a.setRecord(t, c, r)...)
 	}
+	a.setLimit(t, limit)
+	events = append(events, a.rollOver(t)...)
+	if r.used > 0 {
+		a.ensurePeriod()
+		a.addUse(t, r.used)
+	}
+	return append(events, a.checkThresholds(t)...)
 }
 
-func (b *Books) setRecord(c *Change, a *account, r revision) {
-	limit := a.plan()
-	own := a.own()
-	own.Record = r.record
-	own.Former = nil
-	own.Balance = r.balance
+func (a *account) setRecord(t *moment, c *Change, r revision) (events []Event) {
+	limitBefore := a.included(a.chosen)
+	customer := a.ensureCustomer()
+	customer.Record = r.record
+	customer.Former = nil
+	customer.Balance = r.balance
 	if r.funding != 0 {
-		own.Funding = r.funding
+		customer.Funding = r.funding
 	}
-	b.conduct.rememberTerms(b, c, own)
+	t.version.rememberTerms(t, c, customer)
 	if c.Renewal != "" {
-		b.renew(c.Key, a, limit)
+		events = a.renew(t, limitBefore)
 	}
 	if c.Chosen > 0 {
 		a.chosen = c.Chosen
 	}
+	return events
 }
 
 // rememberTerms notes what later entries need to know of a change that a customer's record has just got: what a
 // take-back has not found, and the values of a renewal.
-func (today) rememberTerms(b *Books, c *Change, own *Customer) {
-	if t, had := own.TopUp(c.ID); had && t.Missing > 0 {
-		own.Missing = withPending(own.Missing, Pending{Made: b.now, Tokens: t.Missing})
+func (newestVersion) rememberTerms(t *moment, c *Change, customer *Customer) {
+	if topUp, had := customer.TopUp(c.ID); had && topUp.Missing > 0 {
+		customer.Missing = withPending(customer.Missing, Pending{Made: t.now, Tokens: topUp.Missing})
 	}
 	if c.Renewal == "" {
 		return
 	}
 	id := digest(renewalPrefix + c.Renewal)
-	all := own.Record.TopUps // which the change has made anew
-	all[slices.IndexFunc(all, func(t TopUp) bool { return t.ID == id })].Terms = c.renewalTerms()
+	all := customer.Record.TopUps // which the change has made anew
+	all[slices.IndexFunc(all, func(topUp TopUp) bool { return topUp.ID == id })].Terms = c.renewalTerms()
 }
 
 // removeRecord removes a record with its balance. What the balance has paid stays charged.

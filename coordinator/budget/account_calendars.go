@@ -1,8 +1,6 @@
 package budget
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -111,25 +109,4 @@ func (cs *calendars) keepThoseOf(set *rules.Set) {
 		}
 	}
 	cs.review()
-}
-
-// Calendars returns those whose windows the leader must name, sorted.
-func (b *Books) Calendars() []rules.Calendar { return slices.Clone(b.calendars.needed) }
-
-// Windows returns the present windows, sorted by calendar.
-func (b *Books) Windows() (all []Window) {
-	byCalendar := func(x, y Window) int { return cmp.Compare(x.Calendar, y.Calendar) }
-	return slices.SortedFunc(maps.Values(b.calendars.windows), byCalendar)
-}
-
-// later adds to a digest some numbers that cluster version 4 does not have. They count only if one is set, so a state
-// without them keeps its hash.
-func later(h uint64, numbers ...int64) uint64 {
-	if !slices.ContainsFunc(numbers, func(n int64) bool { return n != 0 }) {
-		return h
-	}
-	for _, n := range numbers {
-		h = mix(h, n)
-	}
-	return h
 }

@@ -55,15 +55,6 @@ const (
 	firstDigest
 )
 
-// periods is the time of the books, with all that says which period an account is in. It changes no account.
-type periods struct {
-	now       quota.Micros // Unix time; it never goes back
-	calendars calendars
-
-	edited quota.Micros // when the rules last changed
-	lost   gap          // of the last restore
-}
-
 func (a *account) hasPeriod() bool { return a.period.Calendar != noPeriod }
 
 func (a *account) inFixedWindows() bool { return a.limit != nil && a.limit.InFixedWindows() }
@@ -88,21 +79,21 @@ func (a *account) needsEnd() bool { return a.inFixedWindows() && a.period.Calend
 
 // isUnused reports whether an account may take any window as its period, because no invoice would change.
 func (a *account) isUnused() bool {
-	return a.used == 0 && a.period.Charged == 0 && len(a.of().Closed) == 0
+	return a.used == 0 && a.period.Charged == 0 && len(a.customerOrZero().Closed) == 0
 }
 
 // needsPeriod reports whether an account lacks the period that it should have.
-func (today) needsPeriod(a *account) bool {
+func (newestVersion) needsPeriod(a *account) bool {
 	if a.hasPeriod() || a.limit == nil {
 		return false
 	}
 	return a.limit.InFixedWindows() || a.limit.Prepaid()
 }
 
-// dueAt returns the time from which roll may change an account.
-func (b *Books) dueAt(a *account) quota.Micros {
+// dueAt returns the time from which rollOver may change an account.
+func (a *account) dueAt(t *moment) quota.Micros {
 	switch {
-	case b.conduct.needsPeriod(a), b.conduct.needsMonth(a), a.hasPeriod() && a.needsEnd():
+	case t.version.needsPeriod(a), t.version.needsMonth(a), a.hasPeriod() && a.needsEnd():
 		return 0
 	case a.period.End == 0:
 		return never
@@ -110,19 +101,19 @@ func (b *Books) dueAt(a *account) quota.Micros {
 	return a.period.End
 }
 
-// window returns the times of the running period, by the account's present calendar if the leader has named its window.
-func (ps *periods) window(a *account) (w rules.Window, byCalendar bool) {
+// periodWindow returns the times of the running period, by the account's calendar if its window is known.
+func (a *account) periodWindow(t *moment) (w rules.Window, byCalendar bool) {
 	w = a.period.Window
 	if !a.needsEnd() {
 		return w, false
 	}
 	// Each change of the account and each edit has rolled it first. So the calendar holds since the later of the two.
-	since := max(ps.edited, a.at, w.Start)
+	since := max(t.edited, a.at, w.Start)
 	takesWindow := w.Start == 0 || a.isUnused() && a.period.Calendar != noCalendar
 	if a.isUnused() && takesWindow {
-		since = ps.now
+		since = t.now
 	}
-	next, named := ps.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
+	next, named := t.calendars.windowAt(a.limit.Calendar(), a.pastHour(), since)
 	switch {
 	case !named:
 		return w, false
@@ -132,87 +123,88 @@ func (ps *periods) window(a *account) (w rules.Window, byCalendar bool) {
 	return rules.Window{Start: w.Start, End: next.End}, true
 }
 
-// hasEnded reports whether the running period is over, and waits to be closed.
-func (ps *periods) hasEnded(a *account) bool {
-	w, byCalendar := ps.window(a)
+// periodHasEnded reports whether the running period is over, and waits to be closed.
+func (a *account) periodHasEnded(t *moment) bool {
+	w, byCalendar := a.periodWindow(t)
 	if a.needsEnd() && !byCalendar { // the end of another calendar does not count
 		return false
 	}
-	return w.End != 0 && w.End <= ps.now
+	return w.End != 0 && w.End <= t.now
 }
 
-// running returns the running period of an account that is rolled.
-func (ps *periods) running(a *account) Period {
+// runningPeriod returns the running period of an account that has rolled over.
+func (a *account) runningPeriod(t *moment) Period {
 	p := a.period.Period
 	if a.limit != nil {
 		p.Limit = a.capacity().Burst
 	}
-	p.Shortened = p.Shortened || ps.lost.touches(p.Window)
+	p.Shortened = p.Shortened || t.lost.touches(p.Window)
 	p.Unplaced = a.unplacedAt(never)
 	return p
 }
 
-// ended returns the running period of an account that is rolled, as it is closed.
-func (ps *periods) ended(a *account) Period {
-	p := ps.running(a)
+// endedPeriod returns the running period of an account that has rolled over, as it is closed.
+func (a *account) endedPeriod(t *moment) Period {
+	p := a.runningPeriod(t)
 	p.Unplaced = a.unplacedAt(p.End)
 	return p
 }
 
-// roll gives an account the period that has the present time, and notes the events of those that end. It must be
-// called within change, before anything else of the account changes.
-func (b *Books) roll(k quota.Key, a *account) {
-	if b.dueAt(a) > b.now {
-		return
+// rollOver closes the periods that have ended, and begins the one that has the present time. It must be called before
+// anything else of the account changes.
+func (a *account) rollOver(t *moment) (events []Event) {
+	if a.dueAt(t) > t.now {
+		return nil
 	}
-	for b.align(a) {
-		b.endPeriod(k, a, b.ended(a))
+	for a.alignPeriod(t) {
+		events = a.endPeriod(t, a.endedPeriod(t), events)
 	}
+	return events
 }
 
-// rolled returns an account as roll would leave it. It must not be changed.
-func (b *Books) rolled(a *account) *account {
-	if b.dueAt(a) > b.now {
+// rolledOver returns an account as rollOver would leave it. It must not be changed.
+func (a *account) rolledOver(t *moment) *account {
+	if a.dueAt(t) > t.now {
 		return a
 	}
 	copied := *a
 	copied.customer = a.customer.clone()
-	for b.align(&copied) {
-		copied.closePeriod(b.ended(&copied))
+	for copied.alignPeriod(t) {
+		copied.closePeriod(copied.endedPeriod(t))
 	}
 	return &copied
 }
 
-// align gives an account a period if it needs one, and that period its end. It reports whether the end has passed.
-func (b *Books) align(a *account) (ended bool) {
-	if b.conduct.needsPeriod(a) {
-		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
+// alignPeriod gives an account a period if it needs one, and that period its end. It reports whether that is past.
+func (a *account) alignPeriod(t *moment) (ended bool) {
+	if t.version.needsPeriod(a) {
+		a.beginPeriods(rules.Window{Start: a.customerOrZero().closedUntil()})
 	}
 	if !a.hasPeriod() {
 		return false
 	}
-	if b.conduct.needsMonth(a) && b.now > 0 {
-		a.giveMonth(b.now)
+	if t.version.needsMonth(a) && t.now > 0 {
+		a.giveMonth(t.now)
 	}
-	if w, byCalendar := b.window(a); byCalendar {
+	if w, byCalendar := a.periodWindow(t); byCalendar {
 		regionsMustKnow := a.period.End != 0 || a.anchor().Time != 0
-		if w.Start != a.period.Start && b.conduct.followsThresholds(a) { // it is another period
+		if w.Start != a.period.Start && t.version.followsThresholds(a) { // it is another period
 			a.customer.tell(0)
 		}
 		a.period.Window = w
 		a.period.Calendar = a.calendar()
-		if regionsMustKnow && w.End > b.now {
-			a.at = b.now // which makes the account news
+		if regionsMustKnow && w.End > t.now {
+			a.at = t.now // so that regions are sent a new hint
 		}
 	}
-	return b.hasEnded(a)
+	return a.periodHasEnded(t)
 }
 
-// billUncounted gives a period to an account that no rule counts, before it is charged. So the export has the charges
+// ensurePeriod gives a period to an account that no rule counts, before it is charged. So the export has the charges
 // that regions report after their rule has gone.
-func (a *account) billUncounted() {
+func (a *account) ensurePeriod() {
 	if a.limit == nil && !a.hasPeriod() && a.used == 0 {
-		a.beginPeriods(rules.Window{Start: a.of().closedUntil()})
+		a.beginPeriods(rules.Window{Start: a.customerOrZero().closedUntil()})
 	}
 }
 
@@ -224,22 +216,23 @@ func (a *account) beginPeriods(w rules.Window) {
 	}
 }
 
-// endPeriod closes the running period as p, and notes its event.
-func (b *Books) endPeriod(k quota.Key, a *account, p Period) {
-	c := a.of()
-	e := Event{Key: k, Period: p, Balance: c.Balance, Occasion: occasion("ended", int64(p.Start))}
+// endPeriod closes the running period as p, and appends its event.
+func (a *account) endPeriod(t *moment, p Period, events []Event) []Event {
+	c := a.customerOrZero()
+	e := Event{Period: p, Balance: c.Balance, Occasion: occasion("ended", int64(p.Start))}
 	for _, x := range c.CorrectionsIn(p) {
 		e.Corrected = add(e.Corrected, x.Refunded)
 		e.CorrectedToBalance = add(e.CorrectedToBalance, x.ToBalance)
 	}
 	hasAmounts := p.Charged != 0 || e.Corrected != 0
 	if c.Record != nil || hasAmounts && a.notifies() {
-		b.announce(a, e)
+		events = append(events, a.withUnit(t, e))
 	}
 	a.closePeriod(p)
 	if a.limit == nil {
-		a.at = b.now // its invoice is kept from now on
+		a.at = t.now // its invoice is kept from now on
 	}
+	return events
 }
 
 // closePeriod keeps p as a closed period, and begins the next one at its end.
@@ -248,7 +241,7 @@ func (a *account) closePeriod(p Period) {
 		a.used = 0
 		a.slots = nil
 	}
-	c := a.own()
+	c := a.ensureCustomer()
 	a.expireRefunds(p.End)
 	if len(c.Closed) == KeptPeriods {
 		a.trimTimeline(c.Closed[0])
@@ -272,91 +265,14 @@ func (a *account) closePeriod(p Period) {
 }
 
 // renew ends the running period now. limit is the one that it has had.
-func (b *Books) renew(k quota.Key, a *account, limit quota.Tokens) {
-	if a.period.Start == 0 || a.period.Start >= b.now { // no time has passed in it
-		return
+func (a *account) renew(t *moment, limit quota.Tokens) []Event {
+	if a.period.Start == 0 || a.period.Start >= t.now { // no time has passed in it
+		return nil
 	}
-	a.period.End = b.now
-	p := b.ended(a)
+	a.period.End = t.now
+	p := a.endedPeriod(t)
 	p.Limit = limit
-	b.endPeriod(k, a, p)
-}
-
-// turn lets the accounts of a shard catch up, and rolls them.
-func (b *Books) turn(i int) {
-	b.catchUpShard(i)
-	if b.lag.Shards.Has(i) {
-		return
-	}
-	s := &b.shards[i]
-	s.due = never
-	for k, a := range s.accounts {
-		due := b.dueAt(a)
-		if due > b.now {
-			s.due = min(s.due, due)
-			continue
-		}
-		b.change(k, a, func() { b.roll(k, a) })
-	}
-	s.edits++ // also for the periods that bookings have closed since the shard became due
-}
-
-// turnAllDue brings all accounts up to date. A shard that is not due would not change, so it does not matter that
-// nodes may differ in which ones they visit.
-func (b *Books) turnAllDue() {
-	for i := range b.shards {
-		for b.lag.Shards.Has(i) {
-			b.catchUpShard(i)
-		}
-	}
-	for i := range b.shards {
-		if b.needsTurn(i, b.now) {
-			b.turn(i)
-		}
-	}
-}
-
-// needsTurn reports whether a turn at some time may change a shard.
-func (b *Books) needsTurn(shard int, at quota.Micros) bool {
-	return b.conduct.isDue(&b.shards[shard], at) || b.lag.Shards.Has(shard)
-}
-
-// isDue reports whether a period of a shard may have ended at some time, or may lack its end.
-func (today) isDue(s *shard, at quota.Micros) bool { return s.due <= at }
-
-// NextTurn returns the first of some shards that need a turn: one, or as many as one entry should visit.
-func (b *Books) NextTurn(among Set) Set {
-	next, _ := b.nextTurn(among, 0, b.now)
-	return next
-}
-
-// nextTurn is NextTurn for some time. It begins with the shard first, and also returns where to begin the next time.
-func (b *Books) nextTurn(among Set, first int, at quota.Micros) (turn Set, next int) {
-	accounts := 0
-	for n := range Shards {
-		shard := (first + n) % Shards
-		if !among.Has(shard) || !b.needsTurn(shard, at) {
-			continue
-		}
-		accounts += len(b.shards[shard].accounts)
-		if turn != 0 && accounts > sweepAccounts {
-			return turn, shard
-		}
-		turn |= Only(shard)
-	}
-	return turn, first
-}
-
-// gap is the time between a backup and its restore. End is 0 until a region has reported after the restore.
-type gap rules.Window
-
-func (g gap) isOpen() bool { return g.Start != 0 && g.End == 0 }
-
-// touches reports whether a period has a part of the gap.
-func (g gap) touches(w rules.Window) bool {
-	endsBefore := w.End != 0 && w.End <= g.Start
-	beginsAfter := g.End != 0 && w.Start >= g.End
-	return g.Start != 0 && !endsBefore && !beginsAfter
+	return a.endPeriod(t, p, nil)
 }
 
 // add books a net charge, of which the balance has paid a part. Refunds take neither sum below 0.
@@ -365,13 +281,13 @@ func (p *Period) add(net, paid quota.Tokens) {
 	p.Paid = max(0, add(p.Paid, paid))
 }
 
-// windowOf returns the times of the present period of an account that is rolled.
-func (ps *periods) windowOf(a *account) rules.Window {
+// presentWindow returns the times of the present period of an account that has rolled over.
+func (a *account) presentWindow(t *moment) rules.Window {
 	switch {
 	case a.hasPeriod():
 		return a.period.Window
 	case a.limit != nil:
-		return ps.calendars.present(a.limit)
+		return t.calendars.present(a.limit)
 	}
 	return rules.Window{}
 }

@@ -117,6 +117,11 @@ func (c *Change) renewalTerms() uint64 {
 
 func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
 
+// needsInvoices reports whether a change has a field that only quota.InvoiceVersion and later ones know.
+func (c *Change) needsInvoices() bool {
+	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
+}
+
 func (c *Change) invalid() bool {
 	hasDate := c.Anchor != nil && *c.Anchor != 0
 	switch {
@@ -136,35 +141,8 @@ func (c *Change) invalid() bool {
 	return (c.ID == "") != (c.TopUp == 0) // a top-up has both
 }
 
-// Check returns why the books would refuse changes now.
-func (b *Books) Check(changes []Change) error {
-	records := b.Records()
-	seen := make(keys, len(changes))
-	for i := range changes {
-		c := &changes[i]
-		if _, twice := seen[c.Key]; twice || c.invalid() {
-			return ErrPosting
-		}
-		seen.add(c.Key)
-		has := &nobody
-		if a := b.account(c.Key); a != nil {
-			has = a.of()
-		}
-		if err := b.conduct.check(c, has); err != nil {
-			return err
-		}
-		if has.Record == nil {
-			records++
-		}
-	}
-	if records > MaxRecords && records > b.Records() {
-		return fmt.Errorf("%w: the cluster has %d, and may have %d", ErrRecords, b.Records(), MaxRecords)
-	}
-	return nil
-}
-
 // check returns why a customer does not take the change.
-func (today) check(c *Change, has *Customer) error {
+func (newestVersion) check(c *Change, has *Customer) error {
 	var version uint64
 	if has.Record != nil {
 		version = has.Record.Version

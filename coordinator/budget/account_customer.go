@@ -18,7 +18,7 @@ type Customer struct {
 	// had room. Refunds go to the balance up to this amount.
 	Paid quota.Tokens `json:"paid,omitempty"`
 	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the
-	// refunds of more than was used. Only frozen code raises it. Today it is 0, because the period keeps the charges.
+	// refunds of more than was used. Only frozen code raises it. Otherwise the period keeps the charges.
 	Waived quota.Tokens `json:"waived,omitempty"`
 	// Told is the highest threshold that has had its event, in percent of ToldOf.
 	Told   uint32       `json:"told,omitempty"`
@@ -89,16 +89,16 @@ type TopUp struct {
 // nobody is the Customer of the accounts that have none.
 var nobody Customer
 
-// of returns the account's Customer, to read it.
-func (a *account) of() *Customer {
+// customerOrZero returns the account's Customer, or an empty one that must not be changed.
+func (a *account) customerOrZero() *Customer {
 	if a.customer == nil {
 		return &nobody
 	}
 	return a.customer
 }
 
-// own returns the account's Customer, to change it.
-func (a *account) own() *Customer {
+// ensureCustomer returns the account's Customer, and creates it if there is none.
+func (a *account) ensureCustomer() *Customer {
 	if a.customer == nil {
 		a.customer = new(Customer)
 	}
@@ -107,103 +107,24 @@ func (a *account) own() *Customer {
 
 // ownLimit returns the number of the account's record, None if it has none that counts.
 func (a *account) ownLimit() quota.Tokens {
-	if r := a.of().Record; r != nil && a.limit != nil && !a.limit.Prepaid() {
+	if r := a.customerOrZero().Record; r != nil && a.limit != nil && !a.limit.Prepaid() {
 		return r.Limit
 	}
 	return None
 }
 
-func (a *account) anchor() rules.Anchor {
-	if r := a.of().Record; r != nil {
-		return r.Anchored()
+func (a *account) anchor() rules.Anchor { return anchorOf(a.customerOrZero().Record) }
+
+// anchorOf returns the anchor of a record, which may be nil.
+func anchorOf(r *Record) rules.Anchor {
+	if r == nil {
+		return rules.Anchor{}
 	}
-	return rules.Anchor{}
+	return r.Anchored()
 }
 
 // Anchored returns the record's anchor with its time of day.
 func (r *Record) Anchored() rules.Anchor { return rules.Anchor{Date: r.Anchor, Time: r.AnchorTime} }
-
-// funded returns what the regions' shares are parts of. It changes less often than what is left.
-func (a *account) funded() quota.Tokens {
-	if c := a.of(); c.Balance > 0 && c.Record != nil {
-		return add(a.capacity().Burst, max(c.Record.Funded, c.Balance))
-	}
-	return a.capacity().Burst
-}
-
-// plan returns how much an account may use before its balance pays. Charges that come after its rule has gone were
-// admitted under that rule.
-func (a *account) plan() quota.Tokens {
-	if a.limit == nil {
-		return a.period.Limit
-	}
-	return a.capacity().Burst
-}
-
-// split returns the part of a net charge that the balance pays, or gets back, when so much of the limit is used. The limit pays first
-// and gets a refund last. The limit in force decides, so a downgrade destroys no balance.
-func (a *account) split(used, net quota.Tokens) quota.Tokens {
-	switch c := a.of(); {
-	case net < 0:
-		return max(net, -c.Paid)
-	case a.limit != nil && a.limit.Prepaid() && c.Record != nil:
-		return net
-	case c.Balance > 0:
-		return max(0, min(net-max(0, a.plan()-used), c.Balance))
-	}
-	return 0
-}
-
-// pay takes from the balance its part of a net charge, and returns that part. The account is settled.
-func (a *account) pay(net quota.Tokens) quota.Tokens {
-	c := a.customer
-	if c == nil {
-		return 0
-	}
-	part := a.split(a.used, net)
-	c.Balance = add(c.Balance, -part)
-	c.Paid = add(c.Paid, part)
-	limitHasRoom := part == 0 && net > 0
-	if limitHasRoom && a.limit != nil && !a.limit.InFixedWindows() {
-		c.Paid = 0
-	}
-	return part
-}
-
-// leftOf returns what is left of a limit and a balance together. Use above the limit does not count against a balance.
-func leftOf(limit, used, balance quota.Tokens) quota.Tokens {
-	if balance > 0 {
-		used = min(used, limit)
-	}
-	return add(limit-used, balance)
-}
-
-// after returns what will be used and left after a net charge to an account of which so much is used.
-func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
-	part := a.split(before, net)
-	used = max(0, add(before, net-part))
-	return used, leftOf(a.capacity().Burst, used, add(a.of().Balance, -part))
-}
-
-// terms returns what regions should know of the record of an account that is rolled.
-func (ps *periods) terms(a *account) (t Terms) {
-	t.Balance = max(0, a.of().Balance)
-	if a.limit.TakesAnchor() {
-		t.Anchor = a.anchor().Date
-	}
-	if n := a.ownLimit(); n != None {
-		t.Own = true
-		t.Limit = n
-		t.Burst = a.capacity().Burst
-	}
-	if a.of().Record == nil || !a.inFixedWindows() || a.period.End == 0 {
-		return t
-	}
-	if a.anchor().Time != 0 || a.period.Window != ps.calendars.present(a.limit) {
-		t.Period = a.period.Window
-	}
-	return t
-}
 
 // matters reports whether the account has something that a new one would lack, besides its count.
 func (c *Customer) matters() bool {

@@ -45,20 +45,20 @@ func withPending(all []Pending, p Pending) []Pending {
 // awaitCharge lets a refund wait, unless it is of nothing.
 func (a *account) awaitCharge(refund Pending) {
 	if refund.Tokens > 0 {
-		a.own().Waiting = withPending(a.of().Waiting, refund)
+		a.ensureCustomer().Waiting = withPending(a.customerOrZero().Waiting, refund)
 	}
 }
 
 // retryRefunds tries the refunds that wait, after a charge of some time. An account without periods has no timeline, so
 // it goes by that time alone.
-func (b *Books) retryRefunds(a *account, charged quota.Micros) {
-	if len(a.of().Waiting) == 0 {
+func (a *account) retryRefunds(t *moment, charged quota.Micros) {
+	if len(a.customerOrZero().Waiting) == 0 {
 		return
 	}
 	var left []Pending // copies of the customer share the list
 	for _, p := range a.customer.Waiting {
 		if a.hasPeriod() || charged <= p.Made {
-			p.Tokens = b.refund(a, p.Made, p.Tokens)
+			p.Tokens = a.placeRefund(t, p.Made, p.Tokens)
 		}
 		if p.Tokens > 0 {
 			left = append(left, p)
@@ -70,7 +70,7 @@ func (b *Books) retryRefunds(a *account, charged quota.Micros) {
 // expireRefunds ends the wait of the refunds whose time is over. They stay unplaced in the running period.
 func (a *account) expireRefunds(now quota.Micros) {
 	isOver := func(p Pending) bool { return p.Until <= now }
-	c := a.of()
+	c := a.customerOrZero()
 	if !slices.ContainsFunc(c.Waiting, isOver) {
 		return
 	}
@@ -83,8 +83,8 @@ func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 	if !a.hasPeriod() {
 		return 0
 	}
-	sum := a.of().Unplaced
-	for _, p := range a.of().Waiting {
+	sum := a.customerOrZero().Unplaced
+	for _, p := range a.customerOrZero().Waiting {
 		if p.Until <= at {
 			sum = add(sum, p.Tokens)
 		}
@@ -95,7 +95,7 @@ func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 // collectMissing is called when a refund has returned tokens to the balance. The waiting take-backs get them, if they
 // were made after the refund's charge.
 func (a *account) collectMissing(made quota.Micros, returned quota.Tokens) {
-	c := a.of()
+	c := a.customerOrZero()
 	returned = min(returned, c.Balance) // an overdrawn balance comes first
 	if len(c.Missing) == 0 || returned <= 0 {
 		return
@@ -114,6 +114,3 @@ func (a *account) collectMissing(made quota.Micros, returned quota.Tokens) {
 	}
 	c.Missing = left
 }
-
-// Unplaced returns how many accounts have refunds without a charge in their running period.
-func (b *Books) Unplaced() int { return b.tally.unplaced }

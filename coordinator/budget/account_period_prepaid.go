@@ -9,7 +9,9 @@ import (
 // A prepaid budget never renews. Its periods are the months of UTC, only so that the export has each month's use.
 
 // needsMonth reports whether the running period of a prepaid account lacks its end.
-func (today) needsMonth(a *account) bool { return a.period.End == 0 && a.hasPeriod() && a.isPrepaid() }
+func (newestVersion) needsMonth(a *account) bool {
+	return a.period.End == 0 && a.hasPeriod() && a.isPrepaid()
+}
 
 // giveMonth ends the running period with a month. If it has charges already, that is the present one. They can be of
 // any earlier time, so the period then gets no start.

@@ -1,0 +1,67 @@
+package budget
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// book applies an entry, which is a charge or a refund.
+func (a *account) book(t *moment, e Entry) []Event {
+	if e.isRefund() {
+		return a.refund(t, e)
+	}
+	return a.charge(t, e)
+}
+
+// charge bills the cost of an entry to the running period, however late the entry comes.
+func (a *account) charge(t *moment, e Entry) []Event {
+	events := a.prepare(t, a.withoutOtherPlan(e))
+	a.expireRefunds(t.now)
+
+	// The balance pays nothing that the entry's plan had room for, even if the customer has a smaller plan by now.
+	a.bill(t, max(a.chosen, e.Chosen), e.Net)
+	a.addToTimeline(Stretch{From: e.Made, To: max(e.Made, e.Netted), Net: e.Net})
+	if a.hasPeriod() && e.Net > 0 && max(e.Made, e.Latest) > t.now {
+		a.period.Latest = max(a.period.Latest, e.Made, e.Latest)
+	}
+	a.retryRefunds(t, e.Made)
+	return append(events, a.checkThresholds(t)...)
+}
+
+// withoutOtherPlan returns an entry that can only confirm the account's plan. Plans are chosen for a whole batch before
+// any of it is charged, so an entry with another plan has lost to a newer one.
+func (a *account) withoutOtherPlan(e Entry) Entry {
+	if e.Chosen != a.chosen {
+		e.Chosen = 0
+	}
+	return e
+}
+
+// prepare makes an account ready to be billed for an entry.
+func (a *account) prepare(t *moment, e Entry) []Event {
+	events := a.advanceWithPlan(t, e)
+	a.ensurePeriod()
+	return append(events, a.checkThresholds(t)...)
+}
+
+// advanceWithPlan brings an account to the present under its old plan, and then lets an entry choose the plan.
+func (a *account) advanceWithPlan(t *moment, e Entry) []Event {
+	events := a.advance(t)
+	a.choosePlan(t, e)
+	return events
+}
+
+// choosePlan gives an account the plan of an entry, unless a newer request has chosen another one. A clock that is
+// ahead cannot keep its choice in effect.
+func (a *account) choosePlan(t *moment, e Entry) {
+	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {
+		a.chosen = e.Chosen
+		a.chosenAt = min(e.Latest, t.now)
+	}
+}
+
+// bill adds a net charge under some plan to the running period. What the balance does not pay counts against the limit.
+func (a *account) bill(t *moment, chosen, net quota.Tokens) {
+	paid := a.payFromBalance(chosen, net)
+	a.addUse(t, net-paid)
+	if a.hasPeriod() {
+		a.period.add(net, paid)
+	}
+}

@@ -1,0 +1,158 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A refund names the time of its charge. That charge is in the period of that time, or in a later one if it was booked
+// late. So the refund goes to the first of these periods that has something left:
+//
+//   - A closed period never changes, so there it is a correction: it returns what the balance had paid, and makes no
+//     room in the running period.
+//   - In the running period it lowers what is charged, and the customer can spend that again.
+//
+// For example, a customer reserves 300 on 31 January, of which the limit covers 200 and the balance pays 100. On
+// 1 February, 250 are refunded. January's invoice stays at 300, February's shows a correction of 250 for January, and
+// the balance gets its 100 back. A day earlier, the same refund would have lowered January's invoice to 50.
+//
+// A refund takes only charges that were made by its time (account_refund_timeline.go). The rest waits for its charge
+// (account_refund_pending.go).
+
+// Correction is the sum of the refunds that came in one period for the reservations of a closed one.
+type Correction struct {
+	// Of is the closed period, and In the start of the one in which the refunds came.
+	Of rules.Window `json:"of"`
+	In quota.Micros `json:"in_us"`
+	// Refunded is never more than was charged in the closed period, in all its corrections together. ToBalance is the
+	// part of it that the balance has got back, and never more than it had paid.
+	Refunded  quota.Tokens `json:"refunded"`
+	ToBalance quota.Tokens `json:"to_balance,omitempty"`
+}
+
+// CorrectionsIn returns the corrections that came in a period.
+func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
+	for _, x := range c.Corrections {
+		if x.In == p.Start {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// refund takes back the amount of an entry. The part that finds no charge waits for one.
+func (a *account) refund(t *moment, e Entry) []Event {
+	events := a.prepare(t, a.withoutOtherPlan(e))
+	a.expireRefunds(t.now)
+
+	unplaced := a.placeRefund(t, e.Made, -e.Net)
+	a.awaitCharge(Pending{Made: e.Made, Tokens: unplaced, Until: t.now + RefundWait})
+	return append(events, a.checkThresholds(t)...)
+}
+
+// placeRefund takes an amount off the charges that were made by some time, and returns the part that has found none.
+// The account must have advanced.
+func (a *account) placeRefund(t *moment, made quota.Micros, amount quota.Tokens) (unplaced quota.Tokens) {
+	balanceBefore := a.customerOrZero().Balance
+	likely, fallback := a.closedPeriodsFor(made)
+	charged := add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
+	refundable := max(0, charged-a.madeAfter(made))
+	placed := min(amount, refundable)
+
+	remaining := placed
+	for _, p := range likely {
+		remaining -= a.correct(p, remaining)
+	}
+	remaining -= a.refundRunning(t, remaining)
+	for _, p := range slices.Backward(fallback) {
+		remaining -= a.correct(p, remaining)
+	}
+
+	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
+	a.collectMissing(made, a.customerOrZero().Balance-balanceBefore)
+	return amount - placed
+}
+
+// runningCharges returns what the running period has charged. Without periods, that is what has not refilled yet.
+func (a *account) runningCharges() quota.Tokens {
+	if !a.hasPeriod() {
+		return add(a.used, a.customerOrZero().Paid)
+	}
+	return max(0, a.period.Charged)
+}
+
+// closedCharges returns what some closed periods have charged, less their corrections.
+func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
+	for _, p := range closed {
+		sum = add(sum, max(0, a.customer.uncorrected(p).Charged))
+	}
+	return sum
+}
+
+// refundRunning takes as much of a refund off the running period as that has charged. It returns that part.
+func (a *account) refundRunning(t *moment, refund quota.Tokens) quota.Tokens {
+	refund = min(refund, a.runningCharges())
+	a.bill(t, a.chosen, -refund)
+	return refund
+}
+
+// closedPeriodsFor returns the closed periods that may have a charge of some time as likely. Its refund goes to the
+// fallback periods only when these and the running one have nothing left. The fallback periods are:
+//
+//   - the other months of a prepaid budget, which only divide its export;
+//   - the closed periods after one that may have the charge. Say that a clock is ahead, so that January has a charge
+//     dated March. A refund for February then corrects January first. When the refund of that charge comes, January
+//     has too little left, and February still has what the first refund was for.
+func (a *account) closedPeriodsFor(made quota.Micros) (likely, fallback []Period) {
+	if !a.hasPeriod() {
+		return nil, nil
+	}
+	for _, p := range a.customerOrZero().Closed {
+		switch {
+		case p.mayHave(made):
+			likely = append(likely, p)
+		case a.isPrepaid() || len(likely) > 0:
+			fallback = append(fallback, p)
+		}
+	}
+	return likely, fallback
+}
+
+// uncorrected returns a closed period less its corrections.
+func (c *Customer) uncorrected(p Period) Period {
+	for _, x := range c.Corrections {
+		if x.Of == p.Window {
+			p.Charged -= x.Refunded
+			p.Paid -= x.ToBalance
+		}
+	}
+	return p
+}
+
+// correct makes as much of a refund a correction as a closed period has charged. It returns that part.
+func (a *account) correct(p Period, refund quota.Tokens) quota.Tokens {
+	c := a.customer
+	p = c.uncorrected(p)
+	refund = min(refund, p.Charged)
+	if refund <= 0 {
+		return 0
+	}
+	toBalance := max(0, min(refund, p.Paid))
+	c.Balance = add(c.Balance, toBalance)
+	c.addCorrection(Correction{Of: p.Window, In: a.period.Start, Refunded: refund, ToBalance: toBalance})
+	return refund
+}
+
+func (c *Customer) addCorrection(x Correction) {
+	c.Corrections = slices.Clone(c.Corrections) // copies of the customer share the list
+	for i := range c.Corrections {
+		if same := &c.Corrections[i]; same.Of == x.Of && same.In == x.In {
+			same.Refunded += x.Refunded
+			same.ToBalance += x.ToBalance
+			return
+		}
+	}
+	c.Corrections = append(c.Corrections, x)
+}

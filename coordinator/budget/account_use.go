@@ -1,0 +1,143 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// This file says how much of its limit an account has used and left, for each algorithm.
+
+// Slot is what was booked of a sliding window, at the time of its last booking.
+type Slot struct {
+	At     quota.Micros
+	Tokens quota.Tokens
+}
+
+// slotsPerWindow bounds the slots of an account. Bookings in the same part of a window share a slot, and are free
+// with the last one.
+const slotsPerWindow = 64
+
+// capacity returns the account's limit in numbers.
+func (a *account) capacity() quota.Capacity { return a.capacityUnder(a.chosen) }
+
+// capacityUnder is capacity if requests have chosen the plan with some limit.
+func (a *account) capacityUnder(chosen quota.Tokens) quota.Capacity {
+	n := a.ownLimit()
+	switch {
+	case a.limit == nil:
+		return quota.Capacity{}
+	case n != None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
+		return a.limit.ForCustomer(n).Capacity
+	case n != None:
+	case chosen == 0 || !a.limit.Chosen():
+		return a.limit.Capacity
+	default:
+		n = chosen
+	}
+	return quota.Capacity{Rate: quota.Rate{Tokens: n, Per: a.limit.Rate.Per}, Burst: n}
+}
+
+// usedAt returns what an account has used now.
+func (a *account) usedAt(t *moment) quota.Tokens {
+	switch {
+	case a.used == 0:
+		return 0
+	case a.hasPeriod() && (a.limit == nil || a.limit.InFixedWindows()):
+		if a.periodHasEnded(t) {
+			return 0
+		}
+		return a.used
+	case a.limit == nil:
+		return a.used
+	case a.limit.Algorithm == rules.FixedWindow:
+		if a.at < t.calendars.present(a.limit).Start {
+			return 0
+		}
+		return a.used
+	case a.limit.Algorithm == rules.SlidingWindow:
+		used := a.used
+		for _, s := range a.slots[:a.expiredSlots(t)] {
+			used -= s.Tokens
+		}
+		return used
+	}
+	level, _ := quota.Capacity{Rate: a.capacity().Rate}.Refill(-a.used, t.now-a.at)
+	return -level
+}
+
+// expiredSlots returns how many slots have left the sliding window.
+func (a *account) expiredSlots(t *moment) (n int) {
+	for n < len(a.slots) && a.slots[n].At+a.limit.Window <= t.now {
+		n++
+	}
+	return n
+}
+
+// leftAt returns what is left of an account's limit and balance. Late costs or a lowered limit take it below 0.
+func (a *account) leftAt(t *moment) quota.Tokens {
+	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)
+}
+
+// refill frees what the limit's algorithm has given back since the account last changed. Call rollOver first.
+func (a *account) refill(t *moment) {
+	a.used = a.usedAt(t)
+	a.at = t.now
+	if a.limit != nil && len(a.slots) > 0 {
+		a.slots = slices.Delete(a.slots, 0, a.expiredSlots(t))
+	}
+}
+
+// addUse counts an amount against the limit of an account that has advanced. It returns by how much that has changed
+// what is used, which never falls below 0.
+func (a *account) addUse(t *moment, amount quota.Tokens) (change quota.Tokens) {
+	used := max(0, add(a.used, amount))
+	change = used - a.used
+	a.used = used
+	if a.limit == nil || a.limit.Window == 0 {
+		a.slots = nil
+	} else {
+		a.addToSlots(t, change)
+	}
+	return change
+}
+
+func (a *account) addToSlots(t *moment, change quota.Tokens) {
+	part := a.limit.Window / slotsPerWindow
+	last := len(a.slots) - 1
+	sharesLast := last >= 0 && a.slots[last].At/part == t.now/part
+	if change > 0 && sharesLast {
+		a.slots[last] = Slot{t.now, a.slots[last].Tokens + change}
+	} else if change > 0 {
+		a.slots = append(a.slots, Slot{t.now, change})
+	}
+	for change < 0 { // a refund frees the newest slots
+		s := &a.slots[len(a.slots)-1]
+		freed := min(s.Tokens, -change)
+		s.Tokens -= freed
+		change += freed
+		if s.Tokens == 0 {
+			a.slots = a.slots[:len(a.slots)-1]
+		}
+	}
+}
+
+// setLimit gives an account another limit. What is used stays. The time until now has passed by the old limit, so a
+// mistyped rate counts only while it is in effect.
+func (a *account) setLimit(t *moment, l *rules.Limit) {
+	if a.limit != nil && (l == nil || !a.limit.RenewsLike(l)) {
+		a.refill(t)
+	}
+	a.limit = l
+	switch {
+	case l == nil:
+	case l.Window == 0:
+		a.slots = nil
+	case len(a.slots) == 0 && a.used > 0:
+		a.slots = []Slot{{a.at, a.used}}
+	}
+}
+
+// whole rounds down to whole tokens.
+func whole(n quota.Tokens) quota.Tokens { return n - n%quota.Token }
