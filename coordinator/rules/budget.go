@@ -3,7 +3,6 @@ package rules
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -132,7 +131,7 @@ func (r *Rule) AppendBudgetKey(dst []byte, domain string, entries []Entry, limit
 func (n *node) namesCustomer() bool { return n.open() && !n.share }
 
 // AsBudget takes the results of Set.Overridden for a limit that IsBudget, and returns the limit and the key of that budget. It has the
-// algorithm of the rule's limit with the same period, if there is exactly one.
+// algorithm and the enforcement of the rule's limit with the same period, if there is exactly one.
 func (r *Rule) AsBudget(override *Limit, k quota.Key) (*Limit, quota.Key) {
 	l := *override
 	like := &Limit{Align: AlignEpoch}
@@ -147,14 +146,15 @@ func (r *Rule) AsBudget(override *Limit, k quota.Key) (*Limit, quota.Key) {
 	if like.windowed() {
 		l.Algorithm, l.Align, l.TimeZone, l.windows, l.Window = like.Algorithm, like.Align, like.TimeZone, like.windows, like.Window
 		l.phase = like.phase
+		l.Enforcement = like.Enforcement
 		l.Rate.Tokens, l.MaxDebt, l.Settle = 0, 0, false
 	}
-	seconds := strconv.FormatInt(int64(l.Rate.Per/quota.Second), 10)
-	l.Standing, l.class, l.calendar = DefaultWindowStanding, r.ID+overrideSpan+seconds, like.calendar
+	suffix := overrideSuffix(&l)
+	l.Standing, l.class, l.calendar = DefaultWindowStanding, r.ID+suffix, like.calendar
 	if l.calendar == "" {
 		l.calendar = l.ownCalendar()
 	}
-	return &l, quota.Key(EntriesOf(k) + overrideSpan + seconds)
+	return &l, quota.Key(EntriesOf(k) + suffix)
 }
 
 // BudgetOf returns the budget that counts a key and its rule, or nil. If requests choose its number, the limit of a counter is the

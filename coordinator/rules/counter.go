@@ -46,6 +46,9 @@ func (b *builder) counter(rule *Rule, l *Limit, q strictyaml.Fields) {
 	case first.limit.Rate.Per != l.Rate.Per || first.limit.ownCalendar() != l.ownCalendar() || first.limit.Window != l.Window:
 		f.Problem("the counter %s counts in another period or by another algorithm %s; give both limits the same `unit`, `algorithm`, `align`, `time_zone` and `starts`",
 			quoted(name), b.place(first.node))
+	case first.limit.Enforcement != l.Enforcement:
+		f.Problem("the counter %s is %s here, and %s %s; give both limits the same `enforcement`",
+			quoted(name), l.Enforcement, first.limit.Enforcement, b.place(first.node))
 	case !slices.Equal(first.limit.notifyAt, l.notifyAt):
 		f.Problem("the counter %s has other thresholds %s; give both limits the same `notify_at`", quoted(name), b.place(first.node))
 	case customerOf(first.node) != customerOf(rule.node):

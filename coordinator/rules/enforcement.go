@@ -5,14 +5,14 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// Enforcement is how the regions together keep to a rate.
+// Enforcement is how the regions together keep to a limit.
 type Enforcement uint8
 
 const (
 	// EnforcementStrict divides the limit among the regions. A request beyond its region's part waits for a lease.
 	EnforcementStrict Enforcement = iota
 	// EnforcementLocalFirst gives each region the whole limit. Regions report their use in the background, and a client
-	// who uses several of them repays the excess.
+	// who uses several of them repays the excess. Of a budget, each region admits what is left as far as it knows.
 	EnforcementLocalFirst
 	// EnforcementPerRegion gives each region the whole limit, and nothing is reported.
 	EnforcementPerRegion
@@ -41,6 +41,10 @@ func (b *builder) enforcement(fields strictyaml.Fields) enforcementChoice {
 // chooseEnforcement gives a limit that is complete otherwise its enforcement: its own, or else that of the document if
 // it can have that. q is the block `quota`.
 func (b *builder) chooseEnforcement(l *Limit, q strictyaml.Fields) {
+	if l.Rate.Per >= quota.MicrosOf(day) {
+		b.chooseBudgetEnforcement(l, q)
+		return
+	}
 	choice := b.enforcement(q)
 	isOwn := choice.written
 	if !isOwn {
@@ -59,14 +63,10 @@ func (b *builder) chooseEnforcement(l *Limit, q strictyaml.Fields) {
 	}
 }
 
-// obstacleTo says why a limit cannot have an enforcement and what to write instead, or nothing if it can.
+// obstacleTo says why a rate cannot have an enforcement and what to write instead, or nothing if it can.
 func (l *Limit) obstacleTo(e Enforcement) string {
 	switch {
-	case e == EnforcementStrict:
-		return ""
-	case l.Rate.Per >= quota.MicrosOf(day):
-		return "with a limit by the day or longer, which is always strict; leave it out, or limit by the hour"
-	case e == EnforcementPerRegion:
+	case e != EnforcementLocalFirst:
 		return ""
 	case l.windowed():
 		return "with `algorithm: " + l.Algorithm.String() + "`: a window has no refill that could repay an excess; " +
@@ -103,8 +103,8 @@ func (l *Limit) refuseLeaseKeys(q strictyaml.Fields) {
 	}
 }
 
-// enforceOverride gives a limit that a request brings the enforcement of the rule's first rate, or else that of the
-// document.
+// enforceOverride gives a rate that a request brings the enforcement of the rule's first rate, or else that of the
+// document. A budget gets its enforcement from AsBudget.
 func (r *Rule) enforceOverride(override *Limit) {
 	e := r.enforcement
 	for i := range r.Limits {
@@ -113,7 +113,7 @@ func (r *Rule) enforceOverride(override *Limit) {
 			break
 		}
 	}
-	if override.obstacleTo(e) == "" {
+	if override.Rate.Per < quota.MicrosOf(day) && override.obstacleTo(e) == "" {
 		override.enforce(e)
 	}
 }

@@ -146,6 +146,7 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	}
 	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {
 		l.prepay(q, unit, requests, multiplier)
+		b.chooseBudgetEnforcement(l, q)
 		b.checkStoreFailure(l, q)
 		b.notify(q.Get("notify_at"), l)
 		b.was(q.Get("was"), l)

@@ -93,7 +93,7 @@ type Limit struct {
 	OnDisconnect OnDisconnect
 	// OnStoreFailure is as written, and OnStoreFailureLocal without the key. StoreFailureAt knows the default.
 	OnStoreFailure OnStoreFailure
-	// Enforcement is EnforcementStrict unless Whole is set.
+	// Enforcement is EnforcementStrict unless Whole is set, or the limit is a local-first budget.
 	Enforcement Enforcement
 	// ColdStartWait is how long a request may wait for the region's first lease of the key
 	// if the standing share is spent. With 0, requests do not wait.

@@ -32,7 +32,7 @@ func (s *Set) SmallShares(regions quota.Shares) (warnings Problems) {
 
 // smallShare says that a limit has a small share and what to write, or nothing.
 func (l *Limit) smallShare(regions quota.Shares) string {
-	if l.enforcementWritten || l.Burst == 0 || l.obstacleTo(EnforcementPerRegion) != "" || l.Shape {
+	if l.enforcementWritten || l.Burst == 0 || l.Rate.Per >= quota.MicrosOf(day) || l.Shape {
 		return ""
 	}
 	least, where := l.Burst, ""

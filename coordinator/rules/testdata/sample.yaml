@@ -7,7 +7,7 @@ domain: shop
 allow_override: true            # default; false: limits that requests bring are ignored, unless a rule allows them
 merge: false                    # default; true: the descriptors are added to those of other documents of this domain
 strict: false                   # default; true: a request is denied if no rule matches one of its descriptors
-enforcement: strict             # default; local_first, per_region: for all rates that can have it. Also in `quota`
+enforcement: strict             # default; local_first, per_region: for all rates that can have it. Also in `quota`, where a budget can be local_first
 
 # YAML anchors may be defined where they are first used and merged with `<<`.
 descriptors:

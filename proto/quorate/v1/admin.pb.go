@@ -2568,7 +2568,7 @@ type ExplainedLimit struct {
 	// and the pool has the rest. left_microtokens is always present; what the regions in away have spent is not taken off.
 	Budget *BudgetUsage  `protobuf:"bytes,11,opt,name=budget,proto3" json:"budget,omitempty"`
 	Away   []*AwayRegion `protobuf:"bytes,12,rep,name=away,proto3" json:"away,omitempty"`
-	// enforcement is local_first or per_region, and empty for a strict limit. With it, each region has the whole limit,
+	// enforcement is local_first or per_region, and empty for a strict limit. With it, each region has the whole of a rate,
 	// and there is no pool. left_microtokens is then the least that a region has left, and absent for per_region.
 	Enforcement   string `protobuf:"bytes,40,opt,name=enforcement,proto3" json:"enforcement,omitempty"`
 	unknownFields protoimpl.UnknownFields

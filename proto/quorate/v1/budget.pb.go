@@ -274,7 +274,9 @@ type Batch struct {
 	// first says that the line has no hints.
 	First bool `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`
 	// entries are of keys of the shard. Only those with a time may repeat a key.
-	Entries       []*Spent `protobuf:"bytes,5,rep,name=entries,proto3" json:"entries,omitempty"`
+	Entries []*Spent `protobuf:"bytes,5,rep,name=entries,proto3" json:"entries,omitempty"`
+	// mark is that of the line's last answer.
+	Mark          *HintMark `protobuf:"bytes,6,opt,name=mark,proto3" json:"mark,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -344,6 +346,68 @@ func (x *Batch) GetEntries() []*Spent {
 	return nil
 }
 
+func (x *Batch) GetMark() *HintMark {
+	if x != nil {
+		return x.Mark
+	}
+	return nil
+}
+
+// HintMark says for which local-first budgets a line's hints are complete, from cluster version 8 on.
+type HintMark struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// at_us is the Unix time up to which the line has all hints.
+	AtUs int64 `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
+	// classes are the FNV-1a hashes of the classes of these budgets.
+	Classes       []uint32 `protobuf:"fixed32,2,rep,packed,name=classes,proto3" json:"classes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HintMark) Reset() {
+	*x = HintMark{}
+	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HintMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HintMark) ProtoMessage() {}
+
+func (x *HintMark) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HintMark.ProtoReflect.Descriptor instead.
+func (*HintMark) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *HintMark) GetAtUs() int64 {
+	if x != nil {
+		return x.AtUs
+	}
+	return 0
+}
+
+func (x *HintMark) GetClasses() []uint32 {
+	if x != nil {
+		return x.Classes
+	}
+	return nil
+}
+
 type Spent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Key   []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
@@ -363,7 +427,7 @@ type Spent struct {
 
 func (x *Spent) Reset() {
 	*x = Spent{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	mi := &file_quorate_v1_budget_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -375,7 +439,7 @@ func (x *Spent) String() string {
 func (*Spent) ProtoMessage() {}
 
 func (x *Spent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[4]
+	mi := &file_quorate_v1_budget_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -388,7 +452,7 @@ func (x *Spent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spent.ProtoReflect.Descriptor instead.
 func (*Spent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{4}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Spent) GetKey() []byte {
@@ -451,7 +515,7 @@ type Want struct {
 
 func (x *Want) Reset() {
 	*x = Want{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[5]
+	mi := &file_quorate_v1_budget_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -463,7 +527,7 @@ func (x *Want) String() string {
 func (*Want) ProtoMessage() {}
 
 func (x *Want) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[5]
+	mi := &file_quorate_v1_budget_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -476,7 +540,7 @@ func (x *Want) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Want.ProtoReflect.Descriptor instead.
 func (*Want) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{5}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Want) GetKey() []byte {
@@ -543,7 +607,7 @@ type BookResponse struct {
 
 func (x *BookResponse) Reset() {
 	*x = BookResponse{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[6]
+	mi := &file_quorate_v1_budget_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +619,7 @@ func (x *BookResponse) String() string {
 func (*BookResponse) ProtoMessage() {}
 
 func (x *BookResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[6]
+	mi := &file_quorate_v1_budget_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +632,7 @@ func (x *BookResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BookResponse.ProtoReflect.Descriptor instead.
 func (*BookResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{6}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *BookResponse) GetAnswers() []*LineAnswer {
@@ -627,17 +691,19 @@ type LineAnswer struct {
 	To uint64 `protobuf:"fixed64,2,opt,name=to,proto3" json:"to,omitempty"`
 	// last is the last batch that is booked. If it is to, the allowances are the changes since the
 	// batch's prev. Otherwise they are all that the line has.
-	Last          uint64       `protobuf:"fixed64,3,opt,name=last,proto3" json:"last,omitempty"`
-	Defaults      []*Allowance `protobuf:"bytes,4,rep,name=defaults,proto3" json:"defaults,omitempty"`
-	Exceptions    []*Allowance `protobuf:"bytes,5,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
-	Hints         []*UsageHint `protobuf:"bytes,6,rep,name=hints,proto3" json:"hints,omitempty"`
+	Last       uint64       `protobuf:"fixed64,3,opt,name=last,proto3" json:"last,omitempty"`
+	Defaults   []*Allowance `protobuf:"bytes,4,rep,name=defaults,proto3" json:"defaults,omitempty"`
+	Exceptions []*Allowance `protobuf:"bytes,5,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	Hints      []*UsageHint `protobuf:"bytes,6,rep,name=hints,proto3" json:"hints,omitempty"`
+	// mark replaces that of the line, also if it is absent.
+	Mark          *HintMark `protobuf:"bytes,7,opt,name=mark,proto3" json:"mark,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LineAnswer) Reset() {
 	*x = LineAnswer{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[7]
+	mi := &file_quorate_v1_budget_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +715,7 @@ func (x *LineAnswer) String() string {
 func (*LineAnswer) ProtoMessage() {}
 
 func (x *LineAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[7]
+	mi := &file_quorate_v1_budget_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +728,7 @@ func (x *LineAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineAnswer.ProtoReflect.Descriptor instead.
 func (*LineAnswer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{7}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *LineAnswer) GetShard() uint32 {
@@ -707,6 +773,13 @@ func (x *LineAnswer) GetHints() []*UsageHint {
 	return nil
 }
 
+func (x *LineAnswer) GetMark() *HintMark {
+	if x != nil {
+		return x.Mark
+	}
+	return nil
+}
+
 // Allowance is how much a region may spend beyond what is booked. name is a class for a default,
 // and a key for an exception. -1 removes it.
 type Allowance struct {
@@ -719,7 +792,7 @@ type Allowance struct {
 
 func (x *Allowance) Reset() {
 	*x = Allowance{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[8]
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -731,7 +804,7 @@ func (x *Allowance) String() string {
 func (*Allowance) ProtoMessage() {}
 
 func (x *Allowance) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[8]
+	mi := &file_quorate_v1_budget_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -744,7 +817,7 @@ func (x *Allowance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allowance.ProtoReflect.Descriptor instead.
 func (*Allowance) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{8}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Allowance) GetName() []byte {
@@ -761,7 +834,7 @@ func (x *Allowance) GetMicrotokens() int64 {
 	return 0
 }
 
-// UsageHint is what is booked of a key. It admits nothing.
+// UsageHint is what is booked of a key. Only local-first budgets admit requests by it.
 type UsageHint struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	Key             []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
@@ -778,7 +851,7 @@ type UsageHint struct {
 
 func (x *UsageHint) Reset() {
 	*x = UsageHint{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +863,7 @@ func (x *UsageHint) String() string {
 func (*UsageHint) ProtoMessage() {}
 
 func (x *UsageHint) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[9]
+	mi := &file_quorate_v1_budget_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +876,7 @@ func (x *UsageHint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsageHint.ProtoReflect.Descriptor instead.
 func (*UsageHint) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *UsageHint) GetKey() []byte {
@@ -860,7 +933,7 @@ type HintTerms struct {
 
 func (x *HintTerms) Reset() {
 	*x = HintTerms{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -872,7 +945,7 @@ func (x *HintTerms) String() string {
 func (*HintTerms) ProtoMessage() {}
 
 func (x *HintTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[10]
+	mi := &file_quorate_v1_budget_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -885,7 +958,7 @@ func (x *HintTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HintTerms.ProtoReflect.Descriptor instead.
 func (*HintTerms) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *HintTerms) GetOwn() bool {
@@ -946,7 +1019,7 @@ type DueRequest struct {
 
 func (x *DueRequest) Reset() {
 	*x = DueRequest{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[11]
+	mi := &file_quorate_v1_budget_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -958,7 +1031,7 @@ func (x *DueRequest) String() string {
 func (*DueRequest) ProtoMessage() {}
 
 func (x *DueRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[11]
+	mi := &file_quorate_v1_budget_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -971,7 +1044,7 @@ func (x *DueRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueRequest.ProtoReflect.Descriptor instead.
 func (*DueRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DueRequest) GetSender() *Sender {
@@ -990,7 +1063,7 @@ type DueResponse struct {
 
 func (x *DueResponse) Reset() {
 	*x = DueResponse{}
-	mi := &file_quorate_v1_budget_proto_msgTypes[12]
+	mi := &file_quorate_v1_budget_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1002,7 +1075,7 @@ func (x *DueResponse) String() string {
 func (*DueResponse) ProtoMessage() {}
 
 func (x *DueResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_budget_proto_msgTypes[12]
+	mi := &file_quorate_v1_budget_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1015,7 +1088,7 @@ func (x *DueResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DueResponse.ProtoReflect.Descriptor instead.
 func (*DueResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_budget_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DueResponse) GetLines() uint64 {
@@ -1048,13 +1121,17 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\asettled\x18\t \x03(\x06R\asettled\"8\n" +
 	"\x12DeferredSettlement\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
-	"\x04body\x18\x02 \x01(\fR\x04body\"\x84\x01\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"\xae\x01\n" +
 	"\x05Batch\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04prev\x18\x03 \x01(\x06R\x04prev\x12\x14\n" +
 	"\x05first\x18\x04 \x01(\bR\x05first\x12+\n" +
-	"\aentries\x18\x05 \x03(\v2\x11.quorate.v1.SpentR\aentries\"\xc4\x01\n" +
+	"\aentries\x18\x05 \x03(\v2\x11.quorate.v1.SpentR\aentries\x12(\n" +
+	"\x04mark\x18\x06 \x01(\v2\x14.quorate.v1.HintMarkR\x04mark\"9\n" +
+	"\bHintMark\x12\x13\n" +
+	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x18\n" +
+	"\aclasses\x18\x02 \x03(\aR\aclasses\"\xc4\x01\n" +
 	"\x05Spent\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12'\n" +
 	"\x0fnet_microtokens\x18\x02 \x01(\x12R\x0enetMicrotokens\x12-\n" +
@@ -1076,7 +1153,7 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x05again\x18\x04 \x01(\x06R\x05again\x12\x14\n" +
 	"\x05taken\x18\x05 \x01(\bR\x05taken\x12\x12\n" +
 	"\x04kept\x18\x06 \x01(\bR\x04kept\x12:\n" +
-	"\bdeferred\x18\a \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\"\xdd\x01\n" +
+	"\bdeferred\x18\a \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\"\x87\x02\n" +
 	"\n" +
 	"LineAnswer\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
@@ -1086,7 +1163,8 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\n" +
 	"exceptions\x18\x05 \x03(\v2\x15.quorate.v1.AllowanceR\n" +
 	"exceptions\x12+\n" +
-	"\x05hints\x18\x06 \x03(\v2\x15.quorate.v1.UsageHintR\x05hints\"A\n" +
+	"\x05hints\x18\x06 \x03(\v2\x15.quorate.v1.UsageHintR\x05hints\x12(\n" +
+	"\x04mark\x18\a \x01(\v2\x14.quorate.v1.HintMarkR\x04mark\"A\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x12R\vmicrotokens\"\xa9\x01\n" +
@@ -1125,46 +1203,49 @@ func file_quorate_v1_budget_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_budget_proto_rawDescData
 }
 
-var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_quorate_v1_budget_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_quorate_v1_budget_proto_goTypes = []any{
 	(*Sender)(nil),             // 0: quorate.v1.Sender
 	(*BookRequest)(nil),        // 1: quorate.v1.BookRequest
 	(*DeferredSettlement)(nil), // 2: quorate.v1.DeferredSettlement
 	(*Batch)(nil),              // 3: quorate.v1.Batch
-	(*Spent)(nil),              // 4: quorate.v1.Spent
-	(*Want)(nil),               // 5: quorate.v1.Want
-	(*BookResponse)(nil),       // 6: quorate.v1.BookResponse
-	(*LineAnswer)(nil),         // 7: quorate.v1.LineAnswer
-	(*Allowance)(nil),          // 8: quorate.v1.Allowance
-	(*UsageHint)(nil),          // 9: quorate.v1.UsageHint
-	(*HintTerms)(nil),          // 10: quorate.v1.HintTerms
-	(*DueRequest)(nil),         // 11: quorate.v1.DueRequest
-	(*DueResponse)(nil),        // 12: quorate.v1.DueResponse
+	(*HintMark)(nil),           // 4: quorate.v1.HintMark
+	(*Spent)(nil),              // 5: quorate.v1.Spent
+	(*Want)(nil),               // 6: quorate.v1.Want
+	(*BookResponse)(nil),       // 7: quorate.v1.BookResponse
+	(*LineAnswer)(nil),         // 8: quorate.v1.LineAnswer
+	(*Allowance)(nil),          // 9: quorate.v1.Allowance
+	(*UsageHint)(nil),          // 10: quorate.v1.UsageHint
+	(*HintTerms)(nil),          // 11: quorate.v1.HintTerms
+	(*DueRequest)(nil),         // 12: quorate.v1.DueRequest
+	(*DueResponse)(nil),        // 13: quorate.v1.DueResponse
 }
 var file_quorate_v1_budget_proto_depIdxs = []int32{
 	0,  // 0: quorate.v1.BookRequest.sender:type_name -> quorate.v1.Sender
 	3,  // 1: quorate.v1.BookRequest.batches:type_name -> quorate.v1.Batch
-	5,  // 2: quorate.v1.BookRequest.wants:type_name -> quorate.v1.Want
+	6,  // 2: quorate.v1.BookRequest.wants:type_name -> quorate.v1.Want
 	3,  // 3: quorate.v1.BookRequest.handed:type_name -> quorate.v1.Batch
 	2,  // 4: quorate.v1.BookRequest.deferred:type_name -> quorate.v1.DeferredSettlement
-	4,  // 5: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
-	7,  // 6: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
-	7,  // 7: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
-	2,  // 8: quorate.v1.BookResponse.deferred:type_name -> quorate.v1.DeferredSettlement
-	8,  // 9: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
-	8,  // 10: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
-	9,  // 11: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
-	10, // 12: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
-	0,  // 13: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
-	1,  // 14: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
-	11, // 15: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
-	6,  // 16: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
-	12, // 17: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
-	16, // [16:18] is the sub-list for method output_type
-	14, // [14:16] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	5,  // 5: quorate.v1.Batch.entries:type_name -> quorate.v1.Spent
+	4,  // 6: quorate.v1.Batch.mark:type_name -> quorate.v1.HintMark
+	8,  // 7: quorate.v1.BookResponse.answers:type_name -> quorate.v1.LineAnswer
+	8,  // 8: quorate.v1.BookResponse.tables:type_name -> quorate.v1.LineAnswer
+	2,  // 9: quorate.v1.BookResponse.deferred:type_name -> quorate.v1.DeferredSettlement
+	9,  // 10: quorate.v1.LineAnswer.defaults:type_name -> quorate.v1.Allowance
+	9,  // 11: quorate.v1.LineAnswer.exceptions:type_name -> quorate.v1.Allowance
+	10, // 12: quorate.v1.LineAnswer.hints:type_name -> quorate.v1.UsageHint
+	4,  // 13: quorate.v1.LineAnswer.mark:type_name -> quorate.v1.HintMark
+	11, // 14: quorate.v1.UsageHint.terms:type_name -> quorate.v1.HintTerms
+	0,  // 15: quorate.v1.DueRequest.sender:type_name -> quorate.v1.Sender
+	1,  // 16: quorate.v1.Budget.Book:input_type -> quorate.v1.BookRequest
+	12, // 17: quorate.v1.Budget.Due:input_type -> quorate.v1.DueRequest
+	7,  // 18: quorate.v1.Budget.Book:output_type -> quorate.v1.BookResponse
+	13, // 19: quorate.v1.Budget.Due:output_type -> quorate.v1.DueResponse
+	18, // [18:20] is the sub-list for method output_type
+	16, // [16:18] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_budget_proto_init() }
@@ -1178,7 +1259,7 @@ func file_quorate_v1_budget_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_budget_proto_rawDesc), len(file_quorate_v1_budget_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
