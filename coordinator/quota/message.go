@@ -217,6 +217,9 @@ type Elsewhere struct {
 	// NextFree is how long until the next slot of a sliding window is free, in any region. It is 0 if
 	// that is unknown.
 	NextFree time.Duration
+	// Unreachable is the unspent tokens of regions that do not answer. If there are any, Reachable is those of the pool
+	// and of the other regions. Tokens can be more than Reachable, because it counts a region until its session ends.
+	Unreachable, Reachable Tokens
 }
 
 // Level is what the region's bucket has left of a key.

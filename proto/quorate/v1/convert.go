@@ -152,7 +152,10 @@ func FromResponse(r quota.SyncResponse) *SyncResponse {
 		m.Assignments = append(m.Assignments, FromAssignment(a))
 	}
 	for _, e := range r.Elsewhere {
-		m.Elsewhere = append(m.Elsewhere, &Elsewhere{Key: []byte(e.Key), Microtokens: int64(e.Tokens), NextFreeUs: e.NextFree.Microseconds()})
+		m.Elsewhere = append(m.Elsewhere, &Elsewhere{
+			Key: []byte(e.Key), Microtokens: int64(e.Tokens), NextFreeUs: e.NextFree.Microseconds(),
+			UnreachableMicrotokens: int64(e.Unreachable), ReachableMicrotokens: int64(e.Reachable),
+		})
 	}
 	for _, k := range r.Look {
 		m.Look = append(m.Look, []byte(k))
@@ -322,6 +325,12 @@ func ToElsewhere(m *Elsewhere) (e quota.Elsewhere, err error) {
 		return quota.Elsewhere{}, err
 	}
 	if e.Tokens, err = tokens("microtokens", m.GetMicrotokens(), 0); err != nil {
+		return quota.Elsewhere{}, err
+	}
+	if e.Unreachable, err = tokens("unreachable_microtokens", m.GetUnreachableMicrotokens(), 0); err != nil {
+		return quota.Elsewhere{}, err
+	}
+	if e.Reachable, err = tokens("reachable_microtokens", m.GetReachableMicrotokens(), 0); err != nil {
 		return quota.Elsewhere{}, err
 	}
 	e.NextFree, err = ToDuration("next_free_us", m.GetNextFreeUs())

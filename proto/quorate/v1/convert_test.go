@@ -48,7 +48,7 @@ var (
 		Assignments: []quota.Assignment{{
 			Key: "api|user=1", Session: 3, Epoch: 5, Lease: capacity, Credit: 6, Release: true,
 		}},
-		Elsewhere: []quota.Elsewhere{{Key: "api|user=1", Tokens: 12, NextFree: time.Second}},
+		Elsewhere: []quota.Elsewhere{{Key: "api|user=1", Tokens: 12, NextFree: time.Second, Unreachable: 7, Reachable: 5}},
 		Look:      []quota.Key{"api|user=3"},
 		Use: &quota.UseAnswer{
 			Term: 2, Now: 3, Secret: quota.UseSecret{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},

@@ -1393,9 +1393,13 @@ type Elsewhere struct {
 	Microtokens int64                  `protobuf:"varint,2,opt,name=microtokens,proto3" json:"microtokens,omitempty"`
 	// next_free_us is how long until the next slot of a sliding window is free, in any region. It
 	// is 0 if that is unknown.
-	NextFreeUs    int64 `protobuf:"varint,3,opt,name=next_free_us,json=nextFreeUs,proto3" json:"next_free_us,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NextFreeUs int64 `protobuf:"varint,3,opt,name=next_free_us,json=nextFreeUs,proto3" json:"next_free_us,omitempty"`
+	// unreachable_microtokens are the unspent tokens of regions that do not answer. If there are any,
+	// reachable_microtokens are those of the pool and of the other regions.
+	UnreachableMicrotokens int64 `protobuf:"varint,4,opt,name=unreachable_microtokens,json=unreachableMicrotokens,proto3" json:"unreachable_microtokens,omitempty"`
+	ReachableMicrotokens   int64 `protobuf:"varint,5,opt,name=reachable_microtokens,json=reachableMicrotokens,proto3" json:"reachable_microtokens,omitempty"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Elsewhere) Reset() {
@@ -1445,6 +1449,20 @@ func (x *Elsewhere) GetMicrotokens() int64 {
 func (x *Elsewhere) GetNextFreeUs() int64 {
 	if x != nil {
 		return x.NextFreeUs
+	}
+	return 0
+}
+
+func (x *Elsewhere) GetUnreachableMicrotokens() int64 {
+	if x != nil {
+		return x.UnreachableMicrotokens
+	}
+	return 0
+}
+
+func (x *Elsewhere) GetReachableMicrotokens() int64 {
+	if x != nil {
+		return x.ReachableMicrotokens
 	}
 	return 0
 }
@@ -2221,12 +2239,14 @@ const file_quorate_v1_lease_proto_rawDesc = "" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12*\n" +
 	"\x05lease\x18\x04 \x01(\v2\x14.quorate.v1.CapacityR\x05lease\x12-\n" +
 	"\x12credit_microtokens\x18\x05 \x01(\x03R\x11creditMicrotokens\x12\x18\n" +
-	"\arelease\x18\x06 \x01(\bR\arelease\"a\n" +
+	"\arelease\x18\x06 \x01(\bR\arelease\"\xcf\x01\n" +
 	"\tElsewhere\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x03R\vmicrotokens\x12 \n" +
 	"\fnext_free_us\x18\x03 \x01(\x03R\n" +
-	"nextFreeUs\"\x8e\x01\n" +
+	"nextFreeUs\x127\n" +
+	"\x17unreachable_microtokens\x18\x04 \x01(\x03R\x16unreachableMicrotokens\x123\n" +
+	"\x15reachable_microtokens\x18\x05 \x01(\x03R\x14reachableMicrotokens\"\x8e\x01\n" +
 	"\x06Asleep\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x12\n" +
