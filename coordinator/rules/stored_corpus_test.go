@@ -18,6 +18,7 @@ var releases = map[string]string{
 	"2816024":  "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
 	"1369d76a": "e1d3508e160a9ad203a098d728e8ca055c85bdb6f144eb41de46b69aeda784c7",
 	"5409220f": "a1649383cff332d28b6bce602bdea22620fd5edfb689c823a78571ed2535187d",
+	"90ba8823": "24c4a091f6d60c8be95bb1a8e342168090bfa55c341454ec6c50e008b02aca89",
 }
 
 // corpus returns the documents of a release, and their meaning.
@@ -106,6 +107,19 @@ func invoicesOf(set *Set) string {
 	return b.String()
 }
 
+// enforcementOf writes what release 90ba8823 has added to the meaning of rules.
+func enforcementOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		fmt.Fprintf(&b, "%q: ignores the case of %q\n", r.ID, r.caselessText())
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: %s, whole %v, without Redis %s\n",
+				r.ID, i, l.Enforcement, l.Whole, l.StoreFailureAt(quota.EnforcementVersion))
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -114,7 +128,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
 		}
 		// The meaning of a release ends before what later ones have added.
-		have := strings.Split(meaningOf(set)+budgetsOf(set)+invoicesOf(set), "\n")
+		have := strings.Split(meaningOf(set)+budgetsOf(set)+invoicesOf(set)+enforcementOf(set), "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
 				t.Fatalf("rules of %s mean something else:\nhave %s\nwant %s", release, have[min(i, len(have)-1)], line)

@@ -44,14 +44,14 @@ type regionalLevel struct {
 	Microtokens int64
 }
 
-// dump reads all keys of a region's servers, which nobody writes any more.
-func dump(t *testing.T, region string, a answers, budgets []regionalBudget, servers ...*redistest.Server) redisSample {
+// dump completes a sample with all keys of its region's servers, which nobody writes any more.
+func dump(t *testing.T, s redisSample, a answers, servers ...*redistest.Server) redisSample {
 	t.Helper()
-	s := redisSample{
-		Region: region, Strings: map[string][]byte{}, Hashes: map[string]map[string]string{}, Sets: map[string][]redis.Z{}, Lifetimes: map[string]int64{},
-	}
+	s.Strings = map[string][]byte{}
+	s.Hashes = map[string]map[string]string{}
+	s.Sets = map[string][]redis.Z{}
+	s.Lifetimes = map[string]int64{}
 	s.Time = time.Now().UTC()
-	s.Budgets = budgets
 	for _, b := range a.Books.Blocks.m.GetBlocks() {
 		s.Blocked = append(s.Blocked, b.GetDescriptor_())
 	}
@@ -66,7 +66,7 @@ func dump(t *testing.T, region string, a answers, budgets []regionalBudget, serv
 	}
 	for _, c := range a.Customers {
 		for _, d := range c.Explained.m.GetDemand() {
-			if d.GetRegion() == region {
+			if d.GetRegion() == s.Region {
 				s.Customers = append(s.Customers, regionalLevel{c.Key, c.Value, d.GetLevelMicrotokens()})
 			}
 		}

@@ -90,6 +90,9 @@ func TestFreeze(t *testing.T) {
 	s.firstPayers(t)
 	s.invoices(t, "")
 	s.editLimit(t, limitRenamed, 0)
+	s.removeAndAddARate(t)
+	s.logInWithTwoSpellings(t)
+	s.refundTooMuch(t, "customer=waiting")
 	s.keepCoordinator(t, "log")
 	must(t, s.ReplaceCoordinator(t.Context(), s.Coordinator(0), string(s.release)))
 
@@ -98,24 +101,31 @@ func TestFreeze(t *testing.T) {
 	s.laterPayers(t)
 	s.invoices(t, "-later")
 	s.editLimit(t, limitLowered, 200)
+	s.refundTooMuch(t, "customer=waiting-later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
 	must(t, err)
 	last := s.keepCoordinator(t, "snapshot")
-	inEU := s.spendUnbooked(t, "eu", last.Books)
-	inUS := s.spendUnbooked(t, "us", last.Books)
+	inEU := s.spendAlone(t, "eu", last.Books)
+	inUS := s.spendAlone(t, "us", last.Books)
 	for _, kill := range s.kills {
 		kill()
 	}
-	s.keep(t, "redis/single.json", dump(t, "eu", last, inEU, single))
-	s.keep(t, "redis/cluster.json", dump(t, "us", last, inUS, parted.Nodes...))
+	s.keep(t, "redis/single.json", dump(t, inEU, last, single))
+	s.keep(t, "redis/cluster.json", dump(t, inUS, last, parted.Nodes...))
 
 	var packed bytes.Buffer
 	w := zip.NewWriter(&packed)
 	must(t, errors.Join(w.AddFS(os.DirFS(s.out)), w.Close(), os.MkdirAll("testdata", 0o750)))
 	must(t, os.WriteFile(archive, packed.Bytes(), 0o600))
 	fmt.Printf("%q: \"%x\",\n", *freeze, sha256.Sum256(packed.Bytes()))
+}
+
+// spendAlone plays what happens in a region after the coordinator's end, and begins the region's sample.
+func (s *story) spendAlone(t *testing.T, region string, b *books) redisSample {
+	t.Helper()
+	return redisSample{Region: region, Budgets: s.spendUnbooked(t, region, b), Customers: s.spendWithoutLeases(t, region)}
 }
 
 // found changes the regions, applies the rules and starts an agent in each region.
@@ -231,7 +241,7 @@ func (s *story) setLimit(t *testing.T, who string, requests int64) {
 func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
-	text += fmt.Sprintf(frozenInvoices, s.edited) + s.more
+	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
 	})

@@ -21,6 +21,8 @@ type release struct {
 	name, commit string
 	// sells says that it has customers' records and balances, and renews that it has renewals, too.
 	sells, renews bool
+	// prepaidMonths says that its export divides prepaid budgets into months.
+	prepaidMonths bool
 }
 
 // releases are what TestRollingUpgrade begins with.
@@ -28,6 +30,7 @@ var releases = []release{
 	{name: "0.1.0", commit: "2816024"},
 	{name: "0.2.0", commit: "1369d76a", sells: true},
 	{name: "0.3.0", commit: "5409220f", sells: true, renews: true},
+	{name: "0.4.0", commit: "90ba8823", sells: true, renews: true, prepaidMonths: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
@@ -89,9 +92,12 @@ func (r *rollout) steps(from release) []step {
 	}
 	exact := step{"the invoices are exact", r.invoicesAreExact}
 	same := step{"the export is that of the old release", r.exportIsTheSame}
-	months := step{"prepaid budgets get months, and the export is otherwise the same", r.exportGetsMonths}
+	upgraded := step{"prepaid budgets get months, and the export is otherwise the same", r.exportGetsMonths}
+	if from.prepaidMonths {
+		upgraded = same
+	}
 	before := []step{{"customers buy plans and top up", r.sellPlans}, spend}
-	after := []step{same, raise, months, {"old top-ups count once", r.topUpsCountOnce}}
+	after := []step{same, raise, upgraded, {"old top-ups count once", r.topUpsCountOnce}}
 	if from.renews {
 		before = append(before, step{"customers reserve, and one is renewed", r.holdReservations})
 		after = append(after, step{"reservations settle rightly", r.reservationsSettleRightly})
