@@ -3,6 +3,8 @@ package sim
 import (
 	"cmp"
 	"slices"
+
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // state is the kind of event that is counted.
@@ -16,6 +18,10 @@ const (
 // states are the counts that must not be 0 after a long sweep. Other counts are reported, too, but
 // may be 0.
 var states = map[string]state{
+	tolerance.Customers: reached,
+	tolerance.CustomersWith(tolerance.EarlyErasure.Name): reached,
+	tolerance.CustomersWith(tolerance.OlderInvoice.Name): reached,
+
 	"elections":                            fired,
 	"regions loyal to a deposed leader":    fired,
 	"partitions":                           fired,

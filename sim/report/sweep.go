@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // Sweep is the result of a sweep, with all that is needed to repeat it. The JSON names are an
@@ -77,12 +78,8 @@ func (s Sweep) Write(out io.Writer) error {
 		fmt.Sprintf("%.1f simulated hours in %v", s.SimHours, seconds(s.TookS)))
 	p.item("made by", "commit "+cmp.Or(s.Commit, "unknown"), s.Go, s.Date)
 	p.item("on", s.CPU)
-	verdict := "every promise kept in every run"
-	if s.Broken() {
-		verdict = fmt.Sprintf("BROKEN in %d of %d runs", s.Violations, s.Seeds)
-	}
-	p.item("promises", verdict)
-	p.item("overshoot", fmt.Sprintf("%g tokens over the Bound in the worst window", s.WorstOverBound))
+	p.item("promises", s.verdict()...)
+	p.item("overshoot", fmt.Sprintf("%g tokens over the Bound in the worst window", s.WorstOvershoot))
 	for _, r := range s.Failed {
 		p.line("")
 		p.line("seed %d; see how with: quorate-sim replay %d --trace", r.Seed, r.Seed)
@@ -112,6 +109,26 @@ func (s Sweep) Write(out io.Writer) error {
 	return nil
 }
 
+// verdict counts the runs that did not keep every promise, those with known findings included.
+func (s Sweep) verdict() (parts []string) {
+	if s.Broken() {
+		parts = append(parts, fmt.Sprintf("BROKEN in %d of %d runs", s.Violations, s.Seeds))
+	}
+	known := map[uint64]bool{}
+	for _, seeds := range s.Known {
+		for _, seed := range seeds {
+			known[seed] = true
+		}
+	}
+	if len(known) > 0 {
+		parts = append(parts, fmt.Sprintf("known findings in %d of %d runs", len(known), s.Seeds))
+	}
+	if len(parts) == 0 {
+		return []string{"every promise kept in every run"}
+	}
+	return parts
+}
+
 // known lists the known findings with their first seeds.
 func (p *page) known(seeds map[string][]uint64) {
 	if len(seeds) == 0 {
@@ -131,7 +148,13 @@ func (p *page) tolerances(s *sim.Sweep) {
 	p.line("tolerances: worlds, and share of %d key-seconds", s.KeySeconds)
 	for _, name := range slices.Sorted(maps.Keys(s.Tolerated)) {
 		share := 100 * float64(s.Tolerated[name]) / float64(max(1, s.KeySeconds))
-		p.line("  %11d  %8.4f %%  %s", s.ToleratedIn[name], share, name)
+		label := name
+		if doubted := s.Sometimes[tolerance.CustomersWith(name)]; doubted > 0 {
+			customers := s.Sometimes[tolerance.Customers]
+			share = 100 * float64(doubted) / float64(customers)
+			label += fmt.Sprintf(" (share of %d customers)", customers)
+		}
+		p.line("  %11d  %8.4f %%  %s", s.ToleratedIn[name], share, label)
 	}
 }
 

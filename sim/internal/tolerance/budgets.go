@@ -49,6 +49,12 @@ var (
 	OlderInvoice = add("invoices in doubt: a cluster before version 7", "A refund that is booked before its")
 )
 
+// Customers names a run's count of the customers who get invoices.
+const Customers = "customers of companies"
+
+// CustomersWith names a run's count of the customers whose comparison a tolerance has ended.
+func CustomersWith(tolerance string) string { return "customers with " + tolerance }
+
 const (
 	// BooksClock is how far the time of the books may be from the true time: what the clocks of agents are wrong by,
 	// and what a leader may add to that.

@@ -343,6 +343,7 @@ func (c *company) finish() {
 	for _, r := range c.w.regions {
 		r.lines.loseRemains()
 	}
+	c.countAbandoned()
 	if exact := c.till.Finish(); exact > 0 {
 		c.w.counts["customers whose invoices are checked to the token"] += exact
 	}

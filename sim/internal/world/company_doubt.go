@@ -105,5 +105,15 @@ func (c *company) logAbandoned() {
 	}
 }
 
+// countAbandoned counts the customers, and those of them whose invoices the till has not checked to the end.
+func (c *company) countAbandoned() {
+	for _, b := range c.buyers {
+		c.w.count(tolerance.Customers)
+		if b.abandoned != nil {
+			c.w.count(tolerance.CustomersWith(b.abandoned.Name))
+		}
+	}
+}
+
 // key stands for all accounts of a customer in the log of tolerances.
 func (b *buyer) key() quota.Key { return quota.Key("firm|customer=" + b.name) }
