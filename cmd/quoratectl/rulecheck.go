@@ -55,6 +55,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 		return err
 	}
 	e.printKept(c.ErrOrStderr())
+	e.warnOfShortages(c)
 	if len(e.changes) == 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "no difference to rules version %d\n", e.version)
 		return nil

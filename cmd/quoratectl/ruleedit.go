@@ -34,6 +34,8 @@ type ruleEdit struct {
 	kept    []string // domains that the edit does not change
 	// mayStrand says that keys change their budget, in a cluster that refuses to strand accounts.
 	mayStrand bool
+	// shortages are the strict rate limits that admit too little for a long time after the edit.
+	shortages rules.Problems
 }
 
 func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, old, new *rules.Set) ruleEdit {
@@ -49,6 +51,7 @@ func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, ol
 		version: current.GetRulesVersion(), sources: sources, budgets: current.GetBudgets(),
 		changes: rules.DiffAt(old, new, cluster), gone: rules.NewEdit(old, new, cluster).Gone(), lowered: lowered(old, new),
 		mayStrand: cluster >= quota.InvoiceVersion && !rules.KeepsClasses(old, new),
+		shortages: rulesview.Shortages(old, new),
 	}
 }
 

@@ -114,6 +114,7 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 		return err
 	}
 	e.printKept(c.ErrOrStderr())
+	e.warnOfShortages(c)
 	return nil
 }
 

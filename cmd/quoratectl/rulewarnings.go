@@ -22,3 +22,6 @@ func (t *tool) warnOfShares(c *cobra.Command, given *rules.Set) error {
 	output.Warnings(c.ErrOrStderr(), doctor.SmallShares(given, regions.GetRegions(), node.GetClusterVersion()))
 	return nil
 }
+
+// warnOfShortages prints the strict rate limits that admit too little for a long time after the edit.
+func (e ruleEdit) warnOfShortages(c *cobra.Command) { output.Warnings(c.ErrOrStderr(), e.shortages) }
