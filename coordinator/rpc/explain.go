@@ -113,7 +113,7 @@ func (x explanation) addReadings(v View, domain string, typed []rules.Entry, o r
 	if len(readings) == 1 && sameEntries(typed, readings[0]) {
 		readings[0] = typed // the trace says if Envoy must send them in another order
 	}
-	for _, entries := range slices.Backward(readings) {
+	for _, entries := range slices.Backward(likeliestLast(readings)) {
 		x.addRequest(v, domain, entries, o)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // eachReading changes all keys that a typed one can mean, because the coordinators do not know whether Envoy sends the
-// values or a source gives them. The answer is that of the normal form. If only one change works, a note says so.
+// values or a source gives them. The answer is that of the likeliest. If only one change works, a note says so.
 func (a adminService) eachReading(ctx context.Context, key *quoratev1.KeyName, change func(*quoratev1.KeyName) (*quoratev1.LimitChange, error)) (*quoratev1.LimitChange, error) {
 	domain, typed := key.GetDomain(), entriesOf(key)
 	if !slices.ContainsFunc(typed, func(e rules.Entry) bool { return normal.Guess(e.Key, e.Value) != 0 }) {
@@ -30,7 +30,7 @@ func (a adminService) eachReading(ctx context.Context, key *quoratev1.KeyName, c
 	notes := readingNotes(set, domain, typed, readings)
 	var resp *quoratev1.LimitChange
 	var failed error
-	for _, entries := range readings {
+	for _, entries := range likeliestLast(readings) {
 		name := key
 		if len(readings) > 1 {
 			name = keyName(key, entries)
@@ -54,6 +54,20 @@ func (a adminService) eachReading(ctx context.Context, key *quoratev1.KeyName, c
 	}
 	resp.Notes = notes
 	return resp, nil
+}
+
+// likeliestLast orders readings so that the one which requests most likely have comes last. That is the normal form,
+// unless the first reading has an IPv4 address as Envoy masks it.
+func likeliestLast(readings [][]rules.Entry) [][]rules.Entry {
+	isMasked := func(e rules.Entry) bool {
+		network, ok := normal.ParseNetwork(e.Value)
+		return ok && network.IsSingleIP() && strings.HasSuffix(e.Value, "/32")
+	}
+	ordered := slices.Clone(readings)
+	if slices.ContainsFunc(readings[0], isMasked) {
+		slices.Reverse(ordered)
+	}
+	return ordered
 }
 
 // keyName returns a key with other entries.

@@ -37,6 +37,10 @@ func (n *node) literalDoubt() string {
 		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; write `range: %s`, "+
 			"with `share_threshold: true` if they all share one count", quoted(n.value), network)
 	}
+	if sent := withPrefixLength(Entry{n.key, n.value}); sent.Value != n.value {
+		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; write `value: %s`",
+			n.key, quoted(n.value), sent.Value)
+	}
 	look, subject := lookOf(n.key, n.value), quoted(n.value)
 	if look.notation == plainText {
 		return ""

@@ -71,6 +71,7 @@ func (s *Set) Readings(domain string, typed []Entry) [][]Entry {
 		}
 		written[i] = s.domains[domain].named(e)
 		sourced[i].Value = form.Of(written[i].Value, normal.IPv6Bits)
+		written[i] = withPrefixLength(written[i])
 	}
 	s.Arrange(domain, written)
 	written = s.Resolve(domain, written, nil)

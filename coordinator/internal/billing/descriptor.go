@@ -2,6 +2,7 @@ package billing
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -19,9 +20,12 @@ type Descriptor struct {
 	Rule *rules.Rule
 }
 
-// Find returns the first reading of typed entries: see rules.Set.Readings. The error says why no limit counts it.
+// Find returns the reading that equals the typed entries, or else their first one: see rules.Set.Readings. The error
+// says why no limit counts it.
 func Find(c ledger.Config, domain string, typed []rules.Entry) (Descriptor, error) {
-	k := Descriptor{Config: c, Domain: domain, Entries: c.Rules().Readings(domain, typed)[0]}
+	readings := c.Rules().Readings(domain, typed)
+	exact := slices.IndexFunc(readings, func(reading []rules.Entry) bool { return slices.Equal(reading, typed) })
+	k := Descriptor{Config: c, Domain: domain, Entries: readings[max(exact, 0)]}
 	var trace []string
 	k.Rule, trace = c.Rules().ExplainAnyOrder(domain, k.Entries)
 	if k.Rule == nil {

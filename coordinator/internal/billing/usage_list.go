@@ -89,9 +89,10 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 func (s *Service) usageOfCustomer(
 	ctx context.Context, c ledger.Config, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
 ) error {
-	k, unmatched := Find(c, q.domain, q.entries)
+	readings := c.Rules().Readings(q.domain, q.entries)
+	k, unmatched := Find(c, q.domain, readings[0])
 	all := k.budgets()
-	for _, entries := range c.Rules().Readings(q.domain, q.entries)[1:] {
+	for _, entries := range readings[1:] {
 		other, _ := Find(c, q.domain, entries) // a second reading has a rule
 		all = appendBudgets(all, other.budgets()...)
 	}
