@@ -19,6 +19,9 @@ descriptors:
     rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: local_first}}
   - key: user
     rate_limit: {unit: minute, requests_per_unit: 5}
+  - key: masked_remote_address
+    rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: local_first}}
+  - {key: masked_remote_address, value: 198.51.100.9, rate_limit: {unlimited: true}}
 `
 
 func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
@@ -29,6 +32,7 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	write(t, dir, "shop.yaml", allKinds)
 	p := start(t, dir, "--ready-file", "ready.json", "shop.yaml")
 	p.says(t, "(?s)shop/server allows 10 per hour, in each region.*Ctrl-C")
+	p.says(t, "(?s)write `value: 198.51.100.9/32`.*`shop/user` leaves .*enforcement: local_first")
 	text, err := os.ReadFile(filepath.Join(dir, "ready.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -52,6 +56,15 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 			}
 		}
 	}
+
+	// An operator leaves out the prefix length that Envoy sends.
+	const typed = "masked_remote_address=198.51.100.7"
+	if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+typed+"/32"); have != http.StatusOK {
+		t.Fatalf("the whole limit of one masked address: have %d, want 200", have)
+	}
+	prints(`(?s)us +0\b.*us +10\b`, "explain", "--domain", "shop", typed)
+	prints(`/32`, "limits", "reset", "--domain", "shop", typed)
+	prints(`(?s)us +10\b.*us +10\b`, "explain", "--domain", "shop", typed+"/32")
 
 	for _, key := range []string{"server", "address"} {
 		if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+key+"=a"); have != http.StatusOK {

@@ -128,6 +128,7 @@ func (s *session) update(ctx context.Context) error {
 		}
 		s.welcome()
 	}
+	s.advise()
 	for _, r := range s.cluster.Regions {
 		if r.IsCut() {
 			fmt.Fprintf(s.stdout, "Region %s is cut off, and follows when it is connected again.\n", r.Name)
@@ -138,6 +139,16 @@ func (s *session) update(ctx context.Context) error {
 		fmt.Fprintln(s.stdout, "Not all regions have it yet.")
 	}
 	return nil
+}
+
+// advise prints the warnings that `quoratectl rules apply` has for the rules in effect.
+func (s *session) advise() {
+	var regions quota.Shares
+	for _, r := range s.cluster.Regions {
+		regions = append(regions, quota.Share{Region: r.Name, Weight: 1})
+	}
+	slices.SortFunc(regions, func(a, b quota.Share) int { return strings.Compare(a.Region, b.Region) })
+	output.Warnings(s.stderr, slices.Concat(s.set.Doubts(), s.set.SmallShares(regions)))
 }
 
 func (s *session) reader() rulefiles.Reader {
