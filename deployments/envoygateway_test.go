@@ -85,7 +85,9 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 
 	host := fmt.Sprintf("127.%d.%d.61", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff) // with all ports free
 	background(t, os.Environ(), "quorate-coordinator", "--node", "n1", "--data-dir", t.TempDir(), "--initial-cluster", "n1="+host+":7601", "--regions", "us=1",
-		"--raft-addr", host+":7601", "--grpc-addr", host+":7600", "--admin-addr", host+":7680", "--rules", "xds://"+gateway.Address+"?certs="+certs+",xds://"+ai.Address+"?node=envoy-ai-gateway-ratelimit")
+		"--raft-addr", host+":7601", "--grpc-addr", host+":7600", "--admin-addr", host+":7680",
+		"--rules", "xds://"+gateway.Address+"?enforcement=local_first&certs="+certs+
+			",xds://"+ai.Address+"?node=envoy-ai-gateway-ratelimit")
 
 	text, err := os.ReadFile("envoy-gateway/values.yaml")
 	if err != nil {

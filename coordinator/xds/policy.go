@@ -12,11 +12,14 @@ import (
 )
 
 // policy has the keys of `quota` that a server's URL sets for all of its limits, because xDS has no fields for them.
-type policy struct{ algorithm, onDisconnect, onStoreFailure string }
+type policy struct{ algorithm, onDisconnect, onStoreFailure, enforcement string }
 
 // field returns where a parameter of the URL is kept, nil if it is none of a policy.
 func (p *policy) field(key string) *string {
-	return map[string]*string{"algorithm": &p.algorithm, "on_disconnect": &p.onDisconnect, "on_store_failure": &p.onStoreFailure}[key]
+	return map[string]*string{
+		"algorithm": &p.algorithm, "enforcement": &p.enforcement,
+		"on_disconnect": &p.onDisconnect, "on_store_failure": &p.onStoreFailure,
+	}[key]
 }
 
 // of returns the `quota` of a limit with a unit. Limits by the second are too short for fixed windows, and stay token buckets.
@@ -34,11 +37,32 @@ func (p policy) of(unit configv3.RateLimitUnit) map[string]string {
 	default:
 		keys["align"] = "epoch" // as in envoyproxy/ratelimit
 	}
+	p.addEnforcement(keys, unit)
 	return keys
+}
+
+// addEnforcement adds the enforcement to the `quota` of a limit with a unit. A budget that cannot have it stays strict.
+func (p policy) addEnforcement(keys map[string]string, unit configv3.RateLimitUnit) {
+	isBudget := unit >= configv3.RateLimitUnit_DAY
+	switch {
+	case p.enforcement == "":
+	case !isBudget || p.enforcement == rules.EnforcementStrict.String():
+		keys["enforcement"] = p.enforcement
+	case p.enforcement == rules.EnforcementLocalFirst.String() && p.algorithm == "":
+		keys["enforcement"] = p.enforcement
+		// These are the defaults of the envoyproxy dialect. Documents are checked before they get that dialect.
+		keys["algorithm"] = rules.FixedWindow.String()
+		keys["align"] = "epoch"
+	}
 }
 
 // check returns why a limit of some unit cannot have the policy, so that no rules are refused for it later.
 func (p policy) check() error {
+	isWindow := p.algorithm == rules.FixedWindow.String() || p.algorithm == rules.SlidingWindow.String()
+	if isWindow && p.enforcement == rules.EnforcementLocalFirst.String() {
+		return fmt.Errorf("a rate limit with algorithm=%s cannot be local_first; "+
+			"leave out algorithm, or write enforcement=per_region", p.algorithm)
+	}
 	for unit := configv3.RateLimitUnit_SECOND; unit <= configv3.RateLimitUnit_YEAR; unit++ {
 		limit := convertLimit(&configv3.RateLimitPolicy{Unit: unit, RequestsPerUnit: 100}, p)
 		text, err := yaml.Marshal(document{Domain: "any", Descriptors: []descriptor{{Key: "any", Other: map[string]any{"rate_limit": limit}}}})

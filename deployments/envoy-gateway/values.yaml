@@ -3,6 +3,9 @@
 #
 #   helm upgrade eg oci://docker.io/envoyproxy/gateway-helm -n envoy-gateway-system --version VERSION --reuse-values -f values.yaml
 #
+# Install the coordinators' chart with `--set envoyGateway=true,enforcement=local_first`, so that no request waits for
+# another region, and a failover denies no client below their limit.
+#
 # Your Redis settings stay: `rateLimit.backend`, and variables like REDIS_AUTH in `container.env`. Only a `patch` of your
 # own is replaced: copy it into this one.
 config:

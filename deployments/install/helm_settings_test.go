@@ -34,6 +34,16 @@ func TestSettingsReplaceWhatTheChartsSet(t *testing.T) {
 const manyServers = "regions.us=1,envoyGateway=true,xds[0].address=eg.ap.example:18001,xds[0].serverName=envoy-gateway,xds[0].certificates=eg-ap," +
 	"xds[1].address=models:18002,xds[1].node=quota/a,xds[1].quota.algorithm=fixed_window"
 
+func TestTheChartsEnforcementIsTheDefaultOfEachXDSServer(t *testing.T) {
+	p := render(t, "quorate", "coordinator", "regions.us=1,envoyGateway=true,enforcement=local_first,"+
+		"xds[0].address=eg:1,xds[1].address=partners:2,xds[1].quota.enforcement=strict")
+	const want = "xds://envoy-gateway:18001?certs=/certs&enforcement=local_first," +
+		"xds://eg:1?enforcement=local_first,xds://partners:2?enforcement=strict"
+	if have := variables(t, p)["QUORATE_RULES"]; have != want {
+		t.Errorf("have %s\nwant %s", have, want)
+	}
+}
+
 func TestEachXDSServerHasItsCertificates(t *testing.T) {
 	p := render(t, "quorate", "coordinator", manyServers)
 	const want = "xds://envoy-gateway:18001?certs=/certs,xds://eg.ap.example:18001?certs=/xds/0&server_name=envoy-gateway,xds://models:18002?node=quota%2Fa&algorithm=fixed_window"

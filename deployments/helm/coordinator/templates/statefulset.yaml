@@ -8,14 +8,22 @@
 {{- if and .Values.domain (not .Values.certificates) }}{{ fail "certificates: missing, and domain lets others than this Kubernetes cluster reach the coordinators" }}{{ end }}
 {{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: leave them out, because the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
 {{- if and .Values.xds .Values.rules }}{{ fail "rules: leave them out, because the rules come from xDS servers (xds)" }}{{ end }}
+{{- if and .Values.enforcement (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "enforcement: it is for rules from xDS; in a rule document, write it beside `domain`" }}{{ end }}
 {{- $servers := list }}
-{{- if .Values.envoyGateway }}{{ $servers = list "xds://envoy-gateway:18001?certs=/certs" }}{{ end }}
+{{- if .Values.envoyGateway }}
+  {{- $url := "xds://envoy-gateway:18001?certs=/certs" }}
+  {{- with .Values.enforcement }}{{ $url = printf "%s&enforcement=%s" $url . }}{{ end }}
+  {{- $servers = list $url }}
+{{- end }}
 {{- range $i, $server := .Values.xds }}
   {{- $query := list }}
   {{- if .certificates }}{{ $query = append $query (printf "certs=/xds/%d" $i) }}{{ end }}
   {{- with .serverName }}{{ $query = append $query (printf "server_name=%s" (urlquery .)) }}{{ end }}
   {{- with .node }}{{ $query = append $query (printf "node=%s" (urlquery .)) }}{{ end }}
   {{- range $key, $value := .quota }}{{ $query = append $query (printf "%s=%s" $key (urlquery $value)) }}{{ end }}
+  {{- if and $.Values.enforcement (not (hasKey (.quota | default dict) "enforcement")) }}
+    {{- $query = append $query (printf "enforcement=%s" $.Values.enforcement) }}
+  {{- end }}
   {{- $servers = append $servers (printf "xds://%s?%s" .address (join "&" $query) | trimSuffix "?") }}
 {{- end }}
 apiVersion: apps/v1
