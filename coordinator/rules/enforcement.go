@@ -70,7 +70,7 @@ func (l *Limit) obstacleTo(e Enforcement) string {
 		return ""
 	case l.windowed():
 		return "with `algorithm: " + l.Algorithm.String() + "`: a window has no refill that could repay an excess; " +
-			"write `algorithm: token_bucket`, or `enforcement: per_region`"
+			"write `algorithm: token_bucket`, or a window for each region and a bucket for all: " + l.windowWithBucket()
 	case l.Shape:
 		return "with `shape: true`: each region would send at the whole pace; write strict or per_region"
 	}

@@ -1,0 +1,43 @@
+package rules
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
+)
+
+// windowWithBucket returns what to write in place of a window that should be local-first. The window limits each
+// region, and the token bucket limits the sum. A fixed window admits twice its limit around its end, so its bucket
+// needs twice the burst.
+func (l *Limit) windowWithBucket() string {
+	rate := fmt.Sprintf("unit: %s", l.Unit)
+	if l.Multiplier > 1 {
+		rate += fmt.Sprintf(", unit_multiplier: %d", l.Multiplier)
+	}
+	rate += fmt.Sprintf(", requests_per_unit: %d", l.RequestsPerUnit)
+	burst := ""
+	if l.InFixedWindows() {
+		burst = fmt.Sprintf("burst: %d, ", 2*uint64(l.RequestsPerUnit))
+	}
+	window := fmt.Sprintf("{name: regional, %s, quota: {algorithm: %s, enforcement: per_region}}", rate, l.Algorithm)
+	bucket := fmt.Sprintf("{name: global, %s, quota: {%senforcement: local_first}}", rate, burst)
+	return fmt.Sprintf("`rate_limits: [%s, %s]`", window, bucket)
+}
+
+// enforcementDoubts finds the rate limits that stay strict because they cannot have their document's enforcement.
+func (s *Set) enforcementDoubts() (all Problems) {
+	for r, l := range s.rates {
+		if len(all) == strictyaml.MaxProblems {
+			break
+		}
+		if l.enforcementWritten || l.RequestsPerUnit == 0 {
+			continue
+		}
+		if obstacle := l.obstacleTo(r.enforcement); obstacle != "" {
+			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: %s` does not work %s. "+
+				"To keep it strict, write `enforcement: strict` in its `quota`", quoted(limitID(r, *l)), r.enforcement, obstacle)
+			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
+		}
+	}
+	return all
+}

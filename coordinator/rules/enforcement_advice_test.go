@@ -1,0 +1,50 @@
+package rules
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestTheAdviceForALocalFirstWindowIsAValidRule(t *testing.T) {
+	const rate = "unit: minute, unit_multiplier: 5, requests_per_unit: 10"
+	advice := regexp.MustCompile("`(rate_limits: .*?)`")
+	parse := func(limits string) (*Set, error) {
+		return Parse([]quota.Source{{Text: "{domain: a, descriptors: [{key: ip, " + limits + "}]}"}})
+	}
+	for algorithm, burst := range map[string]uint64{"fixed_window": 20, "sliding_window_log": 10} {
+		limit := rate + ", quota: {algorithm: " + algorithm
+		warnings := ruleUnder(t, "enforcement: local_first", limit+"}").Doubts()
+		_, refusal := parse("rate_limit: {" + limit + ", enforcement: local_first}}")
+		if len(warnings) != 1 || refusal == nil {
+			t.Fatalf("%s: have the warnings %v and the refusal %v", algorithm, warnings, refusal)
+		}
+		for _, text := range []string{warnings[0].Message, refusal.Error()} {
+			found := advice.FindStringSubmatch(text)
+			if found == nil {
+				t.Fatalf("no advice in %q", text)
+			}
+			set, err := parse(found[1])
+			if err != nil {
+				t.Fatalf("%s: %v", found[1], err)
+			}
+			regional := set.Rules()[0].limitCalled("regional")
+			global := set.Rules()[0].limitCalled("global")
+			if regional.Algorithm.String() != algorithm || regional.Enforcement != EnforcementPerRegion {
+				t.Errorf("%s has no window for each region", found[1])
+			}
+			if global.Enforcement != EnforcementLocalFirst || global.Burst != quota.Whole(burst) || global.Multiplier != 5 {
+				t.Errorf("%s has no local-first bucket with a burst of %d", found[1], burst)
+			}
+		}
+	}
+}
+
+func TestLimitsThatAreStrictOnPurposeGetNoWarning(t *testing.T) {
+	for _, limit := range []string{monthly, tenAMinute + ", quota: {algorithm: fixed_window, enforcement: strict}"} {
+		if have := ruleUnder(t, "enforcement: local_first", limit).Doubts(); len(have) > 0 {
+			t.Errorf("%s: %v", limit, have)
+		}
+	}
+}
