@@ -24,6 +24,10 @@ import (
 var shared *redistest.Server
 
 func TestMain(m *testing.M) {
+	if _, ok := redistest.Find(); !ok {
+		fmt.Println("skipped:", redistest.ErrNotInstalled)
+		return
+	}
 	var err error
 	if shared, err = redistest.Start(redistest.Options{}); err != nil {
 		fmt.Fprintln(os.Stderr, "these tests need a real Redis:", err)

@@ -117,6 +117,7 @@ func (c *Cluster) Settle(nodes int) error {
 // RunCluster is StartCluster for a test, which ends with it.
 func RunCluster(tb testing.TB, primaries int, replicas bool) *Cluster {
 	tb.Helper()
+	SkipIfMissing(tb)
 	c, err := StartCluster(primaries, replicas)
 	if err != nil {
 		tb.Fatalf("this test needs a real Redis: %v", err)

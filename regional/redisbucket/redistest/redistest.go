@@ -30,6 +30,14 @@ func Find() (path string, ok bool) {
 	return path, err == nil
 }
 
+// SkipIfMissing skips a test if there is no redis-server in PATH. Run, RunCluster and RunSentinels call it.
+func SkipIfMissing(tb testing.TB) {
+	tb.Helper()
+	if _, ok := Find(); !ok {
+		tb.Skip(ErrNotInstalled)
+	}
+}
+
 // Options of a server. The zero value is an empty server on a free port of the
 // loopback that keeps nothing.
 type Options struct {
@@ -91,6 +99,7 @@ func Start(opts Options) (*Server, error) {
 // Run starts a server that ends with the test, and fails the test without one.
 func Run(tb testing.TB, args ...string) *Server {
 	tb.Helper()
+	SkipIfMissing(tb)
 	s, err := Start(Options{Args: args})
 	if err != nil {
 		tb.Fatalf("this test needs a real Redis: %v", err)

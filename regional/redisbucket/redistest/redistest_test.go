@@ -7,6 +7,13 @@ import (
 	"testing"
 )
 
+// All other tests that need Redis skip without it, so that go test ./... says what is missing once.
+func TestRedisIsInstalled(t *testing.T) {
+	if _, ok := Find(); !ok {
+		t.Fatalf("%v. Until then, the tests that need it are skipped", ErrNotInstalled)
+	}
+}
+
 func TestStartSaysWhatIsMissing(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	if _, err := Start(Options{}); !errors.Is(err, ErrNotInstalled) || !strings.Contains(err.Error(), "install") {

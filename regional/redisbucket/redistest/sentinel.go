@@ -95,6 +95,7 @@ func (w *Watched) settle(replicas, sentinels int) error {
 // RunSentinels is StartSentinels for a test, which ends with it.
 func RunSentinels(tb testing.TB, replicas, sentinels int) *Watched {
 	tb.Helper()
+	SkipIfMissing(tb)
 	w, err := StartSentinels(replicas, sentinels)
 	if err != nil {
 		tb.Fatalf("this test needs a real Redis: %v", err)
