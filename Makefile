@@ -95,7 +95,7 @@ reproducible: release ## make the release again from an empty cache in another f
 	diff bin/release/SHA256SUMS .cache/again/bin/release/SHA256SUMS
 	rm -rf .cache/again
 
-# What is concurrent runs with the race detector. It would cost minutes in what is pure, runs in
+# `make test-race` runs what is concurrent with the race detector. It would cost minutes in what is pure, runs in
 # virtual time or starts processes, which `make race` does.
 CONCURRENT := ./coordinator ./coordinator/fsm ./coordinator/raftnode ./coordinator/rpc ./coordinator/xds ./regional/...
 # These packages of CONCURRENT start no goroutine. Only their tests with Concurrent in the name run with the detector.
@@ -114,53 +114,39 @@ RACED     = $(filter $(filter-out $(call list,$(SEQUENTIAL)),$(call list,$(CONCU
 SHORTENED = $(filter $(filter-out $(RACED),$(call list,$(call having,testing\.Short))),$(ALL))
 PLAIN     = $(filter-out $(RACED) $(SHORTENED),$(ALL))
 
-# `make test` skips the tests in .ci/slow. `make test-slow` runs them, and the whole of SHORTENED.
+# `make test` skips the tests in .ci/slow. `make test-race` runs those of RACED. `make test-slow` runs the others, and
+# the whole of SHORTENED.
 SLOW      = ($(shell grep '^Test' .ci/slow | paste -sd '|' -))
 WITH_SLOW = $(call list,$(call having,^func $(SLOW)\b))
 
-# Many tests only wait for real redis-servers, Raft nodes and processes. So two groups run at once, each with
-# several packages at a time, whatever the machine has. `make test` calls `go vet` itself.
+# Many tests only wait for real redis-servers, Raft nodes and processes, so several packages run at a time, whatever
+# the machine has. `make lint` calls `go vet`.
 # Compiler, linker and simulations keep little memory and allocate much, so they collect garbage less often.
 TEST      = GOGC=300 $(GO) test -vet=off -count=1 -timeout 30m
 TEST_RACE = CGO_ENABLED=$(if $(RACE),1,0) $(TEST) $(RACE)
-AT_ONCE   = --no-print-directory -k -j 2
 WORKING   = .ci/working
 
-.PHONY: test-slow quick-raced quick-plain quick-shortened quick-exceptions slow-raced slow-plain
-test: ## vet and run the tests, with the race detector where it matters (installs redis-server if it is missing)
-	@echo "== Four steps: Redis, modules, vet, tests. With empty caches, Go compiles for several minutes in the last two."
-	@$(MAKE) --no-print-directory redis
-	@echo "== Downloading the Go modules that are missing"
-	@$(GO) list -deps -test ./... >/dev/null
-	@$(WORKING) "Compiling and vetting all packages" $(GO) vet ./...
-	@$(WORKING) "Compiling and running the tests; each package prints a line when it ends" \
-		$(MAKE) $(AT_ONCE) quick-raced quick-plain quick-shortened quick-exceptions
+.PHONY: test-race test-slow quick-whole quick-shortened
+# The packages are compiled first, because two go commands at once would each compile all that they share.
+test: redis ## run the quick tests of every package, with real Redis and Raft (installs redis-server if it is missing)
+	@$(WORKING) "Downloading and compiling, which takes minutes with empty caches" env GOGC=300 $(GO) build ./...
+	@$(WORKING) "Running the tests; each package prints a line when it ends" \
+		$(MAKE) --no-print-directory -k -j 2 quick-whole quick-shortened
 
-quick-raced:
-	@$(TEST_RACE) -p 3 -skip '^$(SLOW)$$' $(RACED)
+quick-whole:
+	@$(TEST) -p 5 -skip '^$(SLOW)$$' $(filter-out $(SHORTENED),$(ALL))
 
-quick-plain:
-	@$(TEST) -p 3 -skip '^$(SLOW)$$' $(PLAIN)
-
-# This group mostly computes. It starts when another has ended, and uses the time in which the last one waits.
 quick-shortened:
-	@$(TEST) -p 3 -skip '^$(SLOW)$$' -short $(SHORTENED)
+	@$(TEST) -p 1 -skip '^$(SLOW)$$' -short $(SHORTENED)
 
-# These tests need the detector although their package does not, or cannot run with it.
-quick-exceptions:
+test-race: redis ## run the tests of concurrent code with the race detector (minutes)
+	@$(TEST_RACE) -p 3 $(RACED)
 	@$(TEST_RACE) -run Concurrent $(call having,^func Test.*Concurrent,$(SEQUENTIAL:/...=))
-	@$(TEST) -run Move ./coordinator/raftnode
 
 # SHORTENED comes last and alone, because its faults on real processes run in real time.
-test-slow: redis ## run what `make test` shortens or skips: random worlds, faults on real processes (minutes)
-	@$(MAKE) $(AT_ONCE) slow-raced slow-plain
+test-slow: redis ## run what `make test` shortens or skips: random simulations, faults on real processes (minutes)
+	@$(TEST) -p 3 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(PLAIN))
 	@$(TEST) -p 2 $(SHORTENED)
-
-slow-raced:
-	@$(TEST_RACE) -p 2 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(RACED))
-
-slow-plain:
-	@$(TEST) -p 2 -run '^$(SLOW)$$' $(filter $(WITH_SLOW),$(PLAIN))
 
 # One package at a time: some of these tests judge how fast regions are served.
 long: redis properties ## run tests with many more seeds and stricter times, on a machine that does nothing else (long)
@@ -186,7 +172,6 @@ race: redis ## run every test COUNT=5 times under the race detector (long)
 check: ## gofmt and go vet
 	@unformatted=$$(gofmt -l $$(find . -name '*.go' -not -path './.cache/*')); \
 	if [ -n "$$unformatted" ]; then echo "not formatted by gofmt:"; echo "$$unformatted"; exit 1; fi
-	$(GO) vet ./...
 	$(GO) vet -tags $(TAGS) ./...
 
 lint: history check $(GOLANGCI_LINT) ## gofmt, go vet, and golangci-lint on all lines that are new since 0.1.0
