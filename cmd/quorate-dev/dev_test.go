@@ -133,7 +133,7 @@ func write(t *testing.T, dir, name, text string) {
 const oncePerDay = `domain: shop
 descriptors:
   - key: api_key
-    rate_limit: {unit: day, requests_per_unit: 1, quota: {cold_start_wait: 5s}}
+    rate_limit: {unit: day, requests_per_unit: 1, quota: {algorithm: token_bucket, cold_start_wait: 5s}}
 `
 
 func status(t *testing.T, url string) int {
