@@ -32,7 +32,9 @@ func (t *task) shadow(ctx context.Context) stage {
 	if g := &t.shadows; len(g.counts) > 0 {
 		_, t.err = t.takeOrCount(ctx, g)
 		if t.err != nil {
-			t.e.cfg.Failed(t.err)
+			if !t.gaveUpEarly(ctx, t.err) {
+				t.e.cfg.Failed(t.err)
+			}
 		} else if keys, most := t.coldKeys(g); !t.over() && t.suspend(keys, most, stageShadow) {
 			t.observe(g, true)
 			return stageSuspend

@@ -123,6 +123,10 @@ type task struct {
 	err       error // why the last stage that needed the store has no answer, nil if it has one
 	refreshed bool  // its view was stale once since the last wait
 	outOfTime bool  // the caller's deadline has ended the call to the store
+	// unanswered is TakeResult.Unanswered of its last call.
+	unanswered time.Duration
+	// hasty says that it is outOfTime although the store has not failed, so on_store_failure does not apply.
+	hasty bool
 
 	verdicts []bucket.Verdict // memory for an answer of the cache
 	merged   []bucket.Verdict // memory for the verdicts of a step with budgets
@@ -142,6 +146,8 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 	t.err = nil
 	t.refreshed = false
 	t.outOfTime = false
+	t.unanswered = 0
+	t.hasty = false
 	return t
 }
 

@@ -264,7 +264,9 @@ func (e *Enforcer) refresh(ctx context.Context, now time.Duration, stale *snapsh
 		return false
 	}
 	if e.cfg.Refresh(ctx) != nil || e.snap.Load() == stale {
-		e.refreshed.Store(int64(now))
+		if ctx.Err() == nil { // one caller's deadline must not keep the others on stale rules
+			e.refreshed.Store(int64(now))
+		}
 		return false
 	}
 	return true

@@ -43,6 +43,9 @@ var (
 // rate_limits that fits.
 const MaxDescriptors = 256
 
+// OutageAfter is how long the store must leave a call unanswered before a caller's deadline can begin an outage.
+const OutageAfter = 10 * time.Millisecond
+
 // Store is the region's buckets.
 //
 // It is safe for concurrent use. A call returns by the deadline of its context
@@ -79,6 +82,9 @@ type Take struct {
 type TakeResult struct {
 	// Waited is how long the take has waited for the store at most. It is set after an error.
 	Waited time.Duration
+	// Unanswered is how long the store had left a call unanswered when the take gave up, whoever made that call. It is
+	// set after an error, and at least OutageAfter if the store's last call has failed.
+	Unanswered time.Duration
 
 	Now      quota.Micros // the store's clock, which every verdict refers to; 0 if Copied
 	Admitted bool

@@ -67,6 +67,7 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	} else {
 		res, err = t.e.take(ctx, take)
 	}
+	t.unanswered = res.Unanswered
 	t.e.cache.Learn(&q, res.Verdicts, err == nil)
 	if err == nil && res.Admitted {
 		t.noteUses(s, res.Verdicts)

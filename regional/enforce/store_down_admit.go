@@ -41,12 +41,27 @@ func (t *task) diagnose(ctx context.Context) stage {
 	case stale && t.untilLocalTokens() > 0 && t.waitForSession():
 		return stageSuspend
 	}
-	t.outOfTime = errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(t.err, ErrOutOfTime)
-	if !errors.Is(t.err, errNotAsked) {
+	t.outOfTime = ranOutOfTime(ctx, t.err)
+	switch {
+	case errors.Is(t.err, errNotAsked):
+	case t.gaveUpEarly(ctx, t.err):
+		t.hasty = true
+	default:
 		e.cfg.Failed(t.err)
 		e.outage.Begin(t.now, t.blocked, e.noneAsleep(t.now))
 	}
 	return stageFallBack
+}
+
+// ranOutOfTime reports whether the caller's deadline has ended a call that has failed with err.
+func ranOutOfTime(ctx context.Context, err error) bool {
+	return errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(err, ErrOutOfTime)
+}
+
+// gaveUpEarly reports whether the last call has failed only because its caller's deadline was too short. Clients can
+// choose that deadline, so it must not begin an outage.
+func (t *task) gaveUpEarly(ctx context.Context, err error) bool {
+	return ranOutOfTime(ctx, err) && t.unanswered < OutageAfter && !t.e.outage.Down()
 }
 
 // fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even after a
@@ -68,7 +83,7 @@ func (t *task) fallBack(ctx context.Context) stage {
 func (t *task) takeLocally(b outage.Buckets) {
 	for _, it := range t.enforced.items {
 		if it.count.early == "" {
-			v := t.judgeLocally(b, it, t.policyFor(it))
+			v := t.judgeLocally(b, it, t.admissionPolicy(it))
 			it.hear(&v, local)
 			denyIfLate(it, t.req.MaxDelay)
 		}
@@ -82,6 +97,14 @@ func (t *task) takeLocally(b outage.Buckets) {
 			t.chargeLocally(b, it)
 		}
 	}
+}
+
+// admissionPolicy is policyFor, but a hasty request gets no tokens. Its settlements and refunds still count.
+func (t *task) admissionPolicy(it *item) rules.OnStoreFailure {
+	if t.hasty && !it.budget && !it.ask.Settle && it.ask.Cost >= 0 {
+		return rules.OnStoreFailureDeny
+	}
+	return t.policyFor(it)
 }
 
 // policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no failure

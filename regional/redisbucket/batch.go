@@ -45,6 +45,8 @@ type lane struct {
 	flusher flusher  // of the flush under way
 	carried int      // requests in the last flush; only a flush uses it
 	refunds []refund // they go before the queue
+	// sentAt is when the round trip under way began, as the time since Store.start. It is 0 between two flushes.
+	sentAt atomic.Int64
 }
 
 const (
@@ -107,6 +109,7 @@ type waiter struct {
 type answer struct {
 	err        error
 	waited     time.Duration       // at most
+	unanswered time.Duration       // after an error: see Store.unanswered
 	now        quota.Micros        // on the clock of the server that answered
 	start      []bucket.Balance    // before the request's run; shared by its group
 	place, n   int                 // position in the run, and how many of the run were admitted
@@ -238,9 +241,12 @@ func (l *lane) run(s *Store) {
 			return
 		}
 		if len(refunds) > 0 { // in a round trip of their own: a server that lacks one script would change the order
+			l.sentAt.Store(int64(time.Since(s.start)))
 			s.sendRefunds(refunds)
 		}
+		l.sentAt.Store(int64(time.Since(s.start)))
 		l.flusher.flush(s, groups)
+		l.sentAt.Store(0)
 		for _, g := range groups {
 			clear(g.waiters)
 			clear(g.asks)

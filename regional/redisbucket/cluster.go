@@ -106,7 +106,7 @@ func (c *clustered) guard(ctx context.Context, op string, p int, f func() error)
 	began := time.Now()
 	var answer error
 	_, err := c.parts[p].breaker.Execute(func() (struct{}, error) {
-		err := f()
+		err := blameDeadline(ctx, began, f())
 		if elsewhere(err) {
 			answer, err = errElsewhere, nil // the node has answered
 		}

@@ -132,7 +132,7 @@ func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (re
 	s := c.s
 	list := portions(t)
 	slices.SortStableFunc(list, func(x, y *portion) int { return cmp.Compare(c.rankOf(x), c.rankOf(y)) })
-	patience := s.cfg.Budget
+	patience := s.leastWait(t)
 	if t.Patient && !s.failing(s.destinationOf(&list[0].Take).partition) {
 		patience = max(patience, beforeDeadline(ctx, s.cfg.Patience))
 	}
@@ -143,6 +143,7 @@ func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (re
 		p := list[asked]
 		p.answer = s.send(ctx, &p.Take, time.Until(until), 0)
 		res.Admitted = p.answer.admitted()
+		res.Unanswered = p.answer.unanswered
 		err = p.answer.err
 	}
 	if res.Admitted {

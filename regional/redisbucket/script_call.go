@@ -133,7 +133,8 @@ func noScript(err error) bool { return err != nil && strings.HasPrefix(err.Error
 // guard is call with the circuit breaker of decisions.
 func (s *Store) guard(ctx context.Context, op string, f func(c *redis.Client) error) error {
 	return s.call(ctx, op, func(c *redis.Client) error {
-		_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, f(c) })
+		began := time.Now()
+		_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, blameDeadline(ctx, began, f(c)) })
 		return err
 	})
 }
@@ -162,6 +163,14 @@ func (s *Store) failure(op string, err error) error {
 	return fmt.Errorf("%s in regional store: %w: %w", op, enforce.ErrStoreDown, err)
 }
 
+// breakerOf returns the circuit breaker of a partition, which is 0 outside a cluster.
+func (s *Store) breakerOf(partition int) *gobreaker.CircuitBreaker[struct{}] {
+	if s.cluster != nil {
+		return s.cluster.parts[partition].breaker
+	}
+	return s.breaker
+}
+
 // tripAfter failures in a row open the breaker.
 const tripAfter = 5
 
@@ -173,7 +182,8 @@ func (s *Store) newBreaker() *gobreaker.CircuitBreaker[struct{}] {
 		ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= tripAfter },
 		// A caller that gave up, or a busy pool, says nothing about the server.
 		IsExcluded: func(err error) bool {
-			return errors.Is(err, context.Canceled) || errors.Is(err, redis.ErrPoolTimeout)
+			gaveUp := errors.Is(err, context.Canceled) || errors.Is(err, enforce.ErrOutOfTime)
+			return gaveUp || errors.Is(err, redis.ErrPoolTimeout)
 		},
 		OnStateChange: func(_ string, from, to gobreaker.State) {
 			// A cluster has a breaker for each partition, and one line is enough.

@@ -34,6 +34,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 			maxBudgetAsks)
 	}
 	if err := ctx.Err(); err != nil {
+		res.Unanswered = s.unanswered(ctx, s.destinationOf(&t).partition)
 		return res, takeFailed(err)
 	}
 	if s.cluster != nil {
@@ -42,7 +43,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 		res, err = s.ask(ctx, &t)
 	}
 	if err != nil {
-		return enforce.TakeResult{Waited: res.Waited, Strays: res.Strays}, err
+		return enforce.TakeResult{Waited: res.Waited, Unanswered: res.Unanswered, Strays: res.Strays}, err
 	}
 	if index != nil {
 		res.Verdicts = bucket.Spread(res.Verdicts, index)
@@ -56,17 +57,18 @@ func takeFailed(why error) error {
 
 // ask is Take for a request whose keys are in one place.
 func (s *Store) ask(ctx context.Context, t *enforce.Take) (enforce.TakeResult, error) {
+	timeout := s.leastWait(t)
 	var more time.Duration
 	if t.Patient {
-		more = s.cfg.Patience - s.cfg.Budget
+		more = s.cfg.Patience - timeout
 	}
-	a := s.send(ctx, t, s.cfg.Budget, more)
+	a := s.send(ctx, t, timeout, more)
 	err := a.err
 	if a.admitted() {
 		err = tooLateForBudgets(ctx, t)
 	}
 	if err != nil {
-		return enforce.TakeResult{Waited: a.waited, Strays: s.undo(t, &a)}, err
+		return enforce.TakeResult{Waited: a.waited, Unanswered: a.unanswered, Strays: s.undo(t, &a)}, err
 	}
 	return a.result(t.Asks), nil
 }
@@ -91,7 +93,12 @@ func (s *Store) send(ctx context.Context, t *enforce.Take, timeout, more time.Du
 	if err != nil {
 		return answer{err: err}
 	}
-	return s.await(ctx, w, timeout, more)
+	partition := w.partition
+	a := s.await(ctx, w, timeout, more)
+	if a.err != nil {
+		a.unanswered = s.unanswered(ctx, partition)
+	}
+	return a
 }
 
 // await returns the answer to a request that has joined a lane. It waits for timeout, and for up to
@@ -187,11 +194,7 @@ func beforeDeadline(ctx context.Context, d time.Duration) time.Duration {
 // failing reports whether the last call to a partition's server has failed. Otherwise the server is only
 // slow.
 func (s *Store) failing(partition int) bool {
-	breaker := s.breaker
-	if s.cluster != nil {
-		breaker = s.cluster.parts[partition].breaker
-	}
-	return breaker.Counts().ConsecutiveFailures > 0
+	return s.breakerOf(partition).Counts().ConsecutiveFailures > 0
 }
 
 // identity returns a hash of the keys of a take. Other takes may have the same one.

@@ -46,6 +46,7 @@ func (p port) Take(ctx context.Context, asked enforce.Take) (enforce.TakeResult,
 		}
 	}
 
+	sentAt := r.w.loop.Now()
 	c, err := p.call(ctx, patience, t.execute)
 	switch {
 	case t.err != nil && (err == nil || r.w.lag() == 0):
@@ -54,7 +55,8 @@ func (p port) Take(ctx context.Context, asked enforce.Take) (enforce.TakeResult,
 		return enforce.TakeResult{}, err
 	case err != nil:
 		t.visit.gaveUp(c)
-		return enforce.TakeResult{Strays: t.undo(c)}, why
+		unanswered := r.w.loop.Now() - sentAt
+		return enforce.TakeResult{Unanswered: unanswered.Duration(), Strays: t.undo(c)}, why
 	}
 	return t.result, nil
 }

@@ -1,0 +1,64 @@
+package enforce
+
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+// silentStore answers no take whose caller is out of time, and says that it has been silent for some time.
+type silentStore struct {
+	Store
+	unanswered time.Duration
+}
+
+func (s silentStore) Take(ctx context.Context, t Take) (TakeResult, error) {
+	if ctx.Err() != nil {
+		return TakeResult{Unanswered: s.unanswered}, ErrStoreDown
+	}
+	return s.Store.Take(ctx, t)
+}
+
+// decideTooLate decides a request whose deadline has passed.
+func (w *world) decideTooLate(req Request) Decision {
+	w.t.Helper()
+	ctx, cancel := context.WithTimeout(w.t.Context(), 0)
+	defer cancel()
+	req.Domain = "api"
+	dec, err := w.e.Decide(ctx, w.now, req)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return dec
+}
+
+func TestOnlyASilentStoreBeginsAnOutage(t *testing.T) {
+	for unanswered, isOutage := range map[time.Duration]bool{0: false, OutageAfter - 1: false, OutageAfter: true} {
+		for _, key := range []string{"user=a", "bucket=a", "fixed=a", "sliding=a"} {
+			logged := false
+			w := newWorld(t, localFullRules, func(c *Config) {
+				c.Store = silentStore{c.Store, unanswered}
+				c.Failed = func(error) { logged = true }
+			})
+			w.wantPassing("with time", 10, key)
+			admitted := !w.decideTooLate(Request{Descriptors: []Descriptor{d(key)}}).Over
+			if down := w.e.outage.Down(); admitted != isOutage || down != isOutage || logged != isOutage {
+				t.Errorf("%s after %v: admitted %v, outage %v, logged %v; want all %v",
+					key, unanswered, admitted, down, logged, isOutage)
+			}
+		}
+	}
+}
+
+func TestAShortDeadlineDeniesNobodyDuringAnOutage(t *testing.T) {
+	w := newWorld(t, localFullRules, func(c *Config) { c.Store = silentStore{Store: c.Store} })
+	w.e.Lost(w.now, 0)
+	w.want("a new client", false, w.decideTooLate(Request{Descriptors: []Descriptor{d("bucket=a")}}))
+}
+
+func TestAShortDeadlineWaivesNoSettlement(t *testing.T) {
+	w := newWorld(t, localFullRules, func(c *Config) { c.Store = silentStore{Store: c.Store} })
+	w.decideTooLate(Request{Settle: true, Descriptors: []Descriptor{d("user=a", 7)}})
+	w.comeBack(1)
+	w.wantPassing("the rest", 3, "user=a")
+}

@@ -1,0 +1,57 @@
+package redisbucket
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+func withShortDeadline(t *testing.T) context.Context {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Millisecond)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+func TestACallStaysUnansweredAfterItsCallerHasLeft(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL(), nil)
+	st := connected(t, s)
+	if err := r.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	isOutage := func() bool {
+		res, _ := s.Take(withShortDeadline(t), of(st, ask("k", 1, tenADay)))
+		return res.Unanswered >= enforce.OutageAfter
+	}
+	if isOutage() {
+		t.Error("one short wait counts as an outage")
+	}
+	eventually(t, "later callers see that the first call has no answer", isOutage)
+	if err := r.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the answer ends that", func() bool { return !isOutage() })
+}
+
+func TestShortDeadlinesDoNotOpenTheBreaker(t *testing.T) {
+	t.Parallel()
+	p := newProxy(t, shared.Addr())
+	s := openAt(t, p.url(), func(c *Config) { c.Probe = patient })
+	st := connected(t, s)
+	p.delay.Store(int64(patient))
+	for range 3 * tripAfter {
+		if _, _, err := s.AddTally(withShortDeadline(t), "rule", enforce.Tally{}); !errors.Is(err, enforce.ErrStoreDown) {
+			t.Fatalf("have %v", err)
+		}
+	}
+	p.delay.Store(0)
+	if _, err := s.Take(t.Context(), of(st, ask("k", 1, tenADay))); err != nil {
+		t.Error(err)
+	}
+}
