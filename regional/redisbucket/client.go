@@ -39,7 +39,9 @@ func (s *Store) options() *redis.Options {
 func (s *Store) dial() *redis.Client {
 	at, o := s.address, s.options()
 	if at.kind != sentinel {
-		return redis.NewClient(o)
+		c := redis.NewClient(o)
+		addMaxClientsHook(c)
+		return c
 	}
 	c := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: at.primary, SentinelAddrs: at.hosts, DB: o.DB, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
@@ -54,6 +56,7 @@ func (s *Store) dial() *redis.Client {
 	})
 	// If OnConnect is set here, it does not run on the connections to the sentinels.
 	c.Options().OnConnect = s.connected
+	addMaxClientsHook(c)
 	return c
 }
 

@@ -72,7 +72,7 @@ func (s *Store) newClustered() *clustered {
 // dial returns a client that has no connection yet. Its reads and writes may take least, or longer if the store's do.
 func (c *clustered) dial(least time.Duration) *redis.ClusterClient {
 	o := c.s.options()
-	return redis.NewClusterClient(&redis.ClusterOptions{
+	client := redis.NewClusterClient(&redis.ClusterOptions{
 		Addrs: c.s.address.hosts, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
 		Protocol: o.Protocol, DisableIdentity: true, DisableRoutingPolicies: true,
 		MaintNotificationsConfig: o.MaintNotificationsConfig, ClusterStateReloadInterval: 5 * time.Second,
@@ -83,6 +83,8 @@ func (c *clustered) dial(least time.Duration) *redis.ClusterClient {
 		ConnMaxIdleTime: o.ConnMaxIdleTime, ConnMaxLifetime: o.ConnMaxLifetime, ConnMaxLifetimeJitter: o.ConnMaxLifetimeJitter,
 		OnConnect: c.connected,
 	})
+	client.OnNewNode(addMaxClientsHook)
+	return client
 }
 
 // close closes all connections.

@@ -83,6 +83,8 @@ func (s *Store) advise(err error) error {
 		return lacking
 	case errors.As(err, &certificate):
 		return fmt.Errorf("%w (%w)", errDistrust, certificate)
+	case errors.Is(err, errMaxClients):
+		return errMaxClients
 	case !errors.As(err, &said):
 		return nil
 	case says(err, "OOM"):
