@@ -237,24 +237,10 @@ func (s *scene) serveWithoutRedis(t *testing.T) {
 			s.booked(t)
 		}
 	}()
-	s.openBreaker(t, s.agent("eu-1"))
-	s.openBreaker(t, s.agent("eu-2"))
 	s.each(t, "spends without Redis", func(cu *customer) error {
 		return errors.Join(s.spendAllowance(s.agent("eu-1"), cu), s.spendAllowance(s.agent("eu-2"), cu))
 	})
 	s.each(t, "asks for more than is left, without Redis", s.getsNoMore)
-}
-
-// openBreaker makes an agent notice that Redis is away, by requests under a key that the test does not count. The first
-// calls after the end of Redis may have no known outcome, and then are not billed.
-func (s *scene) openBreaker(t *testing.T, a *agent) {
-	t.Helper()
-	uncounted := &customer{entry: keys[0] + "=uncounted"}
-	const inARow = 10 // more failures than the circuit breaker needs
-	for range inARow {
-		_, err := a.check(s.query(uncounted), 1)
-		must(t, err)
-	}
 }
 
 // spendAllowance lets a customer spend what an agent without Redis admits. Of a budget that is running out, other regions may hold

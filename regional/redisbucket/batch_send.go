@@ -103,7 +103,7 @@ func (c *call) deliver(cmd redis.Cmder) (lost bool) {
 		c.fail(fmt.Errorf("take in regional store: %w: %w", enforce.ErrStale, errElsewhere), nil)
 		return false
 	case err != nil:
-		lost = mayHaveRun(err)
+		lost = c.mayHaveCharged(err)
 		err = c.store.explainLayout(err)
 	case len(reply) == 1 && reply[0] == 0:
 		c.fail(fmt.Errorf("take in regional store: %w", enforce.ErrStale), nil)

@@ -148,7 +148,7 @@ func (s *Store) replaceClient(old *redis.Client, err error) {
 	}
 	s.client.Store(s.dial())
 	s.mu.Unlock()
-	_ = old.Close() // nobody uses it any more
+	_ = old.Close() // a flush that still holds it fails: see call.mayHaveCharged
 	if lost && (errors.Is(err, errReplica) || says(err, "READONLY")) {
 		s.log.Warn("regional store is no primary any more: all connections to it are given up", "connections", n, "err", err)
 	}

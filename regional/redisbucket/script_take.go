@@ -21,6 +21,7 @@ type call struct {
 	// Only a call with budgets has these: see stray.go.
 	number  uint64
 	receipt word
+	stamp   stamp
 	budgets callBudgets
 
 	shares []share
@@ -142,7 +143,8 @@ func (c *call) compose(s *Store) {
 	}
 	if c.budgetAsks > 0 {
 		lastSet := len(c.args) - beforeArgv
-		c.args = append(c.args, &c.number, receiptLife)
+		c.stamp.reset(c.number)
+		c.args = append(c.args, &c.stamp, receiptLife)
 		c.args = c.budgets.appendNames(c.args)
 		c.args = append(c.args, c.budgets.writePlan(lastSet, receiptPlace, c.groups))
 	}

@@ -88,12 +88,37 @@ func (r *receipt) fetch(ctx context.Context) error {
 	return nil
 }
 
-// mayHaveRun reports whether the server may have executed a call that has failed with err. One that the server has
-// answered with an error has written no budget.
-func mayHaveRun(err error) bool {
-	var refusal redis.Error
-	unsent := errors.Is(err, errNotSent) || errors.Is(err, gobreaker.ErrOpenState) || errors.Is(err, redis.ErrPoolTimeout)
-	return !errors.As(err, &refusal) && !unsent && !unreachable(err)
+// stamp is the argument with a call's number. It notes when go-redis writes it to a connection, because an error does
+// not say whether the call has failed, or the handshake before it.
+type stamp struct {
+	digits  []byte
+	written bool
+}
+
+func (s *stamp) reset(number uint64) {
+	s.digits = strconv.AppendUint(s.digits[:0], number, 10)
+	s.written = false
+}
+
+// MarshalBinary implements encoding.BinaryMarshaler.
+func (s *stamp) MarshalBinary() ([]byte, error) {
+	s.written = true
+	return s.digits, nil
+}
+
+// mayHaveCharged reports whether a call that has failed with err may have charged budgets. One that the server has
+// answered with an error has not.
+func (c *call) mayHaveCharged(err error) bool {
+	if c.budgetAsks == 0 || !c.stamp.written || answered(err) {
+		return false
+	}
+	// A call that the server has refused or redirected is tried again, and that try may have had no connection.
+	for _, unsent := range []error{errNotSent, gobreaker.ErrOpenState, redis.ErrPoolTimeout, redis.ErrClosed} {
+		if errors.Is(err, unsent) {
+			return false
+		}
+	}
+	return !unreachable(err)
 }
 
 // strays returns the stray for the budgets of a request that is not admitted,

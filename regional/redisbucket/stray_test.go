@@ -150,6 +150,31 @@ func TestTheReceiptSaysWhatALostCallHasCharged(t *testing.T) {
 	}
 }
 
+func TestACallThatWasNeverSentIsNotInDoubt(t *testing.T) {
+	t.Parallel()
+	gone := redistest.Run(t)
+	if err := gone.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	replaced := openAt(t, gone.URL(), nil)
+	old := replaced.client.Load()
+	replaced.replaceClient(old, errNotSent)
+	current := replaced.client.Swap(old)
+	defer replaced.client.Store(current)
+
+	for reason, s := range map[string]*Store{
+		"the connection is refused":                  openAt(t, gone.URL(), nil),
+		"the flush holds a client that was replaced": replaced,
+		"a proxy hangs up during the handshake":      openAt(t, newProxy(t, gone.Addr()).url(), nil),
+		"no sentinel answers":                        openAt(t, "redis+sentinel://"+gone.Addr()+"/main", nil),
+	} {
+		res, err := s.Take(t.Context(), both(bucket.State{}, ask("all", 1, tenADay), spend("ann", 3)))
+		if !errors.Is(err, enforce.ErrStoreDown) || len(res.Strays) > 0 {
+			t.Errorf("%s: have %d strays and %v", reason, len(res.Strays), err)
+		}
+	}
+}
+
 // A call can still be in the server's buffer when its connection is given up.
 func TestACallThatComesAfterTheQuestionDoesNothing(t *testing.T) {
 	t.Parallel()
