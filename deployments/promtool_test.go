@@ -92,6 +92,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateBudgetsCrowded", `quorate_budget_crowded_total{instance="us-1"}`, "0+1x480"},
 		{"QuorateEventsLate", `quorate_webhook_oldest_event_age_seconds{instance="c1"}`, "0+15x480"},
 		{"QuorateEventsDropped", `quorate_webhook_events_total{instance="c1",outcome="dropped"}`, "0x300 1x179"},
+		{"QuorateChargesInDoubt", `quorate_budget_doubtful_total{instance="us-1"}`, "0x300 1x179"},
 		{"QuorateSettlementsDropped", `quorate_settlements_once_total{instance="us-1",outcome="dropped"}`, "0x300 1x179"},
 		{"QuorateLocalFirstUncounted", `quorate_local_first_requests_total{instance="us-1",counted="region"}`, "0+50x480"},
 		{"QuorateUnreadableRecords", `quorate_store_unreadable_records_total{instance="us-1"}`, "0x300 1x179"},

@@ -140,6 +140,12 @@ groups:
         annotations:
           summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was away for too long. These users have paid their estimates, not their real costs."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratesettlementsdropped
+      - alert: QuorateChargesInDoubt
+        expr: increase(quorate_budget_doubtful_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Agent {{ $labels.instance }} cannot tell whether {{ $value | humanize }} charges have reached Redis. Customers do not pay them, so some served requests may not be billed."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratechargesindoubt
       - alert: QuorateLocalFirstUncounted
         expr: >-
           sum by (instance) (rate(quorate_local_first_requests_total{counted="region"}[5m]))
