@@ -66,7 +66,7 @@ func (x sheet) equals(y sheet) bool {
 // opening returns the amounts with which a step begins.
 func (c *customer) opening(s *Step, rolled bool) sheet {
 	x := sheet{balance: c.last.Balance, corrections: map[int64]Correction{}}
-	endedUnkept := s.After.Running.Start != c.last.Running.Start && c.last.Running.End != 0 && c.last.Running.End <= s.Now
+	endedUnkept := s.After.Running.Start != c.last.Running.Start && c.periodEndsIn(s)
 	if !rolled && !endedUnkept {
 		x.charged = c.last.Running.Charged
 		x.paid = c.last.Running.Paid
@@ -74,6 +74,16 @@ func (c *customer) opening(s *Step, rolled bool) sheet {
 		maps.Copy(x.corrections, c.last.Corrections)
 	}
 	return x
+}
+
+// periodEndsIn reports whether a step passes the end of the running period. A new calendar moves that end, and a
+// statement shows the new one only when the books have its window.
+func (c *customer) periodEndsIn(s *Step) bool {
+	end := c.last.Running.End
+	if end != 0 && s.Calendar != nil {
+		end = min(end, s.Calendar.next(c.now))
+	}
+	return end != 0 && end <= s.Now
 }
 
 // add returns the amounts that a step without dates should leave.

@@ -24,7 +24,8 @@ type customer struct {
 
 	name string
 	last Statement
-	// calendar and namingUnit are those of the last step.
+	// now, calendar and namingUnit are those of the last step.
+	now        int64
 	calendar   *Calendar
 	namingUnit string
 	// uncountedSince is since when no rule counts them, 0 while one does.
@@ -69,6 +70,7 @@ func (a *Auditor) Step(name string, s Step) {
 	a.checkAmounts(c, &s, ended)
 	a.checkEvents(c, &s, ended)
 	c.last = s.After
+	c.now = s.Now
 	c.calendar = s.Calendar
 	c.namingUnit = s.namingUnit()
 }

@@ -3,6 +3,7 @@ package invoicecheck
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 // The second restore has lost nothing of a period that ends when its backup was taken. The first one has.
@@ -36,6 +37,23 @@ func TestClosedPeriodsOutlastTheirRuleFor100Days(t *testing.T) {
 		a.Step("ann", Step{Now: (2 + days) * day, After: Statement{Uncounted: true}})
 		if (len(broken) == 0) != mayGo {
 			t.Errorf("after %d days, have %v broken", days, broken)
+		}
+	}
+}
+
+func TestImportedUseEndsOnlyAtABoundaryOfTheNewCalendar(t *testing.T) {
+	const day = 24 * 3600 * 1_000_000
+	for now, mayGo := range map[int64]bool{41*day - 1: false, 41 * day: true} {
+		var broken []string
+		a := New(func(promise, _ string, _ ...any) { broken = append(broken, promise) })
+		february := Statement{Running: Period{Start: 31 * day, End: 59 * day}, Used: 44}
+		a.Step("ann", Step{Now: 40 * day, Order: Order{Brings: true, Used: 44}, After: february})
+
+		midnight := now - now%day
+		unused := Statement{Running: Period{Start: midnight, End: midnight + day}}
+		a.Step("ann", Step{Now: now, Calendar: &Calendar{Unit: "day", Zone: time.UTC}, After: unused})
+		if (len(broken) == 0) != mayGo {
+			t.Errorf("at %d, have %v broken", now, broken)
 		}
 	}
 }
