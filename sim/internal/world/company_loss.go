@@ -73,9 +73,11 @@ func (l *lines) revive(replica *budget.Lines) {
 	if c == nil {
 		return
 	}
-	present := unbooked(l.store)
-	for i, b := range unbooked(replica) {
-		if last := present[i].Prev; b.Prev == last || b.ID == last {
+	batches := unbooked(replica)
+	for _, line := range c.w.truth.Books().Snapshot().Lines {
+		b := batches[line.Shard]
+		follows := b.Prev == line.Last || b.ID == line.Last
+		if line.Region == l.r.name && follows {
 			c.repeatEntries(b.Entries, tolerance.LostCharge)
 		}
 	}
