@@ -77,6 +77,9 @@ const (
 	frontPage    = "../README.md"
 )
 
+// recordedJob turns the page's name of a workload into the one in the result files.
+var recordedJob = strings.NewReplacer("rate limit and quota", "real job", "rate limit alone", "rate alone")
+
 func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
 	if strings.Contains(f.text, "NOT CLEAN") || strings.Contains(f.text, "warm-up ended") {
@@ -85,24 +88,26 @@ func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
 	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
 	us := func(job string, column int) float64 { return f.number(f.columns("\n"+job+":", "quorate")[column]) }
 	times := func(job, other string) float64 { return f.number(f.columns("", job+", to "+other)[0]) }
-	for _, row := range p.table(t, "The real job") {
-		job := row[0]
-		p.says(t, "| %s | %.0f | %.1f | %.1f |", job, us(job, all), times(job, "peer in each region"), times(job, "peer"))
+	for _, row := range p.table(t, "CPU: a rate limit plus a monthly quota") {
+		job := recordedJob.Replace(row[0])
+		p.says(t, "| %s | %.0f | %.1f | %.1f |",
+			row[0], us(job, all), times(job, "peer in each region"), times(job, "peer"))
 	}
 	const job = "real job"
 	p.says(t, "the agents take %.0f µs, Redis %.0f and the coordinators %.0f",
 		us(job, agents), us(job, redis), us(job, coordinators))
 	p.says(t, "make %.0f Raft entries a second", us("real job at 150 a second", entries))
 	p.says(t, "a request takes %.1f times the CPU", times("real job with records", "quorate, no records"))
-	p.says(t, "a rate takes %.1f times the CPU", times("rates on a cluster", "quorate, one Redis"))
-	readPage(t, frontPage).says(t, "take %.0f µs of CPU for a request with a rate and a budget. That is %.1f times",
+	p.says(t, "a rate limit takes %.1f times the CPU", times("rates on a cluster", "quorate, one Redis"))
+	readPage(t, frontPage).says(t,
+		"take %.0f µs of CPU for a request with a rate limit and a monthly quota. That is %.1f times",
 		us(job, all), times(job, "peer in each region"))
 }
 
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
 	const perCPU, server, redis, p99, toPeer = 1, 2, 3, 6, 10
-	for _, row := range p.table(t, "What a decision costs") {
+	for _, row := range p.table(t, "Single-agent throughput") {
 		block := "\n" + strings.TrimSuffix(row[0], "s") + "s\n"
 		ours, exact := f.columns(block, "quorate"), f.columns(block, "quorate, exact")
 		p.says(t, "| %s | %s | %.1f | %.1f |", row[0], grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
@@ -164,7 +169,7 @@ func TestComparisonIsTheRecordedOne(t *testing.T) {
 	p, front, f := readPage(t, measurements), readPage(t, frontPage), results(t, "bench.txt")
 	const ours, static, gossip, localFirst = 0, 1, 3, 4
 	const oursOver, staticOver, gossipOver, localFirstOver, used = 5, 6, 8, 9, 10
-	for _, row := range p.table(t, "Beside other ways") {
+	for _, row := range p.table(t, "Comparison with other approaches") {
 		c := f.columns("", row[0])
 		p.says(t, "| %s | %s | %s | %s | %s | %s | %s | %s |",
 			row[0], c[ours], c[localFirst], c[static], c[gossip], c[localFirstOver], c[gossipOver], c[used])
@@ -180,7 +185,7 @@ func TestComparisonIsTheRecordedOne(t *testing.T) {
 			label, inPercent(c[ours]), inPercent(c[localFirst]), inPercent(c[static]), inPercent(c[gossip]))
 	}
 	c := f.columns("", "flash everywhere")
-	front.says(t, "a rush in all regions | %s | %s | 0 | %s | %s |",
+	front.says(t, "a spike in all regions | %s | %s | 0 | %s | %s |",
 		c[oursOver], c[localFirstOver], c[staticOver], c[gossipOver])
 }
 
@@ -230,7 +235,7 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 			t.Errorf("%s has a broken promise for seed %s, and no test shows that it is mended", f.path, m[1])
 		}
 	}
-	p.says(t, "In %s worlds with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
+	p.says(t, "In %s runs with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
 	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)
 	for _, when := range []string{"without faults", "after faults"} {
 		p.says(t, "%.0f of %.1f million", f.sum(`(\d+) +wrong denials at half of a limit, `+when), f.sum(`(\d+) +requests at half of a limit, `+when)/1e6)

@@ -37,11 +37,12 @@ func patient(agent string) *strings.Replacer {
 }
 
 // rulesOfTheManual returns them with numbers that a test can use up. The limit stays a rate, which
-// gives back one request in half an hour.
+// gives back one request in half an hour. The limits become strict, so that two regions admit an exact number.
 func rulesOfTheManual(t *testing.T) string {
 	t.Helper()
 	return strings.NewReplacer(
-		"minute, requests_per_unit: 100}", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d, quota: {standing_share: 0}}", limit),
+		"minute, requests_per_unit: 100,", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d,", limit),
+		"{enforcement: local_first}", "{standing_share: 0}",
 		"10000", strconv.Itoa(budget)).Replace(manual(t, "yaml"))
 }
 

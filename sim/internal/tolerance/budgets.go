@@ -5,9 +5,9 @@ import "github.com/quorate/quorate/coordinator/quota"
 // For budgets.
 var (
 	// LateCost leaves out of the Bound what needed no allowance.
-	LateCost = add("a cost is known afterwards", "The use can exceed the limit, and is billed.")
+	LateCost = add("a cost is known afterwards", "Usage can exceed the limit, and is billed.")
 	// WithoutStore leaves out what agents count in memory.
-	WithoutStore = add("a budget is served from memory", "| Redis is away, and agents restart or only some lose it |")
+	WithoutStore = add("a budget is served from memory", "| Redis is down, and agents restart or only some lose it |")
 	// OldAllowance holds a region to the limit under which the books checked its allowance, and to its own algorithm.
 	OldAllowance = add("a region has not heard of a lower budget", "| you lower a customer's limit |")
 	// LostCharge lets a fault of a region lose what it has not reported, and a key spend LostAllowances again.
@@ -20,22 +20,22 @@ var (
 	// LatePlan lets a customer wait for another plan for as long as the clocks of two agents differ.
 	LatePlan = add("a plan comes from a clock that is behind", "for as long as the clocks differ")
 	// IdlePlan lets any request choose the plan of a customer whose idle account is deleted.
-	IdlePlan = add("an idle account has forgotten its plan", "without a record or any use forgets its plan")
+	IdlePlan = add("an idle account has forgotten its plan", "without a record or any usage forgets its plan")
 	// RemovedShadow leaves out of the invoices a request that a removed region denies, and that shadow mode lets pass.
 	RemovedShadow = add("a removed region serves in shadow mode", "What shadow mode lets pass in a removed region")
 	// DeadAgent lets a request stay charged whose agent ended before it could undo that.
-	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is away or slow |")
+	DeadAgent = add("an agent has ended amid a request", "| an agent is killed while Redis is down or slow |")
 	// Unanswered lets a rate stay charged, and a budget uncharged, if the store never says what it has done.
 	Unanswered = add("a store has not answered", "a request that Redis never answers")
 )
 
 // For invoices. Each holds for the amounts that its fault has hit.
 var (
-	RestoredInvoice = add("a restore has lost charges", "| you restore a backup | The use since the backup")
+	RestoredInvoice = add("a restore has lost charges", "| you restore a backup | Usage since the backup")
 	StrandedInvoice = add("an edit has stranded an account", "After an edit that [strands accounts]")
 	LostEdit        = add("a region has the rules of a lost cluster", "| a restore takes back an edit that has renamed")
 
-	LostMemory = add("an agent's memory is lost", "| an agent is killed while Redis is away or slow |")
+	LostMemory = add("an agent's memory is lost", "| an agent is killed while Redis is down or slow |")
 	LostCall   = add("an agent has ended amid a call", "| an agent dies in the middle of a")
 	AddedTwice = add("a store has forgotten a delivery", "| Redis takes what an agent has served from")
 

@@ -32,12 +32,12 @@ var (
 	// FrozenClock lets a region use a session that only its own clock keeps alive. It also suspends Lease and I5.
 	FrozenClock = add("a store's clock has stood still", "| a clock stands still")
 	// Forgotten lets a region admit its shares on top, until it has rules from the ledger that has forgotten it.
-	Forgotten = add("the ledger has forgotten a region", "| a cut-off region is removed by force")
+	Forgotten = add("the ledger has forgotten a region", "| a partitioned region is removed by force")
 	// CountedTwice is the standing share of such a region, if the ledger takes it for empty because the rules have
 	// changed meanwhile. It lasts as long as the limit needs to fill.
 	CountedTwice = add("a returning region's part counts twice", "| the rules change after a restore, before a region has")
 	// Restored fills the central bucket once.
-	Restored = add("a restore has forgotten use", "| you restore a backup | Some recent use")
+	Restored = add("a restore has forgotten use", "| you restore a backup | Some recent usage")
 	// Policy leaves out what `allow` admits, and what a region admits while it holds its last lease.
 	Policy = add("allow or hold during an outage", "| `allow` or `hold` during an outage |")
 	// Debt is what the regions owe of the key at that moment.
@@ -47,7 +47,7 @@ var (
 	// Refund is what was refunded while a raise had left room that a central bucket lacks.
 	Refund = add("a refund during an overflow", "| refunds |")
 	// Uncharged gives back what an agent had admitted from memory when it ended, up to its region's bucket.
-	Uncharged = add("an agent has ended without its store", "| an agent ends while Redis is away |")
+	Uncharged = add("an agent has ended without its store", "| an agent exits while Redis is down |")
 	// LoneAgent is what an agent admits from memory while its neighbours can use the store.
 	LoneAgent = add("only some agents are without their store", "| only some agents of a region lose Redis |")
 )
@@ -63,7 +63,7 @@ var (
 	// Raised fills each region's own bucket once, when an edit raises its limit.
 	Raised = add("a limit that each region has whole is raised", "| you raise the limit |")
 	// FullPart is one bucket for each process of an agent, on top of the Bound.
-	FullPart = add("an agent's part begins full", "| Redis is away, with `local_full` |")
+	FullPart = add("an agent's part begins full", "| Redis is down, with `local_full` |")
 )
 
 // For the invariants of the ledger, and for Lease.
