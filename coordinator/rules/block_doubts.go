@@ -16,6 +16,7 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
+	doubts = doubtNetworks(blocks)
 	seen := map[string]bool{}
 	once := func(reason string, doubt func() string) {
 		if seen[reason] || len(doubts) == maxBlockDoubts {

@@ -48,7 +48,7 @@ func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 		names := s.Domains()
 		return nil, fmt.Errorf("%w: no document defines the domain %s%s%s", ErrBlock, quoted(domain), listed("; loaded", names), didYouMean(domain, names))
 	}
-	entries = s.Folded(domain, entries)
+	entries = withUnmapped(s.Folded(domain, entries))
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}
@@ -64,8 +64,11 @@ func UnblockKeys(domain string, entries []Entry) (keys []quota.Key, err error) {
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}
-	for hidden := range 1 << len(entries) {
-		keys = append(keys, blockKeys(domain, entries, func(i int) bool { return hidden>>i&1 == 1 })...)
+	// Release 0.4.0 and older have stored mapped networks as they were typed.
+	for _, spelled := range slices.CompactFunc([][]Entry{withUnmapped(entries), entries}, slices.Equal) {
+		for hidden := range 1 << len(spelled) {
+			keys = append(keys, blockKeys(domain, spelled, func(i int) bool { return hidden>>i&1 == 1 })...)
+		}
 	}
 	return keys, nil
 }

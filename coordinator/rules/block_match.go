@@ -13,8 +13,8 @@ import (
 )
 
 // Blocks finds the blocks that deny a descriptor: those whose entries it has all, in any order and beside any others.
-// Addresses and networks match if they overlap. So a block can be a range, and that of one IPv6 address denies the network as which
-// a source counts it.
+// A block can be a network, and denies all addresses in it. The block of one address also denies the network as which
+// its client counts, but not one that selects many clients: see block_networks.go.
 //
 // Blocks is immutable and safe for concurrent use. A nil one has none.
 type Blocks struct{ domains map[string]*blockedDomain }
@@ -141,7 +141,11 @@ func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bo
 // EachUnder is Each under rules that may have `ignore_case`. The entries are as the request has them.
 func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(quota.Block) bool) {
 	if b != nil && b.domains[domain] != nil {
-		b.domains[domain].each(&blockSearch{entries, s.Folded(domain, entries), s.caselessIn(domain)}, found)
+		search := blockSearch{entries: entries, folded: s.Folded(domain, entries), caseless: s.caselessIn(domain)}
+		if s != nil {
+			search.root = s.domains[domain]
+		}
+		b.domains[domain].each(&search, found)
 	}
 }
 
@@ -149,6 +153,7 @@ func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(qu
 type blockSearch struct {
 	entries, folded []Entry
 	caseless        caselessKeys
+	root            *node // of the domain's rules, nil without any
 }
 
 // each reports whether to go on. So do the functions that it calls.
@@ -173,7 +178,7 @@ func (n *blockNode) each(s *blockSearch, found func(quota.Block) bool) bool {
 func (v *blockedValues) eachSpelling(i int, s *blockSearch, found func(quota.Block) bool) bool {
 	e := s.folded[i]
 	if s.caseless[e.Key] == nil {
-		return v.each(e.Value, s, found)
+		return v.each(e, s, found)
 	}
 	v.findUnfolded.Do(v.indexUnfolded)
 	for _, n := range v.unfolded[e.Value] {
@@ -184,7 +189,7 @@ func (v *blockedValues) eachSpelling(i int, s *blockSearch, found func(quota.Blo
 	if s.entries[i] != e && !v.eachHidden(s.entries[i].Value, s, found) {
 		return false
 	}
-	return v.each(e.Value, s, found)
+	return v.each(e, s, found)
 }
 
 func (v *blockedValues) indexUnfolded() {
@@ -201,18 +206,26 @@ func (v *blockedValues) eachHidden(value string, s *blockSearch, found func(quot
 	return v.digests == nil || v.digests[string(appendDigest(digest[:0], value))].each(s, found)
 }
 
-func (v *blockedValues) each(value string, s *blockSearch, found func(quota.Block) bool) bool {
-	if !v.plain[value].each(s, found) || !v.eachHidden(value, s, found) {
+func (v *blockedValues) each(e Entry, s *blockSearch, found func(quota.Block) bool) bool {
+	if !v.plain[e.Value].each(s, found) || !v.eachHidden(e.Value, s, found) {
 		return false
 	}
 	if v.networks == nil {
 		return true
 	}
-	network, ok := normal.ParseNetwork(value)
-	return !ok || v.eachOverlapping(network, s, found)
+	network, ok := normal.ParseNetwork(e.Value)
+	if !ok {
+		return true
+	}
+	client := s.clientIn(e, unmapped(network))
+	if client != network && !v.eachAround(network, s, found) {
+		return false
+	}
+	return v.eachAround(client, s, found) && v.eachWithin(e, client, s, found)
 }
 
-func (v *blockedValues) eachOverlapping(network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
+// eachAround goes on with the blocks that have all of a network.
+func (v *blockedValues) eachAround(network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
 	for _, bits := range v.lengths {
 		if bits > network.Bits() {
 			continue
@@ -221,7 +234,12 @@ func (v *blockedValues) eachOverlapping(network normal.Network, s *blockSearch, 
 			return false
 		}
 	}
-	if network.IsSingleIP() {
+	return true
+}
+
+// eachWithin goes on with the blocks that have a part of an entry's network, if that is one client.
+func (v *blockedValues) eachWithin(e Entry, network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
+	if network.IsSingleIP() || s.isSelector(e, network) {
 		return true
 	}
 	i, _ := slices.BinarySearchFunc(v.sorted, network, func(a, b normal.Network) int { return a.Addr().Compare(b.Addr()) })

@@ -84,14 +84,18 @@ func TestAWarningShowsNoSecret(t *testing.T) {
 func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
 	set := setWith(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
 	for blocks, want := range map[string]string{
-		"user=a plan=b; ip=10.0.0.0/8; ip=fd00::1": "",
-		"user=a; usr=b; usr=c":                     "has the key `usr`",
-		"user=a ip=10.0.0.1":                       `the keys "user", "ip" together`,
-		"ip=10.0.0.256; ip=nobody":                 "`10.0.0.256` is no address",
-		"ip=10.0.0.4-7":                            `block "10.0.0.4/30"`,
-		"user=a,b":                                 `block "a", "b"`,
-		"user=${NAME}":                             "envsubst",
-		"user=bot-*":                               "no pattern",
+		"user=a plan=b; ip=198.51.0.0/16; ip=2001:db8::1": "",
+		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":      `proxies may have: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
+		"ip=::ffff:192.168.1.0/120":                       `proxies may have: "192.168.1.0/24".`,
+		"ip=127.0.0.0/8; ip=::1":                          `check may have: "127.0.0.0/8", "::1".`,
+		"ip=0.0.0.0/0; ip=198.51.100.9/2; ip=2000::/3":    `wide networks: "0.0.0.0/0", "192.0.0.0/2", "2000::/3".`,
+		"user=a; usr=b; usr=c":                            "has the key `usr`",
+		"user=a ip=192.0.2.1":                             `the keys "user", "ip" together`,
+		"ip=10.0.0.256; ip=nobody":                        "`10.0.0.256` is no address",
+		"ip=10.0.0.4-7":                                   `block "10.0.0.4/30"`,
+		"user=a,b":                                        `block "a", "b"`,
+		"user=${NAME}":                                    "envsubst",
+		"user=bot-*":                                      "no pattern",
 	} {
 		var all [][]Entry
 		for block := range strings.SplitSeq(blocks, "; ") {
