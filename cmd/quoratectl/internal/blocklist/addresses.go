@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
@@ -78,8 +77,15 @@ func isAddressList(key string, items []item) bool {
 	return 2*with >= len(items) && !strings.Contains(strings.ToLower(key), "host")
 }
 
+// listForm is what a list as a whole says about each of its lines.
+type listForm struct {
+	alone     bool // it has no other line
+	hasCounts bool // the number after each address is a count
+}
+
 // addressReader returns the function that reads each of some items.
 func addressReader(key string, items []item) func(item) ([]string, error) {
+	list := listForm{alone: len(items) == 1, hasCounts: hasCounts(items)}
 	return func(it item) ([]string, error) {
 		text := strings.TrimRight(it.text(), ",;")
 		switch {
@@ -91,14 +97,14 @@ func addressReader(key string, items []item) func(item) ([]string, error) {
 		case strings.HasPrefix(text, key+"="):
 			return nil, fmt.Errorf("it begins with %s=, so leave out --key", key)
 		}
-		networks, err := addressesIn(it.cell, len(items) == 1)
+		networks, err := addressesIn(it.cell, list)
 		return textsOf(networks), err
 	}
 }
 
 // addressesIn returns the networks in a line, and none for a comment. Several addresses need a word like deny before
 // them, or a file to themselves. Otherwise they may be the ends of a range, or a client and a server.
-func addressesIn(c sheet.Cell, alone bool) ([]normal.Network, error) {
+func addressesIn(c sheet.Cell, list listForm) ([]normal.Network, error) {
 	text := cleaned(c.Raw())
 	if networks, ok := normal.ParseRange(text); ok {
 		return networks, nil
@@ -126,9 +132,9 @@ func addressesIn(c sheet.Cell, alone bool) ([]normal.Network, error) {
 		return networks, nil
 	}
 	if m := trailingCount.FindStringSubmatch(text); m != nil {
-		return counted(c, m[1], m[2])
+		return counted(c, m[1], m[2], list)
 	}
-	if alone {
+	if list.alone {
 		return several(c, strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
 	}
 	return nil, noAddress(c)
@@ -159,22 +165,6 @@ func several(c sheet.Cell, text string) (all []normal.Network, err error) {
 
 func isMask(word string) bool {
 	return strings.HasPrefix(word, "255.") || strings.HasPrefix(word, "0.")
-}
-
-// counted reads an address with a number after it, unless that can be the size of a network, or say no.
-func counted(c sheet.Cell, address, number string) ([]normal.Network, error) {
-	network, ok := normal.ParseNetwork(unwrapped(address))
-	if !ok {
-		return nil, noAddress(c)
-	}
-	n, _ := strconv.Atoi(number) // too large is as good as large
-	asPrefix, err := network.Addr().Prefix(n)
-	isPrefix := err == nil && asPrefix.Addr() == network.Addr() && asPrefix != network
-	if n == 0 || network.IsSingleIP() && (isPrefix || strings.HasSuffix(address, ".0")) {
-		return nil, fmt.Errorf("the number in %s may be no count; keep only the address, "+
-			"or write a network like 203.0.113.0/24", c)
-	}
-	return []normal.Network{network}, nil
 }
 
 // clientInLog returns the client in a line of a web server's log.

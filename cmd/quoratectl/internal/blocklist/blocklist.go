@@ -5,6 +5,7 @@
 package blocklist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -47,10 +48,15 @@ func Read(file io.Reader, key string) (*List, error) {
 			keys, err := pairsIn(it.text())
 			l.add(it.line, keys, err)
 		}
-	} else if err := l.addValues(lines, key); err != nil {
-		return nil, err
+	} else {
+		err = l.addValues(lines, key)
+	}
+	if len(l.Keys) == 0 && (err != nil || l.Problems.Len() > 0) {
+		err = cmp.Or(refuseOtherJSON(strings.Join(lines, "\n"), key), err)
 	}
 	switch {
+	case err != nil:
+		return nil, err
 	case len(l.Keys) > ledger.MaxBlocks:
 		return nil, fmt.Errorf("at most %d keys can be blocked; for addresses, use networks", ledger.MaxBlocks)
 	case len(l.Keys) == 0 && l.Problems.Len() == 0:

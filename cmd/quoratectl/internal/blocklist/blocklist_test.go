@@ -92,6 +92,33 @@ func TestListsOfAddresses(t *testing.T) {
 	})
 }
 
+func TestListsWithCounts(t *testing.T) {
+	check(t, "ip", map[string]string{
+		"# address, lists\n10.1.1.1\t8\n10.1.2.0\t3": "10.1.1.1; 10.1.2.0",
+		"10.0.0.0 9\n10.1.1.1 2\n10.1.1.2 1":         "10.0.0.0; 10.1.1.1; 10.1.1.2",
+		"10.1.1.1\n10.1.2.0 3":                       "! may be no count",
+		"10.0.0.0 8\n10.1.1.1 32":                    "! may be no count",
+		"10.1.1.1 24\n10.1.2.0 24":                   "! may be no count",
+		"10.1.1.1 1\n10.1.2.0 512":                   "! may be no count",
+	})
+}
+
+func TestListsInJSON(t *testing.T) {
+	const row = `{"cidr":"10.1.0.0/16"}` + "\n"
+	large := `{"nets":[` + strings.Repeat(`{"v4":"10.1.0.0/16"},`, 60_000) + `{"v6":"fd00::/8"}]}`
+	check(t, "ip", map[string]string{
+		row + `{"type":"metadata","size":1}`:   "10.1.0.0/16",
+		row + `{"type":"asn","number":1}`:      "! :2: nothing in it is called ip",
+		`{"prefixes":[{"net":"10.1.0.0/16"}]}`: "! jq -r '.prefixes[]?.net | values' FILE",
+		`[{"bad-hosts":["10.1.1.1"]}]`:         `! jq -r '.[]?."bad-hosts"[]? | values'`,
+		`{"it's":["10.1.1.1"]}`:                "! jq -r '.PATH[].NAME'",
+		`{"ip":"10.1.1.0","mask":24}`:          "! may belong to the address",
+		`{"nets":[`:                            "! it is no JSON",
+		large:                                  "! jq -r '.nets[]?.v4, .nets[]?.v6 | values'",
+	})
+	check(t, "user", map[string]string{`{"data":{"users":["a"]}}`: "! jq -r '.data.users[]? | values'"})
+}
+
 func TestListsOfNames(t *testing.T) {
 	check(t, "user", map[string]string{
 		"\ufeffUser\r\nann\r\n\"Lee, \"\"Bo\"\"\"\r\n": `ann; Lee, "Bo"`,

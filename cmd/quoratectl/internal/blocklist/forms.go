@@ -77,6 +77,9 @@ func (l *List) column(text string, lines []string, key string, o sheet.Options) 
 		if err != nil {
 			return nil, err
 		}
+		if isMetadata(row, key) {
+			continue
+		}
 		c, problem := cellOf(row, key)
 		switch {
 		case problem != nil && row.Header:
@@ -92,6 +95,13 @@ func (l *List) column(text string, lines []string, key string, o sheet.Options) 
 		}
 	}
 	return items, nil
+}
+
+// isMetadata reports whether a row is about the list itself, like the last line of Spamhaus's lists in JSON.
+func isMetadata(row sheet.Row, key string) bool {
+	saysSo := func(c sheet.Cell) bool { return c.Name == "type" && c.Plain() == "metadata" }
+	isWanted := func(c sheet.Cell) bool { return isHeading(c.Name, key) }
+	return slices.ContainsFunc(row.Cells, saysSo) && !slices.ContainsFunc(row.Cells, isWanted)
 }
 
 // cellOf returns the cell with the value of a key. The other cells must not change what it means.
