@@ -101,3 +101,38 @@ func TestBlocksThatAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestAListOnlyExtendsBlocks(t *testing.T) {
+	for _, version := range []quota.ClusterVersion{quota.EnforcementVersion, quota.FailoverVersion} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			t.Parallel()
+			c := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = version })
+			c.rules(document)
+			now := time.Now().Truncate(time.Second)
+			block := func(users int, reason string, lasts time.Duration) {
+				q := blocksOfUsers(users)
+				q.Reason = reason
+				q.ExtendOnly = reason == "feed"
+				q.Until = timestamppb.New(now.Add(lasts))
+				if _, err := quoratev1.NewBlocksClient(dial(t, c.leader())).AddBlocks(t.Context(), q); err != nil {
+					t.Fatal(err)
+				}
+			}
+			block(3, "feed", 2*time.Hour)
+			block(2, "spam", time.Hour)
+			block(1, "fraud", 9*time.Hour)
+			block(4, "feed", 5*time.Hour)
+			var have []string
+			for _, b := range c.blocks().GetBlocks() {
+				have = append(have, fmt.Sprint(b.GetReason(), " ", b.GetUntil().AsTime().Sub(now).Hours()))
+			}
+			want := "fraud 9, spam 5, feed 5, feed 5"
+			if version < quota.FailoverVersion {
+				want = "fraud 9, spam 1, feed 5, feed 5"
+			}
+			if strings.Join(have, ", ") != want {
+				t.Errorf("version %d: have %q, want %s", version, have, want)
+			}
+		})
+	}
+}

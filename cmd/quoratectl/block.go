@@ -70,6 +70,7 @@ func (t *tool) blockCommand() *cobra.Command {
 				return err
 			}
 			q := &quoratev1.AddBlocksRequest{Domain: f.domain, Keys: keys, Reason: f.reason, DryRun: f.dryRun}
+			q.ExtendOnly = f.file != ""
 			switch {
 			case c.Flag("until").Changed:
 				q.Until = timestamppb.New(end.at)

@@ -19,3 +19,21 @@ func TestAListOfAddressesBlocksThemOrIsRefused(t *testing.T) {
 	s.says("block --domain shop --key ip -f "+s.file(`="10.2.2.1-9"`), 0, "looks like a range of addresses")
 	s.says("unblock --domain shop ip=10.2.2.1-9", 0, "ip=10.2.2.1-9: unblocked")
 }
+
+func TestAFeedBlocksWhatItNamesAndNoMore(t *testing.T) {
+	s := startBlockingShop(t)
+	eu := s.Region("eu").Agent
+	s.says("block --domain shop ip=198.51.100.4 --reason chargeback", 0, "blocked")
+	for _, feed := range []string{"198.51.100.4", "198.51.100.4\n198.51.100.5"} {
+		s.says("block --domain shop --key ip --for 1h --reason feed -f "+s.file(feed), 0, "stay so: ip=198.51.100.4\n")
+		s.says("blocks --domain shop ip=198.51.100.4 -o json", 0, `"until": null`, `"reason": "chargeback"`)
+	}
+
+	feed := s.file("192.168.0.0/16\n127.0.0.0/8\n224.0.0.0/3\n::ffff:192.0.2.0/120")
+	s.says("block --domain shop --key ip -f "+feed, 0, `"192.168.0.0/16"`, `"127.0.0.0/8"`, `"224.0.0.0/3"`)
+	s.await("the mapped network", func() bool { return s.blocked(eu, "ip", "192.0.2.77") })
+	if s.blocked(eu, "ip", "0.0.0.0/0") {
+		t.Error("a gateway's selector is blocked")
+	}
+	s.says("unblock --domain shop ip=::ffff:192.0.2.0/120", 0, "ip=192.0.2.0/24: unblocked")
+}

@@ -10,6 +10,7 @@ func fromSetBlocks(op ledger.SetBlocks) *ledgerv1.SetBlocks {
 	bytes := func(k quota.Key) []byte { return []byte(k) }
 	return &ledgerv1.SetBlocks{
 		Add: each(op.Add, bytes), Remove: each(op.Remove, bytes), UntilS: op.Until, Origin: fromOrigin(op.Origin), NowUs: int64(op.Now),
+		ExtendOnly: op.ExtendOnly,
 	}
 }
 
@@ -17,6 +18,7 @@ func toSetBlocks(m *ledgerv1.SetBlocks) ledger.SetBlocks {
 	key := func(b []byte) quota.Key { return quota.Key(b) }
 	return ledger.SetBlocks{
 		Add: each(m.GetAdd(), key), Remove: each(m.GetRemove(), key), Until: m.GetUntilS(), Origin: toOrigin(m.GetOrigin()), Now: quota.Micros(m.GetNowUs()),
+		ExtendOnly: m.GetExtendOnly(),
 	}
 }
 

@@ -12,12 +12,15 @@ import (
 // wholeSetBlocks has every field set.
 func wholeSetBlocks() ledger.SetBlocks {
 	origin := ledger.Origin{Time: "time", Who: "support/bo", Proven: true, Message: "why"}
-	return ledger.SetBlocks{Add: []quota.Key{customer, "api|user=b"}, Remove: []quota.Key{"api|user=c"}, Until: 5, Origin: origin, Now: 6}
+	return ledger.SetBlocks{
+		Add: []quota.Key{customer, "api|user=b"}, Remove: []quota.Key{"api|user=c"}, Until: 5,
+		Origin: origin, Now: 6, ExtendOnly: true,
+	}
 }
 
 func TestBlocksSurviveTheSnapshot(t *testing.T) {
 	l := ledger.New()
-	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "c", Version: quota.CustomerVersion}, wholeSetBlocks()}})
+	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "c", Version: quota.FailoverVersion}, wholeSetBlocks()}})
 	var file bytes.Buffer
 	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {
 		t.Fatal(err)

@@ -28,6 +28,9 @@ type SetBlocks struct {
 	Origin Origin
 	// Now is the leader's wall clock. Blocks that have ended by then may be forgotten.
 	Now quota.Micros
+	// ExtendOnly lets a key that is blocked already keep its origin, and its end if that is later. It needs
+	// quota.FailoverVersion.
+	ExtendOnly bool
 }
 
 // Block is a block, with who has set it and why.
@@ -35,6 +38,9 @@ type Block struct {
 	quota.Block
 	Origin Origin
 }
+
+// Outlasts reports whether the block ends after a Unix time in seconds, where 0 is never.
+func (b *Block) Outlasts(until int64) bool { return until != 0 && (b.Until == 0 || b.Until > until) }
 
 // Blocks are the blocks of a ledger, also some that have ended. A value never changes, so it may be used after
 // the ledger has.
@@ -46,7 +52,11 @@ type blockShard struct {
 }
 
 func (op SetBlocks) apply(l *Ledger) (err error) {
-	if err = l.Allows(quota.CustomerVersion); err == nil {
+	needs := quota.CustomerVersion
+	if op.ExtendOnly {
+		needs = quota.FailoverVersion
+	}
+	if err = l.Allows(needs); err == nil {
 		l.blocks, err = l.blocks.With(op)
 	}
 	return err
@@ -69,7 +79,14 @@ func (b Blocks) With(op SetBlocks) (Blocks, error) {
 		own(blockShardOf(k)).remove(k)
 	}
 	for _, k := range op.Add {
-		own(blockShardOf(k)).add(&Block{quota.Block{Key: k, Until: op.Until}, op.Origin})
+		block := Block{quota.Block{Key: k, Until: op.Until}, op.Origin}
+		if was, ok := next.Get(k, op.Now); ok && op.ExtendOnly {
+			block.Origin = was.Origin
+			if was.Outlasts(op.Until) {
+				block.Until = was.Until
+			}
+		}
+		own(blockShardOf(k)).add(&block)
 	}
 	for i := 0; i < quota.BlockShards && next.len() > MaxBlocks; i++ {
 		own(i)
@@ -135,9 +152,18 @@ func (b Blocks) hash() (sum int64) {
 
 // Has reports whether a key is blocked at a Unix time.
 func (b Blocks) Has(k quota.Key, now quota.Micros) bool {
+	_, ok := b.Get(k, now)
+	return ok
+}
+
+// Get returns the block of a key, if it has one at a Unix time.
+func (b Blocks) Get(k quota.Key, now quota.Micros) (Block, bool) {
 	s := &b.shards[blockShardOf(k)]
 	i, ok := s.find(k)
-	return ok && !s.sorted[i].Over(now)
+	if !ok || s.sorted[i].Over(now) {
+		return Block{}, false
+	}
+	return *s.sorted[i], true
 }
 
 // At returns the blocks that have not ended at a Unix time, in an order that depends only on their keys.

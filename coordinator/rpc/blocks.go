@@ -30,6 +30,7 @@ type blocksService struct {
 type blocksEdit struct {
 	set     *rules.Set
 	before  ledger.Blocks
+	version quota.ClusterVersion
 	regions []string
 	op      ledger.SetBlocks
 	resp    *quoratev1.BlocksChange
@@ -65,6 +66,9 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 			e.op.Add = e.note(e.op.Add, keys, keys[0], slices.ContainsFunc(keys, func(k quota.Key) bool { return !e.blocked(k) }))
 		}
 		e.resp.Warnings = e.set.BlockDoubts(req.GetDomain(), all)
+		if req.GetExtendOnly() {
+			e.extendOnly()
+		}
 		return nil
 	})
 }
@@ -170,6 +174,7 @@ func (s blocksService) prepare(ctx context.Context, req blocksRequest, e *blocks
 	var allowed error
 	if err := s.node.Read(ctx, func(v View) {
 		allowed, e.set, e.before = v.Ledger.Allows(quota.CustomerVersion), v.Ledger.Current().Rules(), v.Ledger.Blocks()
+		e.version = v.Ledger.Version()
 		for _, r := range v.Ledger.Regions() {
 			if !v.Ledger.Leaves(r) {
 				e.regions = append(e.regions, r.Name)

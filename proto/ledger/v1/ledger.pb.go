@@ -1376,7 +1376,9 @@ type SetBlocks struct {
 	UntilS int64                  `protobuf:"varint,3,opt,name=until_s,json=untilS,proto3" json:"until_s,omitempty"`
 	Origin *Origin                `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
 	// now_us is the leader's wall clock, as a Unix time.
-	NowUs         int64 `protobuf:"varint,5,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
+	NowUs int64 `protobuf:"varint,5,opt,name=now_us,json=nowUs,proto3" json:"now_us,omitempty"`
+	// extend_only keeps the origin and a later end of a key that is blocked already. It needs cluster version 8.
+	ExtendOnly    bool `protobuf:"varint,6,opt,name=extend_only,json=extendOnly,proto3" json:"extend_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1444,6 +1446,13 @@ func (x *SetBlocks) GetNowUs() int64 {
 		return x.NowUs
 	}
 	return 0
+}
+
+func (x *SetBlocks) GetExtendOnly() bool {
+	if x != nil {
+		return x.ExtendOnly
+	}
+	return false
 }
 
 // Block is a key that is blocked.
@@ -3472,13 +3481,15 @@ const file_ledger_v1_ledger_proto_rawDesc = "" +
 	"\x06per_us\x18\x03 \x01(\x03R\x05perUs\x12!\n" +
 	"\freset_number\x18\x04 \x01(\x04R\vresetNumber\x12\x17\n" +
 	"\auntil_s\x18\x05 \x01(\x03R\x06untilS\x12)\n" +
-	"\x06origin\x18\x06 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"\x90\x01\n" +
+	"\x06origin\x18\x06 \x01(\v2\x11.ledger.v1.OriginR\x06origin\"\xb1\x01\n" +
 	"\tSetBlocks\x12\x10\n" +
 	"\x03add\x18\x01 \x03(\fR\x03add\x12\x16\n" +
 	"\x06remove\x18\x02 \x03(\fR\x06remove\x12\x17\n" +
 	"\auntil_s\x18\x03 \x01(\x03R\x06untilS\x12)\n" +
 	"\x06origin\x18\x04 \x01(\v2\x11.ledger.v1.OriginR\x06origin\x12\x15\n" +
-	"\x06now_us\x18\x05 \x01(\x03R\x05nowUs\"]\n" +
+	"\x06now_us\x18\x05 \x01(\x03R\x05nowUs\x12\x1f\n" +
+	"\vextend_only\x18\x06 \x01(\bR\n" +
+	"extendOnly\"]\n" +
 	"\x05Block\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x17\n" +
 	"\auntil_s\x18\x02 \x01(\x03R\x06untilS\x12)\n" +

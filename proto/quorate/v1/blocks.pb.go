@@ -79,7 +79,9 @@ type AddBlocksRequest struct {
 	// reason says why, in at most 200 characters. Those who are blocked do not see it.
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// dry_run only says what would change.
-	DryRun        bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	DryRun bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// extend_only is for lists: a key that is blocked already keeps its reason, and its end if that is later.
+	ExtendOnly    bool `protobuf:"varint,6,opt,name=extend_only,json=extendOnly,proto3" json:"extend_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -145,6 +147,13 @@ func (x *AddBlocksRequest) GetReason() string {
 func (x *AddBlocksRequest) GetDryRun() bool {
 	if x != nil {
 		return x.DryRun
+	}
+	return false
+}
+
+func (x *AddBlocksRequest) GetExtendOnly() bool {
+	if x != nil {
+		return x.ExtendOnly
 	}
 	return false
 }
@@ -527,13 +536,15 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\x17quorate/v1/blocks.proto\x12\n" +
 	"quorate.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x16quorate/v1/admin.proto\"7\n" +
 	"\bBlockKey\x12+\n" +
-	"\aentries\x18\x01 \x03(\v2\x11.quorate.v1.EntryR\aentries\"\xb7\x01\n" +
+	"\aentries\x18\x01 \x03(\v2\x11.quorate.v1.EntryR\aentries\"\xd8\x01\n" +
 	"\x10AddBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12(\n" +
 	"\x04keys\x18\x02 \x03(\v2\x14.quorate.v1.BlockKeyR\x04keys\x120\n" +
 	"\x05until\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x17\n" +
-	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"\x88\x01\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\x12\x1f\n" +
+	"\vextend_only\x18\x06 \x01(\bR\n" +
+	"extendOnly\"\x88\x01\n" +
 	"\x13RemoveBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12(\n" +
 	"\x04keys\x18\x02 \x03(\v2\x14.quorate.v1.BlockKeyR\x04keys\x12\x16\n" +

@@ -36,7 +36,7 @@ const (
 // A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION in a
 // cluster before version 4, and if there would be more than 50,000 blocks.
 type BlocksClient interface {
-	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason.
+	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason, unless extend_only is set.
 	AddBlocks(ctx context.Context, in *AddBlocksRequest, opts ...grpc.CallOption) (*BlocksChange, error)
 	// RemoveBlocks ends blocks. A key that is not blocked is no error.
 	RemoveBlocks(ctx context.Context, in *RemoveBlocksRequest, opts ...grpc.CallOption) (*BlocksChange, error)
@@ -92,7 +92,7 @@ func (c *blocksClient) ListBlocks(ctx context.Context, in *ListBlocksRequest, op
 // A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION in a
 // cluster before version 4, and if there would be more than 50,000 blocks.
 type BlocksServer interface {
-	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason.
+	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason, unless extend_only is set.
 	AddBlocks(context.Context, *AddBlocksRequest) (*BlocksChange, error)
 	// RemoveBlocks ends blocks. A key that is not blocked is no error.
 	RemoveBlocks(context.Context, *RemoveBlocksRequest) (*BlocksChange, error)

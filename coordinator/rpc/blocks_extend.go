@@ -1,0 +1,48 @@
+package rpc
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// extendOnly keeps an edit from shortening blocks or replacing their reasons, and warns of those that keep another end
+// than it asks for. Before quota.FailoverVersion the ledger replaces a block as a whole, so these keys are left out.
+func (e *blocksEdit) extendOnly() {
+	e.op.ExtendOnly = e.version >= quota.FailoverVersion
+	var add, later, earlier []quota.Key
+	for _, k := range e.op.Add {
+		was, isBlocked := e.before.Get(k, e.op.Now)
+		switch {
+		case isBlocked && was.Outlasts(e.op.Until):
+			later = append(later, k)
+		case !isBlocked, e.op.ExtendOnly, was.Origin.Message == e.op.Origin.Message:
+			add = append(add, k)
+		case was.Until != e.op.Until:
+			earlier = append(earlier, k)
+		}
+	}
+	e.op.Add = add
+	e.warnOfKeys("these keys are blocked for longer already, and stay so", later)
+	e.warnOfKeys("these keys are blocked for another reason, and keep their earlier end; "+
+		"a list can extend them after `quoratectl cluster upgrade`", earlier)
+}
+
+// warnOfKeys adds a warning that names the first of some keys, if there are any.
+func (e *blocksEdit) warnOfKeys(warning string, keys []quota.Key) {
+	if len(keys) == 0 {
+		return
+	}
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	var names []string
+	for _, k := range keys[:min(len(keys), loggedBlocks)] {
+		names = append(names, oneLine(nameOf(k).GetDescriptor_()))
+	}
+	if more := len(keys) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	e.resp.Warnings = append(e.resp.Warnings, warning+": "+strings.Join(names, "; "))
+}
