@@ -216,43 +216,52 @@ type steadyCaller struct {
 	needsLease bool
 }
 
-// isServed reports whether an answer admits, or has the caller's limit and only lacks a lease.
-func (c steadyCaller) isServed(ans answer) bool {
-	isLate := c.needsLease && (ans.Reason == "lease_empty" || ans.Reason == "coordinator_unreachable")
-	return ans.admitted || isLate && ans.limit == c.limit
+// lacksLease reports whether a denial has the caller's limit, and is only for want of a lease.
+func (c steadyCaller) lacksLease(ans answer) bool {
+	isLate := ans.Reason == "lease_empty" || ans.Reason == "coordinator_unreachable"
+	return c.needsLease && isLate && ans.limit == c.limit
 }
 
-// keepAsking makes requests, which must all be served, until stop is called.
+// keepAsking has each caller make requests until stop is called.
 func (f firm) keepAsking(callers ...steadyCaller) (stop func()) {
 	done := make(chan struct{})
 	var asking sync.WaitGroup
-	asking.Go(func() {
-		tick := time.NewTicker(10 * time.Millisecond)
-		defer tick.Stop()
-		var slowest time.Duration
-		denied := 0
-		for i := 0; ; i++ {
-			select {
-			case <-done:
-				f.t.Logf("the slowest of %d decisions took %v, and %d lacked a lease", i, slowest, denied)
-				return
-			case <-tick.C:
-			}
-			began, caller := time.Now(), callers[i%len(callers)]
-			ans, err := f.agents[0].check("domain="+f.domain+"&"+caller.query, 1)
-			if err != nil || !caller.isServed(ans) {
-				f.t.Errorf("%s: have %+v, %v", caller.query, ans, err)
-			}
-			if !ans.admitted {
-				denied++
-			}
-			slowest = max(slowest, time.Since(began))
-		}
-	})
+	for _, caller := range callers {
+		asking.Go(func() { f.askUntil(done, caller) })
+	}
 	stop = sync.OnceFunc(func() {
 		close(done)
 		asking.Wait()
 	})
 	f.t.Cleanup(stop)
 	return stop
+}
+
+// askUntil makes requests that must be admitted. A caller may lack its lease for a quarter of the time: the bound is a
+// fraction, because a slow machine delays the lease and the work beside it alike.
+func (f firm) askUntil(done <-chan struct{}, caller steadyCaller) {
+	tick := time.NewTicker(20 * time.Millisecond)
+	defer tick.Stop()
+	began := time.Now()
+	var denied time.Duration
+	for answered := began; ; answered = time.Now() {
+		select {
+		case <-done:
+			total := time.Since(began)
+			f.t.Logf("%s was denied for %v of %v", caller.query, denied, total)
+			if denied > total/4 {
+				f.t.Errorf("%s lacked its lease for more than a quarter of the time", caller.query)
+			}
+			return
+		case <-tick.C:
+		}
+		ans, err := f.agents[0].check("domain="+f.domain+"&"+caller.query, 1)
+		switch {
+		case err == nil && ans.admitted:
+		case err == nil && caller.lacksLease(ans):
+			denied += time.Since(answered)
+		default:
+			f.t.Errorf("%s: have %+v, %v", caller.query, ans, err)
+		}
+	}
 }
