@@ -193,7 +193,7 @@ func describeLimit(l *rules.Limit, key quota.Key, share quota.Capacity) LimitExp
 		Algorithm: l.Algorithm.String(), Shape: l.Shape, Settle: l.Settle, StandingShare: capacityOf(l, share),
 		OnDisconnect: l.OnDisconnect.String(), OnStoreFailure: l.OnStoreFailure.String(),
 	}
-	if l.Whole {
+	if l.Enforcement != rules.EnforcementStrict {
 		x.Enforcement = l.Enforcement.String()
 	}
 	if l.MaxDebt > 0 {
@@ -272,7 +272,7 @@ func (a *Agent) rulesText() (string, bool) {
 			if l.Algorithm != rules.TokenBucket {
 				fmt.Fprintf(&b, " algorithm=%s", l.Algorithm)
 			}
-			if l.Whole {
+			if l.Enforcement != rules.EnforcementStrict {
 				fmt.Fprintf(&b, " enforcement=%s", l.Enforcement)
 			}
 			if l.Shape {

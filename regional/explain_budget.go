@@ -35,13 +35,20 @@ func (a *Agent) explainBudget(ctx context.Context, ad *lease.Adoption, l *rules.
 	if !ok {
 		return x
 	}
-	x.Budget = &BudgetExplained{Used: v.Used.String(), Left: max(0, l.Burst-v.Used).String(), Allowance: v.Allowance.String(), Room: v.Room.String()}
+	left := max(0, v.Terms.Total(l.Burst)-v.Used)
+	x.Budget = &BudgetExplained{
+		Used: v.Used.String(), Left: left.String(), Allowance: v.Allowance.String(), Room: v.Room.String(),
+	}
 	if l.InFixedWindows() {
 		x.Budget.WindowEndUS = int64(l.WindowAt(wall()).End)
 	}
+	level := v.Spendable(l.Burst)
 	x.Now = &BalanceExplained{
-		Holding: bucket.OnLease.String(), Level: v.Room.String(), Force: "allowance " + v.Allowance.String(),
-		AdmitsOne: v.Room >= max(quota.Token-l.MaxDebt, 1),
+		Holding: bucket.OnLease.String(), Level: level.String(), Force: "allowance " + v.Allowance.String(),
+		AdmitsOne: level >= max(quota.Token-l.MaxDebt, 1),
+	}
+	if v.LocalFirst {
+		x.Now.Force += ", or all that is left"
 	}
 	return x
 }

@@ -308,6 +308,10 @@ func (newestVersion) rechecks(booked *bookedLine, a *account) bool {
 func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 	as := &r.lines[bk.Shard].defaults
 	set := func(class string, wish quota.Tokens) {
+		if class == localPermit {
+			as.set(class, wish)
+			return
+		}
 		had := max(0, as.get(class, present))
 		room, ok := b.defaultRoom(r, bk.Shard, class)
 		if !ok { // only older rules have the class

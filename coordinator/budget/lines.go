@@ -24,6 +24,7 @@ type line struct {
 	open, sealed entries
 	sealedID     uint64
 	hints        map[quota.Key]hint
+	mark         Mark
 	// added has the time of each batch that Add has taken within addedFor.
 	added map[uint64]quota.Micros
 }
@@ -43,7 +44,7 @@ type entry struct {
 	times
 }
 
-// loadAt is R5.
+// loadAt returns the load of an entry, or 0 if the entry has not changed for a whole window.
 func (e entry) loadAt(now, expires quota.Micros) quota.Tokens {
 	if expires > 0 && now-e.at >= expires {
 		return 0
@@ -106,7 +107,7 @@ func (ls *Lines) judge(now quota.Micros, asks []Ask, parts quota.Tokens) (verdic
 	for i := range asks {
 		a := &asks[i]
 		v := ls.lines[ShardOf(a.Key)].read(now, a, parts)
-		hasRoom := !v.Crowded && add(earlier[a.Key], a.Need) <= v.Room
+		hasRoom := !v.Crowded && add(earlier[a.Key], a.Need) <= v.Spendable(a.Limit)
 		v.Fits = a.Need == 0 || hasRoom
 		verdicts[i] = v
 		fit = fit && v.Fits
@@ -126,6 +127,7 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	_, entered := l.open.byKey[a.Key]
 	load := add(l.load(now, a), a.Aside)
 	v.Unready = l.last == 0
+	v.LocalFirst = a.LocalFirst && slices.Contains(l.mark.Classes, ClassID(a.Class))
 	v.Allowance = allowance / parts
 	v.Room = v.Allowance - load
 	v.Used = load
@@ -142,7 +144,7 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	return v
 }
 
-// load returns what counts against the allowance of a key (R1).
+// load returns what counts against the allowance of a key: its open and its sealed entry.
 func (l *line) load(now quota.Micros, a *Ask) quota.Tokens {
 	return add(l.open.byKey[a.Key].loadAt(now, a.Expires), l.sealed.byKey[a.Key].loadAt(now, a.Expires))
 }
@@ -178,7 +180,8 @@ func (ls *Lines) charge(now quota.Micros, asks []Ask, verdicts []Verdict, needsT
 	}
 }
 
-// add is R2. It returns by how much the load has changed.
+// add adds a cost or a refund without a check. A refund whose charge is not in the open entry gets an entry of its own.
+// It returns by how much the load has changed.
 func (es *entries) add(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
 	if !e.form().namesCharge(e.Net) {
 		return es.put(now, e, expires)
@@ -241,6 +244,7 @@ func (ls *Lines) Seal(lines, force Set, id uint64) (batches []Batch) {
 		}
 		b := Batch{Shard: shard, ID: l.sealedID, Prev: l.last, First: l.last != 0 && l.last == l.broke}
 		b.Entries = l.sealed.list()
+		b.Mark = l.mark
 		batches = append(batches, b)
 	}
 	return batches
@@ -272,6 +276,7 @@ func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
 		l.defaults = changed(l.defaults, a.Table.Defaults)
 		l.exceptions = changed(l.exceptions, a.Table.Exceptions)
 		l.note(now, a.Hints)
+		l.mark = a.Mark
 	}
 }
 

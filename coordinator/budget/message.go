@@ -56,6 +56,8 @@ type Batch struct {
 	First bool
 	// Entries has each key once for its charges, and once for each time that its other refunds name.
 	Entries []Entry
+	// Mark is that of the line's last answer.
+	Mark Mark
 }
 
 // Want is about requests that have found no room in their allowance.
@@ -120,6 +122,8 @@ type Answer struct {
 	Last  uint64
 	Table Table
 	Hints []Hint
+	// Mark replaces that of the line.
+	Mark Mark
 }
 
 // Response is the leader's half of a round. It need not answer every batch.

@@ -15,6 +15,7 @@ type Planner struct {
 	claims  map[quota.Key][]claim
 	clock   clock
 	sweeper sweeper
+	local   localClasses
 }
 
 // peer is a region as the planner knows it.
@@ -54,6 +55,7 @@ type plannedLine struct {
 	booked quota.Micros
 	// nudged is when an agent was asked for the next batch; 0 if none was.
 	nudged quota.Micros
+	mark   marking
 }
 
 type keys map[quota.Key]struct{}
@@ -100,6 +102,7 @@ func (p *Planner) peer(r *region) *peer {
 func (p *Planner) catchUp(r *region, pr *peer) {
 	for i := range pr.lines {
 		pr.lines[i].newsSince = r.lines[i].at - newsMargin
+		pr.lines[i].mark.resumed = false
 	}
 	p.sweeper.due = All
 }
@@ -197,8 +200,10 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		if booked.last == batch.ID {
 			a.Table = Table{booked.defaults.changes(), booked.exceptions.changes()}
 			a.Hints = p.booked(now, b, r, batch, wanted[batch.Shard])
+			a.Mark = p.markToSend(b, r, batch.Shard)
 		} else { // a break: the store has lost track of what is booked, and starts again
 			a.Table = booked.table()
+			pr.lines[batch.Shard].mark.broke = true
 		}
 		if planned := &pr.lines[batch.Shard]; planned.urgent {
 			resp.Again |= Only(batch.Shard)
@@ -210,6 +215,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
 			a := Answer{Shard: shard, Last: r.lines[shard].last, Table: b.tableToRead(r, shard)}
+			b.cutOverdrawn(r, &a.Table, pr.lines[shard].named)
 			resp.Tables = append(resp.Tables, a)
 			bytes += a.bytes()
 		}
@@ -229,6 +235,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		if p.peer(r).work.mayAnswer(batch.Shard, len(planned.news)) {
 			planned.told = planned.news.take(maxNews)
 		}
+		p.chooseMark(now, b, r, batch)
 		p.spread(now, b, r, batch)
 		var changed keys
 		if !planned.postponed {
@@ -287,7 +294,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 	}
 	wait = PollFor
 	for shard := range pr.lines {
-		at := pr.dueAt(b, &pr.lines[shard], &r.lines[shard])
+		at := p.dueAt(b, r, pr, shard)
 		if at > now {
 			wait = min(wait, at-now)
 			continue
@@ -302,14 +309,16 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 }
 
 // dueAt returns when a line of the region should send a batch.
-func (pr *peer) dueAt(b *Books, planned *plannedLine, booked *bookedLine) quota.Micros {
+func (p *Planner) dueAt(b *Books, r *region, pr *peer, shard int) quota.Micros {
+	planned := &pr.lines[shard]
+	booked := &r.lines[shard]
 	at := never
 	switch {
 	case planned.urgent || booked.stale || b.awaitsErasure(booked):
 		at = 0
 	case len(planned.named) > 0 || booked.unconfirmed():
 		at = planned.booked + tellEvery
-	case len(planned.news) > 0: // all such lines share a round
+	case len(planned.news) > 0 || planned.mark.isDue(p.classesToMark(b, r, shard)): // all such lines share a round
 		at = pr.newsSent + tellEvery
 	}
 	if planned.nudged > 0 { // another agent is at it

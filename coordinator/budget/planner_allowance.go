@@ -172,7 +172,7 @@ func defaultWishes(b *Books, r *region, shard int) (all []Allowance) {
 		}
 	}
 	for _, class := range slices.Sorted(maps.Keys(defaults.now)) {
-		if _, ok := b.classes[class]; !ok && len(b.cfg.Older) == 0 {
+		if _, ok := b.classes[class]; !ok && class != localPermit && len(b.cfg.Older) == 0 {
 			all = append(all, Allowance{class, None})
 		}
 	}

@@ -31,6 +31,23 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 	}
 }
 
+// hintChangedAt returns the time of the books from which regions may need a new hint for an account.
+//
+// Another limit leaves the account as it is. But usage that was too small to tell can be all of a lower limit, and the
+// hint of a balance depends on the limit. A local-first budget would admit by the old hint.
+func (b *Books) hintChangedAt(k quota.Key, a *account) quota.Micros {
+	changed := max(a.at, a.resumed)
+	switch {
+	case !a.limit.IsLocalFirstBudget() || a.used == 0:
+		return changed
+	case b.hasKeyLimit[k]: // the books do not know since when
+		return b.now
+	case a.customerOrZero().Balance > 0 || nearsItsEnd(a.leftAt(&b.moment), a.funded()):
+		return max(changed, b.edited)
+	}
+	return changed
+}
+
 // mattersElsewhere reports whether other regions should hear of an entry that is booked. They do each time that the use
 // of its key passes one of untoldParts marks.
 func (b *Books) mattersElsewhere(e Entry) bool {

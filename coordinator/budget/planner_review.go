@@ -24,6 +24,9 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
 		if pr.silent(now) {
+			if b.isOverdrawn(r, k, a) {
+				pr.lines[shard].named.add(k)
+			}
 			continue
 		}
 		booked := &r.lines[shard]
@@ -59,6 +62,9 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 			if was > defaults.get(class, present) {
 				planned.urgent = true
 			}
+		}
+		if _, differs := p.permitWish(b, r, shard); differs {
+			planned.urgent = true
 		}
 		if planned.defaultsVersion == b.cfg.Version || pr.silent(now) {
 			continue

@@ -47,6 +47,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 			p.review(now, b, k)
 		}
 	}
+	p.spreadUnanswered(now)
 	if !p.sweepsWait(now, b) {
 		p.sweepNext(now, b)
 	}
@@ -151,8 +152,9 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	var idle []quota.Key
 	counts := map[string]int{} // of the accounts that could be forgotten, by class
 	for k, a := range b.shards[shard].accounts {
+		changedAt := b.hintChangedAt(k, a)
 		for _, planned := range lines {
-			if max(a.at, a.resumed) >= planned.newsSince {
+			if changedAt >= planned.newsSince {
 				planned.news.add(k)
 			}
 		}

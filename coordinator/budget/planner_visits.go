@@ -81,6 +81,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 		planned.newsSince = 0
 		p.sweeper.due |= Only(batch.Shard)
 	}
+	p.resumeHints(b, planned, batch)
 	p.meet(b)
 	if p.sweeper.isDue(b, batch.Shard) && !p.sweepsWait(now, b) && work.mayPlan(batch.Shard, accounts) {
 		p.sweep(now, b, batch.Shard)
@@ -100,6 +101,9 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	checks := needsCheck && work.checking.allow(batch.Shard, accounts)
 	if !checks {
 		bk.Wishes.Defaults = slices.DeleteFunc(bk.Wishes.Defaults, grows)
+	}
+	if wish, differs := p.permitWish(b, r, batch.Shard); differs {
+		bk.Wishes.Defaults = append(bk.Wishes.Defaults, Allowance{localPermit, wish})
 	}
 	if accounts > fewAccounts {
 		bk.StaysStale = !checks // also if an edit overtakes the batch

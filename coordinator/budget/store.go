@@ -9,13 +9,13 @@ import (
 // Store is the lines of a region, which its agents share. It is safe for concurrent use. Each call is executed at most once, and
 // returns by the deadline of its context. After an error its outcome is unknown. Lines is the reference for what it computes.
 type Store interface {
-	// Take charges all asks or none (R1, R2, R5), and returns a verdict for each. A key may be asked for more than once. It must not
+	// Take charges all asks or none, and returns a verdict for each. A key may be asked for more than once. It must not
 	// keep the asks when it returns without an error.
 	Take(ctx context.Context, asks []Ask) ([]Verdict, error)
-	// Seal returns the sealed batches of some lines (R3). If a line has none, it seals one with the given id, provided that it has open
+	// Seal returns the sealed batches of some lines. If a line has none, it seals one with the given id, provided that it has open
 	// entries, has no table, or is in force. reached are the lines that have answered; the error is about the others.
 	Seal(ctx context.Context, lines, force Set, id uint64) (batches []Batch, reached Set, err error)
-	// Apply applies answers (R4), each in one step.
+	// Apply applies answers to the sealed batches, each in one step, and ignores any other.
 	Apply(ctx context.Context, answers []Answer) error
 	// Add adds the entries of a batch as late costs, once for each id within an hour. It returns false, and adds nothing, while the
 	// line has no table: its first answer would drop them.
@@ -39,7 +39,7 @@ type Ask struct {
 	Made quota.Micros
 	// Settles says that the ask only corrects an earlier request, and so chooses no plan.
 	Settles bool
-	// Expires is the age at which the load of an entry counts as 0 (R5), and 0 for never.
+	// Expires is the age at which the load of an entry counts as 0, and 0 for never.
 	Expires quota.Micros
 	// Aside is the key's load in the memory of the agent that asks.
 	// It counts against the allowance, too: see Clerk.Prepare.
@@ -49,6 +49,8 @@ type Ask struct {
 	// Meter says that the key needs no allowance, and its Need is 0. A line that is Unready leaves its cost uncharged,
 	// because the answer that brings the table would drop it. It does the same with a refund.
 	Meter bool
+	// LocalFirst says that Need may also fit what the customer has left, if the line's Mark has the class.
+	LocalFirst bool
 }
 
 func (a *Ask) isRefund() bool { return formOf(a.Made).namesCharge(a.Cost) }
@@ -64,6 +66,8 @@ type Verdict struct {
 	// Unready says that the line lacks its table, or a part of it.
 	// It then knows neither the key's allowance nor its terms.
 	Unready bool
+	// LocalFirst says that the ask is local-first, and that the line's hints are complete for it.
+	LocalFirst bool
 	// Room is Allowance less the load. Late costs can take it below 0.
 	Allowance, Room quota.Tokens
 	// Used is what all regions have used as far as this one knows: the hint and the load.
@@ -75,6 +79,14 @@ type Verdict struct {
 	Age, Lasts, Next quota.Micros
 	// Terms are those of the last hint, which then has an Age however old it is.
 	Terms Terms
+}
+
+// Spendable returns the largest need that the region admits without a round. limit is that of the ask.
+func (v *Verdict) Spendable(limit quota.Tokens) quota.Tokens {
+	if !v.LocalFirst {
+		return v.Room
+	}
+	return max(v.Room, v.Terms.Total(limit)-v.Used)
 }
 
 // Net returns what an ask that was charged has added to its key. It is below 0 for a refund.

@@ -17,6 +17,10 @@ type bookedLine struct {
 	erasure              ErasureProgress
 }
 
+// localPermit is a default that no key uses. A line holds it while it may admit local-first budgets beyond their
+// allowances. It is withdrawn and confirmed like any other, so the books know whether a region may have unbooked usage.
+const localPermit = "##local_first"
+
 // allowances are the defaults or the exceptions of a line, now and before its last batch.
 type allowances struct {
 	now map[string]quota.Tokens

@@ -5,7 +5,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Terms is what regions know of a record. Like all hints it admits nothing. The zero value changes nothing of a rule.
+// Terms is what regions know of a record. The zero value changes nothing of a rule.
 type Terms struct {
 	// Own says that Limit and Burst take the place of the rule's.
 	Own          bool

@@ -296,6 +296,7 @@ func (w *world) ask(cost int, entries ...rules.Entry) Ask {
 		Key: quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0)), Class: l.Class(), Cost: tokens(cost), Need: tokens(max(0, cost)),
 		Limit: l.Burst, Most: quota.MaxTokens, Expires: l.LongestWindow() + l.LongestWindow()/50,
 	}
+	a.LocalFirst = l.IsLocalFirstBudget()
 	if l.Chosen() {
 		a.Chosen = l.Burst
 	}

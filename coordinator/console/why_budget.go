@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -30,7 +31,11 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	for _, d := range l.GetDemand() {
 		parts = append(parts, d.GetRegion()+" "+number(math.Floor(tokens(d.GetAllowanceMicrotokens()))))
 	}
-	if left(b) > 0 && len(parts) > 0 {
+	switch {
+	case left(b) <= 0:
+	case l.GetEnforcement() != "":
+		says = append(says, "It is local-first: each region may spend all that is left, as far as it knows.")
+	case len(parts) > 0:
 		says = append(says, "Each region may spend this much without asking: "+strings.Join(parts, ", ")+".")
 	}
 	for _, a := range l.GetAway() {
@@ -129,13 +134,25 @@ func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 			return []string{"Yes, in " + d.GetRegion() + ": a request asked for more than the region may spend, and did not get it in time."}
 		}
 	}
-	switch {
-	case len(l.GetAway()) > 0:
-		return []string{"Perhaps in " + l.GetAway()[0].GetRegion() + ", which denies what is more than it may spend without asking."}
+	switch region := mayDenyUnseen(l); {
+	case region != "":
+		return []string{"Perhaps in " + region + ", which denies what is more than it may spend without asking."}
 	case c.GetKey().GetDenied() >= 0.5:
 		return []string{"No, not any more."}
 	}
 	return []string{"No."}
+}
+
+// mayDenyUnseen returns an unreachable region that may be denying requests for a budget, "" if there is none. One that
+// goes on with a local-first budget has no reason to deny.
+func mayDenyUnseen(l *quoratev1.ExplainedLimit) string {
+	for _, a := range l.GetAway() {
+		hasReason := func(d *quoratev1.RegionDemand) bool { return d.GetRegion() == a.GetRegion() && d.GetReason() != "" }
+		if l.GetEnforcement() == "" || slices.ContainsFunc(l.GetDemand(), hasReason) {
+			return a.GetRegion()
+		}
+	}
+	return ""
 }
 
 // left returns the whole tokens that are left of a budget, as X-RateLimit-Remaining does.

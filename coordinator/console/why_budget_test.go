@@ -7,6 +7,19 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+func TestWhyOfALocalFirstBudgetInAPartition(t *testing.T) {
+	l := &quoratev1.ExplainedLimit{
+		Enforcement: "local_first",
+		Budget:      &quoratev1.BudgetUsage{LimitMicrotokens: 100e6, UsedMicrotokens: 40e6, LeftMicrotokens: 60e6},
+		Demand:      []*quoratev1.RegionDemand{{Region: "eu", AllowanceMicrotokens: 3e6}},
+		Away:        []*quoratev1.AwayRegion{{Region: "eu"}},
+	}
+	const want = "No. 40 of 100 are used (40 %), and 60 are left. It is local-first: each region may spend all that"
+	if have := strings.Join(explain(l, nil, 0).Says, " "); !strings.HasPrefix(have, want) {
+		t.Errorf("have %s\nwant %s", have, want)
+	}
+}
+
 func TestWhyOfABudget(t *testing.T) {
 	const rest = "7,400 of 10,000 are used (74 %), and 2,600 are left until 1 Jan 2027, 00:00 UTC. " +
 		"Each region may spend this much without asking: eu 333, us 500."

@@ -81,6 +81,10 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	case len(m.GetEntries()) > maxBatchEntries:
 		return b, malformed("entries", "%d, at most %d are allowed", len(m.GetEntries()), maxBatchEntries)
 	}
+	if err := within("mark.at_us", m.GetMark().GetAtUs(), 0); err != nil {
+		return b, err
+	}
+	b.Mark = budget.Mark{At: quota.Micros(m.GetMark().GetAtUs()), Classes: m.GetMark().GetClasses()}
 	bytes := 0
 	for i, e := range m.GetEntries() {
 		made, latest, netted := e.GetMadeUs(), e.GetLatestUs(), e.GetNettedUs()
@@ -154,6 +158,9 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 	for _, a := range all {
 		m := &quoratev1.LineAnswer{
 			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
+		}
+		if a.Mark.At > 0 || len(a.Mark.Classes) > 0 {
+			m.Mark = &quoratev1.HintMark{AtUs: int64(a.Mark.At), Classes: a.Mark.Classes}
 		}
 		for _, h := range a.Hints {
 			m.Hints = append(m.Hints, &quoratev1.UsageHint{

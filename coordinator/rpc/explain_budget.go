@@ -19,6 +19,9 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 	}
 	m.Budget, m.Away = billing.BudgetUsage(b.Rule, u), fresh.Away(v.forBilling())
 	m.Rule, m.LimitName, m.Algorithm = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class()), m.GetBudget().GetLimitName(), m.GetBudget().GetAlgorithm()
+	if u.Counted.IsLocalFirstBudget() {
+		m.Enforcement = u.Counted.Enforcement.String()
+	}
 	left := m.GetBudget().GetLeftMicrotokens()
 	m.LeftMicrotokens, m.AccountOpen = &left, u.Used > 0 || u.Customer.Record != nil
 
@@ -69,6 +72,8 @@ func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*
 		return reasonExhausted
 	case away && contactOf(v.Term.Contacts(v.Now), d.GetRegion()).StoreAway:
 		return reasonStoreAway
+	case u.Counted.IsLocalFirstBudget() && (!away || u.Counted.OnDisconnect != rules.OnDisconnectDeny):
+		return "" // it needs neither an allowance nor the coordinators
 	case away:
 		return reasonUnreachable
 	case int64(denied) > d.GetAllowanceMicrotokens():

@@ -14,6 +14,7 @@ import (
 
 // A request asks the same of a budget as of a rate: may this cost pass, and is it spent already? The verdict is the
 // same, too: its Level is what the region can spend at once, and its Burst the region's part, which is the allowance.
+// Of a local-first budget, the region's part is the whole limit.
 // What only a budget has, such as the use in all regions and the customer's terms, is in its account.
 
 // Budgets counts the limits of a day or more: see budget.Clerk.
@@ -84,6 +85,7 @@ func (today) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(&a),
 		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
 		Made: ac.made, Settles: ac.settles,
+		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		b.Need = 1 // it denies looks, too
@@ -116,8 +118,12 @@ func (today) hear(ac *account, o budget.Outcome, policy bucket.Holding) bucket.V
 		o.Coming = false
 	}
 	ac.Outcome = o
-	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Level: o.Room, Uncharged: o.Uncharged}
+	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Uncharged: o.Uncharged}
+	v.Level = o.Spendable(ac.limit.Burst)
 	v.Capacity.Burst = o.Allowance
+	if o.LocalFirst {
+		v.Capacity.Burst = max(o.Allowance, o.Terms.Total(ac.limit.Burst))
+	}
 	if o.Coming {
 		v.Retry = quota.MicrosOf(lookAgain / 2)
 	}

@@ -38,13 +38,13 @@ func budgetStatus(it *item) Status {
 		s.Retry = untilLeft(it, need(&it.ask))
 		s.Reset = s.Retry
 	case it.over():
-		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > ac.Allowance+it.ask.Debt
+		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > it.v.Capacity.Burst+it.ask.Debt
 		s.Retry = retryGuess
 		s.Reset = retryGuess
 		left = 0
 	default:
 		s.Reset = it.more(left).Duration()
-		s.Partial = ac.Alone || !it.connected()
+		s.Partial = ac.Alone || !it.connected() && !ac.LocalFirst
 		if s.Partial {
 			left = min(left, ac.Room)
 		}

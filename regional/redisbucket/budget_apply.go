@@ -104,7 +104,7 @@ func (b *budgetStore) applyCall(answers []budget.Answer, ends bool) lineCall {
 		items += itemsOf(&answers[i])
 	}
 	keys := make([]any, 0, 4*len(answers)+items)
-	argv := make([]any, 0, 8*len(answers)+3*items)
+	argv := make([]any, 0, 9*len(answers)+3*items)
 	for i := range answers {
 		a := &answers[i]
 		line := b.line(a.Shard)
@@ -131,6 +131,7 @@ func appendAnswer(argv []any, a *budget.Answer, ends bool) []any {
 	}
 	first := len(argv)
 	argv = append(argv, nil, a.To, a.Last, flag(ends), len(a.Table.Defaults), len(exceptions)/2, len(ending), len(a.Hints))
+	argv = append(argv, hintMarkText(a.Mark))
 	for _, d := range a.Table.Defaults {
 		argv = append(argv, defaultPrefix+d.Name, exact(d.Tokens)) // None is 0: no script may delete a field
 	}

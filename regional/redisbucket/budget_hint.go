@@ -68,5 +68,32 @@ func (h *storedHint) addTo(v *budget.Verdict, now quota.Micros) {
 	v.Used = bounded(v.Used + booked)
 }
 
+// hintMarkText returns a mark as a line has it: "at class class ", each number with a space after it.
+func hintMarkText(m budget.Mark) string {
+	w := word{}.number(exact(m.At))
+	for _, id := range m.Classes {
+		w = w.number(int64(id))
+	}
+	return string(w[1:]) + " "
+}
+
+// parseHintMark reads the result of hintMarkText. Any other text is no mark.
+func parseHintMark(text string) budget.Mark {
+	first, classes, _ := strings.Cut(text, " ")
+	at, err := strconv.ParseUint(first, 10, 53)
+	if err != nil {
+		return budget.Mark{}
+	}
+	m := budget.Mark{At: quota.Micros(at)}
+	for class := range strings.FieldsSeq(classes) {
+		id, err := strconv.ParseUint(class, 10, 32)
+		if err != nil {
+			return budget.Mark{}
+		}
+		m.Classes = append(m.Classes, uint32(id))
+	}
+	return m
+}
+
 // bounded brings a sum into the range of amounts.
 func bounded(sum quota.Tokens) quota.Tokens { return quota.Tokens(signed(sum)) }

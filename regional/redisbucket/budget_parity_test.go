@@ -206,13 +206,15 @@ func (w *lineTwins) request() []budget.Ask {
 			Chosen: w.amount("chosen"), Expires: pick(w, "expires", 0, 10*minute),
 			Aside: pick[quota.Tokens](w, "aside", 0, 0, 2), Made: w.made(), Settles: pick(w, "settles", false, false, true),
 		}
+		a.Limit = w.amount("limit")
+		a.LocalFirst = rapid.Bool().Draw(w.t, "local first")
 		switch pick(w, "kind", "check", "check", "check", "debt", "late", "refund", "meter") {
 		case "check":
 			a.Need = max(1, a.Cost)
 		case "debt":
 			a.Need = 1
 		case "late":
-			a.Most, a.Limit = w.amount("most"), w.amount("limit")
+			a.Most = w.amount("most")
 		case "meter":
 			a.Meter = true
 			a.Most = quota.MaxTokens
@@ -304,7 +306,11 @@ func (w *lineTwins) answer(b budget.Batch, breaks bool) budget.Answer {
 	if breaks {
 		a.Last = pick(w, "last", w.id(), 7)
 	}
+	a.Mark.At = w.made()
 	for _, class := range []string{"free", "paid"} {
+		if pick(w, "is marked", true, true, false) {
+			a.Mark.Classes = append(a.Mark.Classes, budget.ClassID(class))
+		}
 		if breaks || rapid.Bool().Draw(w.t, "has a default") {
 			a.Table.Defaults = append(a.Table.Defaults, budget.Allowance{Name: class, Tokens: cmp.Or(w.amount("default"), budget.None)})
 		}

@@ -87,7 +87,7 @@ type listing struct {
 // readSealed reads one batch in the reply of budget_seal.lua.
 func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) {
 	words, _ := reply.([]any)
-	if len(words) != 8 {
+	if len(words) != 9 {
 		return nil, false
 	}
 	line, _ := words[0].(int64)
@@ -108,7 +108,9 @@ func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) 
 	if words[4] == int64(1) {
 		b.noteLostLine(l.Shard)
 	}
-	l.add(words[6], words[7])
+	mark, _ := words[6].(string)
+	l.Mark = parseHintMark(mark)
+	l.add(words[7], words[8])
 	return l, true
 }
 

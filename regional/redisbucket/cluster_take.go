@@ -196,7 +196,7 @@ func (c *clustered) addVerdicts(res *enforce.TakeResult, p *portion) {
 			v.Uncharged = 0
 		}
 		res.Budgets[p.budgets[i]] = v
-		c.denying.note(c.s.seed, ask.Key, !v.Fits || v.Room < ask.Need)
+		c.denying.note(c.s.seed, ask.Key, !v.Fits || v.Spendable(ask.Limit) < ask.Need)
 	}
 }
 

@@ -60,6 +60,7 @@
 //	                        turn: which of the next two is open; the other is sealed, or absent
 //	                        era: the batch whose answer was the latest break
 //	                        exceptions: how many there are; default:<class>: an allowance
+//	                        mark: "at class class ", the budget.Mark of the last answer
 //	<line>:0, <line>:1      hashes of entries. <key>: "net load chosen at"; #1, #2...: the keys in the
 //	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
 //	                        version 7 on, " made first latest netted" follows, and a refund can have an entry

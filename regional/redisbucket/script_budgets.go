@@ -39,6 +39,7 @@ type terms struct {
 	class                                           int
 	cost, need, most, chosen, expires, limit, aside int64
 	settles                                         bool
+	localClass                                      int64 // the budget.ClassID of a local-first ask, and else -1
 }
 
 // collect lists the budgets of some groups.
@@ -81,10 +82,14 @@ func (c *callBudgets) termsOf(a *budget.Ask) int {
 	if a.Meter {
 		need = -1
 	}
+	localClass := int64(-1)
+	if a.LocalFirst {
+		localClass = int64(budget.ClassID(a.Class))
+	}
 	return placeOf(&c.terms, terms{
 		class: placeOf(&c.classes, a.Class), cost: signed(a.Cost), need: need, most: exact(a.Most),
 		chosen: exact(a.Chosen), expires: exact(a.Expires), limit: exact(a.Limit), aside: exact(a.Aside),
-		settles: a.Settles,
+		settles: a.Settles, localClass: localClass,
 	})
 }
 
@@ -136,6 +141,7 @@ func (c *callBudgets) writePlan(lastSet, receiptPlace int, groups []*group) *wor
 	c.note(int64(lastSet), int64(receiptPlace), int64(len(c.classes)), int64(len(c.terms)))
 	for _, t := range c.terms {
 		c.note(int64(t.class+1), t.cost, t.need, t.most, t.chosen, t.expires, t.limit, t.aside, flag(t.settles))
+		c.note(t.localClass)
 	}
 	c.note(int64(c.lines.Len()))
 	for shard := range c.lines.Each() {
@@ -189,6 +195,7 @@ const (
 	verdictUnready
 	verdictEntryLost
 	verdictLineLost
+	verdictLocalFirst
 )
 
 // answerBudgets reads the verdicts on the budgets of a group, of whose requests so many were admitted.
@@ -212,7 +219,7 @@ func (c *call) readVerdict(r *takeReply, a *budget.Ask) budget.Verdict {
 	flags := r.next()
 	v := budget.Verdict{
 		Fits: flags&verdictFits != 0, Crowded: flags&verdictCrowded != 0, Unready: flags&verdictUnready != 0,
-		Allowance: r.tokens(), Used: r.tokens(),
+		LocalFirst: flags&verdictLocalFirst != 0, Allowance: r.tokens(), Used: r.tokens(),
 	}
 	v.Room = v.Allowance - v.Used
 	change := r.tokens()
@@ -239,7 +246,7 @@ func repeated(v budget.Verdict, a *budget.Ask, place, admitted int) budget.Verdi
 		more := a.Cost * quota.Tokens(min(place, admitted-1))
 		v.Room -= more
 		v.Used = min(v.Used+more, quota.MaxTokens)
-		v.Fits = place < admitted || a.Need <= v.Room
+		v.Fits = place < admitted || a.Need <= v.Spendable(a.Limit)
 	}
 	return v
 }

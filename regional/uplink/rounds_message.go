@@ -31,6 +31,9 @@ func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookReque
 func fromBatches(all []budget.Batch) (out []*quoratev1.Batch) {
 	for _, b := range all {
 		m := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, First: b.First}
+		if b.Mark.At > 0 || len(b.Mark.Classes) > 0 {
+			m.Mark = &quoratev1.HintMark{AtUs: int64(b.Mark.At), Classes: b.Mark.Classes}
+		}
 		for _, e := range b.Entries {
 			spent := &quoratev1.Spent{Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen)}
 			spent.MadeUs = int64(e.Made)
@@ -78,6 +81,8 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
 			Shard: int(d.within("shard", int64(m.GetShard()), 0, budget.Shards-1)), To: m.GetTo(), Last: m.GetLast(),
 			Table: budget.Table{Defaults: d.allowances(m.GetDefaults()), Exceptions: d.allowances(m.GetExceptions())},
 		}
+		a.Mark.At = quota.Micros(d.within("mark.at_us", m.GetMark().GetAtUs(), 0, quota.MaxTokens))
+		a.Mark.Classes = m.GetMark().GetClasses()
 		for _, h := range m.GetHints() {
 			a.Hints = append(a.Hints, budget.Hint{
 				Key:   quota.Key(h.GetKey()),

@@ -16,7 +16,7 @@ end
 
 -- Applies the answer that begins at KEYS[k] and ARGV[a], and returns its code.
 local function apply(k, a)
-  local to, last, ends, defaults, exceptions, ending, hints = unpack(ARGV, a + 1, a + 7)
+  local to, last, ends, defaults, exceptions, ending, hints, mark = unpack(ARGV, a + 1, a + 8)
   local head, line = KEYS[k], readLine(read, k)
   if line.batch == '0' or line.batch ~= to then return line.lost and 1 or 0 end
   if last ~= to and (line.era ~= to or line.broke ~= last) then
@@ -30,7 +30,7 @@ local function apply(k, a)
     return 2
   end
 
-  a = a + 8
+  a = a + 9
   local function rest(command, key, words)
     a = a + words
     return chunked(command, key, ARGV, a - words, a - 1)
@@ -41,7 +41,7 @@ local function apply(k, a)
   local count = int(max(0, line.exceptions + added - removed))
   if ends == '1' then
     delete(line.sealed)
-    call('HSET', head, 'exceptions', count, 'last', last, 'sealed', '0')
+    call('HSET', head, 'exceptions', count, 'last', last, 'sealed', '0', 'mark', mark)
   else
     call('HSET', head, 'exceptions', count)
   end

@@ -21,11 +21,11 @@ local function readHint(text)
   return used, customer
 end
 
--- How much of a late cost a key can still take. load is what counted against its allowance before the request, and
--- change what the request's earlier asks have added to that.
-local function roomForLate(hint, terms, load, change)
+-- How much a key can still take until it has used most, as far as the region knows. A customer's own limit and balance
+-- move most as they move the rule's limit. load is what counted against the allowance before the request, and change
+-- what the request's earlier asks have added to that.
+local function roomUpTo(most, hint, terms, load, change)
   local booked, customer = readHint(hint)
-  local most = terms.most
   if customer then
     local total = add(customer.own and customer.burst or terms.limit, customer.balance) -- Terms.Total
     most = add(most, total - terms.limit)

@@ -7,7 +7,7 @@
 --   plan. That is one JSON array of numbers, because each word costs the server as much as many numbers:
 --     the place of the last word of the other script, the place of the receipt in KEYS, the number of defaults;
 --     the number of terms, and for each: the number of a default, cost, need (-1 for a meter), most, chosen, expires,
---       limit, aside, 1 if it settles;
+--       limit, aside, 1 if it settles, budget.ClassID if it is local-first and else -1;
 --     the number of lines, and for each how many budgets it has;
 --     for each set how many asks it has, and for each ask the numbers of its budget and its terms, and when it was made.
 --   In a set of several requests, each ask has 0 <= cost <= need, need > 0 and a budget of its own.
@@ -20,7 +20,7 @@ if redis.pcall('GET', KEYS[receipt]) == 'void' then return { 0 } end
 
 local judgeBudgets, chargeBudgets, saveBudgets
 do
-  local FITS, CROWDED, UNREADY, ENTRY_LOST, LINE_LOST = 1, 2, 4, 8, 16
+  local FITS, CROWDED, UNREADY, ENTRY_LOST, LINE_LOST, LOCAL_FIRST = 1, 2, 4, 8, 16, 32
   local MAX_OPEN, MAX_OPEN_KNOWN = 16384, 65536 -- as in package budget
   local sub = string.sub
   local firstDefault = lastSet + 3
@@ -29,16 +29,17 @@ do
 
   -- Reads the line at KEYS[k], and its budgets with the keys ARGV[from..to].
   local function read(k, from, to)
-    local head = call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', 'last', unpack(ARGV, firstDefault, lastDefault))
+    local head = call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', 'last', 'mark',
+      unpack(ARGV, firstDefault, lastDefault))
     local batch, exceptions, last = head[2], head[4], head[5]
     local era = (head[3] or '0') .. ' ' -- as it begins a hint
-    for i = 6, #head do head[i] = amount(head[i]) end
+    for i = 7, #head do head[i] = amount(head[i]) end
     local openKey, sealedKey = turned(k, head[1])
     local open = call('HMGET', openKey, '#count', '#places', unpack(ARGV, from, to))
     local sealed = batch and batch ~= '0' and call('HMGET', sealedKey, unpack(ARGV, from, to))
     local line = {
       open = openKey, head = head, count = amount(open[1]), places = amount(open[2]),
-      ready = last and last ~= '0', changed = false, lost = false,
+      ready = last and last ~= '0', mark = head[6], changed = false, lost = false,
     }
     local onDefault = false -- whether some key has no exception
     for i = 1, to - from + 1 do
@@ -69,12 +70,13 @@ do
   local p = 4 -- the last place of the plan that is read
   local allTerms = {}
   for i = 1, plan[4] do
-    local default, cost, need, most, chosen, expires, limit, aside, settles = unpack(plan, p + 1, p + 9)
+    local default, cost, need, most, chosen, expires, limit, aside, settles, class = unpack(plan, p + 1, p + 10)
     allTerms[i] = {
-      default = 5 + default, cost = cost, need = need, most = most, chosen = chosen, expires = expires, limit = limit,
+      default = 6 + default, cost = cost, need = need, most = most, chosen = chosen, expires = expires, limit = limit,
       aside = aside, settles = settles == 1,
+      inMark = class >= 0 and ' ' .. int(class) .. ' ', -- as a line's mark has the class
     }
-    p = p + 9
+    p = p + 10
   end
 
   local k = receipt + 1 -- the next line in KEYS
@@ -114,6 +116,12 @@ do
     if budget.at then load = add(load, loadAt(budget.load, budget.at, now, terms.expires)) end
     if budget.sealedAt then load = add(load, loadAt(budget.sealedLoad, budget.sealedAt, now, terms.expires)) end
     local room = allowance - load
+    if terms.inMark and line.ready and line.mark and string.find(line.mark, terms.inMark, 1, true) then
+      flags = flags + LOCAL_FIRST
+      -- The hint is slow to read, and matters only if the allowance is too small for the whole set.
+      local exceedsAllowance = budget.earlier + need + cost * max(0, n - 1) > room
+      if exceedsAllowance then room = max(room, roomUpTo(terms.limit, budget.hint, terms, load, 0)) end
+    end
     local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget, isRefund(cost, madeOf[i]))
     if crowded then flags = flags + CROWDED end
     local fits = need <= 0 or not crowded and add(budget.earlier, need) <= room
@@ -132,7 +140,7 @@ do
     local crowded = flagsOf[i] % (2 * CROWDED) >= CROWDED
     local needsTable = terms.need < 0 or isRefund(terms.cost, madeOf[i])
     if crowded or needsTable and not budget.line.ready then return 0 end
-    return min(terms.cost, roomForLate(budget.hint, terms, loadOf[i], budget.change))
+    return min(terms.cost, roomUpTo(terms.most, budget.hint, terms, loadOf[i], budget.change))
   end
 
   -- Begins the next set, of which the rates admit n requests. It returns how many of these the budgets admit.

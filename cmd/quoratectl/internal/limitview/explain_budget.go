@@ -33,6 +33,10 @@ func (e explained) drawBudget(w io.Writer, head [][]string) error {
 	}
 	head = append(head, []string{"key", b.Key}, []string{"limit", limit}, []string{"period", span},
 		[]string{"used", b.UsedText()}, []string{"left", left})
+	if e.Enforcement != "" {
+		const means = ": beyond its allowance, a region admits what is left as far as it knows"
+		head = append(head, []string{"enforcement", e.Enforcement + means})
+	}
 	head = append(head, e.temporaryLines()...)
 	for _, a := range e.Away {
 		head = append(head, []string{"away", a.String()})

@@ -1,0 +1,147 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A local-first budget admits requests by its hints, so a line must know when it has them all. The answer that leaves
+// no news behind says so with a Mark. Each batch brings the mark back, so that a new leader resumes where the line is,
+// whatever its predecessor had left unsent:
+//
+//	first batch of the term ──► sweep for changes since Mark.At ──► news, in one or more answers ──► a new Mark
+//
+// A line keeps its mark meanwhile. An election or a partition only makes its hints older.
+
+// marking is what the planner knows of a line's mark.
+type marking struct {
+	// resumed says that all changes since the line's mark have been sent, are news, or wait for the next sweep.
+	resumed bool
+	// sent is the mark in the answer to the batch plannedLine.answered.
+	sent Mark
+	// broke says that a break has been sent since then, which removes the mark.
+	broke bool
+	// unanswered is the time of the books when a batch was planned that has had no answer yet, or 0.
+	unanswered quota.Micros
+}
+
+// localClasses caches the classes of local-first budgets that can have keys in each shard.
+type localClasses struct {
+	rules   *rules.Set
+	byShard [Shards][]uint32
+}
+
+func (c *localClasses) of(set *rules.Set, shard int) []uint32 {
+	if c.rules == set {
+		return c.byShard[shard]
+	}
+	*c = localClasses{rules: set}
+	for class, only := range set.LocalFirstClasses {
+		shards := All
+		if only != "" {
+			shards = Only(ShardOf(only))
+		}
+		for i := range shards.Each() {
+			c.byShard[i] = append(c.byShard[i], ClassID(class))
+		}
+	}
+	return c.byShard[shard]
+}
+
+// permitWish returns the localPermit that a line should have, and whether it has another one.
+func (p *Planner) permitWish(b *Books, r *region, shard int) (wish quota.Tokens, differs bool) {
+	wish = None
+	if len(p.local.of(b.cfg.Rules, shard)) > 0 && !p.closing(b, r) {
+		wish = 1
+	}
+	return wish, wish != r.lines[shard].defaults.get(localPermit, present)
+}
+
+// classesToMark returns the classes that the mark of a line has once its hints are complete.
+func (p *Planner) classesToMark(b *Books, r *region, shard int) []uint32 {
+	classes := p.local.of(b.cfg.Rules, shard)
+	if len(classes) == 0 || r.lines[shard].defaults.get(localPermit, present) == None {
+		return nil
+	}
+	return classes
+}
+
+// isDue reports whether a line needs a round to get a mark with some classes, even if it has nothing to book.
+func (m *marking) isDue(classes []uint32) bool {
+	if len(classes) > 0 && (!m.resumed || m.broke) {
+		return true
+	}
+	return !slices.Equal(classes, m.sent.Classes)
+}
+
+// resumeHints takes the mark of a batch that this term is about to book. The mark of a batch from an earlier term would
+// not do: the line may apply the former leader's answer, and ignore the hints in this one's.
+func (p *Planner) resumeHints(b *Books, planned *plannedLine, batch *Batch) {
+	if len(p.local.of(b.cfg.Rules, batch.Shard)) == 0 {
+		planned.mark.resumed = false
+		return
+	}
+	planned.mark.unanswered = b.now
+	if !planned.mark.resumed {
+		planned.mark.resumed = true
+		p.resendSince(planned, batch.Shard, batch.Mark.At)
+	}
+}
+
+// resendSince has the next sweep of a shard find the hints that a line may lack since some time of the books.
+func (p *Planner) resendSince(planned *plannedLine, shard int, since quota.Micros) {
+	planned.newsSince = min(planned.newsSince, since-newsMargin)
+	p.sweeper.due |= Only(shard)
+}
+
+// chooseMark chooses the mark for the first answer to a batch, after that answer has taken its news.
+func (p *Planner) chooseMark(now quota.Micros, b *Books, r *region, batch *Batch) {
+	m := &p.peer(r).lines[batch.Shard].mark
+	*m = marking{resumed: m.resumed, sent: batch.Mark}
+	classes := p.classesToMark(b, r, batch.Shard)
+	if len(classes) > 0 && p.hasSentAllHints(now, b, r, batch.Shard) {
+		m.sent = Mark{At: b.now, Classes: classes}
+	}
+}
+
+func (p *Planner) hasSentAllHints(now quota.Micros, b *Books, r *region, shard int) bool {
+	pr := p.peer(r)
+	planned := &pr.lines[shard]
+	if !planned.mark.resumed || pr.silent(now) { // nobody has collected its news
+		return false
+	}
+	if b.Behind() != 0 || p.sweeper.isDue(b, shard) { // a sweep may find more
+		return false
+	}
+	return len(planned.news) == 0
+}
+
+// markToSend returns the mark for an answer to a line's last batch. A class that an edit has ended is left out at once:
+// the hints of its keys are empty, and agents may still have the old rules.
+func (p *Planner) markToSend(b *Books, r *region, shard int) Mark {
+	m := &p.peer(r).lines[shard].mark
+	if classes := p.classesToMark(b, r, shard); !slices.Equal(classes, m.sent.Classes) {
+		hasEnded := func(id uint32) bool { return !slices.Contains(classes, id) }
+		m.sent.Classes = slices.DeleteFunc(slices.Clone(m.sent.Classes), hasEnded)
+	}
+	return m.sent
+}
+
+// spreadUnanswered tells the other regions of batches whose region has died between their booking and their answer.
+// Usually it is the answer that makes a batch news.
+func (p *Planner) spreadUnanswered(now quota.Micros) {
+	for _, from := range p.regions {
+		for shard := range from.lines {
+			m := &from.lines[shard].mark
+			if m.unanswered == 0 || !from.silent(now) {
+				continue
+			}
+			for _, to := range p.regions {
+				p.resendSince(&to.lines[shard], shard, m.unanswered)
+			}
+			m.unanswered = 0
+		}
+	}
+}

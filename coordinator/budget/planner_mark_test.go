@@ -1,0 +1,180 @@
+package budget
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// withoutAllowances is a local-first budget of which an idle region admits only by its hints.
+const withoutAllowances = "algorithm: fixed_window, enforcement: local_first, standing_share: 0"
+
+// newLocalWorld returns the regions eu and us, 160 ms from the leader, with complete hints.
+func newLocalWorld(t *testing.T, document string) (w *world, eu, us *site) {
+	w = newWorld(t, 1, "domain: shop", "eu", "us")
+	w.oneWay = 80 * millisecond
+	w.upgradeTo(quota.NewestVersion)
+	w.edit(document)
+	w.pass(2 * quota.Second)
+	return w, w.site("eu"), w.site("us")
+}
+
+// wouldAdmit reports whether a region admits an ask at once. It charges nothing, and causes no round.
+func (s *site) wouldAdmit(a Ask) bool {
+	_, fits := s.lines.Judge(s.w.now, []Ask{a})
+	return fits
+}
+
+// spendAtOnce has a request admitted without a wait.
+func (s *site) spendAtOnce(cost int, name string) {
+	s.w.t.Helper()
+	if o := s.take(s.w.ask(cost, user(name))); !o.Fits {
+		s.w.t.Fatalf("%s denies %d of %.20s: %+v", s.name, cost, name, o)
+	}
+}
+
+// wantLeft checks that a region admits exactly so much at once.
+func (s *site) wantLeft(name string, want int) {
+	s.w.t.Helper()
+	if !s.wouldAdmit(s.w.ask(want, user(name))) || s.wouldAdmit(s.w.ask(want+1, user(name))) {
+		have, _ := s.lines.Judge(s.w.now, []Ask{s.w.ask(0, user(name))})
+		s.w.t.Fatalf("%s should admit exactly %d of %.20s, and has %+v", s.name, want, name, have)
+	}
+}
+
+// passUntil lets time pass until something holds.
+func (w *world) passUntil(what string, holds func() bool) {
+	w.t.Helper()
+	for deadline := w.now + 10*quota.Second; !holds(); w.pass(step) {
+		if w.now > deadline {
+			w.t.Fatalf("it never happens that %s", what)
+		}
+	}
+}
+
+// crowdOfOneLine returns customers in ann's shard, sorted, whose hints need several answers.
+func (w *world) crowdOfOneLine() (crowd []Ask) {
+	for i := 0; len(crowd) < 3*maxNews/len(longName); i++ {
+		name := fmt.Sprintf("%07d", i)
+		if ShardOf(quota.Key("shop|user="+name)) == ShardOf("shop|user=ann") {
+			crowd = append(crowd, w.ask(100, user(name)))
+		}
+	}
+	return crowd
+}
+
+var longName = strings.Repeat("n", 1000)
+
+func namedLimit(name string) string {
+	const text = "{domain: shop, descriptors: [{key: user, rate_limits: " +
+		"[{name: %s, unit: month, requests_per_unit: 100, quota: {%s}}]}]}"
+	return fmt.Sprintf(text, name, withoutAllowances)
+}
+
+func TestAnElectionLosesNoHintsThatWereStillToBeSent(t *testing.T) {
+	for _, wiped := range []bool{true, false} {
+		w, eu, us := newLocalWorld(t, namedLimit(longName))
+		crowd := w.crowdOfOneLine()
+		us.cut = true
+		for _, a := range crowd {
+			w.passUntil("eu has a place", func() bool { return eu.take(a).Fits })
+		}
+		w.pass(2 * newsMargin)
+		us.cut = false
+		if wiped {
+			us.lines = new(Lines)
+		}
+		first, last := crowd[0], crowd[len(crowd)-1]
+		knows := func(a Ask) bool {
+			if wiped && us.wouldAdmit(last) {
+				t.Fatal("a missing hint reads as nothing used")
+			}
+			return us.lines.lines[ShardOf(a.Key)].hints[a.Key].Used > 0
+		}
+		w.passUntil("the first hints arrive", func() bool { return knows(first) })
+		if knows(last) {
+			t.Fatal("one answer has all hints")
+		}
+		w.elect()
+		w.passUntil("the last hints arrive", func() bool { return knows(last) })
+		w.pass(quota.Second)
+		us.wantLeft("ann", 100)
+	}
+}
+
+func TestASpentBudgetStaysSpentUnderItsOldAndItsNewName(t *testing.T) {
+	w, eu, us := newLocalWorld(t, namedLimit("old"))
+	eu.spendAtOnce(100, "ann")
+	w.pass(3 * quota.Second)
+	old := w.ask(1, user("ann"))
+	w.edit(namedLimit("new"))
+	for range 3 * quota.Second / step {
+		if us.take(old).Fits || us.wouldAdmit(w.ask(1, user("ann"))) {
+			t.Fatalf("us admits ann at %v", w.now.Duration())
+		}
+		w.pass(step)
+	}
+	us.wantLeft("bob", 100)
+}
+
+func TestRegionsHearOfSmallUsageWhenTheLimitIsLowered(t *testing.T) {
+	for how, lower := range map[string]func(*world){
+		"by an edit": func(w *world) { w.edit(limit(100, "month", withoutAllowances)) },
+		"for one key": func(w *world) {
+			w.limits = []quota.KeyLimit{{Key: "shop|user=ann", Requests: 100, Per: w.cfg.Rules.Budgets()[0].Limit.Rate.Per}}
+			w.follow()
+		},
+	} {
+		t.Run(how, func(t *testing.T) {
+			w, eu, us := newLocalWorld(t, limit(100_000, "month", withoutAllowances))
+			eu.spendAtOnce(100, "ann")
+			w.pass(2 * newsMargin)
+			lower(w)
+			w.pass(3 * quota.Second)
+			us.wantLeft("ann", 0)
+		})
+	}
+}
+
+func TestRegionsHearOfABatchWhoseSenderDiedBeforeTheAnswer(t *testing.T) {
+	w, eu, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
+	eu.cut = true
+	eu.spendAtOnce(70, "ann")
+	req := Request{Batches: eu.lines.Seal(All, 0, 7), Wall: began + w.now}
+	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &req))
+	w.pass(silentAfter + 2*quota.Second)
+	us.wantLeft("ann", 30)
+}
+
+func TestARegionHoldsSomethingWhileItMayAdmitByItsHints(t *testing.T) {
+	w, _, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
+	w.weigh("us", 0)
+	w.pass(2 * quota.Second)
+	us.spendAtOnce(10, "ann")
+
+	w.cfg.Shares = w.cfg.Shares[:1] // us is removed, and stays until its charges are booked
+	w.cfg.Version++
+	w.books.Follow(w.cfg)
+	admitted := 10
+	w.passUntil("us holds nothing", func() bool {
+		if w.now%(10*step) == 0 && us.take(w.ask(1, user("ann"))).Fits {
+			admitted++
+		}
+		return !w.books.Holds("us")
+	})
+	us.wantLeft("bob", 0)
+	if have := w.books.Usage("shop|user=ann").Used; have != tokens(admitted) {
+		t.Errorf("%v are booked, want %d", have, admitted)
+	}
+}
+
+func TestMarkedLinesComeToRest(t *testing.T) {
+	w, eu, _ := newLocalWorld(t, limit(100, "month", withoutAllowances))
+	eu.spendAtOnce(10, "ann")
+	w.elect()
+	w.pass(5 * quota.Second)
+	w.booked = func(region string, bk Booking) { t.Fatalf("%s books %+v", region, bk) }
+	w.pass(5 * quota.Second)
+}

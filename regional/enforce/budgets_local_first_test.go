@@ -1,0 +1,57 @@
+package enforce
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+)
+
+func TestALocalFirstBudgetIsSpentToTheLastTokenWithoutAWait(t *testing.T) {
+	for name, silence := range map[string]time.Duration{"connected": 0, "without coordinators": time.Minute} {
+		t.Run(name, func(t *testing.T) {
+			w := newBudgetWorld(t)
+			w.onAwait = nil
+			w.now += silence
+			w.read()
+			w.want("a dry run above the allowance", false, w.look(d("local=ann", 900)))
+			if s := w.wantStatus(w.decide(900, d("local=ann")), false, WithinLease, 100); s.Partial {
+				t.Error("the answer leaves out what is left")
+			}
+			w.want("a dry run above what is left", true, w.look(d("local=ann", 101)))
+			w.wantStatus(w.decide(101, d("local=ann")), true, GlobalExhausted, 100)
+			w.wantStatus(w.decide(0, d("local=ann", 0)), false, WithinLease, 100)
+			w.wantStatus(w.decide(100, d("local=ann")), false, WithinLease, 0)
+			w.wantStatus(w.decide(0, d("local=ann", 0)), true, GlobalExhausted, 0)
+			w.wantStatus(w.decide(50, with(t, "50/month", "local=bob")), false, WithinLease, 0)
+			w.wantStatus(w.decide(1, with(t, "50/month", "local=bob")), true, GlobalExhausted, 0)
+			w.wantUsed("api|local=ann", 1000)
+		})
+	}
+}
+
+func TestASettlementMakesRoomInALocalFirstBudgetWithoutCoordinators(t *testing.T) {
+	w := newBudgetWorld(t)
+	w.now += time.Minute
+	w.read()
+	w.want("the estimate", false, w.decide(1000, d("local=ann")))
+	req, _ := Settlement(Request{Domain: "api", Descriptors: []Descriptor{d("local=ann")}}, 1000, 300)
+	if _, err := w.e.Decide(t.Context(), w.now, req); err != nil {
+		t.Fatal(err)
+	}
+	w.wantStatus(w.decide(700, d("local=ann")), false, WithinLease, 0)
+	w.wantUsed("api|local=ann", 1000)
+}
+
+func TestALocalFirstBudgetIsStrictWithoutItsHints(t *testing.T) {
+	w := newBudgetWorld(t)
+	w.fail = ErrStoreDown
+	w.want("the allowance", false, w.decide(60, d("local=ann")))
+	w.wantStatus(w.decide(60, d("local=ann")), true, StoreDegraded, 0)
+
+	w = newBudgetWorld(t)
+	w.want("all of it", false, w.decide(1000, d("local=ann")))
+	w.book()
+	w.lines = budget.Lines{}
+	w.wantStatus(w.decide(1, d("local=ann")), true, GlobalExhausted, 0)
+}
