@@ -19,7 +19,7 @@ import (
 func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
 	o.Redis.reread = s.Reread
 	root.AddCommand(&cobra.Command{
-		Use: "check-redis", Short: "Try whether a Redis can hold a region", Args: cobra.NoArgs,
+		Use: "check-redis", Short: "Check whether a Redis server is compatible", Args: cobra.NoArgs,
 		Long: "check-redis connects with the settings of an agent, counts a rate and a budget, and logs\n" +
 			"the warnings that an agent would. It uses keys of its own and removes them, so a region\n" +
 			"may be running there.\n\n" +

@@ -50,7 +50,7 @@ type options struct {
 	Metadata     bool     `key:"metadata" usage:"add the rules that decided to replies of the rate limit service, as dynamic metadata"`
 	EnvoyMetrics bool     `key:"envoyproxy_metrics" usage:"also export metrics with the names of envoyproxy/ratelimit, ratelimit_service_rate_limit_total_hits and so on, for dashboards that exist"`
 	Reflection   bool     `key:"reflection" usage:"let gRPC tools list the services"`
-	ShadowMode   bool     `key:"shadow_mode" usage:"admit every request, and count those that the limits would deny"`
+	ShadowMode   bool     `key:"shadow_mode" usage:"dry run: admit every request, and count those over a limit"`
 	Exact        bool     `key:"exact" usage:"ask Redis for every request; by default, agents prefetch tokens of busy keys and remember denials, for 0.1 seconds"`
 	QuotaMode    bool     `key:"quota_mode" usage:"treat every rule as a quota rule: deny only when all rules of a request deny"`
 	DenialLog    int      `key:"denial_log" usage:"how many denials to log a second on average, with their reasons, at most 1000; values of descriptors only if the rule has denial_log_values (default: 0, none)"`

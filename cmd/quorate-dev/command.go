@@ -48,11 +48,11 @@ func command() *cobra.Command {
 of your rule documents over both. From a directory it takes *.yaml, *.yml and *.json files.
 
 Edit the rules and save: they apply at once. If there is a mistake, quorate-dev prints
-file and line, and the old rules stay in force. All buckets are in memory: after the
+file and line, and the old rules stay in effect. All buckets are in memory: after the
 next start every key has all its tokens again.
 
-A web page shows how the regions share each limit. Its buttons cut a region off, and
-stop the coordinator for some seconds. To cut a region off from a terminal, run this
+A web page shows how the regions share each limit. Its buttons partition a region, and
+stop the coordinator for some seconds. To partition a region from a terminal, run this
 (off=false connects it again):
 
   curl -X POST -H 'Sec-Fetch-Site: none' 'localhost:7680/console/cut?region=eu&off=true'

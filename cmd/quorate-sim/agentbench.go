@@ -42,7 +42,7 @@ func agentBenchCommand() *cobra.Command {
 		Long: `bench-agent first measures jobs, in which the CPU time of all processes counts. The "real job"
 has a rate and a monthly budget for each customer, in three regions with three coordinators.
 The others are "real job at 150 a second", "rate alone", "real job with records" and "rates on
-a cluster". "visitors" are ever new addresses under a small limit with local_first, beside
+a cluster". "visitors" are new IP addresses under a small limit with local_first, beside
 "strict visitors"; both also have a job "… at 500 a second". "pages over distance" and "real
 job over distance" show how long a decision takes in the farthest region, with round trips of
 80 to 240 ms.

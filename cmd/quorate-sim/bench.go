@@ -38,7 +38,7 @@ func benchCommand() *cobra.Command {
 	var o benchOptions
 	c := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure wrong denials and overshoot against other ways to hold a limit",
+		Short: "Measure wrong denials and overshoot against other approaches",
 		Long: `bench sends the same requests in virtual time to quorate and to three other designs:
 each region has a fixed part of the limit (static), each region has the whole limit
 (independent), and regions tell each other what they have admitted (gossip). For each

@@ -24,14 +24,14 @@ func liveCommand() *cobra.Command {
 	var plain bool
 	c := &cobra.Command{
 		Use:   "live [SCENARIO]",
-		Short: "Hold limits on real processes on this machine, under load and faults",
+		Short: "Enforce limits on real processes on this machine, under load and faults",
 		Long: `live starts three coordinators and three regions as processes on this machine,
 with a wide-area network between them and a Redis per region (redis-server when it
 is installed, else an embedded one). Demand moves between the regions. A crowd comes
-and goes, the leader is killed, and a region is cut off for some time. Then it begins
-again. An auditor sees only the admitted requests, and measures the Bound.
+and goes, the leader is killed, and a region is partitioned for a while. Then it begins
+again. An auditor sees only the admitted requests, and measures the overshoot.
 
-A web page shows it. It has buttons to cut a region off and to stop the leader. After
+A web page shows it. It has buttons to partition a region and to stop the leader. After
 the first one, nothing fails by itself any more. live prints its address.
 
 With a scenario file, live plays the scenario of ` + "`quorate-sim run`" + ` on real processes,

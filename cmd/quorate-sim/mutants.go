@@ -22,7 +22,7 @@ func mutantsCommand() *cobra.Command {
 	var list bool
 	c := &cobra.Command{
 		Use:   "mutants [NAME...]",
-		Short: "Put known bugs back into the code and say which checker finds each",
+		Short: "Run mutation tests: inject bugs, and report which check finds each",
 		Long: `mutants puts known bugs into the code, one at a time, and runs random worlds until a
 promise is broken. Some bugs need a test of their package instead: bugs in adapters, which
 the simulator replaces, and bugs that random worlds find too rarely. If a bug is not
@@ -54,7 +54,7 @@ Exit codes: 0 all were found, 1 one was not, 2 bad usage, 3 the hunt failed.`,
 		},
 	}
 	f := c.Flags()
-	f.IntVar(&seeds, "seeds", 5000, "random worlds per bug at most")
+	f.IntVar(&seeds, "seeds", 5000, "maximum number of simulation runs per bug")
 	f.BoolVar(&list, "list", false, "only list the bugs and what they break")
 	output.AddFlag(c, f, &format)
 	return c

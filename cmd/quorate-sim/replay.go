@@ -18,7 +18,7 @@ func replayCommand() *cobra.Command {
 		Long: `replay runs the random scenario of one seed again, and prints it first. With the same
 commit, the run is the same as in the sweep.
 
-Exit code 1 means that a promise was broken.`,
+Exit code 1 means that a guarantee was violated.`,
 		Example: `  quorate-sim replay 4711 --trace`,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) != 1 {

@@ -25,7 +25,7 @@ broken promises, faults, and which states were reached. FILE is - for standard i
 Several files are the parts of one sweep, in any order. They must have the same commit,
 and their seeds must have no gap and no overlap.
 
-Exit code 1 means that a promise was broken.`,
+Exit code 1 means that a guarantee was violated.`,
 		Example: `  quorate-sim sweep --for 10m -o json > sweep.json; quorate-sim report sweep.json
   quorate-sim report part-1.json part-2.json -o json > sweep.json`,
 		Args: func(c *cobra.Command, args []string) error {

@@ -42,7 +42,7 @@ In the drawing, time runs to the right:
   1 2 *   each region's lease; * where several are equal
   A B     the listed events
 
-Exit code 1 means that a promise was broken.`,
+Exit code 1 means that a guarantee was violated.`,
 		Example: `  quorate-sim run sim/testdata/cut-off.yaml
   quorate-sim run sim/testdata/flash.yaml --seed 7 -o json | jq .utilization
   quorate-sim run swarm --seed 17`,

@@ -35,15 +35,15 @@ func sweepCommand() *cobra.Command {
 	var o sweepOptions
 	c := &cobra.Command{
 		Use:   "sweep",
-		Short: "Run many random worlds and check every promise in each",
-		Long: `sweep runs many random worlds on all cores. The seed of a world switches each feature
-and fault on or off. Most worlds last one or two minutes, and every twentieth lasts 1 to
+		Short: "Run randomized simulations and check every guarantee",
+		Long: `sweep runs randomized simulations on all cores. A run's seed switches each feature
+and fault on or off. Most runs last one or two minutes, and every twentieth lasts 1 to
 30 hours, with minutes between load and faults. sweep says how often each feature was
 drawn, how much the checkers have tolerated, and which states were reached.
 
 Ctrl-C ends it early and prints the results so far. The summary says with which --first
 to continue, and quorate-sim report makes one summary of several parts. Exit code 1
-means that a promise was broken. Run such a seed again with quorate-sim replay.`,
+means that a guarantee was violated. Run such a seed again with quorate-sim replay.`,
 		Example: `  quorate-sim sweep --seeds 2000
   quorate-sim sweep --for 10m --first 100000 -o json > sweep.json
   quorate-sim sweep --seeds 100000 --json sweep.json    # see make sweep`,
@@ -65,7 +65,7 @@ means that a promise was broken. Run such a seed again with quorate-sim replay.`
 	f.Uint64Var(&o.seeds, "seeds", 1000, "how many seeds to run; no limit if only --for is given")
 	f.DurationVar(&o.length, "for", 0, "start no new runs after this time")
 	f.Uint64Var(&o.first, "first", 1, "the first seed")
-	f.BoolVar(&o.stop, "stop-at-first", false, "end with the first broken promise")
+	f.BoolVar(&o.stop, "stop-at-first", false, "stop at the first violation")
 	f.StringVar(&o.file, "json", "", "also write the result as JSON to `FILE`")
 	output.AddFlag(c, f, &o.format)
 	return c

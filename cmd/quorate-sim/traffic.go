@@ -67,7 +67,7 @@ func trafficCommand() *cobra.Command {
 	var o trafficOptions
 	c := &cobra.Command{
 		Use:   "traffic --rules FILE|DIR REGION=LOG...",
-		Short: "Say what rules would have done to the requests of access logs",
+		Short: "Replay access logs to see what the rules would have denied",
 		Long: `traffic plays the requests of access logs through the rules, in virtual time, and
 reports how many would be denied, whose, and when. It compares the rules with limits
 that are twice as high, and with regions that limit by themselves.
@@ -96,7 +96,7 @@ would be denied than --max-denied allows.`,
 		RunE: func(c *cobra.Command, args []string) error { return playTraffic(c, o, args) },
 	}
 	f := c.Flags()
-	f.StringSliceVar(&o.rules, "rules", nil, "the rule documents: a `FILE` or a folder; may be repeated")
+	f.StringSliceVar(&o.rules, "rules", nil, "the rule documents: a `FILE` or a directory; may be repeated")
 	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
 	f.StringArrayVar(&o.fields, "map", nil, "take a key of a descriptor from a field of the log, as `KEY=FIELD`; may be repeated")

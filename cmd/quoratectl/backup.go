@@ -18,12 +18,12 @@ func (t *tool) clusterBackup() *cobra.Command {
 	var compress bool
 	var keep int
 	c := &cobra.Command{
-		Use: "backup FILE", Short: "Save what a new cluster needs to replace a lost one", Args: oneFile,
+		Use: "backup FILE", Short: "Back up the cluster for disaster recovery", Args: oneFile,
 		Long: "Writes the rules, the temporary limits and the regions to FILE, or with - to standard output. If all coordinators are lost with their disks,\n" +
-			"start new ones with empty data directories and --restore FILE. The agents go on with them.\n\n" +
+			"start new ones with empty data directories and --restore FILE. The agents reconnect to them.\n\n" +
 			"From cluster version 3 on it has what customers have used of limits by the day or longer, and so their keys. It has the\n" +
 			"cluster's version, and a checksum.\n\n" +
-			"A FILE that ends in .gz is compressed. If FILE is a folder, it gets a compressed file with the time\n" +
+			"A FILE that ends in .gz is compressed. If FILE is a directory, it gets a compressed file with the time\n" +
 			"in its name.",
 		Example: "  quoratectl cluster backup backup.json.gz\n  quoratectl cluster backup /backups --keep 48",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -55,7 +55,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&compress, "gzip", false, "compress the backup, whatever FILE is")
-	c.Flags().IntVar(&keep, "keep", 0, "how many backups to keep if FILE is a folder (default: all)")
+	c.Flags().IntVar(&keep, "keep", 0, "how many backups to keep if FILE is a directory (default: all)")
 	return c
 }
 

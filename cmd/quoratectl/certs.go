@@ -35,8 +35,8 @@ func (o *certs) flags(c *cobra.Command, days int) {
 }
 
 func (t *tool) certsCommand() *cobra.Command {
-	c := cli.Group("certs", "Make the certificates of a cluster", t.certsInit(), t.certsIssue())
-	c.Long = "Makes the certificates with which coordinators, agents and operators prove who they are.\n" +
+	c := cli.Group("certs", "Manage the cluster's mTLS certificates", t.certsInit(), t.certsIssue())
+	c.Long = "Issues the mTLS certificates that authenticate coordinators, agents and operators.\n" +
 		"These commands only write files. They need no running cluster."
 	c.Example = "  quoratectl certs init\n" +
 		"  quoratectl certs issue coordinator/n1 coordinator/n2 coordinator/n3 agent/us/us-1 agent/eu/eu-1 operator/ann"
@@ -47,7 +47,7 @@ func (t *tool) certsInit() *cobra.Command {
 	var o certs
 	var domain string
 	c := &cobra.Command{
-		Use: "init", Short: "Make the CA, which signs all certificates of a cluster", Args: cobra.NoArgs,
+		Use: "init", Short: "Create the cluster's certificate authority (CA)", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := o.valid(); err != nil {
 				return err
@@ -99,7 +99,7 @@ func (t *tool) certsIssue() *cobra.Command {
 	var o certs
 	var hosts []string
 	c := &cobra.Command{
-		Use: "issue ROLE/NAME...", Short: "Make certificates for coordinators, agents and operators",
+		Use: "issue ROLE/NAME...", Short: "Issue certificates for coordinators, agents and operators",
 		Long: "Makes a certificate for each argument:\n\n" +
 			"  coordinator/NODE   a coordinator; NODE is its --node\n" +
 			"  agent/REGION/NAME  an agent of one region; several agents of a region can share it\n" +

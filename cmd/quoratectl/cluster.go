@@ -21,7 +21,7 @@ import (
 )
 
 func (t *tool) clusterCommand() *cobra.Command {
-	return cli.Group("cluster", "Look at the coordinators, add, remove and upgrade them",
+	return cli.Group("cluster", "Inspect, resize, back up and upgrade the cluster",
 		t.clusterStatus(), t.clusterAdd(), t.clusterReplace(), t.clusterRemove(), t.clusterStepDown(), t.clusterBackup(), t.clusterUpgrade())
 }
 

@@ -23,11 +23,11 @@ import (
 )
 
 func (t *tool) customersCommand() *cobra.Command {
-	c := cli.Group("customers", "Give customers their own limit, their own month and a balance",
+	c := cli.Group("customers", "Manage custom limits, billing dates and prepaid credit",
 		t.customersSet(), t.customersGet(), t.customersLs(), t.customersRm(), t.customersImport(), t.customersTopUp(),
 		t.customersRenew(), t.customersErase())
-	c.Long = "Keeps a record for each customer of a budget (a limit by the day or longer), apart from the rules: an own limit,\n" +
-		"the day on which their periods begin, and a balance. See docs/billing.md."
+	c.Long = "Manages customer records for budgets (usage quotas of a day or more). A record has a custom limit,\n" +
+		"a billing date and a prepaid balance. See docs/billing.md."
 	return c
 }
 
@@ -88,7 +88,7 @@ func (t *tool) customersSet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
 		Use:   "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE] [--rate REQUESTS/UNIT]",
-		Short: "Give a customer their own limit, their own month, or their own rate",
+		Short: "Set a customer's custom quota, billing date or rate limit",
 		Long: "Makes or changes a customer's record. What you leave out stays, and so does what was used. Connected regions\n" +
 			"follow within two seconds. The limit is for the period of the rule. The anchor is a day or a time at which one\n" +
 			"of the customer's periods begins: with 31 January the next ones begin on 28 February and 31 March. The running\n" +
@@ -142,7 +142,7 @@ func (t *tool) customersTopUp() *cobra.Command {
 	var f customerFlags
 	var id string
 	c := &cobra.Command{
-		Use: "top-up --domain DOMAIN key=value... REQUESTS --id ID", Short: "Add to a customer's balance, once for each id",
+		Use: "top-up --domain DOMAIN key=value... REQUESTS --id ID", Short: "Add prepaid credit, once per id",
 		Long: "Adds requests to a customer's balance. The plan's amount is used first, and the balance carries over.\n" +
 			"A top-up counts once, however often it is sent: an account remembers its last 1,000 ids.\n" +
 			"The amount can have decimals if the rule has `hits_per_request`.\n" +
@@ -200,7 +200,7 @@ func (t *tool) customersRm() *cobra.Command {
 	var f customerFlags
 	q := &quoratev1.RemoveCustomerRequest{}
 	c := &cobra.Command{
-		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule counts again",
+		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule applies",
 		Long: "Removes a customer's record, with its balance and rate. Use, closed periods and the ids of top-ups stay.\n" +
 			"The customer then has what the rule allows; quoratectl block denies their requests.",
 		Example: "  quoratectl customers rm --domain shop customer=ann",

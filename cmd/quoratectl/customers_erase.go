@@ -19,11 +19,11 @@ func (t *tool) customersErase() *cobra.Command {
 	q := &quoratev1.EraseCustomerRequest{}
 	c := &cobra.Command{
 		Use:   "erase --domain DOMAIN key=value...",
-		Short: "Remove all data of a customer, and of all below them",
-		Long: "Removes all that has these keys, in any position: records, balances, use, periods, events, own rates,\n" +
+		Short: "Erase a customer's data, including their keys and meters",
+		Long: "Erases all data with these keys in any position: records, balances, usage, periods, events, rates,\n" +
 			"temporary limits and blocks. It shows that first, and asks. It cannot be undone, so export the last invoice\n" +
-			"before. Revoke the customer's access first, because a new request is counted anew. A region that is away\n" +
-			"follows when it is back. It needs cluster version 5. docs/erasure.md says what remains.",
+			"before. Revoke the customer's access first, or a request opens a new account. An unavailable region\n" +
+			"follows when it reconnects. It needs cluster version 5. docs/erasure.md says what remains.",
 		Example: "  quoratectl customers erase --domain api org=acme",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {

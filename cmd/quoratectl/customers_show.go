@@ -17,7 +17,7 @@ func (t *tool) customersGet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
 		Use: "get --domain DOMAIN key=value...", Aliases: []string{"show"},
-		Short:   "Show a customer's record, use, last periods and last changes",
+		Short:   "Show a customer's record, usage, recent periods and recent changes",
 		Long:    "Shows a customer, with or without a record. The regions are asked first, so the numbers include all requests until now.",
 		Example: "  quoratectl customers get --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {

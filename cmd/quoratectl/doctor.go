@@ -13,7 +13,7 @@ import (
 
 func (t *tool) doctorCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "doctor", Short: "Check a running deployment, and say what is wrong", Args: cobra.NoArgs,
+		Use: "doctor", Short: "Troubleshoot a running cluster", Args: cobra.NoArgs,
 		Long: "Asks all --endpoints, and prints one line for each check. Exit code 1 means that something is wrong.\n" +
 			"Of a region's Redis it knows only whether agents reach it, and whether it may evict keys.\n" +
 			"The agents' logs and metrics say more.",

@@ -19,7 +19,7 @@ func (t *tool) eventsCommand() *cobra.Command {
 	q := &quoratev1.ListEventsRequest{PageSize: 10_000}
 	var follow bool
 	c := &cobra.Command{
-		Use: "events", Short: "List the thresholds that customers have reached, and the periods that have ended", Args: cobra.NoArgs,
+		Use: "events", Short: "List billing events: thresholds, refusals and closed periods", Args: cobra.NoArgs,
 		Long: "Lists the events of the last 7 days, the oldest first: a customer has reached a threshold of the rule's `notify_at`,\n" +
 			"is refused, or their period has ended. An event keeps its id. Give the last id that you have handled " +
 			"as --after.\n" +

@@ -53,7 +53,7 @@ func (t *tool) explainCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
 	c.Flags().StringArrayVar(&more, "descriptor", nil, "one more descriptor of the request, like team=search or country=de&city=ulm; may be repeated")
-	c.Flags().StringVar(&override, "override", "", "limit that the request brings, like 10/minute")
+	c.Flags().StringVar(&override, "override", "", "the request's override of the limit, like 10/minute")
 	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was found")
 	return c
 }
@@ -113,7 +113,7 @@ func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, 
 }
 
 const explainFields = `Fields:
-  left                    the remainder over all regions; for a rate, unknown while one is away
+  left                    the remainder over all regions; for a rate limit, unknown while one is unavailable
   pool                    the part that no region holds, and its tokens (level)
   LEASE, STANDING SHARE   the region's part: the lease, unless that is "-". "none": it has lent out everything
   IN FLIGHT               a lease change on its way

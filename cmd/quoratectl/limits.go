@@ -18,7 +18,7 @@ import (
 )
 
 func (t *tool) limitsCommand() *cobra.Command {
-	c := cli.Group("limits", "Change the limit of one customer for a time, or forgive what was spent",
+	c := cli.Group("limits", "Set temporary limits, or reset a customer's usage",
 		t.limitsSet(), t.limitsLs(), t.limitsReset(), t.limitsRm())
 	c.Long = "Changes the limit of single keys for a time, and leaves the rules as they are.\n" +
 		"With certificates, this needs the role support or operator."
@@ -61,8 +61,9 @@ func (t *tool) limitsSet() *cobra.Command {
 	var k keyFlags
 	var lasts lasting
 	c := &cobra.Command{
-		Use: "set --domain DOMAIN key=value... REQUESTS/PERIOD {--for TIME|--until DATE}", Short: "Give one customer another limit for a time",
-		Long: "Gives one customer another limit for a time. All regions follow within seconds, and go back to the rule\n" +
+		Use:   "set --domain DOMAIN key=value... REQUESTS/PERIOD {--for TIME|--until DATE}",
+		Short: "Set a temporary limit",
+		Long: "Gives one customer a temporary limit. All regions follow within seconds, and go back to the rule\n" +
 			"by themselves when the time is over. The period is that of the rule, and the burst grows with the\n" +
 			"limit. Everything else in the rule stays.\n" +
 			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used: the customer has\n" +
@@ -149,7 +150,7 @@ func (m *moment) Set(text string) (err error) {
 func (t *tool) limitsReset() *cobra.Command {
 	var k keyFlags
 	c := &cobra.Command{
-		Use: "reset --domain DOMAIN key=value...", Short: "Forgive what one customer has spent",
+		Use: "reset --domain DOMAIN key=value...", Short: "Reset a customer's usage",
 		Long: "Forgives what one customer has spent: the next requests find a full bucket. If the rule has several\n" +
 			"limits, this is so for all of them, or for the one that --limit names. The answer lists them.\n" +
 			"The reset of a budget cannot be undone, and the export still has what was charged.",

@@ -46,7 +46,7 @@ func (t *tool) clusterAdd() *cobra.Command {
 func (t *tool) clusterReplace() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
-		Use: "replace NODE [NEW]", Short: "Put a new coordinator in the place of a lost one", Args: cobra.RangeArgs(1, 2),
+		Use: "replace NODE [NEW]", Short: "Replace a lost coordinator", Args: cobra.RangeArgs(1, 2),
 		Long: "Start the new node first, as for cluster add. It may have the name and the address of the\n" +
 			"lost one: with an empty data directory it is another member. The command admits it, waits\n" +
 			"until it votes, and then removes the lost one.",
@@ -67,8 +67,8 @@ func (t *tool) clusterRemove() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
 		Use: "remove NODE", Short: "Take a coordinator out of the cluster", Args: oneNode,
-		Long: "The node ends by itself, if it runs. Nothing happens if the others could not go on without\n" +
-			"it. If the node leads, another one does so first.",
+		Long: "A running node exits. The command fails if the cluster would have no quorum without\n" +
+			"it. A leader transfers its leadership first.",
 		RunE: func(c *cobra.Command, args []string) error {
 			return t.changeMembers(c, wait, func(ctx context.Context) (string, error) {
 				return args[0] + " is no member any more", t.remove(ctx, args[0])
@@ -82,8 +82,8 @@ func (t *tool) clusterRemove() *cobra.Command {
 func (t *tool) clusterStepDown() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
-		Use: "step-down", Short: "Let another coordinator lead", Args: cobra.NoArgs,
-		Long: "Lets another coordinator lead: a voter that answers. If none takes over, the command fails and the leader stays.",
+		Use: "step-down", Short: "Transfer leadership to another coordinator", Args: cobra.NoArgs,
+		Long: "Transfers leadership to a healthy voter. If none takes over, the command fails and the leader stays.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return t.changeMembers(c, wait, func(ctx context.Context) (string, error) {
 				old, err := t.leader(ctx)

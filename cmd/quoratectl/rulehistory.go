@@ -15,7 +15,9 @@ import (
 
 func (t *tool) rulesHistory() *cobra.Command {
 	return &cobra.Command{
-		Use: "history", Short: "List the last edits of the rules and regions", Args: cobra.NoArgs, SuggestFor: []string{"log"},
+		Use:   "history",
+		Short: "Show the audit log of rules and regions",
+		Args:  cobra.NoArgs, SuggestFor: []string{"log"},
 		Long: "Lists the last 50 edits of the rules and the last 50 of regions, the newest first.\n" +
 			"A name with a question mark is what quoratectl has sent, and not proven by a certificate.",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -43,8 +43,8 @@ func (t *tool) rulesApply() *cobra.Command {
 			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used through every edit\n" +
 			"of its number, so apply does not ask about that. From version 5 on, accounts also follow a limit that gets\n" +
 			"another name or counter. An edit that would leave records or balances without a rule needs --strand-accounts.\n\n" +
-			"If the coordinators were started with --rules, they take all rules from a folder or from servers, and\n" +
-			"refuse apply. diff --prune DIR shows what a folder would change.",
+			"If the coordinators were started with --rules, they take all rules from a directory or xDS, and\n" +
+			"refuse apply. diff --prune DIR shows what a directory would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
@@ -150,7 +150,7 @@ func (t *tool) rulesGet() *cobra.Command {
 
 // addDir adds the flag for the folder that documents are written into.
 func addDir(c *cobra.Command, dir *string) {
-	c.Flags().StringVar(dir, "dir", "", "write the documents into this folder instead of printing them")
+	c.Flags().StringVar(dir, "dir", "", "write the documents into this directory instead of printing them")
 }
 
 // documents are the rule documents of the cluster. Scripts depend on the JSON names.

@@ -20,7 +20,8 @@ type ruleFlags struct {
 }
 
 func (f *ruleFlags) add(c *cobra.Command) {
-	c.Flags().StringArrayVarP(&f.files, "file", "f", nil, "rule document or ConfigMap, or a folder with *.yaml, *.yml and *.json, or - for standard input (repeatable)")
+	c.Flags().StringArrayVarP(&f.files, "file", "f", nil, "rule document or ConfigMap, or a directory with *.yaml, "+
+		"*.yml and *.json, or - for standard input (repeatable)")
 	c.Flags().Var(&f.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
 	c.Flags().BoolVar(&f.input.MergeDomains, "merge-domains", false, "join documents with the same domain, as merge: true in each does; apply stores it with them")
 }

@@ -16,10 +16,10 @@ import (
 func (t *tool) usageCommand() *cobra.Command {
 	q := &quoratev1.ListUsageRequest{}
 	c := &cobra.Command{
-		Use: "usage --domain DOMAIN [key=value...]", Short: "Show what customers have used of their budgets, or export it for invoices",
+		Use: "usage --domain DOMAIN [key=value...]", Short: "Show or export the usage of budgets (quotas)",
 		Long: "Shows what one customer has used of each budget (a limit by the day or longer), or lists all customers of a domain\n" +
 			"that have a record or have used something. The regions are asked first, so the numbers include all requests until\n" +
-			"now. A region that is away is named: what it has spent meanwhile counts when it is back.\n" +
+			"now. An unavailable region is named, and its usage is added when it reconnects.\n" +
 			"The order of the keys has no meaning. For a counter, the keys without a fixed value are enough; then the limit\n" +
 			"is that of the customer's last request.\n" +
 			"With --below, it lists all accounts whose keys include these: an organisation with its API keys and models.\n" +

@@ -18,7 +18,7 @@ const envPrefix = "QUORATE_"
 
 // Precedence is the last paragraph in the help of every binary.
 const Precedence = "Settings come from flags, then the environment (QUORATE_…), then the file of --config, then the defaults;\n" +
-	"the first that has a value wins. `config show --origin` prints what is in force and why."
+	"the first that has a value wins. `config show --origin` prints each value and its source."
 
 // Settings reads the settings of one binary into its struct.
 type Settings struct {

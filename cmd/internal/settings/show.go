@@ -73,5 +73,5 @@ func (s *Settings) command() *cobra.Command {
 	}
 	output.AddFlag(show, show.Flags(), &format)
 	show.Flags().BoolVar(&origin, "origin", false, "also print where each value comes from")
-	return cli.Group("config", "Look at the settings", show)
+	return cli.Group("config", "Inspect the configuration", show)
 }
