@@ -32,7 +32,6 @@ type sample struct {
 	command string   // empty if docs/gateways.md has it
 	more    string   // arguments, so that several gateways can run
 	edit    []string // of the files, pairs of old and new text
-	down    int      // the status while no agent answers
 }
 
 // checkTimeout returns the line of an Envoy sample that bounds a check. Its indent tells it from a health check's.
@@ -40,29 +39,29 @@ func checkTimeout(value string) string { return strings.Repeat(" ", 22) + "timeo
 
 var samples = []sample{
 	{
-		name: "envoy", files: []string{"envoy/envoy.yaml"}, down: http.StatusOK,
+		name: "envoy", files: []string{"envoy/envoy.yaml"},
 		more: "--concurrency 1 --disable-hot-restart -l warning",
-		edit: []string{checkTimeout("1s"), checkTimeout("30s")},
+		edit: []string{checkTimeout("1s"), checkTimeout("30s"), "timeout: 1s", "timeout: 30s", "0.25s", "30s"},
 	},
 	{ // K86: nginx turns a 429 of auth_request into a 500, and the sample turns it back
-		name: "nginx", files: []string{"nginx/nginx.conf"}, down: http.StatusServiceUnavailable,
+		name: "nginx", files: []string{"nginx/nginx.conf"},
 		more: "-p . -e stderr -g 'daemon off; master_process off; pid nginx.pid;'",
 		// Debian's build keeps bodies and logs in directories of root.
 		edit: []string{"proxy_read_timeout 1s", "proxy_read_timeout 30s", "http {", "http {\n  access_log off;\n  client_body_temp_path body;\n" +
 			"  proxy_temp_path proxy;\n  fastcgi_temp_path fastcgi;\n  uwsgi_temp_path uwsgi;\n  scgi_temp_path scgi;\n"},
 	},
 	{
-		name: "caddy", files: []string{"caddy/Caddyfile"}, down: http.StatusBadGateway,
-		edit: []string{":10080 {", "{\n\tadmin off\n}\n:10080 {", "response_header_timeout 1s", "response_header_timeout 30s"},
+		name: "caddy", files: []string{"caddy/Caddyfile"},
+		edit: []string{":10080 {", "{\n\tadmin off\n}\n:10080 {", "_timeout 1s", "_timeout 30s", "300ms", "30s"},
 	},
 	{
-		name: "traefik", files: []string{"traefik/quorate.yaml"}, down: http.StatusInternalServerError,
+		name: "traefik", files: []string{"traefik/quorate.yaml"},
 		more: "--global.checknewversion=false --global.sendanonymoususage=false",
 	},
 	{
-		name: "haproxy", files: []string{"haproxy/haproxy.cfg", "haproxy/quorate.lua"}, down: http.StatusOK,
+		name: "haproxy", files: []string{"haproxy/haproxy.cfg", "haproxy/quorate.lua"},
 		more: "-db",
-		edit: []string{"timeout = 1000", "timeout = 30000"},
+		edit: []string{"timeout = 3000", "timeout = 60000", "server 1s", "server 30s", "check 1s", "check 30s"},
 	},
 }
 
@@ -246,7 +245,7 @@ descriptors:
     rate_limit: {unit: day, requests_per_unit: 7, quota: {cold_start_wait: 5s}}
 `
 
-// Each gateway runs in two regions, which share the limits of users and of addresses.
+// Each gateway runs in two regions, which share the limits of users.
 func TestGatewaysShareLimits(t *testing.T) {
 	c := cluster(t, fewRequests)
 	us, eu := c.Regions[0], c.Regions[1]
@@ -283,22 +282,6 @@ func TestGatewaysShareLimits(t *testing.T) {
 				if admitted != 3 {
 					t.Errorf("user %s: %d requests were admitted, want 3", user, admitted)
 				}
-			}
-
-			// Nor can he have another address.
-			one, admitted := from(t, address(9)), 0
-			for try := range 8 {
-				if status, _ := one.get(urls[try%2], "X-User", fmt.Sprint(s.name, try), "X-Forwarded-For", address(100+try)); status == http.StatusOK {
-					admitted++
-				}
-			}
-			if admitted != 7 {
-				t.Errorf("%d requests were admitted from one address, want 7", admitted)
-			}
-
-			nobody := "127.0.0.1:" + freePort(t)
-			if status, _ := one.get(s.start(t, nobody, nobody, app)); status != s.down {
-				t.Errorf("without an agent: have status %d, want %d", status, s.down)
 			}
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -46,15 +47,15 @@ func TestGatewayEnvoyLimitsModelsWithTwoAgents(t *testing.T) {
 		"Envoy AI Gateway":                    {xds.New(xds.Server{Address: aiGateway.Address, Node: xds.DefaultNode}), oneHitBefore},
 	} {
 		t.Run(name, func(t *testing.T) {
-			agents := twoAgents(t, c.rules)
+			agents := startAgents(t, c.rules, 2, net.Listen)
 			const first = "socket_address: {address: 127.0.0.1, port_value: 8081}"
 			envoy := samples[0]
 			envoy.files = []string{"envoy/models.yaml"}
 			envoy.edit = append([]string{
 				"timeout: 1s", "timeout: 30s",
-				first, first + "\n              - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: " + portOf(t, agents[1]) + "}}}",
+				first, first + "\n              - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: " + portOf(t, agents[1].grpc) + "}}}",
 			}, c.edit...)
-			url := envoy.start(t, agents[0], agents[0], application(t, func(w http.ResponseWriter, _ *http.Request) {
+			url := envoy.start(t, agents[0].http, agents[0].grpc, application(t, func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprint(w, `{"usage": {"total_tokens": 3000}}`)
 			}))
 			team, passed := from(t, "127.0.0.1"), 0
@@ -80,8 +81,16 @@ func folderWith(t *testing.T, rules string) coordinator.RuleSource {
 	return rulefiles.Dir{Path: dir}
 }
 
-// twoAgents runs a coordinator, and a region with a Redis and two agents. It returns their addresses for Envoy.
-func twoAgents(t *testing.T, rules coordinator.RuleSource) (addresses []string) {
+// runningAgent is an agent with its addresses.
+type runningAgent struct {
+	*regional.Agent
+	http, grpc string
+}
+
+type listenFunc = func(network, address string) (net.Listener, error)
+
+// startAgents runs a coordinator, and a region with a Redis and so many agents.
+func startAgents(t *testing.T, rules coordinator.RuleSource, count int, listen listenFunc) (agents []runningAgent) {
 	t.Helper()
 	raft, grpc := "127.0.0.1:"+freePort(t), "127.0.0.1:"+freePort(t)
 	node, err := coordinator.New(coordinator.Config{
@@ -101,9 +110,11 @@ func twoAgents(t *testing.T, rules coordinator.RuleSource) (addresses []string) 
 		}
 	})
 	redis := redistest.Run(t)
-	for _, name := range []string{"us-1", "us-2"} {
+	for i := range count {
+		name := fmt.Sprint("us-", i+1)
 		agent, err := regional.Start(regional.Config{
-			Region: "us", Agent: name, Coordinators: []string{grpc}, Redis: redis.URL(), RedisTimeout: time.Minute, GRPCAddr: "127.0.0.1:0",
+			Region: "us", Agent: name, Coordinators: []string{grpc}, Redis: redis.URL(), RedisTimeout: time.Minute,
+			GRPCAddr: "127.0.0.1:" + freePort(t), HTTPAddr: "127.0.0.1:" + freePort(t), Listen: listen,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -119,8 +130,8 @@ func twoAgents(t *testing.T, rules coordinator.RuleSource) (addresses []string) 
 			}
 			return nil
 		})
-		address, _, _ := agent.Addrs()
-		addresses = append(addresses, address)
+		grpcAddr, httpAddr, _ := agent.Addrs()
+		agents = append(agents, runningAgent{agent, httpAddr, grpcAddr})
 	}
-	return addresses
+	return agents
 }

@@ -22,27 +22,61 @@ static_resources:
                       routes:
                         - {match: {prefix: "/"}, route: {cluster: application}}
                 http_filters:
+                  # Put your own access filters above this one.
                   - name: envoy.filters.http.ratelimit
                     typed_config:
-                      "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
-                      domain: api
-                      rate_limits:
-                        - actions: [{request_headers: {header_name: x-user, descriptor_key: user}}]
-                        # All requests without this field count together.
-                        - actions: [{header_value_match: {descriptor_key: user, descriptor_value: nobody, expect_match: false, headers: [{name: x-user, present_match: true}]}}]
-                        # An IPv6 client has many addresses. To count its network, take {masked_remote_address: {v6_prefix_mask_len: 64}}
-                        # here, and masked_remote_address in the rule.
-                        - actions: [{remote_address: {}}]
-                      # How long Envoy waits for the agent. The first requests of a user may wait for the
-                      # coordinators, all others take a few milliseconds. The default of 20 ms is too short.
-                      timeout: 1s
-                      # false lets requests pass while no agent answers, true denies them with 500.
-                      failure_mode_deny: false
-                      enable_x_ratelimit_headers: DRAFT_VERSION_03 # on every answer
-                      enable_retry_after_header: true # on denials, since Envoy 1.40
-                      rate_limit_service:
-                        transport_api_version: V3
-                        grpc_service: {envoy_grpc: {cluster_name: quorate_agent}}
+                      "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                      extension_config:
+                        name: envoy.filters.http.ratelimit
+                        typed_config:
+                          "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
+                          domain: api
+                          rate_limits:
+                            - actions: [{request_headers: {header_name: x-user, descriptor_key: user}}]
+                            # All requests without this field count together.
+                            - actions: [{header_value_match: {descriptor_key: user, descriptor_value: nobody, expect_match: false, headers: [{name: x-user, present_match: true}]}}]
+                            # An IPv6 client has many addresses. To count its network, take {masked_remote_address: {v6_prefix_mask_len: 64}}
+                            # here, and masked_remote_address in the rule.
+                            - actions: [{remote_address: {}}]
+                          # How long Envoy waits for the agent. The first requests of a user may wait for the
+                          # coordinators, all others take a few milliseconds. The default of 20 ms is too short.
+                          timeout: 1s
+                          # false lets requests pass while no agent answers, true denies them with 500.
+                          failure_mode_deny: false
+                          enable_x_ratelimit_headers: DRAFT_VERSION_03 # on every answer
+                          enable_retry_after_header: true # on denials, since Envoy 1.40
+                          rate_limit_service:
+                            transport_api_version: V3
+                            grpc_service:
+                              envoy_grpc: {cluster_name: quorate_agent}
+                              # Until a health check notices that an agent is down, its checks are retried at the others.
+                              retry_policy:
+                                retry_on: connect-failure,refused-stream
+                                num_retries: 5
+                                # max_interval is also the timeout of each try, so keep it above the filter's.
+                                retry_back_off: {base_interval: 0.001s, max_interval: 60s}
+                                host_selection_retry_max_attempts: 10
+                                retry_host_predicate:
+                                  - name: envoy.retry_host_predicates.previous_hosts
+                                    typed_config:
+                                      "@type": type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate
+                      # After an internal redirect, Envoy runs all filters again. This keeps it from counting twice.
+                      xds_matcher:
+                        matcher_list:
+                          matchers:
+                            - predicate:
+                                single_predicate:
+                                  input:
+                                    name: redirects
+                                    typed_config:
+                                      "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.FilterStateInput
+                                      key: num_internal_redirects
+                                  value_match: {safe_regex: {google_re2: {}, regex: "[1-9][0-9]*"}}
+                              on_match:
+                                action:
+                                  name: skip
+                                  typed_config:
+                                    "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
                   - name: envoy.filters.http.router
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -58,8 +92,11 @@ static_resources:
           timeout: 1s
           unhealthy_threshold: 1
           healthy_threshold: 1
+      # By default, Envoy ignores health checks once most agents are down. With 1 %, it does so only if all are.
+      common_lb_config: {healthy_panic_threshold: {value: 1}}
       # By default, Envoy asks about 1024 requests at a time, and lets all others pass.
-      circuit_breakers: {thresholds: [{max_requests: 1000000, max_pending_requests: 1000000}]}
+      circuit_breakers: {thresholds: [{max_requests: 1000000, max_pending_requests: 1000000, max_retries: 1000000}]}
+      connect_timeout: 0.25s
       typed_extension_protocol_options:
         envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
           "@type": type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions

@@ -50,6 +50,17 @@ static_resources:
                         transport_api_version: V3
                         grpc_service:
                           envoy_grpc: {cluster_name: quorate_agent}
+                          # Until a health check notices that an agent is down, its checks are retried at the others.
+                          retry_policy:
+                            retry_on: connect-failure,refused-stream
+                            num_retries: 5
+                            # max_interval is also the timeout of each try, so keep it above the filter's.
+                            retry_back_off: {base_interval: 0.001s, max_interval: 60s}
+                            host_selection_retry_max_attempts: 10
+                            retry_host_predicate:
+                              - name: envoy.retry_host_predicates.previous_hosts
+                                typed_config:
+                                  "@type": type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate
                   - name: envoy.filters.http.lua
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
@@ -100,8 +111,10 @@ static_resources:
           timeout: 1s
           unhealthy_threshold: 1
           healthy_threshold: 1
+      # By default, Envoy ignores health checks once most agents are down. With 1 %, it does so only if all are.
+      common_lb_config: {healthy_panic_threshold: {value: 1}}
       # By default, Envoy asks about 1024 requests at a time, and lets all others pass.
-      circuit_breakers: {thresholds: [{max_requests: 1000000, max_pending_requests: 1000000}]}
+      circuit_breakers: {thresholds: [{max_requests: 1000000, max_pending_requests: 1000000, max_retries: 1000000}]}
       type: STATIC
       connect_timeout: 0.25s
       typed_extension_protocol_options:
