@@ -60,7 +60,6 @@ func (a *Agent) drain(ctx context.Context) {
 	a.log.Info("draining", "delay", a.cfg.DrainDelay.String(), "at_most", a.cfg.Drain.String())
 	close(a.draining)
 	a.rls.SetServing(false)
-	a.http.SetKeepAlivesEnabled(false) // so that gateways do not reuse a connection that is about to end
 	time.Sleep(a.cfg.DrainDelay)
 	ctx, cancel := context.WithTimeout(ctx, a.cfg.Drain)
 	defer cancel()

@@ -42,6 +42,9 @@ func fail(w http.ResponseWriter, err error) {
 // leave to go.
 func handBack(w http.ResponseWriter, why error) {
 	w.Header().Set("Retry-After", "1")
+	if errors.Is(why, waiting.ErrStopping) {
+		w.Header().Set("Connection", "close") // so that the next try reaches another agent
+	}
 	problem.Write(w, problem.Problem{
 		Type: problem.ReducedCapacity, Status: http.StatusTooManyRequests, Detail: why.Error(), RetryAfterS: 1,
 	})

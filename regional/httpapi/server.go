@@ -71,7 +71,21 @@ func Handler(cfg Config) http.Handler {
 		alive(w, r)
 	})
 	mux.HandleFunc("/readyz", ready(cfg.NotReady))
-	return mux
+	return cfg.closeWhileStopping(mux)
+}
+
+// closeWhileStopping ends each connection after its next answer once a shutdown has begun, so that callers move to
+// other agents. Idle connections stay open, because a request may be on its way.
+func (cfg *Config) closeWhileStopping(next http.Handler) http.Handler {
+	if cfg.Stopping == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if cfg.Stopping() {
+			w.Header().Set("Connection", "close")
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // NewServer returns a server for h with limits against slow and hostile clients. Errors of package
