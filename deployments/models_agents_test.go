@@ -58,9 +58,9 @@ func TestGatewayEnvoyLimitsModelsWithTwoAgents(t *testing.T) {
 			url := envoy.start(t, agents[0].http, agents[0].grpc, application(t, func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprint(w, `{"usage": {"total_tokens": 3000}}`)
 			}))
-			team, passed := from(t, "127.0.0.1"), 0
+			passed := 0
 			for range 200 {
-				if status, _ := team.get(url, "X-Team", "a"); status == http.StatusOK {
+				if status, _ := callModel(t, url, "a", "POST /v1/responses", "{}"); status == http.StatusOK {
 					passed++
 					time.Sleep(50 * time.Millisecond) // Envoy charges after the answer, and tells nobody when it is done
 				}

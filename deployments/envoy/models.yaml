@@ -4,6 +4,9 @@
 #   1. A request is looked at when it comes (hits_addend 0). It is denied if its team has no tokens left.
 #   2. It is charged when its answer is done (apply_on_stream_done). The Lua filter has found the tokens in the answer.
 #
+# Reading a stored answer costs nothing. Background responses and batches show their cost only in such reads, so they
+# are refused with a 400.
+#
 # The rules are in ../rules/models.yaml.
 static_resources:
   listeners:
@@ -16,6 +19,7 @@ static_resources:
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
                 stat_prefix: ingress
+                normalize_path: true # the path decides what is charged
                 route_config:
                   name: local
                   virtual_hosts:
@@ -66,34 +70,116 @@ static_resources:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
                       default_source_code:
                         inline_string: |
-                          -- Until the cost is known, a question costs a token for four bytes. A streamed answer has its cost
-                          -- only if the request wants it (include_usage).
+                          local ATTACHMENT = 1000 -- estimated tokens of an image, a sound, a video or a file
+                          -- POSTs that run no model, and those that run it after their answer.
+                          local FREE = {"/cancel$", "/chat/completions/[%w_-]+$", "/input_tokens$", "/files$", "/parts$"}
+                          local DEFERRED = {"/batches/*$", "/runs/*$"}
+                          -- JSON keys whose values are text, even if they look like base64.
+                          local TEXT = {
+                            content = true, text = true, messages = true, input = true, prompt = true, suffix = true,
+                            system = true, instructions = true, description = true, arguments = true, output = true,
+                          }
+
+                          local function matches(path, patterns)
+                            for _, pattern in ipairs(patterns) do
+                              if path:find(pattern) then return true end
+                            end
+                            return false
+                          end
+
+                          local function is_attachment(key, value)
+                            if key == "content" or key == "text" then return false end
+                            if key == "url" or key == "file_id" or key:sub(-4) == "_url" then return true end
+                            if value:find("^data:[^,]*;base64,") then return true end
+                            return not TEXT[key] and #value >= 1000 and not value:find("[^%w+/=_\\-]")
+                          end
+
+                          local function closing_quote(json, opening)
+                            local at = json:find('["\\]', opening + 1)
+                            while at and json:sub(at, at) == "\\" do at = json:find('["\\]', at + 2) end
+                            return at or #json
+                          end
+
+                          local function unescaped(key)
+                            return (key:gsub("\\u00(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end))
+                          end
+
+                          -- Returns the estimated tokens of a request, one for four bytes of text, and whether it is
+                          -- to run in the background. Envoy's Lua has no JSON parser.
+                          local function inspect(json)
+                            local tokens, background = #json / 4, false
+                            local key, depth = "", 0
+                            local at = json:find('["{}]')
+                            while at do
+                              local mark = json:sub(at, at)
+                              if mark == '"' then
+                                local last = closing_quote(json, at)
+                                local value = json:sub(at + 1, last - 1)
+                                local word = json:match("^%s*:%s*(%a*)", last + 1) -- only a key is followed by a colon
+                                if word then
+                                  key = unescaped(value)
+                                  if depth == 1 and key == "background" then background = word ~= "false" and word ~= "null" end
+                                elseif is_attachment(key, value) then
+                                  tokens = tokens - #value / 4 + ATTACHMENT
+                                end
+                                at = last
+                              else
+                                depth = depth + (mark == "{" and 1 or -1)
+                              end
+                              at = json:find('["{}]', at + 1)
+                            end
+                            return math.ceil(tokens), background
+                          end
+
+                          -- A streamed completion reports its cost only if the request asks for that.
+                          local function with_usage(json)
+                            local options = '"stream_options":{"include_usage":true}'
+                            json = json:gsub('"stream_options"%s*:%s*null', options):gsub('"stream_options"%s*:%s*{[^{}]*}', options)
+                            if not json:find(options, 1, true) then json = json:gsub("{", "{" .. options .. ",", 1) end
+                            return json
+                          end
+
+                          local function note(stream, name, value)
+                            stream:streamInfo():dynamicMetadata():set("cost", name, value)
+                          end
+
                           function envoy_on_request(request)
+                            note(request, "tokens", 0)
+                            local path = request:headers():get(":path"):match("^[^?]*")
+                            if request:headers():get(":method") ~= "POST" or matches(path, FREE) then return end
                             request:headers():remove("accept-encoding") -- the answer must be readable
                             local body = request:body()
                             local text = body and body:getBytes(0, body:length()) or ""
-                            local file = text:sub(1, 2) == "--" -- a form with an upload
-                            request:streamInfo():dynamicMetadata():set("cost", "tokens", file and 0 or math.ceil(#text / 4))
-                            if not request:headers():get(":path"):find("/completions", 1, true) then return end
-                            if not text:find('"stream"%s*:%s*true') then return end
-                            local options = '"stream_options":{"include_usage":true}'
-                            text = text:gsub('"stream_options"%s*:%s*null', options):gsub('"stream_options"%s*:%s*{[^{}]*}', options)
-                            if not text:find(options, 1, true) then text = text:gsub("{", "{" .. options .. ",", 1) end
-                            request:headers():replace("content-length", body:setBytes(text))
+                            local tokens, background = ATTACHMENT, false -- a body that is not JSON is an upload
+                            if text == "" or text:find("^[%s\239\187\191]*{") then -- JSON may have a byte order mark
+                              tokens, background = inspect(text)
+                            end
+                            if matches(path, DEFERRED) or background and not path:find("/images/") then
+                              request:respond({[":status"] = "400", ["content-type"] = "application/json"},
+                                '{"error": {"type": "invalid_request_error", "message": "This gateway cannot count the tokens of ' ..
+                                'background responses, batches and runs. Send a request that waits for its answer, or streams it."}}')
+                              return
+                            end
+                            note(request, "tokens", tokens)
+                            note(request, "billable", true)
+                            if path:find("/completions", 1, true) and text:find('"stream"%s*:%s*true') then
+                              request:headers():replace("content-length", body:setBytes(with_usage(text)))
+                            end
                           end
 
                           -- Until a stream says its cost, each event counts as one token. So a client that leaves early pays, too.
                           function envoy_on_response(answer)
-                            local cost, known, text = answer:streamInfo():dynamicMetadata():get("cost"), false, ""
-                            local tokens = cost and cost.tokens or 0 -- there is none if the limit has denied the request
-                            if tonumber(answer:headers():get(":status")) >= 400 then tokens = 0 end
-                            answer:streamInfo():dynamicMetadata():set("cost", "tokens", tokens)
+                            local cost = answer:streamInfo():dynamicMetadata():get("cost") -- nil if the limit has denied the request
+                            if not (cost and cost.billable) then return note(answer, "tokens", 0) end
+                            local tokens, known, text = cost.tokens, false, ""
+                            if tonumber(answer:headers():get(":status")) >= 300 then tokens = 0 end
+                            note(answer, "tokens", tokens)
                             for chunk in answer:bodyChunks() do
                               local new = chunk:getBytes(0, chunk:length())
                               text = text:sub(-50) .. new -- the number may be in two chunks
                               for number in text:gmatch('"total_tokens"%s*:%s*(%d+)') do tokens, known = tonumber(number), true end
                               if not known then tokens = tokens + select(2, new:gsub("data:", "")) end
-                              answer:streamInfo():dynamicMetadata():set("cost", "tokens", tokens)
+                              note(answer, "tokens", tokens)
                             end
                           end
                   - name: envoy.filters.http.router
