@@ -14,6 +14,8 @@ import (
 const (
 	// activityEvery is how often an agent says what it has decided.
 	activityEvery = time.Second
+	// maxActivityPause is how often it does at least, however busy it is. That is when an operator looks.
+	maxActivityPause = 2 * time.Second
 	// maxActivityRules bounds the rules in one message.
 	maxActivityRules = 500
 )
@@ -24,6 +26,7 @@ type activity struct {
 	metrics *metrics
 	denials *budgetDenials // may be nil
 	latest  *latestDenials // may be nil
+	heavy   *heavyHitters  // may be nil
 	version string
 
 	reported, now decided   // as last delivered, and as last collected
@@ -43,11 +46,13 @@ type decided struct {
 func (a *activity) Collect() *quota.Activity {
 	began := time.Now()
 	if began.Before(a.pause) {
+		a.heavy.postpone(a.pause.Sub(began))
 		return nil
 	}
 	a.now = a.metrics.read(began)
-	a.pause = began.Add(max(activityEvery, 200*time.Since(began))) // half a percent of a core at most
-	out := &quota.Activity{Window: a.now.at.Sub(a.reported.at), Version: a.version}
+	pause := max(activityEvery, 200*time.Since(began)) // half a percent of a core
+	a.pause = began.Add(min(pause, maxActivityPause))
+	out := &quota.Activity{Window: a.now.at.Sub(a.reported.at), Version: a.version, HeavyHitters: a.heavy.take(began)}
 	for id, n := range a.now.rules {
 		before := a.reported.rules[id]
 		n.Admitted, n.Denied = max(0, n.Admitted-before.Admitted), max(0, n.Denied-before.Denied)
@@ -55,7 +60,7 @@ func (a *activity) Collect() *quota.Activity {
 			out.Rules = append(out.Rules, n)
 		}
 	}
-	if len(out.Rules) == 0 {
+	if len(out.Rules)+len(out.HeavyHitters) == 0 {
 		a.reported.at = a.now.at
 		return nil
 	}

@@ -113,8 +113,11 @@ func (a *Agent) assemble() error {
 		WakeAfter: cfg.Timing.WakeAfter, Wall: wall,
 	}
 	a.clerk = clerk
+	var heavy *heavyHitters
 	if !cfg.Alone {
 		a.latest = a.newLatestDenials()
+		heavy = newHeavyHitters(a.start, decisions.Wake)
+		decisions.Decided = heavy.add
 	}
 	clerk.serve(&decisions)
 	a.enforcer = enforce.New(decisions)
@@ -137,7 +140,8 @@ func (a *Agent) assemble() error {
 		Dial: cfg.DialCoordinator, Clocks: cfg.Clocks, Obstacle: a.carrier.Obstacle, Blocks: a.blocks,
 		Leave: cfg.Drain, StoreEnds: cfg.Redis == Embedded, Store: &syncedStore{Store: a.store, forget: a.enforcer.Forget, carrier: a.carrier}, Local: a.region, Demand: a.demand, Budgets: budgets,
 		Activity: &activity{
-			metrics: a.metrics, denials: denials, latest: a.latest, version: cfg.Version, reported: decided{at: a.start},
+			metrics: a.metrics, denials: denials, latest: a.latest, heavy: heavy,
+			version: cfg.Version, reported: decided{at: a.start},
 		},
 		Eviction: evictionOf(a.store), StoreTimeout: cfg.storeTimeout(),
 		Logger: a.log, Registerer: a.registry,

@@ -225,6 +225,8 @@ func (n *fakeNode) Activity(ctx context.Context, q *quoratev1.ActivityRequest) (
 		{Domain: "api", Descriptor_: "user=alice", Rule: "api/user", RequestsPerUnit: 1000, Unit: "minute", Multiplier: 1, Used: 0.876, AskedPerS: 14.6},
 		{Domain: "api", Descriptor_: "ip=10.0.0.7", Rule: "api/ip", RequestsPerUnit: 5, Unit: "minute", Multiplier: 10, Used: 0.2, AskedPerS: 0.25, Denied: 12, Shadow: true},
 	}
+	all[0].Regions = []string{"eu"}
+	all[1].Regions = []string{"us", "eu"}
 	if q.GetSort() == "denied" {
 		slices.Reverse(all)
 	}

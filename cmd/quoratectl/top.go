@@ -22,7 +22,8 @@ func (t *tool) topCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "top", Short: "List the keys that are used most, denied most, or nearest to their limits", Args: cobra.NoArgs,
 		Long: "Lists the keys that are nearest to their limits, over all regions, as far as they were used in the last\n" +
-			"two minutes. After a change of the leader the list begins anew. `quoratectl console` has the same with a chart.\n" +
+			"two minutes. The list resets when the leader changes. `quoratectl console` has the same with a chart.\n" +
+			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
 			"`quoratectl usage` lists all customers of budgets, also those without requests.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find api_key=acme",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -70,7 +70,7 @@ func (e *entry) readBudget(books *budget.Books, set *rules.Set, regions []string
 		return false
 	}
 	e.take(set, used)
-	e.places = slices.DeleteFunc(e.places, func(p *place) bool { return !slices.Contains(regions, p.region) })
+	e.keepPlaces(regions)
 	for _, name := range regions {
 		p := e.place(name)
 		p.part, p.own = 0, 0

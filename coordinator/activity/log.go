@@ -26,19 +26,23 @@ type Log struct {
 	mu      sync.Mutex
 	keys    map[quota.Key]*entry // by nameOf
 	regions map[string]*region
-	rules   map[string]*counts      // requests, by the id of the rule
+	rules   map[string]ruleCounts   // requests, by the id of the rule
 	denied  map[string]*ruleDenials // by the id of the rule
 	finds   map[string]quota.Micros
 	bars    [3]float64   // by Order: what a new key must exceed
 	missed  quota.Micros // when a request came last that was not counted; at first, when the counts begin
 	busiest *entry       // shown if nobody chooses a key
+	// busiestRule is shown if there is no such key.
+	busiestRule string
+	newcomers   []*entry  // since the last Tick
+	erasures    []erasure // the oldest first
 }
 
 // New returns an empty Log.
 func New() *Log {
 	return &Log{
 		keys: map[quota.Key]*entry{}, regions: map[string]*region{}, denied: map[string]*ruleDenials{},
-		rules: map[string]*counts{}, finds: map[string]quota.Micros{}, missed: -earlier * quota.Second,
+		rules: map[string]ruleCounts{}, finds: map[string]quota.Micros{}, missed: -earlier * quota.Second,
 	}
 }
 
@@ -58,7 +62,9 @@ type place struct {
 	region       string
 	counts       *counts // nil before the first report
 	level, burst quota.Tokens
-	at           quota.Micros // of the last report
+	at           quota.Micros // of level
+	key          quota.Key    // of level: each fixed window has its own
+	reported     quota.Micros // when demand or a booking came last, 0 for never
 	part, own    float64      // what the region may admit now, and its standing share, in tokens a second
 	// Of a budget: the region's allowance, and the cost of the last request that it has denied.
 	allowance, denial quota.Tokens
@@ -131,6 +137,11 @@ func (e *entry) place(region string) *place {
 	return p
 }
 
+// keepPlaces drops the places in other regions.
+func (e *entry) keepPlaces(regions []string) {
+	e.places = slices.DeleteFunc(e.places, func(p *place) bool { return !slices.Contains(regions, p.region) })
+}
+
 func (l *Log) region(now quota.Micros, name string) *region {
 	r := l.regions[name]
 	if r == nil {
@@ -151,20 +162,40 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 		l.usage(sent, quota.MicrosOf(req.Usage[i].Window), req.Region, &req.Usage[i])
 	}
 	if req.Activity != nil {
-		l.activity(sent, r, req.Agent, req.Activity)
+		l.activity(sent, req.Region, req.Agent, req.Activity)
 		l.denials(sent, quota.MicrosOf(req.Activity.Window), req.Region, req.Activity.Denials)
 		l.latest(sent, req.Region, req.Activity.Latest)
+		l.heavyHitters(sent, req.Region, req.Activity.HeavyHitters)
 	}
 }
 
-// usage counts a report, and returns the entry of its key. That is nil if the report is not kept.
+// usage is count for demand and bookings, which have all requests for their keys.
 func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) *entry {
+	e := l.count(now, window, region, u)
+	if e != nil {
+		p := e.place(region)
+		p.noteLevel(now, u)
+		p.reported = now
+	}
+	return e
+}
+
+func (p *place) noteLevel(now quota.Micros, u *quota.Usage) {
+	p.key = u.Key
+	p.level = u.Level
+	p.burst = u.Burst
+	p.at = now
+}
+
+// count adds a report, and returns the entry of its key. That is nil if the report is not kept.
+func (l *Log) count(now, window quota.Micros, region string, u *quota.Usage) *entry {
 	k := nameOf(u.Key)
 	e := l.keys[k]
 	if e == nil {
 		var wanted quota.Micros
+		scores := estimate(u, window)
 		switch {
-		case len(l.keys) < maxKeys && l.matters(u, window):
+		case l.admits(now, scores):
 		case len(l.keys) < 2*maxKeys && l.isSought(u.Key):
 			wanted = now + wantedFor
 		default:
@@ -173,8 +204,11 @@ func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) *en
 			}
 			return nil
 		}
-		e = &entry{since: now, whole: l.missed, wanted: wanted}
+		e = &entry{key: u.Key, since: now, whole: l.missed, wanted: wanted, scores: scores}
 		l.keys[k] = e
+		if wanted == 0 {
+			l.newcomers = append(l.newcomers, e)
+		}
 	}
 	if u.Key != e.key && rules.WindowOf(u.Key) == rules.WindowOf(e.key) {
 		if rules.ResetOf(u.Key) < rules.ResetOf(e.key) {
@@ -188,15 +222,7 @@ func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) *en
 		p.counts = newCounts(now)
 	}
 	p.counts.add(now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
-	p.level, p.burst, p.at = u.Level, u.Burst, now
 	return e
-}
-
-// matters reports whether a key that is not kept is probably above one of the bars.
-func (l *Log) matters(u *quota.Usage, window quota.Micros) bool {
-	seconds := 1.1 * max(window.Duration().Seconds(), 1)
-	return u.Burst > 0 && 1-tokens(u.Level)/tokens(u.Burst) > l.bars[Used] ||
-		tokens(u.Denied)/seconds > l.bars[Denied] || tokens(u.Admitted+u.Denied)/seconds > l.bars[Asked]
 }
 
 // isSought reports whether somebody looks for a text in the key.
@@ -209,23 +235,15 @@ func (l *Log) isSought(k quota.Key) bool {
 	return false
 }
 
-func (l *Log) activity(now quota.Micros, r *region, name string, a *quota.Activity) {
+func (l *Log) activity(now quota.Micros, region, name string, a *quota.Activity) {
+	r := l.regions[region]
 	from := r.agents[name]
 	from.version, from.answer = a.Version, quota.MicrosOf(a.Answer)
 	r.agents[name] = from
 	window := quota.MicrosOf(a.Window)
 	for _, one := range a.Rules {
-		admitted, denied := float64(one.Admitted), float64(one.Denied)
-		r.counts.add(now, window, admitted, denied)
-		c := l.rules[one.Rule]
-		if c == nil {
-			if len(l.rules) >= maxRules {
-				continue
-			}
-			c = newCounts(now)
-			l.rules[one.Rule] = c
-		}
-		c.add(now, window, admitted, denied)
+		r.counts.add(now, window, float64(one.Admitted), float64(one.Denied))
+		l.countRule(now, window, region, one)
 	}
 }
 

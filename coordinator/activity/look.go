@@ -44,6 +44,10 @@ type View struct {
 	Rules   []Rule
 	Regions []Region
 	Effect  Effect // of Question.Next
+	// RuleChart takes the place of Chart if the Question has no Key, and no key stands out.
+	RuleChart *RuleChart
+	// KeyRegions has, for Keys and Chart, the regions with requests in the last minute, the busiest first.
+	KeyRegions map[quota.Key][]string
 }
 
 // Key is one key. Its Rule and Limit must not be changed.
@@ -115,11 +119,21 @@ const (
 func (l *Log) Look(now quota.Micros, q Question) View {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	v := View{Second: secondOf(now-settled) - 1}
+	shown := l.charted(now, q.Key)
+	v := View{Second: shown.lastSecond(now), KeyRegions: map[quota.Key][]string{}}
 	from := max(v.Second-Span+4, -earlier)
 	v.Second = max(v.Second, from)
-	v.Chart, from = l.chart(now, q.Key, from, v.Second)
+	switch {
+	case shown != nil && shown.limit != nil:
+		v.Chart, from = shown.chart(now, from, v.Second)
+		v.KeyRegions[shown.key] = shown.busyRegions(now)
+	case q.Key == "":
+		v.RuleChart = l.ruleChart(from, v.Second)
+	}
 	v.Keys = l.list(now, q)
+	for _, k := range v.Keys {
+		v.KeyRegions[k.Key] = l.keys[nameOf(k.Key)].busyRegions(now)
+	}
 	if q.Next != nil {
 		v.Effect = l.effect(now, q.Next)
 	}
@@ -166,8 +180,8 @@ func (l *Log) Rates(now quota.Micros, k quota.Key, region string) (admitted, den
 	return admitted / span, denied / span, e.whole <= from
 }
 
-// chart shows a key, and keeps it as long as somebody looks at it. It returns the first second of its lists.
-func (l *Log) chart(now quota.Micros, k quota.Key, from, to int64) (*Chart, int64) {
+// charted returns the entry for the chart, nil if there is none. It keeps a key as long as somebody looks at it.
+func (l *Log) charted(now quota.Micros, k quota.Key) *entry {
 	e := l.busiest
 	if k != "" {
 		if e = l.keys[nameOf(k)]; e == nil && len(l.keys) < 2*maxKeys {
@@ -178,9 +192,33 @@ func (l *Log) chart(now quota.Micros, k quota.Key, from, to int64) (*Chart, int6
 			e.wanted = now + wantedFor
 		}
 	}
-	if e == nil || e.limit == nil {
-		return nil, from
+	return e
+}
+
+// lastSecond returns the newest second about which all reports have arrived. Those of heavy hitters take a second
+// longer. So do those of rules, for which e is nil.
+func (e *entry) lastSecond(now quota.Micros) int64 {
+	if e == nil || e.isWhole() {
+		now -= quota.Second
 	}
+	return secondOf(now-settled) - 1
+}
+
+// busyRegions returns the regions with requests in the last minute, the busiest first.
+func (e *entry) busyRegions(now quota.Micros) []string {
+	asked := map[string]float64{}
+	for _, p := range e.places {
+		if admitted, denied := p.counts.sum(60, secondOf(now)); admitted+denied > 0 {
+			asked[p.region] = admitted + denied
+		}
+	}
+	return slices.SortedFunc(maps.Keys(asked), func(a, b string) int {
+		return cmp.Or(cmp.Compare(asked[b], asked[a]), cmp.Compare(a, b))
+	})
+}
+
+// chart shows a key. It returns the first second of its lists.
+func (e *entry) chart(now quota.Micros, from, to int64) (*Chart, int64) {
 	from = min(max(from, secondOf(e.whole)+1), to)
 	c := &Chart{Key: e.view(now), PerS: e.perSecond(e.limit.Capacity)}
 	for _, p := range e.places {
@@ -198,7 +236,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 		l.finds[rules.PartOfKey(q.Find)] = now + wantedFor
 	}
 	find := strings.ToLower(q.Find)
-	for _, e := range l.sorted(q.Order) {
+	for _, e := range l.sorted(now, q.Order) {
 		if len(all) == q.Limit {
 			break
 		}
@@ -223,7 +261,7 @@ func (e *entry) view(now quota.Micros) Key {
 	}
 	k.Domain, k.Descriptor = describe(e.key)
 	_, k.Denied = e.sum(60, secondOf(now))
-	admitted, denied := e.sum(5, secondOf(now-settled)-1)
+	admitted, denied := e.sum(5, e.lastSecond(now))
 	k.AskedPerS = (admitted + denied) / 5
 	return k
 }

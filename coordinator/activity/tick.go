@@ -2,6 +2,7 @@ package activity
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -54,8 +55,10 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 			delete(l.finds, text)
 		}
 	}
+	l.ageErasures(now)
 	l.prune(now)
-	l.choose()
+	l.choose(now)
+	l.chooseRule(now)
 }
 
 // contact takes the connections to the regions.
@@ -105,6 +108,10 @@ func (r *region) follow(now quota.Micros, inSession bool) {
 
 // read notes what each region may admit of a key, and what is spent of the whole limit.
 func (e *entry) read(now quota.Micros, led *ledger.Ledger, regions []string) {
+	if e.isWhole() {
+		e.readWhole(now, regions)
+		return
+	}
 	a := led.Account(e.key)
 	e.spent = 0
 	if a != nil {
@@ -112,7 +119,7 @@ func (e *entry) read(now quota.Micros, led *ledger.Ledger, regions []string) {
 	} else if a = led.Opening(e.key); a == nil {
 		return // no rule counts it any more
 	}
-	e.places = slices.DeleteFunc(e.places, func(p *place) bool { return !slices.Contains(regions, p.region) })
+	e.keepPlaces(regions)
 	for _, name := range regions {
 		p := e.place(name)
 		share, has := a.Share(name), a.Reserved(name)
@@ -153,7 +160,7 @@ func (e *entry) score(now quota.Micros) {
 	admitted, denied := e.sum(60, newest)
 	e.scores[Denied] = denied / float64(age)
 	e.scores[Asked] = (admitted + denied) / float64(age)
-	if period := int64(period(e.limit) / quota.Second); period <= 60 && !e.limit.InFixedWindows() {
+	if period := int64(period(e.limit) / quota.Second); period <= 60 && !e.limit.InFixedWindows() && !e.isWhole() {
 		n := max(period, 5)
 		if n < 10 {
 			newest-- // this second is not over
@@ -176,34 +183,55 @@ func (e *entry) sum(n, to int64) (admitted, denied float64) {
 
 // prune forgets the keys that are not among the first by any Order, and sets the bars for new ones.
 func (l *Log) prune(now quota.Micros) {
-	all := l.sorted(Used)
+	l.bars = [3]float64{}
+	l.newcomers = nil
+	l.keepFirst(now, slices.Collect(maps.Values(l.keys)))
+}
+
+// keepFirst is prune among some entries. It only raises the bars, and returns the entries that are among the first.
+func (l *Log) keepFirst(now quota.Micros, all []*entry) []*entry {
 	keep := map[*entry]bool{}
 	for o := range l.bars {
 		order(all, Order(o))
-		l.bars[o] = 0
 		if len(all) > keptKeys {
-			l.bars[o] = all[keptKeys].scores[o]
+			l.bars[o] = max(l.bars[o], all[keptKeys].scores[o])
 		}
 		for _, e := range all[:min(keptKeys, len(all))] {
 			keep[e] = e.scores[o] > 0 || keep[e]
 		}
 	}
-	for k, e := range l.keys {
+	for _, e := range all {
 		if !keep[e] && e.wanted < now {
 			if e.scores[Asked] > 0 {
 				l.missed = now
 			}
-			delete(l.keys, k)
+			delete(l.keys, nameOf(e.key))
 		}
 	}
+	return slices.DeleteFunc(all, func(e *entry) bool { return !keep[e] })
 }
+
+const (
+	// clearlyBusier is by how much a key or a rule must be busier than that of the chart to take its place.
+	clearlyBusier = 1.5
+	// fewRequests is what an ordinary client asks for in a minute. Among many such clients, none is worth the chart.
+	fewRequests = 20
+	// youngFor is for how many seconds the rates of a new key say little: its first request looks like one a second.
+	youngFor = 5
+)
 
 // choose selects the key that the chart shows if nobody chooses one: the busiest, but limits by the second or
 // minute first. It stays until another one is clearly busier.
-func (l *Log) choose() {
+func (l *Log) choose(now quota.Micros) {
 	weight := func(e *entry) float64 {
 		if e == nil || l.keys[nameOf(e.key)] != e {
 			return 0
+		}
+		if e.isWhole() {
+			if admitted, denied := e.sum(60, secondOf(now)); denied == 0 && admitted < fewRequests {
+				return 0
+			}
+			return e.rank(now, Asked)
 		}
 		if period(e.limit) > 60*quota.Second {
 			return e.scores[Asked] / 1e6
@@ -211,8 +239,8 @@ func (l *Log) choose() {
 		return e.scores[Asked]
 	}
 	best := l.busiest
-	for _, e := range l.sorted(Asked) {
-		if weight(e) > 1.5*weight(best) {
+	for _, e := range l.sorted(now, Asked) {
+		if weight(e) > clearlyBusier*weight(best) {
 			best = e
 		}
 	}
@@ -222,14 +250,21 @@ func (l *Log) choose() {
 	}
 }
 
-// sorted returns all entries in an order.
-func (l *Log) sorted(o Order) []*entry {
-	all := make([]*entry, 0, len(l.keys))
-	for _, e := range l.keys {
-		all = append(all, e)
+// rank is the score by which a key is shown. Rates are averages over youngFor seconds at least.
+func (e *entry) rank(now quota.Micros, o Order) float64 {
+	if o == Used {
+		return e.scores[o]
 	}
-	order(all, o)
-	return all
+	age := secondOf(now) - secondOf(e.since) + 1
+	return e.scores[o] * float64(min(age, youngFor)) / youngFor
+}
+
+// sorted returns all entries in the order in which they are shown.
+func (l *Log) sorted(now quota.Micros, o Order) []*entry {
+	return slices.SortedFunc(maps.Values(l.keys), func(a, b *entry) int {
+		byDenied := cmp.Compare(b.rank(now, Denied), a.rank(now, Denied))
+		return cmp.Or(cmp.Compare(b.rank(now, o), a.rank(now, o)), byDenied, cmp.Compare(a.key, b.key))
+	})
 }
 
 // order sorts entries: the highest score first, then by what is denied, then by key.

@@ -3,10 +3,14 @@
 package console_test
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -16,39 +20,125 @@ import (
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
-func TestALocalFirstRateInARealCluster(t *testing.T) {
-	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: `
-domain: shop
-descriptors:
-- {key: address, rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: local_first}}}
-`})
+// watched is a real cluster, with its console in a browser.
+type watched struct {
+	*browsertest.View
+	t       *testing.T
+	cluster *quoratetest.Cluster
+}
+
+func watch(t *testing.T, rules string) watched {
+	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	t.Cleanup(func() { c.Close() })
 	cluster := console.NewCluster(nil, c.CoordinatorAddr)
-	defer cluster.Close()
+	t.Cleanup(func() { cluster.Close() })
 	server := httptest.NewServer(console.New(console.Config{Cluster: cluster}))
-	defer server.Close()
-	v := browsertest.Open(t, browsertest.Start(t), server.URL)
+	t.Cleanup(server.Close)
+	return watched{browsertest.Open(t, browsertest.Start(t), server.URL), t, c}
+}
 
-	for _, want := range []int{http.StatusOK, http.StatusTooManyRequests} {
-		resp, err := http.Get(c.Region("us").URL + "/v1/check?domain=shop&address=192.0.2.1&hits=10")
-		if err != nil {
-			t.Fatal(err)
-		}
-		resp.Body.Close()
-		if resp.StatusCode != want {
-			t.Fatalf("have %d, want %d", resp.StatusCode, want)
-		}
+func (w watched) ask(region, query string) (status int) {
+	resp, err := http.Get(w.cluster.Region(region).URL + "/v1/check?domain=shop&" + query)
+	if err != nil {
+		w.t.Error(err)
+		return 0
 	}
-	v.Await("the page knows of requests", `document.getElementById('blank-says').textContent.includes('Requests come')`)
-	v.Do(chromedp.SendKeys("#find", "address=192.0.2.1"+kb.Enter))
-	v.Await("the panel says why us denies",
-		`document.getElementById('why').textContent.includes('Yes, in us: its whole limit is used.')`)
-	v.Show(1440, 900, "light")
-	v.Picture("local-first-desk-light")
-	if all := v.Complaints(); len(all) > 0 {
-		t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
+	resp.Body.Close()
+	return resp.StatusCode
+}
+
+// load sends requests until it is stopped.
+func (w watched) load(region string, perSecond time.Duration, query func(n int) string) (stop func()) {
+	ctx, cancel := context.WithCancel(w)
+	var running sync.WaitGroup
+	running.Go(func() {
+		tick := time.Tick(time.Second / perSecond)
+		for n := 0; ctx.Err() == nil; n++ {
+			w.ask(region, query(n))
+			<-tick
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
 	}
+}
+
+func (w watched) shows(selector, text string) {
+	w.t.Helper()
+	w.Await(selector+" has "+text, fmt.Sprintf("document.querySelector(%q)?.innerText.includes(%q)", selector, text))
+}
+
+func (w watched) checkComplaints() {
+	if all := w.Complaints(); len(all) > 0 {
+		w.t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
+	}
+}
+
+func TestAFloodUnderALocalFirstRateIsOnTheFirstPage(t *testing.T) {
+	w := watch(t, `
+domain: shop
+enforcement: local_first
+descriptors:
+- {key: address, rate_limit: {unit: minute, requests_per_unit: 10}}
+`)
+	const drawn = `document.querySelector('#chart %s')?.getBoundingClientRect().height > 10`
+	defer w.load("eu", 10, func(n int) string { return fmt.Sprint("address=198.51.100.", n/3%250) })()
+	w.shows("#title", "Busiest rule: shop/address")
+	w.Await("the chart has admitted requests", fmt.Sprintf(drawn, "[class^=part-]"))
+	w.Picture("busiest-rule-desk-light")
+
+	flood := func(int) string { return "address=203.0.113.66" }
+	defer w.load("us", 20, flood)()
+	defer w.load("eu", 10, flood)()
+	w.shows("#keys tr", "203.0.113.66")
+	w.shows("#keys tr", "eu, us")
+	w.shows("#name", "203.0.113.66")
+	w.shows("#happens", "in eu and us")
+	w.Await("the chart has denials", fmt.Sprintf(drawn, ".over"))
+	w.shows("#why-for", "203.0.113.66")
+	w.shows("#why", "Yes, in eu and us")
+	w.Picture("local-first-desk-light")
+	w.Show(390, 1400, "dark")
+	w.Await("the page fits a phone", browsertest.NothingIsCutOff)
+	w.Picture("local-first-phone-dark")
+	w.checkComplaints()
+}
+
+func TestDeniedKeysOfEveryKindOfLimitAreListed(t *testing.T) {
+	w := watch(t, `
+domain: shop
+descriptors:
+- {key: strict, rate_limit: {unit: hour, requests_per_unit: 4}}
+- {key: budget, rate_limit: {unit: month, requests_per_unit: 4}}
+- {key: banned, rate_limit: {unit: hour, requests_per_unit: 0}}
+- {key: email, hash_value: true, rate_limit: {unit: hour, requests_per_unit: 4, quota: {enforcement: local_first}}}
+- key: window
+  rate_limit: {unit: hour, requests_per_unit: 4, quota: {enforcement: per_region, algorithm: fixed_window}}
+`)
+	w.Do(chromedp.Click(`#sort label:has([value=denied])`))
+	queries := []string{"strict=a", "budget=a", "banned=a", "email=secret", "window=a"}
+	for _, query := range queries {
+		defer w.load("us", 5, func(int) string { return query })()
+	}
+	for _, query := range queries {
+		w.Await(query+" is listed with its denials and its region", fmt.Sprintf(
+			`[...document.querySelectorAll('#keys tr')].some(r => r.innerText.trim().startsWith(%q) &&
+				!r.querySelector('.zero') && r.querySelector('small').innerText === 'us')`, strings.TrimSuffix(query, "secret")))
+	}
+	if w.Is(`document.body.textContent.includes('secret')`) {
+		t.Error("the page shows a value that its rule hides")
+	}
+	w.Picture("every-kind-desk-light")
+
+	for w.ask("eu", "strict=locked&hits=4") != http.StatusOK && !t.Failed() && w.Err() == nil {
+		t.Log("the lease has not come in time")
+	}
+	w.Do(chromedp.SendKeys("#find", "strict=locked"+kb.Enter))
+	w.shows("#why-for", "strict=locked")
+	w.shows("#why", "Yes: its whole limit is used.")
+	w.checkComplaints()
 }

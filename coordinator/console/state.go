@@ -27,6 +27,8 @@ type state struct {
 	Rules   []ruleTotal `json:"rules"`
 	Faults  bool        `json:"faults"`
 	Try     string      `json:"try,omitempty"`
+	// Rule is the rule that the chart shows if there is no Limit.
+	Rule string `json:"rule,omitempty"`
 }
 
 type coordinator struct {
@@ -54,6 +56,10 @@ type key struct {
 	Terms    string `json:"terms,omitempty"`
 	// Meter says that the key has no limit, so that Used means nothing.
 	Meter bool `json:"meter,omitempty"`
+	// Regions had requests for it in the last minute.
+	Regions []string `json:"regions,omitempty"`
+	// Enforcement is local_first or per_region if each region has the whole rate limit.
+	Enforcement string `json:"enforcement,omitempty"`
 }
 
 // limit is the key that the chart shows.
@@ -135,8 +141,13 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 			out.Limit.Budget = &budget{spent(b), left(b), sayUse(b, ""), b.GetPrepaid()}
 		}
 	}
+	charted := a.GetChart().GetRegions()
+	if c := a.GetRuleChart(); c != nil {
+		out.Rule = c.GetRule()
+		charted = c.GetRegions()
+	}
 	for _, one := range a.GetRegions() {
-		out.Regions = append(out.Regions, s.region(one, a.GetChart().GetRegions()))
+		out.Regions = append(out.Regions, s.region(one, charted))
 	}
 	for _, k := range a.GetKeys() {
 		out.Keys = append(out.Keys, keyFrom(k))
@@ -186,6 +197,7 @@ func keyFrom(k *quoratev1.KeyActivity) key {
 		ID: base64.RawURLEncoding.EncodeToString(k.GetKey()), Text: k.GetDescriptor_(), Rule: k.GetName(), Amount: k.GetRequestsPerUnit(),
 		Used: round(k.GetUsed()), Asked: round(k.GetAskedPerS()), Denied: math.Round(k.GetDenied()), Shadow: k.GetShadow(),
 		Algorithm: k.GetAlgorithm(), Every: periodOf(k.GetUnit(), k.GetMultiplier()),
+		Regions: slices.Sorted(slices.Values(k.GetRegions())), Enforcement: k.GetEnforcement(),
 	}
 	if out.Rule == "" {
 		out.Rule = k.GetRule()

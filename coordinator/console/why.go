@@ -61,12 +61,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 		}, Details: considered(x)})
 		return
 	}
-	l := x.GetLimits()[0]
-	for _, one := range x.GetLimits() { // the one that denies
-		if denials(one) > denials(l) || denials(l) == 0 && (isSpent(one.GetBudget()) || isWholeAndSpent(one)) {
-			l = one
-		}
-	}
+	l := decisive(x.GetLimits())
 	if a == nil && !l.GetUnlimited() {
 		if a, err = s.activity(r, []byte(l.GetAccount().GetKey())); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -161,6 +156,9 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 		if b := l.GetBudget(); b != nil && !b.GetPrepaid() {
 			row.Used = usedOf(b)
 		}
+		if hasNothingLeft(l) || isWholeAndSpent(l) {
+			row.Used = 1
+		}
 		out.Chart, out.Row = row.ID, &row
 	}
 	cut, _ := cutOff(a)
@@ -170,18 +168,23 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 		out.Says = []string{"No: the rule says unlimited."}
 	case l.GetBudget() != nil:
 		out.Says = sayOfBudget(l, a.GetChart())
-	case l.GetEnforcement() != "":
-		return reason{Text: out.Text, Says: sayOfWhole(l), Details: out.Details}
+	case l.GetEnforcement() != "" && !k.GetShadow():
+		out.Says = sayOfWhole(l, a.GetChart())
+		return out
 	case k == nil:
 		out.Says = []string{"It is not known yet."}
 	case k.GetShadow():
 		out.Says = []string{"No: this rule only counts (shadow_mode).", fmt.Sprintf("In the %s it would have denied %s.", lately(a.GetChart()), number(k.GetDenied()))}
 	case k.GetRequestsPerUnit() == 0:
 		out.Says = []string{"Yes: the limit is 0."}
+	case !denied && hasNothingLeft(l):
+		out.Says = []string{"Yes: its whole limit is used.", sayLeft(l)}
 	case !denied && counted(a.GetChart()) < 60:
 		out.Says = unsure(l, a.GetChart())
 	case !denied:
 		out.Says = []string{"No.", "Nothing was denied in the last minute. " + percent(out.Row.Used) + " of the limit is used."}
+	case hasRecovered(l, a.GetChart()):
+		out.Says = []string{"No, not any more.", sayLeft(l), passes(a.GetChart())}
 	default:
 		out.Says = append(because(l, a, now), passes(a.GetChart()))
 	}
@@ -230,7 +233,7 @@ func unsure(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 		}
 	}
 	if l.LeftMicrotokens != nil {
-		says = append(says, "All regions together have "+number(float64(l.GetLeftMicrotokens())/float64(quota.Token))+" left.")
+		says = append(says, sayLeft(l))
 	}
 	return says
 }
@@ -265,6 +268,8 @@ func because(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	case later > now:
 		return []string{"Yes: its limit was raised, and some of the additional requests are not there yet.",
 			"They come by " + clock(later+59) + ", when one window has passed. `quoratectl limits reset` gives them now."}
+	case hasNothingLeft(l):
+		return []string{"Yes: its whole limit is used.", allowed + asked(k, c)}
 	case reason == "":
 		return []string{"No, not any more.", allowed + asked(k, c)}
 	case len(cut) > 0 && parts > 1.01*steady:

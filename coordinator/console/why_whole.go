@@ -9,9 +9,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// sayOfWhole answers for a limit that each region has whole. The leader has no figures of its keys, so the answer is
-// about what the regions have left now.
-func sayOfWhole(l *quoratev1.ExplainedLimit) []string {
+// sayOfWhole answers for a limit that each region has whole. c may be nil.
+func sayOfWhole(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	var denying, silent, left []string
 	for _, d := range l.GetDemand() {
 		level := float64(quota.Tokens(d.GetLevelMicrotokens()).Floor())
@@ -30,9 +29,11 @@ func sayOfWhole(l *quoratev1.ExplainedLimit) []string {
 	says := []string{"Not now."}
 	switch {
 	case len(denying) > 0:
-		says[0] = "Yes, in " + strings.Join(denying, " and ") + ": its whole limit is used."
+		says[0] = "Yes, in " + enumerate(denying) + ": its whole limit is used."
+	case len(denyingNow(c)) > 0:
+		says[0] = "Yes, in " + enumerate(denyingNow(c)) + ", a moment ago: it asked for more than was left."
 	case len(silent) > 0:
-		says[0] = "Perhaps in " + strings.Join(silent, " and ") + ", which has not answered."
+		says[0] = "Perhaps in " + enumerate(silent) + ", which has not answered."
 	}
 	if len(left) > 0 {
 		says = append(says, "It has "+strings.Join(left, ", ")+".")
@@ -43,8 +44,17 @@ func sayOfWhole(l *quoratev1.ExplainedLimit) []string {
 	return append(says, "Each region admits the whole limit, and what several have admitted together is repaid.")
 }
 
+// enumerate returns one or more names as "ap, eu and us".
+func enumerate(names []string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
 // isWholeAndSpent reports whether each region has the whole limit, and one of them has nothing left.
 func isWholeAndSpent(l *quoratev1.ExplainedLimit) bool {
 	denies := func(d *quoratev1.RegionDemand) bool { return d.GetReason() != "" }
-	return l.GetEnforcement() != "" && slices.ContainsFunc(l.GetDemand(), denies)
+	return l.GetBudget() == nil && l.GetEnforcement() != "" && slices.ContainsFunc(l.GetDemand(), denies)
 }

@@ -40,10 +40,13 @@ func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityReque
 		return nil, err
 	}
 	if v.Chart != nil {
-		resp.Chart = chartOf(v.Chart)
+		resp.Chart = chartOf(v.Chart, v.KeyRegions[v.Chart.Key.Key])
+	}
+	if c := v.RuleChart; c != nil {
+		resp.RuleChart = &quoratev1.RuleChart{Rule: c.ID, Regions: chartRegionsOf(c.Regions)}
 	}
 	for _, k := range v.Keys {
-		resp.Keys = append(resp.Keys, keyActivityOf(k))
+		resp.Keys = append(resp.Keys, keyActivityOf(k, v.KeyRegions[k.Key]))
 	}
 	for _, r := range v.Rules {
 		resp.Rules = append(resp.Rules, &quoratev1.RuleTotal{Rule: r.ID, AdmittedPerS: r.AdmittedPerS, Denied: r.Denied})
@@ -58,24 +61,34 @@ func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityReque
 	return resp, nil
 }
 
-func chartOf(c *activity.Chart) *quoratev1.Chart {
-	m := &quoratev1.Chart{Key: keyActivityOf(c.Key), RatePerS: c.PerS, Burst: float64(c.Limit.Burst) / float64(quota.Token)}
-	for _, r := range c.Regions {
-		m.Regions = append(m.Regions, &quoratev1.ChartRegion{
+func chartOf(c *activity.Chart, busy []string) *quoratev1.Chart {
+	return &quoratev1.Chart{
+		Key: keyActivityOf(c.Key, busy), RatePerS: c.PerS, Burst: float64(c.Limit.Burst) / float64(quota.Token),
+		Regions: chartRegionsOf(c.Regions),
+	}
+}
+
+func chartRegionsOf(parts []activity.Part) (all []*quoratev1.ChartRegion) {
+	for _, r := range parts {
+		all = append(all, &quoratev1.ChartRegion{
 			Region: r.Region, PartPerS: r.PartPerS, OwnPerS: r.OwnPerS, Admitted: r.Admitted, Denied: r.Denied,
 			Allowance: r.Allowance,
 		})
 	}
-	return m
+	return all
 }
 
-func keyActivityOf(k activity.Key) *quoratev1.KeyActivity {
+func keyActivityOf(k activity.Key, regions []string) *quoratev1.KeyActivity {
 	m := &quoratev1.KeyActivity{
 		Key: []byte(k.Key), Domain: k.Domain, Descriptor_: k.Descriptor, Rule: k.Rule.ID, Name: nameOfLimit(k.Rule, k.Limit),
 		RequestsPerUnit: k.Limit.RequestsPerUnit, Unit: k.Limit.Unit.String(), Multiplier: k.Limit.Multiplier,
 		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, Shadow: k.Rule.Shadow, Algorithm: k.Limit.Algorithm.String(),
+		Regions: regions,
 	}
 	if k.Budget == nil {
+		if k.Limit.Whole {
+			m.Enforcement = k.Limit.Enforcement.String()
+		}
 		return m
 	}
 	rule := k.Rule

@@ -93,6 +93,7 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 			t.snap.conduct.keepRefunds(t)
 			t.lookAtTooLarge(ctx)
 			t.answer(into)
+			t.noteDecided()
 			if into.Prefetched {
 				t.snap.repeats.keep(t)
 			}

@@ -29,6 +29,9 @@ type Config struct {
 	Budgets Budgets
 	// Denied is called, besides Demand, with each cost that a budget denies. It must not block, and may be nil.
 	Denied func(k quota.Key, cost quota.Tokens)
+	// Decided is called with what a request has taken of a rate limit, or was denied, and with each cost that can never
+	// fit a budget. It finds heavy hitters, so it may miss requests for a very busy strict key. It may be nil.
+	Decided func(now time.Duration, u quota.Usage)
 	// Leases lets requests wait for a larger lease of their key. If it is nil, no request waits.
 	Leases Leases
 	// Refresh reads the region's state and adopted configuration again and calls Adopt. If it is

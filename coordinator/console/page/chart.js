@@ -1,4 +1,5 @@
 import { $, calm, fill, html, number, quiet, say, sum, svg } from './dom.js'
+import { requestRate } from './traffic.js'
 import { absent, says } from './words.js'
 
 // steps are the colours for so many parts.
@@ -8,7 +9,8 @@ const most = 5
 // group returns the regions of the chart: if there are many, those that are cut off, the largest ones, and the others together.
 export function group(regions) {
   if (regions.length <= most) return regions
-  const large = [...regions].sort((a, b) => absent(b) - absent(a) || b.part - a.part).slice(0, most - 1), rest = regions.filter(r => !large.includes(r))
+  const bySize = (a, b) => absent(b) - absent(a) || b.part - a.part || requestRate(b, 60) - requestRate(a, 60)
+  const large = [...regions].sort(bySize).slice(0, most - 1), rest = regions.filter(r => !large.includes(r))
   const total = name => sum(rest.map(r => r[name]))
   const lists = name => rest[0][name].map((_, i) => sum(rest.map(r => r[name][i])))
   return [...regions.filter(r => large.includes(r)), {
@@ -25,7 +27,7 @@ let limit, regions, unit, shown = { names: [], seconds: [] }, box = {}, colours 
 const sliding = limit => limit.algorithm === 'sliding_window_log'
 
 // ceiling is what can be admitted at most, on average over the time that the chart averages.
-export const ceiling = (limit, unit) => limit.rate + (sliding(limit) ? 0 : limit.burst / unit.smooth)
+export const ceiling = (limit, unit) => limit.traffic ? Infinity : limit.rate + (sliding(limit) ? 0 : limit.burst / unit.smooth)
 
 // draw shows a limit. shown has the seconds of the chart, and fresh is how many of them are new.
 export function draw(state, its, seconds, fresh) {
@@ -33,13 +35,15 @@ export function draw(state, its, seconds, fresh) {
   colours = steps[regions.length]
   shown = { names: regions.map(r => r.name), seconds }
   $('view').classList.toggle('tall', regions.length > 3)
+  $('view').classList.toggle('traffic', !!limit.traffic)
+  $('parts').setAttribute('aria-label', limit.traffic ? 'Requests by region' : 'Part of the limit')
   measure()
   drawChart(fresh)
   drawParts()
   const now = seconds.at(-1), unknown = now.away.some(Boolean) || regions.some(absent)
-  say($('admitted-is'), unknown ? 'Admitted, at most' : 'Admitted')
+  say($('admitted-is'), unknown ? `Admitted, at ${limit.traffic ? 'least' : 'most'}` : 'Admitted')
   say($('denied-is'), unknown ? 'Denied, at least' : 'Denied')
-  $('legend-cut').hidden = !unknown
+  $('legend-cut').hidden = !unknown || !!limit.traffic
   say($('admitted'), calm(sum(now.admitted) * unit.scale))
   say($('denied'), calm(now.denied * unit.scale))
   for (const e of document.querySelectorAll('.unit')) say(e, unit.text)
@@ -48,20 +52,24 @@ export function draw(state, its, seconds, fresh) {
 export const width = () => $('plot').clientWidth < 620 || unit?.scale > 1 ? 60 : 118
 
 // measure sets the scale. The line is the limit. Above it the scale is the same, or smaller if the peak would not fit.
+// Without a limit, the peak stands at that height.
 function measure() {
   const w = $('plot').clientWidth, h = $('plot').clientHeight
-  const seconds = width(), line = h * .33, floor = h - 24, below = (floor - line) / limit.rate
+  const seconds = width(), line = h * .33, floor = h - 24
   const peak = Math.max(...shown.seconds.slice(-seconds - 6).map(u => sum(u.admitted) + u.denied))
-  const above = Math.min(below, (line - 26) / Math.max(peak - limit.rate, 1e-9))
-  const y = v => line - (v - limit.rate) * (v > limit.rate ? above : below)
-  box = { w, seconds, line, floor, step: w / seconds, y }
-  const rate = limit.rate * unit.scale
-  const marks = [[line, `Limit\n${number(rate)}${unit.text}`, 'line'], [y(limit.rate / 2), number(rate / 2)], [floor, '0']]
+  const full = limit.rate || Math.max(2, 2 * Math.ceil(peak / 2)), below = (floor - line) / full
+  const above = Math.min(below, (line - 26) / Math.max(peak - full, 1e-9))
+  const y = v => line - (v - full) * (v > full ? above : below)
+  box = { w, seconds, line, floor, full, step: w / seconds, y }
+  const rate = full * unit.scale
+  const top = limit.rate ? [line, `Limit\n${number(rate)}${unit.text}`, 'line'] : [line, number(rate) + unit.text]
+  const marks = [top, [y(full / 2), number(rate / 2)], [floor, '0']]
   if (line - y(peak) > 28) marks.unshift([y(peak), calm(peak * unit.scale)])
   fill($('scale'), marks, m => m[1], ([, text, c = '']) => html('span', { class: c }, text), (span, [y]) => { span.style.top = y + 'px' })
   $('parts').style.top = line + 'px'
   // A burst or a new window lets admitted requests pass the line for a moment.
   const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, anew each ${limit.every}` : `, and ${number(limit.burst)} at once`
+  $('legend-limit').hidden = !limit.rate
   say($('legend-limit'), `Limit ${number(rate)}${unit.text}${atOnce}`)
   say($('ago'), seconds === 60 ? '1 minute ago' : '2 minutes ago')
 }
@@ -72,7 +80,7 @@ const path = points => 'M' + points.map(p => p[0].toFixed(1) + ' ' + p[1].toFixe
 function drawChart(fresh) {
   const { w, seconds, step, line, floor, y } = box, extra = Math.min(Math.max(fresh, 1), 5) * step
   const past = shown.seconds.slice(-seconds - 6), x = i => w + extra - (past.length - 1 - i) * step
-  const parts = [svg('path', { class: 'grid', d: `M0 ${y(limit.rate / 2)}H${w + extra}M0 ${floor}H${w + extra}` })]
+  const parts = [svg('path', { class: 'grid', d: `M0 ${y(box.full / 2)}H${w + extra}M0 ${floor}H${w + extra}` })]
 
   // The regions, one on the other, the last of the list at the bottom.
   const stack = (u, i) => y(sum(u.admitted.slice(i)))
@@ -94,7 +102,7 @@ function drawChart(fresh) {
   const admitted = past.map((u, k) => [x(k), stack(u, 0)]), asked = past.map((u, k) => [x(k), y(sum(u.admitted) + u.denied)])
   parts.push(svg('path', { class: 'over', fill: 'url(#over)', d: path([...asked, ...[...admitted].reverse()]) + 'Z' }),
     svg('path', { class: 'over-edge', d: path(asked) }), svg('path', { class: 'sum-edge', d: path(admitted) }),
-    svg('path', { class: 'most', d: `M0 ${line}H${w + extra}` }))
+    svg('path', { class: limit.rate ? 'most' : 'grid', d: `M0 ${line}H${w + extra}` }))
 
   // Names of events stand left of their lines, or right of them at the left edge. Where two would touch, the later one goes
   // a row down. If there are too many, some lines have no name. The lines are drawn first, so that no name is crossed out.
@@ -118,12 +126,13 @@ function drawChart(fresh) {
   if (cross !== null) point(cross)
 }
 
-// The column is the limit, divided. It moves to its new division within a second.
+// The column is the limit or the traffic, divided. It moves to its new division within a second.
 let parts = [], moving
 function drawParts() {
   fill($('parts'), [{ name: '', rest: true }, ...regions], r => r.name, r => html('li', {}, html('b', { title: r.name }, r.rest ? 'Free' : r.name),
     html('div', { class: 'num' }, html('b'), html('span')), ...(r.rest ? [] : [html('div', { class: 'says' })])))
-  const goal = regions.map(r => r.part), from = parts.length === goal.length ? parts : goal, start = performance.now(), now = shown.seconds.at(-1)
+  const goal = regions.map(r => limit.traffic ? requestRate(r, unit.smooth) : r.part)
+  const from = parts.length === goal.length ? parts : goal, start = performance.now(), now = shown.seconds.at(-1)
   cancelAnimationFrame(moving)
   const frame = time => {
     const p = quiet.matches ? 1 : Math.min(1, Math.max(0, (time - start) / 800)), eased = 1 - (1 - p) ** 3
@@ -139,19 +148,19 @@ function drawParts() {
   tell(rows[0], limit.rate - sum(goal))
   regions.forEach((r, i) => {
     rows[i + 1].className = r.away ? 'cut' : 'c' + colours[i]
-    tell(rows[i + 1], r.part)
+    tell(rows[i + 1], goal[i])
     say(rows[i + 1].querySelector('.says'), says(r, unit.scale > 1 ? now.admitted[i] : sum(r.admitted.slice(-2)) / 2, sum(r.denied.slice(-unit.smooth)) / unit.smooth, unit))
   })
   frame(start)
 }
 
 function drawSplit() {
-  const y = v => box.floor - v * (box.floor - box.line) / limit.rate, wide = $('split').parentNode.clientWidth, ribbons = wide > 40, col = ribbons ? 30 : wide - 6, all = []
-  let top = y(limit.rate)
+  const y = v => box.floor - v * (box.floor - box.line) / box.full, wide = $('split').parentNode.clientWidth, ribbons = wide > 40, col = ribbons ? 30 : wide - 6, all = []
+  let top = y(box.full)
   const free = y(sum(parts)) - top
-  if (free > 5) all.push(svg('rect', { class: 'free', x: 6.5, y: top + 1, width: col - 1, height: free - 3, rx: 2 }))
+  if (free > 5 && !limit.traffic) all.push(svg('rect', { class: 'free', x: 6.5, y: top + 1, width: col - 1, height: free - 3, rx: 2 }))
   top += Math.max(free, 0)
-  const fit = Math.min(1, limit.rate / Math.max(sum(parts), 1e-9)) // a region that is away may still use the old, higher limit
+  const fit = Math.min(1, box.full / Math.max(sum(parts), 1e-9)) // a region that is away may still use the old, higher limit
   regions.forEach((r, i) => {
     const height = parts[i] * fit * (y(0) - y(1)), look = r.away ? { class: 'cut', fill: 'url(#cut)' } : { class: 'part-' + colours[i] }
     all.push(svg('rect', { ...look, x: 6, y: top + 1, width: col, height: Math.max(1, height - 2), rx: 2 }))
@@ -162,7 +171,7 @@ function drawSplit() {
     }
     top += height
   })
-  all.push(svg('path', { class: 'most', d: `M0 ${box.line}H${col + 8}` }))
+  if (!limit.traffic) all.push(svg('path', { class: 'most', d: `M0 ${box.line}H${col + 8}` }))
   $('split').replaceChildren(...all)
 }
 
@@ -179,7 +188,7 @@ function point(ago) {
   $('tip').style.left = Math.max(0, x > box.w / 2 ? x - 222 : x + 12) + 'px'
   const row = (a, b, c = '') => html('div', { class: c }, html('span', {}, a), html('span', {}, b))
   $('tip').replaceChildren(row(cross ? cross + ' s ago' : 'Now', '', 'soft'),
-    ...regions.map((r, i) => row(r.name, (u.away[i] ? 'up to ' : '') + per(u.admitted[i]))),
+    ...regions.map((r, i) => row(r.name, u.away[i] && limit.traffic ? 'unknown' : (u.away[i] ? 'up to ' : '') + per(u.admitted[i]))),
     row('Together', per(sum(u.admitted)), 'sum'), row('Denied', denied))
   $('plot').setAttribute('aria-valuenow', -cross)
   $('plot').setAttribute('aria-valuetext', `${cross ? cross + ' s ago' : 'now'}: ${per(sum(u.admitted))} admitted, ${denied} denied`)

@@ -2,9 +2,11 @@ import { $, every, fill, html, linkTo, list, number, say } from './dom.js'
 import { pager } from './pager.js'
 import { absent } from './words.js'
 
-// The rows change every five seconds at most. Under the pointer or the focus, each key keeps its place.
+// The rows change every five seconds, and at once if a new key comes first.
+// Under the pointer or the focus, each key keeps its place.
 let order = [], ordered = 0, asked = ''
 export let chosen = null
+let byHand = false
 
 // The leader lists the first keys, so a later page asks for all before it. One more key tells whether a page follows.
 const pageSize = 10
@@ -54,17 +56,21 @@ export function drawList(state, now) {
   if (rules) return drawRules(pageOf(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), state.asked), lacks)
 
   const keys = pageOf(state.keys, state.asked), query = [sort, find, state.asked.page].join('\n')
-  if (query !== asked || now - ordered >= 5000) {
+  const newFirst = keys.length > 0 && !order.some(k => k.id === keys[0].id)
+  if (query !== asked || now - ordered >= 5000 || newFirst) {
     order = query === asked && $('keys').matches(':hover, :has(:focus-visible)') ? keep(order, keys) : keys
     ordered = now
     asked = query
   }
   const rows = order.map(old => [explained, ...state.keys].find(k => k?.id === old.id) ?? old)
-  chosen ??= (rows.find(k => k.denied) ?? rows[0])?.id ?? null
+  // Until somebody chooses a key, the panel turns to one that is denied.
+  const firstDenied = rows.find(k => k.denied)
+  if (!byHand && firstDenied && !rows.find(k => k.id === chosen)?.denied) chosen = firstDenied.id
+  chosen ??= rows[0]?.id ?? null
   fill($('keys'), rows, k => 'key ' + k.id, k => {
     const open = html('a', { class: 'link', 'aria-label': `Open the page of ${k.text}` }, 'Open')
     linkTo(open, k.customer)
-    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, k.text), open)), html('td', { class: 'soft' }),
+    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, k.text), open), html('small', { class: 'soft' })), html('td', { class: 'soft' }),
       html('td', {}, html('i', { class: 'used' }), html('span')), html('td', { class: 'n' }, html('span')))
     row.onclick = () => choose(k.id)
     return row
@@ -72,6 +78,7 @@ export function drawList(state, now) {
     const [text, limit, used, denied] = row.cells
     row.classList.toggle('on', k.id === chosen)
     text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
+    say(text.lastChild, (k.regions ?? []).join(', '))
     say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
     used.firstChild.hidden = !!k.meter
@@ -85,7 +92,7 @@ export function drawList(state, now) {
     : 'The busiest of the keys that were used in the last two minutes.'
     : state.asked.page ? 'The list has become shorter.'
     : find ? 'The list has no key with this text. Press Enter to see which limit it has.'
-    : 'Keys of strict rates and budgets appear here with their first request.') + lacks + below)
+    : 'Keys appear here with their first request.') + lacks + below)
 }
 
 function drawRules(rules, lacks) {
@@ -100,4 +107,8 @@ function drawRules(rules, lacks) {
 
 let changed = () => {}
 export const onChoice = f => { changed = f }
-function choose(id) { chosen = id; changed() }
+function choose(id) {
+  chosen = id
+  byHand = true
+  changed()
+}

@@ -2,6 +2,7 @@ import { $, every, failed, fill, get, html, linkTo, list, number, say, showError
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
 import { agreeWith, chosen, drawList, onChoice, onTurn, question, typed } from './list.js'
+import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { absent, happens, health, leaderless, missing, time, versions } from './words.js'
 
 const past = new History()
@@ -9,6 +10,8 @@ let state = null          // the last answer of a leader
 let shown = ''            // the key of the chart, '' for the busiest one
 let heard = performance.now() // when a leader answered last
 let charted = 0           // when an answer had a limit to show
+
+const kinds = { local_first: 'Local-first limit for all regions', per_region: 'Limit for each region' }
 
 let timer
 async function poll() {
@@ -32,25 +35,40 @@ function show(news, now) {
   showError('')
   if (news.limit) charted = now
   // The key that was just chosen comes with one of the next answers.
-  state = news.limit || !state?.limit || now - charted > 3000 ? news : { ...news, limit: state.limit, regions: state.regions }
+  state = news.limit || news.rule || !state?.limit || now - charted > 3000 ? news : { ...news, limit: state.limit, regions: state.regions }
   tell(...health(state))
   crew(state)
   drawList(news, now)
   const limit = state.limit
   $('back').hidden = !shown
-  if (!limit) return empty()
+  if (!limit) return state.rule ? rule(state.rule, now) : empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
-  say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `One limit for all regions: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  const kind = kinds[limit.enforcement] ?? 'One limit for all regions'
+  say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `${kind}: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
   if (limit.meter) return meter(limit)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
+  if (limit.enforcement) return live(trafficOfKey(limit), now)
   if (limit.seconds > 60 || !limit.rate) return slow(limit, state.regions.filter(absent).map(r => r.name))
+  live(limit, now)
+}
+
+/** @type {(id: string, now: number) => void} */
+function rule(id, now) {
+  say($('name'), 'All keys together')
+  say($('title'), id === 'none' ? 'Requests that match no rule' : `Busiest rule: ${id}`)
+  live(trafficOfRule(id), now)
+}
+
+/** @type {(limit: import('./traffic.js').Subject, now: number) => void} */
+function live(limit, now) {
   document.body.dataset.state = 'live'
-  const unit = unitOf(limit), drawn = { ...state, regions: group(state.regions) }
+  const regions = limit.traffic ? state.regions.map(r => ({ ...r, part: 0 })) : state.regions
+  const unit = unitOf(limit), drawn = { ...state, limit, regions: group(regions) }
   const fresh = past.take(drawn, now)
   events(state.coordinators)
   const names = drawn.regions.map(r => r.name), seconds = past.last(width() + 6, unit.smooth, names, ceiling(limit, unit))
   draw(drawn, unit, seconds, fresh)
-  say($('happens'), happens(state, { names, seconds }, unit, now))
+  say($('happens'), limit.traffic ? sayTraffic(regions, limit.shadow) : happens(state, { names, seconds }, unit, now))
 }
 
 // tell says how the cluster is.
@@ -100,10 +118,7 @@ function empty() {
   say($('name'), '')
   say($('title'), 'One limit for all regions')
   say($('happens'), 'Each region gets the part that it needs, and decides by itself.')
-  if (state.rules.length) {
-    return blank('empty', 'Requests come, but no key has a chart',
-      'Keys of local-first and per-region rates stay in their regions. Choose "By rule", or type a key and press Enter.')
-  }
+  if (state.rules.length) return blank('empty', 'No requests for a key yet', 'Choose "By rule" to see all requests.')
   blank('empty', 'No requests in the last two minutes', state.try ? 'Send the first one:' : 'The chart begins with the next one.', state.try)
 }
 

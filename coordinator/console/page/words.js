@@ -77,7 +77,7 @@ export function says(region, admitted, denied, unit) {
   if (!region.joined) return 'has no agent yet'
   if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `cut off, keeps it for ${time(region.keeps)}` : 'cut off, denials not known'
   if (leaving(region)) return 'is being cut off'
-  if (denies(denied, unit)) return `denies ${calm(denied * unit.scale)}${unit.text}`
+  if (denies(denied, unit) || denied > admitted) return `denies ${calm(denied * unit.scale)}${unit.text}`
   return `uses ${calm(admitted * unit.scale)}${unit.text}`
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strings"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
@@ -29,6 +30,8 @@ type topKey struct {
 	Shadow bool `json:"shadow"`
 	// Budget is what `usage` shows, and absent for a limit on leases.
 	Budget *budgetview.BudgetUse `json:"budget,omitempty"`
+	// Regions had requests for the key in the last minute. The busiest is first.
+	Regions []string `json:"regions,omitempty"`
 }
 
 // TopList is the answer of `top`.
@@ -49,6 +52,7 @@ func ToTopList(a *quoratev1.ActivityResponse) TopList {
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
 			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), budgetview.ToBudget(k.GetBudget()),
+			k.GetRegions(),
 		})
 	}
 	return result
@@ -65,7 +69,8 @@ func (result TopList) Draw(w io.Writer) error {
 		if k.Budget != nil {
 			used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
 		}
-		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, show.PerSecond(k.Asked), denied})
+		regions := strings.Join(k.Regions, ",")
+		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, show.PerSecond(k.Asked), denied, regions})
 	}
-	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE"}, rows)
+	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE", "REGIONS"}, rows)
 }
