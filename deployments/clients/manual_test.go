@@ -43,6 +43,7 @@ func rulesOfTheManual(t *testing.T) string {
 	return strings.NewReplacer(
 		"minute, requests_per_unit: 100,", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d,", limit),
 		"{enforcement: local_first}", "{standing_share: 0}",
+		", enforcement: local_first", "",
 		"10000", strconv.Itoa(budget)).Replace(manual(t, "yaml"))
 }
 

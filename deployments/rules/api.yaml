@@ -1,15 +1,17 @@
 # One rule document: the limits of the domain "api", each of them global.
 domain: api
 descriptors:
-  # 1000 requests a minute per user.
+  # 1000 requests a minute per user. With local_first, no request waits for
+  # another region, and a failover denies nobody who is below the limit. A user
+  # in several regions can get more for a moment, and repays it.
   - key: user
     rate_limit:
       unit: minute
       requests_per_unit: 1000
+      quota:
+        enforcement: local_first
 
-  # 3000 requests a minute per client address. Many users can share one.
-  # With local_first, no request waits for another region. An address that uses
-  # several regions can get more for a moment, and repays it.
+  # 3000 requests a minute per IP address. Many users can share one.
   - key: remote_address
     rate_limit:
       unit: minute
@@ -24,6 +26,7 @@ descriptors:
       requests_per_unit: 1000000
       quota:
         algorithm: fixed_window
+        enforcement: local_first
         time_zone: Europe/Berlin
 
   # 20,000 requests a second for the whole API, half a second of it at once.
@@ -34,6 +37,7 @@ descriptors:
       requests_per_unit: 20000
       quota:
         burst: 10000
+        enforcement: strict # it protects the backend's capacity
         # These are the defaults. Of 90 % of the limit each region has its part
         # even when no other region and no coordinator can be reached.
         standing_share: 0.9
