@@ -217,7 +217,8 @@ func (a *Agent) frontEnds() error {
 			err = a.decideFor(ctx, r, &d)
 			return d, err
 		},
-		Wait: a.decideWithin, SettleOnce: a.settleOnce, Region: a.cfg.Region, EscapedSource: a.escapedSource,
+		Wait: a.decideWithin, SettleOnce: a.settleOnce, Region: a.cfg.Region, Agent: a.cfg.Agent,
+		EscapedSource: a.escapedSource,
 		TrustQuery: func(r *http.Request) bool {
 			return a.cfg.TrustQuery || a.isToken(r.Header.Get("Authorization"))
 		},

@@ -17,8 +17,9 @@ var _ once.Marks = (*redisbucket.Store)(nil)
 func (a *Agent) newSettler() *once.Settler {
 	marks, _ := a.store.(once.Marks)
 	return once.New(once.Config{
-		Marks: marks, Logger: a.log, Registerer: a.registry,
-		Finished: func(id uint64) { a.clerk.Finished(id) },
+		Marks: marks, Logger: a.log, Registerer: a.registry, Agent: a.cfg.Agent,
+		RefundRates: func(req enforce.Request) bool { return a.enforcer.RefundRates(time.Since(a.start), req) },
+		Finished:    func(id uint64) { a.clerk.Finished(id) },
 		Apply: func(ctx context.Context, req enforce.Request) (d enforce.Decision, err error) {
 			err = a.decideInto(ctx, req, &d)
 			return d, err

@@ -15,6 +15,10 @@ descriptors:
     rate_limit:
       unit: hour
       requests_per_unit: 5
+      # strict: an attacker gets 5 guesses in all regions together. But with five regions or more, every first login
+      # waits for the leader, and is denied during an election or in a partitioned region.
+      # local_first: no login depends on the leader. But an attacker in five regions gets 25 guesses at first, and
+      # the owner is then locked out for about four hours. In the long run, the guesses are the same.
       quota: {enforcement: strict}
 
   # 20 wrong passwords from one address, for any names, and then one every 3 minutes.

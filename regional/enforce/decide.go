@@ -158,6 +158,7 @@ func (t *task) planBy(s *snapshot) {
 	makePlan(t.e, s, t.now, &t.req, &t.plan)
 	t.followAccounts()
 	t.outcome.reset(&t.plan)
+	t.skipRefunded()
 	t.stampAccounts()
 	t.markShadows()
 }

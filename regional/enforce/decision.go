@@ -33,6 +33,10 @@ type Request struct {
 	// Accounts are those of the Charges that this request settles. It changes these budgets and no others, whatever the
 	// rules say by now. With nil, the present rules choose the budgets.
 	Accounts []Account
+	// ChargedBy names the agent that has admitted the reservation from its memory. It is empty if the store has.
+	ChargedBy string
+	// RatesRefunded says that Enforcer.RefundRates has done its part of this settlement.
+	RatesRefunded bool
 }
 
 // Descriptor is one list of entries to be counted.

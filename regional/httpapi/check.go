@@ -66,6 +66,9 @@ func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
 	case q.body:
 		a := allowed(d)
 		if reserved != nil {
+			if d.Degraded {
+				reserved.ChargedBy = cfg.Agent
+			}
 			reserved.admitted(d)
 			a.Reservation = reserved.id()
 		}

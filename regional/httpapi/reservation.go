@@ -34,6 +34,8 @@ type reservation struct {
 	Waived   uint64            `json:"w,omitempty"`
 	At       quota.Micros      `json:"t,omitempty"`
 	Accounts []enforce.Account `json:"a,omitzero"`
+	// ChargedBy is as in enforce.Request.
+	ChargedBy string `json:"c,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
 	Request json.RawMessage `json:"q"`
 }
@@ -108,6 +110,7 @@ func (r *reservation) admitted(d enforce.Decision) {
 	r.Accounts = charged.Accounts
 	if len(r.id()) > maxReservation {
 		r.Accounts = nil
+		r.ChargedBy = ""
 	}
 }
 
@@ -150,6 +153,7 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 		return req, err
 	}
 	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts}.Complete(&req)
+	req.ChargedBy = r.ChargedBy
 	if err := req.CheckAccounts(); err != nil || r.At < 0 || r.At > quota.Micros(quota.MaxTokens) {
 		return req, errChanged
 	}

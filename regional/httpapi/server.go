@@ -33,6 +33,8 @@ type Config struct {
 	SettleOnce func(ctx context.Context, id string, r enforce.Request) (enforce.Decision, error)
 	// Region is where reservations are made and settled.
 	Region string
+	// Agent is this agent's name. Reservations that it admits from memory have it, for enforce.Request.ChargedBy.
+	Agent string
 	// EscapedSource is told of each query that has a source as plain text, which is usually a mistake. It may be nil.
 	EscapedSource func(domain, key string)
 	// TrustQuery reports whether the query or the body of a request may have hits and override.

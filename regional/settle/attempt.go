@@ -42,6 +42,9 @@ type attempt struct {
 	adopted uint64
 	bytes   int          // about how much memory it takes
 	began   quota.Micros // on Config.Now
+	// chargedHere says that its rates may be refunded early.
+	chargedHere bool
+	notBefore   quota.Micros // see awaitsCharge; 0 before it has its mark
 }
 
 // newAttempt returns an attempt with one more mark, for some id.

@@ -16,12 +16,13 @@ import (
 
 // handed is the body of a budget.Deferred, as JSON. Coordinators store it, so later releases must read it.
 type handed struct {
-	Marks       []mark             `json:"marks"`
-	Domain      string             `json:"domain"`
-	Descriptors []handedDescriptor `json:"descriptors"`
-	AnyOrder    bool               `json:"any_order,omitempty"`
-	Reserved    quota.Micros       `json:"reserved_us"`
-	Accounts    []enforce.Account  `json:"accounts,omitzero"`
+	Marks         []mark             `json:"marks"`
+	Domain        string             `json:"domain"`
+	Descriptors   []handedDescriptor `json:"descriptors"`
+	AnyOrder      bool               `json:"any_order,omitempty"`
+	Reserved      quota.Micros       `json:"reserved_us"`
+	Accounts      []enforce.Account  `json:"accounts,omitzero"`
+	RatesRefunded bool               `json:"rates_refunded,omitempty"`
 }
 
 type handedDescriptor struct {
@@ -45,6 +46,7 @@ func (s *Settler) Leave() (all []budget.Deferred) {
 func (a *attempt) deferred() budget.Deferred {
 	req := &a.req
 	h := handed{Marks: a.marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+	h.RatesRefunded = req.RatesRefunded
 	for _, d := range req.Descriptors {
 		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund}
 		for _, e := range d.Entries {
@@ -83,6 +85,7 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 	err := json.Unmarshal(body, &h)
 	req := enforce.Request{
 		Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts,
+		RatesRefunded: h.RatesRefunded,
 	}
 	if err != nil {
 		return nil, req, err

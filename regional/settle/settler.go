@@ -45,11 +45,15 @@ const (
 	maxFailures = 16
 )
 
-// Config sets up a Settler. All fields are required, and its functions but Apply must not block.
+// Config sets up a Settler. Fields are required unless they say otherwise. Only Apply and Marks may block.
 type Config struct {
 	Marks Marks
 	// Apply settles a request.
 	Apply func(ctx context.Context, r enforce.Request) (enforce.Decision, error)
+	// RefundRates is enforce.Enforcer.RefundRates, and Agent this agent's name in Request.ChargedBy. Without them, all
+	// refunds wait for the store.
+	RefundRates func(enforce.Request) bool
+	Agent       string
 	// Now reads a monotonic clock, and Wall the Unix time.
 	Now, Wall func() quota.Micros
 	Rand      func() uint64
@@ -70,20 +74,29 @@ type Settler struct {
 	queue   []*attempt
 	adopted map[uint64]bool
 	bytes   int
+	// refunded has the attempts of queue that have refunded early here, by the name of their mark.
+	refunded map[string]*attempt
 }
 
 // New returns a settler. Call Retry while it is Waiting.
-func New(cfg Config) *Settler { return &Settler{cfg: cfg, adopted: map[uint64]bool{}} }
+func New(cfg Config) *Settler {
+	return &Settler{cfg: cfg, adopted: map[uint64]bool{}, refunded: map[string]*attempt{}}
+}
 
 // Settle applies the settlement req, unless the region has seen its id. req must be valid, and the settler may keep it.
 // ctx bounds only the wait for the mark.
 func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (enforce.Decision, error) {
 	a := s.newAttempt(nil, id, req)
+	if s.repeatsEarlyRefund(a) {
+		s.cfg.Count(repeated)
+		return enforce.Decision{}, ErrDeferred
+	}
 	arrived := s.cfg.Wall()
 	outcome, err := a.claim(ctx, s.cfg.Marks)
 	if err == nil {
 		return s.finish(ctx, a, outcome)
 	}
+	a.chargedHere = s.mayHaveCharged(&req)
 	a.req.Reserved = cmp.Or(req.Reserved, arrived) // without a reservation, it is about what was charged until now
 	if !s.wait(a) {
 		s.cfg.Count(refused)
@@ -96,10 +109,13 @@ func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (e
 // finish ends an attempt that has an answer of the store.
 func (s *Settler) finish(ctx context.Context, a *attempt, outcome string) (enforce.Decision, error) {
 	s.cfg.Count(outcome)
-	switch outcome {
-	case settled:
+	if outcome == settled {
 		return s.cfg.Apply(context.WithoutCancel(ctx), a.req) // nobody else will
-	case repeated:
+	}
+	if err := s.takeBack(ctx, a); err != nil {
+		return enforce.Decision{}, err
+	}
+	if outcome == repeated {
 		return enforce.Decision{}, ErrRepeated
 	}
 	return enforce.Decision{}, ErrDifferent
@@ -111,6 +127,9 @@ func (s *Settler) wait(a *attempt) bool {
 	defer s.mu.Unlock()
 	if s.bytes+a.bytes > maxDeferredBytes || s.adopted[a.adopted] {
 		return false
+	}
+	if a.chargedHere {
+		s.refundEarly(a)
 	}
 	s.queue = append(s.queue, a)
 	s.bytes += a.bytes
@@ -148,7 +167,11 @@ func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 			continue
 		}
 		failures = 0
-		if _, err := s.finish(ctx, a, outcome); err != nil && outcome != repeated {
+		if outcome == settled && s.awaitsCharge(a) {
+			s.pass(false)
+			continue
+		}
+		if _, err := s.finish(ctx, a, outcome); err != nil && !errors.Is(err, ErrRepeated) {
 			refusals = append(refusals, err)
 		}
 		s.pass(true)
@@ -178,4 +201,7 @@ func (s *Settler) pass(ended bool) {
 	}
 	s.bytes -= a.bytes
 	delete(s.adopted, a.adopted)
+	if name := a.marks[0].Name; s.refunded[name] == a {
+		delete(s.refunded, name)
+	}
 }

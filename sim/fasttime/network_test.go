@@ -64,6 +64,9 @@ func (n *network) heal() {
 func (n *network) state(from, to string) (up bool, delay time.Duration, changed <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if from == to {
+		return true, 0, n.changed // loopback
+	}
 	up = !n.cut[way{from, to}] && !n.cut[way{from, ""}] && !n.cut[way{"", to}]
 	return up, n.delays[from] + n.delays[to], n.changed
 }

@@ -1,6 +1,7 @@
 package fasttime
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ type redis struct {
 	mu    sync.Mutex
 	store *bucket.Store
 	lines *budget.Lines
+	marks map[string]string
 	lives int
 	down  bool
 	// fastSince is when its clock began to run 1 % fast, 0 if it has not.
@@ -62,6 +64,7 @@ func (r *redis) restart() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lives++
+	r.marks = map[string]string{}
 	r.down, r.store, r.lines = false, bucket.NewStore(60*quota.Second), new(budget.Lines)
 	r.store.Incarnate(now(), fmt.Sprintf("%s-life-%d", r.name, r.lives))
 }
@@ -162,6 +165,15 @@ func (c *client) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResu
 		return nil
 	})
 	return res, err
+}
+
+func (c *client) Mark(ctx context.Context, name, value string) (first string, err error) {
+	err = c.do(ctx, func(*bucket.Store) error {
+		first = cmp.Or(c.redis.marks[name], value)
+		c.redis.marks[name] = first
+		return nil
+	})
+	return first, err
 }
 
 func (c *client) Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error {

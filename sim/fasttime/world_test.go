@@ -217,7 +217,7 @@ func (w *world) addAgent(name string) *agent {
 		Region: name, Agent: a.name, Coordinators: []string{"n1:7600", "n2:7600", "n3:7600"}, Store: a.client,
 		HTTPAddr: a.name + ":8080", Listen: w.transport.listen, DialCoordinator: w.grpcDialer(a.name), Timing: w.timing,
 		Clocks: func() (mono, boot, realtime quota.Micros) { return now(), now(), now() },
-		Logger: w.logger(a.name),
+		Logger: w.logger(a.name), ClientToken: clientToken,
 	})
 	if err != nil {
 		w.t.Fatal(err)

@@ -35,6 +35,9 @@ type Config struct {
 	Marks Marks
 	// Apply settles a request.
 	Apply func(ctx context.Context, r enforce.Request) (enforce.Decision, error)
+	// RefundRates and Agent are as in settle.Config.
+	RefundRates func(enforce.Request) bool
+	Agent       string
 	// Finished is as in settle.Config. It is needed only with Adopt.
 	Finished   func(id uint64)
 	Logger     *slog.Logger
@@ -58,6 +61,7 @@ func New(cfg Config) *Settler {
 	began := time.Now()
 	s.Settler = settle.New(settle.Config{
 		Marks: cfg.Marks, Apply: cfg.Apply, Finished: cfg.Finished, Rand: rand.Uint64,
+		RefundRates: cfg.RefundRates, Agent: cfg.Agent,
 		Now:   func() quota.Micros { return quota.MicrosOf(time.Since(began)) },
 		Wall:  func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
 		Count: func(outcome string) { s.outcomes.WithLabelValues(outcome).Inc() },

@@ -1,0 +1,70 @@
+package settle
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// While the store is down, an agent charges rates to small buckets in its memory. If their refunds waited for the
+// store, each correct login would count as a failure. So the agent that has charged refunds early: before it has the
+// mark. The rest of the settlement is deferred as usual. If another attempt then has the mark, that one settles all of
+// it, and the early refund is taken back.
+
+// chargerLead is how much later than another agent the one that has charged may notice that the store has recovered.
+const chargerLead = 2 * quota.Second
+
+// mayHaveCharged reports whether the estimate of a settlement may be in this agent's memory. Without a reservation,
+// nothing says where it is.
+func (s *Settler) mayHaveCharged(req *enforce.Request) bool {
+	return req.Reserved == 0 || req.ChargedBy != "" && req.ChargedBy == s.cfg.Agent
+}
+
+// refundEarly refunds the rates of a deferred attempt, unless one with its id has. The caller holds the lock.
+func (s *Settler) refundEarly(a *attempt) {
+	name := a.marks[0].Name
+	if s.cfg.RefundRates != nil && s.refunded[name] == nil && s.cfg.RefundRates(a.req) {
+		a.req.RatesRefunded = true
+		s.refunded[name] = a
+	}
+}
+
+// repeatsEarlyRefund reports whether the same settlement waits here, and has refunded early.
+func (s *Settler) repeatsEarlyRefund(a *attempt) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	first := s.refunded[a.marks[0].Name]
+	return first != nil && first.marks[0].Value[:contentsLength] == a.marks[0].Value[:contentsLength]
+}
+
+// takeBack charges the rates again that this agent has refunded early for an attempt.
+func (s *Settler) takeBack(ctx context.Context, a *attempt) error {
+	if !a.req.RatesRefunded || a.adopted != 0 {
+		return nil
+	}
+	charge := a.req
+	charge.Accounts = []enforce.Account{} // no budgets
+	charge.Descriptors = slices.DeleteFunc(slices.Clone(charge.Descriptors), func(d enforce.Descriptor) bool {
+		return !d.Refund
+	})
+	for i := range charge.Descriptors {
+		charge.Descriptors[i].Refund = false
+	}
+	_, err := s.cfg.Apply(context.WithoutCancel(ctx), charge)
+	return err
+}
+
+// awaitsCharge reports whether a deferred attempt that has its mark must still wait, because its estimate may not have
+// gone from another agent's memory to the store yet. A refund that came first would be lost on a full bucket.
+func (s *Settler) awaitsCharge(a *attempt) bool {
+	isRefund := func(d enforce.Descriptor) bool { return d.Refund }
+	if a.req.ChargedBy == "" || a.req.ChargedBy == s.cfg.Agent || !slices.ContainsFunc(a.req.Descriptors, isRefund) {
+		return false
+	}
+	if a.notBefore == 0 {
+		a.notBefore = s.cfg.Now() + chargerLead
+	}
+	return s.cfg.Now() < a.notBefore
+}
