@@ -185,9 +185,9 @@ func TestUsageInARealCluster(t *testing.T) {
 	heard := time.Now().Truncate(time.Second)
 	s.usage()
 	s.Region("eu").Cut(true)
-	s.check("us", "customer=zoe&hits=10", http.StatusOK) // eu may hold all that acme has left
-	u := s.usage("customer=zoe")
-	if u.Budgets[0].Used != 10 || len(u.Away) != 1 || u.Away[0].Region != "eu" {
+	s.check("us", "customer=acme&hits=10", http.StatusOK)
+	u := s.usage("customer=acme")
+	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" {
 		t.Fatalf("while eu is cut off: have %+v", u)
 	}
 	if since := u.Away[0].Since; since.Before(heard) || since.After(time.Now()) {

@@ -30,6 +30,8 @@ type peer struct {
 	nextOffer quota.Micros
 	work      workload
 	lines     [Shards]plannedLine
+	// lastUsed has the keys that a drained region has spent within recallAfter, and when it last did.
+	lastUsed map[quota.Key]quota.Micros
 }
 
 // plannedLine is a line as the planner knows it: what waits for its next batch.

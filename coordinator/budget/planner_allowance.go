@@ -25,6 +25,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 		concerned[e.Key] = e
 		if e.Net > 0 {
 			p.spent(now, b, r, e)
+			p.noteDrainedUse(now, b, r, e.Key)
 		}
 	}
 	for _, w := range wants {
@@ -115,16 +116,18 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 		wish = min(me.has, quota.Token)
 	}
 	needsMore := busy > 2*max(me.has, me.due) || me.claim.region != ""
-	hasTooMuch := wish > max(o.left/2+me.due, quota.Token) // others should not have to ask for it
+	ceiling := max(me.due, me.claim.ceiling(o.now, o.left), o.entry.lastSecond(), quota.Token)
 	switch {
 	case needsMore:
 		most := max(whole(free/2), o.entry.Net, me.claim.total)
 		wish = max(wish, min(busy, most))
-	case hasTooMuch:
+	case b.isDrained(r) && !p.peer(r).isUsing(o.key):
+		wish = 0
+	case wish > ceiling: // well below it, so that the next batches need not cut it again
 		wish = max(whole(o.left/4), quota.Token)
 	}
 	atLeast := max(0, min(me.due, floor), me.claim.least)
-	return max(atLeast, min(wish, free))
+	return max(atLeast, min(wish, free, ceiling))
 }
 
 // isIdle reports whether a key has used nothing and needs nothing but the default of its class.

@@ -12,9 +12,11 @@ type claim struct {
 	// least is the smallest cost of the requests that wait, and total the sum of their costs.
 	// Both are 0 once the region has spent something.
 	least, total quota.Tokens
-	// ahead is kept out of the shares, for a region that is about to use up the key.
+	// ahead is kept out of the shares, up to the ceiling, for a region that is about to use up the key.
 	// It does not fall while the claim lasts.
 	ahead quota.Tokens
+	// recent are the batches of such a region, for about the last second.
+	recent spendings
 	// until is when the claim ends, unless it is made again.
 	until quota.Micros
 }
@@ -34,7 +36,8 @@ func ahead(batch quota.Tokens) quota.Tokens { return growth * min(batch, quota.M
 // spent ends the claim of a region that has spent something, unless it is about to use up the key.
 func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
 	if b.isAboutToUseUp(r, e) {
-		p.addClaim(e.Key, claim{region: r.name, ahead: ahead(e.Net), until: now + claimFor})
+		batch := spending{from: p.peer(r).lines[ShardOf(e.Key)].booked, to: now, tokens: e.Net}
+		p.addClaim(e.Key, claim{region: r.name, ahead: ahead(e.Net), recent: spendings{batch}, until: now + claimFor})
 		return
 	}
 	p.dropClaims(e.Key, func(c claim) bool { return c.region == r.name && c.ahead == 0 })
@@ -82,6 +85,7 @@ func (p *Planner) addClaim(k quota.Key, c claim) {
 		return
 	}
 	c.ahead = max(c.ahead, all[i].ahead)
+	c.recent = all[i].recent.with(c.recent)
 	all[i] = c
 }
 

@@ -18,6 +18,7 @@ import (
 //     yield. The older claim is first.
 //   - A region that is about to use up a key has a claim, too. What its next batches need is not divided into shares.
 //     Otherwise the others would yield half of the rest again and again, and each time its requests would wait.
+//   - No allowance is above its ceiling (planner_ceiling.go), and a drained region keeps only what it uses.
 //   - Nothing is taken from a silent region. A timer would overshoot in every long partition.
 
 // shareOf returns a region's share of a limit with the number burst.
@@ -61,6 +62,7 @@ const usualRegions = 8
 
 // outlook is a key as it will be after an entry of it is booked. It is the same for all regions.
 type outlook struct {
+	now   quota.Micros
 	key   quota.Key
 	entry Entry
 	// account is as before the entry, but has the limit that the entry has chosen.
@@ -79,7 +81,7 @@ func (p *Planner) foresee(now quota.Micros, b *Books, k quota.Key, a account, e 
 	a.choosePlan(&b.moment, e)
 	used, left := a.after(used, e.Net)
 	parties = p.divide(now, b, k, &a, left, parties)
-	return outlook{key: k, entry: e, account: a, used: used, left: left, parties: parties}
+	return outlook{now: now, key: k, entry: e, account: a, used: used, left: left, parties: parties}
 }
 
 // divide appends the parties to what is left of a key.
@@ -102,9 +104,11 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 		all = append(all, pt)
 	}
 
-	claims := p.claims[k]
+	claims := slices.Clone(p.claims[k])
 	unclaimed := left
-	for _, c := range claims {
+	for i := range claims {
+		c := &claims[i]
+		c.ahead = min(c.ahead, c.ceiling(now, left))
 		unclaimed = add(unclaimed, -c.ahead)
 	}
 	halveShares(all, max(0, unclaimed))

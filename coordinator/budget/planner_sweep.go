@@ -48,6 +48,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 		}
 	}
 	p.spreadUnanswered(now)
+	p.recallUnused(now, b)
 	if !p.sweepsWait(now, b) {
 		p.sweepNext(now, b)
 	}

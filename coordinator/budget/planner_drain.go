@@ -1,0 +1,47 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A drained region has no shares, and its agents may stop at any time. It still gets allowances for the requests that
+// reach it, and they are recalled when those end.
+
+// recallAfter is how long a drained region keeps the allowance of a key after its last charge.
+const recallAfter = 5 * quota.Second
+
+func (b *Books) isDrained(r *region) bool {
+	return !slices.ContainsFunc(b.cfg.Shares, func(s quota.Share) bool { return s.Region == r.name && s.Weight > 0 })
+}
+
+// noteDrainedUse notes that a region has spent something of a key, if it is drained.
+func (p *Planner) noteDrainedUse(now quota.Micros, b *Books, r *region, k quota.Key) {
+	if !b.isDrained(r) {
+		return
+	}
+	pr := p.peer(r)
+	if pr.lastUsed == nil {
+		pr.lastUsed = map[quota.Key]quota.Micros{}
+	}
+	pr.lastUsed[k] = now
+}
+
+func (pr *peer) isUsing(k quota.Key) bool {
+	_, is := pr.lastUsed[k]
+	return is
+}
+
+// recallUnused recalls the allowances that drained regions have stopped using.
+func (p *Planner) recallUnused(now quota.Micros, b *Books) {
+	for _, r := range b.regions {
+		pr := p.peer(r)
+		for k, at := range pr.lastUsed {
+			if now-at >= recallAfter {
+				delete(pr.lastUsed, k)
+				p.review(now, b, k)
+			}
+		}
+	}
+}
