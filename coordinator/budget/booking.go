@@ -116,6 +116,7 @@ func (b *Books) Post(p Posting) error {
 	}
 	b.takeOver(r, p.Handed)
 	b.keepDeferred(r, &p)
+	b.expireRemoved()
 	b.tidyErasures()
 	return nil
 }
@@ -270,6 +271,9 @@ func (b *Books) book(r *region, bk *Booking) {
 	}
 	booked.last = bk.ID
 	booked.at = b.now
+	if booked.owes > 0 {
+		booked.owes--
+	}
 	booked.defaults.turn()
 	booked.exceptions.turn()
 	b.confirmErasures(booked, first)

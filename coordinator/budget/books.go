@@ -13,6 +13,7 @@ type Books struct {
 	moment
 	shards  [Shards]shard
 	regions []*region // sorted by name
+	removed []*region // by force, and not yet given up; the oldest first
 	sum     uint64    // of the digests of all accounts
 
 	absences Absences
@@ -58,6 +59,8 @@ type region struct {
 	name     string
 	lines    [Shards]bookedLine
 	deferred deferrals
+	// keptUntil is when the books give up a removed region. It is 0 for a region of the cluster.
+	keptUntil quota.Micros
 }
 
 // Config is what the books need of the cluster's configuration.
@@ -127,10 +130,7 @@ func (b *Books) followRegions() {
 	for _, name := range b.cfg.Regions {
 		r := b.region(name)
 		if r == nil {
-			r = &region{name: name}
-			for i := range r.lines {
-				r.lines[i].last = digest(name, int64(b.cfg.Version), int64(i)) | 1
-			}
+			r = b.admit(name)
 		}
 		all = append(all, r)
 	}
@@ -172,8 +172,10 @@ func (b *Books) room(but *region, k quota.Key, a *account) quota.Tokens {
 	return room
 }
 
-func (b *Books) region(name string) *region {
-	for _, r := range b.regions {
+func (b *Books) region(name string) *region { return findRegion(b.regions, name) }
+
+func findRegion(all []*region, name string) *region {
+	for _, r := range all {
 		if r.name == name {
 			return r
 		}
@@ -199,12 +201,14 @@ func (b *Books) Hash() uint64 {
 	if q := b.events.queue; q.Gone+q.Delivered > 0 {
 		h += digest("queue", int64(q.Gone), int64(q.Delivered), int64(q.Dropped))
 	}
-	for _, r := range b.regions {
+	for _, r := range b.knownRegions() {
 		h = mix(h, int64(digest(r.name)))
+		h = later(h, int64(r.keptUntil))
 		h = later(h, int64(r.deferred.sum))
 		for i := range r.lines {
 			booked := &r.lines[i]
 			h = later(h, int64(booked.erasure.Told), int64(booked.erasure.Confirmed))
+			h = later(h, int64(booked.owes))
 			h = mix(h, int64(booked.last))
 			h = mix(h, int64(booked.at))
 			h = mix(h, int64(booked.defaults.sum))

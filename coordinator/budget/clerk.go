@@ -55,6 +55,8 @@ type Outcome struct {
 	Coming bool
 	// Alone says that the store is away, and the verdict is about this agent's part of the allowance.
 	Alone bool
+	// Withheld says that the ask does not fit because an unreachable region holds the room that it needs.
+	Withheld bool
 }
 
 // refusal says that a need cannot be met for now.
@@ -62,6 +64,8 @@ type refusal struct {
 	need  quota.Tokens
 	until quota.Micros
 	used  quota.Tokens // by the last hint; with less, as after a reset, it is over
+	// withheld says that an unreachable region holds what is needed.
+	withheld bool
 }
 
 const (
@@ -132,6 +136,9 @@ func (c *Clerk) Follow(now quota.Micros, asks []Ask, verdicts []Verdict, charged
 	defer c.mu.Unlock()
 	for i := range asks {
 		all[i] = Outcome{Verdict: verdicts[i], Coming: c.follow(now, &asks[i], &verdicts[i], charged)}
+		if !verdicts[i].Fits && c.refused(now, &asks[i]) {
+			all[i].Withheld = c.refusals[asks[i].Key].withheld
+		}
 	}
 	return all
 }

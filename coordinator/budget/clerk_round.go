@@ -179,7 +179,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		c.due[atOnce] |= Only(deferredLine)
 	}
 	c.outage.read(now, resp.Tables)
-	c.remember(now, r.Wants, resp.Refused)
+	c.remember(now, r.Wants, resp)
 	c.reconsider(resp.Answers)
 	c.due[atOnce] |= open | broke | resp.Again
 	c.due[soon] |= Set(c.outage.away.Load()) | c.strayLines()
@@ -194,12 +194,18 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 }
 
 // remember notes which wants were refused.
-func (c *Clerk) remember(now quota.Micros, wants []Want, refused []quota.Key) {
+func (c *Clerk) remember(now quota.Micros, wants []Want, resp *Response) {
 	maps.DeleteFunc(c.refusals, func(_ quota.Key, r refusal) bool { return now >= r.until })
-	for _, k := range refused {
+	for _, k := range resp.Refused {
 		i, ok := slices.BinarySearchFunc(wants, k, func(w Want, k quota.Key) int { return cmp.Compare(w.Key, k) })
 		if ok && len(c.refusals) < maxWants {
 			c.refusals[k] = refusal{need: wants[i].Least, until: now + refusedFor}
+		}
+	}
+	for _, k := range resp.Withheld {
+		if r, ok := c.refusals[k]; ok {
+			r.withheld = true
+			c.refusals[k] = r
 		}
 	}
 }

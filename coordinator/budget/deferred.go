@@ -88,7 +88,7 @@ func (b *Books) keepDeferred(r *region, p *Posting) {
 			return is
 		})
 	}
-	for _, each := range b.regions {
+	for _, each := range b.knownRegions() {
 		ds := &each.deferred
 		tooOld := func(d Deferred) bool { return b.now-ds.at[d.ID] >= KeepDeferred }
 		if len(ds.all) > 0 && tooOld(ds.all[0]) {

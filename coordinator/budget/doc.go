@@ -35,7 +35,7 @@
 //	R8 Check   R7 for the keys of the batch, for those that the planner names, and for all accounts of the shard after
 //	           an edit or when a default grows. A key without room for the default gets an exception.
 //	R9 Begin   a line with an empty table and a last batch that no region has. Delete an account only if a new one
-//	           would be the same.
+//	           would be the same. A region that was removed by force goes on after its last batch (removed_region.go).
 //	R10 Time   is the leader's wall clock from the log, and never goes back. An algorithm only says what is left.
 //
 // What is admitted in a span is booked in that span, or is unbooked at its end. The unbooked part is at most what the regions

@@ -232,23 +232,18 @@ func (b *Books) erasedHints(r *region, shard int) (keys []quota.Key) {
 	return keys
 }
 
-// tidyErasures drops the keys of the erasures that all lines have confirmed, and the old ones among these.
+// tidyErasures drops the keys of the erasures that all lines have confirmed, and the old ones among these. A removed
+// region needs only the hashes, because it loses all its hints when it returns.
 func (b *Books) tidyErasures() {
 	es := &b.erasures
 	if len(es.kept) == 0 {
 		return
 	}
-	confirmed := es.last
-	for _, r := range b.regions {
-		for i := range r.lines {
-			if booked := &r.lines[i]; b.awaitsErasure(booked) {
-				confirmed = min(confirmed, booked.erasure.Confirmed)
-			}
-		}
+	for i := range b.erasuresConfirmedBy(b.regions) {
+		es.kept[i].Keys = nil
 	}
 	old := 0
-	for i := range len(es.kept) - len(es.after(confirmed)) {
-		es.kept[i].Keys = nil
+	for i := range b.erasuresConfirmedBy(b.knownRegions()) {
 		if b.now-es.kept[i].At >= KeepErasures {
 			old++
 		}
@@ -256,6 +251,19 @@ func (b *Books) tidyErasures() {
 	if old > 0 {
 		*es = restoreErasures(es.last, es.kept[old:])
 	}
+}
+
+// erasuresConfirmedBy returns how many of the kept erasures all lines of some regions have confirmed.
+func (b *Books) erasuresConfirmedBy(regions []*region) int {
+	confirmed := b.erasures.last
+	for _, r := range regions {
+		for i := range r.lines {
+			if booked := &r.lines[i]; b.awaitsErasure(booked) {
+				confirmed = min(confirmed, booked.erasure.Confirmed)
+			}
+		}
+	}
+	return len(b.erasures.kept) - len(b.erasures.after(confirmed))
 }
 
 // Erasing returns the regions that have not confirmed all erasures.

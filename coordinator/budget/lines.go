@@ -270,6 +270,8 @@ func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
 		}
 		if a.Last != a.To {
 			*l = line{broke: a.Last, added: l.added}
+		} else if a.Replaces {
+			*l = line{broke: a.Last, added: l.added, open: l.open}
 		}
 		l.last = a.Last
 		l.endBatch()

@@ -122,6 +122,9 @@ type Answer struct {
 	Last  uint64
 	Table Table
 	Hints []Hint
+	// Replaces says that Table is whole although the batch is booked. The line loses its table and its hints as in a
+	// break, but keeps its open entries.
+	Replaces bool
 	// Mark replaces that of the line.
 	Mark Mark
 }
@@ -133,6 +136,8 @@ type Response struct {
 	Tables []Answer
 	// Refused are the keys of wants that no region that answers can make room for.
 	Refused []quota.Key
+	// Withheld are those of Refused that would fit, but for the allowances of unreachable regions.
+	Withheld []quota.Key
 	// Again are the lines whose next batch should come at once.
 	Again Set
 	// Taken says that Request.Handed is booked.

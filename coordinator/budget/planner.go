@@ -188,8 +188,8 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	var wanted [Shards][]quota.Key
 	for _, w := range req.Wants {
 		wanted[ShardOf(w.Key)] = append(wanted[ShardOf(w.Key)], w.Key)
-		if w.Least > 0 && w.Least > p.reachable(now, b, r, w) {
-			resp.Refused = append(resp.Refused, w.Key)
+		if w.Least > 0 {
+			p.refuseUnmet(now, b, r, w, &resp)
 		}
 	}
 	for i := range req.Batches {
@@ -198,15 +198,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		if booked.last == batch.Prev || bytes > maxResponse { // the batch will be sent again
 			continue
 		}
-		a := Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last}
-		if booked.last == batch.ID {
-			a.Table = Table{booked.defaults.changes(), booked.exceptions.changes()}
-			a.Hints = p.booked(now, b, r, batch, wanted[batch.Shard])
-			a.Mark = p.markToSend(b, r, batch.Shard)
-		} else { // a break: the store has lost track of what is booked, and starts again
-			a.Table = booked.table()
-			pr.lines[batch.Shard].mark.broke = true
-		}
+		a := p.answerBatch(now, b, r, batch, wanted[batch.Shard])
 		if planned := &pr.lines[batch.Shard]; planned.urgent {
 			resp.Again |= Only(batch.Shard)
 			planned.nudged = now
@@ -223,6 +215,29 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		}
 	}
 	return resp
+}
+
+// answerBatch answers a batch that is booked, or that never will be.
+func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) Answer {
+	booked := &r.lines[batch.Shard]
+	planned := &p.peer(r).lines[batch.Shard]
+	a := Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last}
+	switch {
+	case booked.last != batch.ID: // a break: the store has lost track of what is booked, and starts again
+		a.Table = booked.table()
+		planned.mark.broke = true
+	case booked.owes > 0: // the store may have a table from before the region was removed
+		a.Replaces = true
+		a.Table = booked.table()
+		a.Hints = p.booked(now, b, r, batch, wanted)
+		planned.mark.broke = true
+		planned.urgent = true
+	default:
+		a.Table = Table{booked.defaults.changes(), booked.exceptions.changes()}
+		a.Hints = p.booked(now, b, r, batch, wanted)
+		a.Mark = p.markToSend(b, r, batch.Shard)
+	}
+	return a
 }
 
 // booked plans what follows from a batch that is the last one of its line, and returns the hints for its answer.
@@ -316,7 +331,7 @@ func (p *Planner) dueAt(b *Books, r *region, pr *peer, shard int) quota.Micros {
 	booked := &r.lines[shard]
 	at := never
 	switch {
-	case planned.urgent || booked.stale || b.awaitsErasure(booked):
+	case planned.urgent || booked.stale || booked.owes > 0 || b.awaitsErasure(booked):
 		at = 0
 	case len(planned.named) > 0 || booked.unconfirmed():
 		at = planned.booked + tellEvery

@@ -85,3 +85,18 @@ func TestADrainedRegionKeepsOnlyTheAllowancesThatItUses(t *testing.T) {
 		t.Error("the region keeps an allowance after its requests have ended")
 	}
 }
+
+func TestADenialSaysWhetherAnUnreachableRegionHoldsTheRoom(t *testing.T) {
+	w := distantWorld(t, 300)
+	us := w.site("us")
+	w.site("eu").cut = true
+	w.pass(4 * quota.Second)
+	if o, _ := us.await(w.ask(295, user("ann")), quota.Second); o.Fits || !o.Withheld {
+		t.Errorf("295 of 300, of which eu holds 10: %+v", o)
+	}
+	w.site("ap").take(w.ask(1, user("bob")))
+	w.pass(2 * quota.Second)
+	if o, _ := us.await(w.ask(300, user("bob")), quota.Second); o.Fits || o.Withheld {
+		t.Errorf("300 of 299: %+v", o)
+	}
+}

@@ -114,19 +114,30 @@ func (p *Planner) claimed(shard int) (all []quota.Key) {
 	return all
 }
 
-// reachable returns the most that a want can get: what is left, less what silent regions hold.
-func (p *Planner) reachable(now quota.Micros, b *Books, r *region, w Want) quota.Tokens {
+// refuseUnmet tells a region if a want cannot be met, and whether that is only because silent regions hold the room.
+func (p *Planner) refuseUnmet(now quota.Micros, b *Books, r *region, w Want, resp *Response) {
+	left, withheld := p.roomFor(now, b, r, w)
+	if w.Least <= left-withheld {
+		return
+	}
+	resp.Refused = append(resp.Refused, w.Key)
+	if w.Least <= left {
+		resp.Withheld = append(resp.Withheld, w.Key)
+	}
+}
+
+// roomFor returns what is left for a want, and how much of that silent regions hold.
+func (p *Planner) roomFor(now quota.Micros, b *Books, r *region, w Want) (left, withheld quota.Tokens) {
 	a := b.peek(w.Key)
 	if a.limit == nil || p.closing(b, r) {
-		return 0
+		return 0, 0
 	}
 	a.choosePlan(&b.moment, w.entry(0))
-	left := a.leftAt(&b.moment)
 	classes := b.classesOf(nil, w.Key, &a)
 	for _, other := range b.regions {
 		if p.peer(other).silent(now) {
-			left -= other.lines[ShardOf(w.Key)].held(w.Key, classes)
+			withheld += other.lines[ShardOf(w.Key)].held(w.Key, classes)
 		}
 	}
-	return left
+	return a.leftAt(&b.moment), withheld
 }

@@ -38,21 +38,21 @@ func (p *Planner) Amended(now quota.Micros, b *Books, m *Amendment) {
 	}
 }
 
-// absences returns the regions that are silent.
+// absences returns the regions that are silent, or were removed by force.
 func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
 		if !pr.silent(now) || !b.Holds(r.name) {
 			continue
 		}
-		var heard quota.Micros
-		for i := range r.lines {
-			heard = max(heard, r.lines[i].at)
-		}
+		heard := r.lastBooked()
 		if pr.heard > 0 {
 			heard = wall - (now - pr.heard)
 		}
 		all = append(all, b.behaviour.absences(b, r.name, heard, wall)...)
+	}
+	for _, r := range b.removed {
+		all = append(all, b.behaviour.absences(b, r.name, r.lastBooked(), min(wall, r.keptUntil))...)
 	}
 	slices.SortFunc(all, Absence.compare)
 	return slices.Compact(all)

@@ -91,6 +91,10 @@ type Line struct {
 	// Now is the whole table. Before has what the last batch has changed, as it was.
 	Now, Before Table
 	Erasure     ErasureProgress
+	// KeptUntil is 0 unless the region was removed by force, and is not added again. Owes is how many batches the line
+	// has yet to send since such a removal.
+	KeptUntil quota.Micros
+	Owes      uint32
 }
 
 // Accounts returns all accounts, in no particular order.
@@ -136,7 +140,7 @@ func (b *Books) withoutAccounts() State {
 		}
 		return all
 	}
-	for _, r := range b.regions {
+	for _, r := range b.knownRegions() {
 		for _, d := range r.deferred.all {
 			s.Deferred = append(s.Deferred, KeptDeferred{Deferred: d, Region: r.name, At: r.deferred.at[d.ID]})
 		}
@@ -144,8 +148,9 @@ func (b *Books) withoutAccounts() State {
 			booked := &r.lines[i]
 			s.Lines = append(s.Lines, Line{
 				Region: r.name, Shard: i, Last: booked.last, At: booked.at, Stale: booked.stale, Erasure: booked.erasure,
-				Now:    Table{list(booked.defaults.now), list(booked.exceptions.now)},
-				Before: Table{list(booked.defaults.before), list(booked.exceptions.before)},
+				Now:       Table{list(booked.defaults.now), list(booked.exceptions.now)},
+				Before:    Table{list(booked.defaults.before), list(booked.exceptions.before)},
+				KeptUntil: r.keptUntil, Owes: booked.owes,
 			})
 		}
 	}
@@ -184,23 +189,34 @@ func Restore(s State, cfg Config) (*Books, error) {
 		return nil, err
 	}
 	for _, l := range s.Lines {
-		r := b.region(l.Region)
-		if r == nil || l.Shard < 0 || l.Shard >= Shards {
-			return nil, fmt.Errorf("restore books: there is no line %d of region %q", l.Shard, l.Region)
+		if err := b.restoreLine(l); err != nil {
+			return nil, err
 		}
-		booked := bookedLine{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure}
-		booked.defaults.restore(l.Now.Defaults, l.Before.Defaults)
-		booked.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
-		r.lines[l.Shard] = booked
 	}
 	for _, d := range s.Deferred {
-		r := b.region(d.Region)
+		r := findRegion(b.knownRegions(), d.Region)
 		if r == nil || d.invalid() {
 			return nil, fmt.Errorf("restore books: a deferred settlement of region %q is invalid", d.Region)
 		}
 		r.deferred.keep(d.Deferred, d.At)
 	}
 	return b, nil
+}
+
+func (b *Books) restoreLine(l Line) error {
+	r := findRegion(b.knownRegions(), l.Region)
+	if r == nil && l.KeptUntil > 0 {
+		r = &region{name: l.Region, keptUntil: l.KeptUntil}
+		b.removed = append(b.removed, r)
+	}
+	if r == nil || l.Shard < 0 || l.Shard >= Shards {
+		return fmt.Errorf("restore books: there is no line %d of region %q", l.Shard, l.Region)
+	}
+	booked := bookedLine{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure, owes: l.Owes}
+	booked.defaults.restore(l.Now.Defaults, l.Before.Defaults)
+	booked.exceptions.restore(l.Now.Exceptions, l.Before.Exceptions)
+	r.lines[l.Shard] = booked
+	return nil
 }
 
 func (b *Books) restoreAccounts(all []Account) error {

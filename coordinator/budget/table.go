@@ -15,6 +15,8 @@ type bookedLine struct {
 	stale                bool
 	defaults, exceptions allowances
 	erasure              ErasureProgress
+	// owes counts down the batches that follow a removal by force. Until it is 0, the store may have a revoked table.
+	owes uint32
 }
 
 // localPermit is a default that no key uses. A line holds it while it may admit local-first budgets beyond their

@@ -98,9 +98,12 @@ func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
 	return booked.allowance(k, classes[:1], present), booked.held(k, classes)
 }
 
-// Holds reports whether a region may be using any allowance.
+// Holds reports whether a region may be using any allowance, also one from before it was removed by force.
 func (b *Books) Holds(region string) bool {
 	r := b.region(region)
+	if r != nil && r.owesBatches() {
+		return true
+	}
 	for i := 0; r != nil && i < Shards; i++ {
 		booked := &r.lines[i]
 		tables := []map[string]quota.Tokens{

@@ -19,7 +19,7 @@ func TestErasuresSurviveASnapshotInParts(t *testing.T) {
 	}
 	want := &budget.State{
 		Erased: 9, Erasures: []budget.Erasure{{At: 5, Marks: []uint64{5, 6}}, large, {At: 8, Marks: []uint64{7, 8}}},
-		Lines: []budget.Line{{Region: "eu", Erasure: budget.ErasureProgress{Told: 9, Confirmed: 7}}},
+		Lines: []budget.Line{{Region: "eu", Erasure: budget.ErasureProgress{Told: 9, Confirmed: 7}, KeptUntil: 11, Owes: 2}},
 	}
 	var stream bytes.Buffer
 	out := frameWriter{w: &stream, sum: sha256.New()}

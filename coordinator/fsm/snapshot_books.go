@@ -79,6 +79,8 @@ func (w *booksWriter) line(l *budget.Line) {
 		m := &ledgerv1.Line{Region: l.Region, Shard: uint32(l.Shard), Last: l.Last, AtUs: int64(l.At), Stale: l.Stale}
 		m.ErasureTold = l.Erasure.Told
 		m.ErasureConfirmed = l.Erasure.Confirmed
+		m.KeptUntilUs = int64(l.KeptUntil)
+		m.Owes = l.Owes
 		w.part.Lines = append(w.part.Lines, m)
 		return storedLists(m)
 	}
@@ -127,6 +129,8 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 	for _, m := range part.GetLines() {
 		l := budget.Line{Region: m.GetRegion(), Shard: int(m.GetShard()), Last: m.GetLast(), At: quota.Micros(m.GetAtUs()), Stale: m.GetStale()}
 		l.Erasure = budget.ErasureProgress{Told: m.GetErasureTold(), Confirmed: m.GetErasureConfirmed()}
+		l.KeptUntil = quota.Micros(m.GetKeptUntilUs())
+		l.Owes = m.GetOwes()
 		if n := len(s.Lines); n == 0 || s.Lines[n-1].Region != l.Region || s.Lines[n-1].Shard != l.Shard {
 			s.Lines = append(s.Lines, l)
 		}

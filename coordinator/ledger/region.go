@@ -153,6 +153,9 @@ func (l *Ledger) Leaves(r *Region) bool {
 
 // forget deletes a region without a session, and what it has kept of fixed windows.
 func (l *Ledger) forget(r *Region) {
+	if byForce := !r.Lingers; byForce && l.Version() >= quota.FailoverVersion {
+		l.books.AwaitReturn(r.Name)
+	}
 	l.accounts.endLeases(r.Name, "", true, l.now())
 	l.regions = slices.DeleteFunc(l.regions, func(o *Region) bool { return o == r })
 	l.collect()

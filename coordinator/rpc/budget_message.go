@@ -148,6 +148,9 @@ func fromRound(r budget.Response) *quoratev1.BookResponse {
 	for _, d := range r.Deferred {
 		m.Deferred = append(m.Deferred, &quoratev1.DeferredSettlement{Id: d.ID, Body: d.Body})
 	}
+	for _, k := range r.Withheld {
+		m.Withheld = append(m.Withheld, []byte(k))
+	}
 	for _, k := range r.Refused {
 		m.Refused = append(m.Refused, []byte(k))
 	}
@@ -158,6 +161,7 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 	for _, a := range all {
 		m := &quoratev1.LineAnswer{
 			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
+			Replaces: a.Replaces,
 		}
 		if a.Mark.At > 0 || len(a.Mark.Classes) > 0 {
 			m.Mark = &quoratev1.HintMark{AtUs: int64(a.Mark.At), Classes: a.Mark.Classes}

@@ -129,6 +129,8 @@ func budgetReason(it *item) Reason {
 		return WithinLease
 	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming && ac.knowsTerms():
 		return GlobalExhausted
+	case ac.Withheld:
+		return RegionUnreachable
 	case it.connected():
 		return LeaseEmpty
 	}

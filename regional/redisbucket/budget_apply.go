@@ -39,7 +39,7 @@ func itemsOf(a *budget.Answer) int {
 
 // cutPart takes partItems items from an answer, and returns them.
 func cutPart(a *budget.Answer) *budget.Answer {
-	part := &budget.Answer{Shard: a.Shard, To: a.To, Last: a.Last}
+	part := &budget.Answer{Shard: a.Shard, To: a.To, Last: a.Last, Replaces: a.Replaces}
 	part.Table.Exceptions = cutFirst(&a.Table.Exceptions, partItems)
 	part.Table.Defaults = cutFirst(&a.Table.Defaults, partItems-itemsOf(part))
 	part.Hints = cutFirst(&a.Hints, partItems-itemsOf(part))
@@ -104,7 +104,7 @@ func (b *budgetStore) applyCall(answers []budget.Answer, ends bool) lineCall {
 		items += itemsOf(&answers[i])
 	}
 	keys := make([]any, 0, 4*len(answers)+items)
-	argv := make([]any, 0, 9*len(answers)+3*items)
+	argv := make([]any, 0, 10*len(answers)+3*items)
 	for i := range answers {
 		a := &answers[i]
 		line := b.line(a.Shard)
@@ -132,6 +132,7 @@ func appendAnswer(argv []any, a *budget.Answer, ends bool) []any {
 	first := len(argv)
 	argv = append(argv, nil, a.To, a.Last, flag(ends), len(a.Table.Defaults), len(exceptions)/2, len(ending), len(a.Hints))
 	argv = append(argv, hintMarkText(a.Mark))
+	argv = append(argv, flag(a.Replaces))
 	for _, d := range a.Table.Defaults {
 		argv = append(argv, defaultPrefix+d.Name, exact(d.Tokens)) // None is 0: no script may delete a field
 	}

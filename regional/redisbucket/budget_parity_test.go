@@ -305,6 +305,8 @@ func (w *lineTwins) answer(b budget.Batch, breaks bool) budget.Answer {
 	a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
 	if breaks {
 		a.Last = pick(w, "last", w.id(), 7)
+	} else {
+		a.Replaces = pick(w, "replaces", false, false, false, true)
 	}
 	a.Mark.At = w.made()
 	for _, class := range []string{"free", "paid"} {

@@ -55,6 +55,9 @@ func toRound(m *quoratev1.BookResponse) (*budget.Response, error) {
 	for _, each := range m.GetDeferred() {
 		r.Deferred = append(r.Deferred, budget.Deferred{ID: each.GetId(), Body: each.GetBody()})
 	}
+	for _, k := range m.GetWithheld() {
+		r.Withheld = append(r.Withheld, quota.Key(k))
+	}
 	for _, k := range m.GetRefused() {
 		r.Refused = append(r.Refused, quota.Key(k))
 	}
@@ -81,6 +84,7 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
 			Shard: int(d.within("shard", int64(m.GetShard()), 0, budget.Shards-1)), To: m.GetTo(), Last: m.GetLast(),
 			Table: budget.Table{Defaults: d.allowances(m.GetDefaults()), Exceptions: d.allowances(m.GetExceptions())},
 		}
+		a.Replaces = m.GetReplaces()
 		a.Mark.At = quota.Micros(d.within("mark.at_us", m.GetMark().GetAtUs(), 0, quota.MaxTokens))
 		a.Mark.Classes = m.GetMark().GetClasses()
 		for _, h := range m.GetHints() {

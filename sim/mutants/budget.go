@@ -57,8 +57,8 @@ var budgetMutants = []Mutant{
 		Breaks: "R4: a region keeps its open entries at a break, although they may be booked already.",
 		Edits: []Edit{{
 			File: "coordinator/budget/lines.go",
-			Old:  "line{broke: a.Last,",
-			New:  "line{open: l.open, broke: a.Last,",
+			Old:  "line{broke: a.Last, added: l.added}",
+			New:  "line{open: l.open, broke: a.Last, added: l.added}",
 		}},
 	}, {
 		Name:   "entries-never-expire",
@@ -174,19 +174,19 @@ var budgetMutants = []Mutant{
 		}},
 	}, {
 		Name:   "new-line-after-the-old-batch",
-		Breaks: "R9: a region that is added again goes on after its last batch, and so keeps its old table.",
+		Breaks: "R9: a region that is added again goes on after its last batch, and keeps its old table.",
 		Edits: []Edit{{
-			File: "coordinator/budget/books.go",
-			Old:  "	hasKeyLimit map[quota.Key]bool\n",
-			New:  "	hasKeyLimit map[quota.Key]bool\n	all []*region\n",
-		}, {
-			File: "coordinator/budget/books.go",
-			Old:  "int64(i)) | 1\n			}\n",
-			New:  "int64(i)) | 1\n				for _, old := range b.all {\n					if old.name == name {\n						r.lines[i].last = old.lines[i].last\n					}\n				}\n			}\n",
-		}, {
-			File: "coordinator/budget/books.go",
-			Old:  "	b.regions = all\n",
-			New:  "	b.regions, b.all = all, append(b.all, b.regions...)\n",
+			File: "coordinator/budget/planner.go",
+			Old:  "		a.Replaces = true\n",
+			New:  "",
+		}},
+	}, {
+		Name:   "removed-region-is-not-billed",
+		Breaks: "R9: a region that was removed by force returns with its store, and loses what it has not reported.",
+		Edits: []Edit{{
+			File: "coordinator/budget/lines.go",
+			Old:  ", open: l.open}",
+			New:  "}",
 		}},
 	}, {
 		Name:   "account-with-an-exception-closes",

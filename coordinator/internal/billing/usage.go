@@ -111,10 +111,18 @@ func (s *Service) Freshen(ctx context.Context, lines budget.Set) (f Freshness, e
 	return f, err
 }
 
-// Away returns the regions whose use may be missing.
+// Away returns the regions whose use may be missing, including those that were removed by force.
 // One that has just been cut off is not silent yet, but has missed the flush.
 func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
+	removed := map[string]bool{}
+	for _, x := range v.Ledger.Books().Unreported() {
+		removed[x.Region] = true
+		all = append(all, &quoratev1.AwayRegion{Region: x.Region, SinceUs: int64(x.At)})
+	}
 	for _, r := range v.Ledger.Regions() {
+		if removed[r.Name] { // it is added again, and has not reported yet
+			continue
+		}
 		if ago, silent := v.Budgets.Heard(v.Now, r.Name); r.Confirmed > 0 && (silent || f.late && ago > budget.PollFor) {
 			all = append(all, &quoratev1.AwayRegion{Region: r.Name, SinceUs: int64(unixTime() - ago), OrLonger: ago == v.Now})
 		}

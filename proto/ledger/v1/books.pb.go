@@ -1285,8 +1285,12 @@ type Line struct {
 	// These are the numbers of the last erasure before the last batch, and before the batch before it.
 	ErasureTold      uint64 `protobuf:"varint,10,opt,name=erasure_told,json=erasureTold,proto3" json:"erasure_told,omitempty"`
 	ErasureConfirmed uint64 `protobuf:"varint,11,opt,name=erasure_confirmed,json=erasureConfirmed,proto3" json:"erasure_confirmed,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// From cluster version 8 on, the lines of a region that was removed by force are kept until kept_until_us. owes is how
+	// many batches a line has yet to send since such a removal.
+	KeptUntilUs   int64  `protobuf:"varint,12,opt,name=kept_until_us,json=keptUntilUs,proto3" json:"kept_until_us,omitempty"`
+	Owes          uint32 `protobuf:"varint,13,opt,name=owes,proto3" json:"owes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Line) Reset() {
@@ -1392,6 +1396,20 @@ func (x *Line) GetErasureTold() uint64 {
 func (x *Line) GetErasureConfirmed() uint64 {
 	if x != nil {
 		return x.ErasureConfirmed
+	}
+	return 0
+}
+
+func (x *Line) GetKeptUntilUs() int64 {
+	if x != nil {
+		return x.KeptUntilUs
+	}
+	return 0
+}
+
+func (x *Line) GetOwes() uint32 {
+	if x != nil {
+		return x.Owes
 	}
 	return 0
 }
@@ -1701,7 +1719,7 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"*\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x01(\fR\x02to\"\xad\x03\n" +
+	"\x02to\x18\x02 \x01(\fR\x02to\"\xe5\x03\n" +
 	"\x04Line\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x12\n" +
@@ -1716,7 +1734,9 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x11exceptions_before\x18\t \x03(\v2\x14.ledger.v1.AllowanceR\x10exceptionsBefore\x12!\n" +
 	"\ferasure_told\x18\n" +
 	" \x01(\x04R\verasureTold\x12+\n" +
-	"\x11erasure_confirmed\x18\v \x01(\x04R\x10erasureConfirmed\"x\n" +
+	"\x11erasure_confirmed\x18\v \x01(\x04R\x10erasureConfirmed\x12\"\n" +
+	"\rkept_until_us\x18\f \x01(\x03R\vkeptUntilUs\x12\x12\n" +
+	"\x04owes\x18\r \x01(\rR\x04owes\"x\n" +
 	"\x05Erase\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12*\n" +
 	"\x05terms\x18\x02 \x03(\v2\x14.ledger.v1.EraseTermR\x05terms\x12\x16\n" +

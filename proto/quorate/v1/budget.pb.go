@@ -600,7 +600,9 @@ type BookResponse struct {
 	// kept says that the coordinators have the deferred settlements of the request.
 	Kept bool `protobuf:"varint,6,opt,name=kept,proto3" json:"kept,omitempty"`
 	// deferred are settlements that other agents of the region have left. They come again until they are settled.
-	Deferred      []*DeferredSettlement `protobuf:"bytes,7,rep,name=deferred,proto3" json:"deferred,omitempty"`
+	Deferred []*DeferredSettlement `protobuf:"bytes,7,rep,name=deferred,proto3" json:"deferred,omitempty"`
+	// withheld are those of refused that would fit, but for the allowances of unreachable regions.
+	Withheld      [][]byte `protobuf:"bytes,8,rep,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -684,6 +686,13 @@ func (x *BookResponse) GetDeferred() []*DeferredSettlement {
 	return nil
 }
 
+func (x *BookResponse) GetWithheld() [][]byte {
+	if x != nil {
+		return x.Withheld
+	}
+	return nil
+}
+
 type LineAnswer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Shard uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
@@ -696,7 +705,10 @@ type LineAnswer struct {
 	Exceptions []*Allowance `protobuf:"bytes,5,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
 	Hints      []*UsageHint `protobuf:"bytes,6,rep,name=hints,proto3" json:"hints,omitempty"`
 	// mark replaces that of the line, also if it is absent.
-	Mark          *HintMark `protobuf:"bytes,7,opt,name=mark,proto3" json:"mark,omitempty"`
+	Mark *HintMark `protobuf:"bytes,7,opt,name=mark,proto3" json:"mark,omitempty"`
+	// replaces says that the allowances are all that the line has, although last is to. The line drops its hints, and
+	// keeps what it has not sent yet. It is for a region that was removed by force, from cluster version 8 on.
+	Replaces      bool `protobuf:"varint,8,opt,name=replaces,proto3" json:"replaces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -778,6 +790,13 @@ func (x *LineAnswer) GetMark() *HintMark {
 		return x.Mark
 	}
 	return nil
+}
+
+func (x *LineAnswer) GetReplaces() bool {
+	if x != nil {
+		return x.Replaces
+	}
+	return false
 }
 
 // Allowance is how much a region may spend beyond what is booked. name is a class for a default,
@@ -1145,7 +1164,7 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x11total_microtokens\x18\x03 \x01(\x03R\x10totalMicrotokens\x12-\n" +
 	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\x12-\n" +
 	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\x12\x17\n" +
-	"\amade_us\x18\x06 \x01(\x03R\x06madeUs\"\x86\x02\n" +
+	"\amade_us\x18\x06 \x01(\x03R\x06madeUs\"\xa2\x02\n" +
 	"\fBookResponse\x120\n" +
 	"\aanswers\x18\x01 \x03(\v2\x16.quorate.v1.LineAnswerR\aanswers\x12.\n" +
 	"\x06tables\x18\x02 \x03(\v2\x16.quorate.v1.LineAnswerR\x06tables\x12\x18\n" +
@@ -1153,7 +1172,8 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x05again\x18\x04 \x01(\x06R\x05again\x12\x14\n" +
 	"\x05taken\x18\x05 \x01(\bR\x05taken\x12\x12\n" +
 	"\x04kept\x18\x06 \x01(\bR\x04kept\x12:\n" +
-	"\bdeferred\x18\a \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\"\x87\x02\n" +
+	"\bdeferred\x18\a \x03(\v2\x1e.quorate.v1.DeferredSettlementR\bdeferred\x12\x1a\n" +
+	"\bwithheld\x18\b \x03(\fR\bwithheld\"\xa3\x02\n" +
 	"\n" +
 	"LineAnswer\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
@@ -1164,7 +1184,8 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"exceptions\x18\x05 \x03(\v2\x15.quorate.v1.AllowanceR\n" +
 	"exceptions\x12+\n" +
 	"\x05hints\x18\x06 \x03(\v2\x15.quorate.v1.UsageHintR\x05hints\x12(\n" +
-	"\x04mark\x18\a \x01(\v2\x14.quorate.v1.HintMarkR\x04mark\"A\n" +
+	"\x04mark\x18\a \x01(\v2\x14.quorate.v1.HintMarkR\x04mark\x12\x1a\n" +
+	"\breplaces\x18\b \x01(\bR\breplaces\"A\n" +
 	"\tAllowance\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\fR\x04name\x12 \n" +
 	"\vmicrotokens\x18\x02 \x01(\x12R\vmicrotokens\"\xa9\x01\n" +

@@ -11,26 +11,35 @@ local function read(k)
   local turn, batch, era, broke, count = unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'broke', 'exceptions'))
   local _, sealed = turned(k, turn)
   call('ZRANGE', KEYS[k + 3], '0', '0') -- a key of another type must not stop the writes halfway
-  return { batch = id(batch), era = id(era), broke = id(broke), exceptions = amount(count), sealed = sealed }
+  return {
+    turn = turn or '0', batch = id(batch), era = id(era), broke = id(broke), exceptions = amount(count), sealed = sealed,
+  }
 end
 
 -- Applies the answer that begins at KEYS[k] and ARGV[a], and returns its code.
 local function apply(k, a)
-  local to, last, ends, defaults, exceptions, ending, hints, mark = unpack(ARGV, a + 1, a + 8)
+  local to, last, ends, defaults, exceptions, ending, hints, mark, replaces = unpack(ARGV, a + 1, a + 9)
   local head, line = KEYS[k], readLine(read, k)
   if line.batch == '0' or line.batch ~= to then return line.lost and 1 or 0 end
-  if last ~= to and (line.era ~= to or line.broke ~= last) then
+  local isFirstPart = line.era ~= to or line.broke ~= last
+  if last ~= to and isFirstPart then
     -- A break, of which no part has come yet. Nothing lists the hints, so a new era ends them.
     deleteLine(k)
     line.era, line.exceptions = to, 0
     call('HSET', head, 'broke', last, 'era', to, 'sealed', to)
+  elseif replaces == '1' and isFirstPart then
+    -- As a break, but the entries stay.
+    delete(head)
+    delete(KEYS[k + 3])
+    line.era, line.exceptions = to, 0
+    call('HSET', head, 'broke', last, 'era', to, 'sealed', to, 'turn', line.turn)
   elseif lacksExceptions(k, int(line.exceptions)) then
     -- Only changes of the table come. So the line begins anew, now that its batch is booked, and gets all of it.
     deleteLine(k)
     return 2
   end
 
-  a = a + 9
+  a = a + 10
   local function rest(command, key, words)
     a = a + words
     return chunked(command, key, ARGV, a - words, a - 1)

@@ -27,6 +27,8 @@ type Store struct {
 	// faultAt is the step of the last fault, or 0. A line is sound when it has had the answer to a batch that was booked since.
 	faultAt int
 	sound   budget.Set
+	// revokedAt is the step of the last Revoke, or 0.
+	revokedAt int
 }
 
 type line struct {
@@ -98,6 +100,9 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 		ch.most = h.highest(s.region, s.c.batch(batchID{s.region, shard, l.last}).booked)
 		s.noteTolerance(ch, h)
 		ch.excused, l.open = !s.sound.Has(shard) && (s.faults > 0 || ch.checked == 0), append(l.open, ch)
+		if s.c.batch(batchID{s.region, shard, l.last}).booked < s.revokedAt {
+			s.leaveOutOfBound(ch)
+		}
 	}
 }
 
@@ -288,6 +293,20 @@ func (s *Store) Fault() {
 			ch.excused = true
 		}
 	}
+}
+
+// Revoke says that the books have given the region's allowances to the others. What it has admitted and not reported
+// comes on top of the limit, and so does what it admits by the same tables. All of it must still be booked.
+func (s *Store) Revoke() {
+	s.revokedAt = s.c.next()
+	for ch := range s.waiting() {
+		s.leaveOutOfBound(ch)
+	}
+}
+
+func (s *Store) leaveOutOfBound(ch *charge) {
+	s.c.Log.Apply(tolerance.Forgotten, ch.key)
+	ch.checked = 0
 }
 
 // Replica returns what tells the checker that the store is again as it is now.

@@ -16,6 +16,9 @@ func (b *Buyer) Lose(amount int64) {
 	b.lost += amount
 }
 
+// Revoke says that the books no longer reserve room for a cost. It can be spent again, and must still be billed.
+func (b *Buyer) Revoke(cost int64) { b.lost += max(0, cost) }
+
 // Strand says that the books have got an amount for a key that no rule counts. It need not be billed, choose a plan or
 // be paid from a balance.
 func (b *Buyer) Strand(amount int64) {

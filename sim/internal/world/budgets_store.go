@@ -16,6 +16,8 @@ type lines struct {
 	store *budget.Lines
 	seen  *bookcheck.Store
 	loss  loss
+	// keptUntil is the time of the books until which they must wait for a region that is removed by force, or 0.
+	keptUntil quota.Micros
 	// marks are those of settlements.
 	marks map[string]string
 	// wipe makes the store empty, and rollBack makes it as it was at the last replicate.

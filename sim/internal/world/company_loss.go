@@ -12,6 +12,8 @@ import (
 // the store or the books have lost it, until the books have accepted a batch that was sealed since.
 type loss struct {
 	unsound budget.Set
+	// revoked are the lines that drop nothing, but may have allowances from before a removal by force. That ends alike.
+	revoked budget.Set
 	// sealedSince is the last such batch of each line, or 0.
 	sealedSince [budget.Shards]uint64
 }
@@ -29,9 +31,27 @@ func (l *lines) upset() {
 	}
 }
 
+// revoke says that the books have given the region's allowances to the others, and still accept its batches.
+func (l *lines) revoke() {
+	l.seen.Revoke()
+	c := l.r.w.company
+	if c == nil {
+		return
+	}
+	l.loss = loss{unsound: l.loss.unsound, revoked: budget.All}
+	for _, batch := range unbooked(l.store) {
+		for _, e := range batch.Entries {
+			if b := c.ownerOf(e.Key); b != nil {
+				b.Revoke(int64(e.Net))
+				c.w.tolerances.Apply(tolerance.Forgotten, b.key())
+			}
+		}
+	}
+}
+
 // isUnsound reports whether the line of a customer may drop charges, or have an allowance that is spent.
 func (l *lines) isUnsound(b *buyer) bool {
-	return l.loss.unsound&l.r.w.company.linesOf(b) != 0
+	return (l.loss.unsound|l.loss.revoked)&l.r.w.company.linesOf(b) != 0
 }
 
 func (c *company) linesOf(b *buyer) (all budget.Set) {
@@ -55,6 +75,7 @@ func (l *lines) noteAnswers(answers []budget.Answer) {
 	for _, a := range answers {
 		if a.Last == a.To && a.To == l.loss.sealedSince[a.Shard] {
 			l.loss.unsound &^= budget.Only(a.Shard)
+			l.loss.revoked &^= budget.Only(a.Shard)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/draw"
@@ -70,6 +71,24 @@ func (w *World) noteRemovals(b ledger.Batch, res ledger.Result, before []presenc
 			w.region(was.name).forgotten(was.away)
 		}
 	}
+	for _, r := range w.regions {
+		r.lines.followRemoval()
+	}
+}
+
+// followRemoval ends the wait for a region that was removed by force, when it is added again or too late for that.
+func (l *lines) followRemoval() {
+	if l == nil || l.keptUntil == 0 {
+		return
+	}
+	switch w := l.r.w; {
+	case w.truth.Books().Now() >= l.keptUntil:
+		l.keptUntil = 0
+		l.seen.Fault()
+		l.upset()
+	case w.truth.Region(l.r.name) != nil:
+		l.keptUntil = 0
+	}
 }
 
 // forgotten says that the ledger has dropped the region. Without force, it must have nothing left to book, except for
@@ -83,6 +102,11 @@ func (r *region) forgotten(away bool) {
 		r.excuses.unknownUpTo = w.truth.Current().Version
 	}
 	if r.lines == nil {
+		return
+	}
+	if forced && w.truth.Version() >= quota.FailoverVersion {
+		r.lines.keptUntil = w.truth.Books().Now() + budget.KeepRemoved
+		r.lines.revoke()
 		return
 	}
 	seen := r.lines.seen

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"testing"
+)
+
+// askUntil repeats a request until its outcome is the wanted one: "admitted", or the reason of a denial.
+func (s shop) askUntil(want, region, query string) {
+	s.t.Helper()
+	s.eventually(query+" in "+region, want, func() string {
+		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
+		if err != nil {
+			return err.Error()
+		}
+		defer resp.Body.Close()
+		if resp.StatusCode == http.StatusOK {
+			return "admitted"
+		}
+		var denial struct{ Reason string }
+		if err := json.NewDecoder(resp.Body).Decode(&denial); err != nil {
+			return err.Error()
+		}
+		return denial.Reason
+	})
+}
+
+func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	export := func() string {
+		var u usageJSON
+		s.read(&u, "usage", "--domain", "shop", "customer=acme")
+		var absent []string
+		for _, away := range u.Away {
+			absent = append(absent, away.Region)
+		}
+		return fmt.Sprintf("used %v, absent %v", u.Budgets[0].Used, absent)
+	}
+	s.askUntil("admitted", "eu", "customer=acme&hits=1")
+	s.usage()
+	s.Region("eu").Cut(true)
+	s.askUntil("admitted", "eu", "customer=acme&hits=20")
+	s.askUntil("region_unreachable", "us", "customer=acme&hits=9990")
+
+	s.read(new(any), "regions", "rm", "eu", "--force")
+	s.askUntil("admitted", "eu", "customer=acme&hits=30")
+	s.eventually("the export after the removal", "used 1, absent [eu]", export)
+
+	s.Region("eu").Cut(false)
+	s.read(new(any), "regions", "add", "eu")
+	s.eventually("the export after the return", "used 51, absent []", export)
+}
