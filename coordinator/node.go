@@ -205,13 +205,18 @@ type Recovered = raftnode.Recovered
 // Recover makes this node, which must not run, the only member of its cluster. It is for a cluster that has
 // lost its majority for good. With check it changes nothing.
 func (n *Node) Recover(ctx context.Context, check bool) (Recovered, error) {
+	return n.RecoverWithout(ctx, nil, check)
+}
+
+// RecoverWithout is Recover that passes the nodes named in lost if they hang: see [raftnode.RecoverWithout].
+func (n *Node) RecoverWithout(ctx context.Context, lost []string, check bool) (Recovered, error) {
 	if othersOwn(filepath.Join(n.cfg.DataDir, raftnode.LogFile)) { // and could not read what this process writes
 		return Recovered{}, fmt.Errorf("%w: its data in %s belongs to another user. Run this as that user: sudo -u USER quorate-coordinator recover …",
 			raftnode.ErrRecover, n.cfg.DataDir)
 	}
 	c := n.raftConfig()
 	c.FSM = fsm.Renumbered{FSM: n.fsm}
-	r, err := raftnode.Recover(ctx, c, check)
+	r, err := raftnode.RecoverWithout(ctx, c, lost, check)
 	if err == nil && !check {
 		// Regions may have leases that only the lost nodes knew.
 		pause(ctx, n.cfg.Timing.TTL)

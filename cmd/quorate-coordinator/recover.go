@@ -11,8 +11,12 @@ import (
 	"github.com/quorate/quorate/cmd/internal/settings"
 )
 
+const lostWarning = "warning: after a recovery, %s must never run again with the old data. A second cluster would\n" +
+	"hand out the same quota (split brain). Disable their services, and empty their data directories.\n"
+
 func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 	var yes bool
+	var lost []string
 	c := &cobra.Command{
 		Use: "recover", Short: "Go on with this node alone, after most nodes are lost for good", Args: cobra.NoArgs,
 		Long: "Run this with the settings of a node that still has its data, while the node is stopped.\n" +
@@ -21,8 +25,10 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			"Start it, start the others with empty data directories, and admit each of them with\n" +
 			"`quoratectl cluster add`.\n\n" +
 			"Without --yes the command changes nothing and says what it would do. It refuses if enough\n" +
-			"nodes run to go on without it.",
-		Example: "  quorate-coordinator recover --config coordinator.yaml",
+			"nodes run to go on without it, or if a node accepts connections but does not answer. Name\n" +
+			"such nodes with --lost. They must never run again with their data.",
+		Example: "  quorate-coordinator recover --config coordinator.yaml\n" +
+			"  quorate-coordinator recover --config coordinator.yaml --lost n1,n2 --yes",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := s.Load(); err != nil {
 				return cli.Fail(cli.Usage, err, "See quorate-coordinator recover --help.")
@@ -31,9 +37,12 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r, err := n.Recover(c.Context(), !yes)
+			r, err := n.RecoverWithout(c.Context(), lost, !yes)
 			if err != nil {
 				return cli.Fail(cli.No, err, "")
+			}
+			if len(lost) > 0 {
+				fmt.Fprintf(c.ErrOrStderr(), lostWarning, strings.Join(lost, ", "))
 			}
 			others := strings.Join(r.Members, ", ")
 			if !yes {
@@ -46,5 +55,6 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&yes, "yes", false, "do it")
+	c.Flags().StringSliceVar(&lost, "lost", nil, "nodes that hang and will never run again with their data, as NODE,NODE")
 	return c
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"sync"
 
 	"github.com/hashicorp/raft"
 
@@ -27,6 +25,12 @@ type Recovered struct {
 // must not run. What only the lost nodes had is lost. With check it changes nothing. It refuses if the
 // nodes that run are a majority together with this one, because then they need no recovery.
 func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err error) {
+	return RecoverWithout(ctx, cfg, nil, check)
+}
+
+// RecoverWithout is Recover for a cluster in which the nodes named in lost may hang: they accept connections, but do
+// not answer. The caller vouches that they never run again with their data, because they would be a second cluster.
+func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) (r Recovered, err error) {
 	cfg, err = cfg.withDefaults()
 	if err != nil {
 		return r, fmt.Errorf("recover: %w", err)
@@ -76,7 +80,7 @@ func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err erro
 		return r, fmt.Errorf("recover: %w; recover another node, or start new nodes with a backup", err)
 	}
 	asking := &stream{cfg: cfg, directories: directories, ctx: ctx}
-	if err := asking.nobodyElse(last.Servers, conf.LocalID); err != nil {
+	if err := asking.nobodyElse(last.Servers, conf.LocalID, lost); err != nil {
 		return r, err
 	}
 	for _, s := range last.Servers {
@@ -93,40 +97,4 @@ func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err erro
 		return r, fmt.Errorf("recover: %w", err)
 	}
 	return r, nil
-}
-
-// nobodyElse fails if so many voters run that they are a majority together with self, or if it cannot say
-// who answers at the address of a voter.
-func (s *stream) nobodyElse(servers []raft.Server, self raft.ServerID) error {
-	voters, running, strange := 0, make([]string, len(servers)), make([]error, len(servers))
-	var asking sync.WaitGroup
-	for i, m := range servers {
-		if m.Suffrage != raft.Voter {
-			continue
-		}
-		voters++
-		if m.ID == self {
-			continue
-		}
-		_, address := splitAddress(m.Address)
-		asking.Go(func() {
-			h, err := s.ask(address, purposeAsk, askTimeout)
-			if err == nil && memberID(h.Node, h.Directory) == m.ID {
-				running[i] = h.Node
-			}
-			if c, dialed := s.open(address, askTimeout); dialed == nil {
-				c.Close()
-				strange[i] = err
-			}
-		})
-	}
-	asking.Wait()
-	if err := errors.Join(strange...); err != nil {
-		return fmt.Errorf("%w: a member may run, and cannot be asked. Give all settings of this node, also those of TLS: %w", ErrRecover, err)
-	}
-	running = slices.DeleteFunc(running, func(name string) bool { return name == "" })
-	if 1+len(running) > voters/2 && voters > 1 {
-		return fmt.Errorf("%w: %v run, and together with this node they are a majority of %d. Start this node as usual", ErrRecover, running, voters)
-	}
-	return nil
 }
