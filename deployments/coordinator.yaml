@@ -58,8 +58,8 @@ tls_ca: /etc/quorate/ca.crt
 # The types of events that the webhook gets. Without it, it gets all.
 # webhook_events: [threshold.reached]
 
-# A cluster within one region finds a dead leader in about this time. Nodes in
-# several regions want 5s.
+# An election begins when the leader has been silent for this long. It also suits nodes
+# in several regions: with more, leases can expire before there is a new leader.
 raft_heartbeat: 2s
 
 log_format: json

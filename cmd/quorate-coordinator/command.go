@@ -67,7 +67,7 @@ type options struct {
 
 	Deprecated deprecatedTLS
 
-	Heartbeat time.Duration `key:"raft_heartbeat" usage:"how long a follower waits for the leader before an election; 5s across regions"`
+	Heartbeat time.Duration `key:"raft_heartbeat" usage:"how long a follower waits for the leader before an election; with more than 2s, leases can expire meanwhile"`
 	Apply     time.Duration `key:"raft_apply" usage:"how long a change may take before its outcome counts as unknown"`
 	Stall     time.Duration `key:"raft_stall" usage:"stop the node if a disk write or a commit takes longer (default: 5 times raft_heartbeat, at least 10s)"`
 	Drain     time.Duration `key:"drain" usage:"how long each step of a shutdown may take"`

@@ -71,12 +71,13 @@ type Server struct{ Node, Address string }
 // Timeouts are the durations of a node. Zero means the default.
 type Timeouts struct {
 	// Heartbeat is how long a follower waits for its leader before it starts an election.
-	// Heartbeats can wait for disk writes. Default 2 s; use 5 s across regions.
+	// Heartbeats can wait for disk writes. Default 2 s, also across regions: with more, leases can expire
+	// during an election.
 	Heartbeat time.Duration
 	// Election is how long a candidate waits before it tries again. Default Heartbeat.
 	Election time.Duration
 	// LeaderLease is how long a leader goes on without answers of a quorum; at most Heartbeat.
-	// Default half of Heartbeat.
+	// Default Heartbeat. Safety does not depend on it: see Verify.
 	LeaderLease time.Duration
 	// Commit is how long a leader waits for another message before it sends followers the new
 	// commit index alone. It repeats that message while it is idle. Default a tenth of Heartbeat, at least 50 ms.
@@ -101,7 +102,7 @@ func (t Timeouts) WithDefaults() Timeouts {
 	}
 	or(&t.Heartbeat, 2*time.Second)
 	or(&t.Election, t.Heartbeat)
-	or(&t.LeaderLease, t.Heartbeat/2)
+	or(&t.LeaderLease, t.Heartbeat)
 	or(&t.Commit, max(t.Heartbeat/10, 50*time.Millisecond))
 	or(&t.Apply, 5*time.Second)
 	or(&t.Stall, max(5*t.Heartbeat, 10*time.Second))

@@ -20,6 +20,8 @@
 //     keep its followers waiting for ever.
 //   - Leadership is transferred only to a voter that has just answered, because a leader refuses all
 //     writes while it waits for its successor.
+//   - An election begins after exactly one heartbeat timeout, and candidates give way to the best one (election.go).
+//     With raft's random timers, an election across regions can outlast the leases.
 //   - A node that has lost its data directory does not vote.
 //
 // # A lost data directory

@@ -90,10 +90,10 @@ func (n *Node) boundLog(ctx context.Context, log *meteredLog) {
 
 // compact takes a snapshot, and deletes all entries before it but the trailing ones of the log.
 func (n *Node) compact(ctx context.Context, trailing uint64) (err error) {
-	usual := n.raft.ReloadableConfig()
-	short := usual
-	short.TrailingLogs = trailing
-	if err := n.raft.ReloadConfig(short); err != nil {
+	keep := func(entries uint64) error {
+		return n.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = entries })
+	}
+	if err := keep(trailing); err != nil {
 		return err
 	}
 	done := make(chan error, 1)
@@ -103,5 +103,5 @@ func (n *Node) compact(ctx context.Context, trailing uint64) (err error) {
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
-	return errors.Join(err, n.raft.ReloadConfig(usual))
+	return errors.Join(err, keep(n.cfg.SnapshotThreshold))
 }

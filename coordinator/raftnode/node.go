@@ -15,6 +15,9 @@ import (
 	"github.com/quorate/quorate/coordinator/raftnode/internal/former"
 )
 
+// pooledConnections is how many idle connections a node keeps to each peer.
+const pooledConnections = 3
+
 // Node is one running raft node. All methods are safe for concurrent use.
 type Node struct {
 	cfg    Config
@@ -29,9 +32,10 @@ type Node struct {
 	failure  chan error // the first fatal error
 	failOnce sync.Once
 	stop     context.CancelFunc // of the goroutines below
-	wg       sync.WaitGroup     // watchLeadership, watchMembers
+	wg       sync.WaitGroup     // the goroutines that Open starts
 
 	removing   sync.Mutex // held by Remove
+	reloading  sync.Mutex // held by reload
 	callers    callers
 	leadership leadership
 	verifier   verifier
@@ -87,7 +91,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	t := cfg.Timeouts
 	n.trans = transport{raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: n.stream, MaxPool: 3, Timeout: max(5*t.Heartbeat, 500*time.Millisecond), Logger: logger,
+		Stream: n.stream, MaxPool: pooledConnections, Logger: logger,
+		Timeout: max(5*t.Heartbeat, t.Stall, 500*time.Millisecond), // an answer waits for a disk write
 		// Disable pipelining. If a follower refuses an entry, a pipeline can deadlock
 		// (hashicorp/raft#612). Then the follower gets heartbeats but no entries while this
 		// node leads, and raft never shuts down. Pipelining would gain little: one message
@@ -114,8 +119,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.progress.FSM = cfg.FSM
 	state := &restoreGuard{FSM: &n.progress, fail: n.fail}
+	campaigns := &campaigner{transport: n.trans, ctx: n.stream.ctx, timeout: t.Election}
 	err = restore(cfg.DataDir, func() (err error) {
-		n.raft, err = raft.NewRaft(conf, state, logs, stable, snaps, n.trans)
+		n.raft, err = raft.NewRaft(conf, state, logs, stable, snaps, campaigns)
 		return err
 	})
 	switch {
@@ -125,13 +131,24 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("open raft node: %w; replace this node: start it with an empty data directory, and run `quoratectl cluster replace %s`",
 			err, cfg.Node)
 	}
+	n.raft.RegisterObserver(raft.NewObserver(nil, false, campaigns.observe))
 	n.ready.Store(n.raft)
 	running, stop := context.WithCancel(context.Background())
 	n.stop = stop
 	n.wg.Go(func() { n.watchLeadership(running) })
+	n.wg.Go(func() { n.watchLeader(running) })
 	n.wg.Go(func() { n.watchMembers(running) })
 	n.wg.Go(func() { n.boundLog(running, logs) })
 	return n, nil
+}
+
+// reload changes some of raft's settings, and keeps the others.
+func (n *Node) reload(change func(*raft.ReloadableConfig)) error {
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	c := n.raft.ReloadableConfig()
+	change(&c)
+	return n.raft.ReloadConfig(c)
 }
 
 // fail stops the node. Only the first error counts.

@@ -156,7 +156,7 @@ spec:
 - {name: QUORATE_RESTORE_WAIT, value: "true"}
 {{- end }}
 {{- if .Values.nodes }}
-- {name: QUORATE_RAFT_HEARTBEAT, value: 5s}
+- {name: QUORATE_RAFT_STALL, value: 25s}   # for large commits across regions
 {{- end }}
 {{- if .Values.rules }}
 - {name: QUORATE_RULES, value: /rules}

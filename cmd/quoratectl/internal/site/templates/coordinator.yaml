@@ -20,8 +20,10 @@ raft_addr: {{ quote ($s.Listen $c.Machine $c.Raft) }}
 admin_addr: {{ quote ($s.ListenLocally $c.Machine $c.Admin) }}
 {{- if not $s.Local }}
 
-# This suits coordinators in several regions. Within one region, 2s replaces a dead leader sooner.
-raft_heartbeat: 5s
+# With this heartbeat timeout, a crashed leader is replaced before the regions' leases expire.
+raft_heartbeat: 2s
+# Across regions, a large commit can take longer than the default allows.
+raft_stall: 25s
 {{- end }}
 
 tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}
