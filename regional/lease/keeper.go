@@ -14,6 +14,9 @@ type Config struct {
 	Timing quota.Timing
 	// Rand returns a random number in [0, 1). It spreads the syncs of many agents.
 	Rand func() float64
+	// Eager lets the leases outlast an election across regions, at the cost of more syncs: see eagerPace. Safety does not
+	// depend on it.
+	Eager bool
 }
 
 // maxSkew is how far two clocks may disagree between two readings, beyond the
@@ -69,7 +72,7 @@ type reading struct {
 
 // New returns a keeper that has never spoken to a coordinator.
 func New(cfg Config) *Keeper {
-	return &Keeper{cfg: cfg, schedule: schedule{maxBackoff: min(lastBackoff, quota.MicrosOf(cfg.Timing.TTL)/8)}}
+	return &Keeper{cfg: cfg, schedule: newSchedule(cfg)}
 }
 
 // Report is what a sync reports in addition to the region's state.

@@ -12,12 +12,26 @@ const (
 	reportGap = 100 * quota.Second / 1000
 	// urgentGap is the least time between two syncs, so that a burst of urgent keys shares one.
 	urgentGap = 5 * quota.Second / 1000
-	// The backoff doubles from firstBackoff to lastBackoff, or to TTL/8 if that is less, so that no
-	// lease ends because of an election.
+	// The backoff doubles from firstBackoff to lastBackoff, or to TTL/8 if that is less.
 	firstBackoff = 100 * quota.Second / 1000
 	lastBackoff  = 2 * quota.Second
 	// freeRedirects is how many leader redirects in a row cost no backoff.
 	freeRedirects = 2
+)
+
+// pace is how often an agent syncs while its region has leases, in fractions of the TTL.
+type pace struct {
+	// An idle agent renews after renewal, plus a random part of spread.
+	renewal, spread float64
+	// backoff is the longest one.
+	backoff float64
+}
+
+var (
+	// relaxedPace leaves a third of the TTL for an election.
+	relaxedPace = pace{renewal: 0.4, spread: 0.2, backoff: 1.0 / 8}
+	// eagerPace leaves four fifths, and finds the new leader sooner.
+	eagerPace = pace{renewal: 0.06, spread: 0.04, backoff: 1.0 / 32}
 )
 
 // schedule says when the next sync is due, on the agent's monotonic clock.
@@ -31,6 +45,20 @@ type schedule struct {
 	maxBackoff quota.Micros // the longest backoff
 	failures   int
 	redirects  int
+
+	pace pace
+	ttl  quota.Micros
+	// leasedUntil is when the last renewal runs out. After that, a quick retry saves no lease.
+	leasedUntil quota.Micros
+}
+
+func newSchedule(cfg Config) schedule {
+	ttl := quota.MicrosOf(cfg.Timing.TTL)
+	s := schedule{maxBackoff: min(lastBackoff, ttl/8), pace: relaxedPace, ttl: ttl}
+	if cfg.Eager {
+		s.pace = eagerPace
+	}
+	return s
 }
 
 // Pending says what waits to be reported.
@@ -83,18 +111,22 @@ func (s *schedule) sent(now Clock) {
 	s.sentAt, s.renewAt, s.notBefore = now.Mono, now.Mono, 0
 }
 
-// answered spreads the renewals over TTL*U(0.4, 0.6), so that the agents that
+// answered spreads the renewals, so that the agents that
 // reconnect together after a leader change do not stay together.
 func (s *schedule) answered(now Clock, ttl time.Duration, random func() float64) {
 	s.failures, s.redirects = 0, 0
 	s.jitter = random()
-	s.renewAt = s.sentAt + quota.Micros((0.4+0.2*random())*float64(quota.MicrosOf(ttl)))
+	s.renewAt = s.sentAt + quota.Micros((s.pace.renewal+s.pace.spread*random())*float64(quota.MicrosOf(ttl)))
 	s.notBefore = now.Mono
+	s.leasedUntil = s.sentAt + s.ttl
 }
 
 func (s *schedule) failed(now Clock, random func() float64) {
 	// Half of the backoff is random.
 	wait := min(s.maxBackoff, firstBackoff<<min(s.failures, 10))
+	if now.Mono < s.leasedUntil {
+		wait = min(wait, quota.Micros(s.pace.backoff*float64(s.ttl)))
+	}
 	s.failures++
 	s.started = true
 	s.renewAt = now.Mono

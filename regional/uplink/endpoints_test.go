@@ -27,3 +27,21 @@ func TestASilentLeaderIsAskedLast(t *testing.T) {
 		t.Errorf("asked %s and know %v, want the named address and the three nodes", got, e.order)
 	}
 }
+
+func TestANodeThatIsDownIsSkippedForTheTimeOfAnElection(t *testing.T) {
+	e := endpoints{order: []string{"a", "b", "c"}}
+	e.next()
+	e.failed()
+	asked := ""
+	for range 13 {
+		asked += e.next()
+	}
+	if want := "bcbcbcbcbcbca"; asked != want {
+		t.Errorf("asked %s, want %s", asked, want)
+	}
+	e.failed()
+	e.leader = "a"
+	if have := e.next(); have != "a" {
+		t.Errorf("asked %s, although a follower has named a", have)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/agentloop"
 )
 
@@ -15,7 +16,9 @@ import (
 type leader struct {
 	u         *Uplink
 	endpoints endpoints
-	link      *link     // nil when there is none
+	link      *link // nil when there is none
+	served    bool  // the link has brought a message
+	spares    spares
 	began     time.Time // when the agent has started
 	// incarnation is the store that the last report spoke for, and activity what it said of decisions.
 	incarnation string
@@ -25,9 +28,18 @@ type leader struct {
 }
 
 func (l *leader) Open(ctx context.Context) (err error) {
-	if l.link == nil {
-		l.link, err = l.u.connect(ctx, l.endpoints.next())
+	if l.link != nil {
+		return nil
 	}
+	endpoint := l.endpoints.next()
+	conn, ok := l.spares.take(endpoint, l.u.cfg.Timing.TTL)
+	if !ok {
+		if conn, err = l.u.dial(endpoint); err != nil {
+			return err
+		}
+	}
+	l.served = false
+	l.link, err = l.u.connect(ctx, endpoint, conn)
 	return err
 }
 
@@ -73,6 +85,8 @@ func (l *leader) Take() (*agentloop.Message, bool, error) {
 	if m == nil {
 		return nil, lost, err
 	}
+	l.served = true
+	l.spares.closeAll()
 	l.protocol = m.protocol
 	l.u.rounds.answered(l.link, &m.resp, l.incarnation)
 	l.u.follower.answered(l.link, m)
@@ -82,17 +96,42 @@ func (l *leader) Take() (*agentloop.Message, bool, error) {
 func (l *leader) Answered() bool { return l.link.answered() }
 
 func (l *leader) Close(why error) (moved bool) {
+	_, follows := quoratev1.Leader(why)
+	elected := says(why, "just been elected") // it serves in a moment
 	if l.link != nil {
-		l.u.rounds.disconnected()
-		l.u.follower.route.Store(nil)
-		l.link.close()
-		l.link = nil
+		l.dropLink(follows || elected)
 	}
-	if to := redirected(why); to != "" {
+	switch to := redirected(why); {
+	case why == nil:
+		l.spares.closeAll()
+	case to != "":
 		l.endpoints.leader = to
 		return true
+	case says(why, "max_age"): // coordinators end old connections
+		return true
+	case elected:
+		l.endpoints.leader = l.endpoints.asked
+	case !follows:
+		l.endpoints.failed()
 	}
-	return why != nil && strings.Contains(why.Error(), "max_age") // coordinators end old connections
+	return false
+}
+
+// says tells apart the errors that have the same gRPC code as a node that is down.
+func says(err error, text string) bool { return err != nil && strings.Contains(err.Error(), text) }
+
+// dropLink ends the stream. It keeps the connection to a node that is up, unless rounds may still use it, or it goes
+// to the only endpoint, which is probably a load balancer.
+func (l *leader) dropLink(up bool) {
+	l.u.rounds.disconnected()
+	l.u.follower.route.Store(nil)
+	l.link.close()
+	if up && !l.served && len(l.endpoints.order) > 1 {
+		l.spares[l.link.endpoint] = l.link.conn
+	} else {
+		_ = l.link.conn.Close() // nothing more is sent
+	}
+	l.link = nil
 }
 
 // String returns the address of the link, empty without one.

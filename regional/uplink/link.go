@@ -30,7 +30,7 @@ const (
 type link struct {
 	endpoint string
 	now      func() lease.Clock
-	conn     *grpc.ClientConn
+	conn     connection
 	stream   grpc.BidiStreamingClient[quoratev1.SyncRequest, quoratev1.SyncResponse]
 	cancel   context.CancelFunc
 	done     chan struct{} // closed when the reader has ended
@@ -59,9 +59,8 @@ type redirect struct {
 func (r *redirect) Error() string { return fmt.Sprintf("leader is at %s: %v", r.to, r.err) }
 func (r *redirect) Unwrap() error { return r.err }
 
-// connect opens a stream to endpoint, within the time for an answer. The stream
-// lives until close.
-func (u *Uplink) connect(ctx context.Context, endpoint string) (*link, error) {
+// dial returns a new connection to endpoint. It connects when it is first used.
+func (u *Uplink) dial(endpoint string) (connection, error) {
 	timeout := u.cfg.Timing.Answer
 	target := endpoint
 	options := []grpc.DialOption{
@@ -78,12 +77,18 @@ func (u *Uplink) connect(ctx context.Context, endpoint string) (*link, error) {
 	}
 	conn, err := grpc.NewClient(target, options...)
 	if err != nil {
-		return nil, fmt.Errorf("dial coordinator %s: %w", endpoint, err)
+		return connection{}, fmt.Errorf("dial coordinator %s: %w", endpoint, err)
 	}
+	return connection{conn, time.Now()}, nil
+}
+
+// connect opens a stream to endpoint, within the time for an answer. The stream
+// lives until close. After an error, conn is closed.
+func (u *Uplink) connect(ctx context.Context, endpoint string, conn connection) (*link, error) {
 	// The stream outlives ctx, because the last report needs it. But ctx and the timeout end the
 	// attempt to open it.
 	streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	expire := time.AfterFunc(timeout, cancel)
+	expire := time.AfterFunc(u.cfg.Timing.Answer, cancel)
 	detach := context.AfterFunc(ctx, cancel)
 	stream, err := quoratev1.NewLeaseClient(conn).Sync(streamCtx)
 	if !expire.Stop() && err == nil {
@@ -185,11 +190,10 @@ func (l *link) answered() bool {
 	return slices.ContainsFunc(l.queue, func(m received) bool { return m.resp.Seq != 0 })
 }
 
-// close ends the stream and waits for the reader.
+// close ends the stream and waits for the reader. The connection stays open.
 func (l *link) close() {
 	l.cancel()
 	<-l.done
-	_ = l.conn.Close()
 }
 
 // classify turns the answer of a follower into a redirect, and the answer of a wrong port into a

@@ -118,12 +118,12 @@ func New(cfg Config) *Uplink {
 		cfg.Clocks = ReadClocks
 	}
 	u := &Uplink{cfg: cfg, metrics: newMetrics(cfg.Registerer), urgent: make(chan struct{}, 1), problems: problemLog{log: cfg.Logger}}
-	u.leader = &leader{u: u, endpoints: newEndpoints(cfg.Coordinators), began: time.Now()}
+	u.leader = &leader{u: u, endpoints: newEndpoints(cfg.Coordinators), spares: spares{}, began: time.Now()}
 	u.prepared = make(chan struct{}, 1)
 	u.rounds, u.follower.rerouted = newRounds(u), make(chan struct{}, 1)
 	u.status.Store(&Status{Phase: lease.Connecting})
 	u.loop = agentloop.New(agentloop.Config{
-		Keeper: lease.Config{Region: cfg.Region, Agent: cfg.Agent, Timing: cfg.Timing, Rand: rand.Float64},
+		Keeper: lease.Config{Region: cfg.Region, Agent: cfg.Agent, Timing: cfg.Timing, Rand: rand.Float64, Eager: true},
 		Link:   u.leader, Store: cfg.Store, Local: cfg.Local, Demand: cfg.Demand, Events: u.events(),
 		Prepare: u.rounds.prepare,
 		Clocks:  u.readNow, WithTimeout: context.WithTimeout, StoreTimeout: cfg.StoreTimeout,
