@@ -22,7 +22,17 @@ Name each machine as the others reach it. One machine can have a coordinator and
 a kind on one machine, add a port. A coordinator at HOST:7700 uses 7700, 7701, 7780 and 7790; an agent
 at HOST:8100 uses 8100 to 8102.
 
+Put the coordinators into three regions. With two regions, put the third coordinator at a third site,
+or else two into the busier region and one into the other: see docs/failover.md.
+
 If all machines are localhost, the cluster runs where the files are written.`
+
+// twoRegionAdvice is printed because init cannot see in which regions the coordinators are.
+const twoRegionAdvice = `
+With two regions, run one coordinator in each and one at a third site, so that a quorum survives the loss
+of either region. Without a third site, run two in the busier region and one in the other, which can take
+over with "quorate-coordinator recover". Never run all in one region: see docs/failover.md.
+`
 
 const initExample = `  quoratectl init --coordinators c1.example.com,c2.example.com,c3.example.com \
     --agents us=us-1.example.com,us=us-2.example.com,eu=eu-1.example.com,eu=eu-2.example.com \
@@ -117,6 +127,9 @@ func printFolders(w io.Writer, s *site.Site, folders []site.Folder) error {
 		for _, command := range f.Commands {
 			fmt.Fprintf(w, "  %s\n", command)
 		}
+	}
+	if len(s.Regions) == 2 && !s.Local {
+		fmt.Fprint(w, twoRegionAdvice)
 	}
 	_, err := fmt.Fprintln(w, "\nThe certificates last a year. Doctor warns two weeks before their end.")
 	return err

@@ -30,6 +30,9 @@ func (s *Set) SmallShares(regions quota.Shares) (warnings Problems) {
 	return warnings
 }
 
+// NamesEnforcement reports whether the document chooses the limit's enforcement. If not, it is strict by default.
+func (l *Limit) NamesEnforcement() bool { return l.enforcementWritten }
+
 // smallShare says that a limit has a small share and what to write, or nothing.
 func (l *Limit) smallShare(regions quota.Shares) string {
 	if l.enforcementWritten || l.Burst == 0 || l.Rate.Per >= quota.MicrosOf(day) || l.Shape {
@@ -49,6 +52,6 @@ func (l *Limit) smallShare(regions quota.Shares) string {
 	if l.windowed() {
 		line = "`quota: {algorithm: token_bucket, enforcement: local_first}`"
 	}
-	return fmt.Sprintf("leaves the region %s %d of %s; a visitor who sends more at once waits for another region. "+
+	return fmt.Sprintf("leaves the region %s %d of %s; a client that sends more at once waits for another region. "+
 		"Write %s, or `enforcement: strict` if the limit must never be exceeded", where, least.Floor(), l, line)
 }

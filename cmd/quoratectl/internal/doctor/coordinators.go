@@ -12,7 +12,7 @@ import (
 func checkTolerance(s health.Status) check {
 	var problems []string
 	if s.FailureTolerance < 1 {
-		problems = []string{"no coordinator may fail"}
+		problems = []string{"no coordinator may fail without a loss of quorum"}
 	}
 	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems,
 		"Start the missing nodes, or add one: quoratectl cluster add NODE")

@@ -18,6 +18,6 @@ func checkCrowds(nodes []health.Node) []check {
 	if len(problems) == 0 {
 		return nil
 	}
-	const advice = "If the rule limits addresses or free keys, write `enforcement: local_first` in its `quota`"
+	const advice = "If the rule limits IP addresses or free API keys, write `enforcement: local_first` in its `quota`"
 	return []check{result("leases", "", problems, advice)}
 }

@@ -43,6 +43,18 @@ type check struct {
 	OK     bool   `json:"ok"`
 	Found  string `json:"found"`
 	Advice string `json:"advice"` // empty if all is well
+	// Details has a line for each limit that the check is about.
+	Details []string `json:"details,omitempty"`
+}
+
+// firstDetails returns as many details as a table has room for.
+func (c check) firstDetails() []string {
+	const most = 3
+	if len(c.Details) <= most+1 {
+		return c.Details
+	}
+	rest := fmt.Sprintf("and %d more, which `quoratectl doctor -o json` lists", len(c.Details)-most)
+	return append(slices.Clone(c.Details[:most]), rest)
 }
 
 // result returns a check that is OK if there are no problems. Then good says what was found.
@@ -58,7 +70,7 @@ func Examine(f Facts) Report {
 	s := f.Status
 	all := []check{
 		result("coordinators", fmt.Sprintf("%s, %s leads", show.Plural(s.Voters, "voter"), s.Leader), s.Problems,
-			"Start the missing nodes, or look at their logs"),
+			"Start the missing nodes, or check their logs"),
 		checkTolerance(s), checkVersions(s.Nodes),
 	}
 	all = append(all, checkZones(s.Nodes)...)
@@ -76,7 +88,7 @@ func Examine(f Facts) Report {
 func askedOfLeader(f Facts) []check {
 	if f.RegionsError != nil {
 		problems := []string{"unknown yet: " + f.RegionsError.Error()}
-		return []check{result("regions", "", problems, "Repair the coordinators first")}
+		return append(checkLostQuorum(f.Status.Nodes), result("regions", "", problems, "Fix the coordinators first"))
 	}
 	regions, nodes := f.Regions, f.Status.Nodes
 	// Nothing is wrong with agents that wait for the first rules.
@@ -86,7 +98,7 @@ func askedOfLeader(f Facts) []check {
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
 	all = append(all, checkEviction(regions.GetRegions())...)
 	all = append(all, checkUncounted(regions.GetRegions())...)
-	all = append(all, checkShares(f.Rules, regions.GetRegions())...)
+	all = append(all, checkLimits(f.Rules, regions.GetRegions())...)
 	all = append(all, checkStranded(f.Rules)...)
 	return all
 }
@@ -102,6 +114,9 @@ func (r Report) Draw(w io.Writer) error {
 			rows = append(rows, []string{c.Check, "warning", c.Found + ". " + c.Advice})
 		default:
 			rows = append(rows, []string{c.Check, "ok", c.Found})
+		}
+		for _, detail := range c.firstDetails() {
+			rows = append(rows, []string{" ", " ", "- " + detail}) // an empty cell would be drawn as a dash
 		}
 	}
 	return output.Columns(w, []string{"CHECK", "STATE", "FOUND"}, rows)

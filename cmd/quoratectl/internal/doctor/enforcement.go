@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -25,8 +26,8 @@ func checkUncounted(regions []*quoratev1.Region) []check {
 		return nil
 	}
 	return []check{result("local_first", "", problems,
-		"Clients can have the whole limit in each region. Look at the link to the leader, at its load, "+
-			"and at quorate_local_first_keys beside the setting local_first_keys")}
+		"Clients can get the whole limit in each region. Check the link to the leader and its load, "+
+			"and compare quorate_local_first_keys with the setting local_first_keys")}
 }
 
 // SmallShares returns the warnings of rules.Set.SmallShares, if a cluster of this version can follow their advice.
@@ -34,22 +35,35 @@ func SmallShares(set *rules.Set, regions []*quoratev1.Region, cluster uint32) ru
 	if quota.ClusterVersion(cluster) < quota.EnforcementVersion {
 		return nil
 	}
-	var shares quota.Shares
+	return set.SmallShares(weightsOf(regions))
+}
+
+func weightsOf(regions []*quoratev1.Region) (shares quota.Shares) {
 	for _, r := range regions {
 		if !r.GetRemoved() {
 			shares = append(shares, quota.Share{Region: r.GetName(), Weight: r.GetWeight()})
 		}
 	}
-	return set.SmallShares(shares)
+	return shares
 }
 
-// checkShares warns of rules under which visitors wait. The cluster works as it was told, so it stays healthy.
-func checkShares(inForce *quoratev1.GetRulesResponse, regions []*quoratev1.Region) []check {
-	set, err := rules.Accepted(quoratev1.ToSources(inForce.GetSources()))
+// checkLimits makes the checks that read the rules.
+func checkLimits(inEffect *quoratev1.GetRulesResponse, regions []*quoratev1.Region) []check {
+	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
 	if err != nil {
 		return nil // they are of a later release
 	}
-	warnings := SmallShares(set, regions, inForce.GetClusterVersion())
+	strict := strictLimits(set, weightsOf(regions))
+	return slices.Concat(
+		checkLostRegions(regions, strict),
+		checkChoices(strict, quota.ClusterVersion(inEffect.GetClusterVersion())),
+		checkZeroShares(strict),
+		checkShares(SmallShares(set, regions, inEffect.GetClusterVersion())),
+	)
+}
+
+// checkShares warns of rules under which clients wait. The cluster works as it was told, so it stays healthy.
+func checkShares(warnings rules.Problems) []check {
 	if len(warnings) == 0 {
 		return nil
 	}

@@ -10,36 +10,64 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+// regionState is what the leader knows of a region.
+type regionState int
+
+const (
+	connected regionState = iota
+	drained
+	unbooked // removed, with charges that may not be booked
+	withoutRedis
+	unheard // by a leader that is new
+	unreachable
+)
+
+func stateOf(r *quoratev1.Region) regionState {
+	switch {
+	case r.GetDraining() && r.GetNotDrained() == "":
+		return drained
+	case health.AwaitsBooking(r):
+		return unbooked
+	case r.GetWithoutRedis():
+		return withoutRedis
+	case r.GetSession() != 0 && r.GetHeardUs() < 0:
+		return unheard
+	case r.GetSession() == 0 || r.GetSilent() || len(r.GetAgents()) == 0:
+		return unreachable
+	}
+	return connected
+}
+
 func checkRegions(regions []*quoratev1.Region) check {
 	if len(regions) == 0 {
 		return result("regions", "", []string{"there are no regions"}, "Add them: quoratectl regions add NAME")
 	}
 	var away, unknown []string
 	for _, r := range regions {
-		switch {
-		case r.GetDraining() && r.GetNotDrained() == "":
-		case health.AwaitsBooking(r):
+		switch stateOf(r) {
+		case connected, drained:
+		case unbooked:
 			away = append(away, r.GetName()+" is removed, and may have charges that are not booked")
-		case r.GetWithoutRedis():
+		case withoutRedis:
 			away = append(away, "agents of "+r.GetName()+" do not reach its Redis")
-		case r.GetSession() != 0 && r.GetHeardUs() < 0:
+		case unheard:
 			unknown = append(unknown, r.GetName()+" is unknown yet, because the leader is new")
-		case r.GetSession() == 0 || r.GetSilent() || len(r.GetAgents()) == 0:
+		case unreachable:
 			away = append(away, r.GetName()+" has no agent that is connected")
 		}
 	}
 	if len(away) == 0 {
-		return result("regions", show.Plural(len(regions), "region"), unknown, "Ask again in 15 seconds")
+		return result("regions", show.Plural(len(regions), "region"), unknown, "Retry in 15 seconds")
 	}
-	return result("regions", "", append(away, unknown...), "Look at the logs of its agents, and at its Redis")
+	return result("regions", "", append(away, unknown...), "Check the logs of its agents, and its Redis")
 }
 
 // checkAgents finds agents that are connected and refused. Agents of a region that are refused for the same reason are
 // one problem.
 func checkAgents(a *quoratev1.ListRegionsResponse) check {
-	connected := 0
+	agents := 0
 	for _, r := range a.GetRegions() {
-		connected += len(r.GetAgents())
+		agents += len(r.GetAgents())
 	}
 	var problems []string
 	all := a.GetRefused()
@@ -56,5 +84,5 @@ func checkAgents(a *quoratev1.ListRegionsResponse) check {
 		problems = append(problems, fmt.Sprintf("the coordinators refuse %s of region %s: %s",
 			strings.Join(names, ", "), first.GetRegion(), first.GetReason()))
 	}
-	return result("agents", show.Plural(connected, "agent"), problems, "Stop agents that nobody needs any more")
+	return result("agents", show.Plural(agents, "agent"), problems, "Stop agents that nobody needs any more")
 }

@@ -26,7 +26,7 @@ func checkRules(nodes []health.Node, regions *quoratev1.ListRegionsResponse) che
 	for _, p := range slices.Sorted(maps.Keys(by)) {
 		problems = append(problems, strings.Join(by[p], ", ")+": "+strings.ReplaceAll(p, "\n", "; "))
 	}
-	return result("rules", "", problems, "Correct that; the coordinators read their --rules again by themselves")
+	return result("rules", "", problems, "Fix that; the coordinators reload their --rules automatically")
 }
 
 func checkConfig(a *quoratev1.ListRegionsResponse) check {
@@ -36,7 +36,7 @@ func checkConfig(a *quoratev1.ListRegionsResponse) check {
 			problems = append(problems, r.GetName()+" has old rules")
 		}
 	}
-	return result("rules", "the same in all regions", problems, "Wait for a minute, then look at the logs of the agents")
+	return result("rules", "the same in all regions", problems, "Wait for a minute, then check the logs of the agents")
 }
 
 // checkStranded finds records that no rule counts. It returns no check while all are counted.

@@ -27,7 +27,7 @@ func checkTLS(f Facts) check {
 	for _, a := range tlsfiles.Exposed(slices.Compact(addresses)...) {
 		problems = append(problems, "everybody who reaches "+a+" can change all limits")
 	}
-	return result("TLS", "off, on this machine only", problems, "Use certificates: quoratectl certs init")
+	return result("TLS", "off, on this machine only", problems, "Enable mTLS: quoratectl certs init")
 }
 
 // soon is how long before its end a certificate should be renewed, as in the alerts.

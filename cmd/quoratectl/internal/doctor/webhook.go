@@ -45,7 +45,7 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 	switch {
 	case failing && age+paused > failingFor:
 		return result(name, "", []string{found},
-			"Repair the receiver: it must answer 2xx, also to events that it ignores")
+			"Fix the receiver: it must answer 2xx, also to events that it ignores")
 	case age > lateAfter:
 		return result(name, "", []string{found}, "Let the receiver answer faster, or choose fewer webhook_events")
 	}

@@ -1,0 +1,79 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// checkLostRegions says what unreachable regions cost the customers of the others, and how to end that.
+func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit) []check {
+	var lost, healthy, commands []string
+	for _, r := range regions {
+		switch stateOf(r) {
+		case connected:
+			healthy = append(healthy, r.GetName())
+		case unreachable:
+			lost = append(lost, r.GetName())
+			commands = append(commands, "quoratectl regions rm "+r.GetName()+" --force")
+		default:
+		}
+	}
+	if len(lost) == 0 || len(healthy) == 0 || len(limits) == 0 {
+		return nil
+	}
+	names := strings.Join(lost, ", ")
+	found := fmt.Sprintf("customers in healthy regions (%s) are being denied when they need the quota held by %s, "+
+		"under %s", strings.Join(healthy, ", "), names, show.Plural(len(limits), "strict limit"))
+	return []check{result("denials", "", []string{found},
+		"To end that, restore "+names+", or move the traffic away and run: "+strings.Join(commands, "; "))}
+}
+
+// checkLostQuorum says what a cluster without a leader costs its customers, and how to end that.
+func checkLostQuorum(nodes []health.Node) []check {
+	const harm = "customers in healthy regions are being denied beyond their region's standing share of strict limits"
+	answering := slices.DeleteFunc(slices.Clone(nodes), func(n health.Node) bool { return !n.Reachable })
+	if len(answering) == 0 {
+		return []check{result("denials", "", []string{"if the agents reach no coordinator either, " + harm},
+			"Restart the coordinators. If all their data is lost, start new ones with --restore BACKUP")}
+	}
+	survivor := answering[0]
+	for _, n := range answering {
+		if n.Leader != "" {
+			return nil
+		}
+		if n.AppliedIndex > survivor.AppliedIndex {
+			survivor = n
+		}
+	}
+	if len(survivor.Members) == 0 { // the cluster has not started yet
+		return nil
+	}
+	return []check{result("denials", "", []string{"without a leader, " + harm}, quorumAdvice(survivor, answering))}
+}
+
+// quorumAdvice names the recovery only if the nodes that answer are no quorum.
+func quorumAdvice(survivor health.Node, answering []health.Node) string {
+	var lost []string
+	voters := 0
+	for _, m := range survivor.Members {
+		if !m.Voter {
+			continue
+		}
+		voters++
+		hasData := func(n health.Node) bool { return n.Node == m.Node && len(n.Members) > 0 }
+		if !slices.ContainsFunc(answering, hasData) {
+			lost = append(lost, m.Node)
+		}
+	}
+	if voters-len(lost) > voters/2 {
+		return "A quorum is running. If it elects no leader within seconds, check the network between the nodes"
+	}
+	return fmt.Sprintf("To end that, restart %s. If they are lost for good, stop %s and run there: "+
+		"quorate-coordinator recover --config FILE --lost %s (see docs/failover.md#quorum-is-lost)",
+		strings.Join(lost, ", "), survivor.Node, strings.Join(lost, ","))
+}

@@ -1,0 +1,166 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// strictLimit is a limit that can deny too much in a failure.
+type strictLimit struct {
+	*rules.Limit
+	id string
+	// smallest and largest are standing shares, as fractions of the limit. Regions with weight 0 are left out.
+	smallest, largest float64
+	regions           int
+	// unshared are the regions whose standing share is 0.
+	unshared []string
+}
+
+// strictLimits returns the strict limits that are enforced, those with the smallest shares first.
+func strictLimits(set *rules.Set, regions quota.Shares) (all []strictLimit) {
+	for _, r := range set.Rules() {
+		for i := range r.Limits {
+			l := &r.Limits[i]
+			deniesAll := l.Burst == 0 && !l.Prepaid()
+			if r.Shadow || l.Enforcement != rules.EnforcementStrict || l.IsMeter() || deniesAll {
+				continue
+			}
+			all = append(all, newStrictLimit(strings.TrimSpace(r.ID+" "+l.Name), l, regions))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b strictLimit) int { return cmp.Compare(a.smallest, b.smallest) })
+	return all
+}
+
+func newStrictLimit(id string, l *rules.Limit, regions quota.Shares) strictLimit {
+	s := strictLimit{Limit: l, id: id, smallest: 1}
+	for _, r := range regions {
+		if weight, _ := l.WeightOf(r.Region, regions); weight == 0 {
+			continue
+		}
+		share := shareOf(l, r.Region, regions)
+		s.regions++
+		s.smallest = min(s.smallest, share)
+		s.largest = max(s.largest, share)
+		if share == 0 {
+			s.unshared = append(s.unshared, r.Region)
+		}
+	}
+	return s
+}
+
+// shareOf returns a region's standing share as a fraction of the limit.
+func shareOf(l *rules.Limit, region string, regions quota.Shares) float64 {
+	limit := l.Limit
+	if l.IsBudget() {
+		limit.Alone = 0
+	}
+	if l.Prepaid() {
+		limit.Burst = quota.Whole(quota.PPM) // any balance that is large enough not to be rounded
+	}
+	share := limit.StandingShare(region, regions).Burst
+	if l.IsBudget() && limit.Standing > 0 && limit.Burst.Floor() >= int64(len(regions)) {
+		share = max(share, quota.Token) // an allowance is at least one request
+	}
+	return float64(share) / float64(limit.Burst)
+}
+
+// amount returns a fraction of the limit in the limit's own terms.
+func (l strictLimit) amount(fraction float64) string {
+	if l.Prepaid() {
+		return fmt.Sprintf("%.3g %%", 100*fraction)
+	}
+	requests := fraction * float64(l.RequestsPerUnit)
+	if requests < 10 {
+		return fmt.Sprintf("%.2g", requests)
+	}
+	return fmt.Sprint(int64(math.Round(requests)))
+}
+
+// keeps says what is left of the limit in each kind of failure.
+func (l strictLimit) keeps() string {
+	alone := l.amount(l.smallest) + " per region"
+	switch {
+	case l.OnDisconnect == rules.OnDisconnectAllow:
+		alone = "everything (fails open)"
+	case l.OnDisconnect == rules.OnDisconnectDeny:
+		alone = "nothing (fails closed)"
+	case l.OnDisconnect == rules.OnDisconnectHold:
+		alone = "its last leases"
+	case l.largest > l.smallest:
+		alone = l.amount(l.smallest) + " to " + l.amount(l.largest) + " per region"
+	}
+	if l.regions < 2 {
+		return alone + " without coordinators"
+	}
+	return fmt.Sprintf("up to %s if a region is lost, and %s without coordinators", l.amount(1-l.largest), alone)
+}
+
+// remedy says what to write so that the limit stays available.
+func (l strictLimit) remedy(cluster quota.ClusterVersion) string {
+	if l.Shape {
+		return "with `shape: true` it cannot be local_first"
+	}
+	keys := "enforcement: local_first"
+	needs := quota.EnforcementVersion
+	switch {
+	case l.IsBudget():
+		needs = quota.FailoverVersion
+		if !l.InFixedWindows() && !l.Prepaid() {
+			keys = "algorithm: fixed_window, " + keys
+		}
+	case l.InFixedWindows() || l.Algorithm == rules.SlidingWindow:
+		keys = "algorithm: token_bucket, " + keys
+	}
+	text := "add `quota: {" + keys + "}`"
+	if cluster < needs {
+		text += " after `quoratectl cluster upgrade`"
+	}
+	return text
+}
+
+// checkChoices warns of limits that are strict only by default, and lose something in a failure.
+func checkChoices(limits []strictLimit, cluster quota.ClusterVersion) []check {
+	var details []string
+	for _, l := range limits {
+		if !l.NamesEnforcement() && l.smallest < 1 {
+			details = append(details, fmt.Sprintf("%s (%s) keeps %s: %s", l.id, l.Limit, l.keeps(), l.remedy(cluster)))
+		}
+	}
+	if len(details) == 0 {
+		return nil
+	}
+	return []check{{
+		Check: "enforcement", OK: true, Details: details,
+		Found: "a failover can cause wrong denials under " + show.Plural(len(details), "limit") + " without `enforcement`",
+		Advice: "Choose local_first for your own customers, or write `enforcement: strict` where a limit must never be " +
+			"exceeded: see docs/failover.md",
+	}}
+}
+
+// checkZeroShares warns of limits that fail closed without saying so, also if they are strict on purpose.
+func checkZeroShares(limits []strictLimit) []check {
+	var details []string
+	for _, l := range limits {
+		usesShare := l.OnDisconnect != rules.OnDisconnectAllow && l.OnDisconnect != rules.OnDisconnectDeny
+		if usesShare && len(l.unshared) > 0 {
+			details = append(details, fmt.Sprintf("%s (%s) in %s", l.id, l.Limit, strings.Join(l.unshared, ", ")))
+		}
+	}
+	if len(details) == 0 {
+		return nil
+	}
+	return []check{{
+		Check: "zero shares", OK: true, Details: details,
+		Found: "without coordinators, all requests are denied under " + show.Plural(len(details), "strict limit") +
+			" with a standing share of 0",
+		Advice: "Raise `standing_share` or `burst`, use local_first, or set `on_disconnect` to allow or deny",
+	}}
+}
