@@ -31,7 +31,9 @@ func TestQuickStartsDoWhatTheyShow(t *testing.T) {
 		next         []string // pages that go on with the same cluster
 	}{
 		{"../README.md", "", nil},
-		{"../docs/operate.md", "8116 8117 8118", []string{"../docs/one-customer.md", "../docs/cluster.md"}},
+		{"../docs/operate.md", "8116 8117 8118", []string{
+			"../docs/one-customer.md", "../docs/failover.md", "../docs/cluster.md",
+		}},
 		{"../docs/security.md", "8130", nil},
 	} {
 		path := tt.path
@@ -125,7 +127,8 @@ type shown struct {
 // play runs the blocks of one page and of the next ones in one shell, while agents are asked at their HTTP ports.
 // No other page uses the same ports.
 func play(t *testing.T, dir string, p page, agents string, ports int, next ...page) {
-	script := "set -e\ntrap 'kill $(jobs -p); wait' EXIT\nexport QUORATE_ENDPOINTS=localhost:7600 QUORATE_REDIS_TIMEOUT=3s\n"
+	script := "set -e\ntrap 'kill -CONT $(jobs -p) || true; kill $(jobs -p); wait' EXIT\n" +
+		"export QUORATE_ENDPOINTS=localhost:7600 QUORATE_REDIS_TIMEOUT=3s\n"
 	var all []shown
 	blocks := p.blocks()
 	for _, further := range next {
@@ -164,7 +167,7 @@ func play(t *testing.T, dir string, p page, agents string, ports int, next ...pa
 	if strings.Contains(script, "--region $1") {
 		script = onRedis(script)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-c", freePorts(script, ports))
 	shell.Dir = dir
