@@ -31,6 +31,8 @@ quorate_terms_led_total{instance="c2"}                         0x200 1x279
 quorate_region_silence_seconds{instance="c1",region="us"}      4x480
 quorate_region_silence_seconds{instance="c1",region="eu"}      2x480
 quorate_session_connected{instance="us-1"}                     1x480
+quorate_decisions_total{decision="over",reason="global_exhausted"}   0+9x480
+quorate_decisions_total{decision="over",reason="region_unreachable"} 9x480
 quorate_store_breaker_open{instance="us-1"}                    0x480
 quorate_config_outstanding_regions{instance="c1"}              0x480
 quorate_config_outstanding_regions{instance="c2"}              0x480
@@ -78,6 +80,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateNoSpareNode", `quorate_raft_failure_tolerance{instance="c1"}`, "0x480"},
 		{"QuorateManyLeaderChanges", `quorate_terms_led_total{instance="c2"}`, "0+0.1x480"},
 		{"QuorateRegionCutOff", `quorate_region_silence_seconds{instance="c1",region="eu"}`, "0+15x480"},
+		{"QuorateHealthyRegionsDeny", `quorate_decisions_total{decision="over",reason="region_unreachable"}`, "0+9x480"},
 		{"QuorateAgentCutOff", `quorate_session_connected{instance="us-1"}`, "0x480"},
 		{"QuorateRedisAway", `quorate_store_breaker_open{instance="us-1"}`, "1x480"},
 		{"QuorateRulesNotTaken", `quorate_config_outstanding_regions{instance="c1"}`, "1x480"},

@@ -10,63 +10,70 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The coordinators have no leader. After 10 seconds each region serves only its standing share of every limit, so users can be denied too early."
+          summary: "The coordinators have no leader. Customers in healthy regions are being denied beyond their region's standing share of strict limits. Restart the missing nodes. If quorum is lost for good, run `quorate-coordinator recover` on a survivor."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratenoleader
       - alert: QuorateNodeMissing
         expr: quorate_raft_voters - quorate_raft_voters_answering > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} of the coordinators do not answer the leader. Users notice nothing yet."
+          summary: "The leader cannot reach {{ $value }} of the coordinators. Quorum holds. If a region is down with them, customers in healthy regions can be denied: run `quoratectl doctor`."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratenodemissing
       - alert: QuorateNoSpareNode
         expr: quorate_raft_failure_tolerance < 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "If one more coordinator fails, there is no leader, and users can be denied too early. Users notice nothing yet."
+          summary: "If one more coordinator fails, quorum is lost, and strict limits deny customers in all regions. `quoratectl doctor` says whether a lost region causes denials already."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratenosparenode
       # An upgrade of all nodes causes up to one change for each node.
       - alert: QuorateManyLeaderChanges
         expr: sum(increase(quorate_terms_led_total[1h])) > 4
         labels: {severity: warning}
         annotations:
-          summary: "The leader has changed {{ $value | humanize }} times in an hour. At each change regions wait for larger leases, so users can be denied too early."
+          summary: "The leader has changed {{ $value | humanize }} times in an hour. No leases are granted during an election, so customers can be denied below their strict limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratemanyleaderchanges
       - alert: QuorateRegionCutOff
         expr: max by (region) (quorate_region_silence_seconds) > 30
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The coordinators do not hear from region {{ $labels.region }}. It serves only its standing share of every limit, so its users can be denied too early."
+          summary: "Region {{ $labels.region }} is down or partitioned. Unless it was drained, it keeps its share of every strict limit, so customers in healthy regions are being denied when they need that share. To end that, move its traffic away and run `quoratectl regions rm {{ $labels.region }} --force`."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateregioncutoff
+      - alert: QuorateHealthyRegionsDeny
+        expr: sum(rate(quorate_decisions_total{decision="over",reason="region_unreachable"}[1m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Customers in healthy regions are being denied below their limits, {{ $value | humanize }} times a second, because an unreachable region holds the quota. `quoratectl doctor` names it. If it is down, run `quoratectl regions rm REGION --force`."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratehealthyregionsdeny
       - alert: QuorateAgentCutOff
         expr: quorate_session_connected == 0 unless on (job, instance) quorate_store_breaker_open == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Agent {{ $labels.instance }} reaches no coordinator. If no agent of its region does, users there can be denied too early."
+          summary: "Agent {{ $labels.instance }} cannot reach the leader. If its whole region is partitioned, customers there can be denied below their strict limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateagentcutoff
       - alert: QuorateRedisAway
         expr: quorate_store_breaker_open == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Redis does not answer agent {{ $labels.instance }}. The agent serves a small part of every limit from memory, so users can be denied too early."
+          summary: "Redis is unavailable to agent {{ $labels.instance }}. The agent falls back to in-memory counters with a part of each limit, so customers can be denied below their limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateredisaway
       - alert: QuorateRulesNotTaken
         expr: max(quorate_config_outstanding_regions) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} regions still use old rules. Users there have the old limits."
+          summary: "{{ $value }} regions still use old rules. Customers there have the old limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoraterulesnottaken
       - alert: QuorateMistakeInRules
         expr: quorate_rules_in_force == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The rules that {{ $labels.instance }} should have are not in force, probably because of a mistake in them. Users still have the old limits."
+          summary: "The rules that {{ $labels.instance }} should load are not in effect, probably because they are invalid. The old limits still apply."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratemistakeinrules
       # A node begins with 0, and forgets at a restart what it had.
       - alert: QuorateNoBackup
@@ -74,40 +81,40 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "Nobody has taken a backup of the rules for two days. Users notice nothing, unless all coordinators lose their disks."
+          summary: "There has been no backup for two days. If all coordinators lose their disks, newer rules, customer records and usage are lost."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratenobackup
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that, connections with it fail, and users can be denied too early."
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that, connections with it fail, and customers can be denied below their limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratecertificateexpires
       - alert: QuorateHandshakesFail
         expr: increase(quorate_tls_handshake_failures_total[5m]) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Somebody cannot connect to {{ $labels.instance }}, because TLS handshakes fail. If it is an agent or a gateway, its users are affected."
+          summary: "TLS handshakes with {{ $labels.instance }} are failing. If the client is an agent or a gateway, its customers are affected."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratehandshakesfail
-      # The metric begins anew with each leader, so the alert remembers it for an hour.
+      # The metric resets with each leader, so the alert remembers it for an hour.
       - alert: QuorateLimitBroken
         expr: min_over_time(quorate_worst_headroom_tokens[1h]) < 0
         labels: {severity: critical}
         annotations:
-          summary: "The regions together have admitted more than a limit allows. Some user got too much."
+          summary: "Overshoot: the regions together have admitted more than a strict rate limit allows."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratelimitbroken
       - alert: QuorateTooManyKeys
         expr: max(quorate_accounts_used_ratio) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the room for keys that need more than standing shares is used. Beyond 100 %, each region serves only its standing share of other keys, so users can be denied too early."
+          summary: "The table of leased keys is {{ $value | humanizePercentage }} full. When it is full, further keys get only their standing shares, so customers can be denied below their limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratetoomanykeys
       - alert: QuorateBudgetAccountsForgotten
         expr: sum(increase(quorate_budget_accounts_forgotten_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A budget has more keys than the coordinators keep, so they have forgotten the {{ $value | humanize }} that had used least. These users begin again at 0."
+          summary: "A budget has more keys than the coordinators keep, so they have evicted the {{ $value | humanize }} with the least usage. The usage of these customers resets to 0."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetaccountsforgotten
       - alert: QuorateCustomersStranded
         expr: max(quorate_customer_records_stranded) > 0
@@ -120,7 +127,7 @@ groups:
         expr: increase(quorate_budget_crowded_total[5m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The region of agent {{ $labels.instance }} has too many keys whose use of a budget is not booked yet. New users are denied."
+          summary: "The region of agent {{ $labels.instance }} has too many keys whose usage of a budget is not booked yet. New customers are denied."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetscrowded
       - alert: QuorateEventsLate
         expr: max(quorate_webhook_oldest_event_age_seconds) > 900
@@ -132,13 +139,13 @@ groups:
         expr: sum(increase(quorate_webhook_events_total{outcome="dropped"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The webhook has not taken {{ $value | humanize }} events, and they are not sent again. Your billing system has missed thresholds or ends of periods."
+          summary: "The webhook has not accepted {{ $value | humanize }} events, and they are not sent again. Your billing system has missed thresholds or ends of periods."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateeventsdropped
       - alert: QuorateSettlementsDropped
         expr: increase(quorate_settlements_once_total{outcome="dropped"}[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was away for too long. These users have paid their estimates, not their real costs."
+          summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was unavailable for too long. These customers have paid their estimates, not their real costs."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratesettlementsdropped
       - alert: QuorateChargesInDoubt
         expr: increase(quorate_budget_doubtful_total[1h]) > 0
@@ -153,20 +160,20 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The leader misses much of what agent {{ $labels.instance }} admits under local-first rates. Clients can have these limits once in each region."
+          summary: "The leader misses much of what agent {{ $labels.instance }} admits under local-first rate limits. Clients can have these limits once in each region."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratelocalfirstuncounted
       - alert: QuorateUnreadableRecords
         expr: increase(quorate_store_unreadable_records_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Agent {{ $labels.instance }} cannot read a record in its Redis. Users of that key can be denied too early in this region."
+          summary: "Agent {{ $labels.instance }} cannot read a record in its Redis. Clients with that key can be denied below their limits in this region."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateunreadablerecords
       - alert: QuorateDiskNearlyFull
         expr: quorate_data_dir_free_bytes < 1e9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of coordinator {{ $labels.instance }} has {{ $value | humanize1024 }}B left. When it is full, this coordinator stops. Users notice nothing yet."
+          summary: "The disk of coordinator {{ $labels.instance }} has {{ $value | humanize1024 }}B left. When it is full, this coordinator stops. Customers are not affected yet."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratedisknearlyfull
       # timestamp() is the clock of Prometheus when it asked. An answer may take 10 seconds.
       - alert: QuorateClockWrong
@@ -174,12 +181,12 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of agent {{ $labels.instance }} is wrong by {{ $value | humanizeDuration }}. Its users get their daily and monthly quotas too early or too late."
+          summary: "The clock of agent {{ $labels.instance }} is skewed by {{ $value | humanizeDuration }}. Its customers get their daily and monthly quotas too early or too late."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateclockwrong
       - alert: QuorateProcessDown
         expr: up{job=~"quorate-.*"} == 0 or quorate_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not run, is not ready, or cannot be read by Prometheus. Users are affected if no other agent of the region answers them."
+          summary: "{{ $labels.instance }} is down, is not ready, or cannot be scraped. Customers are affected if their region has no other agent."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateprocessdown
