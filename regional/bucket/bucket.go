@@ -49,7 +49,7 @@ type Standing struct {
 	// Base of its slots were free at Since. The others are free one window later. From is not used.
 	Sliding bool
 	// Whole says that the share is the whole limit, and that there are no leases. A fixed window then has all that the
-	// region has not spent, also after the limit was raised.
+	// region has not spent, also after the limit was raised. For a token bucket, see limit_change.go.
 	Whole bool
 	// Config is the version of the configuration that this share is from. It is set to apply an
 	// assignment: only the configuration in force knows what the share was before. It is also set if the
@@ -176,6 +176,10 @@ type Record struct {
 	// 0 for sliding windows.
 	Surrendered quota.Tokens
 	Incarnation string
+	// Limit is the limit that Level belongs to, and Peak what remains of a higher one. Only a token bucket that has the
+	// whole limit sets them.
+	Limit quota.Capacity
+	Peak  Peak
 }
 
 // Holding says which capacity a bucket used at a take.

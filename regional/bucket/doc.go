@@ -38,7 +38,7 @@
 //     brings it below -Debt. In a sliding window they are at most the burst.
 //   - A debt (a level below zero) stays with the record when the capacity changes. The refill or a
 //     credit pays it. The record is kept until then, for at most 20 years. If the store is lost,
-//     the debt is lost.
+//     the debt is lost. A bucket that has the whole limit converts its debt: see limit_change.go.
 //   - Takes that are served in one step have the same results as one after another.
 //   - Rounding favours the limit and never accumulates: the timestamp advances
 //     only by the time that was turned into tokens.

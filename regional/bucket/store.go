@@ -93,6 +93,15 @@ func (s *Store) find(key quota.Key) (Record, bool) {
 	return r.Record, true
 }
 
+// open is find for a bucket that is about to be used.
+func (s *Store) open(now quota.Micros, key quota.Key, st Standing) (Record, bool) {
+	rec, found := s.find(key)
+	if st.isWholeBucket() {
+		rec = rec.under(st.Capacity, now)
+	}
+	return rec, found
+}
+
 // write stores a bucket. It clears the lease of an older session only when the shares of that
 // session have woken. Until then the lease limits the share, even if it covers the share today: a
 // new configuration can raise the share. The lease of a fixed window stays.
@@ -104,7 +113,10 @@ func (s *Store) write(now quota.Micros, key quota.Key, rec Record, inForce quota
 	high := max(now, s.high)
 	wake := s.region.wakes(rec)
 	if rec.Session != s.region.Session && high >= s.region.Woke && standing.Lasts == 0 {
-		rec = Record{Level: rec.Level, At: rec.At, Prefetched: rec.Prefetched, PrefetchedUntil: rec.PrefetchedUntil}
+		rec = Record{
+			Level: rec.Level, At: rec.At, Prefetched: rec.Prefetched, PrefetchedUntil: rec.PrefetchedUntil,
+			Limit: rec.Limit, Peak: rec.Peak,
+		}
 	}
 	rec.Incarnation = s.region.Incarnation
 	kept := s.region.leased(rec) && standing.Lasts == 0
@@ -112,6 +124,9 @@ func (s *Store) write(now quota.Micros, key quota.Key, rec Record, inForce quota
 		wake, inForce = 0, standing.Capacity // when its lifetime begins, the share is awake
 	}
 	life := standing.life(rec.Level, inForce, rec.Epoch > 0 && rec.Session == s.region.Session, wake-high)
+	if !rec.Peak.isFull() && rec.Epoch == 0 {
+		life = max(life, min(toFull(rec.Peak.Level, rec.Peak.Limit)+slack, maxLife))
+	}
 	expires := now + life
 	if kept {
 		expires = Forever
@@ -172,7 +187,7 @@ func (s *Store) takeRuns(now quota.Micros, asks []Ask, runs []Run, start []Balan
 	// Most requests have one limit. Then windows and left are on the stack.
 	windows := slices.Grow(make([]slidingWindow, 0, 1), len(asks))[:len(asks)]
 	for i, a := range asks {
-		rec, found := s.find(a.Key)
+		rec, found := s.open(now, a.Key, a.Standing)
 		if a.Standing.Sliding {
 			start[i], windows[i] = s.region.slidingBalance(now, high, rec, found, s.records[a.Key].log, a.Standing, a.Mode, quota.Assignment{})
 			continue
@@ -193,7 +208,7 @@ func (s *Store) takeRuns(now quota.Micros, asks []Ask, runs []Run, start []Balan
 		if !prefetches && !left[i].changed {
 			continue
 		}
-		rec, _ := s.find(a.Key)
+		rec, _ := s.open(now, a.Key, a.Standing)
 		if prefetches {
 			prefetched[i] = s.region.grantPrefetch(&a, &left[i], &rec, high, ats[i])
 		}
@@ -203,6 +218,7 @@ func (s *Store) takeRuns(now quota.Micros, asks []Ask, runs []Run, start []Balan
 				continue
 			}
 			rec.Level, rec.At, rec.Spent = b.Level, ats[i]-b.Unspent, b.Spent
+			rec.chargePeak(start[i].Level)
 			s.write(now, a.Key, rec, b.Capacity, a.Standing)
 		}
 	}
@@ -222,10 +238,11 @@ func (s *Store) Charge(now quota.Micros, incarnation string, charges []Charge) e
 			s.chargeWindow(now, high, c)
 			continue
 		}
-		rec, found := s.find(c.Key)
+		rec, found := s.open(now, c.Key, c.Standing)
 		b, at := s.region.balance(now, high, rec, found, c.Standing, ModeStanding)
 		rec.Level, rec.At = max(b.Level-c.Tokens, Debt), at-b.Unspent
 		rec.Level = c.Ceiling.lower(rec.Level, b.Capacity, rec.At)
+		rec.chargePeak(b.Level)
 		if c.Standing.Lasts > 0 {
 			rec.Spent = spend(b.Spent, b.Level, rec.Level)
 		}
@@ -242,7 +259,7 @@ func (s *Store) Apply(now quota.Micros, incarnation string, ask ApplyAsk) (quota
 		return answer, fmt.Errorf("apply assignment %d of %q: %w", a.Epoch, a.Key, ErrIncarnation)
 	}
 	s.high = max(s.high, now)
-	rec, found := s.find(a.Key)
+	rec, found := s.open(now, a.Key, st)
 	same := found && rec.Session == a.Session
 	var w slidingWindow
 	if st.Sliding {
@@ -275,6 +292,7 @@ func (s *Store) Apply(now quota.Micros, incarnation string, ask ApplyAsk) (quota
 	next := Record{
 		At: at, Session: a.Session, Epoch: a.Epoch, Released: a.Release,
 		Prefetched: rec.Prefetched, PrefetchedUntil: rec.PrefetchedUntil, Spent: rec.Spent,
+		Limit: rec.Limit, Peak: rec.Peak,
 	}
 	if !a.Release {
 		next.Lease = a.Lease

@@ -12,6 +12,7 @@
 //	<prefix>config:prev     the one before it
 //	<prefix>b:{<key>}       string: "level at incarnation", and those of these fields that it needs:
 //	                        |prefetched=tokens until
+//	                        |limit=... and |peak=..., of a whole token bucket: see limit_change.lua
 //	                        |lease=session epoch rate per burst surrendered released
 //	                        (released is 2 while the lease of a sliding window is leaving)
 //	                        |life=milliseconds that it lives after the session of its lease

@@ -54,7 +54,7 @@ func (w *twins) standing(key quota.Key) bucket.Standing {
 		From:    max(0, w.now+quota.Micros(rapid.Int64Range(-1e9, 1e6).Draw(w.t, "from"))),
 		Earlier: w.capacity("").Rate, Start: max(0, w.now+quota.Micros(rapid.Int64Range(-1e9, 1e6).Draw(w.t, "start"))),
 	}
-	st.Whole = lasts > 0 && rapid.IntRange(0, 3).Draw(w.t, "whole") == 0
+	st.Whole = rapid.IntRange(0, 3).Draw(w.t, "whole") == 0
 	if st.Sliding && rapid.IntRange(0, 9).Draw(w.t, "another configuration") == 0 {
 		st.Config++
 	}

@@ -55,6 +55,12 @@ func parseRecord(text string) (rec bucket.Record, err error) {
 			_, err = fmt.Sscanf(value, "%d %d", &rec.Prefetched, &rec.PrefetchedUntil)
 		case "spent":
 			_, err = fmt.Sscanf(value, "%d", &rec.Spent)
+		case "limit":
+			_, err = fmt.Sscanf(value, "%d %d %d", &rec.Limit.Rate.Tokens, &rec.Limit.Rate.Per, &rec.Limit.Burst)
+		case "peak":
+			p := &rec.Peak
+			_, err = fmt.Sscanf(value, "%d %d %d %d %d",
+				&p.Limit.Rate.Tokens, &p.Limit.Rate.Per, &p.Limit.Burst, &p.Level, &p.At)
 		case "lease":
 			var released int
 			_, err = fmt.Sscanf(value, "%d %d %d %d %d %d %d",

@@ -28,7 +28,7 @@ type scripts struct {
 
 const (
 	// bucketParts are the files that open and save buckets. They need region.lua and refill.lua.
-	bucketParts = "share record bucket token_bucket fixed_window sliding_window algorithms"
+	bucketParts = "share record bucket limit_change token_bucket fixed_window sliding_window algorithms"
 	// servingParts has the short path ahead of all that only the general one needs.
 	servingParts = "take " + bucketParts + " cost prefetch take_general"
 	takeParts    = "region refill no_budgets " + servingParts

@@ -24,6 +24,8 @@ func (sh *share) append(w word, later quota.Micros) word {
 		w = append(w, "whole"...)
 	case st.Lasts > 0:
 		w = append(w, "fixed"...)
+	case st.Whole:
+		w = append(w, "wholebucket"...)
 	default:
 		w = append(w, "bucket"...)
 	}

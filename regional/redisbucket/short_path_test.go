@@ -14,6 +14,9 @@ import (
 // Both paths of take.lua decide the same, so only the form of a reply shows which one has served.
 func TestWhichRequestsTakeTheShortPath(t *testing.T) {
 	const lease = "|lease=5 1 1000000 1000000 9000000 0 0|life=1000"
+	whole := func(a *bucket.Ask) {
+		a.Standing = bucket.Standing{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 1, Per: 2}, Burst: 3}, Whole: true}
+	}
 	for _, tt := range []struct {
 		name   string
 		record string // HEAD stands for a level, a time and the incarnation
@@ -29,7 +32,10 @@ func TestWhichRequestsTakeTheShortPath(t *testing.T) {
 		{name: "a lease", record: "HEAD" + lease, want: formOnLease},
 		{name: "a lease, and prefetched tokens that are gone", record: "HEAD" + lease + "|prefetched=5 7", want: formOnLease},
 		{name: "a lease without a share", record: "HEAD" + lease, change: func(a *bucket.Ask) { a.Standing.Burst = 0 }, want: formOnLease},
+		{name: "a whole limit", change: whole, want: formOnShare},
+		{name: "the same whole limit", record: "HEAD|limit=1 2 3", change: whole, want: formOnShare},
 
+		{name: "another whole limit", record: "HEAD|limit=1 2 30", change: whole, want: formGeneral},
 		{name: "prefetched tokens", record: "HEAD|prefetched=5 9000000000000000", want: formGeneral},
 		{name: "a lease of another session", record: "HEAD" + strings.Replace(lease, "=5", "=4", 1), want: formGeneral},
 		{name: "a released lease", record: "HEAD|lease=5 1 0 0 0 0 1", want: formGeneral},

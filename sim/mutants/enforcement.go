@@ -33,6 +33,22 @@ var localFirstMutants = []Mutant{{
 		Old:  "Level: u.Limit.Burst - lacks",
 		New:  "Level: max(0, u.Limit.Burst-lacks)",
 	}},
+}, {
+	Name:   "repaid-debt-returns",
+	Breaks: "After a limit is lowered, a bucket has refilled at the lower rate ever since its last use.",
+	Edits: []Edit{{
+		File: "regional/bucket/limit_change.go",
+		Old:  "		rec.slowDown(limit.Rate, max(now, rec.At))\n",
+		New:  "",
+	}},
+}, {
+	Name:   "raise-gives-nothing",
+	Breaks: "A raised bucket keeps what was left instead of what was spent.",
+	Edits: []Edit{{
+		File: "regional/bucket/limit_change.go",
+		Old:  "		rec.resize(limit.Burst)\n",
+		New:  "",
+	}},
 }}
 
 // localFullMutants break the buckets that begin full when the store goes away.

@@ -31,6 +31,8 @@ var ownNeeds = map[string][]string{
 	"refund-on-expiry":                {"partitions"},
 	"demand-by-consumption":           {"steady demand after the healing"},
 	"half-windows":                    {"fixed windows"},
+	"repaid-debt-returns":             {"lowered rates"},
+	"raise-gives-nothing":             {"raised rates"},
 	"overflow-stays":                  {"raised rates"},
 	"adopted-by-the-first":            {"edits of rules and weights", "two agents in each region"},
 	"outage-starts-full":              {"store outages", "on_store_failure: local"},

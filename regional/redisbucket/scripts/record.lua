@@ -10,6 +10,7 @@
 local WHOLE = '^(%-?%d+)()'
 local FORMS = {
   prefetched = '^(%d+ %d+)()', lease = '^(%d+ %d+ %d+ %d+ %d+ %d+ %d)()', log = '^(%d+ %d+ %d+ [0-9 ;]*)()',
+  limit = '^(%d+ %d+ %d+)()', peak = '^(%d+ %d+ %d+ %-?%d+ %-?%d+)()',
   life = WHOLE, spent = WHOLE, refunded = WHOLE, given = WHOLE,
 }
 
@@ -48,13 +49,14 @@ end
 
 -- write replaces a record, of which head is the part before the fields. The last arguments are the
 -- options of SET that say how long it lives. Fields may have any order, but the short path looks for
--- lease and life first.
+-- limit, lease and life first.
 local function write(key, head, fields, ...)
   local text = head
+  if fields.limit then text = text .. '|limit=' .. fields.limit end
   if fields.lease then text = text .. '|lease=' .. fields.lease end
   if fields.life then text = text .. '|life=' .. fields.life end
   for name, value in pairs(fields) do
-    if name ~= 'lease' and name ~= 'life' then text = text .. '|' .. name .. '=' .. value end
+    if name ~= 'limit' and name ~= 'lease' and name ~= 'life' then text = text .. '|' .. name .. '=' .. value end
   end
   call('SET', key, text, ...)
 end

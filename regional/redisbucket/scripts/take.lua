@@ -33,10 +33,12 @@ local reply, replied = { 1, high, 0, 0, 0, 0 }, 2 -- with room for one bucket; r
 local nextSet, lastKey = 4 + ARGV[3], 1 -- in ARGV and KEYS: all before is served
 
 -- A share, if it is of a token bucket without debts, and its mode leaves the decision to the bucket.
+-- limit is the whole field that its records have, if any: see limit_change.lua.
 local function readUsualShare(text)
-  local mode, rate, per, burst, base, since, began = match(text, '^bucket admit 0 (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
+  local mode, rate, per, burst, base, since, began = match(text, '^%l*bucket admit 0 (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
   return mode and (live or mode == 'standing' or mode == 'hold') and {
     rate = rate + 0, per = per + 0, burst = burst + 0, base = base + 0, since = since + 0, began = began + 0,
+    limit = match(text, '^whole') and '|limit=' .. rate .. ' ' .. per .. ' ' .. burst or '',
     lastLevel = false, lastAt = false, lastHead = false, lastLife = false, -- see writeUsual
   }
 end
@@ -75,6 +77,10 @@ local function readUsual(key, ask, r)
     if incarnation ~= inc or #level > 17 then return end
     level, at = level + 0, at + 0
     if at > now then return end -- the clock has stepped back
+    if share.limit ~= '' then
+      if string.find(text, share.limit, from, true) ~= from then return end
+      from = from + #share.limit
+    end
     if from <= #text then
       lease, of, epoch, rate, per, burst, prefetched = match(text, '^(|lease=(%d+) (%d+) (%d+) (%d+) (%d+) %d+ 0)|life=%d+(.*)', from)
       if not lease then lease, prefetched = '', string.sub(text, from) end
@@ -107,12 +113,13 @@ local function writeUsual(key, ask, level)
   local share, at = ask.share, ask.at
   if ask.lease ~= '' then
     local life = lifetime(tofull(level, share) + LEASE_LIFE)
-    call('SET', key, format(HEAD, level, at, inc) .. ask.lease .. '|life=' .. life .. ask.prefetched, 'KEEPTTL')
+    local head = format(HEAD, level, at, inc) .. share.limit
+    call('SET', key, head .. ask.lease .. '|life=' .. life .. ask.prefetched, 'KEEPTTL')
     return
   end
   if level ~= share.lastLevel or at ~= share.lastAt then
     share.lastLevel, share.lastAt = level, at
-    share.lastHead, share.lastLife = format(HEAD, level, at, inc), lifetime(tofull(level, share))
+    share.lastHead, share.lastLife = format(HEAD, level, at, inc) .. share.limit, lifetime(tofull(level, share))
   end
   call('SET', key, share.lastHead .. ask.prefetched, 'PX', share.lastLife)
 end

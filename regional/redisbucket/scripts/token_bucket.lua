@@ -2,6 +2,7 @@
 --
 --   asleep       how long the standing share still sleeps
 --   prefetched   false, or tokens that take up a part of the burst, and till when: see prefetch.lua
+--   opened       its level before any change, if its record has a peak: see limit_change.lua
 local function tokenBucket()
   -- refill between two times, up to the burst less what is held.
   local function accrue(b, level, from, to, capacity)
@@ -59,14 +60,15 @@ local function tokenBucket()
 
   local function open(b, record, lease)
     local share = b.share
+    if b.fields.prefetched then
+      local tokens, till = match(b.fields.prefetched, '^(%d+) (%d+)$')
+      b.prefetched = { tokens = tokens + 0, till = till + 0 }
+    end
+    if share.limit then putUnderLimit(b, record, accrue) end
     if not record then
       useShare(b, share)
       b.level = refill(share.base, now - share.began, b.capacity.rate, b.capacity.per, b.capacity.burst)
       return
-    end
-    if b.fields.prefetched then
-      local tokens, till = match(b.fields.prefetched, '^(%d+) (%d+)$')
-      b.prefetched = { tokens = tokens + 0, till = till + 0 }
     end
     if b.lease and lease.state == HELD and
       (live or share.mode == 'hold' and inperiod(lease, share.per) >= share.rate and lease.burst >= share.burst) then
@@ -75,12 +77,14 @@ local function tokenBucket()
     else
       refillOnShare(b, record, lease)
     end
+    if b.fields.peak then b.opened = b.level end
   end
 
   -- A missing record counts as refilled. So the record lives until the bucket is full, both at the
   -- capacity in force and at the standing share, which gains nothing while it sleeps. While it holds a
   -- lease of the region's session it does not expire, and its life begins after the session: see tidy.lua.
   local function save(b)
+    local peak = b.fields.peak and chargePeak(b)
     local head, atShare = format(HEAD, b.level, b.at - b.unspent, inc), tofull(b.level, b.share)
     if b.lease and b.lease.state == HELD then
       b.fields.life = lifetime(atShare + LEASE_LIFE)
@@ -88,6 +92,7 @@ local function tokenBucket()
     end
     local needed = b.asleep + atShare
     if b.asleep == 0 then needed = max(tofull(b.level, b.capacity), b.lease and atShare or 0) end
+    if peak and not b.fields.lease then needed = max(needed, tofull(peak.level, peak)) end
     write(b.key, head, b.fields, 'PX', lifetime(b.lease and needed + LEASE_LIFE or needed))
   end
 

@@ -62,6 +62,8 @@ var (
 	LostCount = add("a store has lost a region's own count", "Redis keeps what it has acknowledged")
 	// Raised fills each region's own bucket once, when an edit raises its limit.
 	Raised = add("a limit that each region has whole is raised", "| you raise the limit |")
+	// ConvertedDebt counts as refunded what a region's own bucket no longer owes under another limit.
+	ConvertedDebt = add("an edit has ended or shrunk a debt", "| you lower the limit, or a temporary one ends |")
 	// FullPart is one bucket for each process of an agent, on top of the Bound.
 	FullPart = add("an agent's part begins full", "| Redis is down, with `local_full` |")
 )

@@ -375,6 +375,7 @@ func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
 	before := make([]quota.Tokens, len(charges))
 	for i, c := range charges {
 		before[i] = level(c)
+		defer r.watchKept(c.Key, c.Standing)()
 	}
 	if err := r.store.Charge(r.time(), incarnation, charges); err != nil {
 		return err

@@ -27,13 +27,15 @@ type region struct {
 	cells       []Cell  // one for each second
 	// applied is the last assignment of each key that an agent has applied, to tell repeats.
 	applied map[quota.Key]quota.Applied
+	// written is for the promise Kept.
+	written map[quota.Key]lastWrite
 	excuses excuses
 }
 
 func (w *World) newRegion(p Region) *region {
 	r := &region{
 		w: w, name: p.Name, number: len(w.regions), clock: w.newClock(), store: w.newStore(),
-		applied: map[quota.Key]quota.Applied{},
+		applied: map[quota.Key]quota.Applied{}, written: map[quota.Key]lastWrite{},
 	}
 	r.lines = newLines(r)
 	r.incarnate()

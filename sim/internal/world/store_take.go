@@ -73,11 +73,13 @@ func (t *take) execute() {
 		r.store.Sweep(now)
 	}
 	before := r.refundLevels(t.Asks)
+	used := r.watchAllKept(t.Asks)
 	if len(t.Budgets) == 0 {
 		t.result, t.err = t.In(r.store, nil, now, 0)
 	} else {
 		t.result, t.err = t.In(r.store, r.lines.store, now, r.lines.time())
 	}
+	used()
 	if t.err != nil {
 		w.count("stale takes")
 		return

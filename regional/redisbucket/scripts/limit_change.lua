@@ -1,0 +1,71 @@
+-- The record of a token bucket that has the whole limit names that limit, and is converted when it is used
+-- under another one: see limit_change.go in package bucket, which has the same functions. Its fields are
+--
+--   limit   rate per burst
+--   peak    rate per burst level at, as in bucket.Peak
+
+-- The peak of a record at time t: a capacity, with level and at.
+local function peakAt(fields, t)
+  local rate, per, burst, level, at = match(fields.peak or '0 0 0 0 0', '^(%S+) (%S+) (%S+) (%S+) (%S+)$')
+  local peak = { rate = rate + 0, per = per + 0, burst = burst + 0, at = t }
+  peak.level = refill(level + 0, t - at, peak.rate, peak.per, peak.burst)
+  return peak
+end
+
+local function setPeak(fields, peak)
+  fields.peak = table.concat({ int(peak.rate), int(peak.per), int(peak.burst), int(peak.level), int(peak.at) }, ' ')
+end
+
+-- Repeats in the peak what has changed since the bucket was opened, and returns the peak.
+local function chargePeak(b)
+  local peak = peakAt(b.fields, b.at - b.unspent)
+  local ahead = min(max(0, peak.level - b.opened), MAX)
+  peak.level = min(b.level + ahead, peak.burst)
+  setPeak(b.fields, peak)
+  return peak
+end
+
+-- Converts the record of a bucket to the limit of its share. accrue is that of token_bucket.lua.
+local function changeLimit(b, record, accrue)
+  local function speed(capacity) return capacity.per > 0 and capacity.rate / capacity.per or 0 end
+
+  local function slowDown(old)
+    local was, is = speed(old), speed(b.share)
+    if is >= was then return end
+    record.level = accrue(b, record.level, record.at, b.at, old)
+    record.at = b.at
+    if record.level < 0 then record.level = ceil(record.level * (is / was)) end
+  end
+
+  local function resize(old, burst)
+    local level = min(record.level, old.burst)
+    local peak = peakAt(b.fields, record.at)
+    if peak.level >= peak.burst then
+      peak = { rate = old.rate, per = old.per, burst = old.burst, level = level, at = record.at }
+    end
+    local most = max(peak.level, level)
+    local beyond = burst - peak.burst
+    if beyond > 0 then
+      level = max(0, level)
+      most = max(0, most) + beyond
+    end
+    record.level = min(level + max(0, burst - old.burst), most, burst)
+    b.fields.peak = nil
+    if burst < peak.burst then setPeak(b.fields, peak) end
+  end
+
+  local rate, per, burst = match(b.fields.limit, '^(%d+) (%d+) (%d+)$')
+  local old = { rate = rate + 0, per = per + 0, burst = burst + 0 }
+  slowDown(old)
+  resize(old, b.share.burst)
+end
+
+-- Puts a bucket under the limit of its share. A record that names no limit is taken to have this one.
+local function putUnderLimit(b, record, accrue)
+  local NONE = '0 0 0'
+  local was = b.fields.limit or NONE
+  if was ~= NONE and was ~= b.share.limit then changeLimit(b, record, accrue) end
+  b.fields.limit = b.share.limit
+  local peak = b.fields.peak and peakAt(b.fields, now)
+  if peak and peak.level >= peak.burst then b.fields.peak = nil end
+end

@@ -1,0 +1,87 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// The promise Kept: when the limit of a token bucket that each region has whole changes, the client is no worse off
+// than the old limit would have left them, and a raise gives the difference at once.
+
+// lastWrite is the record of such a bucket, and the limit under which the store has written it.
+type lastWrite struct {
+	record bucket.Record
+	limit  quota.Capacity
+	// highest is the largest burst of all its writes.
+	highest quota.Tokens
+}
+
+// watchKept checks a bucket before the store uses it. Call the result afterwards.
+func (r *region) watchKept(k quota.Key, st bucket.Standing) (used func()) {
+	if !st.Whole || st.Sliding || st.Lasts > 0 {
+		return func() {}
+	}
+	before, _ := r.store.Read(k)
+	last, known := r.written[k]
+	isCurrent := known && last.record == before && before.Incarnation == r.store.State(r.time()).Incarnation
+	var forgiven quota.Tokens
+	if isCurrent && last.limit != st.Capacity {
+		forgiven = r.checkKept(k, st, last)
+	}
+	return func() {
+		after, _ := r.store.Read(k)
+		if after == before {
+			return
+		}
+		r.written[k] = lastWrite{record: after, limit: st.Capacity, highest: max(last.highest, st.Burst)}
+		if forgiven > 0 && r.w.rates != nil {
+			r.w.tolerances.Apply(tolerance.ConvertedDebt, k)
+			r.w.rates.GiveBack(r.number, k, forgiven)
+		}
+	}
+}
+
+// watchAllKept is watchKept for the buckets of a take.
+func (r *region) watchAllKept(asks []bucket.Ask) (used func()) {
+	var all []func()
+	for i := range asks {
+		all = append(all, r.watchKept(asks[i].Key, asks[i].Standing))
+	}
+	return func() {
+		for _, used := range all {
+			used()
+		}
+	}
+}
+
+// checkKept checks a bucket whose limit has changed. It returns how much of its debt the change has ended.
+func (r *region) checkKept(k quota.Key, st bucket.Standing, last lastWrite) (forgiven quota.Tokens) {
+	r.w.count("whole buckets used after an edit")
+	_, v := r.store.Take(r.time(), []bucket.Ask{{Key: k, Standing: st}})
+	have := v[0].Level + 1 // for rounding
+	if last.record.At < last.record.PrefetchedUntil {
+		have += last.record.Prefetched
+	}
+	would, _ := last.limit.Refill(last.record.Level, r.time()-last.record.At)
+	repaidIn, _ := st.TimeTo(have, 0)
+	wouldRepayIn, _ := last.limit.TimeTo(would, 0)
+	var fault string
+	switch {
+	case would >= 0 && have < 0:
+		fault = "a repaid debt returns"
+	case would >= 0 && have < min(would, st.Burst):
+		fault = "refilled tokens are lost"
+	case repaidIn > wouldRepayIn && last.limit.Rate.Tokens > 0:
+		fault = "a debt lasts longer"
+	case st.Burst > last.highest && have < st.Burst-last.highest:
+		fault = "a raise does not give the difference"
+	case st.Burst > last.limit.Burst:
+		return max(0, min(0, have)-last.record.Level)
+	default:
+		return max(0, min(0, have)-would)
+	}
+	r.w.violate("Kept", "%s: %s has %v of %s under %v, and would have %v under %v",
+		fault, r.name, v[0].Level, k, st.Capacity, would, last.limit)
+	return 0
+}
