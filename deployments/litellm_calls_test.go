@@ -196,7 +196,6 @@ func testKindsOfCalls(t *testing.T, c *quoratetest.Cluster, books *hookBooks, pr
 		{"a fraction", chat, `{MODEL, "max_tokens": 70.0, ` + hello + `}`, 200, about(70), answered},
 		{"a number as text", chat, `{MODEL, "max_tokens": "70", ` + hello + `}`, 200, about(70), answered},
 		{"a negative number", chat, `{MODEL, "max_tokens": -5000, ` + hello + `}`, 200, about(1000), answered},
-		{"a huge number", chat, `{MODEL, "max_tokens": 1e30, ` + hello + `}`, 429, exactly(0), exactly(0)},
 		{"no log", chat, `{MODEL, "no-log": true, ` + hello + `}`, 200, about(1000), answered},
 		{"refused by the model", chat, `{MODEL, "messages": [{"role": "user", "content": "REFUSE LONG"}]}`, 400, about(long + 1000), exactly(0)},
 		{"a broken stream", chat, `{MODEL, "stream": true, "messages": [{"role": "user", "content": "BREAK LONG"}]}`, 200, about(long + 1000), begun},
@@ -211,6 +210,26 @@ func testKindsOfCalls(t *testing.T, c *quoratetest.Cluster, books *hookBooks, pr
 	} {
 		run(k.name, k.reserved, k.charged, func(c customer) { c.call(k.route, fill.Replace(k.body), k.status) })
 	}
+	for name, part := range map[string]string{
+		"a video":  `{"type": "video_url", "video_url": {"url": "data:video/mp4;base64,PICTURE"}}`,
+		"a sound":  `{"type": "input_audio", "input_audio": {"format": "wav", "data": "PICTURE"}}`,
+		"a file":   `{"type": "file", "file": {"file_data": "data:application/pdf;base64,PICTURE"}}`,
+		"an image": `{"type": "image_url", "image_url": {"url": "data:image/png;base64,PICTURE"}}`,
+	} {
+		for _, end := range []string{"ENDLESS", "BREAK"} {
+			content := `[{"type": "text", "text": "` + end + ` LONG"}, ` + part + `]`
+			body := `{MODEL, "stream": true, "messages": [{"role": "user", "content": ` + content + `}]}`
+			run(end+" with "+name, about(long+1250), span{long, long + 400}, func(c customer) {
+				c.call(chat, fill.Replace(body), 200)
+			})
+		}
+	}
+	run("a huge number", exactly(0), exactly(0), func(c customer) {
+		_, header := c.call(chat, fill.Replace(`{MODEL, "max_tokens": 1e30, `+hello+`}`), 429)
+		if header.Get("Retry-After") != "" || header.Get("X-Should-Retry") != "false" {
+			c.t.Errorf("a call that can never be served is told to retry: %v", header)
+		}
+	})
 	run("the cache", about(2000), answered, func(c customer) {
 		for i := range 2 {
 			c.call(chat, fill.Replace(`{MODEL, "cache": {"use-cache": true}, `+hello+`}`), 200)

@@ -25,7 +25,7 @@ from litellm.proxy._types import ProxyException, UserAPIKeyAuth
 
 DOMAIN = "budgets"  # its rules are in ../rules/organisation.yaml
 ANSWER = 1000  # tokens to reserve for an answer if the request has no max_tokens
-ATTACHMENT = 250  # tokens to reserve for an image, a sound or a file
+ATTACHMENT = 250  # tokens to reserve for an image, a sound, a video or a file
 HOLD = 600  # seconds after which an estimate is given back if LiteLLM has booked nothing
 GRACE = 2  # seconds that LiteLLM gets for booking a stream that has ended
 JOBS = 100_000  # how many finished batches and background responses are remembered as paid
@@ -40,7 +40,13 @@ FREE = re.compile(r"list|retrieve|get_|delete|cancel|status|file|video_content")
 
 PROMPT = ("messages", "system", "input", "instructions", "prompt", "suffix", "contents", "systemInstruction")
 SCHEMAS = ("tools", "functions", "response_format", "text")
-ATTACHED = ("image_url", "input_audio", "file_data", "inlineData", "inline_data", "encrypted_content", "signature")
+# Attachments are known by the names of their fields, or else by their encoding. TEXT is text even if it looks encoded.
+ATTACHED = re.compile(
+    r"(image|audio|video|file|document)_url|input_audio|file_id|(file|inline)(_d|D)ata|encrypted_content|signature"
+)
+DATA_URL = re.compile(r"data:[^,]*;base64,")
+BASE64 = re.compile(r"[A-Za-z0-9+/=_\r\n-]{1000,}")
+TEXT = (*PROMPT, "content", "text", "arguments", "output")
 
 Fields = Mapping[str, Any]
 Who = list[dict[str, str]]
@@ -50,22 +56,31 @@ def descriptors(organisation: str | None, team: str | None, user: str | None) ->
     return [{level: str(name)} for level, name in zip(LEVELS, (organisation, team, user), strict=True) if name]
 
 
+def is_attachment(name: str, value: object) -> bool:
+    if ATTACHED.fullmatch(name):
+        return bool(value)
+    if isinstance(value, dict):
+        return value.get("type") in ("base64", "url")
+    if not isinstance(value, str) or name in ("content", "text"):
+        return False
+    return bool(DATA_URL.match(value) or (name not in TEXT and BASE64.fullmatch(value)))
+
+
 def prompt_tokens(request: Fields) -> int:
     """Counts what the model reads, in the request formats of OpenAI, Anthropic and Gemini."""
     texts = [json.dumps(request[name], default=str, ensure_ascii=False) for name in SCHEMAS if request.get(name)]
     tokens = 0
-    parts = [request.get(name) for name in PROMPT]
+    parts = [(name, request.get(name)) for name in PROMPT]
     while parts:
-        part = parts.pop()
-        if isinstance(part, str):
-            texts.append(part)
-        elif isinstance(part, list):
-            parts.extend(part)
-        elif isinstance(part, dict) and part.get("type") == "base64":
+        name, part = parts.pop()
+        if isinstance(part, list):
+            parts.extend((name, item) for item in part)
+        elif is_attachment(name, part):
             tokens += ATTACHMENT
+        elif isinstance(part, str):
+            texts.append(part)
         elif isinstance(part, dict):
-            parts.extend(value for name, value in part.items() if name not in ATTACHED)
-            tokens += ATTACHMENT * sum(1 for name in ATTACHED if part.get(name))
+            parts.extend(part.items())
         elif part is not None:  # a prompt can be a list of token numbers
             tokens += 1
     return tokens + int(litellm.token_counter(text="\n".join(texts)))
@@ -226,6 +241,13 @@ def fields_of(text: str) -> Fields:
     return {}
 
 
+def retry_advice(denial: Fields) -> dict[str, str]:
+    """Returns the headers of a 429. The SDKs of OpenAI and Anthropic retry it unless they are told not to."""
+    if denial.get("never"):
+        return {"x-should-retry": "false"}
+    return {"Retry-After": str(denial.get("retry_after_s", 1))}
+
+
 def counted_levels(text: str) -> list[str]:
     """Reads QUORATE_COUNT_CALLS, like "team,user"."""
     levels = text.replace(",", " ").split()
@@ -244,6 +266,10 @@ class Call:
     events: int | None = None  # of its stream, once that is open
     guessed: int = 0  # what was charged in place of a booking; the first booking replaces it
     booked: bool = False
+
+    def uncounted(self, reported_prompt: int | None) -> int:
+        """Returns what a booking lacks. If an unfinished stream had a video or a sound, LiteLLM reports no prompt."""
+        return self.prompt if self.events and not reported_prompt and not self.booked else 0
 
     def costs(self, tokens: int) -> int | list[int]:
         """Returns the hits of the check, or of its settlement."""
@@ -336,8 +362,7 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         reply = await self.agent.check(question | {"reserve": estimate > 0})
         if reply is not None:
             if reply.status == 429:
-                retry = {"Retry-After": str(reply.body.get("retry_after_s", 1))}
-                raise Refusal(429, "rate_limit_error", reply.body.get("detail", "denied"), retry)
+                raise Refusal(429, "rate_limit_error", reply.body.get("detail", "denied"), retry_advice(reply.body))
             if reply.body.get("allowed") is not True:
                 detail = reply.body.get("detail", "this is no answer of an agent; check QUORATE_URL")
                 raise Refusal(500, "internal_server_error", "quorate: " + detail)
@@ -361,7 +386,7 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         elif job := job_of(event, response_obj):
             await self.book_job(job, call, event["total_tokens"] or 0)
         else:
-            await self.book(call, event["total_tokens"] or 0)
+            await self.book(call, (event["total_tokens"] or 0) + call.uncounted(event.get("prompt_tokens")))
 
     async def async_post_call_failure_hook(
         self,
@@ -372,7 +397,8 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
     ) -> None:
         call, tokens = calls.get({}).get(request_data.get("litellm_call_id")), failure_tokens(request_data)
         if call and (tokens or not call.events):
-            await self.book(call, tokens)
+            prompt = getattr(request_data.get("combined_usage_object"), "prompt_tokens", None)
+            await self.book(call, tokens + call.uncounted(prompt))
 
     async def async_post_call_streaming_iterator_hook(
         self, user_api_key_dict: UserAPIKeyAuth, response: AsyncIterator[object], request_data: Fields

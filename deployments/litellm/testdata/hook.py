@@ -29,6 +29,22 @@ def hook_with(**variables: str) -> quorate._PROXY_Quorate:
         os.environ.update(before)
 
 
+def attachments_cost_a_flat_estimate() -> None:
+    encoded = "AAAAGGZ0+/9w" * 2000
+    for part in [
+        {"type": "video_url", "video_url": {"url": "data:video/mp4;base64," + encoded}},
+        {"type": "audio_url", "audio_url": "https://example.com/song.ogg"},
+        {"type": "file", "file": {"file_id": "file-7"}},
+        {"type": "document", "source": {"type": "base64", "data": encoded}},
+        {"video": {"format": "mp4", "source": {"bytes": encoded}}},
+        {"type": "mesh", "mesh": ["data:model/stl;base64," + encoded]},
+    ]:
+        tokens = quorate.prompt_tokens({"messages": [{"role": "user", "content": [part]}]})
+        assert quorate.ATTACHMENT <= tokens < quorate.ATTACHMENT + 20, (list(part), tokens)
+    for text in (encoded, "data:image/png;base64," + encoded):
+        assert quorate.prompt_tokens({"messages": [{"content": text}]}) > 2000, "the model reads this as text"
+
+
 async def main() -> None:
     # Three estimates would not fit into the user's 1,000 tokens, and a fourth call not into the three calls.
     have = [await status(quorate.hook, "ann", 10) for _ in range(4)]
@@ -58,4 +74,5 @@ async def main() -> None:
 
 
 quorate.TIMEOUT = 60  # for a busy machine
+attachments_cost_a_flat_estimate()
 asyncio.run(main())
