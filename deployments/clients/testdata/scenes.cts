@@ -78,6 +78,16 @@ async function cachingFetch(): Promise<void> {
   assert.deepEqual(allowed, [true, true, true, false]);
 }
 
+async function handlersThatReturnNothing(): Promise<void> {
+  const client = new quorate.Client(settings);
+  const describe = () => ({ few: "without a response" });
+  const request = new Request("http://localhost/");
+  assert.equal(await quorate.limitFetch(client, describe, () => undefined)(request), undefined);
+  assert.equal(await quorate.limitFetch(client, describe, async () => {})(request), undefined);
+  assert.equal(await quorate.limitFetch(client, describe, () => null)(request), null);
+  assert.equal((await quorate.limitFetch(client, describe, () => undefined)(request))?.status, 429);
+}
+
 assert.match(require.resolve("quorate-client"), /cjs/); // newer versions of Node could also require the other build
 assert.throws(() => new quorate.Client({ ...settings, url: "http://ann:hush@127.0.0.1" }), /no user or password$/);
 void stalledLoop()
@@ -85,4 +95,5 @@ void stalledLoop()
   .then(hangingAgent)
   .then(lateAnswers)
   .then(cachingFetch)
+  .then(handlersThatReturnNothing)
   .then(() => process.exit(0));

@@ -7,9 +7,12 @@ import socket
 import time
 from collections import Counter
 
+import httpx
 import quorate
-from fastapi import FastAPI
+import uvicorn
+from fastapi import Depends, FastAPI
 from fastapi.testclient import TestClient
+from quorate.fastapi import limit
 
 AGENT = os.environ["AGENT"]
 
@@ -51,6 +54,24 @@ async def no_descriptors_left() -> None:
     assert set(have) == {"zero_limit False", "overloaded False"}, have
 
 
+async def behind_a_root_path() -> None:
+    client = quorate.AsyncClient(AGENT, domain="tests", on_failure="allow", timeout=60)
+    settings = {"describe": lambda _: {"closed": "python"}, "exclude": ["/live", "/assets/*", "/shop/ready"]}
+    app = FastAPI(dependencies=[Depends(limit(client, **settings))])
+    app.add_middleware(quorate.Middleware, client=client, **settings)
+    app.get("/{path:path}")(lambda: "served")
+    server = uvicorn.Server(uvicorn.Config(app, root_path="/shop", log_level="error"))
+    want = {"/live": 200, "/assets/logo": 200, "/ready": 200, "/orders": 429, "/shop/live": 429}
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        serving = asyncio.create_task(server.serve([listener]))
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        async with httpx.AsyncClient(base_url=url, timeout=60, trust_env=False) as browser:
+            have = {path: (await browser.get(path)).status_code for path in want}
+        server.should_exit = True
+        await serving
+    assert have == want, have
+
+
 def a_loop_for_each_request() -> None:
     app = FastAPI()
     client = quorate.AsyncClient(AGENT, domain="tests", on_failure="allow", timeout=60)
@@ -59,6 +80,6 @@ def a_loop_for_each_request() -> None:
     assert statuses == [429] * 4, statuses
 
 
-for scene in (flood, stalled_loop, hanging_agent, no_descriptors_left):
+for scene in (flood, stalled_loop, hanging_agent, no_descriptors_left, behind_a_root_path):
     asyncio.run(scene())
 a_loop_for_each_request()

@@ -114,19 +114,23 @@ export function limitHono<C extends HonoContext>(client: Client, describe: Descr
   };
 }
 
-/** Wraps a handler that turns a Request into a Response. */
-export function limitFetch<R extends Request, Rest extends unknown[]>(
+/**
+ * Wraps a handler that turns a Request into a Response. If the handler returns nothing, as middleware of Next.js does
+ * to let a request go on, so does the wrapper, and there are no rate limit fields.
+ */
+export function limitFetch<R extends Request, Rest extends unknown[], Answer extends Response | null | void = Response>(
   client: Client,
   describe: Describe<R>,
-  handler: (request: R, ...rest: Rest) => Response | Promise<Response>,
+  handler: (request: R, ...rest: Rest) => Answer | Promise<Answer>,
   settings: Settings<R> = 1,
 ) {
   const admit = gate(client, describe, settings);
-  return async (request: R, ...rest: Rest): Promise<Response> => {
+  return async (request: R, ...rest: Rest): Promise<Response | Answer> => {
     const { method, url, headers } = request;
     const verdict = await admit(request, { method, target: url, field: (name) => headers.get(name) });
     if (verdict.problem) return refusal(verdict);
     const answer = await handler(request, ...rest);
+    if (!answer) return answer;
     if (answer.status < 200) return answer; // an upgrade cannot be copied
     const copy = new Response(answer.body, answer); // the fields of a fetched response cannot be changed
     addFields(copy.headers, verdict.headers);

@@ -29,7 +29,7 @@ class Gate(Generic[R]):
         self._folders = tuple(path.removesuffix("*") for path in paths if path.endswith("*"))
 
     async def admit(self, request: R, scope: Mapping[str, Any]) -> Decision:
-        if self._excludes(scope["path"]):
+        if self._excludes(scope["path"]) or self._excludes(_without_root(scope)):
             return Decision(True, "no_rule")
         described = self._describe(request)
         if inspect.isawaitable(described):
@@ -47,6 +47,13 @@ class Gate(Generic[R]):
     def _excludes(self, path: str) -> bool:
         # /static/../orders may lead to another route.
         return path in self._paths or (path.startswith(self._folders) and ".." not in path.split("/"))
+
+
+def _without_root(scope: Mapping[str, Any]) -> str:
+    """Returns the path that routes see, without the prefix of a proxy, as in uvicorn --root-path."""
+    path: str = scope["path"]
+    root = scope.get("app_root_path", scope.get("root_path", ""))  # Starlette appends mount points to root_path
+    return path.removeprefix(root)
 
 
 def _is_preflight(scope: Mapping[str, Any]) -> bool:
