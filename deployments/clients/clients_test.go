@@ -23,7 +23,7 @@ descriptors:
 // TestClients has all tests, because they share the installations and the regions.
 func TestClients(t *testing.T) {
 	projects := installAll(t)
-	us, eu, api := startRegions(t, testRules, rulesOfTheManual(t))
+	us, eu, api := startRegions(t, testRules, rulesOfTheManual(t), unlimitedPartner)
 	nobody := "http://" + address(t)
 	programs := map[string]string{}
 	for language, p := range projects {
@@ -55,6 +55,7 @@ func TestClients(t *testing.T) {
 		"sharing/python": func(t *testing.T) { run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "sharing.py") },
 		"preloaded":      func(t *testing.T) { testPreloadingServer(t, python, us) },
 		"restart":        func(t *testing.T) { testPlannedStop(t, programs) },
+		"retry-after":    func(t *testing.T) { testWorkersPause(t, python, us) },
 		"generated":      func(t *testing.T) { testGeneratedClients(t, us, api) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,6 +63,8 @@ func TestClients(t *testing.T) {
 			test(t)
 		})
 	}
+	// Not in parallel, because its many processes would starve the other tests.
+	t.Run("rolling", func(t *testing.T) { testRollingRestarts(t, programs) })
 	t.Run("manual", func(t *testing.T) {
 		t.Parallel()
 		testServicesOfTheManual(t, projects["python"], projects["node"], us, eu)

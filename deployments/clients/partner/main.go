@@ -16,6 +16,11 @@ import (
 	"github.com/quorate/quorate/regional/client"
 )
 
+const (
+	defaultPause = 5 * time.Second // after a 429 that does not say how long
+	longestPause = time.Hour       // so that one wrong header cannot stop all workers for days
+)
+
 func main() {
 	if len(os.Args) != 3 {
 		log.Fatal("give the URLs of an agent and of the partner")
@@ -60,12 +65,20 @@ func send(ctx context.Context, quorate *client.Client, partner string, job []byt
 		if answer.StatusCode != http.StatusTooManyRequests {
 			return nil
 		}
-		pause, err := time.ParseDuration(answer.Header.Get("Retry-After") + "s")
-		if err != nil {
-			return fmt.Errorf("read Retry-After: %w", err)
-		}
-		pauseAll(ctx, pause)
+		pauseAll(ctx, pauseOf(answer.Header.Get("Retry-After")))
 	}
+}
+
+// pauseOf reads Retry-After, which has seconds or a date, and may be missing.
+func pauseOf(retryAfter string) time.Duration {
+	pause := defaultPause
+	if date, err := http.ParseTime(retryAfter); err == nil {
+		pause = time.Until(date)
+	} else if seconds, err := time.ParseDuration(retryAfter + "s"); err == nil {
+		pause = seconds
+	}
+	pause = min(max(pause, time.Second), longestPause)
+	return (pause + time.Second - 1).Truncate(time.Second) // rounded up
 }
 
 func pauseAll(ctx context.Context, pause time.Duration) {

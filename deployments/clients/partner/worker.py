@@ -1,5 +1,7 @@
 """worker.py AGENT PARTNER sends made-up jobs to a partner's API, each in its turn. See docs/partner.md."""
 
+import email.utils
+import math
 import os
 import random
 import subprocess
@@ -8,6 +10,9 @@ import time
 
 import urllib3
 from quorate import Client
+
+DEFAULT_PAUSE = 5  # seconds, after a 429 that does not say how long
+LONGEST_PAUSE = 3600  # so that one wrong header cannot stop all workers for days
 
 agent, partner = sys.argv[1:]
 quorate = Client(agent, domain="partner", on_failure="deny", token=os.environ["QUORATE_CLIENT_TOKEN"])
@@ -27,7 +32,17 @@ def send(job: bytes) -> None:
         answer = urllib3.request("POST", partner + "/call", body=job, retries=False, timeout=60)
         if answer.status != 429:
             return
-        pause_all(int(answer.headers["Retry-After"]))
+        pause_all(pause_of(answer.headers.get("Retry-After", "")))
+
+
+def pause_of(retry_after: str) -> int:
+    """Reads Retry-After, which has seconds or a date, and may be missing."""
+    try:
+        date = email.utils.parsedate_tz(retry_after)
+        seconds = math.ceil(email.utils.mktime_tz(date) - time.time() if date else float(retry_after))
+    except (ValueError, OverflowError):
+        return DEFAULT_PAUSE
+    return min(max(seconds, 1), LONGEST_PAUSE)
 
 
 def pause_all(seconds: int) -> None:

@@ -11,6 +11,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/quorate/quorate/regional/client"
@@ -28,14 +29,20 @@ type call struct {
 	Overrides   []string
 }
 
+// clients has a client for each configuration, so that connections are kept from call to call.
+var clients sync.Map
+
 func ask(ctx context.Context, q call) (any, error) {
-	c, err := client.New(client.Config{
+	cfg := client.Config{
 		URL: q.URL, Domain: "tests", Token: q.Token, Timeout: time.Duration(q.TimeoutMS) * time.Millisecond,
 		OnFailure: map[string]client.OnFailure{"allow": client.Allow, "deny": client.Deny}[q.OnFailure],
-	})
+	}
+	fresh, err := client.New(cfg)
 	if err != nil {
 		return nil, err
 	}
+	kept, _ := clients.LoadOrStore(cfg, fresh)
+	c := kept.(*client.Client)
 	r := client.Request{Descriptors: q.Descriptors, Hits: &q.Hits, Override: q.Override}
 	r.HitsEach = q.Each
 	r.OverrideEach = q.Overrides

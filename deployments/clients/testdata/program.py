@@ -3,6 +3,7 @@
 import os
 from collections.abc import Mapping
 from dataclasses import asdict
+from functools import cache
 from typing import Any
 
 import quorate
@@ -55,6 +56,23 @@ async def asynchronous(call: Fields) -> Fields:
             return answer(await ask(client, call))
     except quorate.InvalidError as error:
         return {"invalid": str(error)}
+
+
+@cache
+def kept_clients(url: str) -> tuple[quorate.Client, quorate.AsyncClient]:
+    """Returns clients that keep their connections from call to call."""
+    options: Fields = {"domain": "tests", "on_failure": "deny", "timeout": 60}
+    return quorate.Client(url, **options), quorate.AsyncClient(url, **options)
+
+
+@app.post("/kept-sync")
+def kept_synchronous(call: Fields) -> Fields:
+    return answer(ask(kept_clients(call["url"])[0], call))
+
+
+@app.post("/kept-async")
+async def kept_asynchronous(call: Fields) -> Fields:
+    return answer(await ask(kept_clients(call["url"])[1], call))
 
 
 async def describe(request: Request | quorate.Request) -> Mapping[str, str | None] | None:
