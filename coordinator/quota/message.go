@@ -259,6 +259,9 @@ type Config struct {
 	Cluster ClusterVersion
 	// Generations are those of the rates: see Generations.Rates.
 	Generations []Generation
+	// Late says that the standing shares begin without tokens, although the region's store is marked as its first
+	// incarnation. The agent sets it, and no message has it.
+	Late bool
 }
 
 // Source is one rule document.

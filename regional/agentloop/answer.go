@@ -107,7 +107,9 @@ func (s *applying) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 		if wait := l.cfg.Prepare(ctx, e.Adopt); wait > 0 {
 			return s, wait
 		}
-		l.adopt(ctx, e.Incarnation, *e.Adopt)
+		c := *e.Adopt
+		c.Late = l.isFirstNoMore(e.Renew)
+		l.adopt(ctx, e.Incarnation, c)
 	}
 	if s.rejected == nil {
 		l.applyAll(ctx, e.Incarnation, e.Apply)
@@ -116,6 +118,12 @@ func (s *applying) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 		l.hearUse(ctx, s)
 	}
 	return l.resume(s), 0
+}
+
+// isFirstNoMore reports whether the coordinators have taken back that the region begins with full standing shares: it
+// was removed before it had adopted any rules, and others may have spent these tokens. r may be nil.
+func (l *Loop) isFirstNoMore(r *lease.Renew) bool {
+	return r != nil && !r.First && l.seen.First && l.seen.Config == 0
 }
 
 func (l *Loop) adopt(ctx context.Context, incarnation string, c quota.Config) {

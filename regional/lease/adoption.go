@@ -87,7 +87,11 @@ func Adopt(region string, s bucket.State, cur, prev bucket.Adopted) (*Adoption, 
 		// Tokens that were prefetched before the loss may be used for a moment after it.
 		a.lost, a.emptyAt = s.Since, max(s.Owns, s.Since+bucket.PrefetchSpan)
 	}
-	if prev.Version == 0 && !s.First {
+	if b.Late && s.First {
+		a.lost = cur.Since
+		a.emptyAt = cur.Since
+	}
+	if prev.Version == 0 && (!s.First || b.Late) {
 		a.unknown = true // from nothing: see Standing
 	}
 	if prev.Version != 0 {

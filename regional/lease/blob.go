@@ -24,6 +24,8 @@ type blob struct {
 	Cluster quota.ClusterVersion `json:"cluster_version,omitempty"`
 	// Generations are those of quota.Config.
 	Generations []blobGeneration `json:"generations,omitempty"`
+	// Late is that of quota.Config.
+	Late bool `json:"late,omitempty"`
 	// After is the version that was adopted before this one, as the adopting agent saw it; 0 for
 	// none.
 	After uint64 `json:"after"`
@@ -31,7 +33,7 @@ type blob struct {
 	Grown growth `json:"grown"`
 	// Others has the limits for which that is different, by limitOf.
 	Others map[string]growth `json:"others,omitempty"`
-	// Single has the limits of single keys that were changed, by limitOf.
+	// Single has the limits of single keys that were changed, by limitOf or formerName.
 	Single map[string]growth `json:"single,omitempty"`
 }
 
@@ -78,6 +80,7 @@ func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
 	for _, g := range c.Generations {
 		b.Generations = append(b.Generations, blobGeneration(g))
 	}
+	b.Late = c.Late && cur == nil
 	if cur != nil {
 		b.After = cur.Version
 		b.Grown, b.Others, b.Single = cur.growth()
