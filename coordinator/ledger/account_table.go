@@ -22,6 +22,8 @@ type accountTable struct {
 	most   int                 // how many accounts there may be
 	// hasGenerations is Ledger.hasGenerations.
 	hasGenerations bool
+	// keepsOldNames says that a reset leaves the account of its key's old name alone: see unseen_reset.go.
+	keepsOldNames bool
 
 	sum       uint64         // of the hashes of all accounts
 	overdrawn int            // how many accounts are overdrawn
@@ -116,7 +118,9 @@ func (t *accountTable) idle(a *Account, now moment) bool {
 		return false
 	}
 	u := t.unseenLike(a)
-	if u == a {
+	if a.isForReset() {
+		u = t.unseenOfKey(a)
+	} else if u == a {
 		u = t.unseen[a.split.limitID()]
 	}
 	return u == nil || a.overflowAt(now) >= u.overflowAt(now)

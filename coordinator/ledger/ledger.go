@@ -163,6 +163,7 @@ func (l *Ledger) raise(to quota.ClusterVersion) bool {
 	}
 	l.version = to
 	l.accounts.hasGenerations = l.hasGenerations()
+	l.accounts.keepsOldNames = to >= quota.FailoverVersion
 	return true
 }
 

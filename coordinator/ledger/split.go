@@ -175,7 +175,7 @@ func (t *splits) next(a *Account) *split {
 	}
 	b, all := t.branch(a.Key, known)
 	next := t.in(b, a.Key, all)
-	if !next.Orphaned && (a.unseen == "" || a.unseen == next.limitID() || a.unseen == next.idOf(single(rules.EntriesOf(a.Key)))) {
+	if !next.Orphaned && (a.unseen == "" || next.continues(a)) {
 		return next
 	}
 	if b.orphans == nil {
@@ -185,6 +185,11 @@ func (t *splits) next(a *Account) *split {
 		b.orphans[a.split] = t.finish(a.Key, &split{Orphaned: true, Limit: a.split.Limit}, all)
 	}
 	return b.orphans[a.split]
+}
+
+// continues reports whether the split is that of the limit for which an account of unseen keys stands.
+func (t *split) continues(u *Account) bool {
+	return u.unseen == t.limitID() || u.unseen == t.idOf(single(rules.EntriesOf(u.Key))) || u.unseen == t.resetID(u.Key)
 }
 
 // limitOf returns the limit that counts for a key. While some region still decides by older rules,

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -47,6 +48,14 @@ func (t *accountTable) add(a *Account) {
 
 // unseenLike returns the account of the unseen keys that a key belongs to, nil if there is none.
 func (t *accountTable) unseenLike(a *Account) *Account {
+	if u := t.unseen[a.split.resetID(a.Key)]; u != nil {
+		return u
+	}
+	return t.unseenOfKey(a)
+}
+
+// unseenOfKey is unseenLike for the name that a key has without a reset.
+func (t *accountTable) unseenOfKey(a *Account) *Account {
 	if u := t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)))]; u != nil {
 		return u
 	}
@@ -65,12 +74,20 @@ func (t *accountTable) resplitUnseen(now moment, used bool) {
 		u.pool().adopt(u, e)
 		t.count(u)
 	}
-	for id, u := range t.unseen {
-		if (u.Orphaned() || id != u.split.limitID() && !t.hadOwn(u.Key)) && t.idle(u, now) {
+	for _, id := range slices.Sorted(maps.Keys(t.unseen)) { // whether one is idle can depend on another
+		if u := t.unseen[id]; t.isObsolete(u) && t.idle(u, now) {
 			t.uncount(u)
 			delete(t.unseen, id)
 		}
 	}
+}
+
+// isObsolete reports whether no region counts by the limit for which an account of unseen keys stands.
+func (t *accountTable) isObsolete(u *Account) bool {
+	if u.isForReset() {
+		return !u.hasCurrentName()
+	}
+	return u.Orphaned() || u.unseen != u.split.limitID() && !t.hadOwn(u.Key)
 }
 
 // keepAllUnseen makes sure that each limit has an account for its unseen keys.
@@ -85,7 +102,12 @@ func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 		}
 	}
 	for rule, i := range t.splits.roster.current().singleLimits {
-		t.keepUnseen(rule.Sample(i), clock)
+		k := rule.Sample(i)
+		if t.keepsOldNames && rules.ResetOf(k) > 0 {
+			t.keepReset(k, clock)
+			k = rules.Renamed(k, 0)
+		}
+		t.keepUnseen(k, clock)
 	}
 }
 
