@@ -273,6 +273,9 @@ func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, co
 		if g, ok := a.single[limitOf(rules.EntriesOf(key), l)]; ok && (g.At >= grown.At || l.Renamed(key) == key) {
 			grown = g
 		}
+		if g, ok := a.formerGrowth(key, l); ok {
+			grown = g
+		}
 	}
 	return l.StandingShare(a.Region, a.prev.shares), grown, true
 }

@@ -37,8 +37,8 @@ const (
 // share last grew. If a store is lost, this costs the shares of the current windows, but no later
 // ones.
 //
-// A window that is over is empty: its record may be forgotten. So is one that a reset has renamed, because only the
-// growth of its new name is known.
+// A window that is over is empty: its record may be forgotten. So is one that a reset has renamed, because older
+// agents note only the growth of its new name.
 func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now, wall quota.Micros) bucket.Standing {
 	if l.Whole {
 		st := a.whole(l)

@@ -107,7 +107,7 @@ func TestStandingOfAWindowWithoutARecord(t *testing.T) {
 			r.begin(59)
 			r.begin(0)
 		}, 30},
-		{"a key whose own limit has risen gains nothing when a reset renames it", func(r *region) {
+		{"a key whose own limit has risen gains nothing from a reset that is removed", func(r *region) {
 			limited := func(version uint64, limits ...quota.KeyLimit) {
 				c := config(version, windows(100, 0.2, 1))
 				c.Limits = limits
@@ -118,7 +118,7 @@ func TestStandingOfAWindowWithoutARecord(t *testing.T) {
 			limited(1, quota.KeyLimit{Key: "api|user=alice", Per: minute, Requests: 0})
 			limited(2)
 			limited(3, quota.KeyLimit{Key: k, Reset: 3})
-			limited(4, quota.KeyLimit{Key: k, Reset: 3})
+			limited(4)
 		}, 0},
 		{"a smaller one is full", func(r *region) {
 			r.adopt(config(1, windows(100, 0.2, 1)), nil)

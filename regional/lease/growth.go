@@ -97,7 +97,7 @@ func (a *Adoption) growth() (most growth, others, single map[string]growth) {
 	others = make(map[string]growth)
 	for _, r := range a.Set.Rules() {
 		for i := range r.Limits {
-			g := a.grew(r, i, removed)
+			g := a.grew(r, i, r.Sample(i, a.Set, a.prev.set), removed)
 			if len(others) == 0 || g.At < most.At {
 				most = g
 			}
@@ -119,13 +119,17 @@ func (a *Adoption) singleGrowth(keys map[string]bool, rule map[string]growth, re
 		keys[r.Only] = true
 	}
 	single := make(map[string]growth)
+	resets := a.formerResets()
 	for entries := range keys {
 		r := a.Set.OnlyFor(entries)
 		for i := 0; r != nil && i < len(r.Limits); i++ {
 			l := &r.Limits[i]
-			g, rest := a.grew(r, i, removed), rule[limitOf(r.ID, l)]
-			if rest != g && max(g.At, rest.At)+a.refilling(l) > a.since {
-				single[limitOf(entries, l)] = g
+			rest := rule[limitOf(r.ID, l)]
+			for id, name := range namesOf(r, i, resets[entries]) {
+				g := a.grew(r, i, name, removed)
+				if rest != g && max(g.At, rest.At)+a.refilling(l) > a.since {
+					single[id] = g
+				}
 			}
 		}
 	}
@@ -226,14 +230,14 @@ func (all removedRules) mayCount(r *rules.Rule) bool {
 	return slices.ContainsFunc(values, anyValue) && slices.ContainsFunc(slices.Collect(maps.Values(same.exact)), overlaps)
 }
 
-// grew returns how the standing shares of some key of a rule's limit may last have grown. If no
+// grew returns how the standing shares of a key of a rule's limit may last have grown. If no
 // rule counted a key before, its bucket starts full and its share has not grown, unless versions
 // were skipped.
-func (a *Adoption) grew(r *rules.Rule, limit int, removed removedRules) (last growth) {
+func (a *Adoption) grew(r *rules.Rule, limit int, key quota.Key, removed removedRules) (last growth) {
 	if removed.mayCount(r) {
 		return empty(a.since)
 	}
-	was, grown, counted := a.before(r.Sample(limit, a.Set, a.prev.set))
+	was, grown, counted := a.before(key)
 	share := r.Limits[limit].StandingShare(a.Region, a.Shares)
 	switch {
 	case counted && covers(was, share):

@@ -1,0 +1,63 @@
+package lease
+
+import (
+	"strconv"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A reset gives a key a new name, whose share begins full. The share of the old name may lack tokens that the pool has,
+// and that name counts again when the reset is removed. So the growth of each former name is followed too.
+
+// formerName names the limit of a single key as it was after a reset, or before the first one for 0. It has the form of
+// a key. limit is a result of limitOf.
+func formerName(limit string, reset uint64) string {
+	return limit + "*" + strconv.FormatUint(reset, 10)
+}
+
+// formerResets returns the resets under whose names single keys were counted before this configuration, by
+// rules.EntriesOf.
+func (a *Adoption) formerResets() map[string][]uint64 {
+	resets := map[string][]uint64{}
+	add := func(k quota.Key) {
+		if reset := rules.ResetOf(k); reset > 0 {
+			entries := rules.EntriesOf(k)
+			resets[entries] = append(resets[entries], reset)
+		}
+	}
+	for id := range a.single {
+		add(quota.Key(id))
+	}
+	for _, r := range a.prev.set.Single() {
+		for i := range r.Limits {
+			if r.Limits[i].IsReset() {
+				add(r.Sample(i))
+			}
+		}
+	}
+	return resets
+}
+
+// namesOf returns the present name of a single key's limit and its former ones, by their IDs in Adoption.single.
+func namesOf(r *rules.Rule, limit int, formerResets []uint64) map[string]quota.Key {
+	id := limitOf(r.Only, &r.Limits[limit])
+	present := r.Sample(limit)
+	names := map[string]quota.Key{id: present}
+	for _, reset := range append([]uint64{0}, formerResets...) {
+		if reset != rules.ResetOf(present) {
+			names[formerName(id, reset)] = rules.Renamed(present, reset)
+		}
+	}
+	return names
+}
+
+// formerGrowth returns the growth of a key that was a former name under the previous configuration, if it differs from
+// that of its rule.
+func (a *Adoption) formerGrowth(key quota.Key, l *rules.Limit) (g growth, ok bool) {
+	if len(a.single) == 0 {
+		return g, false
+	}
+	g, ok = a.single[formerName(limitOf(rules.EntriesOf(key), l), rules.ResetOf(key))]
+	return g, ok
+}
