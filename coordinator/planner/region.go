@@ -33,7 +33,8 @@ type region struct {
 	ending     quota.SessionID
 	endPending bool // EndSession is open
 
-	rollout rollout
+	rollout    rollout
+	lastLeases lastLeases // empty while it has a session that is not ending
 
 	flights      map[quota.Key]*flight
 	unsent       []quota.Key
@@ -73,6 +74,9 @@ func (r *region) startSession(id quota.SessionID, until quota.Micros) {
 		r.agents[i].config, r.agents[i].answer = 0, 0
 	}
 	r.flights = map[quota.Key]*flight{}
+	if id != 0 {
+		r.lastLeases = lastLeases{}
+	}
 }
 
 // dueOps appends the operations that are due for one region's session and configuration, and

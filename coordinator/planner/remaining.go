@@ -35,9 +35,8 @@ func (b *schedule) elsewhere(now quota.Micros, l *ledger.Ledger, regions regions
 			break
 		}
 		if e := b.entries[k]; e != nil {
-			have, used := e.tokensOutside(now, l, regions, r)
-			if next := e.nextFree(now, l); used || next > 0 {
-				all = append(all, quota.Elsewhere{Key: k, Tokens: max(0, have), NextFree: next.Duration()})
+			if outside, isNews := e.tokensOutside(now, l, regions, r); isNews {
+				all = append(all, outside)
 			}
 		}
 	}
@@ -62,38 +61,57 @@ func (e *entry) pushElsewhere(now quota.Micros, regions regions) {
 }
 
 // tokensOutside returns the tokens of a key that this region could still get from the pool and from
-// other regions. used reports whether at least 5 % of the limit and half a token is missing from them.
-func (e *entry) tokensOutside(now quota.Micros, l *ledger.Ledger, regions regions, r *region) (have quota.Tokens, used bool) {
+// other regions. isNews is false if the region can assume that: all are in reach, and less than 5 % of the limit or
+// half a token is missing from them.
+func (e *entry) tokensOutside(
+	now quota.Micros, l *ledger.Ledger, regions regions, r *region,
+) (outside quota.Elsewhere, isNews bool) {
+	outside = quota.Elsewhere{Key: e.key, NextFree: e.nextFree(now, l).Duration()}
 	a := l.Account(e.key)
 	if a == nil {
 		a = l.Opening(e.key)
 	}
 	if a == nil {
-		return 0, false
+		return outside, outside.NextFree > 0
 	}
 	have, most := a.Level(l.Clock())+l.Overflow(a), a.Limit().Burst
-	refill := strategyOf(e.key, a.Limit()).refill
+	reachable := have
+	by := strategyOf(e.key, a.Limit())
 	for _, lr := range l.Regions() {
 		p := positionIn(a, lr.Name)
 		if lr.Name == r.name {
 			most -= p.reserved().Burst
 			continue
 		}
+		other := regions[lr.Name]
+		if other == nil {
+			continue // it has just been added
+		}
 		if lr.Session == nil {
+			outside.Unreachable += e.strandedIn(now, a, other, by)
 			continue // it gives nothing
 		}
-		count := countTokens(now, &p, e.demand(lr.Name), refill)
+		count := countTokens(now, &p, e.demand(lr.Name), by.refill)
 		back := quota.Whole(uint64(count.returning()))
-		if near := regions[lr.Name]; near != nil && p.inFlight() {
-			if f := near.flights[e.key]; f != nil && f.applied != nil {
-				back = max(back, f.applied.Surrendered) // the pool has them when this is confirmed
-			}
+		if f := other.flights[e.key]; p.inFlight() && f != nil && f.applied != nil {
+			back = max(back, f.applied.Surrendered) // the pool has them when this is confirmed
 		}
 		has := count.exact + back
 		if !p.canSleep { // no other region can get its share
 			has, most = max(0, has-p.share.Burst), most-p.share.Burst
 		}
 		have += has
+		if other.reachable(now) && !lr.Session.Silent {
+			reachable += has
+		} else {
+			outside.Unreachable += has
+		}
 	}
-	return have, most-have >= max(quota.Token/2, a.Limit().Burst/20)
+	outside.Tokens = max(0, have)
+	if outside.Unreachable > 0 {
+		outside.Unreachable = min(outside.Unreachable, a.Limit().Burst)
+		outside.Reachable = max(0, reachable)
+	}
+	isUsed := most-have >= max(quota.Token/2, a.Limit().Burst/20)
+	return outside, isUsed || outside.NextFree > 0 || outside.Unreachable > 0
 }

@@ -110,6 +110,11 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 		ops, due = t.regions[lr.Name].dueOps(ops, now, l, lr, t.timing)
 		again = min(again, due)
 	}
+	for _, op := range ops {
+		if end, ok := op.(ledger.EndSession); ok {
+			t.regions[end.Region].lastLeases = t.schedule.leasesOf(now, l, end.Region)
+		}
+	}
 	// Offer and Adopted change the standing shares, and EndSession wakes them. So plans made from the present
 	// state would be wrong.
 	if !slices.ContainsFunc(ops, changesShares) {

@@ -231,6 +231,10 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 				h, held := shown.Holding(r.Name)
 				said.LevelBeforeLease = held && h.Flight == nil && d.Epoch < h.Epoch
 				said.Reason = reason(v, limit, acct, r, contactOf(contacts, r.Name), d, arrivals)
+				lacksTokens := said.GetReason() == reasonLease || said.GetReason() == reasonExhausted
+				if lacksTokens && lacksUnreachableTokens(v, k, d) {
+					said.Reason = reasonRegion
+				}
 			}
 		}
 		m.Demand = append(m.Demand, said)
@@ -263,6 +267,7 @@ const (
 	reasonStoreAway   = "store_degraded"
 	reasonBurst       = "burst_exceeded"
 	reasonExhausted   = "global_exhausted"
+	reasonRegion      = "region_unreachable"
 	reasonLease       = "lease_empty"
 )
 
@@ -291,6 +296,13 @@ func reason(v View, limit quota.Limit, acct *ledger.Account, r *ledger.Region, c
 		return reasonExhausted
 	}
 	return reasonLease
+}
+
+// lacksUnreachableTokens reports whether a region's requests would pass only with the tokens of unreachable regions.
+func lacksUnreachableTokens(v View, k quota.Key, d planner.Demand) bool {
+	outside := v.Term.Elsewhere(v.Now, v.Ledger, d.Region, k)
+	cost := max(d.Largest, quota.Token)
+	return outside.Unreachable > 0 && outside.Reachable < cost && cost <= d.Level+outside.Reachable+outside.Unreachable
 }
 
 // windowSpent reports whether the pool of a fixed window is empty. It is never refilled.

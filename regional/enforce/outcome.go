@@ -70,6 +70,7 @@ type item struct {
 	elsewhere      quota.Tokens  // the tokens of the key outside of this region
 	elsewhereKnown bool          // elsewhere is from the coordinator, and not assumed
 	nextFree       time.Duration // how long until a slot of its sliding window is free in any region, 0 if unknown
+	reach          reach         // zero unless an unreachable region holds tokens of the key
 }
 
 // state is the outcome of one limit.

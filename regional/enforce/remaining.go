@@ -26,6 +26,7 @@ type otherRegions struct {
 	tokens   quota.Tokens
 	at       time.Duration
 	nextFree time.Duration
+	reach    reach
 }
 
 // maxElsewhere is the largest number of keys. They take about 10 MB.
@@ -38,7 +39,8 @@ const elsewhereAge = 10 * time.Second
 // learn notes what the coordinator has said.
 func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 	for _, x := range all {
-		if _, known := o.keys.Swap(x.Key, otherRegions{x.Tokens, now, x.NextFree}); !known && o.count.Add(1) > maxElsewhere {
+		others := otherRegions{x.Tokens, now, x.NextFree, reach{reachable: x.Reachable, unreachable: x.Unreachable}}
+		if _, known := o.keys.Swap(x.Key, others); !known && o.count.Add(1) > maxElsewhere {
 			o.keys.Clear()
 			o.count.Store(0)
 		}
@@ -47,6 +49,7 @@ func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 
 // set sets the tokens outside of the region for an item's key.
 func (o *elsewhere) set(now time.Duration, it *item) {
+	it.reach = reach{}
 	if it.elsewhere = 0; !it.connected() {
 		return // the region cannot get them
 	}
@@ -61,7 +64,9 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 	if w := it.limit.Window.Duration(); w > 0 && now-r.at >= w {
 		return // all slots that were in use then are free
 	}
+	it.reach = r.reach
 	if now-r.at < elsewhereAge {
+		it.reach.isFresh = true
 		most.Rate.Tokens = max(0, most.Rate.Tokens-it.v.Capacity.Rate.In(most.Rate.Per).Tokens)
 	}
 	it.elsewhere, _ = most.Refill(min(r.tokens, most.Burst), quota.MicrosOf(now-r.at))

@@ -72,6 +72,8 @@ func (it *item) reason() Reason {
 		return CoordinatorUnreachable
 	case it.v.Holding == bucket.OnLease && !it.over():
 		return WithinLease
+	case it.lacksUnreachableTokens():
+		return RegionUnreachable
 	case it.v.Holding == bucket.OnLease && (it.holdsNearlyAll() || it.usedUp()):
 		return GlobalExhausted
 	case it.v.Holding == bucket.OnLease:
