@@ -13,6 +13,7 @@ type allocation struct {
 	weight      int64
 	rank        uint64
 	reachable   bool // it would probably confirm an assignment
+	drained     bool // it has given up its standing share: see drain.go
 	grant       grant
 	position
 
@@ -70,6 +71,9 @@ func (a *allocation) claim(floor, want int64) fairshare.Claim {
 
 // useWithin returns how much the region uses the key, if it is idle after so long without requests.
 func (a *allocation) useWithin(now, idleAfter quota.Micros) use {
+	if a.drained {
+		idleAfter = restAge
+	}
 	switch d := a.demand; {
 	case d == nil || now-d.lastRequest >= idleAfter:
 		return idle

@@ -21,7 +21,7 @@ import (
 // that of an active region. So a single active region gets half of the tokens, and half of the rest
 // when it runs low again. Nothing is kept for a newcomer while requests wait, nor of the last few tokens: a limit of 5
 // can be spent completely in any region. If requests wait in a region, or if it has a request of a small limit and
-// no token, other regions do not keep theirs for requests that may come.
+// no token, other regions do not keep theirs for requests that may come. When requests have stopped, rest.go applies.
 
 const (
 	// horizon is for how long a region should have tokens. It is much longer than a round trip to
@@ -182,7 +182,7 @@ func (p *stocks) setTargets(left int64, winner *stock) {
 			}
 			return c
 		}) {
-			s.target = n
+			s.target = min(n, p.mayKeep(s.allocation, left))
 		}
 	}
 }

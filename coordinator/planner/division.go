@@ -31,6 +31,8 @@ type division struct {
 	inTurns     bool          // a region that waits for its turn gets no rate
 	ops         []ledger.Op   // of the round so far
 	deferred    bool          // a change has to wait: plan the key again soon
+	lookAt      quota.Micros  // plan it again by then
+	atRest      bool          // no region has had a request lately, and there are several: see rest.go
 }
 
 // first puts regions with a weight before those without one, which are drained: these get what the others leave,
@@ -46,10 +48,12 @@ func newDivision(now quota.Micros, l *ledger.Ledger, regions regions, e *entry) 
 	div := &division{
 		strategy: strategyOf(e.key, acct.Limit()), now: now, ledger: l, regions: regions, entry: e,
 		account: acct, limit: acct.Limit(), exists: l.Account(e.key) != nil, pool: acct.Pool(), level: acct.Level(),
+		lookAt: never,
 	}
 	// A turn lasts long enough to fill a bucket, and so long that the changes between turns cost little.
 	div.turn = fairshare.Rank(string(e.key), strconv.FormatInt(int64(now/between(4, 60, 2*div.scale.fillTime)), 10))
 	div.allocations, div.inReach = collect(l.Regions(), div.allocationOf)
+	div.atRest = div.hasPeers() && now-e.lastRequest() >= restAge
 	return div
 }
 
@@ -60,6 +64,7 @@ func (div *division) allocationOf(lr *ledger.Region) allocation {
 		region: r, rank: fairshare.Rank(string(e.key), lr.Name), reachable: r.reachable(div.now),
 		position: positionIn(&div.account.Account, lr.Name), demand: e.demand(lr.Name), idleFor: div.now - e.addedAt,
 	}
+	a.drained = a.share.IsZero() && !hasWeight(div.ledger, lr.Name)
 	a.nextShare.Rate.Per = div.limit.Rate.Per
 	if shares := div.ledger.Current().Shares; !div.account.Orphaned() {
 		weight, _ := div.limit.WeightOf(lr.Name, shares)

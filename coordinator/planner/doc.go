@@ -34,6 +34,7 @@
 //	divide          what each region should have, by water-filling
 //	divide_tokens   the same for the tokens that are left
 //	turns           who gets the burst if it is too small for a request of each region
+//	rest, drain     what a region may keep when requests have stopped
 //	shortage        how urgently regions need what others have
 //	lease_changes   which changes of a token bucket's leases are worth it now
 //

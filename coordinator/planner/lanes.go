@@ -40,7 +40,7 @@ func (n *lane) nextDue() quota.Micros {
 	if len(n.queue) == 0 {
 		return never
 	}
-	return n.queue[0].due
+	return n.queue[0].nextDue()
 }
 
 // endRound notes whether a round has left due keys.
@@ -87,7 +87,7 @@ func (b *schedule) add(k quota.Key, rule string, now, due quota.Micros) *entry {
 		n = &lane{rule: rule, behindSince: never}
 		b.lanes[rule] = n
 	}
-	e := &entry{key: k, lane: n, due: due, addedAt: now, reportedAt: now}
+	e := &entry{key: k, lane: n, due: due, restAt: max(due, now+restAge), addedAt: now, reportedAt: now}
 	b.entries[k] = e
 	n.keys++
 	heap.Push(&n.queue, e)

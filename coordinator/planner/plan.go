@@ -32,6 +32,9 @@ func (b *schedule) planFirst(
 ) []ledger.Op {
 	e := heap.Pop(&n.queue).(*entry)
 	e.due = never
+	if e.restAt <= now {
+		e.restAt = never
+	}
 	div := newDivision(now, l, regions, e)
 	if div == nil {
 		b.remove(e)
@@ -57,7 +60,7 @@ func (b *schedule) planFirst(
 
 // nextPlan returns when the key must be planned even if there are no reports: soon if a region lacks something or a change waits.
 func (div *division) nextPlan() quota.Micros {
-	switch due := div.due(div); {
+	switch due := min(div.due(div), div.lookAt, div.drainDue()); {
 	case div.entry.short || !div.exists:
 		return div.now + shortAge
 	case div.deferred:

@@ -18,6 +18,7 @@ type entry struct {
 	lane       *lane
 	demands    []demand     // of the regions that reported it, a few
 	due        quota.Micros // when to plan it next
+	restAt     quota.Micros // when it is planned because it comes to rest; never after that
 	index      int          // in the queue, -1 while the outcome of its operations is unknown
 	short      bool         // at the last plan a region had less than it should
 	noCredit   bool         // the ledger has refused credit: assign without it
@@ -26,6 +27,9 @@ type entry struct {
 	// Until then the log may still bring an assignment whose outcome was unknown. Without an entry, nobody would send it.
 	unsureUntil quota.Micros
 }
+
+// nextDue returns when the key is planned next, for any reason.
+func (e *entry) nextDue() quota.Micros { return min(e.due, e.restAt) }
 
 // demand returns the demand of a region, nil if it has reported none.
 func (e *entry) demand(region string) *demand {
@@ -104,7 +108,8 @@ type queue []*entry
 func (q queue) Len() int { return len(q) }
 
 func (q queue) Less(i, j int) bool {
-	return q[i].due < q[j].due || q[i].due == q[j].due && q[i].key < q[j].key
+	a, b := q[i].nextDue(), q[j].nextDue()
+	return a < b || a == b && q[i].key < q[j].key
 }
 
 func (q queue) Swap(i, j int) {

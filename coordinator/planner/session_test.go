@@ -302,9 +302,14 @@ func TestK72LeaseSurvivesAnElection(t *testing.T) {
 	d.now += 2 * quota.Second
 	d.elect()
 	d.sync("eu")
-	d.wait(5 * time.Second)
-	d.sync("eu")
-	d.wait(3 * time.Second)
+	inUse := quota.Usage{
+		Key: shop, Window: time.Second, Admitted: 900 * quota.Token, Largest: quota.Token,
+		Epoch: h.Epoch, Level: h.Lease.Burst / 2, Burst: h.Lease.Burst,
+	}
+	for range 8 {
+		d.wait(time.Second)
+		d.sync("eu", uses(inUse))
+	}
 	now, _ := d.l.Account(shop).Holding("eu")
 	if d.session("eu") != id || !reflect.DeepEqual(now, h) {
 		t.Errorf("have session %d %+v, want %d %+v", d.session("eu"), now, id, h)

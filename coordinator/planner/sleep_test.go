@@ -40,7 +40,7 @@ func TestSharesSleepWhileAnotherRegionNeedsThem(t *testing.T) {
 	if w.l.Len() != 0 {
 		t.Errorf("nobody asks: have %+v", w.l.Account(shop).Holdings())
 	}
-	if n := w.ops["Assign"]; n > 3 {
+	if n := w.ops["Assign"]; n > 4 { // one at rest, and then one for each region
 		t.Errorf("waking the shares took %d assignments", n)
 	}
 }

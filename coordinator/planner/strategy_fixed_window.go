@@ -43,7 +43,7 @@ func decideFixedWindow(div *division) (short bool) {
 		div.releaseAll()
 		return false
 	}
-	if p.recallRoom() || p.makeRoom() {
+	if p.recallRoom() || p.makeRoom() || p.recallHoards() {
 		return false
 	}
 	lack := p.topUp()
@@ -107,11 +107,7 @@ func (p *windowPlan) makeRoom() (some bool) {
 
 // releaseAt returns when the leases are released if there are no more requests.
 func releaseAt(e *entry) quota.Micros {
-	last := e.addedAt
-	for i := range e.demands {
-		last = max(last, e.demands[i].lastRequest)
-	}
-	return last + windowIdleAge + quota.Micros(fairshare.Rank(string(e.key), "")%uint64(releaseSpread))
+	return e.lastRequest() + windowIdleAge + quota.Micros(fairshare.Rank(string(e.key), "")%uint64(releaseSpread))
 }
 
 // windowDue returns when the leases are released, or else when the account can be dropped.

@@ -42,6 +42,11 @@ func (p *ratePlan) divide() {
 	p.inTurns = p.divideBurst(left[burst], (*allocation).needsRoom)
 	p.divideRate(left[rate])
 	p.addSurplus(burst, left[burst])
+	for _, a := range p.inReach {
+		most := max(p.mayKeep(a, p.scale.burst), a.floor()[burst]) // at rest, the limit is about full
+		a.fair[burst] = min(a.fair[burst], most)
+		a.goal[burst] = min(a.goal[burst], most)
+	}
 }
 
 // The rate follows the load at once, and a bucket that grows is filled.
@@ -51,6 +56,9 @@ func (*ratePlan) mostCredit(_ *allocation, growth quota.Tokens) quota.Tokens { r
 // hoards looks at the level, because a large burst does no harm while the bucket is empty. But tokens that the region
 // does not need can help others: regions that lack rate, and, if this one is idle, any region that runs out of tokens.
 func (p *ratePlan) hoards(a *allocation) bool {
+	if a.active() && a.cur()[burst] > p.mayKeep(a, p.scale.burst) {
+		return true
+	}
 	level := a.lease().Burst.Floor() // without a fresh report, assume a full bucket
 	if d := a.demand; d != nil && d.fresh(p.now) {
 		level = max(d.bucket.level.Floor(), 0)

@@ -31,6 +31,7 @@ type slots struct {
 	slotLimit int64 // how many it may have in use when it admits a request
 	inUse     int64 // how many may be in use; they cannot be recalled
 	extra     int64 // how many more it gets in divideFreeSlots
+	most      int64 // how many it may keep: see limitSlots
 	freed     bool  // fewer may be in use, and only the region knows how many
 	overrun   bool  // it denies requests of a large limit, and not only a few large ones
 	adopting  bool  // it may be adopting another share, and gets no slots before it has
@@ -50,7 +51,8 @@ func decideSlidingWindow(div *division) (short bool) {
 	p.all, p.near = collect(div.allocations, func(a *allocation) slots {
 		// Leases that would delay an offer wait for it, unless it has to wait for room anyway.
 		lr := div.ledger.Region(a.region.name)
-		return slots{allocation: a, adopting: div.account.Adopting(lr) || div.account.NeedsOldShare(lr) && !a.region.rollout.noRoom}
+		adopting := div.account.Adopting(lr) || div.account.NeedsOldShare(lr) && !a.region.rollout.noRoom
+		return slots{allocation: a, most: math.MaxInt64, adopting: adopting}
 	})
 	div.confirmAnswered(confirmSlots)
 	for _, s := range p.all {
@@ -192,6 +194,7 @@ func (p *slotPlan) divide() {
 		return a.needsRoom() && (overrun || a.asks() || a.denies || a.saves(p.now))
 	})
 	p.addSurplus(burst, left)
+	p.limitSlots(left)
 }
 
 // divideFreeSlots gives free slots first to regions that have too few for a request now, and then to all,
@@ -271,8 +274,12 @@ func (p *slotPlan) recallSlots(missing int64) {
 		case s.adopting:
 		case missing > 0 && (s.slotLimit-to >= band || unused >= band || s.freed && s.inUse > to):
 			p.assignSlots(s, to)
+		case p.hoards(s):
+			p.assignSlots(s, s.most)
 		case s.freed && (low > 1 || waits): // another region needs slots, or its clients want to know when to come back
 			p.assignSlots(s, s.slotLimit)
+		default:
+			p.watchSlots(s)
 		}
 	}
 }

@@ -30,13 +30,16 @@ func decideByTokens(div *division) (short bool) {
 		div.releaseAll()
 		return false
 	}
-	if p.recallRoom() || !div.entry.noCredit && p.evenOut() {
+	if p.recallRoom() || !div.entry.noCredit && p.evenOut() || p.recallHoards() {
 		return false
 	}
 	left := div.leftInReach()
 	lacksTokens := p.recall(p.topUp(), div.anyMisses()) || p.joinParts()
 	p.setBursts(left[burst])
 	div.divideRate(left[rate])
+	if p.keepsReserve() {
+		p.limitRatesAtRest()
+	}
 	lack := div.shortage()
 	if lacksTokens {
 		lack[burst] = recallAll
@@ -79,13 +82,22 @@ func tokenWish(now quota.Micros, a *allocation, asked float64, s scale) wish {
 // others are not full. First all regions return their tokens. Then each gets its standing share, with its part of them.
 func (p *tokenPlan) evenOut() (done bool) {
 	fixed := func(s *stock) bool { return !s.assignable() || s.mustStayAwake() }
-	if p.busy() || !p.held() || p.level < 0 || slices.ContainsFunc(p.all, fixed) {
+	if p.busy() || !p.held() || p.level < 0 {
 		return false
 	}
-	if !slices.ContainsFunc(p.all, func(s *stock) bool { return !s.leased() || !s.lease().IsZero() }) {
+	if slices.ContainsFunc(p.near, (*stock).returnsAll) {
+		p.deferred = true
+		return true // else those who have answered first get their shares back, and it begins again
+	}
+	if slices.ContainsFunc(p.all, fixed) {
+		return false
+	}
+	if !slices.ContainsFunc(p.all, func(s *stock) bool { return !s.lease().IsZero() }) {
 		all := p.level
 		for _, a := range p.allocations {
-			p.release(a, all.Part(a.share.Burst, p.limit.Burst))
+			if a.held {
+				p.release(a, all.Part(a.share.Burst, p.limit.Burst))
+			}
 		}
 		return true
 	}
@@ -111,6 +123,9 @@ func (p *tokenPlan) evenOut() (done bool) {
 	}
 	return true
 }
+
+// returnsAll reports whether an assignment in flight leaves the region nothing.
+func (s *stock) returnsAll() bool { return s.inFlight() && s.arriving().IsZero() }
 
 // joinParts brings parts of a token together for a region that has a request and no whole token, if all
 // parts are enough for it. It reports whether other regions have to return theirs first.
@@ -197,6 +212,9 @@ func (p *tokenPlan) burstIn(step int, s *stock) int64 {
 	case step == 1:
 		return 0
 	case step == 2 && s.leased():
+		if p.keepsReserve() {
+			return p.roomAtRest(s)
+		}
 		room, cur := int64(s.lease().Rate.PerSecond()*p.scale.fillTime), s.cur()[burst]
 		if !s.active() || room-cur < min(p.scale.burst/7, room/4) { // a smaller difference is not worth a change
 			return min(room, cur)

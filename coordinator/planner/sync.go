@@ -134,12 +134,16 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	r.agent(agent).noteReported(u.Key)
 	d, by := e.ensureDemand(r.name), strategyOf(u.Key, limit)
 	h := holdingOf(l.Account(u.Key), r.name)
+	isCalm := h.Leased && e.staysCalm(now, u)
 	d.observe(now, u, agent, h.Epoch, by)
+	if d.lastRequest == now {
+		e.postponeRest(now)
+	}
 	if r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt {
 		d.bucket.doubtful = true // the failure that ended the last session has held the report back
 	}
 	switch {
-	case mayNeedMore(u) || h.Leased && by.lostLease(d, h):
+	case mayNeedMore(u) && !isCalm || h.Leased && by.lostLease(d, h):
 		t.schedule.reported(e, now)
 	case e.short:
 		t.schedule.planBy(e, now+retryAge)

@@ -113,7 +113,9 @@ func TestASpentLimitDoesNotBlameAnUnreachableRegion(t *testing.T) {
 				f.lose("eu")
 				f.wait(30)
 				f.ask("us", 3, 2)
-				f.wantDenials(enforce.GlobalExhausted)
+				if f.denials[enforce.RegionUnreachable] > 0 || f.denials[enforce.GlobalExhausted] == 0 {
+					f.t.Errorf("have the denials %v", f.denials)
+				}
 			})
 		}
 	}
