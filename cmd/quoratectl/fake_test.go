@@ -36,6 +36,7 @@ type fakeCluster struct {
 	edits    []*quoratev1.Edit
 	past     map[uint64][]*quoratev1.Source // the documents of each version
 	drains   int                            // so many readers of the regions find that eu is not drained yet, and one less
+	unspent  int64                          // keys of which eu has unspent tokens; one less for each reader
 	lags     int                            // how often GetRules says that eu is missing
 	removed  string                         // a region
 	rivals   int                            // so many readers of the rules find that somebody edits them right afterwards
@@ -146,6 +147,10 @@ func (c *fakeCluster) set(word string, args ...string) error {
 	case word == "lags" && len(args) == 1:
 		var err error
 		c.lags, err = strconv.Atoi(args[0])
+		return err
+	case word == "unspent" && len(args) == 1:
+		var err error
+		c.unspent, err = strconv.ParseInt(args[0], 10, 64)
 		return err
 	case word == "drains" && len(args) == 1:
 		var err error
@@ -338,6 +343,10 @@ func (n *fakeNode) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsRequ
 		{Name: "eu", Weight: 2, Session: 12, Incarnation: "f00d", HeardUs: 1_234_000, Agents: []string{"eu-1", "eu-2"},
 			ConfigConfirmed: 9, ConfigOffered: 9, Leases: 2, NotDrained: notDrained},
 		{Name: "us", Session: 13, Incarnation: "beef", Silent: true, HeardUs: 75_000_000, ConfigConfirmed: 9, ConfigOffered: 9, Draining: true},
+	}
+	if c.unspent > 0 {
+		regions[1].UnspentKeys = map[string]int64{"api/user": c.unspent}
+		c.unspent--
 	}
 	for i, r := range regions {
 		if r.GetName() == c.removed && c.drains > 0 { // its session has not ended yet

@@ -17,39 +17,6 @@ import (
 const forceHint = "If the region is lost, or all its agents have stopped, remove it with quoratectl regions rm %s --force.\n" +
 	"An agent that still runs then, and reaches no coordinator, goes on admitting the region's part of every limit."
 
-func (t *tool) regionsDrain() *cobra.Command {
-	var wait time.Duration
-	var message string
-	c := &cobra.Command{
-		Use: "drain NAME", Short: "Give a region's part of every limit to the others", Args: oneRegion,
-		Long: "Takes back the region's part of every limit, which takes some seconds, also while it has requests.\n" +
-			"The region still answers them: it admits what the other regions do not need. Its first request\n" +
-			"for a key waits for the coordinators. Send its traffic elsewhere, and then use regions rm.",
-		ValidArgsFunction: t.completeRegions,
-		RunE: func(c *cobra.Command, args []string) error {
-			name, done := args[0], "draining"
-			a, err := changeRegion(t, c, name, quoratev1.AdminClient.DrainRegion, &quoratev1.DrainRegionRequest{Name: name, Message: message})
-			if err != nil {
-				return err
-			}
-			if wait > 0 {
-				r, err := t.awaitRegion(c, name, wait, (*quoratev1.Region).GetNotDrained)
-				if err != nil {
-					return err
-				}
-				if n := int(r.GetLeases()); n > 0 {
-					fmt.Fprintf(c.ErrOrStderr(), "region %s has had requests for %s lately\n", name, plural(n, "key"))
-				}
-				done = "drained"
-			}
-			return t.printRegion(c, name, done, a)
-		},
-	}
-	waitFlag(c, &wait)
-	messageFlag(c, &message)
-	return c
-}
-
 func (t *tool) regionsRm() *cobra.Command {
 	var wait time.Duration
 	var force bool
@@ -59,7 +26,8 @@ func (t *tool) regionsRm() *cobra.Command {
 		Long: "Removes a region that was drained. If its agents still run, it takes some seconds until the\n" +
 			"region has nothing left. From then on, they deny all requests.\n" +
 			"From cluster version 3 on, what the region has spent of budgets is booked first, and customers keep the rest.\n" +
-			"With --force, what it has not reported is never counted.",
+			"With --force, its unreported usage is billed only if it is added again with its Redis within 35 days\n" +
+			"(from cluster version 8 on).",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

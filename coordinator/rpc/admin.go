@@ -325,6 +325,9 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 			if err := v.Ledger.Drained(r); err != nil {
 				m.NotDrained = err.Error()
 			}
+			if m.GetDraining() {
+				m.UnspentKeys = v.Term.Unspent(v.Ledger, r.Name)
+			}
 			if s := r.Session; s != nil {
 				m.Session, m.Incarnation, m.Silent = uint64(s.ID), s.Incarnation, s.Silent
 			}

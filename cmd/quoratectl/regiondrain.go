@@ -1,0 +1,78 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/clusterview"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// recallStall is how long a drain waits for a recall that makes no progress. The region still has requests then.
+const recallStall = 10 * time.Second
+
+func (t *tool) regionsDrain() *cobra.Command {
+	var wait time.Duration
+	var message string
+	c := &cobra.Command{
+		Use: "drain NAME", Short: "Give a region's part of every limit to the others", Args: oneRegion,
+		Long: "Takes back the region's part of every limit, and recalls the unspent tokens of its leases.\n" +
+			"Send its traffic elsewhere first. A drained region still answers requests: it admits what the other\n" +
+			"regions do not need, and holds tokens of these keys until a few seconds after their last request.\n" +
+			"The command names what remains. When nothing does, stop the agents, or use regions rm.",
+		ValidArgsFunction: t.completeRegions,
+		RunE: func(c *cobra.Command, args []string) error {
+			name := args[0]
+			request := &quoratev1.DrainRegionRequest{Name: name, Message: message}
+			a, err := changeRegion(t, c, name, quoratev1.AdminClient.DrainRegion, request)
+			if err != nil {
+				return err
+			}
+			if wait <= 0 {
+				return t.printRegion(c, name, "draining", a)
+			}
+			deadline := time.Now().Add(wait)
+			r, err := t.awaitRegion(c, name, wait, (*quoratev1.Region).GetNotDrained)
+			if err != nil {
+				return err
+			}
+			r, err = t.awaitRecall(c, r, deadline)
+			if err != nil {
+				return err
+			}
+			result := clusterview.ToDrain(name, a, r)
+			return t.print(c, result, result.Draw)
+		},
+	}
+	waitFlag(c, &wait)
+	messageFlag(c, &message)
+	return c
+}
+
+// awaitRecall waits while a drained region returns its unspent tokens, and returns its last state.
+func (t *tool) awaitRecall(c *cobra.Command, r *quoratev1.Region, deadline time.Time) (*quoratev1.Region, error) {
+	fewest := math.MaxInt
+	var progressAt time.Time
+	for {
+		keys := clusterview.UnspentKeys(r)
+		if keys == 0 || r.GetSession() == 0 || time.Now().After(deadline) {
+			return r, nil
+		}
+		if keys < fewest {
+			fmt.Fprintf(c.ErrOrStderr(), "waiting: region %s holds unspent tokens of %s\n", r.GetName(), plural(keys, "key"))
+			fewest = keys
+			progressAt = time.Now()
+		}
+		if time.Since(progressAt) >= recallStall || !sleep(c.Context(), min(time.Second, time.Until(deadline))) {
+			return r, c.Context().Err()
+		}
+		next, err := t.findRegion(c.Context(), r.GetName())
+		if err != nil {
+			return nil, err
+		}
+		r = next
+	}
+}
