@@ -33,6 +33,8 @@ type account struct {
 	Doubts  []string `json:"doubts"`
 	AsOf    string   `json:"as_of"`
 	Regions []share  `json:"regions"`
+	// LocalFirst says that each region may spend all that is left.
+	LocalFirst bool `json:"local_first,omitempty"`
 	// Periods has the present one first. PeriodsSay and EditsSay go below their lists.
 	Periods    []period `json:"periods"`
 	PeriodsSay string   `json:"periods_say"`
@@ -91,6 +93,7 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 	out := account{
 		Text: who.String(), Where: where(who), Says: sayPlan(c), Figures: figures(c),
 		AsOf: has.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
+		LocalFirst: has.GetLocalFirst(),
 	}
 	out.Kind = "meter"
 	if !c.GetMeter() {
@@ -105,6 +108,9 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 	}
 	for _, r := range has.GetRegions() {
 		one := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
+		if out.LocalFirst {
+			one.May = number(left(b))
+		}
 		if r.GetAwaySince() != nil {
 			one.Away = moment(r.GetAwaySince())
 			out.Doubts = append(out.Doubts, one.Name+" is away. What it spends meanwhile is not in these figures, and is counted when it is back.")

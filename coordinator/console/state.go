@@ -58,7 +58,7 @@ type key struct {
 	Meter bool `json:"meter,omitempty"`
 	// Regions had requests for it in the last minute.
 	Regions []string `json:"regions,omitempty"`
-	// Enforcement is local_first or per_region if each region has the whole rate limit.
+	// Enforcement is local_first or per_region, and empty for a strict limit.
 	Enforcement string `json:"enforcement,omitempty"`
 }
 

@@ -85,10 +85,10 @@ func keyActivityOf(k activity.Key, regions []string) *quoratev1.KeyActivity {
 		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, Shadow: k.Rule.Shadow, Algorithm: k.Limit.Algorithm.String(),
 		Regions: regions,
 	}
+	if k.Limit.Enforcement != rules.EnforcementStrict {
+		m.Enforcement = k.Limit.Enforcement.String()
+	}
 	if k.Budget == nil {
-		if k.Limit.Whole {
-			m.Enforcement = k.Limit.Enforcement.String()
-		}
 		return m
 	}
 	rule := k.Rule

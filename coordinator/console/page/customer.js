@@ -61,9 +61,11 @@ function drawBudget(a) {
     labelled('Charged', p.charged), ...a.kind === 'meter' ? [] : [labelled('From balance', p.from_balance), labelled('Limit', p.limit)],
     ...(p.note ? [html('p', {}, p.note)] : [])))
   say($('periods-say'), a.periods_say)
+  const mayWhileAway = r => a.local_first ? 'what was left then' : `at most ${r.may}`
   lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
-    html('span', {}, r.away ? `away since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? `at most ${r.may}` : r.may)))
+    html('span', {}, r.away ? `away since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? mayWhileAway(r) : r.may)))
   say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block comes first: a region that knows of it spends nothing.'
+    : a.local_first ? 'The budget is local-first: each region may spend all that is left, as far as it knows.'
     : 'A region spends this without asking. One that is connected asks for more, as long as something is left.')
   lines('edits', a.edits, change)
   say($('edits-say'), a.edits_say)

@@ -132,7 +132,9 @@ function slow(limit, away) {
 function budget(limit, regions) {
   const { says, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says}, for all regions together.`, '', limit.used)
-  say($('happens'), (left ? `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.` : 'Nothing is left, so every region denies.')
+  const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
+    : `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
+  say($('happens'), (left ? may : 'Nothing is left, so every region denies.')
     + (away.length ? ` What is spent in ${list(away)} is counted later.` : ''))
 }
 

@@ -69,6 +69,7 @@ func (s *Service) GetCustomer(
 		u := found.Usage(v)
 		away := budget.Absences(v.Ledger.Books().Absences())
 		resp.Customer, resp.Regions = customerMessage(u, away), customerRegions(v, u.Key, fresh)
+		resp.LocalFirst = u.Counted.IsLocalFirstBudget()
 		showRate(resp.Customer, v.Ledger.Current(), found.descriptors(v.Ledger.Current()))
 		for _, p := range u.Customer.Closed {
 			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, &u.Customer, away))

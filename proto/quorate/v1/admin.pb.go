@@ -4040,7 +4040,7 @@ type KeyActivity struct {
 	Budget *BudgetUsage `protobuf:"bytes,14,opt,name=budget,proto3" json:"budget,omitempty"`
 	// regions are those that had requests for the key in the last minute, the busiest first.
 	Regions []string `protobuf:"bytes,15,rep,name=regions,proto3" json:"regions,omitempty"`
-	// enforcement is local_first or per_region for a rate limit that each region has whole, and otherwise empty.
+	// enforcement is local_first or per_region as in the rules, and empty for a strict limit.
 	Enforcement   string `protobuf:"bytes,16,opt,name=enforcement,proto3" json:"enforcement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -318,7 +318,9 @@ type GetCustomerResponse struct {
 	// The last 3 closed periods, the oldest first.
 	ClosedPeriods []*CustomerPeriod `protobuf:"bytes,4,rep,name=closed_periods,json=closedPeriods,proto3" json:"closed_periods,omitempty"`
 	// The last 10 changes of the record, the oldest first.
-	Edits         []*CustomerEdit `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
+	Edits []*CustomerEdit `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
+	// Set if the budget is local-first. Beyond its allowance, each region then admits what is left as far as it knows.
+	LocalFirst    bool `protobuf:"varint,6,opt,name=local_first,json=localFirst,proto3" json:"local_first,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -386,6 +388,13 @@ func (x *GetCustomerResponse) GetEdits() []*CustomerEdit {
 		return x.Edits
 	}
 	return nil
+}
+
+func (x *GetCustomerResponse) GetLocalFirst() bool {
+	if x != nil {
+		return x.LocalFirst
+	}
+	return false
 }
 
 type ListCustomersRequest struct {
@@ -2366,13 +2375,15 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06budget\x18\x03 \x01(\tR\x06budget\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa1\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc2\x02\n" +
 	"\x13GetCustomerResponse\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x124\n" +
 	"\aregions\x18\x03 \x03(\v2\x1a.quorate.v1.CustomerRegionR\aregions\x12A\n" +
 	"\x0eclosed_periods\x18\x04 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\rclosedPeriods\x12.\n" +
-	"\x05edits\x18\x05 \x03(\v2\x18.quorate.v1.CustomerEditR\x05edits\"_\n" +
+	"\x05edits\x18\x05 \x03(\v2\x18.quorate.v1.CustomerEditR\x05edits\x12\x1f\n" +
+	"\vlocal_first\x18\x06 \x01(\bR\n" +
+	"localFirst\"_\n" +
 	"\x14ListCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\tR\x04page\x12\x1b\n" +
