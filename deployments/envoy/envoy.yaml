@@ -51,7 +51,7 @@ static_resources:
                               envoy_grpc: {cluster_name: quorate_agent}
                               # Until a health check notices that an agent is down, its checks are retried at the others.
                               retry_policy:
-                                retry_on: connect-failure,refused-stream
+                                retry_on: connect-failure,refused-stream,reset
                                 num_retries: 5
                                 # max_interval is also the timeout of each try, so keep it above the filter's.
                                 retry_back_off: {base_interval: 0.001s, max_interval: 60s}

@@ -11,7 +11,7 @@ http:
   middlewares:
     # Until a health check notices that an agent is down, its checks are retried at the others.
     quorate-retry:
-      retry: {attempts: 30}
+      retry: {attempts: 30, status: ["502-503"]} # 502 is also a connection that a stopping agent has closed
   routers:
     quorate-agents:
       entryPoints: [quorate]
