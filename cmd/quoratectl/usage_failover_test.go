@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -44,6 +45,11 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 	s.Region("eu").Cut(true)
 	s.askUntil("admitted", "eu", "customer=acme&hits=20")
 	s.askUntil("region_unreachable", "us", "customer=acme&hits=9990")
+	s.askUntil("admitted", "us", "customer=bob&hits=9500")
+	_, explained, _ := s.run("explain", "--domain", "shop", "customer=bob")
+	if !strings.Contains(explained, "region_unreachable") {
+		t.Errorf("eu holds all that bob has left, and explain says:\n%s", explained)
+	}
 
 	s.read(new(any), "regions", "rm", "eu", "--force")
 	s.askUntil("admitted", "eu", "customer=acme&hits=30")
@@ -52,4 +58,13 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 	s.Region("eu").Cut(false)
 	s.read(new(any), "regions", "add", "eu")
 	s.eventually("the export after the return", "used 51, absent []", export)
+}
+
+func TestDrainRecallsTheAllowancesOfBudgets(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.askUntil("admitted", "eu", "customer=acme&hits=2000")
+	s.read(new(any), "regions", "drain", "eu")
+	s.Region("eu").Cut(true)
+	s.askUntil("admitted", "us", "customer=acme&hits=8000")
 }

@@ -80,6 +80,9 @@ func TestADrainedRegionKeepsOnlyTheAllowancesThatItUses(t *testing.T) {
 			t.Errorf("request %d of a customer who stays has to wait", i+2)
 		}
 	}
+	if have := w.books.Unspent("eu"); len(have) != 1 || have["shop/user"] != 1 {
+		t.Errorf("have %v unspent, want one key of shop/user", have)
+	}
 	w.pass(recallAfter + 3*quota.Second)
 	if w.books.Holds("eu") {
 		t.Error("the region keeps an allowance after its requests have ended")

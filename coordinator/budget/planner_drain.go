@@ -45,3 +45,31 @@ func (p *Planner) recallUnused(now quota.Micros, b *Books) {
 		}
 	}
 }
+
+// Unspent returns of how many keys a region holds an allowance of their own, by the ID of their rule.
+func (b *Books) Unspent(region string) map[string]int64 {
+	byRule := map[string]int64{}
+	r := b.region(region)
+	for shard := 0; r != nil && shard < Shards; shard++ {
+		exceptions := &r.lines[shard].exceptions
+		for name, n := range exceptions.now {
+			if n > 0 {
+				byRule[b.ruleName(quota.Key(name))]++
+			}
+		}
+		for name, n := range exceptions.before {
+			if n > 0 && exceptions.now[name] == 0 { // the region has yet to confirm the recall
+				byRule[b.ruleName(quota.Key(name))]++
+			}
+		}
+	}
+	return byRule
+}
+
+// ruleName returns the ID of the rule that counts a key, or its domain if no rule has its budget.
+func (b *Books) ruleName(k quota.Key) string {
+	if c, ok := b.classes[b.peek(k).limit.Class()]; ok {
+		return c.Rule.ID
+	}
+	return domainOf(k)
+}

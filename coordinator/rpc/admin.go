@@ -326,7 +326,7 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 				m.NotDrained = err.Error()
 			}
 			if m.GetDraining() {
-				m.UnspentKeys = v.Term.Unspent(v.Ledger, r.Name)
+				m.UnspentKeys = unspentKeys(v, r.Name)
 			}
 			if s := r.Session; s != nil {
 				m.Session, m.Incarnation, m.Silent = uint64(s.ID), s.Incarnation, s.Silent
@@ -343,6 +343,17 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 		}
 	})
 	return resp, err
+}
+
+// unspentKeys returns of how many keys a region holds unspent tokens, of rate limits and budgets, by rule.
+func unspentKeys(v View, region string) map[string]int64 {
+	byRule := v.Term.Unspent(v.Ledger, region)
+	if books := v.Ledger.Books(); books != nil {
+		for rule, keys := range books.Unspent(region) {
+			byRule[rule] += keys
+		}
+	}
+	return byRule
 }
 
 func (a adminService) AddRegion(ctx context.Context, req *quoratev1.AddRegionRequest) (*quoratev1.RegionChange, error) {

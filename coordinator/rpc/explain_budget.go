@@ -64,11 +64,12 @@ func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*
 	if d.GetDeniedPerS() > 0 {
 		denied = v.Activity.LastDenied(u.Key, d.GetRegion())
 	}
+	needed := max(denied, u.Counted.Cost(quota.Token))
 	away := slices.ContainsFunc(allAway, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == d.GetRegion() })
 	switch {
 	case billing.IsBan(u.Counted) || u.Limit == 0 && u.Left() == 0 && !u.Counted.Prepaid():
 		return reasonZero
-	case u.Left() < max(denied, u.Counted.Cost(quota.Token)):
+	case u.Left() < needed:
 		return reasonExhausted
 	case away && contactOf(v.Term.Contacts(v.Now), d.GetRegion()).StoreAway:
 		return reasonStoreAway
@@ -76,8 +77,19 @@ func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*
 		return "" // it needs neither an allowance nor the coordinators
 	case away:
 		return reasonUnreachable
+	case int64(needed) > d.GetAllowanceMicrotokens() && needed > u.Left()-heldBy(v, allAway, u.Key):
+		return reasonRegion
 	case int64(denied) > d.GetAllowanceMicrotokens():
 		return reasonLease
 	}
 	return ""
+}
+
+// heldBy returns what some regions hold of a key.
+func heldBy(v View, regions []*quoratev1.AwayRegion, k quota.Key) (sum quota.Tokens) {
+	for _, r := range regions {
+		_, held := v.Ledger.Books().Allowance(r.GetRegion(), k)
+		sum += held
+	}
+	return sum
 }

@@ -180,6 +180,7 @@ var budgetMutants = []Mutant{
 			Old:  "		a.Replaces = true\n",
 			New:  "",
 		}},
+		Test: Test{"coordinator/budget", "TestARemovedRegionReturnsWithoutItsOldAllowances"},
 	}, {
 		Name:   "removed-region-is-not-billed",
 		Breaks: "R9: a region that was removed by force returns with its store, and loses what it has not reported.",
