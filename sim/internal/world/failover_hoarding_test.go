@@ -124,3 +124,16 @@ func TestStandingSharesWakeBesideADrainedRegion(t *testing.T) {
 		}
 	})
 }
+
+func TestAFifthOfASlidingWindowSurvivesTheRemovalOfItsRegion(t *testing.T) {
+	for _, before := range []int{15, 90} {
+		playFailover(t, "sliding_window_counter", 300, "minute", func(f *failover) {
+			f.ask("eu", before, 1)
+			f.lose("eu")
+			f.ask("us", 20, 1)
+			f.propose(ledger.RemoveRegion{Region: "eu", Force: true}, func() {})
+			f.ask("us", 90, 1)
+			f.wantNoDenials(fmt.Sprintf("lost after %d s", before))
+		})
+	}
+}
