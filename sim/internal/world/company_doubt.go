@@ -83,7 +83,15 @@ func (c *company) restored() {
 
 // isStranded reports whether a key of a customer may lead to none of their accounts.
 func (c *company) isStranded(b *buyer, key quota.Key) bool {
-	return c.tariff.stranded || c.orphanedBy != nil && !slices.Contains(c.tariff.accounts(b), key)
+	if c.tariff.stranded {
+		return true
+	}
+	isFormer := !slices.Contains(c.tariff.accounts(b), key)
+	if b.kind == merged && c.tariff.merged { // their accounts include those from before the merge
+		_, limit := c.w.truth.Current().Rules().Counting(key)
+		isFormer = limit == nil
+	}
+	return c.orphanedBy != nil && isFormer
 }
 
 // abandon ends the till's checks of a customer.
