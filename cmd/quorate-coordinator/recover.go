@@ -18,7 +18,7 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 	var yes bool
 	var lost []string
 	c := &cobra.Command{
-		Use: "recover", Short: "Go on with this node alone, after most nodes are lost for good", Args: cobra.NoArgs,
+		Use: "recover", Short: "Recover from a permanent loss of quorum", Args: cobra.NoArgs,
 		Long: "Run this with the settings of a node that still has its data, while the node is stopped.\n" +
 			"Choose the node with the highest APPLIED in the last `quoratectl cluster status`: changes\n" +
 			"that only the lost nodes had are lost. The node becomes the only member of the cluster.\n" +

@@ -54,7 +54,7 @@ func (t *tool) blockCommand() *cobra.Command {
 	var lasts lasting
 	end := moment{lasts: &lasts}
 	c := &cobra.Command{
-		Use: "block --domain DOMAIN {key=value...|--file FILE}", Short: "Deny all requests of a customer, or of many",
+		Use: "block --domain DOMAIN {key=value...|--file FILE}", Short: "Block a customer, an IP range or a list",
 		Long: "Denies every request with a descriptor that has these entries, beside any others, whatever the rules or the\n" +
 			"request say of its limit. What the customer has used or bought stays as it is. An address can be a range,\n" +
 			"like 203.0.113.0/24. A block lasts until unblock, --for or --until ends it. It needs cluster version 4.\n" + blockFileHelp,
@@ -96,7 +96,7 @@ func (t *tool) blockCommand() *cobra.Command {
 func (t *tool) unblockCommand() *cobra.Command {
 	var f blockFlags
 	c := &cobra.Command{
-		Use: "unblock --domain DOMAIN {key=value...|--file FILE}", Short: "End the block of a customer, or of many",
+		Use: "unblock --domain DOMAIN {key=value...|--file FILE}", Short: "Remove one or more blocks",
 		Long: "Ends blocks. Name each as it was blocked, or as quoratectl blocks shows it.\n" +
 			"Exit code 1 means that none of the keys was blocked.\n" + blockFileHelp,
 		Example: "  quoratectl unblock --domain shop user=mallory --reason 'has paid'",

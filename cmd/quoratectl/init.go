@@ -78,7 +78,7 @@ func (t *tool) initCommand() *cobra.Command {
 	f.StringSliceVar(&request.APINames, "api-name", nil,
 		"another name by which the billing API is reached, like that of a load balancer before the coordinators")
 	f.StringVar(&request.WebhookURL, "webhook-url", "", "address that gets the events of customers")
-	f.StringVar(&dir, "dir", "cluster", "folder for all files")
+	f.StringVar(&dir, "dir", "cluster", "directory for all files")
 	f.StringVar(&operator, "operator", "admin", "your name, as the history of changes will show it")
 	f.StringVar(&trustDomain, "trust-domain", "quorate.internal", "name of the cluster in its certificates")
 	return c
