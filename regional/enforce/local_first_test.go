@@ -123,7 +123,7 @@ func TestAnAnswerForAnotherLimitIsDropped(t *testing.T) {
 	before, sent := w.report()
 	w.adopt(withLimit("local_first", 11))
 	w.hear(behind(600*quota.Second), sent)
-	w.wantPassing("the count goes on", 9, "bucket=a")
+	w.wantPassing("one of the new 11 is spent", 10, "bucket=a")
 	if after, _ := w.report(); after.Keys[0].Fingerprint == before.Keys[0].Fingerprint {
 		t.Error("the new limit has the central bucket of the old one")
 	}

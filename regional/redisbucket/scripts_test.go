@@ -34,7 +34,10 @@ func TestScriptsNameTheirArgumentsInOrder(t *testing.T) {
 			"share", " =\n    match(text", all,
 			"algorithm sliding, costs settle, debt 8, mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7, start 19, earlierRate 17, earlierPer 18, lasts 9",
 		},
-		{"take", " = match(text, '^%l*bucket admit 0 ", all[3:], "mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7"},
+		{
+			"take", " = match(text, '^%l*bucket admit 0 ", all[3:],
+			"mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7",
+		},
 		{
 			"apply", " = unpack(ARGV", applyArgs("inc", &bucket.ApplyAsk{Assignment: lease, Standing: st}),
 			"_ inc, sender 11, epoch 12, rate 13, per 14, burst 15, credit 16, release 1, version 10, name k, share sliding admit 0 standing 2 3 4 5 6 7 19 17 18 9",
