@@ -18,7 +18,7 @@ import (
 
 const (
 	shardCount = 16
-	// reportedKeys is how many keys a report has by each of its three rankings.
+	// reportedKeys is how many keys a report has at most by each of its three rankings.
 	reportedKeys = 64
 	// maxKeyBytes is the length of the longest key that is counted.
 	maxKeyBytes = 2048
@@ -60,11 +60,13 @@ func (s *Sketch) Report(now time.Duration) (report []quota.Usage) {
 	}
 	for _, rank := range []func(*counter) float64{byDenied, byAsked, byUsed} {
 		slices.SortFunc(rest, func(x, y *counter) int { return cmp.Compare(rank(y), rank(x)) })
-		n := min(len(rest), reportedKeys)
-		for _, c := range rest[:n] {
-			report = append(report, c.usage(now))
+		for range min(len(rest), reportedKeys) {
+			if rank(rest[0]) == 0 {
+				break
+			}
+			report = append(report, rest[0].usage(now))
+			rest = rest[1:]
 		}
-		rest = rest[n:]
 	}
 	return report
 }
@@ -72,8 +74,9 @@ func (s *Sketch) Report(now time.Duration) (report []quota.Usage) {
 func byDenied(c *counter) float64 { return c.deniedWeight }
 func byAsked(c *counter) float64  { return c.askedWeight }
 
+// byUsed is 0 for a key that has more than half of its burst left.
 func byUsed(c *counter) float64 {
-	if c.burst == 0 {
+	if c.burst == 0 || c.level > c.burst/2 {
 		return 0
 	}
 	return 1 - float64(c.level)/float64(c.burst)
