@@ -24,6 +24,7 @@ var denialWords = map[string]string{
 	"burst_exceeded":          "The request cost more than the whole limit.",
 	"lease_empty":             "The region had used its part, and the caller could not wait for more.",
 	"coordinator_unreachable": "The region was cut off from the coordinators, and had used its part.",
+	"region_unreachable":      "The limit had room, but an unreachable region held it.",
 	"store_degraded":          "The region's Redis was away.",
 	"unknown_region":          "The coordinators did not know the region.",
 	"delay_too_long":          "The request would have been held back for too long.",

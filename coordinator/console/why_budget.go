@@ -130,6 +130,8 @@ func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 			return []string{"Yes: its whole limit is used."}
 		case reason == "global_exhausted":
 			return []string{"Yes, in " + d.GetRegion() + ": a request asks for more than is left."}
+		case reason == "region_unreachable":
+			return []string{"Yes, in " + d.GetRegion() + ": an unreachable region holds the quota that a request needs."}
 		case reason == "lease_empty":
 			return []string{"Yes, in " + d.GetRegion() + ": a request asked for more than the region may spend, and did not get it in time."}
 		}

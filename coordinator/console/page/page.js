@@ -3,6 +3,7 @@ import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
 import { agreeWith, chosen, drawList, onChoice, onTurn, question, typed } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
+import { showOutage } from './outage.js'
 import { absent, happens, health, leaderless, missing, time, versions } from './words.js'
 
 const past = new History()
@@ -37,6 +38,7 @@ function show(news, now) {
   // The key that was just chosen comes with one of the next answers.
   state = news.limit || news.rule || !state?.limit || now - charted > 3000 ? news : { ...news, limit: state.limit, regions: state.regions }
   tell(...health(state))
+  showOutage(news, 0)
   crew(state)
   drawList(news, now)
   const limit = state.limit
@@ -149,6 +151,7 @@ function lost(news, now) {
   if (!leaderless(news.coordinators) && now - heard < 2500) return      // one slow answer
   const [says, text] = missing(news)
   tell(says, true)
+  showOutage(news, (now - heard) / 1000)
   showError(leaderless(news.coordinators) ? '' : news.problem)
   if (!state) {
     crew(news)

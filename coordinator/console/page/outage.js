@@ -1,0 +1,48 @@
+// The notice that says what an outage costs the customers of healthy regions, and which command ends that.
+
+import { $, list, say } from './dom.js'
+import { leaderless } from './words.js'
+
+/**
+ * @typedef {{ regions?: { name: string, joined: boolean, away: number }[], coordinators: { state: string }[] }} News
+ * @typedef {{ says: string, command: string }} Notice
+ */
+
+// An election or the restart of an agent is over sooner, and needs no command.
+const graceSeconds = 10
+
+/** @type {Notice} */
+const noQuorum = {
+  says: "Customers in healthy regions are being denied beyond their region's standing share of strict limits. " +
+    'Restart the missing coordinators. If they are lost for good, stop a surviving one, and run there:',
+  command: 'quorate-coordinator recover --config FILE',
+}
+
+/**
+ * @param {News} news
+ * @returns {Notice | null}
+ */
+function lostRegions(news) {
+  const joined = (news.regions ?? []).filter(r => r.joined)
+  const lost = joined.filter(r => r.away >= graceSeconds).map(r => r.name)
+  if (!lost.length || lost.length === joined.length) return null
+  return {
+    says: `Under strict limits, customers in healthy regions are being denied when they need quota held by ${list(lost)}. ` +
+      'Unless this is a planned drain or will be over soon, move the traffic away and run:',
+    command: lost.map(name => `quoratectl regions rm ${name} --force`).join('; '),
+  }
+}
+
+/**
+ * showOutage shows or hides the notice.
+ * @param {News} news
+ * @param {number} silentSeconds how long no leader has answered
+ * @returns {void}
+ */
+export function showOutage(news, silentSeconds) {
+  const notice = leaderless(news.coordinators) && silentSeconds >= graceSeconds ? noQuorum : lostRegions(news)
+  $('outage').hidden = !notice
+  if (!notice) return
+  say($('outage-says'), notice.says)
+  say($('outage-command'), notice.command)
+}
