@@ -51,6 +51,8 @@ type BudgetPhase struct {
 	BookingPause  float64 `json:"booking_pause_s"`
 	RenewalPause  float64 `json:"renewal_pause_s"`
 	SessionsEnded int     `json:"sessions_ended"`
+	// Elections is how many Raft terms have begun.
+	Elections int `json:"elections"`
 }
 
 const (
@@ -148,7 +150,7 @@ func (b *budgetBench) snapshot(ctx context.Context) error {
 	}
 	old := b.snapshots()
 	err := b.phase(ctx, "long keys fill the log", func(time.Time) (bool, error) {
-		now, err := b.tally()
+		now, err := b.tally(ctx)
 		bytes := ballastFor(snapshotBytes - ballastMargin - int64(b.logBytes(tally{}, now)))
 		for _, s := range b.spenders {
 			s.ballast.Store(bytes)
@@ -215,7 +217,7 @@ func (b *budgetBench) phase(ctx context.Context, name string, done func(began ti
 	b.progress(name)
 	ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("the phase %q has not ended after %s", name, patience))
 	defer cancel()
-	from, err := b.tally()
+	from, err := b.tally(ctx)
 	if err != nil {
 		return err
 	}
@@ -239,7 +241,7 @@ func (b *budgetBench) phase(ctx context.Context, name string, done func(began ti
 	if b.leader, err = b.world.AwaitLeader(ctx); err != nil {
 		return err
 	}
-	to, err := b.tally()
+	to, err := b.tally(ctx)
 	b.result.Phases = append(b.result.Phases, b.between(name, from, to))
 	return err
 }
@@ -253,16 +255,22 @@ func (s *spender) heardAfter(t time.Time) bool {
 type tally struct {
 	at                          time.Time
 	booked, hints, lostSessions int64
+	term                        uint64
 	// Of the nodes that run: their CPU time, and the bytes that they have read. A follower reads hardly anything but the log.
 	cpu  map[*live.Coordinator]time.Duration
 	read map[*live.Coordinator]float64
 }
 
-func (b *budgetBench) tally() (t tally, err error) {
+func (b *budgetBench) tally(ctx context.Context) (t tally, err error) {
 	t = tally{at: time.Now(), cpu: map[*live.Coordinator]time.Duration{}, read: map[*live.Coordinator]float64{}}
 	for _, s := range b.spenders {
 		t.booked, t.hints, t.lostSessions = t.booked+s.booked.Load(), t.hints+s.hints.Load(), t.lostSessions+s.lostSessions.Load()
 	}
+	status, err := b.leader.Status(ctx)
+	if err != nil {
+		return t, err
+	}
+	t.term = status.GetTerm()
 	for _, c := range b.world.Coordinators() {
 		if !c.Running() {
 			continue
@@ -296,7 +304,7 @@ func (b *budgetBench) between(name string, from, to tally) BudgetPhase {
 	p := BudgetPhase{
 		Name: name, Seconds: seconds, Booked: float64(to.booked-from.booked) / seconds, Hints: float64(to.hints-from.hints) / seconds,
 		LeaderCores: (to.cpu[b.leader] - from.cpu[b.leader]).Seconds() / seconds, LogBytes: b.logBytes(from, to) / seconds,
-		SessionsEnded: int(to.lostSessions - from.lostSessions),
+		SessionsEnded: int(to.lostSessions - from.lostSessions), Elections: int(to.term - from.term),
 	}
 	for _, s := range b.spenders {
 		p.BookingPause, p.RenewalPause = max(p.BookingPause, s.bookings.take().Seconds()), max(p.RenewalPause, s.session.renewals.take().Seconds())

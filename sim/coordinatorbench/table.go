@@ -61,9 +61,11 @@ func (r *CustomerResult) write(w io.Writer) {
 
 func writePhases(w io.Writer, phases []BudgetPhase) {
 	fmt.Fprint(w, "A pause is the longest time for which a region had nothing booked, or its session not renewed. It tries every 0.1 s.\n\n")
-	fmt.Fprint(w, "\tseconds\tkeys booked/s\thints/s\tcores of the leader\tlog MB/s\tbooking pause s\trenewal pause s\tsessions ended\t\n")
+	fmt.Fprint(w, "\tseconds\tkeys booked/s\thints/s\tcores of the leader\tlog MB/s\tbooking pause s\trenewal pause s\t"+
+		"sessions ended\telections\t\n")
 	for _, p := range phases {
-		fmt.Fprintf(w, "%s\t%.1f\t%.0f\t%.0f\t%.2f\t%.2f\t%.2f\t%.2f\t%d\t\n",
-			p.Name, p.Seconds, p.Booked, p.Hints, p.LeaderCores, p.LogBytes/1e6, p.BookingPause, p.RenewalPause, p.SessionsEnded)
+		fmt.Fprintf(w, "%s\t%.1f\t%.0f\t%.0f\t%.2f\t%.2f\t%.2f\t%.2f\t%d\t%d\t\n",
+			p.Name, p.Seconds, p.Booked, p.Hints, p.LeaderCores, p.LogBytes/1e6, p.BookingPause, p.RenewalPause,
+			p.SessionsEnded, p.Elections)
 	}
 }
