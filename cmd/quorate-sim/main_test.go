@@ -100,6 +100,9 @@ func demonstrated(t *testing.T, report []byte) (have demo.Summary) {
 	if have.Partial || have.Regions != 3 || have.Offered == 0 || have.Admitted == 0 || have.Denied == 0 || have.BoundViolations != 0 || have.Partitions != 1 {
 		t.Errorf("have %+v", have)
 	}
+	if have.Failover.Requests == 0 {
+		t.Errorf("no traffic has moved: %+v", have.Events)
+	}
 	explained := int64(0)
 	for _, c := range have.Causes {
 		explained += c.WrongDenials

@@ -51,6 +51,7 @@ var ErrLoad = errors.New("invalid load")
 // Load is a running load.
 type Load struct {
 	spec    LoadSpec
+	home    *Region
 	agents  []*Agent
 	slots   *semaphore.Weighted
 	cancel  context.CancelFunc
@@ -86,7 +87,7 @@ func (w *World) Load(spec LoadSpec) (*Load, error) {
 		agents = agents[spec.Agent-1 : spec.Agent]
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &Load{spec: spec, agents: agents, slots: semaphore.NewWeighted(spec.Waiting), cancel: cancel}
+	l := &Load{spec: spec, home: r, agents: agents, slots: semaphore.NewWeighted(spec.Waiting), cancel: cancel}
 	w.mu.Lock()
 	w.loads = append(w.loads, l)
 	stream := uint64(len(w.loads))
@@ -129,24 +130,29 @@ func (l *Load) dispatch(ctx context.Context) {
 			return
 		}
 		cost := quota.Whole(uint64(r.Cost))
-		sent := r.Track.arrive(l.spec.Region, cost)
+		region := l.home.Destination()
+		sent := r.Track.arrive(region.Name, cost)
 		if !l.slots.TryAcquire(1) {
-			r.Track.record(l.spec.Region, cost, sent, dropped)
+			r.Track.record(region.Name, cost, sent, dropped)
 			continue
 		}
 		l.running.Go(func() {
 			defer l.slots.Release(1)
-			r.Track.record(l.spec.Region, cost, sent, l.ask(r))
+			r.Track.record(region.Name, cost, sent, l.ask(r, region))
 		})
 	}
 }
 
 // next returns the next agent that is not being replaced, with its rotation locked for reading. It
 // returns nil if there is none.
-func (l *Load) next() *Agent {
+func (l *Load) next(region *Region) *Agent {
+	agents := l.agents
+	if region != l.home {
+		agents = region.Agents
+	}
 	turn := l.turn.Add(1)
-	for i := range uint64(len(l.agents)) {
-		if a := l.agents[(turn+i)%uint64(len(l.agents))]; a.rotation.TryRLock() {
+	for i := range uint64(len(agents)) {
+		if a := agents[(turn+i)%uint64(len(agents))]; a.rotation.TryRLock() {
 			return a
 		}
 	}
@@ -155,10 +161,10 @@ func (l *Load) next() *Agent {
 
 // ask sends one request to the next agent. Its context does not end with the load: an answer that
 // arrives later still counts.
-func (l *Load) ask(r Request) outcome {
+func (l *Load) ask(r Request, region *Region) outcome {
 	ctx, cancel := context.WithTimeout(context.Background(), l.spec.Timeout)
 	defer cancel()
-	agent := l.next()
+	agent := l.next(region)
 	if agent == nil {
 		return failed
 	}

@@ -1,10 +1,12 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -29,7 +31,14 @@ type Region struct {
 
 	store   *store
 	storeMu sync.Mutex
+	movedTo atomic.Pointer[Region]
 }
+
+// MoveTraffic sends the region's loads to another region, as a global load balancer would. With nil they return.
+func (r *Region) MoveTraffic(to *Region) { r.movedTo.Store(to) }
+
+// Destination returns the region that gets this one's traffic.
+func (r *Region) Destination() *Region { return cmp.Or(r.movedTo.Load(), r) }
 
 // Agent returns agent i of the region.
 func (r *Region) Agent(i int) *Agent { return r.Agents[i] }

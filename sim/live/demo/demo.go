@@ -52,8 +52,10 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		return Summary{}, err
 	}
 	visitors := new(visitors)
+	twins := new(twins)
 	camera := &camera{
 		options: o, world: world, track: track, watch: watch, script: script, visitors: visitors, page: page.URL,
+		twins: twins,
 	}
 	var showing sync.WaitGroup
 	var shown error
@@ -67,6 +69,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	})
 	showing.Go(func() { callModels(playing, world) })
 	showing.Go(func() { visitors.come(playing, world) })
+	showing.Go(func() { twins.call(playing, world) })
 	causes := newCauses()
 	counting, counted := context.WithCancel(context.WithoutCancel(ctx)) // until the last answer, also after Ctrl-C
 	showing.Go(func() { causes.follow(counting, script, track, watch) })
@@ -85,5 +88,6 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	summary := summarize(o, world, took, track.Tally(), track.Audit(), watch.Sight(), script.history(), script.faults.cuts())
 	summary.Budget, summary.Causes = told, causes.summary()
 	summary.Visitors = visitors.summary()
+	summary.Failover = twins.summary()
 	return summary, shown
 }

@@ -54,6 +54,7 @@ func scene() frame {
 			{name: "Virginia", demand: 420, lease: 250, admitted: 248, denied: 171, failed: 1},
 		},
 		total:    row{name: "all", demand: 840, lease: 388.7, admitted: 380.6, denied: 458, failed: 1},
+		failover: FailoverSummary{Requests: 170, StrictDenied: 80},
 		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
 		tally: live.Tally{
 			Counts: live.Counts{Offered: quota.Whole(32_000), Admitted: quota.Whole(15_500)},
@@ -104,6 +105,7 @@ func TestSummaryIsWritten(t *testing.T) {
 		OvershootPossibleTokens: 1.5, LeaderChanges: 1, Partitions: 1, DecisionP50US: 840, DecisionP99US: 5120,
 		Pace: 1.5, Causes: []CauseSummary{{frankfurt, "while it was cut off, and had only its own part", 100}, {tokyo, "just after the start", 20}},
 		Budget:   &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 6000},
+		Failover: FailoverSummary{Requests: 170, StrictDenied: 80},
 		Visitors: VisitorSummary{Pages: 119, Admitted: 944, Failed: 8, PageP50US: 2400},
 	}
 	var b bytes.Buffer

@@ -53,8 +53,42 @@ func (f *faults) cut(region string, off, pressed bool) error {
 		return nil
 	}
 	r.Heal()
+	if r.Destination() != r {
+		return f.revive(r)
+	}
 	f.note(region + " reaches the coordinators again")
 	return nil
+}
+
+// lose makes a region go dark, and moves its traffic. Connecting it again revives it.
+func (f *faults) lose(region, survivor string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.pressed {
+		return nil
+	}
+	r := f.world.Region(region)
+	r.MoveTraffic(f.world.Region(survivor))
+	r.Cut()
+	f.partitions++
+	f.note(region + " dies, and its traffic moves to " + survivor)
+	return eachAgent(r, (*live.Agent).Freeze)
+}
+
+func (f *faults) revive(r *live.Region) error {
+	if err := eachAgent(r, (*live.Agent).Thaw); err != nil {
+		return err
+	}
+	r.MoveTraffic(nil)
+	f.note(r.Name + " recovers, and its traffic returns")
+	return nil
+}
+
+func eachAgent(r *live.Region, do func(*live.Agent) error) (err error) {
+	for _, a := range r.Agents {
+		err = errors.Join(err, do(a))
+	}
+	return err
 }
 
 // IsCut reports whether a region is cut off.

@@ -18,6 +18,7 @@ type frame struct {
 	// overshoot is what the last audit has proven.
 	overshoot quota.Tokens
 	visitors  VisitorSummary
+	failover  FailoverSummary
 	events    []Event
 	page      string // the address of the web page
 }
@@ -28,6 +29,15 @@ type row struct {
 	demand, lease, admitted, denied float64
 	failed                          float64
 	cut                             bool
+	movedTo                         string // the region that has its traffic while it is down
+}
+
+// fault says what is wrong with a region that is cut.
+func (r row) fault() string {
+	if r.movedTo != "" {
+		return "down, moved to " + r.movedTo
+	}
+	return "cut off"
 }
 
 // camera takes frames. It keeps the tallies of the last second, so that rates are always measured
@@ -39,6 +49,7 @@ type camera struct {
 	watch    *live.Watch
 	script   *script
 	visitors *visitors
+	twins    *twins
 	page     string
 	past     []live.Tally
 	// An audit reads all admissions, so it is done only now and then.
@@ -82,13 +93,16 @@ func (c *camera) take() frame {
 	f := frame{
 		elapsed: min(time.Since(c.script.start), c.options.length()), duration: c.options.Duration,
 		limit: c.options.limit(), sight: c.watch.Sight(), tally: now, events: c.script.history(), page: c.page,
-		overshoot: c.audit(), visitors: c.visitors.summary(),
+		overshoot: c.audit(), visitors: c.visitors.summary(), failover: c.twins.summary(),
 	}
 	seconds := max((now.At - before.At).Duration().Seconds(), 0.001)
 	for _, r := range c.world.Regions() {
 		one := rates(r.Name, before.Regions[r.Name], now.Regions[r.Name], seconds)
 		lease := f.sight.Leases[r.Name]
 		one.lease, one.cut = lease.Capacity.Rate.PerSecond(), r.IsCut()
+		if to := r.Destination(); to != r {
+			one.movedTo = to.Name
+		}
 		f.rows = append(f.rows, one)
 		f.total.lease += one.lease
 	}

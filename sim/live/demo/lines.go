@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 )
@@ -39,6 +40,9 @@ func (f frame) line() string {
 		fmt.Fprintf(&b, "  | %s %.0f of %.0f, %s", r.name, r.admitted, r.demand, r.holds())
 	}
 	fmt.Fprintf(&b, "  | %d visitors, %d denials", f.visitors.Pages, f.visitors.Denied)
+	if slices.ContainsFunc(f.rows, func(r row) bool { return r.movedTo != "" }) && f.failover.Requests > 0 {
+		fmt.Fprintf(&b, "  | %s", f.failover.text())
+	}
 	fmt.Fprintf(&b, "  | %s", f.leader())
 	return b.String()
 }
@@ -47,7 +51,7 @@ func (f frame) line() string {
 func (r row) holds() string {
 	text := fmt.Sprintf("may admit %.0f", r.lease)
 	if r.cut {
-		text += ", cut off"
+		text += ", " + r.fault()
 	}
 	return text
 }

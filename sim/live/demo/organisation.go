@@ -87,7 +87,7 @@ func (c call) body() string {
 func callModels(ctx context.Context, world *live.World) {
 	regions := world.Regions()
 	for i := 0; pause(ctx, callEvery) == nil; i++ {
-		url := "http://" + regions[i%len(regions)].Agent(0).HTTPAddr() + "/json"
+		url := "http://" + regions[i%len(regions)].Destination().Agent(0).HTTPAddr() + "/json"
 		req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(calls[i%len(calls)].body()))
 		if err != nil {
 			continue

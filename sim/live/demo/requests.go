@@ -38,7 +38,7 @@ descriptors:
     rate_limit: {name: Monthly plan, unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window}}
   - key: project
     rate_limit: {name: Daily plan, unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, starts: %q}}
-`, domain, o.Rate, o.Burst, budget, o.dayEnds.UTC().Format(time.TimeOnly)) + visitorRule + plans
+`, domain, o.Rate, o.Burst, budget, o.dayEnds.UTC().Format(time.TimeOnly)) + visitorRule + twinRules + plans
 }
 
 // public is what the audited limit counts.

@@ -32,7 +32,7 @@ type step struct {
 func (s *script) steps() []step {
 	return []step{
 		{27, func() error { return s.faults.stopLeader(false) }},
-		{43, func() error { return s.faults.cut(frankfurt, true, false) }},
+		{43, func() error { return s.faults.lose(frankfurt, virginia) }},
 		{62, func() error { return s.faults.cut(frankfurt, false, false) }},
 		{crowdComes, func() error { s.note("a crowd comes to Tokyo"); return nil }},
 	}

@@ -58,6 +58,8 @@ type Summary struct {
 	Budget *BudgetSummary `json:"budget,omitempty"`
 	// Visitors have a limit of their own, and are in none of the figures above.
 	Visitors VisitorSummary `json:"visitors"`
+	// Failover compares strict with local_first, under limits of its own.
+	Failover FailoverSummary `json:"failover"`
 
 	PerRegion []RegionSummary `json:"per_region"`
 	Events    []EventSummary  `json:"events"`
@@ -150,6 +152,7 @@ func (s Summary) Write(out io.Writer) {
 		{"on the way", fmt.Sprintf("%d leader changes, %d partitions", s.LeaderChanges, s.Partitions)},
 		{"decisions", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", float64(s.DecisionP50US)/1000, float64(s.DecisionP99US)/1000)},
 		{"visitors", s.Visitors.text()},
+		{"failover", s.Failover.text()},
 	} {
 		fmt.Fprintf(out, "  %-13s %s\n", line.name, line.value)
 	}

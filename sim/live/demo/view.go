@@ -85,7 +85,7 @@ func (f frame) draw(width int) string {
 	for _, r := range append(f.rows, f.total) {
 		note := ""
 		if r.cut {
-			note = bad.Render("cut off")
+			note = bad.Render(r.fault())
 		}
 		fmt.Fprintf(&b, "%-9s %9.0f %10.0f %11.0f %9.0f %9.0f  %s\n", r.name, r.demand, r.lease, r.admitted, r.denied, r.failed, note)
 	}
@@ -96,7 +96,8 @@ func (f frame) draw(width int) string {
 	fmt.Fprintf(&b, "left      %s %d more could be admitted at once\n", bar(space, left), f.headroom().Floor())
 	fmt.Fprintf(&b, "so far    %d admitted, %.1f %% of what one central bucket would have, %d denied without need\n\n",
 		f.tally.Counts.Admitted.Floor(), 100*f.tally.Utilization(), f.tally.WrongDenials.Floor())
-	fmt.Fprintf(&b, "visitors  %s\n\n", f.visitors.text())
+	fmt.Fprintf(&b, "visitors  %s\n", f.visitors.text())
+	fmt.Fprintf(&b, "failover  %s\n\n", f.failover.text())
 	const most = 8
 	for _, e := range f.events[max(0, len(f.events)-most):] {
 		fmt.Fprintf(&b, "%s  %s\n", clock(e.At), e.Text)

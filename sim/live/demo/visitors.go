@@ -58,7 +58,7 @@ func (v *visitors) come(ctx context.Context, world *live.World) {
 	defer client.CloseIdleConnections()
 	regions := world.Regions()
 	for n := 0; pause(ctx, visitEvery) == nil; n++ {
-		agent := regions[n%len(regions)].Agent(0).HTTPAddr()
+		agent := regions[n%len(regions)].Destination().Agent(0).HTTPAddr()
 		address := fmt.Sprintf("198.18.%d.%d", n/250, 1+n%250)
 		v.openPage(ctx, client, "http://"+agent+"/v1/check?domain="+domain+"&visitor="+address)
 	}
