@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/cmd/quorate-sim/internal/gameday"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/live/demo"
 )
@@ -28,11 +29,16 @@ func liveCommand() *cobra.Command {
 		Long: `live starts three coordinators and three regions as processes on this machine,
 with a wide-area network between them and a Redis per region (redis-server when it
 is installed, else an embedded one). Demand moves between the regions. A crowd comes
-and goes, the leader is killed, and a region is partitioned for a while. Then it begins
-again. An auditor sees only the admitted requests, and measures the overshoot.
+and goes, the leader is killed, and a region dies for some time. Its traffic moves, and
+the line "failover" compares what strict and local_first deny. Then it begins again.
+An auditor sees only the admitted requests, and measures the overshoot.
 
 A web page shows it. It has buttons to partition a region and to stop the leader. After
 the first one, nothing fails by itself any more. live prints its address.
+
+The scenario game-day is built in, and needs redis-server. In three minutes, a region dies
+with the leader, is removed and returns, and then all coordinators die. All customers stay
+below their limits, and live prints the wrong denials of each kind of limit.
 
 With a scenario file, live plays the scenario of ` + "`quorate-sim run`" + ` on real processes,
 with a redis-server for each region. It kills and stops processes, and loses and delays
@@ -48,6 +54,7 @@ end with live.`,
 		Example: `  quorate-sim live
   quorate-sim live --duration 20s --seed 7 --json result.json
   quorate-sim live --json - 2>/dev/null | jq .utilization
+  quorate-sim live game-day
   quorate-sim live sim/testdata/cut-off.yaml
   quorate-sim live sim/testdata/live/failover.yaml --duration 30s --seed 7 -o json
   quorate-sim live sim/testdata/live/soak.yaml --repeat 30m`,
@@ -58,6 +65,9 @@ end with live.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 1 && args[0] == gameDay {
+				return runGameDay(c, gameday.Options{Duration: o.Duration, Seed: o.Seed, Keep: o.Keep}, s.format)
+			}
 			if len(args) == 1 {
 				s.options.Seed, s.options.Duration, s.options.Keep = o.Seed, o.Duration, o.Keep
 				return s.run(c, args[0])
