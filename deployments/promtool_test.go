@@ -45,6 +45,7 @@ quorate_worst_headroom_tokens{instance="c1"}                   0x480
 quorate_accounts_used_ratio{instance="c1"}                     0.3x480
 quorate_budget_accounts_forgotten_total{instance="c1"}         9x480
 quorate_customer_records_stranded{instance="c1"}               0x480
+quorate_budget_doubtful_total{instance="us-1"}                 9x480
 quorate_budget_crowded_total{instance="us-1"}                  9x480
 quorate_webhook_events_total{instance="c1",outcome="dropped"}  9x480
 quorate_webhook_events_total{instance="c1",outcome="failed"}   0+1x480
