@@ -40,6 +40,9 @@ import (
 //
 //	Bound     No span has more than the algorithm allows, by the time of the coordinators. Late costs,
 //	          what is admitted without the store, and what a fault has lost are left out.
+//	Heard     Beyond its allowance, a region admits no more of a local-first budget than was left when it
+//	          last heard. After healing, the excess is at most two seconds of the other regions' use,
+//	          and nobody below the limit is denied, even in a partition.
 //	Booked    Each charge is booked once. Only a fault loses one, and at most three allowances for
 //	          each window.
 //	Paid      With Plan.Explore, nobody is charged for a denied request, or twice for one, however late

@@ -66,7 +66,7 @@ func All() []Mutant {
 	for _, some := range [][]Mutant{
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
-		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants,
+		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
 	} {
 		all = append(all, some...)
 	}

@@ -14,7 +14,7 @@ var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
 
 // groupNeeds has the mutants that all need a feature.
 var groupNeeds = map[*draw.Feature][]Mutant{
-	draw.Budgets:        slices.Concat(budgetMutants, stepMutants),
+	draw.Budgets:        slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
 	draw.Company:        slices.Concat(invoiceMutants, refundMutants, stallMutants),
 	draw.Stalls:         stallMutants,
 	draw.LocalFirst:     localFirstMutants,
@@ -23,6 +23,8 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Prefetching:    prefetchMutants,
 	draw.FixedWindows:   windowMutants,
 	draw.SlidingWindows: slidingMutants,
+
+	draw.LocalFirstBudgets: localBudgetMutants,
 }
 
 // ownNeeds has what single mutants need besides, by the names that a sweep prints.

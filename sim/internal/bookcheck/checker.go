@@ -55,6 +55,10 @@ type charge struct {
 	placed             int  // that step, or a later one in which a refund may have found its charge
 	excused            bool // a fault may lose it
 	late               bool // it needed no allowance
+	local              bool // it has exceeded the allowance of a local-first budget
+	// bookedAt is the time of the books at its booking, and answered the step at which its line has heard of that.
+	bookedAt quota.Micros
+	answered int
 	moment
 }
 
@@ -148,6 +152,7 @@ func (c *Checker) book(region string, bk *budget.Booking) {
 			c.Violate("Booked", "a charge of %v to %s in %s is booked again", ch.net, ch.key, region)
 		}
 		ch.booked = step
+		ch.bookedAt = c.now
 		ch.placed = step
 		differs[ch.key] -= ch.net
 	}

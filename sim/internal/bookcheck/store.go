@@ -35,6 +35,7 @@ type line struct {
 	last, sealedID uint64
 	open, sealed   []*charge
 	added          map[uint64]quota.Micros
+	heard          hearing
 }
 
 // addedFor is how long a store remembers what an agent has added.
@@ -93,6 +94,9 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 		l, h := &s.lines[shard], s.c.of(a.Key)
 		if _, own := by.BudgetOf(a.Key); own != nil && h.limit != nil && alike(own, h.limit) {
 			ch.checked, ch.allowance = max(0, min(a.Need, ch.net)), verdicts[i].Allowance
+			if own.IsLocalFirstBudget() {
+				s.checkLocalFirst(ch, a, &verdicts[i])
+			}
 		}
 		if ch.checked > 0 && l.last == 0 {
 			s.c.Violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
@@ -110,6 +114,8 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 func (s *Store) noteTolerance(ch *charge, h *history) {
 	switch {
 	case ch.net < 0 || h.limit != nil && h.limit.IsMeter():
+	case ch.local:
+		s.c.Log.Apply(tolerance.LocalBudget, ch.key)
 	case ch.late:
 		s.c.Log.Apply(tolerance.LateCost, ch.key)
 	case ch.checked == 0 || ch.most > h.numbers[len(h.numbers)-1].tokens:
@@ -162,6 +168,7 @@ func (s *Store) Applied(answers []budget.Answer) {
 		if a.To != l.sealedID {
 			continue
 		}
+		s.hear(l, a)
 		if l.last, l.sealed, l.sealedID = a.Last, nil, 0; a.Last != a.To {
 			l.open = nil
 		} else if b := s.c.batches[batchID{s.region, a.Shard, a.To}]; b != nil && b.booked > s.faultAt {

@@ -50,6 +50,8 @@ type Budget struct {
 	Own int
 	// Plans adds two rules that share a counter, and Meter one that counts by model.
 	Plans, Meter bool
+	// LocalFirst applies while the algorithm has fixed windows.
+	LocalFirst bool
 }
 
 func (w *World) drawBudget(r *rand.Rand) Budget {
@@ -91,6 +93,9 @@ func (b Budget) descriptors() []string {
 	}
 	if b.Algorithm != tokenBucket && b.Policies == admitsCold { // windows have no advances
 		b.Policies = "on_store_failure: local"
+	}
+	if b.LocalFirst && b.hasFixedWindows() {
+		b.Policies += ", enforcement: " + localFirst
 	}
 	limit := func(requests int, more string) string {
 		return fmt.Sprintf("rate_limit: {unit: %s, requests_per_unit: %d, quota: {algorithm: %s, standing_share: %g, %s%s}}",

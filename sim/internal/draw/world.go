@@ -95,6 +95,9 @@ func (w *World) drawRules() {
 	if w.Has(Budgets) {
 		w.First.Budget = w.drawBudget(w.source("budget"))
 	}
+	if w.Has(LocalFirstBudgets) {
+		w.First.Budget.makeLocalFirst(w.source("local-first budget"))
+	}
 	for _, f := range w.drawn() {
 		if f.Rate != nil {
 			f.Rate(&w.First.Rate, w.source("rate with "+f.Name))

@@ -81,12 +81,17 @@ type Admission struct {
 	// Span is that in which it was asked. Checked is when the books had last checked the allowance by then.
 	Span    int
 	Checked Moment
+	// Region is set for a local-first budget. Then each region is held to the limit by itself.
+	Region string
 }
 
 // Admit checks an admission.
 func (b *Buyer) Admit(a Admission) {
 	if a.Span != b.span {
 		return
+	}
+	if a.Region != "" {
+		a.Key += " in " + a.Region
 	}
 	b.admitted += a.Cost
 	b.counted[a.Key] += a.Cost

@@ -31,6 +31,8 @@ type tariff struct {
 	free string
 	// prepaid adds a prepaid budget. lines adds two budgets for one customer, and merged gives these one counter.
 	prepaid, lines, merged bool
+	// localFirst is the enforcement of all budgets. No edit changes it.
+	localFirst bool
 }
 
 const (
@@ -53,6 +55,7 @@ func firstTariff(p *Plan, seed uint64) tariff {
 	t := tariff{
 		unit: draw.OneOf(r, "day", "week", "month", "month"), zone: draw.OneOf(r, tariffZones...), requests: 20 + r.IntN(100),
 		counters: r.IntN(2) == 0, shadow: r.IntN(6) == 0, prepaid: has(draw.Prepaid), lines: has(draw.MergedAccounts),
+		localFirst: has(draw.LocalFirstTariff),
 	}
 	if has(draw.Plans) {
 		t.free = "free"
@@ -115,15 +118,18 @@ func (t tariff) text() string {
 		all = []string{under("plan", t.free, t.rule(t.requests)), under("plan", "pro", t.rule(proTimes*t.requests))}
 	}
 	if t.prepaid {
-		all = append(all, "{key: credit, rate_limit: {quota: {prepaid: true}}}")
+		all = append(all, "{key: credit, rate_limit: {quota: {prepaid: true"+t.enforcement()+"}}}")
 	}
 	if t.lines {
 		const rule = "{key: member, rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window%s}}}"
-		member := fmt.Sprintf(rule, mergedLimit, only(t.merged, ", counter: lines"))
+		member := fmt.Sprintf(rule, mergedLimit, only(t.merged, ", counter: lines")+t.enforcement())
 		all = append(all, under("line", "a", member), under("line", "b", member))
 	}
 	return fmt.Sprintf("{domain: %s, descriptors: [%s]}\n", either(t.stranded, "frim", "firm"), strings.Join(all, ", "))
 }
+
+// enforcement returns the end of the block `quota` of each budget.
+func (t tariff) enforcement() string { return only(t.localFirst, ", enforcement: local_first") }
 
 func under(key, value, rule string) string {
 	return fmt.Sprintf("{key: %s, value: %s, descriptors: [%s]}", key, value, rule)
@@ -136,7 +142,7 @@ func (t tariff) rule(requests int) string {
 	if t.counter != "" {
 		block += ", counter: " + t.counter + only(t.was != "", ", was: "+t.was)
 	}
-	limit := fmt.Sprintf("unit: %s, requests_per_unit: %d, quota: {%s}", t.unit, requests, block)
+	limit := fmt.Sprintf("unit: %s, requests_per_unit: %d, quota: {%s}", t.unit, requests, block+t.enforcement())
 	limits := "rate_limit: {" + limit + "}"
 	if t.name != "" {
 		rate := only(t.beside, ", {name: fast, unit: second, requests_per_unit: 200}")

@@ -133,7 +133,7 @@ func (c *company) serveIn(r *region, b *buyer) {
 			c.w.tolerances.Apply(tolerance.LostCharge, b.key())
 		default:
 			key := d.Statuses[0].Rule.Key(req.Domain, req.Descriptors[0].Entries, 0)
-			c.admit(b, invoicecheck.Admission{Key: string(key), Cost: cost, Span: span, Checked: checked})
+			c.admit(r, b, invoicecheck.Admission{Key: string(key), Cost: cost, Span: span, Checked: checked})
 		}
 		s.reservation = settle.Reserve(&d, a.wall())
 		if c.rand.IntN(4) > 0 {

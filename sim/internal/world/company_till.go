@@ -96,7 +96,11 @@ func (c *company) noteMove(books *budget.Books, b *buyer) {
 }
 
 // admit tells the till what a store has admitted.
-func (c *company) admit(b *buyer, a invoicecheck.Admission) {
+func (c *company) admit(r *region, b *buyer, a invoicecheck.Admission) {
+	if c.tariff.localFirst {
+		c.w.tolerances.Apply(tolerance.LocalBudget, b.key())
+		a.Region = r.name
+	}
 	switch {
 	case !slices.Contains(b.counts, quota.Key(a.Key)):
 		c.w.tolerances.Apply(tolerance.MovedKey, b.key())

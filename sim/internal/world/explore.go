@@ -136,8 +136,9 @@ func (x *explorer) grab() {
 		if l, name := budgetOf(&x.w.keys[k].Key, adoption.Set); l != nil {
 			// It asks as if entries expired early, so that the store has to say no.
 			ask := budget.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(x.rand, l.Rate.Per/2, 2*l.Rate.Per)}
+			ask.LocalFirst = l.IsLocalFirstBudget()
 			v := r.lines.store.Take(r.lines.time(), []budget.Ask{ask})[0]
-			cost := max(1, draw.OneOf(x.rand, v.Room, v.Room, v.Room, v.Allowance).Floor())
+			cost := max(1, draw.OneOf(x.rand, v.Room, v.Room, v.Spendable(l.Burst), v.Allowance).Floor())
 			x.ask(r, k, x.requestFor(uint64(cost), k), func(bool) {})
 		}
 	}

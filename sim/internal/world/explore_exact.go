@@ -25,7 +25,12 @@ func (x *explorer) checkExact() {
 	w.elect() // one with a sound clock, which does not think that the random wishes were its own
 	x.pass(lastLate)
 	away := x.anyRegion()
-	for _, check := range []func(){func() { x.checkOthers(away) }, x.checkLastToken, func() { x.checkCutOff(away) }, func() {}} {
+	checks := []func(){func() { x.checkOthers(away) }, x.checkLastToken}
+	if w.keys[x.keys[0]].first.IsLocalFirstBudget() {
+		checks = slices.Insert(checks, 0, x.checkAllHaveHeard)
+		checks = append(checks, x.checkHealthyExcess, x.checkFailover)
+	}
+	for _, check := range append(checks, func() { x.checkCutOff(away) }, func() {}) {
 		if !x.rest() || len(w.audit.violations) > 0 {
 			return
 		}
@@ -108,9 +113,10 @@ func (x *explorer) checkLastToken() {
 		}
 		_, most := x.left(k)
 		r := x.anyRegion()
-		admitted := x.askAll(k, most+1, []*region{r}) > 0
+		cost := most + x.hintLag(k, most) + 1
+		admitted := x.askAll(k, cost, []*region{r}) > 0
 		if _, now := x.left(k); admitted && now == most { // else time has brought more meanwhile
-			w.violate("Exact", "%s admits %d of %s, which has %d left", r.name, most+1, key.account, most)
+			w.violate("Exact", "%s admits %d of %s, which has %d left", r.name, cost, key.account, most)
 		}
 		if admitted && !x.rest() {
 			return

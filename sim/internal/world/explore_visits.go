@@ -140,7 +140,7 @@ func (v *visit) tookBudgets(asks []budget.Ask, verdicts []budget.Verdict, admitt
 		case admitted:
 			v.chargedBudget(a.Key, verdicts[i].Net(&a))
 		case !verdicts[i].Fits:
-			v.lacked(a.Key, a.Need-verdicts[i].Room)
+			v.lacked(a.Key, a.Need-verdicts[i].Spendable(a.Limit))
 		}
 	}
 }

@@ -1,0 +1,28 @@
+package mutants
+
+// localBudgetMutants break the budgets that regions admit by their hints.
+var localBudgetMutants = []Mutant{{
+	Name:   "missing-hint-is-unused",
+	Breaks: "A line admits local-first budgets as soon as it has a table, before its hints are complete.",
+	Edits: []Edit{{
+		File: "coordinator/budget/lines.go",
+		Old:  "slices.Contains(l.mark.Classes, ClassID(a.Class))",
+		New:  "!v.Unready",
+	}},
+}, {
+	Name:   "usage-stays-in-its-region",
+	Breaks: "The leader tells no other region of a booking, so each admits the whole of a local-first budget.",
+	Edits: []Edit{{
+		File: "coordinator/budget/planner_news.go",
+		Old:  "matters && r != from && !pr.silent(now)",
+		New:  "matters && r == from && !pr.silent(now)",
+	}},
+}, {
+	Name:   "local-budget-needs-the-leader",
+	Breaks: "A partitioned region has only its allowance of a local-first budget, and denies customers below the limit.",
+	Edits: []Edit{{
+		File: "regional/enforce/budgets.go",
+		Old:  "		if b.policy == bucket.Denied {\n",
+		New:  "		take.Budgets[i].LocalFirst = take.Budgets[i].LocalFirst && !cutOff\n		if b.policy == bucket.Denied {\n",
+	}},
+}}
