@@ -31,6 +31,8 @@ type history struct {
 	// lacksTimes says that the key has got its first period since its last charge. The books do not know when the
 	// charges before that were made, so the next one lets waiting refunds take them.
 	lacksTimes bool
+	// periodLapsed says that its last period has ended under another algorithm, so that the next one is a first again.
+	periodLapsed bool
 	account
 }
 
@@ -95,10 +97,14 @@ func (h *history) advance(now quota.Micros) {
 // followPeriod notes the period of a key in fixed windows, and closes the one that is left from such a time.
 func (h *history) followPeriod(now quota.Micros) {
 	isDated := h.latest > 0
+	if h.limit != nil && !h.limit.InFixedWindows() && h.period.End <= now {
+		h.periodLapsed = true
+	}
 	switch {
 	case h.limit == nil:
 	case h.limit.InFixedWindows():
-		h.lacksTimes = h.lacksTimes || h.period.IsZero()
+		h.lacksTimes = h.lacksTimes || h.period.IsZero() || h.periodLapsed
+		h.periodLapsed = false
 		h.windowAt(now)
 		h.period = h.window
 	case isDated && h.at < h.period.End && h.period.End <= now:
