@@ -12,8 +12,9 @@ type Store interface {
 	// Take charges all asks or none, and returns a verdict for each. A key may be asked for more than once. It must not
 	// keep the asks when it returns without an error.
 	Take(ctx context.Context, asks []Ask) ([]Verdict, error)
-	// Seal returns the sealed batches of some lines. If a line has none, it seals one with the given id, provided that it has open
-	// entries, has no table, or is in force. reached are the lines that have answered; the error is about the others.
+	// Seal returns the sealed batches of some lines. If a line has none, it seals one with the given id, provided that
+	// it has open entries, has no table, or is in force. reached are the lines that have answered; the error is about
+	// the others.
 	Seal(ctx context.Context, lines, force Set, id uint64) (batches []Batch, reached Set, err error)
 	// Apply applies answers to the sealed batches, each in one step, and ignores any other.
 	Apply(ctx context.Context, answers []Answer) error
