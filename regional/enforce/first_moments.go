@@ -29,7 +29,12 @@ func (t *task) waitForSession() bool {
 func (t *task) waitForRefill() bool {
 	since, wait := t.e.outage.Since(), t.untilLocalTokens()
 	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(t.last.items, awaitsAllowance)
-	if !helps || wait > t.patience() || !t.sleep(wait, stageFallBack) {
+	if !helps || wait <= 0 || wait > t.patience() {
+		return false
+	}
+	// The refill may not come, as when the share is lent. So each look comes later than the one before.
+	backoff := min(t.waited/4, t.patience())
+	if !t.sleep(max(wait, backoff), stageFallBack) {
 		return false
 	}
 	t.now = max(t.now, since)

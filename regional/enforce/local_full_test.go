@@ -176,3 +176,18 @@ func TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid(t *testing.T) {
 	w.wantPassing("modest", 9, "user=modest")
 	w.wantPassing("long after a rush", 10, "user=gone")
 }
+
+func TestARequestDoesNotSpinOnARefillThatIsLent(t *testing.T) {
+	w := newWorld(t, `{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 100000,
+  quota: {standing_share: 1, on_store_failure: local_full}}}]}`, func(c *Config) { c.WakeAfter = time.Minute })
+	w.fail = ErrStoreDown
+	w.want("the burst", false, w.decide(100000, d("user=lent")))
+	w.e.Away()
+	w.e.SetAsleep(quota.Asleep{Session: 1, Epoch: 1, Keys: []quota.Key{key(w, d("user=lent"))}})
+	w.e.Lost(w.now, 0)
+	w.waitsWithoutStore = true
+	w.want("one more", true, w.decide(1, d("user=lent")))
+	if n := len(w.waited); n == 0 || n > 100 {
+		t.Errorf("it has waited %d times", n)
+	}
+}
