@@ -45,7 +45,7 @@ func (a *Agent) newRegion() *region {
 		wake: make(chan struct{}, 1), ready: make(chan struct{}),
 	}
 	r.Region = agentloop.NewRegion(agentloop.RegionConfig{
-		Name: r.name, Store: r.store, Enforcer: r.enforcer,
+		Name: r.name, Agent: a.cfg.Agent, Store: r.store, Enforcer: r.enforcer,
 		Hooks: agentloop.RegionHooks{
 			Read: r.noteRead, Adopted: r.noteAdopted, Unusable: r.noteUnusable,
 			BeforeFirst: a.blocks.sync, // no request may be decided before the blocks are read
@@ -84,6 +84,9 @@ func (r *region) watch(ctx context.Context) {
 				r.RefreshSoon()
 				r.watchOnce(context.WithoutCancel(ctx))
 			}
+			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), watchTimeout)
+			r.Leave(last)
+			cancel()
 			return
 		case <-r.wake:
 		case <-timer.C:

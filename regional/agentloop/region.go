@@ -24,9 +24,11 @@ type RegionStore interface {
 	Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error)
 }
 
-// RegionConfig sets up a Region. All fields are required.
+// RegionConfig sets up a Region. All fields but Agent are required.
 type RegionConfig struct {
-	Name     string
+	Name string
+	// Agent is the agent's name in the store's roster. Without one, only the leader counts it.
+	Agent    string
 	Store    RegionStore
 	Enforcer *enforce.Enforcer
 	Hooks    RegionHooks
@@ -66,17 +68,21 @@ type Region struct {
 	roundTrip atomic.Int64
 	rules     adopter
 	watch     watch
+	roster    roster // guarded by the turn of rules
+	headcount atomic.Pointer[headcount]
 	// foreign says that the store has had the data of another region or of a later release, and none of its own since.
 	foreign atomic.Bool
 }
 
 // NewRegion returns a region that has not read its store yet.
 func NewRegion(cfg RegionConfig) *Region {
-	return &Region{cfg: cfg, rules: adopter{turn: make(chan struct{}, 1)}}
+	r := &Region{cfg: cfg, rules: adopter{turn: make(chan struct{}, 1)}, roster: roster{agent: cfg.Agent}}
+	r.headcount.Store(&headcount{})
+	return r
 }
 
 // Agents returns how many agents of the region are alive: at least this one.
-func (r *Region) Agents() int { return max(1, int(r.agents.Load())) }
+func (r *Region) Agents() int { return max(1, int(r.agents.Load()), r.headcount.Load().agents) }
 
 // Saw takes the state that the sync loop has read or renewed.
 func (r *Region) Saw(s bucket.State, agents int) {
@@ -100,6 +106,7 @@ func (r *Region) sawRoundTrip(took time.Duration) {
 func (r *Region) updateView(s bucket.State) {
 	r.cfg.Enforcer.SetView(enforce.View{
 		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
+		Newcomer: r.isNewcomer(s),
 	})
 	if r.cfg.Enforcer.Owing() > 0 {
 		r.watch.chargeDue.Store(true)
@@ -141,7 +148,7 @@ func (r *Region) noteForeign(err error) {
 // started meanwhile, they can be the first ones.
 func (r *Region) Ahead(c quota.Config) error {
 	set := r.cfg.Enforcer.SetAhead
-	if known, _, away := r.Away(); away && known.Newcomer {
+	if known, _, away := r.Away(); away && known.Newcomer && r.Config() == 0 {
 		set = func(c quota.Config) error { return r.cfg.Enforcer.Borrow(r.cfg.Name, c) }
 	}
 	if err := set(c); err != nil {

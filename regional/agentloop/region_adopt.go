@@ -110,6 +110,7 @@ func (r *Region) read(ctx context.Context) error {
 			return err
 		}
 		r.updateView(s)
+		r.attend(ctx, s)
 		first := r.cfg.Enforcer.Adoption() == nil
 		if !first && r.rules.matches(s) {
 			return nil

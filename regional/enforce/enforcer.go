@@ -76,6 +76,9 @@ type View struct {
 	Agents int
 	// RoundTrip is how long the coordinators take to answer a sync, 0 if that is unknown.
 	RoundTrip time.Duration
+	// Newcomer says that other agents may not count this one yet. Until a view without it, the agent has a part under
+	// on_store_failure: local only if the coordinator grants one.
+	Newcomer bool
 }
 
 // renewed returns how long ago the region's session was renewed last.
@@ -183,7 +186,7 @@ func (e *Enforcer) Adopt(a *lease.Adoption) {
 			s.repeats = &repeats{seed: maphash.MakeSeed()}
 		}
 		e.snap.Store(s)
-		e.outage.Adopted()
+		e.joinIfCounted()
 		e.cache.Clear()
 	}
 }
@@ -204,6 +207,7 @@ func (e *Enforcer) Adoption() *lease.Adoption {
 // says how many agents share the standing share when the store is away.
 func (e *Enforcer) SetView(v View) {
 	was := e.view.Swap(&v)
+	e.joinIfCounted()
 	e.outage.Forget(v.At)
 	if id := was.Region.Incarnation; id != "" && id != v.Region.Incarnation {
 		e.newStoreUntil.Store(int64(v.At + firstMoments))

@@ -35,6 +35,13 @@ func (e *Enforcer) noneAsleep(now time.Duration) bool {
 // agents returns how many agents divide the standing share while the store is away.
 func (e *Enforcer) agents() int64 { return int64(max(1, e.view.Load().Agents, e.outage.Agents())) }
 
+// joinIfCounted gives the agent its part of the standing shares, if it has the region's rules and the others count it.
+func (e *Enforcer) joinIfCounted() {
+	if e.Adoption() != nil && !e.view.Load().Newcomer {
+		e.outage.Join()
+	}
+}
+
 // Away returns what is known of sleeping shares, and the newest known version of the configuration, so that
 // the coordinator can be asked for the rest. ok is false while the store answers.
 func (e *Enforcer) Away() (known quota.Asleep, config uint64, ok bool) {

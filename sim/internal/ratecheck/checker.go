@@ -24,8 +24,6 @@ type World interface {
 	Overflow(k quota.Key) quota.Tokens
 	// Violate takes a broken promise.
 	Violate(promise string, k quota.Key, format string, args ...any)
-	// Meet takes one that a known finding explains.
-	Meet(f tolerance.Finding, format string, args ...any)
 }
 
 // Config describes a run.
@@ -87,17 +85,12 @@ func (c *Checker) of(k quota.Key) *counter {
 
 // Admit tells that a region has admitted a cost.
 func (c *Checker) Admit(region int, k quota.Key, cost quota.Tokens) {
-	c.AdmitWithSurplus(region, k, cost, 0)
-}
-
-// AdmitWithSurplus is Admit for a cost of which some is beyond its agent's true part: see tolerance.NewAgent.
-func (c *Checker) AdmitWithSurplus(region int, k quota.Key, cost, surplus quota.Tokens) {
 	one := c.of(k)
 	if one == nil {
 		c.World.Violate("Bound", k, "%s admits %v of %s, which no rules have counted", c.Regions[region], cost, k)
 		return
 	}
-	one.admit(region, admission{cost, surplus})
+	one.admit(region, cost)
 }
 
 // GiveBack tells that a region's bucket has gained tokens by a refund, or has lost a debt.
@@ -180,14 +173,6 @@ func (c *Checker) Headroom(k quota.Key) (tokens quota.Tokens, ok bool) {
 	one.look()
 	excused := slices.ContainsFunc(one.parts, func(p part) bool { return p.excuse != nil })
 	return one.all.headroom(c.World.Now()) + one.extra, !excused
-}
-
-// Surplus returns how much of a key's Headroom is missing because of tolerance.NewAgent.
-func (c *Checker) Surplus(k quota.Key) quota.Tokens {
-	if one := c.of(k); one != nil {
-		return one.all.surplusAt(c.World.Now())
-	}
-	return 0
 }
 
 // Highest returns the highest limit that a key has had, and the most that a region may owe of it.

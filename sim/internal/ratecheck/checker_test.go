@@ -42,8 +42,6 @@ func (s *stage) Overflow(quota.Key) quota.Tokens { return s.overflow }
 
 func (s *stage) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
 
-func (s *stage) Meet(f tolerance.Finding, _ string, _ ...any) { s.broken += f.Name }
-
 func (s *stage) edit(requests int) {
 	text := fmt.Sprintf("{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: %d}}]}",
 		requests)
@@ -133,14 +131,6 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.overflow = 4 * quota.Token
 		}, 64, "Bound"},
 		{"and ends with it", func(s *stage) { s.Allow(tolerance.Refund, ann, 9*quota.Token, 0) }, 60, "Bound"},
-		{"an overshoot by an agent's surplus is a known finding", func(s *stage) {
-			s.AdmitWithSurplus(eu, ann, 50*quota.Token, quota.Token)
-		}, 10, tolerance.NewAgent.Name},
-		{"a larger one is not", func(s *stage) { s.AdmitWithSurplus(eu, ann, 50*quota.Token, 1) }, 10, "Bound"},
-		{"nor is one after the refill", func(s *stage) {
-			s.AdmitWithSurplus(eu, ann, 50*quota.Token, quota.Token)
-			s.now += 50 * quota.Second
-		}, 60, "Bound"},
 		{"a refund", func(s *stage) {
 			s.admit(eu, 60)
 			s.GiveBack(eu, ann, 3*quota.Token)

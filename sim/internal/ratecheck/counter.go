@@ -182,30 +182,30 @@ func (c *counter) fill() {
 	}
 }
 
-func (c *counter) admit(region int, a admission) {
+func (c *counter) admit(region int, cost quota.Tokens) {
 	c.look()
 	if c.limit.Whole {
-		c.admitWhole(region, a)
+		c.admitWhole(region, cost)
 		return
 	}
 	p := &c.parts[region]
 	name := c.Regions[region]
 	if p.excuse != nil {
-		if over := c.charge(p.own, a); over > 0 {
+		if over := c.charge(p.own, cost); over > 0 {
 			c.World.Violate("Worst", c.key, "%s alone admits %v tokens more of %s than its limit, while %s",
 				name, over, c.key, p.excuse.Name)
 		}
 		return
 	}
-	if over := c.charge(c.all, a); over > 0 {
-		c.exceeded(over, "its bound", name, a.cost)
+	if over := c.charge(c.all, cost); over > 0 {
+		c.exceeded(over, "its bound", name, cost)
 		return
 	}
 	if c.lowered == nil || !p.heard {
 		return
 	}
-	if over := c.charge(c.lowered, a); over > 0 {
-		c.exceeded(over, "its lowered limit of "+c.limit.Capacity.String(), name, a.cost)
+	if over := c.charge(c.lowered, cost); over > 0 {
+		c.exceeded(over, "its lowered limit of "+c.limit.Capacity.String(), name, cost)
 	}
 }
 
@@ -215,9 +215,9 @@ func (c *counter) exceeded(over quota.Tokens, bound, by string, cost quota.Token
 }
 
 // charge charges a gauge, and returns by how much it is exceeded beyond what the regions owe.
-func (c *counter) charge(g *gauge, a admission) (over quota.Tokens) {
+func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 	now := c.World.Now()
-	g.admit(now, a)
+	g.central.Admit(now, cost)
 	over = -g.headroom(now) - c.extra
 	for region := 0; over > 0 && region < len(c.parts); region++ {
 		if owed := c.World.Owed(region, c.key); owed > 0 {
@@ -225,17 +225,7 @@ func (c *counter) charge(g *gauge, a admission) (over quota.Tokens) {
 			over -= owed
 		}
 	}
-	return c.unexplained(g, over)
-}
-
-// unexplained returns by how much a gauge is exceeded. If its surplus explains that, it reports the finding instead.
-func (c *counter) unexplained(g *gauge, over quota.Tokens) quota.Tokens {
-	if over <= 0 || over > g.surplus {
-		return over
-	}
-	c.overshoot = max(c.overshoot, over)
-	c.World.Meet(tolerance.NewAgent, "Bound: %v tokens more of %s than %v", over, c.key, g.limit)
-	return 0
+	return over
 }
 
 func (c *counter) giveBack(region int, tokens quota.Tokens) {

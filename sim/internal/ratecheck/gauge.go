@@ -15,12 +15,7 @@ type gauge struct {
 	window   quota.Micros
 	driftPPM int64
 	central  check.Central
-	// surplus is the sum of that of the admissions, as far as it is not refilled.
-	surplus quota.Tokens
 }
-
-// admission is an admitted cost. surplus is the part of it that only tolerance.NewAgent has let pass.
-type admission struct{ cost, surplus quota.Tokens }
 
 func newGauge(limit quota.Capacity, window quota.Micros, driftPPM int64) *gauge {
 	g := &gauge{limit: limit, window: window, driftPPM: driftPPM}
@@ -39,19 +34,6 @@ func (g *gauge) fill() {
 		length -= length*2*quota.Micros(g.driftPPM)/quota.PPM + 2
 	}
 	g.central = check.NewSlots(0, length) // so that the limit can change
-}
-
-func (g *gauge) admit(now quota.Micros, a admission) {
-	g.surplus = g.surplusAt(now) + a.surplus
-	g.central.Admit(now, a.cost)
-}
-
-// surplusAt returns how much more headroom there could be without any surplus.
-func (g *gauge) surplusAt(now quota.Micros) quota.Tokens {
-	if g.surplus == 0 {
-		return 0
-	}
-	return min(g.surplus, max(0, g.limit.Burst-g.headroom(now)))
 }
 
 // headroom returns what may still be admitted. It is negative while too much has been.

@@ -49,26 +49,26 @@ func (c *counter) rejoinWhole(p *part, returns, hears bool) {
 	}
 }
 
-func (c *counter) admitWhole(region int, a admission) {
+func (c *counter) admitWhole(region int, cost quota.Tokens) {
 	p := &c.parts[region]
 	name := c.Regions[region]
 	own := func(g *gauge) quota.Tokens {
 		now := c.World.Now()
-		g.admit(now, a)
+		g.central.Admit(now, cost)
 		over := -g.headroom(now)
 		if over > 0 {
 			c.Log.Apply(tolerance.Debt, c.key)
 			over -= c.World.Owed(region, c.key)
 		}
-		return c.unexplained(g, over)
+		return over
 	}
 	if over := own(p.own); over > 0 {
-		c.exceeded(over, "its limit in "+name, name, a.cost)
+		c.exceeded(over, "its limit in "+name, name, cost)
 		return
 	}
 	if p.lowered != nil && p.heard {
 		if over := own(p.lowered); over > 0 {
-			c.exceeded(over, "its lowered limit in "+name, name, a.cost)
+			c.exceeded(over, "its lowered limit in "+name, name, cost)
 			return
 		}
 	}
@@ -76,9 +76,9 @@ func (c *counter) admitWhole(region int, a admission) {
 		return
 	}
 	c.Log.Apply(tolerance.LocalFirst, c.key)
-	c.shared.admit(c.World.Now(), a)
-	if over := c.unexplained(c.shared, -c.shared.headroom(c.World.Now())-c.extra); over > 0 {
-		c.exceeded(over, "the bound of local_first", name, a.cost)
+	c.shared.central.Admit(c.World.Now(), cost)
+	if over := -c.shared.headroom(c.World.Now()) - c.extra; over > 0 {
+		c.exceeded(over, "the bound of local_first", name, cost)
 	}
 }
 

@@ -15,12 +15,5 @@ var ReturnedRate = Finding{
 	Row:  "A rate that is removed and added again can be exceeded.",
 }
 
-// NewAgent is an overshoot by no more than an agent without its store has admitted beyond its true part, because it had
-// not heard of a neighbour.
-var NewAgent = Finding{
-	Name: "an agent does not know of its neighbour",
-	Row:  "| an agent starts, and Redis fails before",
-}
-
 // Findings returns all known findings.
-func Findings() []Finding { return []Finding{ReturnedRate, NewAgent, NoOrder, ReusedEventID} }
+func Findings() []Finding { return []Finding{ReturnedRate, NoOrder, ReusedEventID} }

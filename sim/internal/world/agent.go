@@ -94,7 +94,7 @@ func (a *agent) newEnforcer() *enforce.Enforcer {
 
 func (a *agent) newLocal() *agentloop.Region {
 	return agentloop.NewRegion(agentloop.RegionConfig{
-		Name: a.region.name, Store: port{a}, Enforcer: a.enforcer, Now: a.now, Wall: a.wall,
+		Name: a.region.name, Agent: a.name, Store: port{a}, Enforcer: a.enforcer, Now: a.now, Wall: a.wall,
 		Pause: func(context.Context, time.Duration) {}, // it pauses for as long as it has computed, which takes no time here
 		Wake:  func() { a.watching.in(0) },
 		Hooks: agentloop.RegionHooks{

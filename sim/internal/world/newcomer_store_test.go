@@ -5,7 +5,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/plan"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // The region's share is 90 a second. Each of its agents in turn is killed while the store is away.
@@ -43,20 +42,35 @@ func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 	}
 }
 
-// An agent starts in a region that is cut off, and so takes itself for the only one when the store fails.
-func TestAnUnknownNeighbourIsAKnownFinding(t *testing.T) {
-	p := nearby("unit: second, requests_per_unit: 20, quota: {enforcement: per_region, on_store_failure: local}", 1, 2)
-	w := begun(t, p)
-	us := w.region("us")
-	us.agents[1].kill()
-	w.happen(Event{Kind: plan.Cut, Region: "us"})
-	w.pass(70 * quota.Second) // until its shares are awake
-	us.outage(60*quota.Second, false)
-	for range 1000 {
-		w.request(us, 0, 1, "")
-		w.pass(10 * millisecond)
-	}
-	if known := w.audit.known; broken(w) != "" || len(known) != 1 || known[0].Promise != tolerance.NewAgent.Name {
-		t.Errorf("have the findings %v, and the violations %v", known, w.audit.violations)
+// An agent starts in a region that is cut off, so no leader counts it. The store fails some time later.
+func TestAgentsCountEachOtherInTheirStore(t *testing.T) {
+	const limit = "unit: second, requests_per_unit: 20, quota: {enforcement: per_region, on_store_failure: local}"
+	for _, losesData := range []bool{false, true} {
+		for _, later := range []quota.Micros{millisecond, 300 * millisecond, 1500 * millisecond, 15 * quota.Second} {
+			w := begun(t, nearby(limit, 1, 2))
+			us := w.region("us")
+			w.happen(Event{Kind: plan.Cut, Region: "us"})
+			w.pass(70 * quota.Second) // until its shares are awake
+			newcomer := us.agents[1]
+			newcomer.kill()
+			w.pass(newcomer.began - w.loop.Now())
+			if losesData {
+				us.reset(true)
+			}
+			w.pass(later)
+			us.outage(200*quota.Second, false)
+			w.pass(70 * quota.Second)
+			for range 500 {
+				w.request(us, 0, 1, "")
+				w.pass(20 * millisecond)
+			}
+			least := int64(50) // the part of the agent that has stayed
+			if later > 10*quota.Second {
+				least = 190
+			}
+			if have := w.audit.keys[0].admitted["us"].Floor(); broken(w) != "" || have < least || have > 220 {
+				t.Errorf("after %v, data lost %t: %d are admitted; %v", later.Duration(), losesData, have, w.audit.violations)
+			}
+		}
 	}
 }

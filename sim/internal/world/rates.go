@@ -57,8 +57,6 @@ func (w rateWorld) Violate(promise string, k quota.Key, format string, args ...a
 	w.violateFor(promise, k, format, args...)
 }
 
-func (w rateWorld) Meet(f tolerance.Finding, format string, args ...any) { w.meet(f, format, args...) }
-
 func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
 	r := w.regions[region]
 	if r.excuses.missedEdit && !r.hasUnknownShares() {
@@ -295,26 +293,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	if d.Degraded && len(r.agents) > 1 && !r.down {
 		w.tolerances.Apply(tolerance.LoneAgent, k)
 	}
-	var surplus quota.Tokens
-	if d.Degraded {
-		surplus = cost - a.withinTruePart(cost)
-	}
-	w.rates.AdmitWithSurplus(r.number, k, cost, surplus)
-}
-
-// withinTruePart returns how much of a cost the agent would have admitted if it knew of all its neighbours.
-func (a *agent) withinTruePart(cost quota.Tokens) quota.Tokens {
-	var serving quota.Tokens
-	for _, other := range a.region.agents {
-		if other.record.Version > 0 {
-			serving++
-		}
-	}
-	known := quota.Tokens(a.local.Agents())
-	if known >= serving {
-		return cost
-	}
-	return cost.Part(known, serving)
+	w.rates.Admit(r.number, k, cost)
 }
 
 // refundFromMemory counts what an agent no longer owes to its store.

@@ -19,6 +19,7 @@ type region struct {
 	backup *bucket.Store // an older state, for a fail-over that rolls back
 	lines  *lines        // nil in a world without budgets
 	agents []*agent
+	roster []string // of the store
 	lives  int
 	down   bool // the store does not answer
 	// pausedUntil is the earliest time at which the store executes a call of a process.
@@ -63,6 +64,7 @@ func (r *region) time() quota.Micros { return r.clock.Read(r.w.loop.Now()) }
 // incarnate begins a new incarnation of the store, as production does on connecting.
 func (r *region) incarnate() {
 	r.lives++
+	r.roster = nil
 	r.store.Incarnate(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
 }
 

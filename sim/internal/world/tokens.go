@@ -8,7 +8,6 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/lease"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 const (
@@ -50,10 +49,6 @@ func (w *World) checkTokens() {
 
 func (w *World) tooManyTokens(k quota.Key, have, headroom quota.Tokens) {
 	const format = "%v tokens of %s could be spent at once, and a central bucket would have %v"
-	if have <= headroom+w.rates.Surplus(k) {
-		w.meet(tolerance.NewAgent, "Tokens: "+format, have, k, headroom)
-		return
-	}
 	w.violateFor("Tokens", k, format, have, k, headroom)
 }
 

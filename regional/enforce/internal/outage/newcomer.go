@@ -9,8 +9,8 @@ import (
 // part says whether an agent has a part of the standing shares during an outage. One that starts meanwhile has none at
 // first: the other agents have divided the shares without it.
 type part struct {
-	// adopted says that the agent has read rules from the store. From then on it has a part in every outage.
-	adopted bool
+	// joined says that Join was called. From then on it has a part in every outage.
+	joined bool
 	// granted says that the coordinator has given it a part in this outage. The answer comes without a time, so the part
 	// begins with the next StillDown.
 	granted bool
@@ -19,11 +19,11 @@ type part struct {
 	from  time.Duration
 }
 
-// Adopted says that the agent has read rules from the store.
-func (o *Outage) Adopted() {
+// Join says that the agent has read rules from the store, and that the other agents count it.
+func (o *Outage) Join() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.part.adopted = true
+	o.part.joined = true
 }
 
 // Agents returns how many agents the coordinator has counted in this outage, 0 for none.
@@ -41,7 +41,7 @@ func (o *Outage) takePart(answer quota.Asleep) {
 }
 
 // newcomer reports whether the agent has to ask the coordinator for a part.
-func (p *part) newcomer() bool { return !p.adopted && !p.granted }
+func (p *part) newcomer() bool { return !p.joined && !p.granted }
 
 func (p *part) stillDown(now time.Duration) {
 	if p.granted && !p.begun {
@@ -52,7 +52,7 @@ func (p *part) stillDown(now time.Duration) {
 
 // hasPart reports whether the agent may use its part now. A granted one ends with the outage: other agents use the
 // store again then, also if it has no rules that this one could read.
-func (o *Outage) hasPart() bool { return o.part.adopted || o.part.begun && o.Down() }
+func (o *Outage) hasPart() bool { return o.part.joined || o.part.begun && o.Down() }
 
 // emptyAt returns when the agent's own buckets were empty: when the outage began, or its part.
 func (o *Outage) emptyAt() time.Duration { return max(o.Since(), o.part.from) }

@@ -73,7 +73,7 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 		if o.asleep = (sleepingShares{}); !noneAsleep {
 			o.asleep.awakeFrom = o.Since() + o.wake
 		}
-		o.part = part{adopted: o.part.adopted}
+		o.part = part{joined: o.part.joined}
 		o.agents.Store(0)
 		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
 		o.down.Store(true)

@@ -1,0 +1,120 @@
+package agentloop
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Without the store, the agents of a region divide its standing shares by their number. The leader's count is too low
+// in a partitioned region and after an election, so agents also count each other in the store. Each keeps an entry in
+// a roster there, and renews it with each beat. The entry says by how many the agent divides. A newcomer has no part
+// until all entries have made room for it, so the parts never add up to more than the share.
+//
+// Entries age by the beats that others make, and not by a clock. So an outage of the store removes nobody.
+
+// rosterStore is a RegionStore with a roster. With any other, only the leader counts agents.
+type rosterStore interface {
+	// Roster removes some entries, adds one unless it is empty, and returns all, in one atomic step.
+	Roster(ctx context.Context, remove []string, add string) ([]string, error)
+}
+
+const (
+	// entryFormat has the agent's name, the number by which it divides, and a time that changes with each beat. Agents
+	// of different releases share it, so later ones may only append to it.
+	entryFormat = "%q %d %d"
+	// goneAfter is for how many beats an entry must stay the same until its agent counts as gone.
+	goneAfter = 5
+	// gatherBeats is how long it takes all agents to enter a roster that was lost.
+	gatherBeats = 3
+	// beatsPerSecond bounds the beats of a large region, because each reads the whole roster.
+	beatsPerSecond = 50
+)
+
+// roster is what one agent knows of the roster.
+type roster struct {
+	agent string
+	// unchanged has the entries of the last answer, and for how many beats each has been there.
+	unchanged map[string]int
+	obsolete  []string // the agent's own entries, and those of agents that are gone
+
+	incarnation string
+	beats       int // in that incarnation
+	nextBeat    time.Duration
+
+	// count is the number of agents, and promised the one in the agent's entry. It divides by the larger one.
+	count, promised int
+	// hasRoom says that all other entries divide by count or more.
+	hasRoom bool
+}
+
+// follow says which incarnation the store has. A new one may lack entries.
+func (r *roster) follow(incarnation string) {
+	if incarnation != r.incarnation {
+		r.incarnation = incarnation
+		r.beats = 0
+		r.nextBeat = 0
+	}
+}
+
+// beat reports whether a beat is due, and if so schedules the next one.
+func (r *roster) beat(now time.Duration) bool {
+	if now < r.nextBeat {
+		return false
+	}
+	r.nextBeat = now + max(watchEvery*9/10, time.Duration(r.count)*time.Second/beatsPerSecond)
+	return true
+}
+
+// renew writes the agent's entry, and reads the others. beats is by how much that ages them.
+func (r *roster) renew(ctx context.Context, store rosterStore, now quota.Micros, beats int) error {
+	promise := max(1, r.count)
+	entries, err := store.Roster(ctx, r.obsolete, fmt.Sprintf(entryFormat, r.agent, promise, now))
+	if err != nil {
+		return err
+	}
+	r.promised = promise
+	r.beats += beats
+	r.age(entries, beats)
+	r.read(entries)
+	return nil
+}
+
+func (r *roster) age(entries []string, beats int) {
+	before := r.unchanged
+	r.unchanged = make(map[string]int, len(entries))
+	for _, entry := range entries {
+		r.unchanged[entry] = 0
+		if age, ok := before[entry]; ok {
+			r.unchanged[entry] = age + beats
+		}
+	}
+}
+
+// read counts the agents in some entries. After a lost answer, an agent can have two.
+func (r *roster) read(entries []string) {
+	r.obsolete = nil
+	agents := map[string]bool{r.agent: true}
+	var promises []int
+	for _, entry := range entries {
+		var agent string
+		var promise int
+		_, err := fmt.Sscanf(entry, entryFormat, &agent, &promise, new(int64))
+		if err != nil || agent == r.agent || r.unchanged[entry] >= goneAfter {
+			r.obsolete = append(r.obsolete, entry)
+			continue
+		}
+		agents[agent] = true
+		promises = append(promises, promise)
+	}
+	if r.hasGathered() || len(agents) > r.count {
+		r.count = len(agents)
+	}
+	r.hasRoom = len(promises) == 0 || slices.Min(promises) >= len(agents)
+}
+
+// hasGathered reports whether all agents have had the time to enter this incarnation's roster.
+func (r *roster) hasGathered() bool { return r.beats >= gatherBeats }
