@@ -20,7 +20,8 @@ func wholeSetBlocks() ledger.SetBlocks {
 
 func TestBlocksSurviveTheSnapshot(t *testing.T) {
 	l := ledger.New()
-	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "c", Version: quota.FailoverVersion}, wholeSetBlocks()}})
+	found := ledger.Found{Cluster: "c", Version: quota.FailoverVersion}
+	l.Apply(1, ledger.Batch{Ops: []ledger.Op{found, wholeSetBlocks()}})
 	var file bytes.Buffer
 	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {
 		t.Fatal(err)

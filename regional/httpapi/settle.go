@@ -29,8 +29,9 @@ type Settled struct {
 	Rule      string         `json:"rule,omitempty"`
 	Reason    enforce.Reason `json:"reason,omitempty"`
 	Remaining *uint32        `json:"remaining,omitempty"`
-	// Outcome is "settled"; or "repeated" if it was settled before; or, in a 202, "deferred" until Redis is back. The last two have
-	// no numbers, no rule and no reason. A deferred refund acts at once on rates that this agent has charged in memory.
+	// Outcome is "settled"; or "repeated" if it was settled before; or, in a 202, "deferred" until Redis is back.
+	// The last two have no numbers, no rule and no reason. A deferred refund acts at once on rates that this
+	// agent has charged in memory.
 	Outcome string `json:"outcome"`
 	// Unmatched is as in Allowed.
 	Unmatched *[]int `json:"unmatched,omitempty"`
