@@ -18,6 +18,8 @@ const (
 // states are the counts that must not be 0 after a long sweep. Other counts are reported, too, but
 // may be 0.
 var states = map[string]state{
+	"local-first budgets spent in a failover": reached,
+
 	tolerance.Customers: reached,
 	tolerance.CustomersWith(tolerance.EarlyErasure.Name): reached,
 	tolerance.CustomersWith(tolerance.OlderInvoice.Name): reached,

@@ -88,6 +88,8 @@ var versionChanges = [...][]string{
 	FailoverVersion: {
 		"Fixed-window and prepaid budgets may use `enforcement: local_first`.",
 		"If a region that was removed with --force is added again with its Redis, its unreported usage is billed.",
+		"A rate limit whose reset is removed keeps what it had used before the reset.",
+		"A list of blocks extends those that have another reason, and keeps that reason.",
 	},
 }
 
