@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,6 +29,25 @@ type service struct {
 	Volumes     []struct{ Type, Source, Target string }
 }
 
+// withStrictLimits returns a copy of the directory of rules in which api.yaml is strict, so that its sum is exact.
+func withStrictLimits(t *testing.T, rules string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(rules)); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(dir, "api.yaml")
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	strict := strings.ReplaceAll(string(text), "enforcement: local_first", "enforcement: strict")
+	if err := os.WriteFile(file, []byte(strict), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
 // The processes of the compose file run as it says, and one limit holds over both regions.
 func TestCompose(t *testing.T) {
 	var p project
@@ -45,6 +65,9 @@ func TestCompose(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 			mounts[v.Target] = v.Source
+			if v.Target == "/rules" {
+				mounts[v.Target] = withStrictLimits(t, v.Source)
+			}
 		}
 		switch {
 		case strings.HasPrefix(s.Image, "ghcr.io/quorate/quorate:"):

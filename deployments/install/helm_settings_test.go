@@ -21,6 +21,7 @@ func TestSettingsReplaceWhatTheChartsSet(t *testing.T) {
 	for _, tt := range []struct{ chart, values, name, want string }{
 		{"coordinator", "regions.us=1,envoyGateway=true,settings.rules=xds://other:1", "QUORATE_RULES", "xds://other:1"},
 		{"coordinator", "regions.us=1,nodes={a-0},settings.raft_heartbeat=8s", "QUORATE_RAFT_HEARTBEAT", "8s"},
+		{"coordinator", "regions.us=1,nodes={a-0},settings.raft_stall=40s", "QUORATE_RAFT_STALL", "40s"},
 		{"coordinator", "regions.us=1,rules.a=b,settings.rules_shared=false", "QUORATE_RULES_SHARED", "false"},
 		{"agent", "region=us,coordinators={a:7600},redis=built-in,settings.admin_addr=0.0.0.0:6070", "QUORATE_ADMIN_ADDR", "0.0.0.0:6070"},
 	} {
