@@ -27,11 +27,11 @@ func (s *site) wouldAdmit(a Ask) bool {
 	return fits
 }
 
-// spendAtOnce has a request admitted without a wait.
-func (s *site) spendAtOnce(cost int, name string) {
+// spendAtOnce has a request of ann admitted without a wait.
+func (s *site) spendAtOnce(cost int) {
 	s.w.t.Helper()
-	if o := s.take(s.w.ask(cost, user(name))); !o.Fits {
-		s.w.t.Fatalf("%s denies %d of %.20s: %+v", s.name, cost, name, o)
+	if o := s.take(s.w.ask(cost, user("ann"))); !o.Fits {
+		s.w.t.Fatalf("%s denies %d: %+v", s.name, cost, o)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestAnElectionLosesNoHintsThatWereStillToBeSent(t *testing.T) {
 
 func TestASpentBudgetStaysSpentUnderItsOldAndItsNewName(t *testing.T) {
 	w, eu, us := newLocalWorld(t, namedLimit("old"))
-	eu.spendAtOnce(100, "ann")
+	eu.spendAtOnce(100)
 	w.pass(3 * quota.Second)
 	old := w.ask(1, user("ann"))
 	w.edit(namedLimit("new"))
@@ -129,7 +129,7 @@ func TestRegionsHearOfSmallUsageWhenTheLimitIsLowered(t *testing.T) {
 	} {
 		t.Run(how, func(t *testing.T) {
 			w, eu, us := newLocalWorld(t, limit(100_000, "month", withoutAllowances))
-			eu.spendAtOnce(100, "ann")
+			eu.spendAtOnce(100)
 			w.pass(2 * newsMargin)
 			lower(w)
 			w.pass(3 * quota.Second)
@@ -141,7 +141,7 @@ func TestRegionsHearOfSmallUsageWhenTheLimitIsLowered(t *testing.T) {
 func TestRegionsHearOfABatchWhoseSenderDiedBeforeTheAnswer(t *testing.T) {
 	w, eu, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
 	eu.cut = true
-	eu.spendAtOnce(70, "ann")
+	eu.spendAtOnce(70)
 	req := Request{Batches: eu.lines.Seal(All, 0, 7), Wall: began + w.now}
 	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &req))
 	w.pass(silentAfter + 2*quota.Second)
@@ -152,7 +152,7 @@ func TestARegionHoldsSomethingWhileItMayAdmitByItsHints(t *testing.T) {
 	w, _, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
 	w.weigh("us", 0)
 	w.pass(2 * quota.Second)
-	us.spendAtOnce(10, "ann")
+	us.spendAtOnce(10)
 
 	w.cfg.Shares = w.cfg.Shares[:1] // us is removed, and stays until its charges are booked
 	w.cfg.Version++
@@ -172,7 +172,7 @@ func TestARegionHoldsSomethingWhileItMayAdmitByItsHints(t *testing.T) {
 
 func TestMarkedLinesComeToRest(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withoutAllowances))
-	eu.spendAtOnce(10, "ann")
+	eu.spendAtOnce(10)
 	w.elect()
 	w.pass(5 * quota.Second)
 	w.booked = func(region string, bk Booking) { t.Fatalf("%s books %+v", region, bk) }

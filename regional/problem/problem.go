@@ -61,6 +61,7 @@ func Denied(d enforce.Decision) Problem {
 	switch bind.Reason {
 	case enforce.StoreDegraded, enforce.CoordinatorUnreachable, enforce.RegionUnreachable, enforce.UnknownRegion:
 		p.Type, p.Title = ReducedCapacity, "Request cannot be satisfied due to temporary server capacity constraints"
+	default:
 	}
 	return p
 }

@@ -23,7 +23,7 @@ func TestALoginSurvivesTheLossOfItsRegion(t *testing.T) {
 				playFailover(t, algorithm, 5, "hour", func(f *failover) {
 					f.ask("eu", logins, 3)
 					f.wait(times[0] - 3)
-					f.lose("eu")
+					f.loseEU()
 					f.wait(times[1])
 					f.ask("us", 1, 0)
 					f.wantNoDenials(fmt.Sprintf("%d logins, %v s before and after the loss", logins, times))
@@ -79,7 +79,7 @@ func TestAFifthOfASlidingWindowSurvivesTheLossOfItsRegion(t *testing.T) {
 			playFailover(t, "sliding_window_counter", c.requests, c.unit, func(f *failover) {
 				f.ask("eu", min(int(before/c.gap), 2000), c.gap)
 				f.ask("eu", 1, 1)
-				f.lose("eu")
+				f.loseEU()
 				f.wait(5)
 				f.ask("us", max(c.requests/4, int(30/c.gap)), c.gap)
 				f.wantNoDenials(fmt.Sprintf("lost after %v s", before))
@@ -102,7 +102,7 @@ func TestADrainedRegionReturnsItsTokens(t *testing.T) {
 					if keys := f.leaders[0].memory.Unspent(f.truth, "eu"); len(keys) > 0 {
 						f.t.Errorf("eu still holds tokens of %v", keys)
 					}
-					f.lose("eu")
+					f.loseEU()
 					f.wait(20)
 					f.ask("us", c.after, 1)
 					f.wantNoDenials(fmt.Sprintf("%d requests in %s", c.before, home))
@@ -129,7 +129,7 @@ func TestAFifthOfASlidingWindowSurvivesTheRemovalOfItsRegion(t *testing.T) {
 	for _, before := range []int{15, 90} {
 		playFailover(t, "sliding_window_counter", 300, "minute", func(f *failover) {
 			f.ask("eu", before, 1)
-			f.lose("eu")
+			f.loseEU()
 			f.ask("us", 20, 1)
 			f.propose(ledger.RemoveRegion{Region: "eu", Force: true}, func() {})
 			f.ask("us", 90, 1)

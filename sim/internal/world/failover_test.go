@@ -67,7 +67,7 @@ func (f *failover) ask(region string, n int, gap float64) {
 	}
 }
 
-func (f *failover) lose(region string) { f.happen(Event{Kind: plan.Cut, Region: region}) }
+func (f *failover) loseEU() { f.happen(Event{Kind: plan.Cut, Region: "eu"}) }
 
 // wantDenials checks that requests were denied since the last check, and 9 of 10 for this reason.
 func (f *failover) wantDenials(reason enforce.Reason) {
@@ -85,7 +85,7 @@ func (f *failover) wantDenials(reason enforce.Reason) {
 
 func TestDenialsNameAnUnreachableRegion(t *testing.T) {
 	playFailover(t, "token_bucket", 10, "second", func(f *failover) {
-		f.lose("eu")
+		f.loseEU()
 		f.wait(15)
 		f.ask("us", 300, 0.105)
 		f.wantDenials(enforce.RegionUnreachable)
@@ -94,7 +94,7 @@ func TestDenialsNameAnUnreachableRegion(t *testing.T) {
 		for _, pause := range []float64{8, 30} { // before and after the end of the session
 			playFailover(t, algorithm, 5, "hour", func(f *failover) {
 				f.ask("eu", 1, 10)
-				f.lose("eu")
+				f.loseEU()
 				f.wait(pause)
 				f.ask("us", 4, 1)
 				f.wait(60)
@@ -110,7 +110,7 @@ func TestASpentLimitDoesNotBlameAnUnreachableRegion(t *testing.T) {
 		for _, spentIn := range []string{"eu", "us"} {
 			playFailover(t, algorithm, 5, "hour", func(f *failover) {
 				f.ask(spentIn, 5, 2)
-				f.lose("eu")
+				f.loseEU()
 				f.wait(30)
 				f.ask("us", 3, 2)
 				if f.denials[enforce.RegionUnreachable] > 0 || f.denials[enforce.GlobalExhausted] == 0 {
