@@ -9,12 +9,12 @@ import (
 )
 
 func TestALocalFirstBudgetSurvivesALostLeaderAnEmptyStoreAndAPartition(t *testing.T) {
-	rules := "{domain: api, descriptors: [{key: " + address("a").GetEntries()[0].GetKey() + ", rate_limit: " +
+	rules := "{domain: api, descriptors: [{key: ip, rate_limit: " +
 		"{unit: month, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
 	run(t, rules, func(w *world) {
 		explain := func() *quoratev1.ExplainedLimit {
 			return askLeader(w, func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.ExplainResponse, error) {
-				return c.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: address("a").GetEntries()})
+				return c.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: addressA().GetEntries()})
 			}).GetLimits()[0]
 		}
 		time.Sleep(2 * time.Second)

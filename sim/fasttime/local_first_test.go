@@ -106,7 +106,7 @@ func TestADebtIsShownAndRepaid(t *testing.T) {
 			t.Errorf("ap names a wait of %v, want about 118 s", have)
 		}
 		x := askLeader(w, func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.ExplainResponse, error) {
-			return c.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: address("a").GetEntries()})
+			return c.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: addressA().GetEntries()})
 		}).GetLimits()[0]
 		if left := quota.Tokens(x.GetLeftMicrotokens()).Floor(); x.GetEnforcement() != "local_first" || left > -18 {
 			t.Errorf("explain does not show the debt: %v", x)
@@ -122,7 +122,7 @@ func TestAResetEndsADebtAndOutlastsIt(t *testing.T) {
 	runVisitors(t, 3, visitorRules("local_first", tenPerMinute), func(w *world, _ []string) {
 		w.exhaust("a")
 		w.atLeader(func(ctx context.Context, conn *grpc.ClientConn) (any, error) {
-			return quoratev1.NewAdminClient(conn).ResetLimit(ctx, &quoratev1.ResetLimitRequest{Key: address("a")})
+			return quoratev1.NewAdminClient(conn).ResetLimit(ctx, &quoratev1.ResetLimitRequest{Key: addressA()})
 		})
 		w.within(10*time.Second, "the reset is in force", w.outstanding)
 		every(2*time.Second, 20*time.Second, func(int) { w.wantVisits("after the reset", 1, 1, "ap", "a") })
@@ -148,7 +148,7 @@ func TestAHigherLimitRepaysADebtSooner(t *testing.T) {
 		"an edit": func(w *world) { w.apply(visitorRules("local_first", "unit: hour, requests_per_unit: 1000")) },
 		"a temporary limit": func(w *world) {
 			askLeader(w, func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.LimitChange, error) {
-				return c.SetLimit(ctx, &quoratev1.SetLimitRequest{Key: address("a"), Limit: "1000/hour", ForS: 3600})
+				return c.SetLimit(ctx, &quoratev1.SetLimitRequest{Key: addressA(), Limit: "1000/hour", ForS: 3600})
 			})
 		},
 		"an own rate": func(w *world) {

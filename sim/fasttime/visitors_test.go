@@ -112,9 +112,9 @@ func every(gap, lasts time.Duration, f func(i int)) {
 	}
 }
 
-// address names the key of an address for an operator.
-func address(value string) *quoratev1.KeyName {
-	return &quoratev1.KeyName{Domain: "api", Entries: []*quoratev1.Entry{{Key: "ip", Value: value}}}
+// addressA names the key of the address "a" for an operator.
+func addressA() *quoratev1.KeyName {
+	return &quoratev1.KeyName{Domain: "api", Entries: []*quoratev1.Entry{{Key: "ip", Value: "a"}}}
 }
 
 // atLeader calls the leader, and waits for as long as it takes: some edits wait for the farthest region.
