@@ -19,8 +19,9 @@ import (
 func TestPage(t *testing.T) {
 	v := open(t, 200)
 	v.Await("every region admits requests", `document.querySelectorAll('#parts .says').length === 3 && !/uses 0/.test(document.getElementById('parts').textContent)`)
-	v.Await("the list has a customer with a balance", `/own 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
 	v.Picture("demo")
+	v.Do(chromedp.SendKeys("#find", "fabrikam")) // at first, the visitors are nearer to their limits
+	v.Await("the list has a customer with a balance", `/own 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
 	v.Do(chromedp.Click(`nav a:not([aria-current])`), chromedp.WaitVisible("#accounts a"))
 	v.Await("all records are listed", `document.querySelectorAll('#accounts a').length === 5`)
 	v.Picture("demo-customers")
