@@ -28,7 +28,7 @@ func (b *budgetStore) Take(ctx context.Context, asks []budget.Ask) ([]budget.Ver
 	return res.Budgets, err
 }
 
-// giveBack adds the opposite of what a stray has charged to one line. Nobody tries again.
+// giveBack refunds what a request that was not admitted has charged to one line. A failure is not retried.
 func (b *budgetStore) giveBack(ctx context.Context, s budget.Stray) error {
 	net, err := s.Charged(ctx)
 	if err != nil {

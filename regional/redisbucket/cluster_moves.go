@@ -11,7 +11,7 @@ import (
 // restarted, and the old one has still the life that the partition names. If the old one has given away its last slot, it is no
 // longer found, and the previous check speaks for it. In doubt a new incarnation begins.
 
-// recently is how long a check speaks for a node that is no longer found.
+// recently is how long the last check's result stays valid for a node that is no longer found.
 const recently = 10 * time.Second
 
 // primaries are the nodes that had slots at one check.

@@ -30,7 +30,7 @@ func (s *Store) unanswered(ctx context.Context, partition int) time.Duration {
 	return silence
 }
 
-// leastWait returns how long a take waits before a near deadline may end its patience.
+// leastWait returns the minimum time that a take waits for the server, even if its deadline is near.
 func (s *Store) leastWait(t *enforce.Take) time.Duration {
 	if t.Patient {
 		return max(s.cfg.Budget, min(enforce.OutageAfter, s.cfg.Patience))

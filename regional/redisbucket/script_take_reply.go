@@ -47,7 +47,7 @@ func (r *takeReply) capacity() quota.Capacity {
 	return quota.Capacity{Rate: quota.Rate{Tokens: r.tokens(), Per: r.micros()}, Burst: r.tokens()}
 }
 
-// expect marks the reply as a misfit unless ok.
+// expect marks the reply as malformed unless ok.
 func (r *takeReply) expect(ok bool) { r.misfit = r.misfit || !ok }
 
 // The forms of a balance. The short path of take.lua gives the first two.

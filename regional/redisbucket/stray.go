@@ -25,7 +25,7 @@ import (
 // uses the same few names again and again, and takes new ones after a call without an answer. So that receipt stays.
 // Whoever asks for a receipt and finds none marks the name as void, and a call that finds the mark does nothing.
 
-// receiptLife is how long a receipt or a mark stays, in milliseconds: well beyond the time for which a clerk asks.
+// receiptLife is the TTL of a receipt or a void mark, in milliseconds: much longer than an agent keeps asking for it.
 const receiptLife = int64(6 * budget.StrayLife / 1000)
 
 // receipt is the receipt of a call without an answer. The requests of the call share it.
@@ -121,8 +121,8 @@ func (c *call) mayHaveCharged(err error) bool {
 	return !unreachable(err)
 }
 
-// strays returns the stray for the budgets of a request that is not admitted,
-// none if this answer leaves them uncharged.
+// strays returns what may have to be refunded to the budgets of a request that is not admitted. It is empty if this
+// answer shows that they were not charged.
 func (a *answer) strays(asks []budget.Ask) []budget.Stray {
 	switch {
 	case len(asks) == 0:

@@ -10,9 +10,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// A tally is a string under <prefix>looks:<digest of the rule's ID>, in a cluster under
-// <prefix>{<tag>}looks:<digest>. It gives nobody tokens. So it belongs to no incarnation, and one that is lost
-// or old does no harm to the promise.
+// A tally is a string under <prefix>looks:<digest of the rule's ID>, in a cluster under <prefix>{<tag>}looks:<digest>.
+// It grants no tokens, so it belongs to no incarnation, and a lost or stale one causes no overshoot.
 
 var _ enforce.TallyStore = (*Store)(nil)
 

@@ -1,4 +1,4 @@
--- Applies answers to the sealed batches of some lines (R4), and ignores any other. A long answer comes in parts, and only
+-- Applies answers to the sealed batches of some lines, and ignores any other. A long answer comes in parts, and only
 -- the last one ends the batch. Until then each allowance is the old or the new one, and the books count the larger.
 -- KEYS: state; then for each answer the four keys of its line, and its hints.
 -- ARGV: for each answer the number of its words, and what the first line of apply names; then field and tokens of each
@@ -23,12 +23,13 @@ local function apply(k, a)
   if line.batch == '0' or line.batch ~= to then return line.lost and 1 or 0 end
   local isFirstPart = line.era ~= to or line.broke ~= last
   if last ~= to and isFirstPart then
-    -- A break, of which no part has come yet. Nothing lists the hints, so a new era ends them.
+    -- The books expected another batch (a break), so the open entries may be booked already, and the line is reset.
+    -- Hints cannot be listed for deletion; a new era invalidates them.
     deleteLine(k)
     line.era, line.exceptions = to, 0
     call('HSET', head, 'broke', last, 'era', to, 'sealed', to)
   elseif replaces == '1' and isFirstPart then
-    -- As a break, but the entries stay.
+    -- The answer replaces all allowances and hints. The entries stay.
     delete(head)
     delete(KEYS[k + 3])
     line.era, line.exceptions = to, 0

@@ -32,7 +32,8 @@ local function entryOf(line, key)
   return entry
 end
 
--- R5.
+-- The load of an entry at now. In a window it expires once the entry has not changed for a whole window.
+-- expires is that window, or 0 for a load that never expires.
 local function loadAt(load, at, now, expires)
   if load > 0 and expires > 0 and now - at >= expires then return 0 end
   return load
@@ -69,8 +70,8 @@ end
 -- Whether a cost is a refund. It gets the cost's time too, which only the frozen override reads.
 local function isRefund(cost, _) return cost < 0 end
 
--- Adds a cost to an open entry, as put does (R2 in budget/doc.go). A refund lowers the entry only if its charge has
--- not left yet. The rest goes into an entry of its own, under budget.LateKey.
+-- Adds a cost to an open entry, as put does, without checking the allowance. A refund lowers the entry only if its
+-- charge is still in it. The rest goes into an entry of its own, under budget.LateKey.
 local function charge(line, entry, cost, chosen, made, latest, now, expires)
   if isRefund(cost, made) then
     local netted = 0

@@ -1,4 +1,5 @@
--- Returns the sealed batches of some lines, and seals the lines that need one (R3).
+-- Returns the sealed batches of some lines. A line without one has its open entries sealed into a new batch, which
+-- then stays unchanged until the coordinators have answered it.
 -- KEYS: state, then the four keys of each line.
 -- ARGV: the id of new batches; for each line a character, 1 if it is sealed even without entries; how
 --   many entries the reply may have, at most CHUNK. budget_page.lua reads the others.

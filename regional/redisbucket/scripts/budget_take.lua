@@ -1,5 +1,6 @@
--- The budgets of a call (R1, R2, R5). This file reads them. The script that follows serves sets of equal
--- requests, and calls judgeBudgets and chargeBudgets for each set, and saveBudgets at its end.
+-- Checks and charges the budgets of a call. A request is admitted if its cost and the unbooked usage (the load) fit the
+-- region's allowance; late costs and refunds need no room. This file reads the budgets. The script that follows serves
+-- sets of equal requests, and calls judgeBudgets and chargeBudgets for each set, and saveBudgets at its end.
 --
 -- Its words follow those of that script:
 -- KEYS: the receipt (stray.go); then for each line its four keys, and the hints of its budgets.

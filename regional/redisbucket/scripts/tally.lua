@@ -1,5 +1,6 @@
 -- Adds to the looks and charges of a rule, as Tally.Add of package enforce does. It only reads if there
 -- is nothing to add. A tally that cannot be read counts as missing.
+-- A look is the check of cost 0 before a request, and a charge reports the request's cost afterwards.
 -- KEYS: the tally, "looks charges time of the last look"
 -- ARGV: looks, charges, how long a tally lives after its last look
 -- Reply: {looks, charges, time since the last look}, zeros without a tally.
