@@ -85,9 +85,9 @@ func (c *Clerk) Settled() bool {
 // Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
 // lines that the store has not answered for: the round goes on without them.
 func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
-	var unsettled error
+	var undoErr error
 	if !c.outage.covers(All) { // so that a stray and its refund are in one batch
-		unsettled = c.undoNow(ctx, now)
+		undoErr = c.undoNow(ctx, now)
 	}
 
 	c.mu.Lock()
@@ -130,7 +130,7 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	r.Read = c.outage.toRead(now, lines&^r.reached)
 	r.silent = lines &^ r.reached
 	c.mailbox.fill(&r.Request)
-	return r, errors.Join(unsettled, err)
+	return r, errors.Join(undoErr, err)
 }
 
 // sweepIsDue reports whether a round that begins now is one of all lines. The caller holds the lock.
@@ -163,8 +163,8 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 			broke |= Only(a.Shard)
 		}
 	}
-	_, unsettled := c.undo(ctx, now, r.reached)
-	err = errors.Join(err, unsettled, c.comeBack(ctx, now, r.reached))
+	_, undoErr := c.undo(ctx, now, r.reached)
+	err = errors.Join(err, undoErr, c.comeBack(ctx, now, r.reached))
 	if len(resp.Deferred) > 0 {
 		c.cfg.Adopt(resp.Deferred)
 	}

@@ -56,9 +56,10 @@ func (op SetBlocks) apply(l *Ledger) (err error) {
 	if op.ExtendOnly {
 		needs = quota.FailoverVersion
 	}
-	if err = l.Allows(needs); err == nil {
-		l.blocks, err = l.blocks.With(op)
+	if err := l.Allows(needs); err != nil {
+		return err
 	}
+	l.blocks, err = l.blocks.With(op)
 	return err
 }
 

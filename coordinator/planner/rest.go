@@ -85,7 +85,8 @@ func (div *division) rateAtRest(a *allocation) int64 {
 func (p *stocks) recallHoards() (some bool) {
 	left := p.tokensLeft()
 	for _, s := range p.near {
-		keep, cur := p.mayKeep(s.allocation, left), s.cur()
+		keep := p.mayKeep(s.allocation, left)
+		cur := s.cur()
 		switch {
 		case !s.assignable() || !s.leased() || cur[burst] <= keep:
 		case s.has > keep || s.isEvacuated():

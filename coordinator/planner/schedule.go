@@ -108,7 +108,8 @@ type queue []*entry
 func (q queue) Len() int { return len(q) }
 
 func (q queue) Less(i, j int) bool {
-	a, b := q[i].nextDue(), q[j].nextDue()
+	a := q[i].nextDue()
+	b := q[j].nextDue()
 	return a < b || a == b && q[i].key < q[j].key
 }
 

@@ -47,7 +47,8 @@ func (e *entry) strandedIn(now quota.Micros, a *ledger.Account, r *region, by st
 
 // Elsewhere returns what the agents of a region hear about the tokens of a key outside of it.
 func (t *Term) Elsewhere(now quota.Micros, l *ledger.Ledger, region string, k quota.Key) quota.Elsewhere {
-	e, r := t.schedule.entries[k], t.regions[region]
+	e := t.schedule.entries[k]
+	r := t.regions[region]
 	if e == nil || r == nil {
 		return quota.Elsewhere{Key: k}
 	}

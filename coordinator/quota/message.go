@@ -100,8 +100,8 @@ type Activity struct {
 	Denials []BudgetDenials
 	// Latest says who was denied, by any kind of limit.
 	Latest []Denial
-	// HeavyHitters are the busiest and the most denied of the keys that no other report covers. Their counts are lower
-	// bounds. Burst is 0 if Level is unknown.
+	// HeavyHitters are the keys that the agent has admitted and denied most. Other reports may count the same requests.
+	// The counts are lower bounds. Burst is 0 if Level is unknown.
 	HeavyHitters []Usage
 }
 

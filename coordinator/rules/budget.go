@@ -150,7 +150,9 @@ func (r *Rule) AsBudget(override *Limit, k quota.Key) (*Limit, quota.Key) {
 		l.Rate.Tokens, l.MaxDebt, l.Settle = 0, 0, false
 	}
 	suffix := overrideSuffix(&l)
-	l.Standing, l.class, l.calendar = DefaultWindowStanding, r.ID+suffix, like.calendar
+	l.Standing = DefaultWindowStanding
+	l.class = r.ID + suffix
+	l.calendar = like.calendar
 	if l.calendar == "" {
 		l.calendar = l.ownCalendar()
 	}

@@ -67,7 +67,8 @@ func (rec Record) under(limit quota.Capacity, now quota.Micros) Record {
 
 // slowDown brings the record up to date at its old rate, if the new one is slower.
 func (rec *Record) slowDown(to quota.Rate, now quota.Micros) {
-	was, is := speed(rec.Limit.Rate), speed(to)
+	was := speed(rec.Limit.Rate)
+	is := speed(to)
 	if is >= was {
 		return
 	}

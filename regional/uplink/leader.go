@@ -34,7 +34,8 @@ func (l *leader) Open(ctx context.Context) (err error) {
 	endpoint := l.endpoints.next()
 	conn, ok := l.spares.take(endpoint, l.u.cfg.Timing.TTL)
 	if !ok {
-		if conn, err = l.u.dial(endpoint); err != nil {
+		conn, err = l.u.dial(endpoint)
+		if err != nil {
 			return err
 		}
 	}

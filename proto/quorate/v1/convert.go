@@ -327,10 +327,12 @@ func ToElsewhere(m *Elsewhere) (e quota.Elsewhere, err error) {
 	if e.Tokens, err = tokens("microtokens", m.GetMicrotokens(), 0); err != nil {
 		return quota.Elsewhere{}, err
 	}
-	if e.Unreachable, err = tokens("unreachable_microtokens", m.GetUnreachableMicrotokens(), 0); err != nil {
+	e.Unreachable, err = tokens("unreachable_microtokens", m.GetUnreachableMicrotokens(), 0)
+	if err != nil {
 		return quota.Elsewhere{}, err
 	}
-	if e.Reachable, err = tokens("reachable_microtokens", m.GetReachableMicrotokens(), 0); err != nil {
+	e.Reachable, err = tokens("reachable_microtokens", m.GetReachableMicrotokens(), 0)
+	if err != nil {
 		return quota.Elsewhere{}, err
 	}
 	e.NextFree, err = ToDuration("next_free_us", m.GetNextFreeUs())

@@ -582,7 +582,7 @@ type Activity struct {
 	Rules   []*RuleActivity  `protobuf:"bytes,4,rep,name=rules,proto3" json:"rules,omitempty"`
 	Denials []*BudgetDenials `protobuf:"bytes,5,rep,name=denials,proto3" json:"denials,omitempty"`
 	Latest  []*AgentDenial   `protobuf:"bytes,6,rep,name=latest,proto3" json:"latest,omitempty"`
-	// heavy_hitters are the busiest and the most denied of the keys that no other report covers.
+	// heavy_hitters are the agent's busiest and most denied keys. Other reports may count the same requests.
 	HeavyHitters  []*Usage `protobuf:"bytes,7,rep,name=heavy_hitters,json=heavyHitters,proto3" json:"heavy_hitters,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

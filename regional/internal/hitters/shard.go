@@ -10,7 +10,8 @@ import (
 
 const (
 	// shardKeys bounds the keys of a shard. When it is full, at most keptKeys stay for each of the two weights.
-	shardKeys, keptKeys = 256, 64
+	shardKeys = 256
+	keptKeys  = 64
 	// fade is the part of a weight that outlasts a report.
 	fade = 0.875
 )

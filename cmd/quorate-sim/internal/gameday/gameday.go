@@ -70,7 +70,8 @@ func play(ctx context.Context, world *live.World, o Options) (Report, error) {
 	for i, p := range phases {
 		fmt.Fprintf(o.Out, "%4.0f s  %s: %s\n", time.Since(began).Seconds(), p.name, p.story)
 		played++
-		if err = s.play(ctx, i); err != nil {
+		err = s.play(ctx, i)
+		if err != nil {
 			err = fmt.Errorf("phase %q: %w", p.name, err)
 			break
 		}

@@ -29,7 +29,8 @@ func counted(c sheet.Cell, address, number string, list listForm) ([]normal.Netw
 
 // hasCounts reports whether each address of a list has a number, and at least half of these cannot be sizes.
 func hasCounts(items []item) bool {
-	addresses, counts := 0, 0
+	addresses := 0
+	counts := 0
 	for _, it := range items {
 		text := strings.TrimRight(comment.ReplaceAllString(cleaned(it.text()), ""), ",; \t")
 		if text == "" {
