@@ -72,7 +72,7 @@ func (b *Books) peek(k quota.Key) account {
 
 // open returns the account of a key, and opens it if there is none. It is not behind.
 func (b *Books) open(k quota.Key) *account {
-	b.fetch(k)
+	b.catchUpSourcesOf(k)
 	b.catchUp(k)
 	a := b.account(k)
 	if a == nil {

@@ -31,7 +31,7 @@ type Lag struct {
 // Behind returns the shards that the leader must turn before the last edit of the rules is in force.
 func (b *Books) Behind() Set { return b.lag.Shards }
 
-// fallBehind begins a lag. No account is behind before.
+// fallBehind marks all accounts as not yet updated for an edit. All must have caught up with the previous edit.
 func (b *Books) fallBehind(was Config, moves bool) {
 	var shards Set
 	for i := range b.shards {
@@ -71,9 +71,9 @@ func (b *Books) catchUp(k quota.Key) {
 	}
 }
 
-// fetch lets the accounts catch up that the last edit moves to a key. A region can report a key before its account has
-// come, if its rules are older than the former ones.
-func (b *Books) fetch(heir quota.Key) {
+// catchUpSourcesOf lets the accounts catch up that the last edit moves to the key heir. A region can report that key
+// before the move, if its rules are older than the former ones.
+func (b *Books) catchUpSourcesOf(heir quota.Key) {
 	if !b.lag.Moves {
 		return
 	}
@@ -154,7 +154,7 @@ func (b *Books) catchUpFor(p *Posting) {
 	for _, k := range named {
 		b.catchUp(k)
 		present := cmp.Or(b.heirOf(k), k)
-		b.fetch(present)
+		b.catchUpSourcesOf(present)
 		b.catchUp(present)
 	}
 }

@@ -46,7 +46,8 @@ func (c *cell) fill(l *rules.Limit) {
 	c.limit = *c.source
 }
 
-// lasting returns an account's limit as no edit will change it.
+// lasting returns the immutable original of an account's limit. The account's own pointer may be to a cell, which edits
+// overwrite.
 func (cs cells) lasting(l *rules.Limit) *rules.Limit {
 	if c := cs.byLimit[l]; c != nil {
 		return c.source

@@ -18,7 +18,8 @@ func (c *Clerk) HandOver(now quota.Micros, r *Round) {
 	r.Handed = c.handed
 }
 
-// giveUpStrays ends the wait for the strays that have a key in some lines. The caller holds the lock.
+// giveUpStrays stops asking whether unanswered calls have charged keys of some lines, and decides in the customer's
+// favour. The caller holds the lock.
 func (c *Clerk) giveUpStrays(now quota.Micros, lines Set) {
 	c.strays = slices.DeleteFunc(c.strays, func(s stray) bool {
 		if linesOf(s.Asks)&lines == 0 {

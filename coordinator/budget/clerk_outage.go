@@ -89,9 +89,9 @@ func (o *outage) read(now quota.Micros, tables []Answer) {
 // requests still miss the store goes on in the next round.
 const addsInARow = 3
 
-// comeBack ends the outage of lines that the store has answered for. It comes after their round, because a break would drop
-// what it adds.
-func (c *Clerk) comeBack(ctx context.Context, now quota.Micros, reached Set) error {
+// endOutage moves what was counted in memory into the store, for the lines that the store answers for again. It runs
+// after their round, because an answer that resets a line would drop these entries.
+func (c *Clerk) endOutage(ctx context.Context, now quota.Micros, reached Set) error {
 	var errs []error
 	for shard := range reached.Each() {
 		for range addsInARow {
@@ -100,7 +100,7 @@ func (c *Clerk) comeBack(ctx context.Context, now quota.Micros, reached Set) err
 				break
 			}
 			added, err := c.cfg.Store.Add(ctx, *b)
-			c.paid(now, shard, added, err)
+			c.noteAdded(now, shard, added, err)
 			errs = append(errs, err)
 			if !added {
 				break
@@ -136,8 +136,8 @@ func (c *Clerk) waiveCosts(shard int) {
 	c.outage.unsure &^= Only(shard)
 }
 
-// paid takes the store's answer to what owed has returned. If it has not added that, the outage goes on.
-func (c *Clerk) paid(now quota.Micros, shard int, added bool, err error) {
+// noteAdded records whether the store has added the batch that owed returned. If not, the line's outage continues.
+func (c *Clerk) noteAdded(now quota.Micros, shard int, added bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err != nil && !c.outage.unsure.Has(shard) {

@@ -164,7 +164,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		}
 	}
 	_, undoErr := c.undo(ctx, now, r.reached)
-	err = errors.Join(err, undoErr, c.comeBack(ctx, now, r.reached))
+	err = errors.Join(err, undoErr, c.endOutage(ctx, now, r.reached))
 	if len(resp.Deferred) > 0 {
 		c.cfg.Adopt(resp.Deferred)
 	}

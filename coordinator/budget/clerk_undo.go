@@ -65,7 +65,7 @@ func (c *Clerk) undoNow(ctx context.Context, now quota.Micros) error {
 	if err != nil {
 		return err
 	}
-	return c.comeBack(ctx, now, owing)
+	return c.endOutage(ctx, now, owing)
 }
 
 // undo gives back in memory what the strays of some lines have charged, and returns the lines that this has changed.

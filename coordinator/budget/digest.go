@@ -23,8 +23,8 @@ func mix(h uint64, n int64) uint64 {
 	return h ^ h>>31
 }
 
-// later adds to a digest some numbers that cluster version 4 does not have. They count only if one is set, so a state
-// without them keeps its hash.
+// later adds numbers to a digest unless all are 0. It is for fields that cluster version 4 does not have, so that a
+// state without them keeps its hash.
 func later(h uint64, numbers ...int64) uint64 {
 	if !slices.ContainsFunc(numbers, func(n int64) bool { return n != 0 }) {
 		return h

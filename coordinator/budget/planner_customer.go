@@ -83,7 +83,8 @@ func (b *Books) outgrowsDefault(k quota.Key, a *account) bool {
 	return a.chosen != 0 || recordInUse || b.keepsShare(k, a)
 }
 
-// turn returns the next shards that need a turn at some time. They take turns, because one can stay due.
+// turn returns the next shards that have an edit to apply or periods to close at some time. It goes round-robin, so
+// that a shard that stays due does not starve the others.
 func (s *sweeper) turn(b *Books, at quota.Micros) (due Set) {
 	due, s.nextTurn = b.nextTurn(All, s.nextTurn, at)
 	return due

@@ -52,7 +52,7 @@ func (as *allowances) get(name string, e epoch) quota.Tokens {
 	return None
 }
 
-// turn makes the present allowances the ones before.
+// turn is called when a batch is booked. That confirms the present allowances, so the previous ones no longer count.
 func (as *allowances) turn() {
 	for name, n := range as.before {
 		as.sum -= digest(name, 0, int64(n))

@@ -11,7 +11,7 @@ import (
 
 // The leader turns one shard after the other: that closes the ended periods of accounts which nobody has charged since.
 
-// turn lets the accounts of a shard catch up, and rolls them.
+// turn applies the last edit of the rules to the accounts of a shard, and closes their periods that have ended.
 func (b *Books) turn(i int) {
 	b.catchUpShard(i)
 	if b.lag.Shards.Has(i) {

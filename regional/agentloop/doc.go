@@ -13,7 +13,7 @@
 //
 // A Loop is in one of five states. Package lease judges when a sync is due, and what an answer allows.
 //
-//	             ┌─► settling ─┐  ┌─► dropping ─┐
+//	             ┌─► expiring ─┐  ┌─► dropping ─┐
 //	resting ─────┴─────────────┴──┴─────────────┴─► asking ── the answer ──► applying ──► resting
 //	  ▲  │ due     a new store     a clock jumped    ▲  │
 //	  │  ▼ a push                                    │  ▼ a push

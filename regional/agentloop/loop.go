@@ -47,7 +47,7 @@ type Loop struct {
 	status Status
 }
 
-// state is what a Loop is doing: resting, settling, dropping, asking or applying.
+// state is what a Loop is doing: resting, expiring, dropping, asking or applying.
 type state interface {
 	// step does what is due. wait is 0 if more may be due at once.
 	step(ctx context.Context, l *Loop) (next state, wait quota.Micros)

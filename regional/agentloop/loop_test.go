@@ -161,12 +161,12 @@ func TestADroppedSessionIsReportedWhenPrefetchedTokensHaveExpired(t *testing.T) 
 }
 
 func TestAnEndedContextEndsASyncThatWaits(t *testing.T) {
-	settles := newMachine()
-	settles.replaced = "i0"
-	settles.after(0)
+	replaced := newMachine()
+	replaced.replaced = "i0"
+	replaced.after(0)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for name, m := range map[string]*machine{"settling": settles, "asking": asked()} {
+	for name, m := range map[string]*machine{"expiring": replaced, "asking": asked()} {
 		m.syncs = nil
 		if m.loop.Step(ctx); !m.loop.Resting() || len(m.syncs) != 1 || !errors.Is(m.syncs[0], context.Canceled) || m.loop.Status().Problem != "" {
 			t.Errorf("%s: have the syncs %v, and %+v", name, m.syncs, m.loop.Status())

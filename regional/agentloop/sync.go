@@ -50,7 +50,7 @@ func (l *Loop) begin(ctx context.Context) state {
 	}
 	r := l.read(ctx)
 	if r.err == nil && lease.Settles(r.state, l.cfg.Store.Replaced()) > 0 {
-		return settling{x, l.now() + prefetchExpiry}
+		return expiring{x, l.now() + prefetchExpiry}
 	}
 	return l.request(ctx, x, r)
 }
@@ -72,14 +72,14 @@ func (l *Loop) read(ctx context.Context) (r reading) {
 	return r
 }
 
-// settling is the state before a sync says that the store was replaced, while tokens that were prefetched from the old one
-// may be in use.
-type settling struct {
+// expiring is the state that waits until the tokens prefetched from a replaced store have expired. Only then may a sync
+// report the replacement.
+type expiring struct {
 	*exchange
 	until quota.Micros
 }
 
-func (s settling) step(ctx context.Context, l *Loop) (state, quota.Micros) {
+func (s expiring) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 	if err := ctx.Err(); err != nil {
 		l.backOff(err)
 		return l.end(s.exchange, err), 0

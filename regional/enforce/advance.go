@@ -58,7 +58,7 @@ func (t *task) advance(ctx context.Context) stage {
 		}
 	}
 	t.askAgain(g)
-	_, t.err = t.take(ctx, g)
+	_, t.err = t.chargeOrDeny(ctx, g)
 	charged := chargedItems(g)
 	for it, q := range before {
 		if it.question = q; it.v.Uncharged > 0 {

@@ -10,27 +10,28 @@ import (
 
 // ask is the stage that takes the tokens of the enforced rules.
 func (t *task) ask(ctx context.Context) stage {
-	var end ending
-	end, t.err = t.snap.conduct.takeEnforced(ctx, t)
+	var result askResult
+	result, t.err = t.snap.behaviour.decideEnforced(ctx, t)
 	switch {
 	case t.err != nil:
 		return stageDiagnose
-	case t.over() || end == paused:
+	case t.over() || result == awaitsLease:
 		return stageWait
 	}
 	t.observe(&t.enforced, false)
 	return stageShadow
 }
 
-func (today) takeEnforced(ctx context.Context, t *task) (ending, error) {
-	return t.takeOrCount(ctx, &t.enforced)
+// decideEnforced decides the rules that are not in shadow mode.
+func (newestVersion) decideEnforced(ctx context.Context, t *task) (askResult, error) {
+	return t.decideGroup(ctx, &t.enforced)
 }
 
 // shadow is the stage that does what cannot change the decision. Shadow rules are counted whatever the others said.
 // An error here does not fail the request. The tokens may have been charged, so do not try again.
 func (t *task) shadow(ctx context.Context) stage {
 	if g := &t.shadows; len(g.counts) > 0 {
-		_, t.err = t.takeOrCount(ctx, g)
+		_, t.err = t.decideGroup(ctx, g)
 		if t.err != nil {
 			if !t.gaveUpEarly(ctx, t.err) {
 				t.e.cfg.Failed(t.err)
@@ -46,38 +47,39 @@ func (t *task) shadow(ctx context.Context) stage {
 	return stageAnswer
 }
 
-// ending is how a take has ended.
-type ending uint8
+// askResult says whether asking for a group has decided it.
+type askResult uint8
 
 const (
-	decided  ending = iota // the request is denied, or what it needs is charged
-	paused                 // nothing is charged yet, because a quota rule that denies may get a lease
-	coldCopy               // the cache has denied a key that is worth a wait
+	decided       askResult = iota // the request is denied, or what it needs is charged
+	awaitsLease                    // nothing is charged yet, because a quota rule that denies may get a lease
+	deniedByCache                  // the cache has denied a key for which a lease may come
 )
 
-// takeOrCount is take, and then charges the costs that count although they were denied.
-func (t *task) takeOrCount(ctx context.Context, g *group) (end ending, err error) {
+// decideGroup charges or denies a group. Then it charges the costs that count even if the request is denied.
+func (t *task) decideGroup(ctx context.Context, g *group) (result askResult, err error) {
 	if g.shadow || !t.over() { // else it is denied whatever the store would say
-		if end, err = t.take(ctx, g); err != nil {
-			return end, err
+		if result, err = t.chargeOrDeny(ctx, g); err != nil {
+			return result, err
 		}
 	}
-	return end, t.countDenied(ctx, g)
+	return result, t.chargeDenied(ctx, g)
 }
 
-// take asks for the open counts of a group. Only a request that the store has denied may wait, so it never ends with coldCopy.
-func (t *task) take(ctx context.Context, g *group) (ending, error) {
-	end, err := t.takeOnce(ctx, g)
-	if end != coldCopy {
-		return end, err
+// chargeOrDeny asks for the open counts of a group. A request may wait for a lease only if the store itself has denied
+// it. So after deniedByCache it asks again without the cache, and never returns that result.
+func (t *task) chargeOrDeny(ctx context.Context, g *group) (askResult, error) {
+	result, err := t.askUntilDecided(ctx, g)
+	if result != deniedByCache {
+		return result, err
 	}
 	t.askAgain(g)
-	return t.takeOnce(ctx, g)
+	return t.askUntilDecided(ctx, g)
 }
 
-// takeOnce asks for the open counts of a group. If some of them deny and the request can pass without them, it asks
-// again for the rest. Only the last call charges anything.
-func (t *task) takeOnce(ctx context.Context, g *group) (ending, error) {
+// askUntilDecided asks for the open counts of a group. If some of them deny and the request can pass without them, it
+// asks again for the rest. Only the last call charges anything.
+func (t *task) askUntilDecided(ctx context.Context, g *group) (askResult, error) {
 	if !g.shadow {
 		if t.owesAny() {
 			t.gather(g)
@@ -94,12 +96,13 @@ func (t *task) takeOnce(ctx context.Context, g *group) (ending, error) {
 			t.pace, t.blocked, t.last.asks = slow, res.Waited, nil // the store may still be reading the asks
 			return decided, err
 		}
-		if t.record(&res); res.Admitted {
+		t.record(&res)
+		if res.Admitted {
 			break
 		}
 		switch cold := t.noteDenials(g); {
 		case cold && res.Copied:
-			return coldCopy, nil
+			return deniedByCache, nil
 		case g.shadow:
 		case t.over():
 			return decided, nil
@@ -107,14 +110,14 @@ func (t *task) takeOnce(ctx context.Context, g *group) (ending, error) {
 			// Other quota rules admit the request. But first wait for the leases of those that deny, or the
 			// first request of a small quota would be charged to the others.
 			if keys, _ := t.coldKeys(g); len(keys) > 0 {
-				return paused, nil
+				return awaitsLease, nil
 			}
 		}
 	}
 	return decided, nil
 }
 
-// gather makes the open counts of a group the next take. It reports whether there are any.
+// gather puts the open counts of a group into t.last, the step to send next. It reports whether there are any.
 func (t *task) gather(g *group) bool {
 	t.last = t.last.emptied()
 	for _, c := range g.counts {
@@ -148,7 +151,7 @@ func (t *task) needsStore() bool {
 	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || t.untilLocalTokens() > 0)
 }
 
-// record notes the answer to the last take.
+// record gives the items of t.last their verdicts.
 func (t *task) record(res *TakeResult) {
 	if !res.Copied {
 		t.pace = slow
@@ -162,8 +165,8 @@ func (t *task) record(res *TakeResult) {
 	basis := t.e.basisAt(t.snap.now())
 	for i, it := range t.last.items {
 		it.count.charged = res.Admitted
-		if v := &res.Verdicts[i]; !res.Copied || v.Holding != 0 { // else the copy of another bucket has denied
-			it.hear(v, basis)
+		if v := &res.Verdicts[i]; !res.Copied || v.Holding != 0 { // else a cached denial of another key has answered
+			it.setVerdict(v, basis)
 			it.answeredAt = res.Now
 		}
 	}

@@ -31,15 +31,15 @@ type Clerk interface {
 	// Prepare completes asks before the store gets them, and Follow takes its verdicts.
 	Prepare(now quota.Micros, asks []budget.Ask)
 	Follow(now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome
-	// Undo has the charges of a stray given back.
+	// Undo refunds what a request that was not admitted may have charged.
 	Undo(now quota.Micros, s budget.Stray)
 }
 
-// account is a budget of a request, and the last that was heard of it.
+// account is one budget of a request, with the store's last answer about it.
 type account struct {
-	conduct accountConduct
-	limit   *rules.Limit
-	chosen  quota.Tokens // as in budget.Entry
+	behaviour accountBehaviour
+	limit     *rules.Limit
+	chosen    quota.Tokens // as in budget.Entry
 	// made and settles are as in budget.Ask.
 	made    quota.Micros
 	settles bool
@@ -57,7 +57,7 @@ func accountOf(q *question, others []item) *account {
 			return o.account
 		}
 	}
-	return &account{conduct: today{}, limit: q.limit, chosen: planOf(q.limit)}
+	return &account{behaviour: newestVersion{}, limit: q.limit, chosen: planOf(q.limit)}
 }
 
 // need returns how much room an ask needs, 0 if nothing denies it.
@@ -74,12 +74,13 @@ func need(a *bucket.Ask) quota.Tokens {
 // left returns what is left of the limit and the balance, as far as the region knows.
 func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) - ac.Used }
 
-// ask translates a into the question for the budget's line. policy is that of an outage, if one applies.
+// ask converts a into the form that the store takes for budgets. policy is Allowed or Denied if on_disconnect or
+// on_store_failure overrides the allowance, and 0 otherwise.
 func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) budget.Ask {
-	return ac.conduct.ask(ac, *a, policy)
+	return ac.behaviour.ask(ac, *a, policy)
 }
 
-func (today) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
+func (newestVersion) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
 	l := ac.limit
 	b := budget.Ask{
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(&a),
@@ -88,9 +89,13 @@ func (today) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
-		b.Need = 1 // it denies looks, too
+		// A cost of 0 needs no room and would always pass. But a limit of 0 must deny it, unless the customer has a
+		// balance or a limit of their own.
+		b.Need = 1
 	}
-	if policy == bucket.Allowed && b.Need <= l.Burst { // above the rule's number, only an allowance can speak for a customer
+	// Failing open covers costs up to the rule's limit. A larger cost needs an allowance, which shows that the customer
+	// has more than that limit.
+	if policy == bucket.Allowed && b.Need <= l.Burst {
 		b.Need = 0
 		b.Most = quota.MaxTokens
 	}
@@ -107,12 +112,12 @@ func (today) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
 	return b
 }
 
-// hear takes an outcome, and returns the verdict.
-func (ac *account) hear(o budget.Outcome, policy bucket.Holding) bucket.Verdict {
-	return ac.conduct.hear(ac, o, policy)
+// recordOutcome keeps the answer about a budget in its account, and converts it to a verdict like that of a rate limit.
+func (ac *account) recordOutcome(o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+	return ac.behaviour.recordOutcome(ac, o, policy)
 }
 
-func (today) hear(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+func (newestVersion) recordOutcome(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
 	if policy == bucket.Denied {
 		o.Fits = false
 		o.Coming = false
@@ -143,8 +148,9 @@ type budgetAsk struct {
 // neverEnough is a need that no allowance meets. So a budget that a policy denies denies the whole step in the store.
 const neverEnough = quota.MaxTokens
 
-// takeWithBudgets adds the budgets of a step to the take of its rates, and sends that. It sets their verdicts.
-func (t *task) takeWithBudgets(ctx context.Context, s *step, take Take) (res TakeResult, err error) {
+// sendWithBudgets adds the budgets of a step to the store call for its rate limits, makes that call, and sets the
+// budgets' verdicts.
+func (t *task) sendWithBudgets(ctx context.Context, s *step, take Take) (res TakeResult, err error) {
 	cutOff := !t.e.connected(t.snap.now())
 	take.Budgets = make([]budget.Ask, len(s.budgets))
 	for i := range s.budgets {
@@ -164,13 +170,13 @@ func (t *task) takeWithBudgets(ctx context.Context, s *step, take Take) (res Tak
 
 	var outcomes []budget.Outcome
 	if now := quota.MicrosOf(t.now); t.e.cfg.Clerk != nil {
-		res, outcomes, err = t.e.takeTogether(ctx, now, take)
+		res, outcomes, err = t.e.callWithClerk(ctx, now, take)
 	} else {
-		res, outcomes, err = t.e.takeApart(ctx, now, take)
+		res, outcomes, err = t.e.callWithoutClerk(ctx, now, take)
 	}
 	for i := 0; err == nil && i < len(s.budgets); i++ {
 		b := &s.budgets[i]
-		b.verdict = b.item.account.hear(outcomes[i], b.policy)
+		b.verdict = b.item.account.recordOutcome(outcomes[i], b.policy)
 	}
 	return res, err
 }
@@ -190,9 +196,9 @@ func (t *task) undo(it *item) bool {
 	return true
 }
 
-// keepRefunds counts in this agent's memory the refunds that the store has not taken, because their line has no table
-// yet, or no place.
-func (today) keepRefunds(t *task) {
+// bufferRefunds keeps in this agent's memory the refunds that the store has refused, because their shard has no
+// allowances yet, or too many unreported keys.
+func (newestVersion) bufferRefunds(t *task) {
 	for i := range t.items {
 		it := &t.items[i]
 		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 {
@@ -200,12 +206,12 @@ func (today) keepRefunds(t *task) {
 		}
 		if rest := it.ask; it.v.Uncharged > 0 && !it.account.Alone {
 			rest.Cost = -it.v.Uncharged
-			it.v = it.account.alone(t.e.cfg.Budgets, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
+			it.v = it.account.decideLocally(t.e.cfg.Budgets, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
 		}
 	}
 }
 
-// policyOf returns the holding of an ask for which a policy allows or denies everything, and 0 if the allowance decides.
+// policyOf returns Allowed or Denied if a failure policy decides an ask, and 0 if the allowance does.
 func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 	switch {
 	case allow:
@@ -216,17 +222,19 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 	return 0
 }
 
-// alone decides a budget without the store.
-func (ac *account) alone(budgets Budgets, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool) bucket.Verdict {
+// decideLocally decides a budget in this agent's memory, without the store.
+func (ac *account) decideLocally(
+	budgets Budgets, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool,
+) bucket.Verdict {
 	holding := policyOf(a, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
-		return ac.hear(budget.Outcome{Alone: true}, holding)
+		return ac.recordOutcome(budget.Outcome{Alone: true}, holding)
 	}
 	ask := ac.ask(a, holding)
-	ask.Meter = false           // the agent's memory keeps a cost also without a table
+	ask.Meter = false           // in memory, a cost counts even before the allowances have arrived
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need = 0
 		ask.Most = quota.MaxTokens
 	}
-	return ac.hear(budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
+	return ac.recordOutcome(budgets.Alone(now, []budget.Ask{ask}, charge)[0], holding)
 }

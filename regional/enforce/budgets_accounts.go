@@ -86,7 +86,7 @@ func (t *task) charges() (c Charges) {
 		}
 	}
 	if len(c.Accounts) > 0 {
-		c.At = t.snap.conduct.chargedAt(t)
+		c.At = t.snap.behaviour.chargedAt(t)
 	}
 	return c
 }
@@ -157,12 +157,12 @@ func (t *task) stampAccounts() {
 		if at := slices.IndexFunc(t.req.Accounts, func(a Account) bool { return a.Key == it.ask.Key }); at >= 0 {
 			ac.chosen = t.req.Accounts[at].Plan
 		}
-		t.snap.conduct.dateAccount(t, it)
+		t.snap.behaviour.dateAccount(t, it)
 	}
 }
 
 // dateAccount gives the account of an item the time of the request, or that of the reservation which it settles.
-func (today) dateAccount(t *task, it *item) {
+func (newestVersion) dateAccount(t *task, it *item) {
 	if t.plan.plannedAt == 0 {
 		t.plan.plannedAt = t.e.cfg.Wall()
 	}
@@ -175,4 +175,4 @@ func (today) dateAccount(t *task, it *item) {
 }
 
 // chargedAt returns the time that the charges of a reservation have.
-func (today) chargedAt(t *task) quota.Micros { return t.plan.plannedAt }
+func (newestVersion) chargedAt(t *task) quota.Micros { return t.plan.plannedAt }

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// R5. Unbooked use must count for a whole window of the leader's clock, also if that of the store is faster.
+// Unbooked use must count for a whole window of the leader's clock, also if that of the store is faster.
 func TestUnbookedUseOutlastsItsWindowOnAFastClock(t *testing.T) {
 	set, err := rules.Parse([]quota.Source{{Text: `
 domain: api

@@ -11,7 +11,7 @@ import (
 // its limit can be billed.
 
 // billsShadow reports whether an item is a budget that denies nothing, and counts what is served.
-func (today) billsShadow(t *task, it *item) bool {
+func (newestVersion) billsShadow(t *task, it *item) bool {
 	isShadow := it.count.rule.Shadow || t.e.cfg.ShadowMode
 	return it.budget && isShadow && !it.count.meter
 }
@@ -25,7 +25,7 @@ func (t *task) chargeServed(ctx context.Context) {
 	for i := range t.items {
 		it := &t.items[i]
 		unpaid := !it.count.charged && it.ask.Cost != 0 && it.count.early != UnknownRegion
-		if unpaid && t.snap.conduct.billsShadow(t, it) && t.isServed() {
+		if unpaid && t.snap.behaviour.billsShadow(t, it) && t.isServed() {
 			late := it.ask
 			late.Settle = true
 			s.add(it, &late)
@@ -44,14 +44,14 @@ func (t *task) chargeServed(ctx context.Context) {
 		t.e.cfg.Failed(err)
 	}
 	for _, b := range s.budgets {
-		b.item.account.alone(t.e.cfg.Budgets, quota.MicrosOf(t.now), &b.ask, rules.OnStoreFailureAllow, true)
+		b.item.account.decideLocally(t.e.cfg.Budgets, quota.MicrosOf(t.now), &b.ask, rules.OnStoreFailureAllow, true)
 	}
 }
 
 // markShadows tells the accounts of a plan whether they are in shadow mode.
 func (t *task) markShadows() {
 	for i := range t.items {
-		if it := &t.items[i]; t.snap.conduct.billsShadow(t, it) {
+		if it := &t.items[i]; t.snap.behaviour.billsShadow(t, it) {
 			it.account.shadow = true
 		}
 	}

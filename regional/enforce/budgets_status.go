@@ -94,7 +94,7 @@ func (ac *account) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
 // topUpGuess is when to ask a prepaid budget again. Nobody knows when its customer pays.
 const topUpGuess = time.Minute
 
-// neverFits returns the status of a denied cost that no time makes room for.
+// neverFits returns the status of a denied cost that would not fit however long the client waits.
 func neverFits(it *item) (s Status, ok bool) {
 	switch ac := it.account; {
 	case !it.over() || it.ask.Settle || ac.Coming:

@@ -90,7 +90,7 @@ func (t *task) run(ctx context.Context, next stage, into *Decision) (*Wait, erro
 		case stageAnswer:
 			t.chargeServed(ctx)
 			t.chargeMeters(ctx)
-			t.snap.conduct.keepRefunds(t)
+			t.snap.behaviour.bufferRefunds(t)
 			t.lookAtTooLarge(ctx)
 			t.answer(into)
 			t.noteDecided()
@@ -122,18 +122,18 @@ type task struct {
 	suspended *Wait // set for stageSuspend
 
 	err       error // why the last stage that needed the store has no answer, nil if it has one
-	refreshed bool  // its view was stale once since the last wait
+	refreshed bool  // it has reread the region's state after ErrStale, since the last wait
 	outOfTime bool  // the caller's deadline has ended the call to the store
 	// unanswered is TakeResult.Unanswered of its last call.
 	unanswered time.Duration
-	// hasty says that it is outOfTime although the store has not failed, so on_store_failure does not apply.
-	hasty bool
+	// shortDeadline says that it is outOfTime although the store has not failed, so on_store_failure does not apply.
+	shortDeadline bool
 
 	verdicts []bucket.Verdict // memory for an answer of the cache
 	merged   []bucket.Verdict // memory for the verdicts of a step with budgets
 }
 
-// newTask returns a task that has only the memory of an earlier one.
+// newTask returns a reset task from the pool, which keeps its buffers.
 func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 	t := e.tasks.Get().(*task)
 	t.e = e
@@ -148,7 +148,7 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *Request) *task {
 	t.refreshed = false
 	t.outOfTime = false
 	t.unanswered = 0
-	t.hasty = false
+	t.shortDeadline = false
 	return t
 }
 

@@ -18,7 +18,7 @@ func (t *task) noteDecided() {
 			if c.earlyBy == it.planned.limit {
 				t.e.cfg.Decided(t.now, quota.Usage{Key: it.ask.Key, Denied: it.deniedCost()})
 			}
-		case it.budget: // its bookings and Config.Denied have it
+		case it.budget: // the leader learns of budgets from bookings, and through Config.Denied
 		case c.charged || it.over():
 			t.e.cfg.Decided(t.now, it.usage())
 		}
@@ -43,5 +43,5 @@ func (it *item) usage() quota.Usage {
 	return u
 }
 
-// deniedCost returns what a denial counts as. A denied look counts as one hit.
+// deniedCost returns what a denial counts as. A denied cost of 0 counts as one hit.
 func (it *item) deniedCost() quota.Tokens { return max(it.ask.Cost, it.limit.Cost(quota.Token)) }

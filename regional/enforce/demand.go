@@ -30,7 +30,7 @@ func (t *task) observe(g *group, waits bool) {
 			o.Enough, o.Waits, o.Waited, it.waited = enough, waits, it.waited, waits
 			urgent = cfg.Demand.Observe(o) || urgent
 		} else if it.budget && !waits && !charged && cfg.Denied != nil {
-			cfg.Denied(it.ask.Key, max(it.ask.Cost, it.limit.Cost(quota.Token))) // a denied look counts as one hit
+			cfg.Denied(it.ask.Key, max(it.ask.Cost, it.limit.Cost(quota.Token))) // a denied cost of 0 counts as one hit
 		}
 	}
 	if urgent {
@@ -46,8 +46,8 @@ func observeHeldUp(cfg *Config, it *item) {
 	}
 }
 
-// observeBlind reports the answers of the fallback as demand.
-func (t *task) observeBlind() {
+// observeFallback reports the answers of the fallback as demand.
+func (t *task) observeFallback() {
 	for _, it := range t.enforced.items {
 		c := it.count
 		if t.e.cfg.Demand == nil || c.early != "" || c.cost < 0 || !c.charged && !it.over() {

@@ -50,7 +50,7 @@ func asSpent(it *item) *item {
 	return &spent
 }
 
-// goOnWithRest takes the answer to asSpent, and leaves the item what is not charged yet.
+// goOnWithRest lowers an item's cost to the part that spent, its copy from asSpent, has not charged.
 func goOnWithRest(it, spent *item) {
 	rest := *it.planned
 	rest.ask.Cost = rest.smallestCost() + spent.v.Uncharged
@@ -59,8 +59,8 @@ func goOnWithRest(it, spent *item) {
 	it.v.Admitted = !it.over()
 }
 
-// countDenied charges the costs of a group that count although the last take has not charged them.
-func (t *task) countDenied(ctx context.Context, g *group) error {
+// chargeDenied charges the costs of a group that count although the last take has not charged them.
+func (t *task) chargeDenied(ctx context.Context, g *group) error {
 	t.learnSpent(ctx, g)
 	denied := deniedCosts(g)
 	if len(denied) == 0 {
@@ -93,8 +93,8 @@ func (t *task) countDenied(ctx context.Context, g *group) error {
 	return nil
 }
 
-// countDeniedLocally is countDenied while the store is away.
-func (t *task) countDeniedLocally() {
+// chargeDeniedLocally is chargeDenied while the store is away.
+func (t *task) chargeDeniedLocally() {
 	for _, it := range deniedCosts(&t.enforced) {
 		if p := t.policyFor(it); p == rules.OnStoreFailureLocal || p == rules.OnStoreFailureLocalFull {
 			spent := asSpent(it)
@@ -106,7 +106,7 @@ func (t *task) countDeniedLocally() {
 
 // restoreCosts gives the items their whole costs again, for the answer. A client that comes back with the same cost before
 // it fits is charged again, so Retry must not end with the debt. It reports whether a denied cost was charged.
-func (t *task) restoreCosts() (settled bool) {
+func (t *task) restoreCosts() (chargedDenied bool) {
 	for i := range t.items {
 		it := &t.items[i]
 		if it.question == it.planned {
@@ -115,8 +115,8 @@ func (t *task) restoreCosts() (settled bool) {
 		uncharged := it.ask.Cost - it.smallestCost()
 		if it.question = it.planned; !it.count.charged {
 			it.v = rejudge(&it.ask, &it.v)
-			it.v.Uncharged, settled = uncharged, true
+			it.v.Uncharged, chargedDenied = uncharged, true
 		}
 	}
-	return settled
+	return chargedDenied
 }

@@ -9,10 +9,12 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// takeApart stands in for takeTogether with Config.Budgets and no Config.Clerk, where the store knows only rates. It
-// looks at the budgets, takes the rates if they have room, and then charges the budgets. Only a request that loses a
-// race for a budget holds the tokens of its rates for a moment.
-func (e *Enforcer) takeApart(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
+// callWithoutClerk stands in for callWithClerk with Config.Budgets and no Config.Clerk, where the store knows only
+// rates. It reads the budgets, takes the rates if they have room, and then charges the budgets. Only a request that
+// loses a race for a budget holds the tokens of its rates for a moment.
+func (e *Enforcer) callWithoutClerk(
+	ctx context.Context, now quota.Micros, t Take,
+) (TakeResult, []budget.Outcome, error) {
 	asks, looks := t.Budgets, slices.Clone(t.Budgets)
 	for i := range looks {
 		looks[i].Cost = 0
@@ -23,11 +25,11 @@ func (e *Enforcer) takeApart(ctx context.Context, now quota.Micros, t Take) (Tak
 	}
 	t.Budgets = nil
 	if !allFit(outcomes) {
-		res, err := e.takeScaled(ctx, t, 0)
+		res, err := e.callScaled(ctx, t, 0)
 		res.Admitted = false
 		return res, outcomes, err
 	}
-	res, err := e.takeScaled(ctx, t, 1)
+	res, err := e.callScaled(ctx, t, 1)
 	if err != nil || !res.Admitted {
 		return res, outcomes, err
 	}
@@ -35,7 +37,7 @@ func (e *Enforcer) takeApart(ctx context.Context, now quota.Micros, t Take) (Tak
 	if ok && allFit(outcomes) {
 		return res, outcomes, nil
 	}
-	res, err = e.takeScaled(context.WithoutCancel(ctx), t, -1)
+	res, err = e.callScaled(context.WithoutCancel(ctx), t, -1)
 	res.Admitted = false
 	if !ok {
 		err = ErrStoreDown
@@ -43,8 +45,8 @@ func (e *Enforcer) takeApart(ctx context.Context, now quota.Micros, t Take) (Tak
 	return res, outcomes, err
 }
 
-// takeScaled takes the costs of rates times a factor: 0 only looks, and -1 takes a charge back.
-func (e *Enforcer) takeScaled(ctx context.Context, t Take, factor quota.Tokens) (TakeResult, error) {
+// callScaled takes the costs of rates times a factor: 0 only looks, and -1 takes a charge back.
+func (e *Enforcer) callScaled(ctx context.Context, t Take, factor quota.Tokens) (TakeResult, error) {
 	if len(t.Asks) == 0 {
 		return TakeResult{Admitted: true}, nil
 	}
@@ -55,7 +57,7 @@ func (e *Enforcer) takeScaled(ctx context.Context, t Take, factor quota.Tokens) 
 		a.Cost *= factor
 		t.Asks[i] = a
 	}
-	res, err := e.take(ctx, t)
+	res, err := e.callStore(ctx, t)
 	for i := 0; err == nil && factor != 1 && i < len(asks); i++ {
 		res.Verdicts[i] = rejudge(&asks[i], &res.Verdicts[i])
 	}

@@ -37,7 +37,7 @@
 // Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, local_first.go
 // reports to the leader, and look.go is a dry run.
 //
-// At the newest cluster version, a call of conduct runs the method of the type today, which stands beside its caller.
+// At the newest cluster version, a call of behaviour runs the method of newestVersion, which stands beside its caller.
 // The files frozen_*.go are for older clusters alone.
 //
 // # Invariant

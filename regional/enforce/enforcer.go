@@ -98,9 +98,9 @@ func (v *View) justBegan() bool {
 // snapshot is an adoption, and the latest time of the store's clock that was seen with it.
 type snapshot struct {
 	*lease.Adoption
-	conduct conduct
-	seen    atomic.Int64
-	repeats *repeats // what was matched by these rules, nil without Config.Copies
+	behaviour behaviour
+	seen      atomic.Int64
+	repeats   *repeats // what was matched by these rules, nil without Config.Copies
 	// borrowed says that the rules are from the coordinators, and none were read from the store yet: see Borrow.
 	borrowed bool
 }

@@ -12,44 +12,44 @@ import (
 // at once. That is wrong if its reservation belongs to a period that has closed. So such a refund is reported under
 // budget.LateKey, and the books make a correction of it.
 
-type version6 struct{ today }
+type version6 struct{ newestVersion }
 
 func (version6) chargedAt(*task) quota.Micros { return 0 }
 
-func (version6) keepRefunds(*task) {}
+func (version6) bufferRefunds(*task) {}
 
 // dateAccount takes the refund of a reservation for late, until dateRefundsV6 knows better. The books count a late one
 // rightly in any case: it only frees its room a round later.
 func (version6) dateAccount(t *task, it *item) {
 	if t.req.Reserved != 0 && it.refundsWindow() {
-		it.account.conduct = lateRefund{reserved: t.req.Reserved}
+		it.account.behaviour = lateRefund{reserved: t.req.Reserved}
 	}
 }
 
-func (v version6) takeEnforced(ctx context.Context, t *task) (ending, error) {
+func (v version6) decideEnforced(ctx context.Context, t *task) (askResult, error) {
 	t.dateRefundsV6(ctx)
-	return v.today.takeEnforced(ctx, t)
+	return v.newestVersion.decideEnforced(ctx, t)
 }
 
-// lateRefund is the conduct of an account whose refund is for a reservation of a closed period.
+// lateRefund is the behaviour of an account whose refund is for a reservation of a closed period.
 type lateRefund struct{ reserved quota.Micros }
 
 func (l lateRefund) ask(ac *account, a bucket.Ask, policy bucket.Holding) budget.Ask {
-	b := today{}.ask(ac, a, policy)
+	b := newestVersion{}.ask(ac, a, policy)
 	if a.Cost < 0 {
 		b.Key = budget.LateKey(b.Key, l.reserved)
 	}
 	return b
 }
 
-func (lateRefund) hear(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
+func (lateRefund) recordOutcome(ac *account, o budget.Outcome, policy bucket.Holding) bucket.Verdict {
 	if ac.Verdict != (budget.Verdict{}) { // o is about the late key, the look about the customer
 		looked := ac.Verdict
 		looked.Fits = o.Fits
 		looked.Uncharged = o.Uncharged
 		o.Verdict = looked
 	}
-	return today{}.hear(ac, o, policy)
+	return newestVersion{}.recordOutcome(ac, o, policy)
 }
 
 // refundsWindow reports whether an item gives back a part of a reservation whose period may have closed.
@@ -65,8 +65,8 @@ func (t *task) dateRefundsV6(ctx context.Context) {
 	}
 	var looks step
 	for i := range t.items {
-		if it := &t.items[i]; it.refundsWindow() && it.account.conduct != (today{}) {
-			it.account.conduct = today{}
+		if it := &t.items[i]; it.refundsWindow() && it.account.behaviour != (newestVersion{}) {
+			it.account.behaviour = newestVersion{}
 			looks.addLook(it)
 		}
 	}
@@ -76,7 +76,7 @@ func (t *task) dateRefundsV6(ctx context.Context) {
 	_, err := t.send(ctx, &looks)
 	for _, it := range looks.items {
 		if err != nil || t.req.Reserved < it.account.periodStart(it.question) {
-			it.account.conduct = lateRefund{reserved: t.req.Reserved}
+			it.account.behaviour = lateRefund{reserved: t.req.Reserved}
 		}
 	}
 }

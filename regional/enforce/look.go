@@ -90,7 +90,7 @@ func (t *task) lookLocally() {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {
 			v := t.judgeLocally(b, it, t.onStoreFailure(it))
-			it.hear(&v, local)
+			it.setVerdict(&v, local)
 		}
 	})
 }
@@ -98,7 +98,7 @@ func (t *task) lookLocally() {
 // LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Clerk.
 // ok is false if the store is away.
 func (e *Enforcer) LookAtBudget(ctx context.Context, now time.Duration, l *rules.Limit, k quota.Key) (v budget.Verdict, ok bool) {
-	ask := (&account{conduct: today{}, limit: l}).ask(&bucket.Ask{Key: k}, 0)
+	ask := (&account{behaviour: newestVersion{}, limit: l}).ask(&bucket.Ask{Key: k}, 0)
 	all, ok := e.cfg.Budgets.Take(ctx, quota.MicrosOf(now), []budget.Ask{ask})
 	if !ok {
 		return v, false

@@ -64,13 +64,13 @@ func (t *task) chargeMeters(ctx context.Context) {
 	}
 	for _, it := range t.meters {
 		if rest := t.uncounted(ctx, it); rest.Cost != 0 {
-			it.account.alone(t.e.cfg.Budgets, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
+			it.account.decideLocally(t.e.cfg.Budgets, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
 		}
 	}
 }
 
-// uncounted returns the ask for what a meter has to count, and the store has not: it is away, or its line has no table
-// yet, or no place.
+// uncounted returns the part of a meter's cost that the store has not counted: the store is unavailable, or the key's
+// shard has no allowances yet, or too many unreported keys.
 func (t *task) uncounted(ctx context.Context, it *item) bucket.Ask {
 	rest := it.ask
 	switch {

@@ -42,16 +42,16 @@ type group struct {
 	again  bool // they were asked before, so only the store may answer
 }
 
-// count is what was answered to a claim.
+// count is the outcome of a claim: one cost against all limits of a rule, which are charged together.
 type count struct {
 	*claim
 	items         []item
 	charged       bool
 	billed        bool // shadow mode has served it, and only its budgets are charged
-	spentInRegion bool // the looks at other agents show that the cost is already spent
+	spentInRegion bool // checks of cost 0 at other agents show that this cost is reported afterwards
 }
 
-// item is what was answered to a question.
+// item is the outcome of a question: one cost against one limit of one key.
 type item struct {
 	// question is the plan's, or one that follows from it: for the rest of a denied cost, for an advance, or with a customer's terms.
 	*question
@@ -64,7 +64,7 @@ type item struct {
 	prospect   coldstart.Prospect // zero unless it was denied since it was last pending
 	basis      basis
 	v          bucket.Verdict // the last one; zero if unasked
-	answeredAt quota.Micros   // the store's clock for v, 0 if a copy has answered
+	answeredAt quota.Micros   // the store's clock for v, 0 if the cache has answered
 	waited     bool           // Demand was told that the request waits for it
 
 	elsewhere      quota.Tokens  // the tokens of the key outside of this region
@@ -97,7 +97,7 @@ const (
 	local           // the fallback
 )
 
-// reset begins the outcome of a plan. Only memory stays.
+// reset begins the outcome of a plan, and reuses the slices of the last one.
 func (o *outcome) reset(p *plan) {
 	clear(o.counts)
 	clear(o.items)
@@ -178,15 +178,15 @@ func (it *item) over() bool { return it.state >= short }
 // connected reports whether the region had a session when the store or the cache answered.
 func (it *item) connected() bool { return it.basis == inSession }
 
-// hear takes the verdict on the item's ask.
-func (it *item) hear(v *bucket.Verdict, b basis) {
+// setVerdict records the verdict on the item's ask, and where it came from.
+func (it *item) setVerdict(v *bucket.Verdict, b basis) {
 	it.v, it.basis, it.state = *v, b, short
 	if v.Admitted {
 		it.state = fits
 	}
 }
 
-// looked takes the verdict on a look, and judges the cost by it. The state stays.
+// looked records the answer to an ask of cost 0, as the verdict that the item's real cost would get. The state stays.
 func (it *item) looked(v *bucket.Verdict, at quota.Micros, b basis) {
 	it.v, it.answeredAt, it.basis = rejudge(&it.ask, v), at, b
 }

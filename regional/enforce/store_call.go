@@ -30,7 +30,7 @@ func (s *step) add(it *item, a *bucket.Ask) {
 	}
 }
 
-// addLook adds the ask of an item at a cost of 0.
+// addLook adds a look: the ask of an item at a cost of 0, which reads its bucket and charges nothing.
 func (s *step) addLook(it *item) {
 	look := it.ask
 	look.Cost = 0
@@ -63,9 +63,9 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	var res TakeResult
 	var err error
 	if len(s.budgets) > 0 {
-		res, err = t.takeWithBudgets(ctx, s, take)
+		res, err = t.sendWithBudgets(ctx, s, take)
 	} else {
-		res, err = t.e.take(ctx, take)
+		res, err = t.e.callStore(ctx, take)
 	}
 	t.unanswered = res.Unanswered
 	t.e.cache.Learn(&q, res.Verdicts, err == nil)
@@ -98,8 +98,8 @@ func (t *task) forEachItem(s *step, rates []bucket.Verdict) []bucket.Verdict {
 	return t.merged
 }
 
-// take calls Store.Take, and checks that each ask has a verdict.
-func (e *Enforcer) take(ctx context.Context, t Take) (TakeResult, error) {
+// callStore calls Store.Take, and checks that each ask has a verdict.
+func (e *Enforcer) callStore(ctx context.Context, t Take) (TakeResult, error) {
 	res, err := e.cfg.Store.Take(ctx, t)
 	if err == nil && (len(res.Verdicts) != len(t.Asks) || len(res.Budgets) != len(t.Budgets)) {
 		verdicts, asks := len(res.Verdicts)+len(res.Budgets), len(t.Asks)+len(t.Budgets)
@@ -108,12 +108,12 @@ func (e *Enforcer) take(ctx context.Context, t Take) (TakeResult, error) {
 	return res, err
 }
 
-// takeTogether asks the store for rates and budgets at once, and has the clerk follow up the answer,
-// or the lack of one.
-func (e *Enforcer) takeTogether(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
+// callWithClerk asks the store for rate limits and budgets in one call. The clerk then schedules the report to the
+// coordinators, or refunds what a request that was not admitted may have charged.
+func (e *Enforcer) callWithClerk(ctx context.Context, now quota.Micros, t Take) (TakeResult, []budget.Outcome, error) {
 	clerk := e.cfg.Clerk
 	clerk.Prepare(now, t.Budgets)
-	res, err := e.take(ctx, t)
+	res, err := e.callStore(ctx, t)
 	for _, stray := range res.Strays {
 		clerk.Undo(now, stray)
 	}

@@ -22,7 +22,8 @@ func (t *task) owesAny() bool {
 	return t.e.outage.Owing() && slices.ContainsFunc(t.enforced.items, t.owes)
 }
 
-// owes is owesAny for one item. A bucket that began full keeps only its refunds from the store, which was not charged.
+// owes is owesAny for one item. Under local_full, only a refund stays local, because the store does not have its charge
+// yet.
 func (t *task) owes(it *item) bool {
 	return t.e.outage.Owes(it.ask.Key) || it.ask.Cost < 0 && t.e.outage.OwesFull(it.ask.Key)
 }
@@ -45,7 +46,7 @@ func (t *task) diagnose(ctx context.Context) stage {
 	switch {
 	case errors.Is(t.err, errNotAsked):
 	case t.gaveUpEarly(ctx, t.err):
-		t.hasty = true
+		t.shortDeadline = true
 	default:
 		e.cfg.Failed(t.err)
 		e.outage.Begin(t.now, t.blocked, e.noneAsleep(t.now))
@@ -73,18 +74,18 @@ func (t *task) fallBack(ctx context.Context) stage {
 	t.outOfTime = t.outOfTime || ctx.Err() != nil
 	t.degrade()
 	t.askAgain(&t.enforced)
-	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.takeLocally(b) })
-	t.observeBlind()
-	t.countDeniedLocally()
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.decideLocally(b) })
+	t.observeFallback()
+	t.chargeDeniedLocally()
 	return stageAnswer
 }
 
-// takeLocally decides the enforced rules by their policies. It charges all or none, as the store does.
-func (t *task) takeLocally(b outage.Buckets) {
+// decideLocally decides the enforced rules by their policies. It charges all or none, as the store does.
+func (t *task) decideLocally(b outage.Buckets) {
 	for _, it := range t.enforced.items {
 		if it.count.early == "" {
 			v := t.judgeLocally(b, it, t.admissionPolicy(it))
-			it.hear(&v, local)
+			it.setVerdict(&v, local)
 			denyIfLate(it, t.req.MaxDelay)
 		}
 	}
@@ -99,9 +100,10 @@ func (t *task) takeLocally(b outage.Buckets) {
 	}
 }
 
-// admissionPolicy is policyFor, but a hasty request gets no tokens. Its settlements and refunds still count.
+// admissionPolicy is policyFor, but a request whose deadline was too short gets no tokens. Its settlements and refunds
+// still count.
 func (t *task) admissionPolicy(it *item) rules.OnStoreFailure {
-	if t.hasty && !it.budget && !it.ask.Settle && it.ask.Cost >= 0 {
+	if t.shortDeadline && !it.budget && !it.ask.Settle && it.ask.Cost >= 0 {
 		return rules.OnStoreFailureDeny
 	}
 	return t.policyFor(it)
@@ -130,7 +132,7 @@ func (t *task) onStoreFailure(it *item) rules.OnStoreFailure {
 // judgeLocally returns the answer of a policy to an item.
 func (t *task) judgeLocally(b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
 	if it.budget {
-		return it.account.alone(t.e.cfg.Budgets, b.Now, &it.ask, policy, false)
+		return it.account.decideLocally(t.e.cfg.Budgets, b.Now, &it.ask, policy, false)
 	}
 	if policy == rules.OnStoreFailureLocalFull {
 		return b.JudgeFull(&it.ask, &it.limit.Limit)
@@ -142,7 +144,7 @@ func (t *task) judgeLocally(b outage.Buckets, it *item, policy rules.OnStoreFail
 func (t *task) chargeLocally(b outage.Buckets, it *item) {
 	switch a, policy := &it.ask, t.policyFor(it); {
 	case it.budget:
-		it.v = it.account.alone(t.e.cfg.Budgets, b.Now, a, policy, true)
+		it.v = it.account.decideLocally(t.e.cfg.Budgets, b.Now, a, policy, true)
 	case policy == rules.OnStoreFailureLocalFull:
 		t.chargeFull(b, it)
 	case policy != rules.OnStoreFailureLocal:

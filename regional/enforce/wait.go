@@ -97,7 +97,7 @@ func (t *task) coldKeys(g *group) (keys []quota.Key, most time.Duration) {
 }
 
 // noteDenials notes the items that the last take denied. If the next request for a key may wait for
-// a lease, or get an advance, it must ask the store. So no copy may deny the key. cold reports whether
+// a lease, or get an advance, it must ask the store. So its cached denial is dropped. cold reports whether
 // there is such a key.
 func (t *task) noteDenials(g *group) (cold bool) {
 	shadow := g.shadow || t.e.cfg.ShadowMode

@@ -14,7 +14,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V5: a charge opens the new key of an account that is behind, so the account is merged instead of moved.",
 	Edits: []Edit{{
 		File: "coordinator/budget/books_accounts.go",
-		Old:  "	b.fetch(k)\n",
+		Old:  "	b.catchUpSourcesOf(k)\n",
 		New:  "",
 	}},
 }, {
