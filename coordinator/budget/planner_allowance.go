@@ -116,7 +116,7 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 		wish = min(me.has, quota.Token)
 	}
 	needsMore := busy > 2*max(me.has, me.due) || me.claim.region != ""
-	ceiling := max(me.due, me.claim.ceiling(o.now, o.left), o.entry.lastSecond(), quota.Token)
+	ceiling := max(me.share, me.claim.ceiling(o.now, o.left), o.entry.lastSecond(), quota.Token)
 	switch {
 	case needsMore:
 		most := max(whole(free/2), o.entry.Net, me.claim.total)
@@ -126,7 +126,7 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *outlook) quota.Tokens {
 	case wish > ceiling: // well below it, so that the next batches need not cut it again
 		wish = max(whole(o.left/4), quota.Token)
 	}
-	atLeast := max(0, min(me.due, floor), me.claim.least)
+	atLeast := max(0, min(me.due, floor, ceiling), me.claim.least)
 	return max(atLeast, min(wish, free, ceiling))
 }
 

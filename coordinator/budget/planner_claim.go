@@ -12,7 +12,7 @@ type claim struct {
 	// least is the smallest cost of the requests that wait, and total the sum of their costs.
 	// Both are 0 once the region has spent something.
 	least, total quota.Tokens
-	// ahead is kept out of the shares, up to the ceiling, for a region that is about to use up the key.
+	// ahead is kept out of the shares, for a region that is about to use up the key.
 	// It does not fall while the claim lasts.
 	ahead quota.Tokens
 	// recent are the batches of such a region, for about the last second.

@@ -47,11 +47,13 @@ func shareOf(l *rules.Limit, burst quota.Tokens, region string, all quota.Shares
 // party is a region's place in the division of one key.
 type party struct {
 	region *region
-	// silent says that the region is not expected to give anything back. Then due and claim are zero.
+	// silent says that the region is not expected to give anything back. Then share, due and claim are zero.
 	silent bool
 	// has is its allowance. Of a silent region it is the most that it may be using.
 	has quota.Tokens
-	// due is what it should have at least: its share, or its claim.
+	// share is its part of standing_share, halved until all shares fit.
+	share quota.Tokens
+	// due is what the others leave to it: its share, or its claim. What exceeds its ceiling stays with the coordinators.
 	due quota.Tokens
 	// claim is zero unless what is left can meet it.
 	claim claim
@@ -99,35 +101,36 @@ func (p *Planner) divide(now quota.Micros, b *Books, k quota.Key, a *account, le
 			left -= pt.has
 		} else {
 			pt.has = r.lines[shard].allowance(k, classes, present)
-			pt.due = shareOf(limit, a.funded(), r.name, b.cfg.Shares)
+			pt.share = shareOf(limit, a.funded(), r.name, b.cfg.Shares)
 		}
 		all = append(all, pt)
 	}
 
-	claims := slices.Clone(p.claims[k])
+	claims := p.claims[k]
 	unclaimed := left
-	for i := range claims {
-		c := &claims[i]
-		c.ahead = min(c.ahead, c.ceiling(now, left))
+	for _, c := range claims {
 		unclaimed = add(unclaimed, -c.ahead)
 	}
 	halveShares(all, max(0, unclaimed))
+	for i := range all {
+		all[i].due = all[i].share
+	}
 	meetClaims(all, claims, left)
 	return all
 }
 
-// halveShares halves what is due to all parties, until it fits into room.
+// halveShares halves the shares of all parties, until they fit into room.
 func halveShares(all []party, room quota.Tokens) {
 	for {
 		var sum quota.Tokens
 		for i := range all {
-			sum += all[i].due
+			sum += all[i].share
 		}
 		if sum <= room {
 			return
 		}
 		for i := range all {
-			all[i].due = whole(all[i].due / 2)
+			all[i].share = whole(all[i].share / 2)
 		}
 	}
 }
