@@ -145,5 +145,5 @@ func timeToFair(w Workload, r sim.Report) float64 {
 	return worst
 }
 
-// Fair is the goal for the time to the fair share: three times a round trip plus a commit.
-const Fair = time.Duration(3*(2*oneWay+commit)) * time.Microsecond
+// Fair is the goal for the time to the fair share.
+const Fair = 570 * time.Millisecond

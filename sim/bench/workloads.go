@@ -30,11 +30,11 @@ type Workload struct {
 	Steps []string
 }
 
-// The network of every workload: 150 ms round trip between a region and the
-// coordinator, and 40 ms for a commit, as between continents.
+// The network of every workload: 160 ms round trip between a region and the
+// coordinator, and 80 ms for a commit, as between continents.
 const (
-	oneWay = 75 * quota.Second / 1000
-	commit = 40 * quota.Second / 1000
+	oneWay = 80 * quota.Second / 1000
+	commit = 80 * quota.Second / 1000
 	// start is when the load begins. By then the cluster runs, and no key has a lease.
 	start = 5 * quota.Second
 )

@@ -10,7 +10,8 @@ denied() {
   cat >"$scenario" <<END
 limit: {rate: $1, unit: $2}
 regions: [$3]
-network: {delay: 20ms}
+network: {delay: 80ms}
+log: {commit: 80ms}
 load: [{steady: $(awk "BEGIN { print 0.8 * $1 / $4 }")/$2}]
 duration: $5
 END
@@ -18,8 +19,12 @@ END
 }
 
 quorate-sim --version
-echo "sim/results/small-limits.sh: wrong denials in two regions, and in five"
+echo "sim/results/small-limits.sh: wrong denials in two, three and five regions"
+echo "with a round trip of 160 ms to the coordinators, and commits of 80 ms"
 for limit in "2 second 10m" "5 second 10m" "10 second 10m" "20 second 10m" "5 minute 2h" "60 minute 1h" "300 minute 10m"; do
   read -r rate unit duration <<<"$limit"
-  echo "$rate a $unit | $(denied "$rate" "$unit" eu,us 2 "$duration") | $(denied "$rate" "$unit" a,b,c,d,e 5 "$duration")"
+  two=$(denied "$rate" "$unit" a,b 2 "$duration")
+  three=$(denied "$rate" "$unit" a,b,c 3 "$duration")
+  five=$(denied "$rate" "$unit" a,b,c,d,e 5 "$duration")
+  echo "$rate a $unit | $two | $three | $five"
 done
