@@ -61,6 +61,9 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 		}
 		if a := b.account(k); a != nil {
 			b.recount(k, a)
+			if a.limit.IsLocalFirstBudget() { // its hint may be from a temporary limit that has ended
+				a.resumed = b.now
+			}
 		}
 		b.shards[ShardOf(k)].edits++
 	}
@@ -175,8 +178,8 @@ func (newestVersion) checkLoneKeys(b *Books, set *rules.Set) {
 	}
 }
 
-// renewsAlike reports whether an account can change from one limit to another without being settled. An account with
-// its own period finds the new end when it is next rolled.
+// renewsAlike reports whether an account can change from one limit to another without first advancing to the present.
+// An account with its own period finds the new end when it is next rolled.
 func (newestVersion) renewsAlike(was, l *rules.Limit) bool {
 	if was == nil || l == nil || was.Prepaid() != l.Prepaid() {
 		return false

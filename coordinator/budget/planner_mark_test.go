@@ -178,3 +178,28 @@ func TestMarkedLinesComeToRest(t *testing.T) {
 	w.booked = func(region string, bk Booking) { t.Fatalf("%s books %+v", region, bk) }
 	w.pass(5 * quota.Second)
 }
+
+func TestRegionsHearWhatIsLeftWhenATemporaryLimitEnds(t *testing.T) {
+	for name, tc := range map[string]struct{ temporary, spent, want int }{
+		"a higher one": {1000, 420, 30},
+		"a lower one":  {10, 0, 50},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, eu, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
+			eu.spendAtOnce(80)
+			w.pass(2 * quota.Second)
+			w.topUpAnn(30)
+			per := w.cfg.Rules.Budgets()[0].Limit.Rate.Per
+			w.limits = []quota.KeyLimit{{Key: "shop|user=ann", Requests: int64(tc.temporary), Per: per}}
+			w.follow()
+			a := w.ask(tc.spent, user("ann"))
+			a.Limit = tokens(tc.temporary)
+			eu.take(a)
+			w.pass(2 * newsMargin)
+			w.limits = nil
+			w.follow()
+			w.pass(3 * quota.Second)
+			us.wantLeft("ann", tc.want)
+		})
+	}
+}
