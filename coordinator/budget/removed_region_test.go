@@ -122,3 +122,22 @@ func TestPeriodsThatEndWithoutARemovedRegionNameIt(t *testing.T) {
 		t.Errorf("have %v as absent, want eu", have)
 	}
 }
+
+// A backup does not say which batches it has, so the doubt goes in the customer's favour.
+func TestARestoredClusterBooksNothingTwiceOfARemovedRegion(t *testing.T) {
+	w := withPartitionedEU(t)
+	key := askOf(w, "leaver", 0).Key
+	eu := w.site("eu")
+	w.weigh("eu", 1)
+	unanswered := Request{Batches: eu.lines.Seal(All, 0, 7), Wall: began + w.now}
+	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &unanswered))
+	w.removeByForce("eu")
+	w.restore(w.backup())
+	w.addAgain("eu")
+	w.pass(5 * quota.Second)
+	eu.take(askOf(w, "leaver", 1))
+	w.pass(2 * quota.Second)
+	if have := w.books.Usage(key).Period().Charged; have != tokens(131) {
+		t.Errorf("%v are charged, want the 130 of the backup and 1 since", have)
+	}
+}
