@@ -17,7 +17,11 @@ func (a *account) hint(t *moment, k quota.Key) Hint {
 	h := Hint{Key: k, Terms: a.terms(t)}
 	h.Used = h.Terms.Total(a.capacity().Burst) - a.leftAt(t)
 	if h.Used <= 0 {
-		return Hint{Key: k, Terms: h.Terms}
+		h.Used = 0
+		if a.isPrepaid() && a.limit.IsLocalFirstBudget() && a.customerOrZero().Record != nil {
+			h.Lasts = longest // so that a spent balance differs from a missing hint
+		}
+		return h
 	}
 	if a.customerOrZero().Balance < 0 { // only a top-up pays it back
 		h.Lasts = longest

@@ -39,7 +39,7 @@
 //	R10 Time   is the leader's wall clock from the log, and never goes back. An algorithm only says what is left.
 //
 // What is admitted in a span is booked in that span, or is unbooked at its end. The unbooked part is at most what the regions
-// hold, and by R7 that is at most what is left. A recall needs no message of its own: the next batch confirms the smaller
+// hold, which never exceeds what is left. A recall needs no message of its own: the next batch confirms the smaller
 // allowance, and brings all that was spent under the larger one.
 //
 // # Local-first budgets
@@ -47,7 +47,8 @@
 // A request for a local-first budget also passes if it fits what the customer has left as far as the region knows: the
 // limit and the balance, less the hint and the load. So no region admits more than was left when it last heard, but
 // several can admit the same remainder. This needs a Mark, by which the leader says that the line's hints are complete
-// (planner_mark.go). Without one, and without the store, only the allowance counts. The books book both kinds alike.
+// (planner_mark.go). Without one, and without the store, only the allowance counts, as far as other regions have not
+// spent it (planner_overdrawn.go). The books book both kinds alike.
 //
 // # Invoices
 //
@@ -86,6 +87,7 @@
 // account needs only these and digest.go. A test compiles each part without the others.
 // They are one package because their types are released.
 //
-// The bound of a strict budget does not depend on the Planner, because the books cut every wish by R7. Nor does it
-// depend on hints, which tell regions what is booked, for header fields and to know whether a request should wait.
+// The bound of a strict budget does not depend on the Planner, because the books cut every allowance that it proposes
+// to what is left. Nor does it depend on hints, which tell regions what is booked, for header fields and to know
+// whether a request should wait.
 package budget

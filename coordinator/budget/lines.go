@@ -16,7 +16,7 @@ type Lines struct{ lines [Shards]line }
 type line struct {
 	// last is the last booked batch. It is 0 until the line has a table, and then admits nothing.
 	last uint64
-	// broke is what last was after the latest break. While they are equal, the line has no hints.
+	// broke is what last was after the latest break. While they are equal, the line lacks its hints.
 	broke uint64
 	// defaults are the allowances by class, and exceptions those of single keys.
 	defaults, exceptions map[string]quota.Tokens
@@ -61,7 +61,7 @@ func (h hint) isOver(now quota.Micros) bool {
 	return max(0, now-h.at) >= h.Lasts && h.Terms == (Terms{})
 }
 
-// addTo adds what the hint says now to a verdict that has only the region's own load.
+// addTo adds what the hint says now to a verdict.
 func (h hint) addTo(v *Verdict, now quota.Micros) {
 	v.Age = max(0, now-h.at)
 	v.Terms = h.Terms
@@ -129,12 +129,16 @@ func (l *line) read(now quota.Micros, a *Ask, parts quota.Tokens) (v Verdict) {
 	v.Unready = l.last == 0
 	v.LocalFirst = a.LocalFirst && slices.Contains(l.mark.Classes, ClassID(a.Class))
 	v.Allowance = allowance / parts
-	v.Room = v.Allowance - load
-	v.Used = load
 	if h := l.hints[a.Key]; !h.isOver(now) {
 		known = true
 		h.addTo(&v, now)
+		if a.LocalFirst && !v.LocalFirst { // other regions may have spent the allowance
+			left := max(0, v.Terms.Total(a.Limit)-v.Used)
+			v.Allowance = min(v.Allowance, left)
+		}
 	}
+	v.Room = v.Allowance - load
+	v.Used = add(v.Used, load)
 	most := MaxOpen
 	if known || a.isRefund() {
 		most = MaxOpenKnown

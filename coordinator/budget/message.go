@@ -52,7 +52,7 @@ type Batch struct {
 	ID uint64
 	// Prev is the last booked batch that the line knows of, 0 in an empty store.
 	Prev uint64
-	// First says that the line has no hints, because its last answer was a break.
+	// First says that the line lacks its hints, because its last answer was a break.
 	First bool
 	// Entries has each key once for its charges, and once for each time that its other refunds name.
 	Entries []Entry

@@ -209,7 +209,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
 			a := Answer{Shard: shard, Last: r.lines[shard].last, Table: b.tableToRead(r, shard)}
-			b.cutOverdrawn(r, &a.Table, pr.lines[shard].named)
+			b.cutOverdrawn(&a.Table, p.overdrawn(b, r, shard))
 			resp.Tables = append(resp.Tables, a)
 			bytes += a.bytes()
 		}
@@ -225,6 +225,7 @@ func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batc
 	switch {
 	case booked.last != batch.ID: // a break: the store has lost track of what is booked, and starts again
 		a.Table = booked.table()
+		a.Hints = b.hints(p.overdrawn(b, r, batch.Shard))
 		planned.mark.broke = true
 	case booked.owes > 0: // the store may have a table from before the region was removed
 		a.Replaces = true
@@ -241,7 +242,7 @@ func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batc
 }
 
 // booked plans what follows from a batch that is the last one of its line, and returns the hints for its answer.
-func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) (hints []Hint) {
+func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) []Hint {
 	planned := &p.peer(r).lines[batch.Shard]
 	if planned.answered != batch.ID {
 		planned.answered = batch.ID
@@ -275,7 +276,11 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		all = append(all, e.Key)
 	}
 	slices.Sort(all)
-	for _, k := range slices.Compact(all) {
+	return b.hints(slices.Compact(all))
+}
+
+func (b *Books) hints(of []quota.Key) (hints []Hint) {
+	for _, k := range of {
 		hints = append(hints, b.account(k).hint(&b.moment, k))
 	}
 	return hints

@@ -101,7 +101,10 @@ func (p *Planner) chooseMark(now quota.Micros, b *Books, r *region, batch *Batch
 	m := &p.peer(r).lines[batch.Shard].mark
 	*m = marking{resumed: m.resumed, sent: batch.Mark}
 	classes := p.classesToMark(b, r, batch.Shard)
-	if len(classes) > 0 && p.hasSentAllHints(now, b, r, batch.Shard) {
+	if len(classes) == 0 || !p.hasSentAllHints(now, b, r, batch.Shard) {
+		return
+	}
+	if len(p.overdrawn(b, r, batch.Shard)) == 0 { // a marked line trusts its allowances
 		m.sent = Mark{At: b.now, Classes: classes}
 	}
 }

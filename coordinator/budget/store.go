@@ -51,6 +51,7 @@ type Ask struct {
 	// because the answer that brings the table would drop it. It does the same with a refund.
 	Meter bool
 	// LocalFirst says that Need may also fit what the customer has left, if the line's Mark has the class.
+	// Otherwise the key's hint, if it has one, caps the allowance.
 	LocalFirst bool
 }
 

@@ -122,6 +122,9 @@ do
       -- The hint is slow to read, and matters only if the allowance is too small for the whole set.
       local exceedsAllowance = budget.earlier + need + cost * max(0, n - 1) > room
       if exceedsAllowance then room = max(room, roomUpTo(terms.limit, budget.hint, terms, load, 0)) end
+    elseif terms.inMark and readHint(budget.hint) then -- other regions may have spent the allowance
+      allowance = min(allowance, roomUpTo(terms.limit, budget.hint, terms, 0, 0))
+      room = allowance - load
     end
     local crowded = cost ~= 0 and line.places >= MAX_OPEN and lacksPlace(budget, isRefund(cost, madeOf[i]))
     if crowded then flags = flags + CROWDED end

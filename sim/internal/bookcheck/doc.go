@@ -5,8 +5,8 @@
 //	        since the books have checked the allowance of its last admission. A lower limit counts once the books say
 //	        that it is in force. Refunds are subtracted. Late costs, what agents admit without their store, and what a
 //	        fault has lost are left out. A reset, a restore and another algorithm end all spans.
-//	Heard   Beyond its allowance, a region admits no more of a local-first budget than was left when it last heard, and
-//	        nothing until its hints are complete. For these admissions, this takes the place of Bound.
+//	Heard   A region admits no more of a local-first budget than was left when it last heard, and nothing beyond its
+//	        allowance until its hints are complete. Beyond the allowance, this takes the place of Bound.
 //	Booked  Each charge is booked once. Only a fault of its region loses one, and at most three allowances for each window.
 //	Time    The time of the books is never far ahead of the true time.
 //

@@ -13,6 +13,7 @@ import (
 type hearing struct {
 	marked bool
 	// markAt is the time in the last mark. step is when the batch was booked whose answer has first had that time.
+	// After a break, it is when the batch was sealed that the break has answered.
 	markAt quota.Micros
 	step   int
 }
@@ -20,7 +21,7 @@ type hearing struct {
 // hear takes the answer to the sealed batch of a line, before the line forgets that batch.
 func (s *Store) hear(l *line, a *budget.Answer) {
 	if a.Last != a.To {
-		l.heard = hearing{}
+		l.heard = hearing{step: l.sealedAt}
 		return
 	}
 	for _, ch := range l.sealed {
@@ -41,10 +42,14 @@ func (s *Store) bookedStep(shard int, id uint64) int {
 	return 0
 }
 
-// checkLocalFirst checks the promise Heard for a charge to a local-first budget, if that has exceeded its allowance.
-// The charge is not in its line yet. It is then left out of the Bound.
+// checkLocalFirst checks the promise Heard for a charge to a local-first budget, which is not in its line yet.
+// If it has exceeded its allowance, it is left out of the Bound.
 func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
-	if ch.checked == 0 || a.Need <= v.Room+ch.net {
+	if ch.checked == 0 {
+		return
+	}
+	if a.Need <= v.Room+ch.net {
+		s.checkAllowance(ch, a)
 		return
 	}
 	ch.checked = 0
@@ -55,6 +60,21 @@ func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 	if used := s.knownUse(ch); used+a.Need > a.Limit {
 		s.c.Violate("Heard", "%s admits %v of %s, and should know that %v of %v are used",
 			s.region, ch.net, ch.key, used, a.Limit)
+	}
+}
+
+// checkAllowance checks that a charge does not use an allowance that was spent elsewhere when the line last heard. That
+// says nothing if an edit has come since. The allowance may be from a higher limit.
+func (s *Store) checkAllowance(ch *charge, a *budget.Ask) {
+	h := s.c.of(ch.key)
+	lastEdit := s.c.edits[len(s.c.edits)-1]
+	if !h.limit.IsLocalFirstBudget() || s.lines[budget.ShardOf(ch.key)].heard.step < lastEdit.step {
+		return
+	}
+	limit := max(a.Limit, h.highestEver())
+	if used := s.knownUse(ch); used+a.Need > limit {
+		s.c.Violate("Heard", "%s admits %v of %s by its allowance, and should know that %v of %v are used",
+			s.region, ch.net, ch.key, used, limit)
 	}
 }
 
@@ -97,11 +117,15 @@ func (h *history) refundedSince(step int) (sum quota.Tokens) {
 
 // HintLag returns how much of a key's booked use the other regions need not have heard of.
 func (c *Checker) HintLag(k quota.Key) quota.Tokens {
-	var highest quota.Tokens
-	for _, n := range c.of(k).numbers {
+	return c.of(k).highestEver() / tolerance.HintParts
+}
+
+// highestEver returns the highest limit that the key has had.
+func (h *history) highestEver() (highest quota.Tokens) {
+	for _, n := range h.numbers {
 		if n.tokens < quota.MaxTokens { // a rule has counted the key
 			highest = max(highest, n.tokens)
 		}
 	}
-	return highest / tolerance.HintParts
+	return highest
 }

@@ -36,6 +36,7 @@ type line struct {
 	open, sealed   []*charge
 	added          map[uint64]quota.Micros
 	heard          hearing
+	sealedAt       int // the step at which the store has first returned the sealed batch
 }
 
 // addedFor is how long a store remembers what an agent has added.
@@ -145,7 +146,12 @@ func (s *Store) memory(agent string) *[budget.Shards]line {
 func (s *Store) Sealed(batches []budget.Batch) {
 	for i := 0; s != nil && i < len(batches); i++ {
 		b := &batches[i]
-		if l := &s.lines[b.Shard]; l.seal(b.ID) && len(l.sealed) > 0 {
+		l := &s.lines[b.Shard]
+		if !l.seal(b.ID) {
+			continue
+		}
+		l.sealedAt = s.c.step
+		if len(l.sealed) > 0 {
 			s.c.batch(batchID{s.region, b.Shard, b.ID}).charges = l.sealed
 		}
 	}
