@@ -45,7 +45,8 @@ The others are "real job at 150 a second", "rate alone", "real job with records"
 a cluster". "visitors" are new IP addresses under a small limit with local_first, beside
 "strict visitors"; both also have a job "… at 500 a second". "pages over distance" and "real
 job over distance" show how long a decision takes in the farthest region, with round trips of
-80 to 240 ms.
+80 to 240 ms. "latency at 300 a second", and the same at 1000 and 2000, show the tail latency
+of the real job.
 
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Give --binaries for figures that you publish: this program's own coordinators log more.

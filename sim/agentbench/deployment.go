@@ -61,7 +61,7 @@ func (d *deployment) start(ctx context.Context, p programs, customers int) error
 }
 
 func (d *deployment) startCoordinators(ctx context.Context, binaries string, regions []string) (err error) {
-	opts := live.Options{Coordinators: 3, Rules: jobRules + addressRule(d.enforcement)}
+	opts := live.Options{Coordinators: 3, Rules: d.rules()}
 	if !d.far { // only this program's own coordinators have links between them
 		opts.Binaries = binaries
 	}

@@ -19,6 +19,19 @@ descriptors:
   rate_limit: {unit: minute, requests_per_unit: 6000}
 `
 
+// localJobRules are the customers' limits of jobRules, with local_first.
+const localJobRules = `
+domain: bench
+descriptors:
+- key: customer
+  rate_limits:
+  - {name: minute, unit: minute, requests_per_unit: 6000, quota: {enforcement: local_first}}
+  - name: month
+    unit: month
+    requests_per_unit: 100000
+    quota: {algorithm: fixed_window, notify_at: [80%, 100%], enforcement: local_first}
+`
+
 // peerRules are Rules, jobRules and addressRule for envoyproxy/ratelimit. It has one limit for a descriptor, so a
 // customer takes two.
 const peerRules = `
@@ -43,6 +56,16 @@ type setup struct {
 	far     bool   // there are distances between the regions: see distance.go
 	// enforcement is that of addressRule.
 	enforcement string
+	// localCustomers takes localJobRules in place of jobRules.
+	localCustomers bool
+}
+
+// rules returns the rule document of a setup with coordinators.
+func (s setup) rules() string {
+	if s.localCustomers {
+		return localJobRules + addressRule(s.enforcement)
+	}
+	return jobRules + addressRule(s.enforcement)
 }
 
 // The peer has two ways to serve three regions. As one server with one Redis it keeps one limit, and most requests
@@ -111,7 +134,7 @@ func jobs() []job {
 			{Quorate, agentCluster}, {"quorate, one Redis", oneAgent}, {Peer, peerOnCluster},
 		}},
 	}
-	return slices.Concat(customers, visitorJobs(), farJobs())
+	return slices.Concat(latencyJobs(), customers, visitorJobs(), farJobs())
 }
 
 // Jobs returns the names of the jobs that RunJobs knows, in the order in which it measures them.

@@ -104,6 +104,7 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 			Commands:       float64(used.redis.commands) / n,
 			P50MS:          got.Took.At(0.5).Seconds() * 1e3,
 			P99MS:          got.Took.At(0.99).Seconds() * 1e3,
+			P999MS:         got.Took.At(0.999).Seconds() * 1e3,
 		},
 		Requests:     len(got.Took),
 		Denied:       got.Count[load.Denied],

@@ -20,6 +20,7 @@ type JobFigures struct {
 	Commands float64 `json:"redis_commands"`
 	P50MS    float64 `json:"p50_ms"`
 	P99MS    float64 `json:"p99_ms"`
+	P999MS   float64 `json:"p999_ms"`
 }
 
 // JobRound is one round of one system. It is clean if all counts but Requests are 0.
@@ -124,6 +125,7 @@ func medianFigures(rounds []JobRound) JobFigures {
 		Commands:       of(func(r JobRound) float64 { return r.Commands }),
 		P50MS:          of(func(r JobRound) float64 { return r.P50MS }),
 		P99MS:          of(func(r JobRound) float64 { return r.P99MS }),
+		P999MS:         of(func(r JobRound) float64 { return r.P999MS }),
 	}
 }
 

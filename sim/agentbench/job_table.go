@@ -13,10 +13,11 @@ processes. The peer is one server with one Redis, or has both in each region. Ra
 coordinator. Visitors are ever new addresses under 10 a minute with local_first, who make three requests each.
 Over distance, the round trips between us, eu and ap are 80, 160 and 240 ms, also for Raft. The leader and the central
 peer are in us, and all requests come from ap, 160 ms away. A page is eight requests at once from a new address.
+Latency is that of the real job under open-loop load, with both limits strict or both local_first.
 `
 
 const jobColumns = "\trequests/s\tall us\tservers us\tredis us\tcoordinators us\tRaft entries/s" +
-	"\tcalls\tcommands\tp50 ms\tp99 ms\t\n"
+	"\tcalls\tcommands\tp50 ms\tp99 ms\tp99.9 ms\t\n"
 
 // writeJobs draws the rows of the jobs, their ratios, and the rounds that are not clean. w aligns the columns.
 func writeJobs(w io.Writer, rows []JobResult) {
@@ -28,9 +29,9 @@ func writeJobs(w io.Writer, rows []JobResult) {
 		if i == 0 || x.Job != rows[i-1].Job {
 			fmt.Fprintf(w, "\n%s: %s keys, %d callers\n%s", x.Job, x.countOfKeys(), x.Callers, jobColumns)
 		}
-		fmt.Fprintf(w, "%s\t%.0f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f\t%.3f\t%.2f\t%.2f\t%.2f\t%s\n",
+		fmt.Fprintf(w, "%s\t%.0f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f\t%.3f\t%.2f\t%.2f\t%.2f\t%.2f\t%s\n",
 			x.System, x.PerSecond, x.AllUS, x.ServersUS, x.RedisUS, x.CoordinatorsUS, x.RaftEntries,
-			x.Calls, x.Commands, x.P50MS, x.P99MS, mark(x.clean()))
+			x.Calls, x.Commands, x.P50MS, x.P99MS, x.P999MS, mark(x.clean()))
 	}
 	head := "\nCPU for a request, as times that of another system in the same round\n\tmedian\tleast\tmost\t\n"
 	for _, x := range rows {
