@@ -2,7 +2,6 @@ package redisbucket
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"time"
 
@@ -10,27 +9,30 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// partItems is how many allowances, hints or entries one call takes. Each has up to four words, and some hosted
-// services refuse a command of 4,000.
-const partItems = 900
-
-// sharedItems is how many items the answers of one call have at most, unless it has only one. A call costs as much as
-// dozens of items, and the server does nothing else during it.
-const sharedItems = 100
-
 // Apply implements budget.Store. Of a long answer, all parts but the last one go ahead, in a round trip of their own.
+// Parts do not take turns: they are long enough for Redis to serve others between them, and until the last one a charge
+// counts both in its batch and in its hint.
 func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error {
-	var ahead []budget.Answer
-	last := slices.Clone(answers)
-	for i := range last {
-		for itemsOf(&last[i]) > partItems {
-			ahead = append(ahead, *cutPart(&last[i]))
+	var ahead, last, short []budget.Answer
+	for _, a := range answers {
+		if itemsOf(&a) <= partItems {
+			short = append(short, a)
+			continue
 		}
+		for itemsOf(&a) > partItems {
+			ahead = append(ahead, *cutPart(&a))
+		}
+		last = append(last, a)
 	}
-	if err := b.sendAnswers(ctx, ahead, false); err != nil {
+	turnsEnd := time.Now().Add(turnsFor)
+	var noTurns time.Time
+	if err := b.sendAnswers(ctx, ahead, false, noTurns); err != nil {
 		return err
 	}
-	return b.sendAnswers(ctx, last, true)
+	if err := b.sendAnswers(ctx, last, true, noTurns); err != nil {
+		return err
+	}
+	return b.sendAnswers(ctx, short, true, turnsEnd)
 }
 
 func itemsOf(a *budget.Answer) int {
@@ -59,8 +61,8 @@ const (
 	exceptionsLost
 )
 
-// sendAnswers applies answers, or parts of them, in one round trip. ends says that no part follows.
-func (b *budgetStore) sendAnswers(ctx context.Context, answers []budget.Answer, ends bool) error {
+// sendAnswers applies answers, or parts of them. ends says that no part follows.
+func (b *budgetStore) sendAnswers(ctx context.Context, answers []budget.Answer, ends bool, turnsEnd time.Time) error {
 	var calls []lineCall
 	var carried [][]budget.Answer // by call
 	for len(answers) > 0 {
@@ -68,7 +70,7 @@ func (b *budgetStore) sendAnswers(ctx context.Context, answers []budget.Answer, 
 		calls = append(calls, b.applyCall(together, ends))
 		carried = append(carried, together)
 	}
-	err := b.send(ctx, b.s.scripts.budgetApply, lengthy, calls)
+	err := b.sendInTurns(ctx, b.s.scripts.budgetApply, lengthy, calls, turnsEnd)
 	for i, c := range calls {
 		for j := range min(len(c.reply), len(carried[i])) {
 			switch c.reply[j] {
@@ -89,7 +91,7 @@ func (b *budgetStore) shareACall(answers []budget.Answer) int {
 	}
 	items := 0
 	for i := range answers {
-		items += max(1, itemsOf(&answers[i]))
+		items += itemsPerLine + itemsOf(&answers[i])
 		if items > sharedItems {
 			return max(1, i)
 		}
@@ -181,6 +183,9 @@ func hintLife(h *budget.Hint) (life int64) {
 	return life
 }
 
+// addEntries is how many entries one call adds. Each has six words, and some hosted services refuse a command of 4,000.
+const addEntries = 600
+
 // Add implements budget.Store. Each part of a long batch has a mark of its own, so each is added once.
 func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
 	sc := b.s.scripts.budgetAdd
@@ -188,7 +193,7 @@ func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, 
 	var calls []lineCall
 	for entries := batch.Entries; len(calls) == 0 || len(entries) > 0; {
 		var argv []any
-		for _, e := range cutFirst(&entries, partItems) {
+		for _, e := range cutFirst(&entries, addEntries) {
 			argv = append(argv, string(e.Key), signed(e.Net), exact(e.Chosen), exact(e.Made), exact(e.Latest), exact(e.Netted))
 		}
 		mark := first

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -64,7 +65,7 @@ func TestALongAnswerComesInParts(t *testing.T) {
 	rest := a
 	first := []budget.Answer{*cutPart(&rest)}
 	words := len(s.budgets.applyCall(first, false).words)
-	if err := s.budgets.sendAnswers(t.Context(), first, false); err != nil || words >= 4000 {
+	if err := s.budgets.sendAnswers(t.Context(), first, false, time.Time{}); err != nil || words >= 4000 {
 		t.Fatalf("a part of %d words: %v", words, err)
 	}
 	if v := mustTake(t, lines, spend(key(0), 1))[0]; v.Fits || !v.Unready {
@@ -109,8 +110,8 @@ func TestShortAnswersShareACall(t *testing.T) {
 	if err := lines.Apply(t.Context(), answers); err != nil {
 		t.Fatal(err)
 	}
-	if calls := executed(t, r)["evalsha"] - before; calls != 2 {
-		t.Errorf("128 hints take %d calls, want 2", calls)
+	if calls := executed(t, r)["evalsha"] - before; calls != 6 {
+		t.Errorf("128 hints take %d calls, want 6", calls)
 	}
 	for shard, a := range answers {
 		want := quota.Tokens(shard)

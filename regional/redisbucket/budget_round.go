@@ -7,32 +7,26 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// pageEntries is how many entries one call lists, so that a long batch does not block the server. It is CHUNK in the scripts.
-const pageEntries = 2000
-
 // Seal implements budget.Store.
 func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint64) (batches []budget.Batch, reached budget.Set, err error) {
-	var sets [][]int
-	listed := pageEntries
-	if b.s.cluster != nil {
-		listed /= 8 // a node has many lines
-		for shard := range lines.Each() {
-			sets = append(sets, []int{shard})
-		}
-	} else if lines != 0 {
-		sets = append(sets, slices.Collect(lines.Each()))
+	together := sealLines
+	if b.s.cluster != nil { // each line has a slot of its own
+		together = 1
 	}
+	sets := slices.Collect(slices.Chunk(slices.Collect(lines.Each()), together))
 	calls := make([]lineCall, len(sets))
 	for i, shards := range sets {
-		calls[i] = b.sealCall(shards, force, id, listed)
+		calls[i] = b.sealCall(shards, force, id)
 	}
-	err = b.send(ctx, b.s.scripts.budgetSeal, brief, calls)
+	turnsEnd := time.Now().Add(turnsFor)
+	err = b.sendInTurns(ctx, b.s.scripts.budgetSeal, brief, calls, turnsEnd)
 	for i, c := range calls {
 		if c.err != nil {
 			continue
@@ -45,7 +39,7 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 			if !ok {
 				return nil, 0, misfit("budget_seal")
 			}
-			switch sealed, failed := l.complete(ctx); {
+			switch sealed, failed := l.complete(ctx, turnsEnd); {
 			case failed != nil:
 				reached = reached &^ budget.Only(l.Shard)
 				err = cmp.Or(err, failed)
@@ -57,7 +51,7 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 	return batches, reached, err
 }
 
-func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64, listed int) lineCall {
+func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64) lineCall {
 	more := make([]any, 0, 4*len(shards))
 	forced := make([]byte, len(shards))
 	for i, shard := range shards {
@@ -69,7 +63,7 @@ func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64, listed
 			more = append(more, b.line(shard).own[:]...)
 		}
 	}
-	return b.newCall(b.s.scripts.budgetSeal, shards[0], more, []any{id, forced, listed})
+	return b.newCall(b.s.scripts.budgetSeal, shards[0], more, []any{id, forced, pageEntries})
 }
 
 func misfit(op string) error {
@@ -118,7 +112,6 @@ func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) 
 func (l *listing) add(keysReply, entriesReply any) {
 	keys, _ := keysReply.([]any)
 	entries, _ := entriesReply.([]any)
-	before := len(l.Entries)
 	for i := range min(len(keys), len(entries)) {
 		name, _ := keys[i].(string)
 		text, _ := entries[i].(string)
@@ -131,20 +124,33 @@ func (l *listing) add(keysReply, entriesReply any) {
 		}
 	}
 	l.read += len(keys)
-	if len(keys) == pageEntries && len(l.Entries) == before {
-		l.count = l.read // the count is wrong, and could be of any size
-	}
 }
 
+// pagesAtOnce is how many pages of a batch are asked for before any of them is read.
+const pagesAtOnce = 8
+
 // complete reads the remaining entries. sealed is false if another agent has had the batch answered meanwhile.
-func (l *listing) complete(ctx context.Context) (sealed bool, err error) {
+func (l *listing) complete(ctx context.Context, turnsEnd time.Time) (sealed bool, err error) {
 	sc := l.store.s.scripts.budgetPage
 	for l.read < l.count {
-		calls := []lineCall{l.store.newCall(sc, l.Shard, nil, []any{l.ID, l.read + 1, min(l.count, l.read+pageEntries)})}
-		if err := l.store.send(ctx, sc, brief, calls); err != nil || len(calls[0].reply) != 2 {
+		var calls []lineCall
+		for from := l.read; from < l.count && len(calls) < pagesAtOnce; from += pageEntries {
+			to := min(l.count, from+pageEntries)
+			calls = append(calls, l.store.newCall(sc, l.Shard, nil, []any{l.ID, from + 1, to}))
+		}
+		if err := l.store.sendInTurns(ctx, sc, brief, calls, turnsEnd); err != nil {
 			return false, err
 		}
-		l.add(calls[0].reply[0], calls[0].reply[1])
+		before := len(l.Entries)
+		for _, c := range calls {
+			if len(c.reply) != 2 {
+				return false, nil
+			}
+			l.add(c.reply[0], c.reply[1])
+		}
+		if len(l.Entries) == before {
+			break // the count is wrong, and could be of any size
+		}
 	}
 	return true, nil
 }

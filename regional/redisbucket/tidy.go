@@ -13,8 +13,8 @@ import (
 // awake. It gets a lifetime when the session of the lease is over. Being late with that costs only
 // memory, so each renewal of a session handles a few records.
 
-// tidyBatch is how many records one renewal handles.
-const tidyBatch = 200
+// tidyBatch is how many records one renewal handles, in about a millisecond of the server.
+const tidyBatch = 64
 
 // before selects the keys in leased whose leases belong to earlier sessions.
 func before(leased string, session quota.SessionID) redis.ZRangeArgs {
