@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // The quick starts do what they say. Their commands run as they are written, but for
@@ -165,6 +167,7 @@ func play(t *testing.T, dir string, p page, agents string, ports int, next ...pa
 		script = strings.Replace(script, agentsReady, agentsReady+asked, 1)
 	}
 	if strings.Contains(script, "--region $1") {
+		redistest.SkipIfMissing(t)
 		script = onRedis(script)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/agentbench"
 )
 
 // A short round on the nine real processes: each kind costs something, and the parts make the whole.
 func TestBenchAgentRealJob(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	t.Parallel()
 	profiles := t.TempDir()
 	code, stdout, stderr := run(t.Context(), "bench-agent", "--workload", "real job", "--customers", "500",
@@ -42,6 +44,7 @@ func TestBenchAgentRealJob(t *testing.T) {
 
 // The times have only lower bounds here, which hold on any machine.
 func TestBenchAgentOnVisitors(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	t.Parallel()
 	code, stdout, stderr := run(t.Context(), "bench-agent", "--workload", "visitors", "--workload", "pages over distance",
 		"--rounds", "1", "--job-time", "400ms", "-o", "json")

@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/agentbench"
 )
 
 // A short run with the real processes: every system answers, costs something, and
 // makes the calls that its name promises. How fast they are is no matter of a test.
 func TestBenchAgent(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	profile := filepath.Join(t.TempDir(), "cpu.pprof")
 	code, stdout, stderr := run(t.Context(), "bench-agent", "--rounds", "1", "--time", "100ms", "--concurrency", "20",
 		"--workload", "10k keys", "--cpuprofile", profile, "-o", "json")
@@ -55,6 +57,7 @@ func TestBenchAgent(t *testing.T) {
 }
 
 func TestBenchAgentOneRowByHTTP(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	code, stdout, stderr := run(t.Context(), "bench-agent", "--rounds", "1", "--time", "30ms", "--concurrency", "5",
 		"--workload", "10k keys by HTTP", "--system", agentbench.Exact, "--full-load-only", "-o", "json")
 	var have agentbench.Report

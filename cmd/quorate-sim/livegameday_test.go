@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 func TestGameDay(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts nine processes")
 	}
+	redistest.SkipIfMissing(t)
 	code, stdout, stderr := run(t.Context(), "live", gameDay, "--duration", "18s", "-o", "json")
 	var have gameDayResult
 	if err := json.Unmarshal([]byte(stdout), &have); err != nil || code != cli.OK || len(have.Phases) != 6 {

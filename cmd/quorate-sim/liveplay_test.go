@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/live"
 )
 
@@ -51,6 +52,7 @@ func TestLiveScenario(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts eight processes")
 	}
+	redistest.SkipIfMissing(t)
 	file := write(t, "short.yaml", short+"events: [{at: 1s, do: kill, region: eu}]\n")
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

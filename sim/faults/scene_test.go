@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/check"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/workload"
@@ -66,6 +67,7 @@ func open(t *testing.T, document string, opts live.Options) *scene {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
+	redistest.SkipIfMissing(t)
 	opts.Timing, opts.Raft = cmp.Or(opts.Timing, timing()), cmp.Or(opts.Raft, raft(election))
 	opts.Rules, opts.Dir = document, t.TempDir()
 	if opts.Regions == nil {

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // parentVariable makes this binary a program with a World, for the test below.
@@ -56,6 +58,7 @@ func TestNothingOutlivesAKilledParent(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process per node")
 	}
+	redistest.SkipIfMissing(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -116,6 +119,7 @@ func TestNothingIsLeftOfAWorldThatCannotStart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process per node")
 	}
+	redistest.SkipIfMissing(t)
 	opts := Options{
 		Coordinators: 1, Dir: t.TempDir(), Rules: "domain: [", Patience: 3 * time.Second,
 		Regions: []RegionSpec{{Name: "eu", Store: StoreSentinel}},

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -105,6 +106,7 @@ func get(t *testing.T, url string) string {
 }
 
 func TestWorldSurvivesItsFaults(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	w := start(t, Options{Regions: []RegionSpec{{Name: "eu"}, {Name: "us", Agents: 2}}})
 	tr := w.Track(orders, limitOf(perSecond))
 	watch := w.Watch(tr)
@@ -186,6 +188,7 @@ func TestRegionThatIsCutOffServesItsStandingShare(t *testing.T) {
 }
 
 func TestStoreThatIsPausedOrEmptied(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	w := start(t, Options{Regions: []RegionSpec{{Name: "eu", Store: StoreRedis}}, Coordinators: 1})
 	tr := w.Track(orders, limitOf(perSecond))
 	load(t, w, tr, "eu", 300)

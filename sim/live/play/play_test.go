@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/scenario"
 )
@@ -37,6 +38,7 @@ func played(t *testing.T, s scenario.Scenario) Report {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
+	redistest.SkipIfMissing(t)
 	var talk bytes.Buffer
 	report, err := Run(t.Context(), Options{Scenario: s, Seed: 7, Duration: faults, Out: &talk})
 	t.Logf("%s", &talk)
@@ -139,6 +141,7 @@ func TestEndedEarlyItReportsWhatThereIs(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
+	redistest.SkipIfMissing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	out := &until{text: "is killed", do: cancel}
@@ -158,6 +161,7 @@ func TestItIsPlayedAgainOnTheSameProcesses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
+	redistest.SkipIfMissing(t)
 	s, err := scenario.Parse("again.yaml", `
 limit: {rate: 100, standing_share: 0.2}
 regions: [eu, us]
@@ -209,6 +213,7 @@ func TestABrokenBoundIsSeen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process per node and runs in real time")
 	}
+	redistest.SkipIfMissing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o := Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: &until{text: "was suspended", do: cancel}}
