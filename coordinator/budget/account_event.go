@@ -62,7 +62,7 @@ func (a *account) gauge(t *moment) (p Period, used quota.Tokens) {
 
 // checkThresholds returns the events of the thresholds that an account has newly reached. It must have advanced. Each
 // threshold has one event in a fixed window, however refunds move the use around it. It can have another one after a
-// change of the limit or a reset, and without such windows when the use has halved.
+// change of the limit or a reset, and without such windows when the use has fallen below half of the last one.
 func (a *account) checkThresholds(t *moment) (events []Event) {
 	if !a.notifies() {
 		return nil

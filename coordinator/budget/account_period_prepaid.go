@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A prepaid budget never renews. Its periods are the months of UTC, only so that the export has each month's use.
+// Any budget can have a balance. A prepaid budget has nothing else, and never renews. Its periods are the months of
+// UTC, only so that the export has each month's use.
 
 // needsMonth reports whether the running period of a prepaid account lacks its end.
 func (newestVersion) needsMonth(a *account) bool {

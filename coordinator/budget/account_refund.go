@@ -18,8 +18,9 @@ import (
 // 1 February, 250 are refunded. January's invoice stays at 300, February's shows a correction of 250 for January, and
 // the balance gets its 100 back. A day earlier, the same refund would have lowered January's invoice to 50.
 //
-// A refund takes only charges that were made by its time (account_refund_timeline.go). The rest waits for its charge
-// (account_refund_pending.go).
+// A refund takes only charges that were made no later than its own charge (account_refund_timeline.go). The rest waits
+// for that charge to be booked (account_refund_pending.go). If it never is, or its period is no longer kept, the rest
+// is reported as unplaced. A refund has no event of its own.
 
 // Correction is the sum of the refunds that came in one period for the reservations of a closed one.
 type Correction struct {
@@ -42,7 +43,8 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 	return all
 }
 
-// refund takes back the amount of an entry. The part that finds no charge waits for one.
+// refund takes back the amount of an entry: e.Net is negative, and e.Made is the time of the original charge. The
+// caller books each entry only once. The part that finds no charge waits for one.
 func (a *account) refund(t *moment, e Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t.now)
@@ -92,14 +94,15 @@ func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 }
 
 // refundRunning takes as much of a refund off the running period as that has charged. It returns that part.
+// If a reset has forgiven the charge, the refund frees what was used since, which is in the customer's favour.
 func (a *account) refundRunning(t *moment, refund quota.Tokens) quota.Tokens {
 	refund = min(refund, a.runningCharges())
 	a.bill(t, a.chosen, -refund)
 	return refund
 }
 
-// closedPeriodsFor returns the closed periods that may have a charge of some time as likely. Its refund goes to the
-// fallback periods only when these and the running one have nothing left. The fallback periods are:
+// closedPeriodsFor returns the closed periods for the refund of a charge. likely are those that may have the charge.
+// The refund goes to the fallback periods only when these and the running one have nothing left. Those are:
 //
 //   - the other months of a prepaid budget, which only divide its export;
 //   - the closed periods after one that may have the charge. Say that a clock is ahead, so that January has a charge
