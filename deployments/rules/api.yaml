@@ -19,6 +19,9 @@ descriptors:
       quota:
         enforcement: local_first
 
+  # The gateway samples send only the two descriptors above. The rules below
+  # apply once your gateway sends theirs.
+
   # A million requests a calendar month per account, at any pace.
   - key: account
     rate_limit:
