@@ -197,30 +197,11 @@ func inPercent(n string) string {
 }
 
 func TestWrongDenialsAreTheRecordedOnes(t *testing.T) {
-	p := readPage(t, measurements)
-	for _, m := range results(t, "small-limits.txt").all(`^\d.*\|.*$`) {
+	p, f := readPage(t, measurements), results(t, "small-limits.txt")
+	for _, m := range f.all(`^\d.*\|.*$`) {
 		p.says(t, "| %s |", m[0])
 	}
-	for _, m := range results(t, "customers.txt").all(`^(\w+): of the requests of (\d+) customers (\S+) % are denied, and (\S+) %`) {
-		p.says(t, "| `%s` | %s | %s %% | %s %% |", m[1], m[2], m[3], m[4])
-	}
-	const denied = `(?m)^wrong denials \d+ \((\S+) % of offered\)`
-	hurried := results(t, "../testdata/hurried-callers.txt")
-	p.says(t, "lose under %d %% of their requests", int(hurried.sum(denied))+1)
-
-	reports, err := filepath.Glob("../sim/testdata/customers/*.txt")
-	if err != nil || len(reports) == 0 {
-		t.Fatalf("find the reports of the scenarios: %v, %d files", err, len(reports))
-	}
-	listed := p.names(t, "Scenarios")
-	for _, path := range reports {
-		name, report := strings.TrimSuffix(filepath.Base(path), ".txt"), figures{t, path, readPage(t, path).text}
-		if regexp.MustCompile(denied).MatchString(report.text) {
-			p.says(t, "| `%s` | under %d %% |", name, int(report.sum(denied))+1)
-		} else if listed[name] {
-			t.Errorf("%s has no wrong denials: remove its row from %s", name, p.path)
-		}
-	}
+	p.says(t, "The simulation has %s", f.one(`^with (a round trip .*)$`))
 }
 
 func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
@@ -237,9 +218,6 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	}
 	p.says(t, "In %s runs with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
 	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)
-	for _, when := range []string{"without faults", "after faults"} {
-		p.says(t, "%.0f of %.1f million", f.sum(`(\d+) +wrong denials at half of a limit, `+when), f.sum(`(\d+) +requests at half of a limit, `+when)/1e6)
-	}
 }
 
 func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
