@@ -24,6 +24,7 @@ type moment struct {
 // newestVersion, which stands beside its caller.
 type accountBehaviour interface {
 	needsPeriod(a *account) bool
+	beginTimeline(a *account, charged quota.Tokens)
 	needsMonth(a *account) bool
 	closeIdle(t *moment, a *account) []Event
 	forgive(t *moment, a *account) []Event

@@ -178,7 +178,9 @@ func (a *account) rolledOver(t *moment) *account {
 // alignPeriod gives an account a period if it needs one, and that period its end. It reports whether that is past.
 func (a *account) alignPeriod(t *moment) (ended bool) {
 	if t.version.needsPeriod(a) {
+		charged := a.runningCharges()
 		a.beginPeriods(rules.Window{Start: a.customerOrZero().closedUntil()})
+		t.version.beginTimeline(a, charged)
 	}
 	if !a.hasPeriod() {
 		return false

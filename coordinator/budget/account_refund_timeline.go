@@ -39,6 +39,18 @@ const (
 
 func (s Stretch) invalid() bool { return s.From > s.To || outside(-quota.MaxTokens, s.Net) }
 
+// beginTimeline dates the charges that an account brings into its first period. A refund that still waits has taken all
+// charges that were made by its time, so these are later.
+func (newestVersion) beginTimeline(a *account, charged quota.Tokens) {
+	waiting := a.customerOrZero().Waiting
+	if len(waiting) == 0 {
+		return
+	}
+	later := waiting[len(waiting)-1].Made + 1
+	a.timeline = slices.Clone(a.timeline) // a copy by rolledOver shares it
+	a.addToTimeline(Stretch{From: later, To: later, Net: charged})
+}
+
 // addToTimeline notes what the periods of an account have just got. An account without periods has none.
 func (a *account) addToTimeline(s Stretch) {
 	if s.From == 0 || s.Net == 0 && s.From == s.To || !a.hasPeriod() {

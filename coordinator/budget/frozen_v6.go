@@ -11,7 +11,7 @@ import (
 
 // version6 gets entries without times, but for the refunds that a region has found to be late. It guesses the period
 // of the others, and drops what does not fit. The entry that is booked last chooses the plan.
-type version6 struct{ newestVersion }
+type version6 struct{ version7 }
 
 // origin says where and when an entry was made.
 type origin struct {
@@ -166,7 +166,7 @@ func (v version6) restrict(p Posting) Posting {
 			all[i].Denied = undated(all[i].Denied)
 		}
 	}
-	return v.newestVersion.restrict(p)
+	return v.version7.restrict(p)
 }
 
 // undated returns entries without their times. A region can have such entries if its cluster was restored.

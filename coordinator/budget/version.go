@@ -9,7 +9,7 @@ import (
 
 // Only this file knows the cluster's version. It chooses the behaviour of the books when that version changes.
 //
-//	newestVersion ◄── version6 ◄── version5 ◄── version4 ◄── version3
+//	newestVersion ◄── version7 ◄── version6 ◄── version5 ◄── version4 ◄── version3
 //
 // The methods of newestVersion stand beside their callers. Each older version behaves like the next one, except for
 // what its file frozen_*.go overrides. Those files serve only old logs, and clusters that are not upgraded.
@@ -53,8 +53,10 @@ func (newestVersion) restrict(p Posting) Posting { return p }
 
 func (c Config) behaviour() behaviour {
 	switch v := c.Cluster; {
-	case v >= quota.EnforcementVersion:
+	case v >= quota.FailoverVersion:
 		return newestVersion{}
+	case v == quota.EnforcementVersion:
+		return version7{}
 	case v == quota.ScaleVersion:
 		return version6{}
 	case v == quota.InvoiceVersion:
@@ -74,7 +76,7 @@ func (b *Books) chooseBehaviour() {
 // behaviourFor returns the behaviour that charges a batch. It is that of the books, unless the batch is from before
 // their upgrade.
 func (b *Books) behaviourFor(bk *Booking) behaviour {
-	if b.behaviour == (newestVersion{}) && bk.predatesUpgrade() {
+	if b.cfg.Cluster >= quota.EnforcementVersion && bk.predatesUpgrade() {
 		return withStragglers{}
 	}
 	return b.behaviour

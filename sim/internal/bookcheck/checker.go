@@ -19,6 +19,8 @@ type Config struct {
 	// Ignores reports whether a key has another auditor.
 	Ignores func(quota.Key) bool
 	Log     *tolerance.Log
+	// Version returns the present version of the cluster.
+	Version func() quota.ClusterVersion
 }
 
 // Checker audits one run.
@@ -91,7 +93,7 @@ func (c *Checker) of(k quota.Key) *history {
 	h := c.keys[k]
 	if h == nil {
 		c.Log.Use(k)
-		h = &history{key: k, checks: map[string][]int{}}
+		h = &history{key: k, version: c.Version, checks: map[string][]int{}}
 		for _, e := range c.edits {
 			h.edit(e, c.now)
 		}

@@ -28,8 +28,9 @@ type history struct {
 	// latest is the latest time in its entries, and waiting are the refunds that may not have found their charges.
 	latest  quota.Micros
 	waiting []*charge
-	// lacksTimes says that the key has got its first period since its last charge. The books do not know when the
-	// charges before that were made, so the next one lets waiting refunds take them.
+	version func() quota.ClusterVersion
+	// lacksTimes says that the key has got its first period since its last charge, before quota.FailoverVersion. Such
+	// books do not date the charges before that period, so the next one lets waiting refunds take them.
 	lacksTimes bool
 	// periodLapsed says that its last period has ended under another algorithm, so that the next one is a first again.
 	periodLapsed bool
@@ -103,7 +104,10 @@ func (h *history) followPeriod(now quota.Micros) {
 	switch {
 	case h.limit == nil:
 	case h.limit.InFixedWindows():
-		h.lacksTimes = h.lacksTimes || h.period.IsZero() || h.periodLapsed
+		isFirst := h.period.IsZero() || h.periodLapsed
+		if isFirst && h.version() < quota.FailoverVersion {
+			h.lacksTimes = true
+		}
 		h.periodLapsed = false
 		h.windowAt(now)
 		h.period = h.window

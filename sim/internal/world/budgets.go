@@ -67,7 +67,10 @@ func (w *World) openBudgets(set *rules.Set) {
 	b := &budgets{rand: rand.New(rand.NewPCG(w.seed, 0xb0d9e7)), observer: budget.NewPlanner()}
 	w.budgets = b
 	if len(w.keys) > 0 {
-		b.check = bookcheck.New(bookcheck.Config{Wall: w.wall, Violate: w.violate, Log: w.tolerances, Ignores: isOfCompany})
+		b.check = bookcheck.New(bookcheck.Config{
+			Wall: w.wall, Violate: w.violate, Log: w.tolerances, Ignores: isOfCompany,
+			Version: func() quota.ClusterVersion { return w.truth.Version() },
+		})
 	}
 	for _, k := range w.keys {
 		if l, name := budgetOf(&k.Key, set); l != nil {
