@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/regional/demand"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/vclock"
 )
 
@@ -112,8 +113,12 @@ func (a *agent) newLocal() *agentloop.Region {
 
 func (a *agent) newLoop() *agentloop.Loop {
 	w := a.region.w
+	keeper := lease.Config{
+		Region: a.region.name, Agent: a.name, Timing: w.plan.Timing, Rand: w.rand.Float64,
+		Eager: w.has(draw.EagerRenewals),
+	}
 	return agentloop.New(agentloop.Config{
-		Keeper: lease.Config{Region: a.region.name, Agent: a.name, Timing: w.plan.Timing, Rand: w.rand.Float64},
+		Keeper: keeper,
 		Link:   a.link, Store: port{a}, Local: countedLocal{a.local, w}, Demand: a.demand, Prepare: a.rounds.prepare, Clocks: a.clocks,
 		WithTimeout:  withoutTimeout,
 		StoreTimeout: time.Second,
