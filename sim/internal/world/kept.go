@@ -7,7 +7,7 @@ import (
 )
 
 // The promise Kept: when the limit of a token bucket that each region has whole changes, the client is no worse off
-// than the old limit would have left them, and a raise gives the difference at once.
+// than the old limit would have left them, and a raise gives the difference at once. Only a raise ends a debt.
 
 // lastWrite is the record of such a bucket, and the limit under which the store has written it.
 type lastWrite struct {
@@ -78,10 +78,25 @@ func (r *region) checkKept(k quota.Key, st bucket.Standing, last lastWrite) (for
 		fault = "a raise does not give the difference"
 	case st.Burst > last.limit.Burst:
 		return max(0, min(0, have)-last.record.Level)
+	case min(0, v[0].Level) > last.highestLevel(st.Capacity, r.time()):
+		fault = "a debt shrinks by more than the rate"
 	default:
 		return max(0, min(0, have)-would)
 	}
 	r.w.violate("Kept", "%s: %s has %v of %s under %v, and would have %v under %v",
 		fault, r.name, v[0].Level, k, st.Capacity, would, last.limit)
 	return 0
+}
+
+// highestLevel returns the most that the bucket may have under a limit whose burst is not higher. It refills at the
+// faster of the two rates, and a debt shrinks in proportion to a slower one.
+func (last lastWrite) highestLevel(limit quota.Capacity, now quota.Micros) quota.Tokens {
+	const rounding = quota.Token / 1000
+	was, is := last.limit.Rate.PerSecond(), limit.Rate.PerSecond()
+	seconds := max(0, now-last.record.At).Duration().Seconds()
+	level := float64(last.record.Level) + max(was, is)*seconds*float64(quota.Token)
+	if level < 0 && is < was {
+		level *= is / was
+	}
+	return quota.Tokens(level) + rounding
 }
