@@ -316,6 +316,29 @@ func TestK72LeaseSurvivesAnElection(t *testing.T) {
 	}
 }
 
+// The new leader recalls a part of an unused lease, but only when it has itself seen the key come to rest.
+func TestK72AnUnusedLeaseSurvivesAnElection(t *testing.T) {
+	d := newDesk(t, thousand, "eu", "us")
+	h, id := d.lease("eu", shop), d.session("eu")
+	d.now += 2 * quota.Second
+	d.elect()
+	d.sync("eu")
+	d.wait(3 * time.Second)
+	if now, _ := d.l.Account(shop).Holding("eu"); !reflect.DeepEqual(now, h) {
+		t.Errorf("before the rest: have %+v, want %+v", now, h)
+	}
+	d.wait(2 * time.Second)
+	d.sync("eu")
+	d.wait(3 * time.Second)
+	now, _ := d.l.Account(shop).Holding("eu")
+	if d.session("eu") != id || now.Epoch != h.Epoch+1 || now.Flight == nil {
+		t.Fatalf("have session %d %+v, want %d and one recall of %+v", d.session("eu"), now, id, h)
+	}
+	if kept := now.Flight.Lease.Burst; kept < h.Lease.Burst/2 {
+		t.Errorf("eu keeps a burst of %v, want at least half of %v", kept, h.Lease.Burst)
+	}
+}
+
 func TestK68AssignmentsGoToAnotherAgent(t *testing.T) {
 	d := newDesk(t, shareless, "eu", "us")
 	d.sync("eu", by("eu-2"))

@@ -36,11 +36,16 @@ func TestSharesSleepWhileAnotherRegionNeedsThem(t *testing.T) {
 	}
 
 	w.region("eu").demand[shop] = steady(0)
-	w.run(20 * quota.Second)
+	w.run(5 * quota.Second)
+	if n := w.ops["Assign"]; n != 1 {
+		t.Errorf("the recall at rest took %d assignments", n)
+	}
+	clear(w.ops)
+	w.run(15 * quota.Second)
 	if w.l.Len() != 0 {
 		t.Errorf("nobody asks: have %+v", w.l.Account(shop).Holdings())
 	}
-	if n := w.ops["Assign"]; n > 4 { // one at rest, and then one for each region
+	if n := w.ops["Assign"]; n > 3 {
 		t.Errorf("waking the shares took %d assignments", n)
 	}
 }
