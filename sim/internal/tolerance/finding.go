@@ -15,5 +15,12 @@ var ReturnedRate = Finding{
 	Row:  "A rate that is removed and added again can be exceeded.",
 }
 
+// RemovedReset concerns the former names of a key that was reset before cluster version 8, until that reset is
+// removed and the limit has had time to fill. To mend it would change what the logs of these clusters mean.
+var RemovedReset = Finding{
+	Name: "a reset before cluster version 8 refills the old name",
+	Row:  "Ending a reset with `limits rm` can give its key up to one extra burst.",
+}
+
 // Findings returns all known findings.
-func Findings() []Finding { return []Finding{ReturnedRate, NoOrder, ReusedEventID} }
+func Findings() []Finding { return []Finding{ReturnedRate, RemovedReset, NoOrder, ReusedEventID} }

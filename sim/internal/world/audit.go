@@ -26,6 +26,7 @@ type audit struct {
 	configs    []*ledger.Config // all so far
 	// returned says until when tolerance.ReturnedRate applies to a key.
 	returned map[quota.Key]quota.Micros
+	resets   oldResets
 
 	firstWrong string // describes the first wrong denial
 
@@ -58,6 +59,7 @@ type tally struct {
 
 func newAudit(w *World) *audit {
 	a := &audit{w: w, returned: map[quota.Key]quota.Micros{}}
+	a.resets.until = map[quota.Key]quota.Micros{}
 	a.watchLedger()
 	for _, k := range w.keys {
 		a.keys = append(a.keys, &tally{
@@ -83,11 +85,14 @@ func (w *World) violate(promise, format string, args ...any) {
 
 // violateFor is violate for the key of a rate, to which a known finding may apply.
 func (w *World) violateFor(promise string, k quota.Key, format string, args ...any) {
-	if w.loop.Now() >= w.audit.returned[k] {
+	switch now := w.loop.Now(); {
+	case now < w.audit.returned[k]:
+		w.meet(tolerance.ReturnedRate, promise+": "+format, args...)
+	case w.audit.resets.explain(promise, k, now):
+		w.meet(tolerance.RemovedReset, promise+": "+format, args...)
+	default:
 		w.violate(promise, format, args...)
-		return
 	}
-	w.meet(tolerance.ReturnedRate, promise+": "+format, args...)
 }
 
 // meet records a known finding, once in a run.

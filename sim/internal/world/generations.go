@@ -34,8 +34,7 @@ func (w *World) checkAnew(next *ledger.Config) {
 			w.violate("Anew", "configuration %d counts %s again, whose rate has ended", next.Version, k)
 		default:
 			w.count("rates that came back without a generation")
-			fills, _ := l.TimeTo(0, l.Burst)
-			w.audit.returned[k] = w.loop.Now() + quota.MicrosOf(w.plan.Timing.WakeAfter) + max(fills, l.Rate.Per)
+			w.audit.returned[k] = w.refilledAt(l)
 		}
 	}
 }

@@ -28,6 +28,7 @@ func (w *World) newRateChecker() *ratecheck.Checker {
 func (w *World) edited(b ledger.Batch) {
 	config := w.truth.Current()
 	w.checkAnew(config)
+	w.followResets(config)
 	w.audit.configs = append(w.audit.configs, config)
 	w.rates.Edited(config.Version, config.Rules(), w.sinceProposal(b))
 	if _, founds := b.Ops[0].(ledger.Found); founds {
