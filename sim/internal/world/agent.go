@@ -82,7 +82,8 @@ func (a *agent) start(in quota.Micros) {
 func (a *agent) newEnforcer() *enforce.Enforcer {
 	p := &a.region.w.plan
 	return enforce.New(enforce.Config{
-		Store: port{a}, Demand: a.demand, Clerk: a.rounds.newClerk(), WakeAfter: p.Timing.WakeAfter, Wall: a.wall,
+		Store: port{a}, Demand: a.demand, Clerk: a.rounds.newClerk(), WakeAfter: p.Timing.WakeAfter,
+		Wall:    a.wallForRequest,
 		Copies:  p.Prefetch,
 		Refresh: func(ctx context.Context) error { return a.local.Refresh(ctx) },
 		Owes:    func() { a.local.RefreshSoon() },

@@ -10,9 +10,11 @@ import (
 
 // caller waits for one decision of an agent.
 type caller struct {
-	ctx  context.Context
-	req  enforce.Request
-	wall quota.Micros // of the agent when the request came
+	ctx context.Context
+	req enforce.Request
+	// wall selects the request's fixed windows. It is the agent's time when the request first needed one, 0 before. That
+	// is when it came, unless its limit became a fixed window while it waited.
+	wall quota.Micros
 	// taken is what the store has taken of rates for the request.
 	taken []taken
 	came  quota.Micros
@@ -37,7 +39,7 @@ func (a *agent) decide(req enforce.Request, done func(d enforce.Decision, ok boo
 // decideVisit is decide for a request whose charges are noted in a visit.
 func (a *agent) decideVisit(v *visit, req enforce.Request, done func(d enforce.Decision, ok bool)) {
 	w := a.region.w
-	c := &caller{ctx: w.callerContext(), req: req, wall: a.wall(), came: w.loop.Now(), life: a.lives, visit: v, done: done}
+	c := &caller{ctx: w.callerContext(), req: req, came: w.loop.Now(), life: a.lives, visit: v, done: done}
 	c.config = a.config()
 	c.now = a.now()
 	if a.stopping {
@@ -46,6 +48,14 @@ func (a *agent) decideVisit(v *visit, req enforce.Request, done func(d enforce.D
 	}
 	a.serving++
 	a.serve(c, func() (enforce.Decision, *enforce.Wait, error) { return a.enforcer.Begin(c.ctx, a.now(), req) })
+}
+
+// wallForRequest is the enforcer's wall clock. It notes each request's first reading.
+func (a *agent) wallForRequest() quota.Micros {
+	if c := a.region.w.callerNow(); c != nil && c.wall == 0 {
+		c.wall = a.wall()
+	}
+	return a.wall()
 }
 
 // serve takes a request to its decision, or to its next wait. If the agent has ended, there is no decision.
