@@ -20,10 +20,10 @@ func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
 	o.Redis.reread = s.Reread
 	root.AddCommand(&cobra.Command{
 		Use: "check-redis", Short: "Check whether a Redis server is compatible", Args: cobra.NoArgs,
-		Long: "check-redis connects with the settings of an agent, counts a rate and a budget, and logs\n" +
-			"the warnings that an agent would. It uses keys of its own and removes them, so a region\n" +
-			"may be running there.\n\n" +
-			"The exit code is 0 if agents can use the server, 1 if they cannot, and 3 if it is not reached.",
+		Long: "check-redis connects with an agent's settings, exercises a rate limit and a budget, and logs the\n" +
+			"warnings that an agent would. It uses temporary keys, so it is safe to run against a live\n" +
+			"region.\n\n" +
+			"Exit codes: 0 the server is compatible, 1 it is not, 3 it is unreachable.",
 		Example: "  quorate-agent check-redis --redis rediss://cache.example.com:6379 --redis-password-file token\n" +
 			"  quorate-agent check-redis --config agent.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {

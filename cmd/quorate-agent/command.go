@@ -30,47 +30,47 @@ const whatToDo = "See quorate-agent --help. `quorate-agent config show --origin`
 
 // options are the settings of the agent. defaults returns their default values.
 type options struct {
-	Region       string   `key:"region" usage:"name of this region, as registered at the coordinator"`
-	Agent        string   `key:"agent" usage:"name of this agent, unique among all agents (default: the name in its certificate, or else the host name, and a random part)"`
+	Region       string   `key:"region" usage:"name of this region, as registered with the coordinators"`
+	Agent        string   `key:"agent" usage:"unique name of this agent (default: the name in its certificate, or else the host name, plus a random suffix)"`
 	Coordinators []string `key:"coordinators" usage:"gRPC addresses of all coordinator nodes"`
 
 	Redis redisOptions
 
-	GRPCAddr   string   `key:"grpc_addr" usage:"address of Envoy's rate limit service, empty for none"`
-	HTTPAddr   string   `key:"http_addr" usage:"address of /json, /v1/check and /v1/settle, empty for none"`
-	AdminAddr  string   `key:"admin_addr" usage:"address of metrics, health, explain and pprof, without authentication; :6070 lets everybody in who reaches this machine; empty for none"`
-	AdminHosts []string `key:"admin_hosts" usage:"DNS names by which admin_addr is reached, as a.example.com,*.example.net; IP addresses, localhost and names of services (*.svc, *.local, *.internal) need no entry"`
-	Token      string   `key:"client_token" secret:"true" usage:"token that clients send (Authorization: Bearer TOKEN) to use /v1/settle and to give tokens back; without it only clients with certificates can"`
+	GRPCAddr   string   `key:"grpc_addr" usage:"listen address of the Envoy rate limit service (RLS); empty disables it"`
+	HTTPAddr   string   `key:"http_addr" usage:"listen address of the HTTP API (/json, /v1/check, /v1/settle); empty disables it"`
+	AdminAddr  string   `key:"admin_addr" usage:"listen address for metrics, health checks, explain and pprof, without authentication; :6070 exposes it on all interfaces; empty disables it"`
+	AdminHosts []string `key:"admin_hosts" usage:"host names that admin_addr accepts, like a.example.com,*.example.net; IP addresses, localhost and service names (*.svc, *.local, *.internal) are always accepted"`
+	Token      string   `key:"client_token" secret:"true" usage:"token that authorizes /v1/settle and refunds (Authorization: Bearer TOKEN); without it, they require a client certificate"`
 
-	TrustQuery     bool     `key:"trust_query" usage:"accept hits and override in the query of /v1/check; only if no gateway writes text of its clients into it unescaped. Clients with client_token can always send them"`
-	TrustedProxies []string `key:"trusted_proxies" usage:"addresses or networks of proxies before the gateways that ask /v1/check, like 10.0.0.0/8; client:ip is the last address in X-Forwarded-For that is none of them"`
-	IPv6Bits       int      `key:"ipv6_prefix_length" usage:"how many bits of an IPv6 address client:ip counts, from 1 to 128"`
+	TrustQuery     bool     `key:"trust_query" usage:"accept hits and override in the query string of /v1/check; safe only if every gateway escapes client input. Clients with client_token can always send them"`
+	TrustedProxies []string `key:"trusted_proxies" usage:"IP addresses or CIDR ranges of proxies in front of the gateways that call /v1/check, like 10.0.0.0/8; client:ip is the last untrusted address in X-Forwarded-For"`
+	IPv6Bits       int      `key:"ipv6_prefix_length" usage:"prefix length by which client:ip groups IPv6 addresses, from 1 to 128"`
 
-	Headers      []string `key:"headers" usage:"header fields in replies of the rate limit service: x-ratelimit, ietf, retry-after, reason, delay, or all of these; explain: the reason for each descriptor; epoch: X-RateLimit-Reset as a Unix time (in /v1/check, too)"`
-	Metadata     bool     `key:"metadata" usage:"add the rules that decided to replies of the rate limit service, as dynamic metadata"`
-	EnvoyMetrics bool     `key:"envoyproxy_metrics" usage:"also export metrics with the names of envoyproxy/ratelimit, ratelimit_service_rate_limit_total_hits and so on, for dashboards that exist"`
-	Reflection   bool     `key:"reflection" usage:"let gRPC tools list the services"`
+	Headers      []string `key:"headers" usage:"response headers of the rate limit service: x-ratelimit, ietf, retry-after, reason, delay, or all of these; explain: the reason for each descriptor; epoch: X-RateLimit-Reset as a Unix timestamp (also in /v1/check)"`
+	Metadata     bool     `key:"metadata" usage:"return the deciding rules as dynamic metadata in responses of the rate limit service"`
+	EnvoyMetrics bool     `key:"envoyproxy_metrics" usage:"also export metrics under the names of envoyproxy/ratelimit, like ratelimit_service_rate_limit_total_hits, for existing dashboards"`
+	Reflection   bool     `key:"reflection" usage:"enable gRPC server reflection"`
 	ShadowMode   bool     `key:"shadow_mode" usage:"dry run: admit every request, and count those over a limit"`
-	Exact        bool     `key:"exact" usage:"ask Redis for every request; by default, agents prefetch tokens of busy keys and remember denials, for 0.1 seconds"`
+	Exact        bool     `key:"exact" usage:"call Redis for every request; by default, agents prefetch tokens for hot keys and cache denials for 0.1 seconds"`
 	QuotaMode    bool     `key:"quota_mode" usage:"treat every rule as a quota rule: deny only when all rules of a request deny"`
-	DenialLog    int      `key:"denial_log" usage:"how many denials to log a second on average, with their reasons, at most 1000; values of descriptors only if the rule has denial_log_values (default: 0, none)"`
+	DenialLog    int      `key:"denial_log" usage:"average number of denials to log per second, with their reasons, at most 1000; descriptor values appear only if the rule sets denial_log_values (default: 0, none)"`
 
-	Cert       string `key:"tls_cert" usage:"PEM file with this agent's certificate for the coordinators, made by quoratectl certs issue; turns TLS on"`
-	Key        string `key:"tls_key" usage:"PEM file with the key of that certificate"`
-	CA         string `key:"tls_ca" usage:"PEM file with the CA of the coordinators"`
-	ServerCert string `key:"grpc_tls_cert" usage:"PEM file with the certificate of the rate limit service; turns TLS on"`
-	ServerKey  string `key:"grpc_tls_key" usage:"PEM file with the key of that certificate"`
-	ServerCA   string `key:"grpc_tls_ca" usage:"PEM file with the CA that must have signed the certificates of clients of the rate limit service"`
-	HTTPCert   string `key:"http_tls_cert" usage:"PEM file with the certificate of http_addr; turns TLS on"`
-	HTTPKey    string `key:"http_tls_key" usage:"PEM file with the key of that certificate"`
-	HTTPCA     string `key:"http_tls_ca" usage:"PEM file with the CA that must have signed the certificates of clients of http_addr"`
+	Cert       string `key:"tls_cert" usage:"PEM client certificate for the coordinators, from quoratectl certs issue; enables mTLS"`
+	Key        string `key:"tls_key" usage:"PEM private key of that certificate"`
+	CA         string `key:"tls_ca" usage:"PEM CA certificate that verifies the coordinators"`
+	ServerCert string `key:"grpc_tls_cert" usage:"PEM server certificate for the rate limit service; enables TLS"`
+	ServerKey  string `key:"grpc_tls_key" usage:"PEM private key of that certificate"`
+	ServerCA   string `key:"grpc_tls_ca" usage:"PEM CA certificate that verifies clients of the rate limit service; enables mTLS"`
+	HTTPCert   string `key:"http_tls_cert" usage:"PEM server certificate for http_addr; enables TLS"`
+	HTTPKey    string `key:"http_tls_key" usage:"PEM private key of that certificate"`
+	HTTPCA     string `key:"http_tls_ca" usage:"PEM CA certificate that verifies clients of http_addr; enables mTLS"`
 
 	OldCert string `key:"coordinator_tls_cert" deprecated:"tls_cert" usage:"PEM file with this agent's certificate for the coordinators; needs no identity"`
-	OldKey  string `key:"coordinator_tls_key" deprecated:"tls_key" usage:"PEM file with the key of that certificate"`
+	OldKey  string `key:"coordinator_tls_key" deprecated:"tls_key" usage:"PEM private key of that certificate"`
 	OldCA   string `key:"coordinator_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA of the coordinators, whose certificates must name their hosts; turns TLS on"`
 
-	DrainDelay time.Duration `key:"drain_delay" usage:"how long to serve after SIGTERM or Ctrl-C while /readyz fails, so that load balancers notice: two of their polling intervals, as 5s (default: 0s, stop at once)"`
-	Drain      time.Duration `key:"drain" usage:"how long a shutdown waits for requests in flight"`
+	DrainDelay time.Duration `key:"drain_delay" usage:"how long to keep serving after SIGTERM or Ctrl-C while /readyz fails; allow two of the load balancer's health check intervals, like 5s (default: 0s, stop immediately)"`
+	Drain      time.Duration `key:"drain" usage:"how long a graceful shutdown waits for in-flight requests"`
 
 	Log logging.Options
 }
@@ -89,14 +89,14 @@ func command() *cobra.Command {
 		"quorate-agent answers Envoy's rate limit service (gRPC) and HTTP clients from the\n"+
 			"region's own Redis, and exchanges quota with the coordinator in the background.\n"+
 			"Variables of envoyproxy/ratelimit work: REDIS_URL, GRPC_PORT, GRPC_SERVER_USE_TLS,\n"+
-			"SHADOW_MODE and so on. Where there is no such setting, there is a warning, or the agent\n"+
-			"does not start.\n\n"+
+			"SHADOW_MODE and so on. An unsupported variable causes a warning, or prevents the agent\n"+
+			"from starting.\n\n"+
 			"It sends OpenTelemetry traces if OTEL_EXPORTER_OTLP_ENDPOINT or TRACING_ENABLED is set.\n\n"+
 			"It starts without Redis and without a coordinator. It is ready (/readyz) when it\n"+
-			"has got rules from one of them.\n\n"+
+			"has loaded rules from one of them.\n\n"+
 			"After SIGTERM or Ctrl-C, /readyz fails and the agent keeps serving for --drain-delay.\n"+
-			"Then it answers the requests in flight and stops. The last agent of a region returns\n"+
-			"the region's leases. A second signal stops the agent at once.")
+			"Then it finishes in-flight requests and stops. The last agent of a region returns\n"+
+			"the region's leases. A second signal stops the agent immediately.")
 	root.Example = "  quorate-agent --region eu --coordinators c1:7600,c2:7600,c3:7600 --redis redis://localhost:6379\n" +
 		"  QUORATE_REGION=eu quorate-agent --config agent.yaml"
 	s := settings.New(&o)

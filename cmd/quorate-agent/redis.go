@@ -15,19 +15,19 @@ import (
 type redisOptions struct {
 	URL              string        `key:"redis" secret:"url" usage:"the region's Redis: redis://, rediss:// or unix:// URL, redis+sentinel://S1,S2,S3/PRIMARY, redis+cluster://H1,H2,H3 (rediss+ for TLS), or embedded to try it without Redis"`
 	Prefix           string        `key:"redis_prefix" usage:"prefix of all keys in Redis"`
-	Username         string        `key:"redis_username" usage:"ACL user in Redis, instead of one in the URL"`
-	Password         string        `key:"redis_password" secret:"true" usage:"password in Redis, instead of one in the URL; a file is read for each new connection"`
-	SentinelUsername string        `key:"redis_sentinel_username" usage:"ACL user at the sentinels"`
-	SentinelPassword string        `key:"redis_sentinel_password" secret:"true" usage:"password at the sentinels"`
-	CA               string        `key:"redis_tls_ca" usage:"PEM file with the CA of Redis (default: the CAs of this machine)"`
-	Cert             string        `key:"redis_tls_cert" usage:"PEM file with this agent's certificate for Redis"`
-	Key              string        `key:"redis_tls_key" usage:"PEM file with the key of that certificate"`
-	ServerName       string        `key:"redis_tls_server_name" usage:"host name in the certificate of Redis (default: the host in redis)"`
-	AnyHost          bool          `key:"redis_tls_skip_hostname" usage:"accept a certificate of Redis for any host, if the CA signed it"`
-	Anyone           bool          `key:"redis_tls_insecure_skip_verify" usage:"accept any certificate of Redis; an attacker in the network can then read and change all limits"`
-	Durable          bool          `key:"redis_durable" usage:"Redis keeps its data when it restarts or fails over (appendonly yes): buckets then go on, and what it forgets can be spent again"`
-	PoolSize         int           `key:"redis_pool_size" usage:"connections to Redis, or to each node of a Redis cluster (default: 10 per CPU)"`
-	Timeout          time.Duration `key:"redis_timeout" usage:"how long a request waits for Redis before on_store_failure decides; if that would deny it, it waits up to 250ms (default: 25ms)"`
+	Username         string        `key:"redis_username" usage:"Redis ACL user; overrides the one in the URL"`
+	Password         string        `key:"redis_password" secret:"true" usage:"Redis password; overrides the one in the URL; a password file is reread for each new connection"`
+	SentinelUsername string        `key:"redis_sentinel_username" usage:"ACL user for Redis Sentinel"`
+	SentinelPassword string        `key:"redis_sentinel_password" secret:"true" usage:"password for Redis Sentinel"`
+	CA               string        `key:"redis_tls_ca" usage:"PEM CA certificate that verifies Redis (default: the system's CAs)"`
+	Cert             string        `key:"redis_tls_cert" usage:"PEM client certificate for mTLS with Redis"`
+	Key              string        `key:"redis_tls_key" usage:"PEM private key of that certificate"`
+	ServerName       string        `key:"redis_tls_server_name" usage:"host name expected in the Redis certificate (default: the host in redis)"`
+	AnyHost          bool          `key:"redis_tls_skip_hostname" usage:"verify the CA of the Redis certificate, but not its host name"`
+	Anyone           bool          `key:"redis_tls_insecure_skip_verify" usage:"do not verify the Redis certificate; an attacker on the network can then read and change all limits"`
+	Durable          bool          `key:"redis_durable" usage:"trust Redis persistence (appendonly yes): buckets survive a restart or failover, and tokens in lost writes can be spent again"`
+	PoolSize         int           `key:"redis_pool_size" usage:"connection pool size, per node with Redis Cluster (default: 10 per CPU)"`
+	Timeout          time.Duration `key:"redis_timeout" usage:"how long a request waits for Redis before on_store_failure applies; if that would deny it, it waits up to 250ms (default: 25ms)"`
 
 	// reread is Settings.Reread, nil without settings.
 	reread func(key string) func() string

@@ -32,45 +32,45 @@ const whatToDo = "See quorate-coordinator --help. `quorate-coordinator config sh
 
 // options are the settings of a node. defaults returns their default values.
 type options struct {
-	Node           string           `key:"node" usage:"name of this node; never changes"`
-	DataDir        string           `key:"data_dir" usage:"directory for log and snapshots; each node needs its own"`
-	InitialCluster string           `key:"initial_cluster" usage:"the nodes of a new cluster as NODE=HOST:PORT,… with their raft addresses, the same on all of them; a node that comes later finds the cluster by it"`
+	Node           string           `key:"node" usage:"permanent name of this node"`
+	DataDir        string           `key:"data_dir" usage:"directory for the Raft log and snapshots; each node needs its own"`
+	InitialCluster string           `key:"initial_cluster" usage:"nodes that bootstrap a new cluster, with their Raft addresses, as NODE=HOST:PORT,…; the same on all of them; a node that joins later uses it to discover the cluster"`
 	Regions        map[string]int64 `key:"regions" usage:"regions of a new cluster with their weights, as us=1,eu=1; the same on all nodes; use quoratectl regions to change them later"`
 	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; 1 admits agents of release 0.1.0; use quoratectl cluster upgrade to raise it later (default: the newest, or that of the backup)"`
-	Restore        string           `key:"restore" usage:"backup of a lost cluster, from quoratectl cluster backup; a new cluster goes on in its place; all of its nodes need the file"`
-	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"largest backup that is read, in MiB without compression"`
-	RestoreWait    bool             `key:"restore_wait" usage:"a new node waits for the file in restore; the command receive writes it"`
-	Rules          string           `key:"rules" usage:"where the rules come from: a directory of documents (*.yaml, *.json), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; empty: use quoratectl rules apply"`
-	Dialect        string           `key:"dialect" usage:"dialect of the documents in rules that name none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
-	MergeDomains   bool             `key:"merge_domains" usage:"join the documents of the directory that have the same domain, as merge: true in each does"`
-	RulesShared    bool             `key:"rules_shared" usage:"all nodes have the same directory of rules, like a ConfigMap: then it counts also if it has changed while they did not run"`
+	Restore        string           `key:"restore" usage:"backup file from quoratectl cluster backup, to restore a lost cluster into a new one; every node needs the file"`
+	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"maximum uncompressed size of a backup, in MiB"`
+	RestoreWait    bool             `key:"restore_wait" usage:"make a new node wait until the restore file exists; the receive command writes it"`
+	Rules          string           `key:"rules" usage:"source of the rules: a directory of documents (*.yaml, *.json), or xDS servers like Envoy Gateway as xds://HOST:PORT?certs=DIR,…; if empty, use quoratectl rules apply"`
+	Dialect        string           `key:"dialect" usage:"dialect of rule documents that declare none: quorate, or envoyproxy to count as envoyproxy/ratelimit does (default: quorate for a directory, envoyproxy for xDS servers)"`
+	MergeDomains   bool             `key:"merge_domains" usage:"merge documents with the same domain, as if each had merge: true"`
+	RulesShared    bool             `key:"rules_shared" usage:"all nodes share the rules directory, as with a ConfigMap, so changes made while they were stopped are applied too"`
 
-	LocalFirstKeys int `key:"local_first_keys" usage:"keys of local-first rates that the leader remembers, 46 bytes each"`
+	LocalFirstKeys int `key:"local_first_keys" usage:"maximum number of keys of local-first rate limits that the leader tracks, 46 bytes each"`
 
-	RaftAddr      string   `key:"raft_addr" usage:"address to listen on for the other nodes"`
-	RaftAdvertise string   `key:"raft_advertise" usage:"address at which the other nodes reach this one (default: the one in initial_cluster, or raft_addr)"`
-	GRPCAddr      string   `key:"grpc_addr" usage:"address to listen on for agents and quoratectl"`
-	GRPCAdvertise string   `key:"grpc_advertise" usage:"address at which agents reach this node (default: grpc_addr, with the host of raft_advertise if it has none)"`
-	AdminAddr     string   `key:"admin_addr" usage:"address of metrics, health and pprof, without authentication; :7680 lets everybody in who reaches this machine; empty for none"`
-	AdminHosts    []string `key:"admin_hosts" usage:"DNS names by which admin_addr is reached, as a.example.com,*.example.net; IP addresses, localhost and names of services (*.svc, *.local, *.internal) need no entry"`
-	APIAddr       string   `key:"api_addr" usage:"address of the HTTP API for billing systems, like :7690; without TLS it listens on loopback only; empty for none"`
-	Reflection    bool     `key:"reflection" usage:"let gRPC tools list the services"`
+	RaftAddr      string   `key:"raft_addr" usage:"listen address for Raft peers"`
+	RaftAdvertise string   `key:"raft_advertise" usage:"address advertised to Raft peers (default: the one in initial_cluster, or raft_addr)"`
+	GRPCAddr      string   `key:"grpc_addr" usage:"listen address for agents and quoratectl"`
+	GRPCAdvertise string   `key:"grpc_advertise" usage:"address advertised to agents (default: grpc_addr, with the host of raft_advertise if it has none)"`
+	AdminAddr     string   `key:"admin_addr" usage:"listen address for metrics, health checks and pprof, without authentication; :7680 exposes it on all interfaces; empty disables it"`
+	AdminHosts    []string `key:"admin_hosts" usage:"host names that admin_addr accepts, like a.example.com,*.example.net; IP addresses, localhost and service names (*.svc, *.local, *.internal) are always accepted"`
+	APIAddr       string   `key:"api_addr" usage:"listen address of the billing HTTP API, like :7690; loopback only without TLS; empty disables it"`
+	Reflection    bool     `key:"reflection" usage:"enable gRPC server reflection"`
 
-	WebhookURL    string `key:"webhook_url" secret:"url" usage:"address that gets the events of customers; the same on all nodes"`
-	WebhookSecret string `key:"webhook_secret" secret:"true" usage:"secret that signs these events, as whsec_ and base64 (Standard Webhooks); give two with a space between while it changes"`
+	WebhookURL    string `key:"webhook_url" secret:"url" usage:"URL of the webhook that receives billing events; the same on all nodes"`
+	WebhookSecret string `key:"webhook_secret" secret:"true" usage:"webhook signing secret, as whsec_ and base64 (Standard Webhooks); to rotate it, give two separated by a space"`
 
-	WebhookEvents []string `key:"webhook_events" usage:"types of events that the webhook gets; without it, all"`
+	WebhookEvents []string `key:"webhook_events" usage:"event types to send to the webhook (default: all)"`
 
-	Cert string `key:"tls_cert" usage:"PEM file with this node's certificate, made by quoratectl certs issue; turns TLS on, for nodes, agents and quoratectl"`
-	Key  string `key:"tls_key" usage:"PEM file with the key of that certificate"`
-	CA   string `key:"tls_ca" usage:"PEM file with the CA that has signed the certificates of all nodes, agents and operators"`
+	Cert string `key:"tls_cert" usage:"PEM certificate of this node, from quoratectl certs issue; enables mTLS for peers, agents and quoratectl"`
+	Key  string `key:"tls_key" usage:"PEM private key of that certificate"`
+	CA   string `key:"tls_ca" usage:"PEM CA certificate that verifies all nodes, agents and operators"`
 
 	Deprecated deprecatedTLS
 
-	Heartbeat time.Duration `key:"raft_heartbeat" usage:"how long a follower waits for the leader before an election; with more than 2s, leases can expire meanwhile"`
-	Apply     time.Duration `key:"raft_apply" usage:"how long a change may take before its outcome counts as unknown"`
+	Heartbeat time.Duration `key:"raft_heartbeat" usage:"heartbeat timeout, after which a follower starts a leader election; above 2s, leases can expire during a failover"`
+	Apply     time.Duration `key:"raft_apply" usage:"commit timeout, after which the outcome of a change is unknown"`
 	Stall     time.Duration `key:"raft_stall" usage:"stop the node if a disk write or a commit takes longer (default: 5 times raft_heartbeat, at least 10s)"`
-	Drain     time.Duration `key:"drain" usage:"how long each step of a shutdown may take"`
+	Drain     time.Duration `key:"drain" usage:"timeout for each step of a graceful shutdown"`
 
 	Log logging.Options
 }
@@ -86,14 +86,14 @@ func defaults() options {
 func command() *cobra.Command {
 	o := defaults()
 	root := cli.Root("quorate-coordinator", "Divide global rate limits among regions",
-		"quorate-coordinator is one node of the coordinator. Start three of them with the\n"+
+		"quorate-coordinator is one Raft node of the control plane. Start three with the\n"+
 			"same --initial-cluster. When all are running, they elect a leader. Give agents and\n"+
 			"quoratectl the gRPC addresses of all nodes.\n\n"+
-			"A node with an empty data directory that is started later waits until you admit it\n"+
-			"with quoratectl cluster add, or cluster replace in place of a node that is lost.\n\n"+
+			"A node with an empty data directory that is started later waits until you add it\n"+
+			"with quoratectl cluster add, or with cluster replace if it replaces a lost node.\n\n"+
 			"A node is ready (/readyz) when it knows a leader. With --rules the cluster must also\n"+
-			"have rules, and until then agents are not ready either. If the first rules have a\n"+
-			"mistake or do not come, /readyz, the log and quoratectl doctor say why.")
+			"have rules, and until then agents are not ready either. If the first rules are\n"+
+			"invalid or missing, /readyz, the log and quoratectl doctor say why.")
 	root.Example = "  quorate-coordinator --node c1 --data-dir /var/lib/quorate --initial-cluster c1=c1:7601,c2=c2:7601,c3=c3:7601 --regions us=1,eu=1\n" +
 		"  QUORATE_NODE=c1 quorate-coordinator --config coordinator.yaml"
 	s := settings.New(&o)

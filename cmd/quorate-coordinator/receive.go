@@ -18,10 +18,10 @@ import (
 
 func receiveCommand(o *options, s *settings.Settings) *cobra.Command {
 	return &cobra.Command{
-		Use: "receive", Short: "Take a backup from standard input, for a node that waits for one", Args: cobra.NoArgs,
-		Long: "Run this with the settings of a new node that has --restore FILE and --restore-wait. It checks\n" +
-			"the backup, which may be compressed, and only then gives it the name FILE. So a backup gets\n" +
-			"into a container that has no shell. Send the same backup to all nodes.",
+		Use: "receive", Short: "Read a backup from standard input, for a node that is waiting to restore", Args: cobra.NoArgs,
+		Long: "Run this with the settings of a new node that has --restore FILE and --restore-wait. It\n" +
+			"validates the backup, which may be compressed, and then saves it as FILE. Use it to copy a\n" +
+			"backup into a container that has no shell. Send the same backup to all nodes.",
 		Example: "  kubectl exec -i quorate-0 -- quorate-coordinator receive <backup.json.gz",
 		RunE: func(c *cobra.Command, _ []string) error {
 			const help = "See quorate-coordinator receive --help."

@@ -19,14 +19,13 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 	var lost []string
 	c := &cobra.Command{
 		Use: "recover", Short: "Recover from a permanent loss of quorum", Args: cobra.NoArgs,
-		Long: "Run this with the settings of a node that still has its data, while the node is stopped.\n" +
-			"Choose the node with the highest APPLIED in the last `quoratectl cluster status`: changes\n" +
-			"that only the lost nodes had are lost. The node becomes the only member of the cluster.\n" +
-			"Start it, start the others with empty data directories, and admit each of them with\n" +
-			"`quoratectl cluster add`.\n\n" +
-			"Without --yes the command changes nothing and says what it would do. It refuses if enough\n" +
-			"nodes run to go on without it, or if a node accepts connections but does not answer. Name\n" +
-			"such nodes with --lost. They must never run again with their data.",
+		Long: "Stop a surviving node, and run this with its settings. Choose the node with the highest APPLIED\n" +
+			"in the last `quoratectl cluster status`, because changes that were not replicated to it are\n" +
+			"lost. It becomes the only member of the cluster. Start it, start the others with empty data\n" +
+			"directories, and add each of them with `quoratectl cluster add`.\n\n" +
+			"Without --yes this is a dry run. The command fails if the other nodes still have a quorum, or if\n" +
+			"a node accepts connections but does not respond. Name such hung nodes with --lost. They must\n" +
+			"never run again with their data.",
 		Example: "  quorate-coordinator recover --config coordinator.yaml\n" +
 			"  quorate-coordinator recover --config coordinator.yaml --lost n1,n2 --yes",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -54,7 +53,7 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().BoolVar(&yes, "yes", false, "do it")
-	c.Flags().StringSliceVar(&lost, "lost", nil, "nodes that hang and will never run again with their data, as NODE,NODE")
+	c.Flags().BoolVar(&yes, "yes", false, "perform the recovery, instead of a dry run")
+	c.Flags().StringSliceVar(&lost, "lost", nil, "hung nodes that will never run again with their data, as NODE,NODE")
 	return c
 }

@@ -47,17 +47,17 @@ func command() *cobra.Command {
 		`quorate-dev runs two regions in one process, without Redis, and enforces the limits
 of your rule documents over both. From a directory it takes *.yaml, *.yml and *.json files.
 
-Edit the rules and save: they apply at once. If there is a mistake, quorate-dev prints
-file and line, and the old rules stay in effect. All buckets are in memory: after the
-next start every key has all its tokens again.
+The rules are reloaded when you save them. If they are invalid, quorate-dev prints the
+file and line, and the old rules stay in effect. All state is in memory, so a restart
+resets every limit.
 
-A web page shows how the regions share each limit. Its buttons partition a region, and
+A web console shows how the regions share each limit. Its buttons partition a region, and
 stop the coordinator for some seconds. To partition a region from a terminal, run this
-(off=false connects it again):
+(off=false reconnects it):
 
   curl -X POST -H 'Sec-Fetch-Site: none' 'localhost:7680/console/cut?region=eu&off=true'
 
-/v1/settle needs the header field "Authorization: Bearer test".
+/v1/settle needs the header "Authorization: Bearer test".
 
 quoratectl works without settings. If it changes the rules, that holds until you edit a
 document. In production, use quorate-coordinator and quorate-agent.`)
@@ -80,16 +80,19 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f.SortFlags = false
 	f.StringSliceVar(&o.regions, "regions", []string{"us", "eu"}, "`NAMES` of the regions")
 	f.Var(&o.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
-	f.BoolVar(&o.input.MergeDomains, "merge-domains", false, "join documents with the same domain, as merge: true in each does")
+	f.BoolVar(&o.input.MergeDomains, "merge-domains", false,
+		"merge documents with the same domain, as if each had merge: true")
 	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; Envoy's rate limit service (gRPC) has the next port,\nand the ports of each further region are 10 higher; 0 takes free ports")
 	f.Uint16Var(&o.coordinatorPort, "coordinator-port", defaultCoordinatorPort, "`PORT` for quoratectl; 0 takes a free port")
-	f.Uint16Var(&o.consolePort, "console-port", 7680, "`PORT` of the web page; if it is in use, the page gets a free one")
+	f.Uint16Var(&o.consolePort, "console-port", 7680,
+		"`PORT` of the web console; falls back to a free port if it is in use")
 	f.Uint16Var(&o.apiPort, "api-port", defaultAPIPort, "`PORT` of the HTTP API for billing systems, on 127.0.0.1; if it is in use, or only --coordinator-port is changed,\nthe API gets a free one")
-	f.StringVar(&o.webhookURL, "webhook-url", "", "send the events of customers to this `URL`, signed with the secret "+webhookSecret)
+	f.StringVar(&o.webhookURL, "webhook-url", "",
+		"send billing events to this `URL`, signed with the secret "+webhookSecret)
 	f.StringSliceVar(&o.webhookEvents, "webhook-events", nil, "send only events of these `TYPES`, like period.ended")
 	f.StringVar(&o.host, "host", "127.0.0.1", "`ADDRESS` to listen on; 0.0.0.0 also accepts other machines and containers")
 	f.StringVar(&o.readyFile, "ready-file", "", "write the addresses as JSON to this `FILE` when the regions are ready, and remove it at the end")
-	f.StringVar(&o.logLevel, "log-level", "warn", "least severe `LEVEL` to log: debug, info, warn or error")
+	f.StringVar(&o.logLevel, "log-level", "warn", "minimum log `LEVEL`: debug, info, warn or error")
 	return c
 }
 

@@ -38,15 +38,15 @@ func agentBenchCommand() *cobra.Command {
 	var o agentBenchOptions
 	c := &cobra.Command{
 		Use:   "bench-agent",
-		Short: "Measure what a decision of an agent costs on this machine",
-		Long: `bench-agent first measures jobs, in which the CPU time of all processes counts. The "real job"
-has a rate and a monthly budget for each customer, in three regions with three coordinators.
-The others are "real job at 150 a second", "rate alone", "real job with records" and "rates on
-a cluster". "visitors" are new IP addresses under a small limit with local_first, beside
-"strict visitors"; both also have a job "… at 500 a second". "pages over distance" and "real
-job over distance" show how long a decision takes in the farthest region, with round trips of
-80 to 240 ms. "latency at 300 a second", and the same at 1000 and 2000, show the tail latency
-of the real job.
+		Short: "Benchmark an agent's throughput, latency and CPU cost",
+		Long: `bench-agent first runs end-to-end jobs, which include the CPU time of all processes. The
+"real job" is a rate limit plus a monthly quota per customer, in three regions with three
+coordinators. Its variants are "real job at 150 a second", "rate alone",
+"real job with records" and "rates on a cluster". "visitors" sends new IP addresses to a
+small local_first limit, and "strict visitors" to a strict one; both have a variant
+"… at 500 a second". "pages over distance" and "real job over distance" measure latency in
+the farthest region, with round trips of 80 to 240 ms. "latency at 300 a second", and the
+same at 1000 and 2000, measure the tail latency of the real job.
 
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Give --binaries for figures that you publish: this program's own coordinators log more.
@@ -79,9 +79,9 @@ On a busy machine, use only the ratios.`,
 	f.StringArrayVar(&o.workloads, "workload", nil, "only the job or workload of this `NAME`; may be repeated")
 	f.StringArrayVar(&o.systems, "system", nil, "only the system of this `NAME`, and nothing in process; may be repeated")
 	f.BoolVar(&o.fullLoad, "full-load-only", false, "do not measure at half and at a tenth of the best rate")
-	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "how many callers ask at the same time")
-	f.IntVar(&o.rounds, "rounds", 3, "how often everything is measured")
-	f.DurationVar(&o.time, "time", time.Second, "how long one measurement of a workload takes")
+	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "numbers of concurrent callers")
+	f.IntVar(&o.rounds, "rounds", 3, "number of times to repeat each measurement")
+	f.DurationVar(&o.time, "time", time.Second, "duration of one measurement of a workload")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server of this shell `COMMAND`; it gets its Redis in $REDIS and the port to open in $PORT")
 	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; "+
 		"with --system, of the agent that is last in the table; workloads then ignore --binaries")

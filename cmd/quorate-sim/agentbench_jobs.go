@@ -20,10 +20,10 @@ type jobOptions struct {
 }
 
 func (o *jobOptions) addFlags(f *pflag.FlagSet) {
-	f.IntVar(&o.customers, "customers", 100_000, "how many customers a job has")
-	f.DurationVar(&o.time, "job-time", 5*time.Second, "how long one measurement of a job takes")
+	f.IntVar(&o.customers, "customers", 100_000, "number of customers in a job")
+	f.DurationVar(&o.time, "job-time", 5*time.Second, "duration of one measurement of a job")
 	f.DurationVar(&o.warmUp, "warm-up", time.Minute,
-		"before a job each customer makes one request; this is the longest time for that")
+		"maximum duration of the warm-up, in which each customer makes one request")
 	f.StringVar(&o.profiles, "profiles", "",
 		"write CPU profiles of an agent and of the leading coordinator into `DIR`, from one more round of each job")
 }

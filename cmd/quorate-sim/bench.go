@@ -40,7 +40,7 @@ func benchCommand() *cobra.Command {
 		Use:   "bench",
 		Short: "Measure wrong denials and overshoot against other approaches",
 		Long: `bench sends the same requests in virtual time to quorate and to three other designs:
-each region has a fixed part of the limit (static), each region has the whole limit
+each region has a fixed share of the limit (static), each region has the whole limit
 (independent), and regions tell each other what they have admitted (gossip). For each
 design it prints how many requests are denied that one central bucket would admit (wrong
 denials), and how much is admitted beyond the limit (overshoot). All values are medians
@@ -49,7 +49,7 @@ over the seeds.
 Ctrl-C ends it early and prints the finished workloads. Files are written only if all
 workloads are finished.
 
-Exit code 1 means that quorate broke a promise. A missed goal is marked, but it is not a
+Exit code 1 means that a guarantee was violated. A missed goal is marked, but is not a
 failure.`,
 		Example: `  quorate-sim bench
   quorate-sim bench --workload 'follow the sun' --workload 'flash crowd 10x' --seeds 1 -o json

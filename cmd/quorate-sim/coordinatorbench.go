@@ -25,12 +25,12 @@ func coordinatorBenchCommand() *cobra.Command {
 	var format output.Format
 	c := &cobra.Command{
 		Use:   "bench-coordinator",
-		Short: "Measure what busy keys cost at the coordinators on this machine",
-		Long: `bench-coordinator starts three coordinators and plays three regions.
+		Short: "Benchmark the coordinators with many active keys",
+		Long: `bench-coordinator starts three coordinators and simulates three regions.
 
-For rates, each key has requests in one region, which needs more than its standing share.
-It prints how many reports and lease changes a second the leader handles, its CPU time,
-and the memory of an account.
+For rate limits, each key has traffic in one region, above its standing share (what a
+region may use without coordination). It prints the leader's throughput in reports and
+lease changes per second, its CPU time, and the memory per account.
 
 For budgets, it opens accounts and keeps some of them active, also during a snapshot and
 after the leader is killed. It prints the memory of an account, the CPU time of the leader,
@@ -64,7 +64,7 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 			return output.Write(c.OutOrStdout(), format, all, all.WriteTable)
 		},
 	}
-	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "how many keys of a rate are busy")
+	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "number of active rate limit keys")
 	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account, or a record")
 	c.Flags().IntVar(&budgets.Active, "active", 20_000, fmt.Sprintf("how many keys of a budget spend something each second; with --only customers %d unless it is set", activeCustomers))
 	c.Flags().BoolVar(&budgets.Snapshot, "snapshot", true, "measure a snapshot of the budgets, for which each node writes 256 MiB of log")

@@ -26,27 +26,26 @@ func liveCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "live [SCENARIO]",
 		Short: "Enforce limits on real processes on this machine, under load and faults",
-		Long: `live starts three coordinators and three regions as processes on this machine,
-with a wide-area network between them and a Redis per region (redis-server when it
-is installed, else an embedded one). Demand moves between the regions. A crowd comes
-and goes, the leader is killed, and a region dies for some time. Its traffic moves, and
-the line "failover" compares what strict and local_first deny. Then it begins again.
-An auditor sees only the admitted requests, and measures the overshoot.
+		Long: `live starts three coordinators and three regions as local processes, with a simulated WAN
+between them and a Redis per region (redis-server if installed, or else an embedded one).
+It loops through shifting demand, a traffic spike, a leader crash and a region outage.
+During the outage, the line "failover" compares what strict and local_first deny. An
+auditor that sees only the admitted requests measures the overshoot.
 
-A web page shows it. It has buttons to partition a region and to stop the leader. After
-the first one, nothing fails by itself any more. live prints its address.
+live prints the URL of a web console, which has buttons to partition a region and to stop
+the leader. Pressing one turns automatic fault injection off.
 
 The scenario game-day is built in, and needs redis-server. In three minutes, a region dies
 with the leader, is removed and returns, and then all coordinators die. All customers stay
 below their limits, and live prints the wrong denials of each kind of limit.
 
 With a scenario file, live plays the scenario of ` + "`quorate-sim run`" + ` on real processes,
-with a redis-server for each region. It kills and stops processes, and loses and delays
+with a redis-server for each region. It kills and stops processes, and drops and delays
 messages. If real processes cannot do something in the file, live refuses it and names
 the line. At the end all faults stop, and each region must get its fair share again. The
 report is the same as that of run. Events go to standard error. The same seed gives the
-same requests and faults, but the results differ a little. With --repeat, live plays the
-scenario again and again on the same processes, and reports their memory.
+same requests and faults, but the results differ a little. With --repeat, live loops the
+scenario on the same processes, and reports their memory usage.
 
 Without a scenario, live shows a live view on a terminal, and elsewhere one line a second.
 It runs until Ctrl-C, and then prints the results. All processes listen on 127.0.0.1 and
@@ -95,15 +94,17 @@ end with live.`,
 	f.DurationVar(&o.Duration, "duration", 0, "how long the load runs; default is until Ctrl-C, or the scenario's, whose times shrink or grow with it")
 	f.Uint64Var(&o.Seed, "seed", 1, "seed of the requests and faults; default is the scenario's, or 1")
 	f.Uint32Var(&o.Rate, "rate", 1000, "the limit, in requests a second")
-	f.Uint32Var(&o.Burst, "burst", 1000, "how many requests the limit admits at once")
-	f.StringVar(&o.Console, "console-addr", "127.0.0.1:7680", "address of the web page; if its port is in use, a free one")
+	f.Uint32Var(&o.Burst, "burst", 1000, "burst size of the limit, in requests")
+	f.StringVar(&o.Console, "console-addr", "127.0.0.1:7680",
+		"listen address of the web console; falls back to a free port if it is in use")
 	f.StringVar(&report, "json", "", "write the result as JSON to `FILE`, - for standard output")
 	f.StringVar(&store, "store", "auto", "the regions' stores: auto, redis or embedded")
 	f.StringVar(&o.Keep, "keep", "", "keep stores and logs in this `DIR`, which must be empty")
 	f.BoolVar(&plain, "plain", false, "print one line a second, also on a terminal")
-	f.IntVar(&s.options.Coordinators, "coordinators", 0, "of a scenario: 3 or 5 nodes; default is what it says, or 3")
-	f.BoolVar(&s.options.Sentinel, "sentinel", false, "of a scenario: a pair of Redis with Sentinels for each region")
-	f.DurationVar(&s.options.Repeat, "repeat", 0, "of a scenario: play it again and again, until this time is over")
+	f.IntVar(&s.options.Coordinators, "coordinators", 0, "with a scenario: 3 or 5 nodes; default is the scenario's, or 3")
+	f.BoolVar(&s.options.Sentinel, "sentinel", false,
+		"with a scenario: run a Redis primary, a replica and Sentinels in each region")
+	f.DurationVar(&s.options.Repeat, "repeat", 0, "with a scenario: repeat it for this long (a soak test)")
 	output.AddFlag(c, f, &s.format)
 	return c
 }

@@ -22,7 +22,7 @@ func main() {
 }
 
 func root() *cobra.Command {
-	c := cli.Root("quorate-sim", "Run quorate against itself and measure the Bound",
+	c := cli.Root("quorate-sim", "Simulate, benchmark and fault-test quorate",
 		`quorate-sim runs quorate in a simulator or on real processes. It compares the
 admitted requests with those that one central token bucket would admit.
 

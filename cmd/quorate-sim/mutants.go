@@ -23,16 +23,16 @@ func mutantsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "mutants [NAME...]",
 		Short: "Run mutation tests: inject bugs, and report which check finds each",
-		Long: `mutants puts known bugs into the code, one at a time, and runs random worlds until a
-promise is broken. Some bugs need a test of their package instead: bugs in adapters, which
-the simulator replaces, and bugs that random worlds find too rarely. If a bug is not
-found, a fault or a checker is missing.
+		Long: `mutants injects known bugs, one at a time, and runs randomized simulations until a
+guarantee is violated. Some bugs are checked by their package's tests instead: those in
+adapters, which the simulator replaces, and those that simulations rarely trigger. A
+surviving mutant means that a fault or a checker is missing.
 
 The bugs are edits of the source code. They are compiled with go build -overlay, so the
 source tree does not change. Run the command inside the source tree. It needs Go, and for
 some bugs a redis-server.
 
-Exit codes: 0 all were found, 1 one was not, 2 bad usage, 3 the hunt failed.`,
+Exit codes: 0 all were detected, 1 one survived, 2 bad usage, 3 the run failed.`,
 		Example: `  quorate-sim mutants
   quorate-sim mutants --list
   quorate-sim mutants missing-is-full refund-on-expiry --seeds 500 -o json`,

@@ -14,7 +14,7 @@ func replayCommand() *cobra.Command {
 	var format output.Format
 	c := &cobra.Command{
 		Use:   "replay SEED",
-		Short: "Run one seed of a sweep again",
+		Short: "Reproduce a simulation run from its seed",
 		Long: `replay runs the random scenario of one seed again, and prints it first. With the same
 commit, the run is the same as in the sweep.
 

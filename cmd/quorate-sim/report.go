@@ -21,7 +21,7 @@ func reportCommand() *cobra.Command {
 		Use:   "report FILE...",
 		Short: "Summarize the JSON of a sweep, or of its parts",
 		Long: `report prints the result of ` + "`quorate-sim sweep -o json`" + ` as text: the number of runs,
-broken promises, faults, and which states were reached. FILE is - for standard input.
+violations, faults, and which states were reached. FILE is - for standard input.
 Several files are the parts of one sweep, in any order. They must have the same commit,
 and their seeds must have no gap and no overlap.
 

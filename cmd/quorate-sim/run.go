@@ -29,7 +29,7 @@ func runCommand() *cobra.Command {
 	var format output.Format
 	c := &cobra.Command{
 		Use:   "run SCENARIO|swarm",
-		Short: "Run a scenario in virtual time and draw what happened",
+		Short: "Simulate a scenario in virtual time and plot the result",
 		Long: `run plays a scenario file in virtual time and draws demand, leases and admitted
 requests of each region. With the argument swarm, it plays a random scenario with the
 load and faults of the seed, and prints it first. The same scenario, seed and commit

@@ -68,24 +68,23 @@ func trafficCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "traffic --rules FILE|DIR REGION=LOG...",
 		Short: "Replay access logs to see what the rules would have denied",
-		Long: `traffic plays the requests of access logs through the rules, in virtual time, and
-reports how many would be denied, whose, and when. It compares the rules with limits
-that are twice as high, and with regions that limit by themselves.
+		Long: `traffic replays access logs against the rules in virtual time, and reports how many
+requests would be denied, whose, and when. It compares the result with limits twice as
+high, and with independent limits per region.
 
-REGION is where the gateway stood, and LOG is its file, a pattern in quotes, or - for
-standard input. The files of a region can be parts of one log, or logs of several
-gateways, in any order. They can be compressed with gzip or zstd. These formats are
-recognized: the text of nginx, Apache, Traefik, Envoy, Istio, HAProxy, AWS load balancers
-and CloudFront; JSON of Envoy, Caddy, Traefik, Cloudflare, CloudFront and others; and CSV
-with a line that names the fields. A prefix of a container or of syslog does not matter.
-The report says which format and which fields it has taken.
+REGION is the gateway's region, and LOG is a file, a quoted glob, or - for standard input.
+A region's files can be rotated logs or logs of several gateways, in any order, and may be
+compressed with gzip or zstd. These formats are detected: text logs of nginx, Apache,
+Traefik, Envoy, Istio, HAProxy, AWS load balancers and CloudFront; JSON logs of Envoy,
+Caddy, Traefik, Cloudflare, CloudFront and others; and CSV with a header row. Container
+and syslog prefixes are ignored. The report names the format and the fields that it used.
 
-The keys remote_address, path, method, host and user are found in each format, and other
-keys in a field or header with the same name. --map names another field, or a constant
-for all requests in double quotes. --map time=FIELD names the field with the time.
-Paths, hosts and addresses count in the normal form that the sources of /v1/check give
-them. If Envoy asks the agents, add --as-written. Behind load balancers, name them with
---trusted-proxies: the client is then the last address of X-Forwarded-For that is none.
+The keys remote_address, path, method, host and user are found in every format, and other
+keys in a field or header of the same name. --map selects another field, or a constant in
+double quotes. --map time=FIELD selects the timestamp. Paths, hosts and IP addresses are
+normalized as in /v1/check; if your gateway is Envoy, add --as-written. Name any load
+balancers with --trusted-proxies, so that the client is the last untrusted address in
+X-Forwarded-For.
 
 Ctrl-C ends it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
@@ -99,11 +98,13 @@ would be denied than --max-denied allows.`,
 	f.StringSliceVar(&o.rules, "rules", nil, "the rule documents: a `FILE` or a directory; may be repeated")
 	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
-	f.StringArrayVar(&o.fields, "map", nil, "take a key of a descriptor from a field of the log, as `KEY=FIELD`; may be repeated")
-	f.BoolVar(&o.asWritten, "as-written", false, "count paths, hosts and addresses as the log has them, as the agents do for Envoy")
-	f.IntVar(&o.ipv6Bits, "ipv6-prefix-length", normal.IPv6Bits, "how many `BITS` of an IPv6 address count, as in the agents")
+	f.StringArrayVar(&o.fields, "map", nil, "map a descriptor key to a log field, as `KEY=FIELD`; may be repeated")
+	f.BoolVar(&o.asWritten, "as-written", false,
+		"do not normalize paths, hosts and IP addresses, as with requests from Envoy")
+	f.IntVar(&o.ipv6Bits, "ipv6-prefix-length", normal.IPv6Bits,
+		"prefix length in `BITS` by which IPv6 addresses are grouped, as in the agents")
 	f.StringSliceVar(&o.proxies, "trusted-proxies", nil,
-		"addresses or `NETWORKS` of the proxies before the gateway, like 10.0.0.0/8, as in the agents")
+		"IP addresses or `NETWORKS` of proxies in front of the gateway, like 10.0.0.0/8, as in the agents")
 	f.StringVar(&o.dates, "date-order", "", "how to read a date like 3/4/2026: dmy or mdy")
 	f.Var(&o.maxDenied, "max-denied", "exit with code 1 if a larger share would be denied, for example 0.5%")
 	f.StringVar(&o.chart, "chart", "", "also draw the result into `FILE`, as HTML")

@@ -19,12 +19,13 @@ func (t *tool) clusterBackup() *cobra.Command {
 	var keep int
 	c := &cobra.Command{
 		Use: "backup FILE", Short: "Back up the cluster for disaster recovery", Args: oneFile,
-		Long: "Writes the rules, the temporary limits and the regions to FILE, or with - to standard output. If all coordinators are lost with their disks,\n" +
-			"start new ones with empty data directories and --restore FILE. The agents reconnect to them.\n\n" +
-			"From cluster version 3 on it has what customers have used of limits by the day or longer, and so their keys. It has the\n" +
-			"cluster's version, and a checksum.\n\n" +
-			"A FILE that ends in .gz is compressed. If FILE is a directory, it gets a compressed file with the time\n" +
-			"in its name.",
+		Long: "Writes the rules, temporary limits and regions to FILE, or to standard output for -. If all\n" +
+			"coordinators lose their disks, start new ones with empty data directories and --restore FILE.\n" +
+			"The agents reconnect to them.\n\n" +
+			"From cluster version 3 on, the backup includes the usage of budgets (quotas), and therefore\n" +
+			"customers' keys. It also records the cluster version and a checksum.\n\n" +
+			"A FILE that ends in .gz is compressed. If FILE is a directory, a compressed backup with a\n" +
+			"timestamp in its name is written into it.",
 		Example: "  quoratectl cluster backup backup.json.gz\n  quoratectl cluster backup /backups --keep 48",
 		RunE: func(c *cobra.Command, args []string) error {
 			path := args[0]
@@ -54,7 +55,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 			return t.printBackup(c, path, whole)
 		},
 	}
-	c.Flags().BoolVar(&compress, "gzip", false, "compress the backup, whatever FILE is")
+	c.Flags().BoolVar(&compress, "gzip", false, "compress the backup regardless of the file name")
 	c.Flags().IntVar(&keep, "keep", 0, "how many backups to keep if FILE is a directory (default: all)")
 	return c
 }

@@ -17,9 +17,9 @@ import (
 )
 
 const blockFileHelp = "A file has one key on each line, written as on the command line. With --key it has only values, like a list of\n" +
-	"addresses or a table with a column of that name. Empty lines and those that begin with # are skipped. If a line\n" +
-	"is wrong, nothing changes. See docs/one-customer.md#block-a-list.\n" +
-	"With certificates, this needs the role support or operator."
+	"IP addresses or a table with a column of that name. Empty lines and # comments are skipped. If a line\n" +
+	"is invalid, nothing changes. See docs/one-customer.md#block-a-list.\n" +
+	"With mTLS, this requires the support or operator role."
 
 // blockFlags are the flags of block and unblock.
 type blockFlags struct {
@@ -32,7 +32,7 @@ func (f *blockFlags) add(c *cobra.Command, reason string) {
 	c.Flags().StringVarP(&f.file, "file", "f", "", "file with one key on each line, or - for standard input")
 	c.Flags().StringVar(&f.key, "key", "", "key of the values in --file, like customer")
 	c.Flags().StringVar(&f.reason, "reason", "", reason)
-	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "only say what would change")
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "only show what would change")
 }
 
 // keys returns the keys that the arguments or the file name.
@@ -55,9 +55,10 @@ func (t *tool) blockCommand() *cobra.Command {
 	end := moment{lasts: &lasts}
 	c := &cobra.Command{
 		Use: "block --domain DOMAIN {key=value...|--file FILE}", Short: "Block a customer, an IP range or a list",
-		Long: "Denies every request with a descriptor that has these entries, beside any others, whatever the rules or the\n" +
-			"request say of its limit. What the customer has used or bought stays as it is. An address can be a range,\n" +
-			"like 203.0.113.0/24. A block lasts until unblock, --for or --until ends it. It needs cluster version 4.\n" + blockFileHelp,
+		Long: "Denies every request whose descriptor includes these entries, regardless of rules and overrides.\n" +
+			"The customer's usage and balance are unchanged. An IP address can be a CIDR range, like\n" +
+			"203.0.113.0/24. A block lasts until you unblock it, or expires as set by --for or --until.\n" +
+			"Requires cluster version 4.\n\n" + blockFileHelp,
 		Example: "  quoratectl block --domain shop user=mallory --reason 'chargeback'\n" +
 			"  quoratectl block --domain shop --key ip --file scrapers.txt --for 7d",
 		SuggestFor: []string{"ban", "deny"},
@@ -86,9 +87,9 @@ func (t *tool) blockCommand() *cobra.Command {
 			return t.printBlocksChange(c, &f, a, show.Until(q.GetUntil().GetSeconds()))
 		},
 	}
-	f.add(c, "why, for quoratectl blocks and the log of the coordinators; the customer does not see it")
-	c.Flags().Var(&lasts, "for", "how long, like 90m, 24h or 3d")
-	c.Flags().Var(&end, "until", "until when, like 2027-01-01 or 2027-01-01T18:00, in the time zone of this machine")
+	f.add(c, "reason, shown by quoratectl blocks and in the coordinators' log; the customer does not see it")
+	c.Flags().Var(&lasts, "for", "duration, like 90m, 24h or 3d")
+	c.Flags().Var(&end, "until", "expiry in local time, like 2027-01-01 or 2027-01-01T18:00")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
 }
@@ -97,8 +98,8 @@ func (t *tool) unblockCommand() *cobra.Command {
 	var f blockFlags
 	c := &cobra.Command{
 		Use: "unblock --domain DOMAIN {key=value...|--file FILE}", Short: "Remove one or more blocks",
-		Long: "Ends blocks. Name each as it was blocked, or as quoratectl blocks shows it.\n" +
-			"Exit code 1 means that none of the keys was blocked.\n" + blockFileHelp,
+		Long: "Removes blocks. Name each as it was blocked, or as quoratectl blocks shows it. Exit code 1 means\n" +
+			"that none of the keys was blocked.\n\n" + blockFileHelp,
 		Example: "  quoratectl unblock --domain shop user=mallory --reason 'has paid'",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
@@ -124,7 +125,7 @@ func (t *tool) unblockCommand() *cobra.Command {
 			return err
 		},
 	}
-	f.add(c, "why, for the log of the coordinators")
+	f.add(c, "reason for the coordinators' log")
 	return c
 }
 

@@ -29,8 +29,8 @@ func (t *tool) blocksCommand() *cobra.Command {
 	var domain string
 	c := &cobra.Command{
 		Use: "blocks [--domain DOMAIN [key=value...]]", Short: "List who is blocked, by whom and why",
-		Long: "Lists the blocks, or those that deny a descriptor. A name with a question mark is what quoratectl has sent,\n" +
-			"and not proven by a certificate.",
+		Long: "Lists all blocks, or those that match a descriptor. A user name with a question mark was\n" +
+			"supplied by quoratectl, and not authenticated by a certificate.",
 		Example: "  quoratectl blocks\n  quoratectl blocks --domain shop ip=203.0.113.7",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {

@@ -29,9 +29,9 @@ type certs struct {
 }
 
 func (o *certs) flags(c *cobra.Command, days int) {
-	c.Flags().StringVar(&o.dir, "dir", "certs", "directory of the files")
-	c.Flags().IntVar(&o.days, "days", days, "how many days the certificates are valid")
-	c.Flags().BoolVar(&o.force, "force", false, "replace files that exist")
+	c.Flags().StringVar(&o.dir, "dir", "certs", "directory for certificates and keys")
+	c.Flags().IntVar(&o.days, "days", days, "validity period in days")
+	c.Flags().BoolVar(&o.force, "force", false, "overwrite existing files")
 }
 
 func (t *tool) certsCommand() *cobra.Command {
@@ -100,15 +100,15 @@ func (t *tool) certsIssue() *cobra.Command {
 	var hosts []string
 	c := &cobra.Command{
 		Use: "issue ROLE/NAME...", Short: "Issue certificates for coordinators, agents and operators",
-		Long: "Makes a certificate for each argument:\n\n" +
+		Long: "Issues a certificate for each argument:\n\n" +
 			"  coordinator/NODE   a coordinator; NODE is its --node\n" +
 			"  agent/REGION/NAME  an agent of one region; several agents of a region can share it\n" +
-			"  operator/NAME      somebody who may change rules and regions\n" +
-			"  support/NAME       somebody who may change the limits of single customers for a time\n" +
-			"  billing/NAME       a program that may read and change the records of customers and block them, and nothing else\n" +
-			"  reader/NAME        somebody who may look, and change nothing\n\n" +
-			"To renew a certificate, issue it again with --force and copy it to its place. Coordinators and\n" +
-			"agents use the new one without a restart. Without --host it keeps the hosts of the old one.",
+			"  operator/NAME      a user who may change rules and regions\n" +
+			"  support/NAME       a user who may set temporary limits for individual customers\n" +
+			"  billing/NAME       a service that may only read and change customer records, and block customers\n" +
+			"  reader/NAME        a user with read-only access\n\n" +
+			"To rotate a certificate, issue it again with --force and replace the old files. Coordinators and\n" +
+			"agents reload it without a restart. Without --host it keeps the hosts of the old one.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -150,7 +150,7 @@ func (t *tool) certsIssue() *cobra.Command {
 	}
 	o.flags(c, 365)
 	c.Flags().StringSliceVar(&hosts, "host", nil,
-		"host name or IP address that HTTPS clients check: for coordinators with api_addr, and agents with TLS ports")
+		"host name or IP address (SAN) that HTTPS clients verify: for coordinators with api_addr, and agents with TLS")
 	return c
 }
 

@@ -29,8 +29,8 @@ func (t *tool) clusterStatus() *cobra.Command {
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "status", Short: "Show the status of every coordinator", Args: cobra.NoArgs,
-		Long: "Asks all --endpoints at the same time, for at most --timeout, and lists the problems.\n" +
-			"Exit code 1 means that there is a problem, 3 that no coordinator answered.",
+		Long: "Queries all --endpoints in parallel, for at most --timeout, and lists any problems. Exit code 1\n" +
+			"means that there is a problem, and 3 that no coordinator responded.",
 		Example: "  quoratectl cluster status --wait 10s     # right after the start",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -50,7 +50,7 @@ func (t *tool) clusterStatus() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().Var((*lasting)(&timeout), "wait", "ask again until the cluster is healthy, for at most this time")
+	c.Flags().Var((*lasting)(&timeout), "wait", "retry until the cluster is healthy, for at most this long")
 	return c
 }
 

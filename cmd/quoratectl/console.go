@@ -12,10 +12,10 @@ import (
 func (t *tool) consoleCommand() *cobra.Command {
 	var address string
 	c := &cobra.Command{
-		Use: "console", Short: "Show the cluster in your browser", Args: cobra.NoArgs,
-		Long: "Serves a web page on this machine until Ctrl-C: how the limits are divided among the regions, what is\n" +
-			"admitted and denied, and why. The page changes nothing. It shows what your certificate allows, to\n" +
-			"everybody who can open the address.",
+		Use: "console", Short: "Serve the web console", Args: cobra.NoArgs,
+		Long: "Serves a read-only web UI until Ctrl-C. It shows how the regions share each limit, what is\n" +
+			"admitted and denied, and why. It has no authentication of its own, so anyone who can reach it\n" +
+			"sees what your certificate may read.",
 		Example: "  quoratectl console",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -31,6 +31,7 @@ func (t *tool) consoleCommand() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVar(&address, "listen", "127.0.0.1:7690", "`ADDRESS` of the page; if its port is in use, a free one")
+	c.Flags().StringVar(&address, "listen", "127.0.0.1:7690",
+		"listen `ADDRESS`; falls back to a free port if it is in use")
 	return c
 }

@@ -51,8 +51,9 @@ func (f *customerFlags) add(c *cobra.Command, e effect) {
 	c.Flags().StringVar(&f.domain, "domain", "", "domain of the budget")
 	c.Flags().StringVar(&f.budget, "budget", "", "name of the limit or the counter, if the customer has several budgets")
 	if e == changes {
-		c.Flags().StringVar(&f.reason, "reason", "", "why, for customers get and the log of the coordinators")
-		c.Flags().Uint64Var(&f.version, "if-version", 0, "change nothing unless the record has this version; 0 means that there is none")
+		c.Flags().StringVar(&f.reason, "reason", "", "reason, shown by customers get and in the coordinators' log")
+		c.Flags().Uint64Var(&f.version, "if-version", 0,
+			"apply only if the record has this version; 0 means that it must not exist")
 	}
 }
 
@@ -89,11 +90,13 @@ func (t *tool) customersSet() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "set --domain DOMAIN key=value... [--limit REQUESTS] [--anchor DATE] [--rate REQUESTS/UNIT]",
 		Short: "Set a customer's custom quota, billing date or rate limit",
-		Long: "Makes or changes a customer's record. What you leave out stays, and so does what was used. Connected regions\n" +
-			"follow within two seconds. The limit is for the period of the rule. The anchor is a day or a time at which one\n" +
-			"of the customer's periods begins: with 31 January the next ones begin on 28 February and 31 March. The running\n" +
-			"period keeps its start and its use, and ends when the next one begins. customers renew ends it now.\n" +
-			"The rate replaces that of the rule with the same period. It belongs to one rule, so give the plan's key, too.",
+		Long: "Creates or updates a customer's record. Omitted fields and usage are unchanged. The change takes\n" +
+			"effect in connected regions within two seconds.\n\n" +
+			"--limit is the quota for the rule's period. --anchor is the billing date: with 31 January, the\n" +
+			"next periods begin on 28 February and 31 March. The current period keeps its start and its\n" +
+			"usage, and ends when the next one begins; customers renew ends it now.\n\n" +
+			"--rate replaces the rule's rate limit with the same period. It applies to one rule, so include\n" +
+			"the plan's key.",
 		Example: "  quoratectl customers set --domain shop customer=ann --limit 20000 --anchor 2026-01-17\n" +
 			"  quoratectl customers set --domain shop plan=pro customer=ann --rate 5000/minute\n" +
 			"  quoratectl customers set --domain shop customer=ann --limit rule --if-version 3",
@@ -128,8 +131,8 @@ func (t *tool) customersSet() *cobra.Command {
 		},
 	}
 	f.add(c, changes)
-	c.Flags().String("limit", "", "the customer's requests in a period, or \"rule\" for those of the rule")
-	c.Flags().String("rate", "", "the customer's rate like 5000/minute, or \"rule\" for that of the rule")
+	c.Flags().String("limit", "", "custom quota per period, or \"rule\" to revert to the rule")
+	c.Flags().String("rate", "", "custom rate limit like 5000/minute, or \"rule\" to revert to the rule")
 	c.Flags().String("anchor", "",
 		"a date like 2026-01-17 or a time like 2026-01-17T09:30:00Z at which a period begins, or \"rule\"")
 	return c
@@ -143,10 +146,10 @@ func (t *tool) customersTopUp() *cobra.Command {
 	var id string
 	c := &cobra.Command{
 		Use: "top-up --domain DOMAIN key=value... REQUESTS --id ID", Short: "Add prepaid credit, once per id",
-		Long: "Adds requests to a customer's balance. The plan's amount is used first, and the balance carries over.\n" +
-			"A top-up counts once, however often it is sent: an account remembers its last 1,000 ids.\n" +
-			"The amount can have decimals if the rule has `hits_per_request`.\n" +
-			"An amount below 0 takes back as much as is left, and says what was missing; write it last, after --.",
+		Long: "Adds prepaid credit to a customer's balance. The plan's quota is used first, and the balance\n" +
+			"carries over. Top-ups are idempotent, because an account remembers its last 1,000 ids.\n\n" +
+			"The amount can have decimals if the rule has `hits_per_request`. A negative amount deducts at\n" +
+			"most the remaining balance, and reports any shortfall; write it last, after --.",
 		Example: "  quoratectl customers top-up --domain shop customer=ann 5000 --id order-17\n" +
 			"  quoratectl customers top-up --domain shop customer=ann --id refund-17 -- -5000",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -171,7 +174,7 @@ func (t *tool) customersTopUp() *cobra.Command {
 		},
 	}
 	f.add(c, changes)
-	c.Flags().StringVar(&id, "id", "", "name of this top-up, like the number of the order")
+	c.Flags().StringVar(&id, "id", "", "idempotency key of this top-up, like the order number")
 	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if negative.MatchString(err.Error()) {
 			return cli.Usagef("write an amount below 0 last, after --, like: --id refund-17 -- -5000")
@@ -201,8 +204,9 @@ func (t *tool) customersRm() *cobra.Command {
 	q := &quoratev1.RemoveCustomerRequest{}
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "Remove a customer's record, so that the rule applies",
-		Long: "Removes a customer's record, with its balance and rate. Use, closed periods and the ids of top-ups stay.\n" +
-			"The customer then has what the rule allows; quoratectl block denies their requests.",
+		Long: "Removes a customer's record, including their balance and custom rate limit. Usage, closed\n" +
+			"periods and top-up ids are kept. The rule's limit then applies; to deny their requests, use\n" +
+			"quoratectl block.",
 		Example: "  quoratectl customers rm --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if q.GetId() != "" && len(args) == 0 && f.domain != "" {
@@ -222,7 +226,8 @@ func (t *tool) customersRm() *cobra.Command {
 	}
 	f.add(c, changes)
 	c.Flags().BoolVar(&q.Force, "force", false, "remove the record even if it has a balance")
-	c.Flags().StringVar(&q.Id, "account", "", "in place of the keys, the account of a record that no rule counts any more, as customers ls shows it")
+	c.Flags().StringVar(&q.Id, "account", "",
+		"instead of keys: the account of a record that no longer matches a rule, from customers ls")
 	return c
 }
 

@@ -20,10 +20,11 @@ func (t *tool) customersErase() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "erase --domain DOMAIN key=value...",
 		Short: "Erase a customer's data, including their keys and meters",
-		Long: "Erases all data with these keys in any position: records, balances, usage, periods, events, rates,\n" +
-			"temporary limits and blocks. It shows that first, and asks. It cannot be undone, so export the last invoice\n" +
-			"before. Revoke the customer's access first, or a request opens a new account. An unavailable region\n" +
-			"follows when it reconnects. It needs cluster version 5. docs/erasure.md says what remains.",
+		Long: "Erases all data that has these keys in any position: records, balances, usage, periods, events,\n" +
+			"rate limits, temporary limits and blocks. It lists the data and asks for confirmation.\n\n" +
+			"This cannot be undone, so export the last invoice first. Also revoke the customer's access, or\n" +
+			"their next request opens a new account. An unavailable region erases its data when it\n" +
+			"reconnects. Requires cluster version 5. See docs/erasure.md for what remains.",
 		Example: "  quoratectl customers erase --domain api org=acme",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {
@@ -48,10 +49,10 @@ func (t *tool) customersErase() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&f.domain, "domain", "", "domain of the customer")
-	c.Flags().StringVar(&q.Reason, "reason", "", "why, for the log of the coordinators; do not name the customer")
+	c.Flags().StringVar(&q.Reason, "reason", "", "reason for the coordinators' log; do not name the customer")
 	c.Flags().BoolVar(&q.DryRun, "dry-run", false, "only show what would be erased")
-	c.Flags().Uint32Var(&q.MaxAccounts, "max-accounts", 1000, "erase nothing if more accounts have these keys")
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	c.Flags().Uint32Var(&q.MaxAccounts, "max-accounts", 1000, "abort if more than this many accounts match")
+	c.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
 	return c
 }
 

@@ -17,13 +17,15 @@ import (
 func (t *tool) customersImport() *cobra.Command {
 	var config importer.Config
 	c := &cobra.Command{
-		Use: "import --domain DOMAIN FILE", Short: "Set the records of many customers from CSV or JSON",
-		Long: "Sets a record for each row of a file, or of standard input for -. The file is CSV, JSON, or a table\n" +
-			"of a database's shell. The columns are the keys of the descriptor, and at least one of limit, anchor,\n" +
-			"rate, balance and used; budget names one of several budgets. Other columns are named and ignored.\n" +
-			"An empty cell leaves the record as it is, and \"rule\" goes back to the rule. Balance and used are\n" +
-			"added once. Customers that the file lacks stay as they are. All rows are checked first, and nothing\n" +
-			"is changed if one is wrong. After a failure, run the same command again. See docs/import.md.",
+		Use: "import --domain DOMAIN FILE", Short: "Import customer records from CSV or JSON",
+		Long: "Creates or updates a record for each row of a file, or of standard input for -. The input is\n" +
+			"CSV, JSON, or a table printed by a database shell. Its columns are the descriptor's keys, and at\n" +
+			"least one of limit, anchor, rate, balance and used; budget selects one of several budgets. Other\n" +
+			"columns are reported and ignored.\n\n" +
+			"An empty cell leaves the field unchanged, and \"rule\" reverts it to the rule. Balance and used\n" +
+			"are added only once. Customers who are not in the file are unchanged. All rows are validated\n" +
+			"first, and nothing changes if one is invalid. It is safe to retry after a failure. See\n" +
+			"docs/import.md.",
 		Example: "  quoratectl customers import --domain shop customers.csv --dry-run\n" +
 			"  quoratectl customers import --domain shop stripe.csv --column customer='Customer ID' --column anchor='Start Date (UTC)'",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -48,21 +50,21 @@ func (t *tool) customersImport() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&config.Domain, "domain", "", "domain of the budgets")
 	f.StringVar(&config.Flags.Budget, "budget", "", "name of the limit or the counter, for the rows that name none")
-	f.StringVar(&config.Reason, "reason", "", "why, for customers get and the log of the coordinators")
-	f.BoolVar(&config.DryRun, "dry-run", false, "only check the file, and say what would change")
+	f.StringVar(&config.Reason, "reason", "", "reason, shown by customers get and in the coordinators' log")
+	f.BoolVar(&config.DryRun, "dry-run", false, "validate the file and show what would change")
 	f.StringArrayVar(&config.Flags.Columns, "column", nil,
 		"NAME=HEADER reads the column HEADER as a key, limit, anchor, rate, budget, balance or used; can be repeated")
 	f.StringArrayVar(&config.Flags.Ignore, "ignore", nil,
-		"header of a column that must not be read although its name has a meaning; can be repeated")
+		"header of a column to skip even though its name is recognized; can be repeated")
 	f.StringArrayVar(&config.Flags.Where, "where", nil,
 		"HEADER=A,B takes only the rows with one of these values, and HEADER!=A,B only the others; can be repeated")
 	f.StringArrayVar(&config.Flags.Plans, "plan", nil,
-		"NAME=LIMIT gives the limit for the name of a plan in the column limit; can be repeated")
+		"NAME=LIMIT maps a plan name in the limit column to a limit; can be repeated")
 	f.StringVar(&config.Flags.DateOrder, "date-order", "", "how to read a date like 3/4/26: dmy, mdy or ymd")
 	f.StringVar(&config.Flags.DecimalMark, "decimal-mark", "",
-		"how to read a number like 20.000: the sign before decimals, . or ,")
+		"decimal separator for an ambiguous number like 20.000: . or ,")
 	f.StringVar(&config.Flags.TimeZone, "time-zone", "",
-		"zone of the times that name none, like UTC (default that of the rule)")
+		"time zone of timestamps that have none, like UTC (default: the rule's)")
 	f.StringVar(&config.Flags.Encoding, "encoding", "",
 		"encoding of the file, unless it is UTF-8, UTF-16 or Windows-1252")
 	return c

@@ -17,10 +17,10 @@ func (t *tool) customersRenew() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "renew --domain DOMAIN key=value... --id ID [--limit REQUESTS]",
 		Short: "Close a customer's period now, and begin a new one",
-		Long: "Closes a customer's running period now, and begins a new one in which nothing is used. Do this when an\n" +
-			"upgrade restarts the billing cycle. The present moment becomes the customer's anchor, so the new period is a\n" +
-			"whole one; that of a daily budget ends with the day. A renewal counts once for each id. It needs " +
-			"cluster version 5.",
+		Long: "Closes a customer's current period now, and starts a new one with no usage. Use it when a plan\n" +
+			"upgrade restarts the billing cycle. The current time becomes their billing date (anchor), so the\n" +
+			"new period has its full length, except that a daily budget still resets at the end of the day.\n" +
+			"Renewals are idempotent by --id. Requires cluster version 5.",
 		Example: "  quoratectl customers renew --domain shop customer=ann --id invoice-204 --limit 20000",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {
@@ -52,7 +52,7 @@ func (t *tool) customersRenew() *cobra.Command {
 		},
 	}
 	f.add(c, changes)
-	c.Flags().StringVar(&id, "id", "", "name of this renewal, like the number of the invoice")
-	c.Flags().StringVar(&limit, "limit", "", "the customer's requests in a period, from the new one on")
+	c.Flags().StringVar(&id, "id", "", "idempotency key of this renewal, like the invoice number")
+	c.Flags().StringVar(&limit, "limit", "", "the customer's quota per period, starting with the new one")
 	return c
 }

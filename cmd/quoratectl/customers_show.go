@@ -17,8 +17,9 @@ func (t *tool) customersGet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
 		Use: "get --domain DOMAIN key=value...", Aliases: []string{"show"},
-		Short:   "Show a customer's record, usage, recent periods and recent changes",
-		Long:    "Shows a customer, with or without a record. The regions are asked first, so the numbers include all requests until now.",
+		Short: "Show a customer's record, usage, recent periods and recent changes",
+		Long: "Shows a customer, with or without a record. The regions are queried first, so the usage is up to\n" +
+			"date.",
 		Example: "  quoratectl customers get --domain shop customer=ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := f.read(t, c, args); err != nil {
@@ -45,8 +46,9 @@ func (t *tool) customersLs() *cobra.Command {
 	q := &quoratev1.ListCustomersRequest{PageSize: 10_000}
 	c := &cobra.Command{
 		Use: "ls --domain DOMAIN", Aliases: []string{"list"}, Short: "List the customers that have a record", Args: cobra.NoArgs,
-		Long: "Lists the records of a domain. What the regions have spent in the last seconds may be missing; quoratectl usage has it.\n" +
-			"customers import reads the CSV. Lists of up to 50,000 records are sorted.",
+		Long: "Lists the customer records of a domain. Usage can lag by a few seconds; quoratectl usage is up\n" +
+			"to date. The CSV output is valid input for customers import. Lists of up to 50,000 records are\n" +
+			"sorted.",
 		Example: "  quoratectl customers ls --domain shop\n  quoratectl customers ls --domain shop -o csv > customers.csv",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {

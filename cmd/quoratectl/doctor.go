@@ -14,9 +14,9 @@ import (
 func (t *tool) doctorCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "doctor", Short: "Troubleshoot a running cluster", Args: cobra.NoArgs,
-		Long: "Asks all --endpoints, and prints one line for each check. Exit code 1 means that something is wrong.\n" +
-			"Of a region's Redis it knows only whether agents reach it, and whether it may evict keys.\n" +
-			"The agents' logs and metrics say more.",
+		Long: "Queries all --endpoints, and prints one line per check. Exit code 1 means that a check failed.\n" +
+			"For a region's Redis, it checks only connectivity and the eviction policy; see the agents' logs\n" +
+			"and metrics for more.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

@@ -20,10 +20,10 @@ func (t *tool) eventsCommand() *cobra.Command {
 	var follow bool
 	c := &cobra.Command{
 		Use: "events", Short: "List billing events: thresholds, refusals and closed periods", Args: cobra.NoArgs,
-		Long: "Lists the events of the last 7 days, the oldest first: a customer has reached a threshold of the rule's `notify_at`,\n" +
-			"is refused, or their period has ended. An event keeps its id. Give the last id that you have handled " +
-			"as --after.\n" +
-			"With --follow, JSON has one event a line, and the command outlasts a change of the leader.",
+		Long: "Lists the events of the last 7 days, oldest first: a customer reached a `notify_at` threshold,\n" +
+			"was denied, or their period ended. Event ids are stable, so pass the last one that you processed\n" +
+			"as --after. With --follow, JSON output has one event per line, and the command survives a leader\n" +
+			"failover.",
 		Example: "  quoratectl events --domain shop\n  quoratectl events --after evt_1768642200000000 -o json\n  quoratectl events --after now --follow",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {

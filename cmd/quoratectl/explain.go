@@ -18,13 +18,13 @@ func (t *tool) explainCommand() *cobra.Command {
 	var more []string
 	var trace bool
 	c := &cobra.Command{
-		Use: "explain --domain DOMAIN key=value...", Short: "Explain which limits apply to a request, and what each region has of them",
-		Long: "Explains a request: which rule matches it, the limit and its pool, and for each region the lease,\n" +
-			"the standing share, the last report, and why it denies requests now. Of a budget it shows what is used\n" +
-			"and left, and each region's allowance: what it may spend without asking the coordinators.\n" +
-			"If the request has several descriptors, give each further one with --descriptor.\n" +
-			"The order of the keys has no meaning here and in /v1/check, but it has in Envoy's descriptors.\n" +
-			"Exit code 1 means that no rule matches one of the descriptors.\n\n" + explainFields,
+		Use: "explain --domain DOMAIN key=value...", Short: "Explain which limits apply to a request, and why it is denied",
+		Long: "Shows the rule that matches a request, its limit and pool, and each region's lease, standing\n" +
+			"share (what it may use without coordination), last report and reason for denials. For a budget\n" +
+			"(usage quota), it shows the usage, the remainder and each region's allowance (what it may spend\n" +
+			"before it has to report).\n\n" +
+			"Pass additional descriptors with --descriptor. Key order does not matter here or in /v1/check,\n" +
+			"but it does in Envoy's descriptors. Exit code 1 means that a descriptor matches no rule.\n\n" + explainFields,
 		Example: "  quoratectl explain --domain api user=alice path=/login\n" +
 			"  quoratectl explain --domain budgets organisation=acme --descriptor team=search --descriptor user=alice",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -54,7 +54,7 @@ func (t *tool) explainCommand() *cobra.Command {
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
 	c.Flags().StringArrayVar(&more, "descriptor", nil, "one more descriptor of the request, like team=search or country=de&city=ulm; may be repeated")
 	c.Flags().StringVar(&override, "override", "", "the request's override of the limit, like 10/minute")
-	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was found")
+	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was matched")
 	return c
 }
 
@@ -115,8 +115,8 @@ func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, 
 const explainFields = `Fields:
   left                    the remainder over all regions; for a rate limit, unknown while one is unavailable
   pool                    the part that no region holds, and its tokens (level)
-  LEASE, STANDING SHARE   the region's part: the lease, unless that is "-". "none": it has lent out everything
-  IN FLIGHT               a lease change on its way
+  LEASE, STANDING SHARE   the region's share: the lease, unless that is "-". "none": it has lent out everything
+  IN FLIGHT               a pending lease change
   LEVEL                   the region's tokens; as of its last report if it does not answer
   WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
   DENIES/S                otherwise denied tokens can show as admitted

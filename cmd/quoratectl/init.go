@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/site"
 )
 
-const initHelp = `Writes a folder for each machine, with its settings and its certificate, and folders for the operator,
+const initHelp = `Writes a directory for each machine, with its settings and certificate, and others for the operator,
 the billing system and the applications. Then it prints what to copy and start. It only writes files,
 into a new or empty --dir.
 
@@ -44,7 +44,7 @@ func (t *tool) initCommand() *cobra.Command {
 	var request site.Request
 	var dir, trustDomain, operator string
 	c := &cobra.Command{
-		Use: "init", Short: "Write the settings, certificates and secrets of a new cluster", Args: cobra.NoArgs,
+		Use: "init", Short: "Generate the configuration, certificates and secrets of a new cluster", Args: cobra.NoArgs,
 		Long: initHelp, Example: initExample,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
@@ -71,15 +71,15 @@ func (t *tool) initCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringSliceVar(&request.Coordinators, "coordinators", nil,
-		"machines of the coordinators, as HOST,HOST,HOST; NODE=HOST names one (default names: n1, n2, …)")
-	f.StringSliceVar(&request.Agents, "agents", nil, "machines of the agents with their regions, as REGION=HOST,…")
+		"coordinator hosts, as HOST,HOST,HOST; NODE=HOST sets a node's name (default names: n1, n2, …)")
+	f.StringSliceVar(&request.Agents, "agents", nil, "agent hosts with their regions, as REGION=HOST,…")
 	f.StringArrayVar(&request.Redis, "redis", nil,
 		"Redis of a region as REGION=URL, once for each (default: the one on the machine of the region's only agent)")
 	f.StringSliceVar(&request.APINames, "api-name", nil,
-		"another name by which the billing API is reached, like that of a load balancer before the coordinators")
-	f.StringVar(&request.WebhookURL, "webhook-url", "", "address that gets the events of customers")
-	f.StringVar(&dir, "dir", "cluster", "directory for all files")
-	f.StringVar(&operator, "operator", "admin", "your name, as the history of changes will show it")
+		"additional host name of the billing API, like that of a load balancer in front of the coordinators")
+	f.StringVar(&request.WebhookURL, "webhook-url", "", "URL of the webhook that receives billing events")
+	f.StringVar(&dir, "dir", "cluster", "output directory")
+	f.StringVar(&operator, "operator", "admin", "your user name, as shown in the audit log")
 	f.StringVar(&trustDomain, "trust-domain", "quorate.internal", "name of the cluster in its certificates")
 	return c
 }

@@ -18,7 +18,8 @@ func (t *tool) leasesLs() *cobra.Command {
 	q := &quoratev1.ListLeasesRequest{}
 	c := &cobra.Command{
 		Use: "ls", Short: "List the accounts with the leases of each region", Args: cobra.NoArgs,
-		Long: "Lists the accounts: the keys for which the standing shares were not enough. Regions serve\nall other keys without the coordinator, and they are not listed.",
+		Long: "Lists the keys that hold leases, because their demand exceeded a standing share (what a region\n" +
+			"may use without coordination). Regions serve all other keys locally, so these are not listed.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

@@ -20,8 +20,8 @@ import (
 func (t *tool) limitsCommand() *cobra.Command {
 	c := cli.Group("limits", "Set temporary limits, or reset a customer's usage",
 		t.limitsSet(), t.limitsLs(), t.limitsReset(), t.limitsRm())
-	c.Long = "Changes the limit of single keys for a time, and leaves the rules as they are.\n" +
-		"With certificates, this needs the role support or operator."
+	c.Long = "Temporarily changes the limit of individual keys, without editing the rules. With mTLS, this\n" +
+		"requires the support or operator role."
 	return c
 }
 
@@ -31,7 +31,7 @@ type keyFlags struct{ domain, limit, reason string }
 func (k *keyFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&k.domain, "domain", "", "domain of the requests")
 	c.Flags().StringVar(&k.limit, "limit", "", "name of the limit, if the rule has several")
-	c.Flags().StringVar(&k.reason, "reason", "", "why, for limits ls and the log of the coordinators")
+	c.Flags().StringVar(&k.reason, "reason", "", "reason, shown by limits ls and in the coordinators' log")
 }
 
 // name returns the key that the flags and arguments name.
@@ -63,15 +63,15 @@ func (t *tool) limitsSet() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "set --domain DOMAIN key=value... REQUESTS/PERIOD {--for TIME|--until DATE}",
 		Short: "Set a temporary limit",
-		Long: "Gives one customer a temporary limit. All regions follow within seconds, and go back to the rule\n" +
-			"by themselves when the time is over. The period is that of the rule, and the burst grows with the\n" +
-			"limit. Everything else in the rule stays.\n" +
-			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used: the customer has\n" +
-			"the new limit less that, at once. The rest is about all other limits.\n" +
-			"If you lower the rule of a token bucket, before or after this command, the customer can have fewer\n" +
-			"tokens than his limit. limits reset fills his bucket, and forgives what he has used.\n" +
-			"In a sliding window, some of the additional requests of a higher limit may come one window later.\n" +
-			"The command then says when, and limits reset gives them now.",
+		Long: "Sets a temporary limit for one customer. It takes effect in all regions within seconds, and\n" +
+			"reverts to the rule when it expires. The burst scales with the limit; the period and the rest of\n" +
+			"the rule are unchanged.\n\n" +
+			"A budget (a usage quota of a day or more) keeps its usage, from cluster version 3 on, so the\n" +
+			"customer immediately has the new limit minus that usage.\n\n" +
+			"For rate limits there are two caveats. If you lower a token bucket's rule, before or after this\n" +
+			"command, the customer can have fewer tokens than their limit; limits reset refills the bucket.\n" +
+			"In a sliding window, part of an increase can take effect one window later. The command then says\n" +
+			"when, and limits reset applies it immediately.",
 		Example: "  quoratectl limits set --domain shop user=bob 200/minute --for 3d --reason 'big sale until Friday'\n" +
 			"  quoratectl limits set --domain shop user=bob 200/minute --until 2027-01-01T18:00",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -94,8 +94,9 @@ func (t *tool) limitsSet() *cobra.Command {
 		},
 	}
 	k.add(c)
-	c.Flags().Var(&lasts, "for", "how long, like 90m, 24h or 3d")
-	c.Flags().Var(&moment{lasts: &lasts}, "until", "until when, like 2027-01-01T18:00:00Z; 2027-01-01 and 2027-01-01T18:00 are in the time zone of this machine")
+	c.Flags().Var(&lasts, "for", "duration, like 90m, 24h or 3d")
+	c.Flags().Var(&moment{lasts: &lasts}, "until",
+		"expiry, like 2027-01-01T18:00:00Z; 2027-01-01 and 2027-01-01T18:00 are in local time")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
 }
@@ -151,9 +152,9 @@ func (t *tool) limitsReset() *cobra.Command {
 	var k keyFlags
 	c := &cobra.Command{
 		Use: "reset --domain DOMAIN key=value...", Short: "Reset a customer's usage",
-		Long: "Forgives what one customer has spent: the next requests find a full bucket. If the rule has several\n" +
-			"limits, this is so for all of them, or for the one that --limit names. The answer lists them.\n" +
-			"The reset of a budget cannot be undone, and the export still has what was charged.",
+		Long: "Resets one customer's usage, so that their next request finds a full bucket. It resets and lists\n" +
+			"all limits of the rule, or only the one named by --limit. The reset of a budget cannot be\n" +
+			"undone, and exports still include what was charged.",
 		Example: "  quoratectl limits reset --domain shop user=bob --reason 'our client looped'",
 		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
 			return changeLimit(t, c, quoratev1.AdminClient.ResetLimit, &quoratev1.ResetLimitRequest{Key: name, Reason: k.reason})
@@ -167,8 +168,8 @@ func (t *tool) limitsRm() *cobra.Command {
 	var k keyFlags
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "End a temporary limit now",
-		Long: "Ends the temporary limit of one customer before its time. If there is only a reset, it ends that: the\n" +
-			"bucket from before the reset counts again. From cluster version 3 on, the reset of a budget is final.",
+		Long: "Ends a customer's temporary limit early. If they have only a reset, it is undone, and the\n" +
+			"previous bucket applies again. From cluster version 3 on, the reset of a budget is final.",
 		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
 			return changeLimit(t, c, quoratev1.AdminClient.RemoveLimit, &quoratev1.RemoveLimitRequest{Key: name, Reason: k.reason})
 		}),
@@ -218,8 +219,8 @@ func (t *tool) limitsLs() *cobra.Command {
 	q := &quoratev1.ListLimitsRequest{}
 	c := &cobra.Command{
 		Use: "ls", Short: "List the temporary limits", Args: cobra.NoArgs, SuggestFor: []string{"list"},
-		Long: "Lists the temporary limits, and what was forgiven lately. A name with a question mark is what quoratectl\n" +
-			"has sent, and not proven by a certificate.",
+		Long: "Lists temporary limits and recent resets. A user name with a question mark was supplied by\n" +
+			"quoratectl, and not authenticated by a certificate.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

@@ -26,11 +26,11 @@ type membersChange struct {
 func (t *tool) clusterAdd() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
-		Use: "add NODE", Short: "Admit a coordinator that has been started", Args: oneNode,
-		Long: "Start the new node first, with an empty data directory and the raft addresses of the\n" +
-			"running nodes in --initial-cluster. It waits until you admit it. It gets its vote when it\n" +
-			"has caught up, and the command waits for that.\n\n" +
-			"Then give its gRPC address to the agents and to quoratectl, too.",
+		Use: "add NODE", Short: "Add a running coordinator to the cluster", Args: oneNode,
+		Long: "Start the new node first, with an empty data directory and the Raft addresses of the running\n" +
+			"nodes in --initial-cluster. This command adds it, and waits until it has caught up and become a\n" +
+			"voter.\n\n" +
+			"Then add its gRPC address to the settings of the agents and quoratectl.",
 		Example: "  quorate-coordinator --node c4 --data-dir /var/lib/quorate --initial-cluster c1=c1:7601,c2=c2:7601 --raft-advertise c4:7601\n" +
 			"  quoratectl cluster add c4",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -47,9 +47,9 @@ func (t *tool) clusterReplace() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
 		Use: "replace NODE [NEW]", Short: "Replace a lost coordinator", Args: cobra.RangeArgs(1, 2),
-		Long: "Start the new node first, as for cluster add. It may have the name and the address of the\n" +
-			"lost one: with an empty data directory it is another member. The command admits it, waits\n" +
-			"until it votes, and then removes the lost one.",
+		Long: "Start the new node first, as for cluster add. It may reuse the lost node's name and address,\n" +
+			"because an empty data directory makes it a new member. The command adds it, waits until it is a\n" +
+			"voter, and then removes the lost node.",
 		Example: "  quoratectl cluster replace c2       # c2 has lost its disk, and runs again with an empty one\n" +
 			"  quoratectl cluster replace c2 c4    # c4 runs in place of c2",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -66,7 +66,7 @@ func (t *tool) clusterReplace() *cobra.Command {
 func (t *tool) clusterRemove() *cobra.Command {
 	var wait time.Duration
 	c := &cobra.Command{
-		Use: "remove NODE", Short: "Take a coordinator out of the cluster", Args: oneNode,
+		Use: "remove NODE", Short: "Remove a coordinator from the cluster", Args: oneNode,
 		Long: "A running node exits. The command fails if the cluster would have no quorum without\n" +
 			"it. A leader transfers its leadership first.",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -18,11 +18,12 @@ func (t *tool) regionsDrain() *cobra.Command {
 	var wait time.Duration
 	var message string
 	c := &cobra.Command{
-		Use: "drain NAME", Short: "Give a region's part of every limit to the others", Args: oneRegion,
-		Long: "Takes back the region's part of every limit, and recalls the unspent tokens of its leases.\n" +
-			"Send its traffic elsewhere first. A drained region still answers requests: it admits what the other\n" +
-			"regions do not need, and holds tokens of these keys until a few seconds after their last request.\n" +
-			"The command names what remains. When nothing does, stop the agents, or use regions rm.",
+		Use: "drain NAME", Short: "Move a region's share of every limit to the other regions", Args: oneRegion,
+		Long: "Reclaims the region's share of every limit, and the unspent tokens of its leases. Move its\n" +
+			"traffic elsewhere first. A drained region still serves requests from capacity that the others do\n" +
+			"not need, and holds a key's tokens until a few seconds after its last request.\n\n" +
+			"The command lists what the region still holds. Once that is nothing, stop the agents or run\n" +
+			"regions rm.",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

@@ -23,11 +23,11 @@ func (t *tool) regionsRm() *cobra.Command {
 	var message string
 	c := &cobra.Command{
 		Use: "rm NAME", Short: "Remove a drained region", Args: oneRegion,
-		Long: "Removes a region that was drained. If its agents still run, it takes some seconds until the\n" +
-			"region has nothing left. From then on, they deny all requests.\n" +
-			"From cluster version 3 on, what the region has spent of budgets is booked first, and customers keep the rest.\n" +
-			"With --force, its unreported usage is billed only if it is added again with its Redis within 35 days\n" +
-			"(from cluster version 8 on).",
+		Long: "Removes a drained region. If its agents are still running, they release its quota within\n" +
+			"seconds, and then deny all requests. From cluster version 3 on, its usage of budgets is\n" +
+			"committed first, and customers keep the remainder.\n\n" +
+			"With --force, its unreported usage is billed only if it is added again with its Redis within 35\n" +
+			"days (from cluster version 8 on).",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

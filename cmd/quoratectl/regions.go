@@ -66,13 +66,14 @@ func (t *tool) regionsAdd() *cobra.Command {
 			return t.printRegion(c, args[0], done, a)
 		},
 	}
-	c.Flags().Int64Var(&weight, "weight", 1, "weight of the region in the standing shares; without it, a region keeps the weight that it has")
+	c.Flags().Int64Var(&weight, "weight", 1,
+		"the region's weight in the standing shares; if omitted, an existing region keeps its weight")
 	messageFlag(c, &message)
 	return c
 }
 
 func messageFlag(c *cobra.Command, message *string) {
-	c.Flags().StringVarP(message, "message", "m", "", "why you change this, for rules history")
+	c.Flags().StringVarP(message, "message", "m", "", "reason for the change, shown by rules history")
 }
 
 // oneRegion checks that the only argument is the name of a region.

@@ -17,7 +17,7 @@ import (
 // tool has the settings and the connection data that all commands need.
 type tool struct {
 	Endpoints []string      `key:"endpoints" usage:"gRPC addresses of the coordinators; one is enough, except for doctor and cluster status"`
-	Timeout   time.Duration `key:"timeout" usage:"longest time to wait for an answer"`
+	Timeout   time.Duration `key:"timeout" usage:"request timeout"`
 	TLS       tlsFiles
 
 	format   output.Format
@@ -29,10 +29,10 @@ type tool struct {
 
 func newRoot() *cobra.Command {
 	t := &tool{Endpoints: []string{"localhost:7600"}, Timeout: 5 * time.Second}
-	root := cli.Root("quoratectl", "Show the state of a quorate cluster, and change its rules and regions",
-		"Shows the state of a quorate cluster, and changes its rules and regions.\n\n"+
-			"Exit codes: 0 done or no difference, 1 the answer is no, 2 bad usage or input, 3 unreachable or failed,\n"+
-			"4 somebody else has changed it meanwhile, 5 not permitted.")
+	root := cli.Root("quoratectl", "Inspect and manage a quorate cluster",
+		"Inspects a quorate cluster, and manages its rate limits, quotas, customers and regions.\n\n"+
+			"Exit codes: 0 success or no difference, 1 negative result, 2 bad usage or input, 3 unreachable or failed,\n"+
+			"4 conflict with a concurrent change, 5 permission denied.")
 	t.settings = settings.New(t).WithoutFile()
 	t.settings.Attach(root)
 	output.AddFlag(root, root.PersistentFlags(), &t.format)

@@ -19,8 +19,8 @@ func (t *tool) rulesDiff() *cobra.Command {
 	var prune bool
 	c := &cobra.Command{
 		Use: "diff FILE|DIR...", Short: "Show what rules apply would change",
-		Long: "Shows what `rules apply` with the same arguments would change. It compares rules, not texts.\n" +
-			"Exit code 1 means that there are changes.",
+		Long: "Shows what `rules apply` would change with the same arguments. It compares the parsed rules, not\n" +
+			"their text. Exit code 1 means that there are changes.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -71,7 +71,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 func (t *tool) rulesValidate() *cobra.Command {
 	var flags ruleFlags
 	c := &cobra.Command{
-		Use: "validate FILE|DIR...", Short: "Check rule documents without a cluster",
+		Use: "validate FILE|DIR...", Short: "Validate rule documents offline",
 		Long: "Checks rule documents on this machine and lists every problem with file and line.\nExit code 1 means that there are problems.",
 		RunE: func(c *cobra.Command, args []string) error {
 			docs, err := flags.read(c, args)

@@ -18,8 +18,8 @@ func (t *tool) rulesHistory() *cobra.Command {
 		Use:   "history",
 		Short: "Show the audit log of rules and regions",
 		Args:  cobra.NoArgs, SuggestFor: []string{"log"},
-		Long: "Lists the last 50 edits of the rules and the last 50 of regions, the newest first.\n" +
-			"A name with a question mark is what quoratectl has sent, and not proven by a certificate.",
+		Long: "Lists the last 50 changes to rules and the last 50 to regions, newest first. A user name with a\n" +
+			"question mark was supplied by quoratectl, and not authenticated by a certificate.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -60,9 +60,9 @@ func (t *tool) rulesShow() *cobra.Command {
 func (t *tool) rulesRollback() *cobra.Command {
 	var o applyOptions
 	c := &cobra.Command{
-		Use: "rollback VERSION", Short: "Apply an earlier version of all rules again", Args: oneVersion,
-		Long: "Replaces all rules by those of an earlier version, and prints the changes. They become a new\n" +
-			"version. Edits of regions stay.",
+		Use: "rollback VERSION", Short: "Roll all rules back to an earlier version", Args: oneVersion,
+		Long: "Restores the rules of an earlier version as a new version, and prints the changes. Changes to\n" +
+			"regions are not rolled back.",
 		RunE: func(c *cobra.Command, args []string) error {
 			a, err := t.earlierRules(c, args)
 			if err != nil {

@@ -35,16 +35,18 @@ func (t *tool) rulesApply() *cobra.Command {
 	var prune bool
 	c := &cobra.Command{
 		Use: "apply FILE|DIR...", Short: "Apply rule documents; each replaces the one with the same domain",
-		Long: "Applies rule documents and prints the changes. A document replaces the one with the same domain;\n" +
-			"the names of the files do not matter. Documents of other domains stay, unless you give --prune.\n" +
-			"A document with merge: true is a part of its domain, and replaces only the part from a file of the same name.\n" +
-			"If one document has a mistake, nothing changes. It asks before a limit disappears, and before a token\n" +
-			"bucket on leases is lowered that takes a day or more to fill. Without a terminal, say --yes.\n" +
-			"From cluster version 3 on, a budget (a limit by the day or longer) keeps what is used through every edit\n" +
-			"of its number, so apply does not ask about that. From version 5 on, accounts also follow a limit that gets\n" +
-			"another name or counter. An edit that would leave records or balances without a rule needs --strand-accounts.\n\n" +
-			"If the coordinators were started with --rules, they take all rules from a directory or xDS, and\n" +
-			"refuse apply. diff --prune DIR shows what a directory would change.",
+		Long: "Applies rule documents atomically and prints the changes. If one is invalid, nothing changes.\n" +
+			"Each replaces the document with the same domain, regardless of file names; other domains are\n" +
+			"kept unless you pass --prune. A document with merge: true replaces only the part of its domain\n" +
+			"that came from a file of the same name.\n\n" +
+			"The command asks for confirmation before it removes a limit, or lowers a leased token bucket\n" +
+			"that takes a day or more to refill. In scripts, pass --yes.\n\n" +
+			"From cluster version 3 on, a budget (a usage quota of a day or more) keeps its usage when its\n" +
+			"limit changes, so that needs no confirmation. From version 5 on, accounts also follow a limit to\n" +
+			"a new name or counter. A change that would leave records or balances without a rule requires\n" +
+			"--strand-accounts.\n\n" +
+			"Coordinators started with --rules load all rules from a directory or xDS, and reject this\n" +
+			"command. diff --prune DIR shows what a directory would change.",
 		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
@@ -77,10 +79,11 @@ type applyOptions struct {
 
 func (o *applyOptions) addFlags(c *cobra.Command) {
 	c.Flags().Uint64Var(&o.version, "if-version", 0, "apply only if the rules are still at this version (see rules get)")
-	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "let the cluster check the documents and print the changes, but change nothing")
-	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask before a limit disappears or a slow bucket on leases is lowered")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false,
+		"validate the documents on the cluster and print the changes, without applying them")
+	c.Flags().BoolVar(&o.yes, "yes", false, "skip the confirmation for removing a limit or lowering a slow leased bucket")
 	c.Flags().BoolVar(&o.strand, "strand-accounts", false,
-		"apply although no rule counts some records or balances of customers afterwards")
+		"apply even if customer records or balances are left without a rule")
 	messageFlag(c, &o.message)
 }
 

@@ -23,7 +23,8 @@ func (f *ruleFlags) add(c *cobra.Command) {
 	c.Flags().StringArrayVarP(&f.files, "file", "f", nil, "rule document or ConfigMap, or a directory with *.yaml, "+
 		"*.yml and *.json, or - for standard input (repeatable)")
 	c.Flags().Var(&f.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
-	c.Flags().BoolVar(&f.input.MergeDomains, "merge-domains", false, "join documents with the same domain, as merge: true in each does; apply stores it with them")
+	c.Flags().BoolVar(&f.input.MergeDomains, "merge-domains", false,
+		"merge documents with the same domain, as if each had merge: true; apply stores this with them")
 }
 
 // read reads the files, and the folders with their subfolders. It prints what it skips.

@@ -14,9 +14,9 @@ import (
 
 // tlsFiles names PEM files. Without files, quoratectl does not use TLS.
 type tlsFiles struct {
-	Cert string `key:"tls_cert" usage:"PEM file with your certificate, made by quoratectl certs issue; turns TLS on"`
-	Key  string `key:"tls_key" usage:"PEM file with the key of that certificate"`
-	CA   string `key:"tls_ca" usage:"PEM file with the CA of the coordinators"`
+	Cert string `key:"tls_cert" usage:"PEM client certificate, from quoratectl certs issue; enables mTLS"`
+	Key  string `key:"tls_key" usage:"PEM private key of that certificate"`
+	CA   string `key:"tls_ca" usage:"PEM CA certificate that verifies the coordinators"`
 }
 
 // credentials also returns when the certificates in the files expire.

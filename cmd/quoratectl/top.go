@@ -43,10 +43,10 @@ func (t *tool) topCommand() *cobra.Command {
 			}
 		},
 	}
-	c.Flags().StringVar(&q.Sort, "sort", "used", "what comes first: used (nearest to the limit), denied or asked")
+	c.Flags().StringVar(&q.Sort, "sort", "used", "sort order: used (nearest to the limit), denied or asked")
 	c.Flags().StringVar(&q.Find, "find", "", "only keys that contain this text")
 	c.Flags().Int32Var(&q.Limit, "limit", 10, "list at most this many keys")
-	c.Flags().BoolVarP(&watch, "watch", "w", false, "print again every 2 seconds, until Ctrl-C")
+	c.Flags().BoolVarP(&watch, "watch", "w", false, "refresh every 2 seconds, until Ctrl-C")
 	// It fails only if the flag does not exist.
 	_ = c.RegisterFlagCompletionFunc("sort", cobra.FixedCompletions([]cobra.Completion{"used", "denied", "asked"}, cobra.ShellCompDirectiveNoFileComp))
 	return c

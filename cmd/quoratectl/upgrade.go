@@ -27,11 +27,13 @@ type upgradeOptions struct {
 func (t *tool) clusterUpgrade() *cobra.Command {
 	var o upgradeOptions
 	c := &cobra.Command{
-		Use: "upgrade", Short: "Raise the cluster's version, when all coordinators and agents run a newer release", Args: cobra.NoArgs,
-		Long: "A newer release behaves like the one before it until you raise the cluster's version. This command checks that all\n" +
-			"coordinators and the agents of all regions know the new version, lists what will change, and asks.\n\n" +
-			"A version cannot be lowered. Afterwards the cluster refuses coordinators and agents that do not know it.\n" +
-			"Exit code 1 means that the version was not raised, because something is in the way or the answer was no.",
+		Use: "upgrade", Short: "Raise the cluster version after a rolling upgrade", Args: cobra.NoArgs,
+		Long: "A new release behaves like the previous one until you raise the cluster version. This command\n" +
+			"checks that all coordinators and agents support the new version, lists what will change, and\n" +
+			"asks for confirmation.\n\n" +
+			"There is no downgrade: afterwards, the cluster rejects coordinators and agents that do not\n" +
+			"support the version. Exit code 1 means that the version was not raised, because a check failed\n" +
+			"or you declined.",
 		Example: "  quoratectl cluster upgrade --dry-run\n  quoratectl cluster upgrade --yes",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -51,9 +53,9 @@ func (t *tool) clusterUpgrade() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().Uint32Var(&o.to, "to", 0, "the version to go to (default: the newest that the leader knows)")
-	c.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
-	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "check and list what would change, and change nothing")
+	c.Flags().Uint32Var(&o.to, "to", 0, "target version (default: the newest that the leader supports)")
+	c.Flags().BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "only run the checks and list what would change")
 	messageFlag(c, &o.message)
 	return c
 }

@@ -17,17 +17,20 @@ func (t *tool) usageCommand() *cobra.Command {
 	q := &quoratev1.ListUsageRequest{}
 	c := &cobra.Command{
 		Use: "usage --domain DOMAIN [key=value...]", Short: "Show or export the usage of budgets (quotas)",
-		Long: "Shows what one customer has used of each budget (a limit by the day or longer), or lists all customers of a domain\n" +
-			"that have a record or have used something. The regions are asked first, so the numbers include all requests until\n" +
-			"now. An unavailable region is named, and its usage is added when it reconnects.\n" +
-			"The order of the keys has no meaning. For a counter, the keys without a fixed value are enough; then the limit\n" +
-			"is that of the customer's last request.\n" +
-			"With --below, it lists all accounts whose keys include these: an organisation with its API keys and models.\n" +
-			"Budgets in fixed windows keep their last 3 closed periods. A date means the period that contains it, and a month\n" +
-			"those that begin in it, in the rule's time zone. An invoice needs `charged`; `from_balance` is the part of it that\n" +
-			"top-ups have paid. Lists of up to 50,000 rows are sorted. If the exit code is not 0, the list is not complete.\n" +
-			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start, period_end and more.\n" +
-			"In CSV, a key that a spreadsheet would run as a formula gets a leading ', unless you give --for program.",
+		Long: "Shows one customer's usage of each budget (a usage quota of a day or more), or lists all\n" +
+			"customers of a domain who have a record or any usage. The regions are queried first, so the\n" +
+			"figures are up to date. An unavailable region is named, and its usage is added when it\n" +
+			"reconnects.\n\n" +
+			"Key order does not matter. For a counter, the keys without a fixed value are enough; the limit\n" +
+			"shown is then that of the customer's last request. --below lists all accounts whose keys include\n" +
+			"these, such as an organisation's API keys and models.\n\n" +
+			"Fixed-window budgets keep their last 3 closed periods. A date selects the period that contains\n" +
+			"it, and a month those that begin in it, in the rule's time zone. For invoices, use `charged`;\n" +
+			"`from_balance` is the part of it paid from prepaid credit.\n\n" +
+			"Lists of up to 50,000 rows are sorted. A nonzero exit code means that the list is incomplete.\n" +
+			"-o json has as_of, away and budgets, each with descriptor, limit, used, left, period_start,\n" +
+			"period_end and more. In CSV, a key that a spreadsheet would run as a formula gets a leading ',\n" +
+			"unless you pass --for program.",
 		Example: "  quoratectl usage --domain api user=alice\n  quoratectl usage --domain api org=acme --below\n" +
 			"  quoratectl usage --domain api --period previous -o csv > invoices.csv",
 		RunE: func(c *cobra.Command, args []string) (err error) {

@@ -17,7 +17,7 @@ import (
 
 // Options are the log settings of a binary. Put them into its settings struct.
 type Options struct {
-	Level  string `key:"log_level" usage:"least severe messages to log: debug, info, warn or error"`
+	Level  string `key:"log_level" usage:"minimum log level: debug, info, warn or error"`
 	Format string `key:"log_format" usage:"log format: auto (colours on a terminal, else text), text or json"`
 }
 

@@ -40,7 +40,7 @@ func (s *Settings) command() *cobra.Command {
 	var format output.Format
 	var origin bool
 	show := &cobra.Command{
-		Use: "show", Short: "Print the settings in force", Args: cobra.NoArgs,
+		Use: "show", Short: "Print the effective configuration", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := s.Load(); err != nil {
 				return cli.Fail(cli.Usage, err, "")

@@ -3,17 +3,17 @@
 
 node: {{ quote $c.Node }}
 
-# Keep this folder on a disk that lasts. It has this node's copy of rules, records and balances.
+# Keep this directory on persistent storage. It holds this node's copy of rules, records and balances.
 data_dir: {{ quote ($s.DataDir $c.Machine) }}
 
-# The nodes and regions that the cluster begins with. Later use `quoratectl cluster` and `quoratectl regions`.
+# The nodes and regions that bootstrap the cluster. Later use `quoratectl cluster` and `quoratectl regions`.
 initial_cluster: {{ quote $s.InitialCluster }}
 regions:
 {{- range $s.Regions }}
   {{ quote . }}: 1
 {{- end }}
 
-# For agents and quoratectl, for the other coordinators, and for metrics. The last one has no password.
+# For agents and quoratectl, for the other coordinators, and for metrics. The last one is unauthenticated.
 grpc_addr: {{ quote ($s.Listen $c.Machine $c.GRPC) }}
 grpc_advertise: {{ quote ($c.Address $c.GRPC) }}
 raft_addr: {{ quote ($s.Listen $c.Machine $c.Raft) }}
@@ -30,10 +30,10 @@ tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}
 tls_key: {{ quote (path $dir (print .Certificate ".key")) }}
 tls_ca: {{ quote (path $dir "ca.crt") }}
 
-# The HTTP API for billing systems. It asks for a certificate of this cluster.
+# The HTTP API for billing systems. It requires a client certificate of this cluster (mTLS).
 api_addr: {{ quote ($s.Listen $c.Machine $c.API) }}
 
-# Where the events of customers go. Both lines are the same on all coordinators.
+# The webhook for billing events. Both settings must be the same on all coordinators.
 {{- if $s.WebhookURL }}
 webhook_url: {{ quote $s.WebhookURL }}
 webhook_secret_file: {{ quote (path $dir "webhook.secret") }}
