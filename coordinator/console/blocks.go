@@ -24,7 +24,7 @@ func (s *Server) blocks(ctx context.Context, domain string, entries []*quoratev1
 		}
 	}
 	for _, b := range found.GetBlocks() {
-		until := ", with no end set"
+		until := ", with no expiry"
 		if b.GetUntil() != nil {
 			until = " until " + moment(b.GetUntil())
 		}
@@ -48,7 +48,8 @@ func (s *Server) withBlocks(ctx context.Context, l *quoratev1.ExplainedLimit, sa
 	blocks, err := s.blocks(ctx, l.GetAccount().GetDomain(), entries)
 	switch {
 	case len(blocks) > 0:
-		return []string{"Yes: " + blocks[0].Lines[0] + ".", "A block denies every request, whatever is left of a limit."}
+		return []string{"Yes: " + blocks[0].Lines[0] + ".",
+			"A block denies every request, regardless of the remaining quota."}
 	case err != nil && !errors.Is(err, errTooOld):
 		return append(says, "It is not known whether it is blocked.")
 	}

@@ -53,7 +53,8 @@ descriptors:
 	v.Show(1440, 900, "light")
 	v.Picture("budget-desk-light")
 	c.Region("eu").Cut(true)
-	v.Await("both name the region that is away", has("why", "eu is away")+" && "+has("happens", "What is spent in eu is counted later"))
+	v.Await("both name the region that is away",
+		has("why", "eu is unreachable")+" && "+has("happens", "Usage in eu is counted later"))
 	v.Show(390, 1500, "dark")
 	v.Await("nothing is wider than the screen", `document.documentElement.scrollWidth <= innerWidth`)
 	v.Picture("budget-phone-dark")

@@ -140,24 +140,24 @@ func TestCustomerInARealCluster(t *testing.T) {
 		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: []*quoratev1.Entry{{Key: "customer", Value: "ann"}}}}, Reason: "unpaid",
 	}))
 	s.Do(chromedp.Navigate(s.server.URL+"/"), chromedp.SendKeys("#find", "shop customer=ann"+kb.Enter))
-	s.says("why", "Yes: customer=ann is blocked, with no end set.")
+	s.says("why", "Yes: customer=ann is blocked, with no expiry.")
 	s.cluster.Region("eu").Cut(true)
 	s.follow(chromedp.Click("#customer"))
 	s.says("blocks", "customer=ann is blocked", "unpaid")
-	s.says("regions", "eu away since")
-	s.says("doubts", "eu is away")
+	s.says("regions", "eu unreachable since")
+	s.says("doubts", "eu is unreachable")
 	s.pictures("customer-blocked")
 	if all := s.Complaints(); len(all) > 0 {
 		t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
 	}
 	s.server.Close()
-	s.says("problem", "Below is what was known")
+	s.says("problem", "Showing data from")
 	s.says("figures", "Used 7,400")
 }
 
 func (s shop) reachFromTheList() {
 	s.Do(chromedp.Navigate(s.server.URL + "/"))
-	s.says("keys", "own 20,000 a day + 2,000 balance")
+	s.says("keys", "custom 20,000 a day + 2,000 balance")
 	s.says("why", "7,400 of 20,000 are used (37 %), and 14,600 are left with the balance of 2,000")
 	s.pictures("customer-in-list")
 	s.follow(chromedp.Click("#keys a"))
@@ -170,7 +170,7 @@ func (s shop) searchAndMarkup() {
 		Domain: "shop", Keys: map[string]string{"wallet": evil}, Amount: 300, Id: evil, Reason: evil,
 	}))
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
-	s.says("accounts", "own 20,000 a day", "prepaid, 300 balance")
+	s.says("accounts", "custom 20,000 a day", "prepaid, 300 balance")
 	s.Picture("customers")
 	s.follow(chromedp.Click(`#accounts a[href*="wallet"]`))
 	s.says("title", "wallet="+evil)
@@ -186,6 +186,6 @@ func (s shop) searchAndMarkup() {
 	s.Do(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter), chromedp.WaitVisible("#problem"))
 	s.says("problem", "Nobody has customer=bob", "A new customer would get this: 1,000 a day")
 	s.spend("us", "customer=bob")
-	s.says("says", "1,000 a day, as the rules say.")
+	s.says("says", "1,000 a day, set by the rules.")
 	s.says("edits-say", "This customer has no record")
 }

@@ -17,8 +17,9 @@ func testUnknown(t *testing.T, browser context.Context) {
 	s := startStory(t, 90+55)
 	v := browsertest.Open(t, browser, serve(t, s, Config{}))
 	doubts := map[string]string{
-		"denied-is": "at least", "happens": "Denials in Frankfurt are not known", "parts": "denials not known",
-		"fourth": "at least", "found": "Requests in Frankfurt are missing", "why": "lack what Frankfurt admitted and denied",
+		"denied-is": "at least", "happens": "Denials in Frankfurt are unknown", "parts": "denials unknown",
+		"fourth": "at least", "found": "Requests in Frankfurt are missing",
+		"why": "exclude what Frankfurt admitted and denied",
 	}
 	for id, doubt := range doubts {
 		v.Await(id+" says "+doubt, text(id)+`.includes('`+doubt+`')`)

@@ -125,7 +125,7 @@ func (s shop) readOrganisation() {
 	s.says("meters", "model=large counts by the year Used 9,000 model=small counts by the year Used 3,500")
 	s.says("keys", "api_key=production 20,000 a year Used 11,000 Left 9,000 api_key="+longKey)
 	s.says("keys-pages", "1 to 10 of 12")
-	s.says("rates", "requests=pro own 5,000 a minute, in place of 600 a minute", "requests=free 60 a minute no recent")
+	s.says("rates", "requests=pro custom 5,000 a minute, instead of 600 a minute", "requests=free 60 a minute no recent")
 	const inUse = `/^requests=pro .* Used now .* Denied in a minute 0 requests=free/
 		.test(document.getElementById('rates').innerText.replace(/\s+/g, ' '))`
 	for end := time.Now().Add(time.Minute); !s.Is(inUse); time.Sleep(100 * time.Millisecond) {
@@ -178,9 +178,10 @@ func (s shop) explainDenials() {
 	deny("tokens=pro&org=acme&hits=60000")
 	deny("tokens=Pro&org=newcomer")
 	s.follow(s.find("acme"))
-	s.says("denials", "api_key=production", "Too little was left", "1 request in eu", "global_exhausted", "burst_exceeded")
-	s.says("used-up", "Used up: api_key=production (500 left)")
-	s.says("standing", "A key is used up")
+	s.says("denials", "api_key=production", "Not enough quota remained", "1 request in eu",
+		"global_exhausted", "burst_exceeded")
+	s.says("used-up", "Exhausted: api_key=production (500 left)")
+	s.says("standing", "A key is exhausted")
 	s.pictures("denials")
 	s.Do(s.find("newcomer"), chromedp.WaitVisible("#denials li"))
 	s.says("denials", "tokens=Pro", "No rule matches this descriptor")

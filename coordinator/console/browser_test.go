@@ -58,7 +58,7 @@ func testMoments(t *testing.T, browser context.Context) {
 	}{
 		{"calm", 4, "All regions connected"},
 		{"moves", 90 + 17, "All regions connected"},
-		{"cut-off", 90 + 52, "Frankfurt is cut off"},
+		{"cut-off", 90 + 52, "Frankfurt has been partitioned"},
 		{"crowd", 90 + 75, "All regions connected"},
 	} {
 		s := startStory(t, m.second)
@@ -116,8 +116,8 @@ func testKeyboard(t *testing.T, browser context.Context) {
 		s.set(func(s *story) { asked = s.asked.GetFind() })
 	}
 	v.Do(chromedp.Focus("#keys tr:nth-child(2) button"), chromedp.KeyEvent(kb.Enter))
-	v.Await("the second key is explained", `document.getElementById('why-for').textContent === 'api_key=acme' && document.querySelector('#why p').textContent === 'Yes: its whole limit is used.'`)
-	v.Await("the answer is read aloud", `document.getElementById('answered').textContent === 'api_key=acme: Yes: its whole limit is used.'`)
+	v.Await("the second key is explained", `document.getElementById('why-for').textContent === 'api_key=acme' && document.querySelector('#why p').textContent === 'Yes: its limit is exhausted.'`)
+	v.Await("the answer is read aloud", `document.getElementById('answered').textContent === 'api_key=acme: Yes: its limit is exhausted.'`)
 	s.set(func(s *story) {
 		s.keys = append([]*quoratev1.KeyActivity{{Key: []byte("new"), Descriptor_: "user=new", Unit: "minute", RequestsPerUnit: 5, Denied: 9}}, storyKeys(4)[1:]...)
 	})
@@ -135,10 +135,11 @@ func testButtons(t *testing.T, browser context.Context) {
 	s := startStory(t, 4)
 	v := browsertest.Open(t, browser, serve(t, s, Config{Faults: s}))
 	v.Await("the page is complete", complete)
-	v.Do(chromedp.Click(`#regions [aria-label="Cut off Tokyo"]`))
-	v.Await("it says at once what happens", `document.getElementById('health-says').textContent === 'Cutting Tokyo off …'`)
-	v.Await("Tokyo can be connected again", `document.querySelector('#regions [aria-label="Connect Tokyo"]')`)
-	v.Do(chromedp.Click(`#regions [aria-label="Connect Tokyo"]`), chromedp.Click("#stop"))
+	v.Do(chromedp.Click(`#regions [aria-label="Partition Tokyo"]`))
+	v.Await("it says at once what happens",
+		`document.getElementById('health-says').textContent === 'Partitioning Tokyo …'`)
+	v.Await("Tokyo can be connected again", `document.querySelector('#regions [aria-label="Reconnect Tokyo"]')`)
+	v.Do(chromedp.Click(`#regions [aria-label="Reconnect Tokyo"]`), chromedp.Click("#stop"))
 	v.Await("the leader can be stopped again", `!document.getElementById('stop').disabled`)
 	s.set(func(s *story) {
 		if s.cut != "" || s.stopped != 1 {
@@ -163,7 +164,7 @@ func testLoss(t *testing.T, browser context.Context) {
 	v.Await("the leader is back", back)
 	s.set(func(s *story) { s.busy = true })
 	v.Await("it says what the problem is",
-		`document.getElementById('happens').textContent.includes('The coordinators do not answer.') &&
+		`document.getElementById('happens').textContent.includes('The coordinators are unavailable.') &&
 		document.querySelector('#coordinators .leads') && `+old)
 	if !v.Is(`!document.body.innerText.includes('too busy')`) {
 		t.Error("the page shows the error to those who have not asked")
@@ -174,14 +175,14 @@ func testLoss(t *testing.T, browser context.Context) {
 	s.set(func(s *story) { s.busy = false })
 	v.Await("the leader answers again", back)
 	server.Close()
-	v.Await("it says how old it is", `document.getElementById('health-says').textContent === 'There are no current figures' && `+old)
+	v.Await("it says how old it is", `document.getElementById('health-says').textContent === 'No current data' && `+old)
 }
 
 func testEmpty(t *testing.T, browser context.Context) {
 	s := startStory(t, 4)
 	s.empty = true
 	v := browsertest.Open(t, browser, serve(t, s, Config{Faults: s, Try: func() string { return "curl localhost:8080" }}))
-	const button = `document.querySelector('#regions [aria-label="Cut off Tokyo"]')?.offsetWidth > 0`
+	const button = `document.querySelector('#regions [aria-label="Partition Tokyo"]')?.offsetWidth > 0`
 	v.Await("it says what to try", button+` && document.body.dataset.state === 'empty' && document.querySelector('#blank-says code').textContent === 'curl localhost:8080'`)
 	v.Picture("empty")
 	s.set(func(s *story) { s.empty = false })

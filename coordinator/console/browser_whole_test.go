@@ -139,6 +139,6 @@ descriptors:
 	}
 	w.Do(chromedp.SendKeys("#find", "strict=locked"+kb.Enter))
 	w.shows("#why-for", "strict=locked")
-	w.shows("#why", "Yes: its whole limit is used.")
+	w.shows("#why", "Yes: its limit is exhausted.")
 	w.checkComplaints()
 }

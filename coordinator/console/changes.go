@@ -53,7 +53,7 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	for _, l := range limits.GetLimits() {
-		what := "what was spent is forgiven"
+		what := "usage was reset"
 		if l.GetUntilS() > 0 {
 			what = l.GetLimit() + " until " + clock(l.GetUntilS())
 		}

@@ -61,13 +61,13 @@ func sayLimit(l *quoratev1.TemporaryLimit) string {
 	whose := l.GetDescriptor_() + " in " + l.GetDomain()
 	switch {
 	case l.GetUntilS() == 0:
-		return whose + " was reset: what it had used is forgiven"
+		return whose + " had its usage reset"
 	case strings.HasPrefix(l.GetLimit(), "0 "):
 		return whose + " is blocked until " + clock(l.GetUntilS())
 	case l.GetRuleLimit() == "":
 		return whose + " has " + l.GetLimit() + " until " + clock(l.GetUntilS())
 	}
-	return whose + " has " + l.GetLimit() + " in place of " + l.GetRuleLimit() + ", until " + clock(l.GetUntilS())
+	return whose + " has " + l.GetLimit() + " instead of " + l.GetRuleLimit() + ", until " + clock(l.GetUntilS())
 }
 
 // sayWho says who has made a change. A name that a certificate proves is a role and a name.

@@ -120,14 +120,14 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	out.UsedUp = belongs.sayUsedUp(denials)
 	out.Denials = sayDenials(denials)
 	if denialsErr != nil {
-		out.Doubts = append(out.Doubts, "The latest denials are not known. "+sayCause(denialsErr))
+		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
 	}
 	out.Blocks = blocks
 	if blocksErr != nil {
 		out.BlocksProblem = sayBlocksProblem(blocksErr)
 	}
 	if !seen && !hasTraces(has) && belongs.complete && blocksErr == nil {
-		out.Nobody = "Nobody has " + out.Text + ": there is no record, use or block with it. Check the spelling. " +
+		out.Nobody = "Nobody has " + out.Text + ": there is no record, usage or block with it. Check the spelling. " +
 			"A new customer would get this: " + out.Says
 	}
 	answer(w, out)

@@ -20,17 +20,17 @@ func (s *Server) denials(ctx context.Context, c customer) ([]*quoratev1.Denial, 
 
 // denialWords says what each reason of a denial means.
 var denialWords = map[string]string{
-	"global_exhausted":        "Too little was left of the limit.",
+	"global_exhausted":        "Not enough quota remained.",
 	"burst_exceeded":          "The request cost more than the whole limit.",
-	"lease_empty":             "The region had used its part, and the caller could not wait for more.",
-	"coordinator_unreachable": "The region was cut off from the coordinators, and had used its part.",
+	"lease_empty":             "The region had used its share, and the caller could not wait for more.",
+	"coordinator_unreachable": "The region was partitioned from the coordinators, and had used its share.",
 	"region_unreachable":      "The limit had room, but an unreachable region held it.",
-	"store_degraded":          "The region's Redis was away.",
-	"unknown_region":          "The coordinators did not know the region.",
-	"delay_too_long":          "The request would have been held back for too long.",
+	"store_degraded":          "The region's Redis was unavailable.",
+	"unknown_region":          "The region was not registered.",
+	"delay_too_long":          "The request would have been delayed for too long.",
 	"zero_limit":              "The limit was 0.",
 	"blocked":                 "A block denied it.",
-	"unmatched":               "No rule matches this descriptor. Check its spelling and its capital letters.",
+	"unmatched":               "No rule matches this descriptor. Check its spelling and case.",
 }
 
 // sayDenials words denials like changes. The list is not nil.
@@ -77,5 +77,5 @@ func (o *organisation) sayUsedUp(denials []*quoratev1.Denial) string {
 	case len(names) > named:
 		names = append(names[:named], "and "+number(float64(len(names)-named))+" more")
 	}
-	return "Used up: " + strings.Join(names, ", ") + ". A key's own limit denies its requests, whatever else is left."
+	return "Exhausted: " + strings.Join(names, ", ") + ". A key's own limit denies its requests, whatever else is left."
 }

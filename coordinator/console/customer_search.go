@@ -51,12 +51,12 @@ func listedRecord(domain string, c *quoratev1.Customer) listed {
 	out := listedOf(domain, usageOf(c))
 	switch {
 	case isOnlyRate(c):
-		out.Terms = "own rate " + c.GetRate()
+		out.Terms = "custom rate limit " + c.GetRate()
 		out.Left = ""
 	case c.GetPer() == "":
 		out.Terms = "no rule counts it"
 	case c.GetRate() != "":
-		out.Terms += ", own rate " + c.GetRate()
+		out.Terms += ", custom rate limit " + c.GetRate()
 	}
 	return out
 }
@@ -98,7 +98,7 @@ func (s *Server) search(ctx context.Context, domain, text, page string, out *fou
 	}
 	switch {
 	case len(domains) == 0:
-		return refusal{"no rule has a budget. Customers belong to limits by the day or longer"}
+		return refusal{"no rule has a budget. Customers are listed only for usage quotas of a day or more"}
 	case text == "":
 		out.Domain = domains[0]
 		return s.listRecords(ctx, page, out)

@@ -57,7 +57,7 @@ func TestListAndPanelShowTheRecord(t *testing.T) {
 	}{
 		{
 			&quoratev1.BudgetUsage{Period: "2 weeks", OwnLimit: true, LimitMicrotokens: 500e6, UsedMicrotokens: 500e6, BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
-			"own 500 in 2 weeks + 80 balance", "No. 500 of 500 are used (100 %), and 80 are left with the balance of 80. The limit is the customer's own.",
+			"custom 500 in 2 weeks + 80 balance", "No. 500 of 500 are used (100 %), and 80 are left with the balance of 80. The customer has a custom limit.",
 		},
 		{
 			&quoratev1.BudgetUsage{Period: "month", BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
@@ -66,7 +66,7 @@ func TestListAndPanelShowTheRecord(t *testing.T) {
 		{&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: 1200e6, LeftMicrotokens: 1200e6}, "prepaid, 1,200 balance", "No. The balance is 1,200."},
 		{
 			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: -300e6},
-			"prepaid, -300 balance", "Yes: it is prepaid, and nothing is left of the balance. The balance is -300.",
+			"prepaid, -300 balance", "Yes: it is prepaid, and the balance is exhausted. The balance is -300.",
 		},
 	} {
 		have := explain(&quoratev1.ExplainedLimit{Budget: tt.b}, &quoratev1.ActivityResponse{Chart: &quoratev1.Chart{Key: &quoratev1.KeyActivity{}}}, 0)
@@ -91,10 +91,10 @@ func TestEditsSayWhatHasChanged(t *testing.T) {
 		return lines
 	}
 	want := []string{
-		"Removed the own limit of 9,000; Removed the anchor. ",
-		"Took back 400 of the balance (refund-2). ",
+		"Removed the custom limit of 9,000; Removed the billing anchor. ",
+		"Deducted 400 from the balance (refund-2). ",
 		"Changed the limit from 0 to 9,000. By eve (name not verified).",
-		"Set an own limit of 0; Set the anchor to 31 Jan 2026. By stripe (billing).",
+		"Set a custom limit of 0; Set the billing anchor to 31 Jan 2026. By stripe (billing).",
 	}
 	if have := words(); !reflect.DeepEqual(have, want) {
 		t.Errorf("have %q", have)
@@ -114,7 +114,7 @@ func TestAPeriodNamesTheRegionsThatWereAway(t *testing.T) {
 	have := sayPeriod(&quoratev1.CustomerPeriod{Start: day(1, 31), End: day(2, 28), Limit: 1000, Charged: 1250, FromBalance: 250, AwayAtEnd: []string{"eu"}})
 	want := period{
 		When: "31 Jan – 28 Feb 2026", Limit: "1,000", Charged: "1,250", FromBalance: "250", Used: 1,
-		Note: "Away when it ended: eu. Some use from there is charged in a later period.",
+		Note: "Unreachable when it ended: eu. Some usage from there is charged in a later period.",
 	}
 	if have != want {
 		t.Errorf("have %+v", have)

@@ -109,7 +109,7 @@ func (h holder) listed() listed {
 	case len(h.accounts) == 1 && !h.accounts[0].GetOverride():
 		return listedOf(h.domain, h.accounts[0])
 	case len(h.accounts) == 0:
-		out.Terms = "no use of a budget"
+		out.Terms = "no budget usage"
 	default:
 		out.Terms = fmt.Sprintf("in %s budgets and meters", number(float64(len(h.accounts))))
 	}
@@ -118,6 +118,6 @@ func (h holder) listed() listed {
 
 // nobodyHas is the answer to a search without a result.
 func nobodyHas(value string) string {
-	return "Nobody has the value " + strconv.Quote(value) + ": there is no record, use or block with it. " +
-		"The search needs the whole value, with its capital letters."
+	return "Nobody has the value " + strconv.Quote(value) + ": there is no record, usage or block with it. " +
+		"The search needs the whole value, and is case-sensitive."
 }

@@ -113,7 +113,8 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 		}
 		if r.GetAwaySince() != nil {
 			one.Away = moment(r.GetAwaySince())
-			out.Doubts = append(out.Doubts, one.Name+" is away. What it spends meanwhile is not in these figures, and is counted when it is back.")
+			out.Doubts = append(out.Doubts,
+				one.Name+" is unreachable. Its latest usage is missing here, and is added when it reconnects.")
 		}
 		out.Regions = append(out.Regions, one)
 	}
@@ -125,16 +126,16 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 // sayPlan says what the customer has, and where that comes from.
 func sayPlan(c *quoratev1.Customer) string {
 	b := usageOf(c)
-	says := every(c.GetLimit(), c.GetPer()) + ", as the rules say."
+	says := every(c.GetLimit(), c.GetPer()) + ", set by the rules."
 	switch {
 	case c.GetPer() == "":
 		return "No rule counts this customer."
 	case b.GetPrepaid():
-		return "Prepaid: requests are paid from the balance, which never renews by itself."
+		return "Prepaid: requests are paid from the balance, which does not renew automatically."
 	case b.GetMeter():
-		says = "A meter: it counts the use of each " + periodName(c.GetPer()) + ", and never denies."
+		says = "A meter: it tracks usage per " + periodName(c.GetPer()) + ", and never denies."
 	case b.GetOwnLimit():
-		says = every(c.GetLimit(), c.GetPer()) + ", the customer's own limit."
+		says = every(c.GetLimit(), c.GetPer()) + ", a custom limit."
 	}
 	if c.GetAnchor() != "" && c.GetNoEffect() == "" {
 		says += " Periods are counted from " + sayAnchor(c.GetAnchor()) + "."
@@ -148,9 +149,9 @@ func figures(c *quoratev1.Customer) []figure {
 	rest := figure{"Left", number(left(b)), "in all regions together"}
 	switch {
 	case balance(b) < 0:
-		has.Note = "overdrawn by costs that came late"
+		has.Note = "overdrawn by late charges"
 	case b.GetPrepaid():
-		has.Note = "what top-ups have left"
+		has.Note = "remaining prepaid credit"
 	case balance(b) > 0 && left(b) > 0:
 		rest.Note = "of limit and balance together"
 	}
@@ -192,7 +193,7 @@ func periods(has *quoratev1.GetCustomerResponse) (all []period, says string) {
 	case len(has.GetClosedPeriods()) == 0:
 		return all, "No earlier period is known. Times are in UTC."
 	}
-	return all, "Up to three closed periods are kept, and one without use may be missing. Times are in UTC."
+	return all, "Up to three closed periods are kept, and one without usage may be missing. Times are in UTC."
 }
 
 func sayPeriod(p *quoratev1.CustomerPeriod) period {
@@ -204,16 +205,18 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	}
 	var notes []string
 	if away := p.GetAwayAtStart(); len(away) > 0 {
-		notes = append(notes, "Away when it began: "+strings.Join(away, ", ")+". It can have some earlier use from there.")
+		notes = append(notes,
+			"Unreachable when it began: "+strings.Join(away, ", ")+". It may include earlier usage from there.")
 	}
 	if away := p.GetAwayAtEnd(); len(away) > 0 {
-		notes = append(notes, "Away when it ended: "+strings.Join(away, ", ")+". Some use from there is charged in a later period.")
+		notes = append(notes,
+			"Unreachable when it ended: "+strings.Join(away, ", ")+". Some usage from there is charged in a later period.")
 	}
 	if p.GetShortened() {
-		notes = append(notes, "A restore has lost a part of its use.")
+		notes = append(notes, "Some of its usage was lost in a restore.")
 	}
 	if n := p.GetUnplaced(); n > 0 {
-		notes = append(notes, "Refunds of "+number(n)+" have found no charge.")
+		notes = append(notes, "Refunds of "+number(n)+" matched no charge.")
 	}
 	for _, x := range p.GetCorrections() {
 		notes = append(notes, "Corrects the period from "+x.GetPeriodStart().AsTime().Format("2 Jan 2006")+": "+
@@ -250,11 +253,11 @@ func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
 		case e.GetTopUp() > 0:
 			what = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
 		case e.GetTopUpId() != "":
-			what = []string{"Took back " + number(math.Abs(e.GetTopUp())) + " of the balance (" + e.GetTopUpId() + ")"}
+			what = []string{"Deducted " + number(math.Abs(e.GetTopUp())) + " from the balance (" + e.GetTopUpId() + ")"}
 		case len(what) == 0 && i == 0:
-			what = []string{"Made the record"}
+			what = []string{"Created the record"}
 		case len(what) == 0:
-			what = []string{"Saved the record as it was"}
+			what = []string{"Saved the record unchanged"}
 		}
 		who, said := strings.CutSuffix(e.GetWho(), " (not proven)")
 		all, before = append(all, edit{what, sayWho(who, !said), moment(e.GetTime()), e.GetReason()}), e
@@ -262,7 +265,7 @@ func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
 	slices.Reverse(all)
 	switch {
 	case len(all) == 0:
-		says = "This customer has no record for this budget, so its rule counts."
+		says = "This customer has no record for this budget, so the rule applies."
 	case len(all) >= keptEdits:
 		says = "A record keeps its last ten changes."
 	}
@@ -273,18 +276,18 @@ func sayTermsChange(before, e *quoratev1.CustomerEdit) (lines []string) {
 	was, is := number(float64(before.GetOwnLimit())), number(float64(e.GetOwnLimit()))
 	switch {
 	case before.OwnLimit == nil && e.OwnLimit != nil:
-		lines = append(lines, "Set an own limit of "+is)
+		lines = append(lines, "Set a custom limit of "+is)
 	case before.OwnLimit != nil && e.OwnLimit == nil:
-		lines = append(lines, "Removed the own limit of "+was)
+		lines = append(lines, "Removed the custom limit of "+was)
 	case was != is:
 		lines = append(lines, "Changed the limit from "+was+" to "+is)
 	}
 	switch {
 	case before.GetAnchor() == e.GetAnchor():
 	case e.GetAnchor() == "":
-		lines = append(lines, "Removed the anchor")
+		lines = append(lines, "Removed the billing anchor")
 	default:
-		lines = append(lines, "Set the anchor to "+sayAnchor(e.GetAnchor()))
+		lines = append(lines, "Set the billing anchor to "+sayAnchor(e.GetAnchor()))
 	}
 	return lines
 }

@@ -50,7 +50,7 @@ func (s *Server) organisationOf(ctx context.Context, c customer) organisation {
 	out := organisation{Rates: []row{}, Budgets: []row{}, Keys: []row{}, Meters: []row{}, Doubts: []string{}}
 	set, err := s.rules(ctx)
 	if err != nil {
-		out.Doubts = append(out.Doubts, "Rates, keys and meters are not known. "+sayCause(err))
+		out.Doubts = append(out.Doubts, "Rate limits, keys and meters are unavailable. "+sayCause(err))
 		return out
 	}
 	variable := variableKeys(set, c.domain)
@@ -62,7 +62,7 @@ func (s *Server) organisationOf(ctx context.Context, c customer) organisation {
 	accounts, more, err := s.below(ctx, c.domain, owner.entries())
 	switch {
 	case err != nil && !isRefusal(err):
-		out.Doubts = append(out.Doubts, "Keys and meters are not known. "+sayCause(err))
+		out.Doubts = append(out.Doubts, "Keys and meters are unavailable. "+sayCause(err))
 	case more:
 		out.Doubts = append(out.Doubts, "There are more keys and meters than this page lists. "+
 			"quoratectl usage --below has them all.")
@@ -73,7 +73,7 @@ func (s *Server) organisationOf(ctx context.Context, c customer) organisation {
 	first := owner.entries()[0]
 	rates, err := s.ratesOf(ctx, set, owner, first.GetKey()+"="+first.GetValue())
 	if err != nil {
-		out.Doubts = append(out.Doubts, "The rates are not known. "+sayCause(err))
+		out.Doubts = append(out.Doubts, "The rate limits are unavailable. "+sayCause(err))
 		out.complete = false
 	}
 	for _, r := range rates {

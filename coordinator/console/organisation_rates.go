@@ -144,10 +144,10 @@ func explainedRate(set *rules.Set, l *quoratev1.ExplainedLimit) (rate, bool) {
 		out.own = true
 		amount := every(float64(t.GetKeyLimit().GetRequests()), period)
 		if t.GetUntilS() > 0 {
-			out.terms = amount + " until " + clock(t.GetUntilS()) + ", in place of " + ofRule
+			out.terms = amount + " until " + clock(t.GetUntilS()) + ", instead of " + ofRule
 			break
 		}
-		out.terms = "own " + amount + ", in place of " + ofRule
+		out.terms = "custom " + amount + ", instead of " + ofRule
 	}
 	return out, true
 }

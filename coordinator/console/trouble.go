@@ -51,8 +51,8 @@ func sayCause(err error) string {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return "The certificate of this console may not read this."
 	case codes.DeadlineExceeded:
-		return "The coordinators did not answer in time."
+		return "The request to the coordinators timed out."
 	default:
-		return "The coordinators do not answer."
+		return "The coordinators are unavailable."
 	}
 }

@@ -57,7 +57,7 @@ func (s *Server) why(w http.ResponseWriter, r *http.Request) {
 	}
 	if len(x.GetLimits()) == 0 {
 		answer(w, reason{Text: r.FormValue("find"), Says: []string{
-			"No: no limit counts this.", "A request that no limit matches is admitted.",
+			"No: no limit applies.", "A request that no limit matches is admitted.",
 		}, Details: considered(x)})
 		return
 	}
@@ -174,11 +174,12 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	case k == nil:
 		out.Says = []string{"It is not known yet."}
 	case k.GetShadow():
-		out.Says = []string{"No: this rule only counts (shadow_mode).", fmt.Sprintf("In the %s it would have denied %s.", lately(a.GetChart()), number(k.GetDenied()))}
+		out.Says = []string{"No: this rule is in shadow mode (dry run).",
+			fmt.Sprintf("In the %s it would have denied %s.", lately(a.GetChart()), number(k.GetDenied()))}
 	case k.GetRequestsPerUnit() == 0:
 		out.Says = []string{"Yes: the limit is 0."}
 	case !denied && hasNothingLeft(l):
-		out.Says = []string{"Yes: its whole limit is used.", sayLeft(l)}
+		out.Says = []string{"Yes: its limit is exhausted.", sayLeft(l)}
 	case !denied && counted(a.GetChart()) < 60:
 		out.Says = unsure(l, a.GetChart())
 	case !denied:
@@ -198,9 +199,9 @@ func explain(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 func without(cut, says []string, shadow bool) []string {
 	names := strings.Join(cut, " and ")
 	if strings.HasPrefix(says[0], "No") && !shadow {
-		says[0] = "Perhaps in " + names + ". Elsewhere: n" + says[0][1:]
+		says[0] = "Possibly in " + names + ". Elsewhere: n" + says[0][1:]
 	}
-	return append(says, "These figures lack what "+names+" admitted and denied while cut off.")
+	return append(says, "These figures exclude what "+names+" admitted and denied while partitioned.")
 }
 
 // percent rounds a part as the list does.
@@ -260,28 +261,32 @@ func because(l *quoratev1.ExplainedLimit, a *quoratev1.ActivityResponse, now int
 	steady := c.GetRatePerS()
 	switch {
 	case reason == "burst_exceeded":
-		return []string{"Yes: a single request asks for more than the limit can hold.", allowed + ". Smaller requests pass."}
+		return []string{"Yes: a single request costs more than the burst size.", allowed + ". Smaller requests pass."}
 	case k.GetUsed() > 0.97:
-		return []string{"Yes: its whole limit is used.", allowed + asked(k, c)}
+		return []string{"Yes: its limit is exhausted.", allowed + asked(k, c)}
 	case slices.Contains(cut, region):
-		return []string{"Yes, in " + region + ", which is cut off.", "It may admit only its own part of the limit until it is back. The other regions share the rest."}
+		return []string{"Yes, in " + region + ", which is partitioned.",
+			"It may admit only its own share of the limit until it reconnects. The other regions share the rest."}
 	case later > now:
-		return []string{"Yes: its limit was raised, and some of the additional requests are not there yet.",
-			"They come by " + clock(later+59) + ", when one window has passed. `quoratectl limits reset` gives them now."}
+		return []string{"Yes: its limit was raised, and part of the increase is not in effect yet.",
+			"It applies by " + clock(later+59) + ", when one window has passed. `quoratectl limits reset` applies it now."}
 	case hasNothingLeft(l):
-		return []string{"Yes: its whole limit is used.", allowed + asked(k, c)}
+		return []string{"Yes: its limit is exhausted.", allowed + asked(k, c)}
 	case reason == "":
 		return []string{"No, not any more.", allowed + asked(k, c)}
 	case len(cut) > 0 && parts > 1.01*steady:
-		return []string{"Yes, in " + region + ", which has used its part.",
-			"The limit was lowered, and " + strings.Join(cut, " and ") + ", cut off from the coordinators, may still use a part of the old one. The other regions share the new one."}
+		return []string{"Yes, in " + region + ", which has used its share.",
+			"The limit was lowered, and " + strings.Join(cut, " and ") + ", partitioned from the coordinators, " +
+				"may still use a share of the old one. The other regions share the new one."}
 	case len(cut) > 0:
-		return []string{"Yes, in " + region + ", which has used its part.",
-			fmt.Sprintf("%.0f %% of the limit belongs to %s, cut off from the coordinators. The other regions share the rest.", 100*kept/max(steady, 1e-9), strings.Join(cut, " and "))}
+		return []string{"Yes, in " + region + ", which has used its share.",
+			fmt.Sprintf("%.0f %% of the limit belongs to %s, partitioned from the coordinators. "+
+				"The other regions share the rest.", 100*kept/max(steady, 1e-9), strings.Join(cut, " and "))}
 	case steady > 0 && k.GetAskedPerS() > steady:
-		return []string{"Yes: it asks for more than its limit.", allowed + asked(k, c)}
+		return []string{"Yes: its demand exceeds its limit.", allowed + asked(k, c)}
 	}
-	return []string{"Yes, in " + region + ", which had used its part.", "The other regions had some left, and " + region + " asks for it.", allowed + "."}
+	return []string{"Yes, in " + region + ", which had used its share.",
+		"The other regions had some left, and " + region + " asks for it.", allowed + "."}
 }
 
 // denier returns the region that has denied most in the last minute.
@@ -349,9 +354,9 @@ func asked(k *quoratev1.KeyActivity, c *quoratev1.Chart) string {
 		where = append(where, number(p.sum)+" in "+p.region)
 	}
 	if len(all) == 1 {
-		return fmt.Sprintf(", and it asks for %s%s, all in %s.", number(total), unit, all[0].region)
+		return fmt.Sprintf(", and its demand is %s%s, all in %s.", number(total), unit, all[0].region)
 	}
-	return fmt.Sprintf(", and it asks for %s%s: %s.", number(total), unit, strings.Join(where, ", "))
+	return fmt.Sprintf(", and its demand is %s%s: %s.", number(total), unit, strings.Join(where, ", "))
 }
 
 // passes says which part of the requests is admitted. The denials are those of the list.

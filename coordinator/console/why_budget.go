@@ -25,7 +25,7 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	}
 	says := append(verdictOnBudget(l, c), used+".")
 	if b.GetOwnLimit() {
-		says = append(says, "The limit is the customer's own.")
+		says = append(says, "The customer has a custom limit.")
 	}
 	var parts []string
 	for _, d := range l.GetDemand() {
@@ -36,10 +36,10 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	case l.GetEnforcement() != "":
 		says = append(says, "It is local-first: each region may spend all that is left, as far as it knows.")
 	case len(parts) > 0:
-		says = append(says, "Each region may spend this much without asking: "+strings.Join(parts, ", ")+".")
+		says = append(says, "Each region may spend this much without coordination: "+strings.Join(parts, ", ")+".")
 	}
 	for _, a := range l.GetAway() {
-		says = append(says, a.GetRegion()+" is away. What it spends meanwhile is counted when it is back.")
+		says = append(says, a.GetRegion()+" is unreachable. Its usage is added when it reconnects.")
 	}
 	if c.GetKey().GetDenied() >= 0.5 {
 		says = append(says, passes(c))
@@ -72,7 +72,7 @@ func sayTerms(b *quoratev1.BudgetUsage) string {
 	}
 	says := every(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
 	if b.GetOwnLimit() {
-		says = "own " + says
+		says = "custom " + says
 	}
 	if balance(b) > 0 {
 		says += " + " + number(balance(b)) + " balance"
@@ -116,18 +116,18 @@ func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetB
 func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	switch b := l.GetBudget(); {
 	case c.GetKey().GetShadow():
-		return []string{"No: this rule only counts (shadow_mode)."}
+		return []string{"No: this rule is in shadow mode (dry run)."}
 	case b.GetPrepaid() && left(b) == 0:
-		return []string{"Yes: it is prepaid, and nothing is left of the balance."}
+		return []string{"Yes: it is prepaid, and the balance is exhausted."}
 	case b.GetLimitMicrotokens() == 0 && left(b) == 0:
 		return []string{"Yes: the limit is 0."}
 	case b.GetLeftMicrotokens() == 0:
-		return []string{"Yes: its whole limit is used."}
+		return []string{"Yes: its limit is exhausted."}
 	}
 	for _, d := range l.GetDemand() {
 		switch reason := d.GetReason(); {
 		case reason == "global_exhausted" && left(l.GetBudget()) == 0:
-			return []string{"Yes: its whole limit is used."}
+			return []string{"Yes: its limit is exhausted."}
 		case reason == "global_exhausted":
 			return []string{"Yes, in " + d.GetRegion() + ": a request asks for more than is left."}
 		case reason == "region_unreachable":
@@ -138,7 +138,7 @@ func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	}
 	switch region := mayDenyUnseen(l); {
 	case region != "":
-		return []string{"Perhaps in " + region + ", which denies what is more than it may spend without asking."}
+		return []string{"Possibly in " + region + ", which denies requests beyond its allowance."}
 	case c.GetKey().GetDenied() >= 0.5:
 		return []string{"No, not any more."}
 	}

@@ -22,7 +22,7 @@ func TestWhyOfALocalFirstBudgetInAPartition(t *testing.T) {
 
 func TestWhyOfABudget(t *testing.T) {
 	const rest = "7,400 of 10,000 are used (74 %), and 2,600 are left until 1 Jan 2027, 00:00 UTC. " +
-		"Each region may spend this much without asking: eu 333, us 500."
+		"Each region may spend this much without coordination: eu 333, us 500."
 	for name, c := range map[string]struct {
 		overdrawn bool
 		reason    string
@@ -33,9 +33,10 @@ func TestWhyOfABudget(t *testing.T) {
 		"too late":  {reason: "lease_empty", want: "Yes, in eu: a request asked for more than the region may spend, and did not get it in time. " + rest},
 		"away": {
 			reason: "coordinator_unreachable",
-			want:   "Perhaps in eu, which denies what is more than it may spend without asking. " + rest + " eu is away. What it spends meanwhile is counted when it is back.",
+			want: "Possibly in eu, which denies requests beyond its allowance. " + rest +
+				" eu is unreachable. Its usage is added when it reconnects.",
 		},
-		"overdrawn": {overdrawn: true, want: "Yes: its whole limit is used. 12,000 of 10,000 are used (120 %), " +
+		"overdrawn": {overdrawn: true, want: "Yes: its limit is exhausted. 12,000 of 10,000 are used (120 %), " +
 			"and 0 are left until 1 Jan 2027, 00:00 UTC."},
 	} {
 		l := &quoratev1.ExplainedLimit{

@@ -17,10 +17,10 @@ func TestIsThisDeniedGoesByWhatIsLeft(t *testing.T) {
 		deniedAgo         int // seconds
 		want              string
 	}{
-		{"a locked login that does not try", "", quota.Token / 5, 0.9, never, "Yes: its whole limit is used."},
-		{"a locked login that has tried", "", quota.Token / 5, 0.9, 40, "Yes: its whole limit is used."},
+		{"a locked login that does not try", "", quota.Token / 5, 0.9, never, "Yes: its limit is exhausted."},
+		{"a locked login that has tried", "", quota.Token / 5, 0.9, 40, "Yes: its limit is exhausted."},
 		{"refilled since its denials", "", 3 * quota.Token, 1, 40, "No, not any more. All regions together have 3 left."},
-		{"a fast limit, between two requests", "", 3 * quota.Token, 1, 0, "Yes: its whole limit is used."},
+		{"a fast limit, between two requests", "", 3 * quota.Token, 1, 0, "Yes: its limit is exhausted."},
 		{"the same under local_first", "local_first", 3 * quota.Token, 1, 0, "Yes, in eu, a moment ago"},
 		{"refilled under local_first", "local_first", 3 * quota.Token, 1, 40, "Not now. It has 3 in eu."},
 	} {

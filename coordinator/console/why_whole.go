@@ -29,19 +29,19 @@ func sayOfWhole(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	says := []string{"Not now."}
 	switch {
 	case len(denying) > 0:
-		says[0] = "Yes, in " + enumerate(denying) + ": its whole limit is used."
+		says[0] = "Yes, in " + enumerate(denying) + ": its limit is exhausted."
 	case len(denyingNow(c)) > 0:
 		says[0] = "Yes, in " + enumerate(denyingNow(c)) + ", a moment ago: it asked for more than was left."
 	case len(silent) > 0:
-		says[0] = "Perhaps in " + enumerate(silent) + ", which has not answered."
+		says[0] = "Possibly in " + enumerate(silent) + ", which has not answered."
 	}
 	if len(left) > 0 {
 		says = append(says, "It has "+strings.Join(left, ", ")+".")
 	}
 	if l.GetEnforcement() == rules.EnforcementPerRegion.String() {
-		return append(says, "Each region counts by itself.")
+		return append(says, "Each region counts independently.")
 	}
-	return append(says, "Each region admits the whole limit, and what several have admitted together is repaid.")
+	return append(says, "Each region admits the whole limit, and any combined overshoot is repaid afterwards.")
 }
 
 // enumerate returns one or more names as "ap, eu and us".

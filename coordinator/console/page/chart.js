@@ -36,7 +36,7 @@ export function draw(state, its, seconds, fresh) {
   shown = { names: regions.map(r => r.name), seconds }
   $('view').classList.toggle('tall', regions.length > 3)
   $('view').classList.toggle('traffic', !!limit.traffic)
-  $('parts').setAttribute('aria-label', limit.traffic ? 'Requests by region' : 'Part of the limit')
+  $('parts').setAttribute('aria-label', limit.traffic ? 'Requests by region' : 'Share of the limit')
   measure()
   drawChart(fresh)
   drawParts()
@@ -68,7 +68,7 @@ function measure() {
   fill($('scale'), marks, m => m[1], ([, text, c = '']) => html('span', { class: c }, text), (span, [y]) => { span.style.top = y + 'px' })
   $('parts').style.top = line + 'px'
   // A burst or a new window lets admitted requests pass the line for a moment.
-  const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, anew each ${limit.every}` : `, and ${number(limit.burst)} at once`
+  const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, resets every ${limit.every}` : `, burst ${number(limit.burst)}`
   $('legend-limit').hidden = !limit.rate
   say($('legend-limit'), `Limit ${number(rate)}${unit.text}${atOnce}`)
   say($('ago'), seconds === 60 ? '1 minute ago' : '2 minutes ago')

@@ -9,7 +9,7 @@ const keys = [...address].filter(([name]) => name.startsWith('key.')).map(([name
 
 const ask = (path, query) => get(path, query).catch(failed)
 const sentence = text => text[0].toUpperCase() + text.slice(1).trim().replace(/\.?$/, '.')
-const unknown = news => news.refused ? sentence(news.problem) : `${news.cause} Nothing is known at the moment.`
+const unknown = news => news.refused ? sentence(news.problem) : `${news.cause} No data is available.`
 
 // warn shows a problem. news is the answer that has led to it.
 function warn(text, news = {}) {
@@ -24,9 +24,9 @@ const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('
 
 function standing(a) {
   if (a.blocks.length) return ['Blocked', true]
-  if (a.spent) return ['Nothing left', true]
-  if (a.used_up) return ['A key is used up', true]
-  return a.blocks_problem ? ['Perhaps blocked', true] : ['Not blocked', false]
+  if (a.spent) return ['Quota exhausted', true]
+  if (a.used_up) return ['A key is exhausted', true]
+  return a.blocks_problem ? ['Possibly blocked', true] : ['Not blocked', false]
 }
 
 function draw(a) {
@@ -56,17 +56,17 @@ function drawBudget(a) {
   lines('figures', a.figures, f => html('div', {}, html('dt', {}, f.name), html('dd', {}, html('b', {}, f.value), ' ', html('small', {}, f.note))))
   $('amount').hidden = a.used === null
   $('amount').style.setProperty('--used', a.used * 100 + '%')
-  say($('as-of'), `Counted until ${a.as_of}.`)
+  say($('as-of'), `Usage as of ${a.as_of}.`)
   lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, p.open ? 'now' : 'closed'), bar(p.used)),
     labelled('Charged', p.charged), ...a.kind === 'meter' ? [] : [labelled('From balance', p.from_balance), labelled('Limit', p.limit)],
     ...(p.note ? [html('p', {}, p.note)] : [])))
   say($('periods-say'), a.periods_say)
   const mayWhileAway = r => a.local_first ? 'what was left then' : `at most ${r.may}`
   lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
-    html('span', {}, r.away ? `away since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? mayWhileAway(r) : r.may)))
-  say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block comes first: a region that knows of it spends nothing.'
+    html('span', {}, r.away ? `unreachable since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? mayWhileAway(r) : r.may)))
+  say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block takes precedence in every region that has received it.'
     : a.local_first ? 'The budget is local-first: each region may spend all that is left, as far as it knows.'
-    : 'A region spends this without asking. One that is connected asks for more, as long as something is left.')
+    : 'An allowance is what a region may spend without coordination. Connected regions renew it while quota remains.')
   lines('edits', a.edits, change)
   say($('edits-say'), a.edits_say)
 }
@@ -82,7 +82,7 @@ async function follow() {
     heard = performance.now()
     draw(news)
   } else if (heard !== null) {
-    warn(`Below is what was known ${time((performance.now() - heard) / 1000)} ago. ${news.cause || sentence(news.problem)}`, news)
+    warn(`Showing data from ${time((performance.now() - heard) / 1000)} ago. ${news.cause || sentence(news.problem)}`, news)
   } else if (news.refused && !address.has('budget')) {
     return search(keys.join(', '), address.get('domain') ?? '', news)        // the address may lack the domain or the budget
   } else {

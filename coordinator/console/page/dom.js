@@ -41,7 +41,7 @@ export async function get(path, query = {}) {
 }
 
 // failed is what the server of the page would say of a question that has not reached it.
-export const failed = error => ({ problem: error.message, cause: 'The server of this page does not answer.' })
+export const failed = error => ({ problem: error.message, cause: 'The console server is unreachable.' })
 
 // showError keeps the text of an error behind "Technical details", and hides those without one.
 export function showError(text) {

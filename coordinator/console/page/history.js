@@ -49,7 +49,7 @@ export class History {
     const now = this.samples.get(n), before = this.samples.get(n - 1)
     if (!before) return []
     return Object.entries(now.regions).filter(([name, r]) => before.regions[name] && before.regions[name].away !== r.away)
-      .map(([name, r]) => name + (r.away ? ' cut off' : ' is back'))
+      .map(([name, r]) => name + (r.away ? ' partitioned' : ' recovered'))
   }
 
   // last returns the samples of the last seconds, each with averages over some seconds. most is what all regions

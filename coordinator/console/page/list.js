@@ -79,7 +79,7 @@ export function drawList(state, now) {
     row.classList.toggle('on', k.id === chosen)
     text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
     say(text.lastChild, (k.regions ?? []).join(', '))
-    say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', only counts' : ''}`)
+    say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', shadow mode' : ''}`)
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
     used.firstChild.hidden = !!k.meter
     say(used.lastChild, k.meter ? 'no limit' : Math.round(k.used * 100) + ' %')
@@ -87,7 +87,7 @@ export function drawList(state, now) {
     denied.firstChild.className = k.denied ? '' : 'zero'
   })
   const below = rows.some(k => k.denied && k.used <= .97)
-    ? ' A key below 100 % has denials if it was full earlier, if a region had used its part, or if a request was too large: choose it to see which.' : ''
+    ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: choose it to see which.' : ''
   say($('found'), (rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
     : 'The busiest of the keys that were used in the last two minutes.'
     : state.asked.page ? 'The list has become shorter.'

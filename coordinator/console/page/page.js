@@ -12,7 +12,7 @@ let shown = ''            // the key of the chart, '' for the busiest one
 let heard = performance.now() // when a leader answered last
 let charted = 0           // when an answer had a limit to show
 
-const kinds = { local_first: 'Local-first limit for all regions', per_region: 'Limit for each region' }
+const kinds = { local_first: 'Local-first global limit', per_region: 'Per-region limit' }
 
 let timer
 async function poll() {
@@ -45,8 +45,8 @@ function show(news, now) {
   $('back').hidden = !shown
   if (!limit) return state.rule ? rule(state.rule, now) : empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
-  const kind = kinds[limit.enforcement] ?? 'One limit for all regions'
-  say($('title'), limit.budget?.prepaid ? 'One balance for all regions' : `${kind}: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  const kind = kinds[limit.enforcement] ?? 'Global limit'
+  say($('title'), limit.budget?.prepaid ? 'Global prepaid balance' : `${kind}: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
   if (limit.meter) return meter(limit)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.enforcement) return live(trafficOfKey(limit), now)
@@ -83,16 +83,16 @@ function tell(says, warn) {
 
 // crew says who takes part. A demo has buttons that cut a region off or stop the leader.
 function crew(state) {
-  const word = { leads: ' leads', follows: '', stopped: ' does not answer', unknown: ' is not known' }
+  const word = { leads: ' (leader)', follows: '', stopped: ' (unreachable)', unknown: ' (unknown)' }
   fill($('coordinators'), state.coordinators, c => c.name, () => html('li'), (li, c) => { li.className = c.state; say(li, c.name + word[c.state]) })
   fill($('regions'), state.regions, r => r.name, () => html('li', {}, html('span'), html('span', { class: 'soft' }), html('button', { class: 'do' })), (li, r) => {
     const [name, answers, cut] = li.children
     li.className = !r.joined ? 'unknown' : r.away ? 'stopped' : 'good'
-    say(name, r.away && r.joined ? `${r.name} not heard for ${time(r.away)}` : r.name)
-    say(answers, !r.joined ? ' has no agent yet' : r.away || r.answer === null ? '' : ` answers in ${r.answer < 0.1 ? 'under 0.1' : r.answer.toFixed(1)} ms`)
+    say(name, r.away && r.joined ? `${r.name} unreachable for ${time(r.away)}` : r.name)
+    say(answers, !r.joined ? ' has no agent yet' : r.away || r.answer === null ? '' : ` responds in ${r.answer < 0.1 ? 'under 0.1' : r.answer.toFixed(1)} ms`)
     cut.hidden = !state.faults
-    say(cut, r.cut ? 'Connect' : 'Cut off')
-    cut.setAttribute('aria-label', `${r.cut ? 'Connect' : 'Cut off'} ${r.name}`)
+    say(cut, r.cut ? 'Reconnect' : 'Partition')
+    cut.setAttribute('aria-label', `${r.cut ? 'Reconnect' : 'Partition'} ${r.name}`)
     cut.onclick = () => press('cut', { region: r.name, off: !r.cut })
   })
   say($('versions'), versions(state))
@@ -104,7 +104,7 @@ function crew(state) {
 let led = null
 function events(coordinators) {
   const leads = coordinators.find(c => c.state === 'leads')?.name
-  if (leads && led !== null && led !== leads) past.note(`${leads} leads`)
+  if (leads && led !== null && led !== leads) past.note(`${leads} elected`)
   led = leads ?? led
 }
 
@@ -118,8 +118,8 @@ function blank(kind, title, text, code, used) {
 
 function empty() {
   say($('name'), '')
-  say($('title'), 'One limit for all regions')
-  say($('happens'), 'Each region gets the part that it needs, and decides by itself.')
+  say($('title'), 'Global limit')
+  say($('happens'), 'Each region gets the share that it needs, and enforces it locally.')
   if (state.rules.length) return blank('empty', 'No requests for a key yet', 'Choose "By rule" to see all requests.')
   blank('empty', 'No requests in the last two minutes', state.try ? 'Send the first one:' : 'The chart begins with the next one.', state.try)
 }
@@ -127,7 +127,7 @@ function empty() {
 // slow shows a limit by the hour or day. It changes too slowly for a chart of two minutes.
 function slow(limit, away) {
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `About ${number(limit.burst * (1 - limit.used))} of ${number(limit.burst)} are left, for all regions together.`, '', limit.used)
-  say($('happens'), 'Each region has a part of it, and decides by itself.' + (away.length ? ` What is used in ${list(away)} is not known meanwhile.` : ''))
+  say($('happens'), 'Each region has a share, and enforces it locally.' + (away.length ? ` Usage in ${list(away)} is unknown.` : ''))
 }
 
 // budget shows a limit that the coordinators count.
@@ -135,13 +135,13 @@ function budget(limit, regions) {
   const { says, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says}, for all regions together.`, '', limit.used)
   const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
-    : `Without asking the coordinators, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
-  say($('happens'), (left ? may : 'Nothing is left, so every region denies.')
-    + (away.length ? ` What is spent in ${list(away)} is counted later.` : ''))
+    : `Without coordination, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
+  say($('happens'), (left ? may : 'The quota is exhausted, so every region denies requests.')
+    + (away.length ? ` Usage in ${list(away)} is counted later.` : ''))
 }
 
 function meter(limit) {
-  say($('title'), 'One count for all regions')
+  say($('title'), 'Global usage meter')
   say($('happens'), 'A meter never denies.')
   blank('slow', limit.budget.says, 'in this period, in all regions together.')
 }
@@ -163,7 +163,7 @@ function lost(news, now) {
   }
   state = { ...state, coordinators: news.coordinators.length ? news.coordinators : state.coordinators.map(c => ({ ...c, state: 'unknown' })) }
   crew(state)
-  say($('happens'), `Below is what was known ${time((now - heard) / 1000)} ago. ${text}`)
+  say($('happens'), `Showing data from ${time((now - heard) / 1000)} ago. ${text}`)
   document.body.classList.add('lost')
 }
 
@@ -207,7 +207,7 @@ async function changes() {
   const create = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
     ...(c.message ? [html('q', {}, c.message)] : []), html('p'))
   fill($('changes'), news.changes.map((c, i) => ({ ...c, i })), c => c.when + c.what + c.message, create, (li, c) => {
-    const force = c.i ? '' : news.missing.length ? `Not yet in force in ${list(news.missing)}.` : 'In force everywhere.'
+    const force = c.i ? '' : news.missing.length ? `Not yet in effect in ${list(news.missing)}.` : 'In effect in all regions.'
     say(li.lastChild, [c.by, force].filter(Boolean).join(' '))
   })
   if (!news.changes.length) say($('changes'), 'None yet.')
@@ -237,5 +237,5 @@ const shortcut = e => e.key === '/' && !e.target.matches('input')
 document.onkeydown = e => { if (shortcut(e)) e.preventDefault() }      // some browsers search the page with it
 document.onkeyup = e => { if (shortcut(e)) $('find').focus() }
 
-blank('loading', 'Asking the coordinators …')
+blank('loading', 'Loading …')
 poll().then(() => { changes(); again() })

@@ -14,17 +14,17 @@ export const leaderless = coordinators => coordinators.some(c => c.state === 'fo
 
 // missing says why there are no new figures, and what the regions do meanwhile.
 export const missing = news => leaderless(news.coordinators)
-  ? ['The coordinators have no leader', 'After some seconds without a leader, each region has only its own part of each limit.']
-  : ['There are no current figures', `${news.cause} The regions go on by themselves.`]
+  ? ['The coordinators have no leader', 'After some seconds without a leader, each region falls back to its standing share of each strict limit.']
+  : ['No current data', `${news.cause} The regions keep enforcing limits locally.`]
 
 // health says in one sentence how the cluster is.
 export function health(state) {
   const cut = state.regions.filter(r => r.away && r.joined), goes = state.regions.filter(leaving)
-  if (goes.length) return [`Cutting ${list(goes.map(r => r.name))} off …`, true]
-  if (cut.length === 1) return [`${cut[0].name} is cut off for ${time(cut[0].away)} and serves its own part`, true]
-  if (cut.length > 1) return [`${list(cut.map(r => r.name))} are cut off and serve their own parts`, true]
+  if (goes.length) return [`Partitioning ${list(goes.map(r => r.name))} …`, true]
+  if (cut.length === 1) return [`${cut[0].name} has been partitioned for ${time(cut[0].away)} and serves its own share`, true]
+  if (cut.length > 1) return [`${list(cut.map(r => r.name))} are partitioned and serve their own shares`, true]
   const down = state.coordinators.filter(c => c.state === 'stopped')
-  if (down.length) return [`${list(down.map(c => c.name))} ${down.length > 1 ? 'do' : 'does'} not answer. The limits hold`, true]
+  if (down.length) return [`${list(down.map(c => c.name))} ${down.length > 1 ? 'are' : 'is'} unreachable. Limits are still enforced`, true]
   const joined = state.regions.filter(r => r.joined)
   if (!joined.length) return ['No region is connected yet', false]
   return [joined.length > 1 ? 'All regions connected' : `${joined[0].name} is connected`, false]
@@ -38,7 +38,7 @@ let said = { at: -Infinity }
 // something has failed or is well again, or it is about what is denied.
 export function happens(state, shown, unit, now) {
   const [kind, text] = sentence(state, shown, unit), gone = state.regions.filter(absent).map(r => r.name)
-  const says = gone.length ? `${text} Denials in ${list(gone)} are not known meanwhile.` : text
+  const says = gone.length ? `${text} Denials in ${list(gone)} are unknown.` : text
   const urgent = [kind, said.kind].some(k => ['failed', 'over', 'short'].includes(k))
   if (kind !== said.kind && !urgent && now - said.at < 4000) return said.says
   if (kind !== said.kind) said = { kind, at: now }
@@ -48,35 +48,35 @@ export function happens(state, shown, unit, now) {
 function sentence(state, { names, seconds }, unit) {
   const per = n => `${calm(n * unit.scale)}${unit.text}`
   const cut = state.regions.filter(r => r.away && r.joined), goes = state.regions.filter(leaving)
-  if (goes.length) return ['failed', `The coordinators notice it after some seconds. ${list(goes.map(r => r.name))} can go on meanwhile.`]
-  if (cut.length > 1) return ['failed', 'Each of them may admit its own part until it is back. The others share the rest.']
+  if (goes.length) return ['failed', `The coordinators will detect it in a few seconds. ${list(goes.map(r => r.name))} can keep serving requests.`]
+  if (cut.length > 1) return ['failed', 'Each of them may admit its own share until it reconnects. The others share the rest.']
   if (cut.length) {
     const [r] = cut
     // Together the regions have more than the limit only if this one still has a part of a higher one. Parts are rounded.
-    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01 + .001 * state.regions.length) return ['failed', `${r.name} does not know the new limit, and may admit ${per(r.part)} until it is back.`]
+    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01 + .001 * state.regions.length) return ['failed', `${r.name} does not know the new limit, and may admit ${per(r.part)} until it reconnects.`]
     return ['failed', r.keeps > 0.5 && r.part > r.own * 1.05
-      ? `${r.name} keeps its ${per(r.part)} for ${time(r.keeps)} more, then it has ${per(r.own)} until it is back.`
-      : `${r.name} may admit ${per(r.part)} until it is back. The others share the rest.`]
+      ? `${r.name} keeps its ${per(r.part)} for ${time(r.keeps)} more, then it has ${per(r.own)} until it reconnects.`
+      : `${r.name} may admit ${per(r.part)} until it reconnects. The others share the rest.`]
   }
   const now = seconds.at(-1), before = seconds.at(-10) ?? seconds[0], rate = state.limit.rate
-  if (!now || sum(now.admitted) + now.denied === 0) return ['idle', 'Nobody uses it at the moment. Each region keeps a part, and decides by itself.']
+  if (!now || sum(now.admitted) + now.denied === 0) return ['idle', 'There is no traffic. Each region keeps a share, and enforces it locally.']
   if (denies(now.denied, unit)) {
     const asked = sum(now.admitted) + now.denied, lately = r => sum(r.denied.slice(-unit.smooth))
-    if (asked > rate) return ['over', `Requests ask for ${per(asked)}, which is more than the limit. ${per(now.denied)} are denied.`]
+    if (asked > rate) return ['over', `Demand is ${per(asked)}, which exceeds the limit. ${per(now.denied)} are denied.`]
     const most = state.regions.reduce((a, b) => lately(b) > lately(a) ? b : a)
-    return ['short', `${most.name} has used its part, and denies requests. The other regions have some left, and it asks for that.`]
+    return ['short', `${most.name} has used its share and is denying requests. It has requested spare capacity from the other regions.`]
   }
   const moved = names.map((name, i) => ({ name, by: now.parts[i] - before.parts[i] }))
   const up = moved.reduce((a, b) => b.by > a.by ? b : a), down = moved.reduce((a, b) => b.by < a.by ? b : a)
-  if (up.by > rate * .05) return ['up' + up.name, `${up.name} needs more, and gets it` + (down.by < -rate * .03 ? ` from ${down.name}.` : ' from what was free.')]
-  return ['calm', 'Each region has the part that it needs, and decides by itself.']
+  if (up.by > rate * .05) return ['up' + up.name, `${up.name} needs more, and gets it` + (down.by < -rate * .03 ? ` from ${down.name}.` : ' from spare capacity.')]
+  return ['calm', 'Each region has the share that it needs, and enforces it locally.']
 }
 
 // says is the line below a region's name.
 export function says(region, admitted, denied, unit) {
   if (!region.joined) return 'has no agent yet'
-  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `cut off, keeps it for ${time(region.keeps)}` : 'cut off, denials not known'
-  if (leaving(region)) return 'is being cut off'
+  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `partitioned, keeps it for ${time(region.keeps)}` : 'partitioned, denials unknown'
+  if (leaving(region)) return 'is being partitioned'
   if (denies(denied, unit) || denied > admitted) return `denies ${calm(denied * unit.scale)}${unit.text}`
   return `uses ${calm(admitted * unit.scale)}${unit.text}`
 }

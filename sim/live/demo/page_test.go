@@ -21,7 +21,7 @@ func TestPage(t *testing.T) {
 	v.Await("every region admits requests", `document.querySelectorAll('#parts .says').length === 3 && !/uses 0/.test(document.getElementById('parts').textContent)`)
 	v.Picture("demo")
 	v.Do(chromedp.SendKeys("#find", "fabrikam")) // at first, the visitors are nearer to their limits
-	v.Await("the list has a customer with a balance", `/own 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
+	v.Await("the list has a customer with a balance", `/custom 100 a month \+ [\d,]+ balance/.test(document.getElementById('keys').textContent)`)
 	v.Do(chromedp.Click(`nav a:not([aria-current])`), chromedp.WaitVisible("#accounts a"))
 	v.Await("all records are listed", `document.querySelectorAll('#accounts a').length === 5`)
 	v.Picture("demo-customers")
@@ -31,7 +31,7 @@ func TestPage(t *testing.T) {
 	v.Do(chromedp.SendKeys("#find", organisation+kb.Enter), chromedp.WaitVisible("#meters a"))
 	v.Await("the organisation has its rate, keys and models",
 		`document.querySelectorAll('#keys a, #meters a').length === 6 &&
-		/^requests=pro own 300 a minute.*Used now/.test(document.getElementById('rates').textContent)`)
+		/^requests=pro custom 300 a minute.*Used now/.test(document.getElementById('rates').textContent)`)
 	v.Picture("demo-organisation")
 }
 
@@ -43,7 +43,7 @@ func TestPicture(t *testing.T) {
 	}
 	v := open(t, 1000)
 	v.Show(1280, 590, "light")
-	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Connect Frankfurt"]')`)
+	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Reconnect Frankfurt"]')`)
 	time.Sleep(story + 15*time.Second) // one story later, the chart is full
 	v.Save(file)
 }
