@@ -1,4 +1,4 @@
-# An agent at a Redis Cluster. What is not here is as in agent.yaml.
+# An agent with Redis Cluster. See agent.yaml for the other settings.
 
 region: us
 coordinators:
@@ -6,12 +6,12 @@ coordinators:
   - coordinator-2:7600
   - coordinator-3:7600
 
-# Some nodes are enough, the others are found; rediss+cluster:// speaks TLS.
+# Seed nodes, from which the others are discovered; rediss+cluster:// uses TLS.
 redis: redis+cluster://redis-1:6379,redis-2:6379,redis-3:6379
 
 # Connections to each node.
 redis_pool_size: 20
 
-# The region is in 64 partitions, spread evenly over the slots. A primary that is
-# replaced begins a new incarnation of the region: leases are void, and buckets start
-# empty, unless you set redis_durable. A slot that moves keeps its buckets.
+# Keys are sharded into 64 partitions, spread evenly over the hash slots. The failover
+# of a primary invalidates the region's leases, and buckets start
+# empty, unless you set redis_durable. Resharding preserves buckets.

@@ -1,33 +1,33 @@
-# One agent. A region has one or more of them, all at the region's one Redis. Run it with
+# One agent. A region has one or more, which share its Redis. Run it with
 #
 #   quorate-agent --config agent.yaml
 
-# The region's name at the coordinator.
+# The region's name, as registered with the coordinators.
 region: us
 
-# Every coordinator node; the agent finds the leader by itself.
+# Every coordinator node; the agent discovers the leader.
 coordinators:
   - coordinator-1:7600
   - coordinator-2:7600
   - coordinator-3:7600
 
-# This agent's certificate, made by `quoratectl certs issue agent/us/us-1`. Several
+# This agent's mTLS certificate, from `quoratectl certs issue agent/us/us-1`. Several
 # agents of a region can share it.
 tls_cert: /etc/quorate/agent-us-us-1.crt
 tls_key: /etc/quorate/agent-us-us-1.key
 tls_ca: /etc/quorate/ca.crt
 
-# `quorate-agent check-redis --config agent.yaml` tries the server.
+# `quorate-agent check-redis --config agent.yaml` tests the server.
 # The region's Redis, of version 7 or later. Give it `maxmemory-policy noeviction`:
 # an evicted bucket can come back with all its tokens. unix:///run/redis.sock is a socket;
-# agent-sentinel.yaml and agent-cluster.yaml are for the others.
+# agent-sentinel.yaml and agent-cluster.yaml cover Redis Sentinel and Redis Cluster.
 redis: redis://127.0.0.1:6379
 
-# Buckets go on after a restart of Redis, if it has `appendonly yes`.
+# Keep buckets across a Redis restart, if it has `appendonly yes`.
 # redis_durable: true
 
-# The user that redis-users.acl makes (an `aclfile`, once the passwords in it are others).
-# Without a user name, a password is that of the user `default`, who may do everything.
+# The ACL user from redis-users.acl (change its passwords before you use it as an `aclfile`).
+# Without a user name, the agent authenticates as `default`, which has all permissions.
 # redis_username: quorate
 # redis_password_file: /etc/quorate/redis-password
 
@@ -36,23 +36,23 @@ grpc_addr: ":8081"
 http_addr: ":8080"
 admin_addr: 127.0.0.1:6070
 
-# /v1/settle, and giving tokens back, is only for clients that send this token.
+# The bearer token that authorizes /v1/settle and refunds.
 # client_token_file: /etc/quorate/client-token
 
-# Proxies before the gateways that ask /v1/check, so that client:ip is not their address.
+# Proxies in front of the gateways that call /v1/check, so that client:ip skips their IP addresses.
 # trusted_proxies: [10.0.0.0/8]
 
-# How many bits of an IPv6 address client:ip counts. A client can use all addresses of its network.
+# client:ip groups IPv6 addresses by this prefix, because a client can use any address in its network.
 # ipv6_prefix_length: 64
 
-# How long a shutdown goes on serving with /readyz off. A load balancer that polls
+# How long a shutdown keeps serving while /readyz fails. A load balancer that polls
 # /readyz needs two of its intervals to notice; the default is 0s, for gRPC clients
 # like Envoy, which are told to go elsewhere before the port closes. It must fit
-# into what the supervisor grants, with `drain` (5s) added twice.
+# into the supervisor's grace period, together with twice `drain` (5s).
 drain_delay: 2s
 
 log_format: json
 
-# How many denials are logged a second: the rule, and whose tokens were spent. Only rules with
+# How many denials to log per second: the rule, and whose tokens were spent. Only rules with
 # `denial_log_values: true` show who was denied. The default is 0, none.
 denial_log: 1

@@ -3,23 +3,23 @@
 #
 #   quorate-coordinator --config coordinator.yaml
 #
-# Flags and QUORATE_… variables win over this file;
-# `quorate-coordinator config show --config coordinator.yaml --origin` says which did.
+# Flags and QUORATE_… variables override this file;
+# `quorate-coordinator config show --config coordinator.yaml --origin` shows each value's source.
 
 # The name of this node. It never changes.
 node: n1
 
-# Log, votes and snapshots, of this node alone. Keep it: without it the node has no
-# vote until you admit it again with `quoratectl cluster replace`.
+# This node's Raft log, votes and snapshots. Use persistent storage: a node that loses
+# them cannot vote until you add it again with `quoratectl cluster replace`.
 data_dir: /var/lib/quorate
 
 # All nodes of a new cluster with their Raft addresses, the same text on all of them.
-# The cluster begins when all of them are there. Later a node reads it if its data_dir is
+# The cluster bootstraps once all are running. Later a node reads it if its data_dir is
 # empty, or if the others are not at their old addresses any more.
 initial_cluster: n1=coordinator-1:7601,n2=coordinator-2:7601,n3=coordinator-3:7601
 
 # The regions of a new cluster and their weights; later use `quoratectl regions`. Each of
-# them has a part of every limit, also before it has agents.
+# them has a share of every limit, even before it has agents.
 regions:
   us: 1
   eu: 1
@@ -28,34 +28,34 @@ regions:
 # `quoratectl cluster upgrade`.
 # cluster_version: 1
 
-# Rule documents, watched: the leader applies its own when they change. Without it use `quoratectl rules apply`.
-# A mistake in them changes nothing and is in the log with file, line and column; a
-# new cluster, which has no other rules, is not ready (/readyz) until it is mended.
+# Hot reload: the leader applies its rules directory on every change. Without it use `quoratectl rules apply`.
+# Invalid rules are rejected, and logged with file, line and column; a
+# new cluster, which has no other rules, is not ready (/readyz) until they are fixed.
 # rules: /etc/quorate/rules
-# If all nodes have the same directory, like a ConfigMap, it may also change while a node does not run.
+# If all nodes have the same directory, like a ConfigMap, it may also change while a node is stopped.
 # rules_shared: true
 # Or those of Envoy Gateway, see docs/gateways.md#envoy-gateway.
 # rules: xds://envoy-gateway:18001?certs=/certs
 
-# Where it listens, and where the others reach it. Metrics and profiles have no
-# password, so only this machine reaches them here.
+# Listen and advertise addresses. Metrics and profiles are unauthenticated, so the
+# admin port listens on loopback.
 raft_addr: ":7601"
 grpc_addr: ":7600"
 grpc_advertise: coordinator-1:7600
 admin_addr: 127.0.0.1:7680
 
-# This node's certificate, made by `quoratectl certs issue coordinator/n1`. Without
-# TLS, everybody who reaches these addresses can change all limits.
+# This node's mTLS certificate, from `quoratectl certs issue coordinator/n1`. Without
+# TLS, anyone who can reach these addresses can change all limits.
 tls_cert: /etc/quorate/coordinator-n1.crt
 tls_key: /etc/quorate/coordinator-n1.key
 tls_ca: /etc/quorate/ca.crt
 
-# For billing systems, see docs/billing.md: the HTTP API, and where the events of customers go.
+# For billing systems, see docs/billing.md: the HTTP API, and the webhook for billing events.
 # Clients of the API check the host name, so issue the certificate with --host.
 # api_addr: ":7690"
 # webhook_url: https://billing.example.com/quorate
 # webhook_secret_file: /etc/quorate/webhook.secret
-# The types of events that the webhook gets. Without it, it gets all.
+# The event types to send to the webhook. The default is all.
 # webhook_events: [threshold.reached]
 
 # An election begins when the leader has been silent for this long. It also suits nodes

@@ -1,10 +1,10 @@
 # Alerts for Prometheus. prometheus.yaml beside this file shows how to load them. The runbook says what to do.
-# One Prometheus must read all coordinators of a cluster, because only the leader has some of the metrics.
+# One Prometheus must scrape all coordinators of a cluster, because only the leader has some of the metrics.
 # If it watches several clusters, add a label for the cluster, and `by (cluster)` to the sums.
 groups:
   - name: quorate
     rules:
-      # A node without a leader has no quorate_leading or 0. vector(0) is for the case that no coordinator can be read.
+      # A node without a leader has no quorate_leading or 0. vector(0) covers the case that no coordinator can be scraped.
       - alert: QuorateNoLeader
         expr: (sum(quorate_leading) or vector(0)) < 1
         for: 30s
@@ -59,7 +59,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Redis is unavailable to agent {{ $labels.instance }}. The agent falls back to in-memory counters with a part of each limit, so customers can be denied below their limits."
+          summary: "Redis is unavailable to agent {{ $labels.instance }}. The agent falls back to in-memory counters with a share of each limit, so customers can be denied below their limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateredisaway
       - alert: QuorateRulesNotTaken
         expr: max(quorate_config_outstanding_regions) > 0
@@ -75,7 +75,7 @@ groups:
         annotations:
           summary: "The rules that {{ $labels.instance }} should load are not in effect, probably because they are invalid. The old limits still apply."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratemistakeinrules
-      # A node begins with 0, and forgets at a restart what it had.
+      # The metric resets to 0 when a node restarts.
       - alert: QuorateNoBackup
         expr: time() - max(max_over_time(quorate_backup_timestamp_seconds[3d])) > 2 * 86400
         for: 1h
@@ -121,31 +121,31 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "After an edit of the rules, no rule counts the records of {{ $value | humanize }} customers. They lack their plans and balances."
+          summary: "After a rule change, the records of {{ $value | humanize }} customers match no rule, so their custom limits and balances do not apply."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratecustomersstranded
       - alert: QuorateBudgetsCrowded
         expr: increase(quorate_budget_crowded_total[5m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The region of agent {{ $labels.instance }} has too many keys whose usage of a budget is not booked yet. New customers are denied."
+          summary: "The region of agent {{ $labels.instance }} has too many keys with budget usage that the coordinators have not committed yet. New customers are denied."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratebudgetscrowded
       - alert: QuorateEventsLate
         expr: max(quorate_webhook_oldest_event_age_seconds) > 900
         labels: {severity: warning}
         annotations:
-          summary: "An event has waited {{ $value | humanizeDuration }} for the webhook, so your billing system does not know of it. An event that fails for three days is dropped."
+          summary: "Webhook delivery of an event is {{ $value | humanizeDuration }} late, so your billing system is out of date. An event that fails for three days is dropped."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateeventslate
       - alert: QuorateEventsDropped
         expr: sum(increase(quorate_webhook_events_total{outcome="dropped"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The webhook has not accepted {{ $value | humanize }} events, and they are not sent again. Your billing system has missed thresholds or ends of periods."
+          summary: "Webhook delivery of {{ $value | humanize }} events has failed, and will not be retried. Your billing system has missed thresholds or ends of periods."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateeventsdropped
       - alert: QuorateSettlementsDropped
         expr: increase(quorate_settlements_once_total{outcome="dropped"}[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was unavailable for too long. These customers have paid their estimates, not their real costs."
+          summary: "Agent {{ $labels.instance }} has dropped {{ $value | humanize }} settlements, because Redis was unavailable for too long. These customers were charged the estimated cost instead of the actual cost."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratesettlementsdropped
       - alert: QuorateChargesInDoubt
         expr: increase(quorate_budget_doubtful_total[1h]) > 0
@@ -160,7 +160,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The leader misses much of what agent {{ $labels.instance }} admits under local-first rate limits. Clients can have these limits once in each region."
+          summary: "Much of the traffic that agent {{ $labels.instance }} admits under local-first rate limits is not counted globally. Clients can use the full limit in every region."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratelocalfirstuncounted
       - alert: QuorateUnreadableRecords
         expr: increase(quorate_store_unreadable_records_total[1h]) > 0
@@ -175,13 +175,13 @@ groups:
         annotations:
           summary: "The disk of coordinator {{ $labels.instance }} has {{ $value | humanize1024 }}B left. When it is full, this coordinator stops. Customers are not affected yet."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratedisknearlyfull
-      # timestamp() is the clock of Prometheus when it asked. An answer may take 10 seconds.
+      # timestamp() is Prometheus's clock at the start of the scrape, which may take 10 seconds.
       - alert: QuorateClockWrong
         expr: abs(quorate_clock_timestamp_seconds - timestamp(quorate_clock_timestamp_seconds)) > 20
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of agent {{ $labels.instance }} is skewed by {{ $value | humanizeDuration }}. Its customers get their daily and monthly quotas too early or too late."
+          summary: "The clock of agent {{ $labels.instance }} is skewed by {{ $value | humanizeDuration }}. Its customers' daily and monthly quotas reset too early or too late."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateclockwrong
       - alert: QuorateProcessDown
         expr: up{job=~"quorate-.*"} == 0 or quorate_ready == 0

@@ -1,4 +1,4 @@
-# The region's name at the coordinators.
+# The region's name, as registered with the coordinators.
 region: ""
 
 # The gRPC addresses of all coordinators.
@@ -19,7 +19,7 @@ resources:
   requests: {cpu: "1", memory: 256Mi}
 
 # Other settings of quorate-agent, by the names in deployments/agent.yaml. For a first week without denials, add
-# `shadow_mode: true`. Take passwords and tokens from secrets of yours, by name and key.
+# `shadow_mode: true`. Reference passwords and tokens in your own Secrets, by name and key.
 settings:
   # redis: {name: redis, key: url}
   # redis_password: {name: redis, key: password}
@@ -28,7 +28,7 @@ settings:
   log_format: json
   drain_delay: 5s     # until Kubernetes sends no more requests
 
-# More variables and files for the container, as a pod's specification has them.
+# Extra environment variables and volumes, in the format of a pod spec.
 extraEnv: []
 #  - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "http://collector.monitoring:4318"}
 extraVolumes: []
@@ -36,7 +36,7 @@ extraVolumes: []
 extraVolumeMounts: []
 #  - {name: redis-ca, mountPath: /redis-ca, readOnly: true}
 
-# These go into the pods as they are.
+# These are passed to the pod spec unchanged.
 imagePullSecrets: []
 #  - {name: registry}
 serviceAccountName: ""

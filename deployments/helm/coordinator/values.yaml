@@ -24,10 +24,10 @@ xds: []
 # default), local_first or per_region. Take local_first if they limit your own clients, so that a failover denies nobody.
 enforcement: ""
 
-# The secret with the certificates. Without it (""), everybody who reaches a coordinator can change all limits.
+# The secret with the certificates. Without it (""), anyone who can reach a coordinator can change all limits.
 certificates: quorate-certificates
 
-# If others than this Kubernetes cluster must reach the coordinators: the domain that their names are in. Each
+# To expose the coordinators outside this Kubernetes cluster: their DNS domain. Each
 # gets a load balancer, which must have the name POD.DOMAIN in DNS. External-dns reads that from an annotation.
 domain: ""
 # More annotations of the load balancers, for example to keep them inside of your network.
@@ -62,7 +62,7 @@ backup:
 restore: false
 
 # Other settings of quorate-coordinator, by the names in deployments/coordinator.yaml. They replace what the chart sets.
-# Take secrets from yours, by name and key.
+# Reference your own Secrets by name and key.
 settings:
   # api_addr: ":7690"     # the billing API, behind the service RELEASE-api
   # webhook_url: https://billing.example.com/quorate
@@ -70,7 +70,7 @@ settings:
   # webhook_secret: {name: quorate-webhook, key: secret}
   log_format: json
 
-# More variables and files for the container, as a pod's specification has them.
+# Extra environment variables and volumes, in the format of a pod spec.
 extraEnv: []
 #  - {name: ZONEINFO, value: /zones}
 extraVolumes: []
@@ -78,7 +78,7 @@ extraVolumes: []
 extraVolumeMounts: []
 #  - {name: zones, mountPath: /zones, readOnly: true}
 
-# These go into the pods as they are.
+# These are passed to the pod spec unchanged.
 imagePullSecrets: []
 #  - {name: registry}
 serviceAccountName: ""
