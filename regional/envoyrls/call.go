@@ -76,6 +76,11 @@ func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServ
 		return nil, err
 	}
 	r, err := s.answer(ctx, c)
+	if err == nil && c.decision.Over && c.decision.Degraded {
+		// After the deadline, this denial may only say that the time was over. A busy Envoy can still read it before its
+		// own timer fires, and must then apply its failure mode.
+		err = ctx.Err()
+	}
 	if err != nil {
 		return nil, toStatus(ctx, err)
 	}

@@ -440,3 +440,27 @@ func TestTheDeadlineOfEnvoyIsKnown(t *testing.T) {
 		t.Errorf("have a deadline %v, %v", has, err)
 	}
 }
+
+func TestADenialForLackOfTimeIsATimeout(t *testing.T) {
+	for _, tt := range []struct {
+		reason   string
+		left     time.Duration
+		degraded bool
+		want     codes.Code
+	}{
+		{"the time was over before the store answered", -time.Second, true, codes.DeadlineExceeded},
+		{"the fallback has denied in time", time.Hour, true, codes.OK},
+		{"the store has denied", -time.Second, false, codes.OK},
+	} {
+		s, _ := start(t, Config{Decide: func(_ context.Context, _ enforce.Request, d *enforce.Decision) error {
+			*d = enforce.Decision{Over: true, Degraded: tt.degraded}
+			return nil
+		}})
+		ctx, cancel := context.WithTimeout(t.Context(), tt.left)
+		_, err := handle(s, ctx, func(any) error { return nil }, nil)
+		cancel()
+		if have := status.Code(err); have != tt.want {
+			t.Errorf("%s: want %v, have %v", tt.reason, tt.want, have)
+		}
+	}
+}
