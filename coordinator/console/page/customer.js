@@ -101,6 +101,9 @@ async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
   const { page, first } = pages.at(-1)
   const turn = ++searches, news = await ask('accounts', { find, domain, page }), accounts = news.accounts ?? []
   if (turn !== searches) return
+  if (news.problem && !news.refused) { // as during an election
+    setTimeout(() => turn === searches && search(find, domain, refusal, pages), 2000)
+  }
   const next = { page: news.next, first: first + accounts.length }
   turnPage = by => search(find, domain, refusal, by > 0 ? [...pages, next] : pages.slice(0, -1))
   showPages({ first, last: next.first - 1, more: !!news.next })
