@@ -90,6 +90,7 @@ var versionChanges = [...][]string{
 		"If a region that was removed with --force is added again with its Redis, its unreported usage is billed.",
 		"A rate limit whose reset is removed keeps what it had used before the reset.",
 		"A list of blocks extends those that have another reason, and keeps that reason.",
+		"A refund that waits for its charge cancels no later charges when its budget becomes a fixed window.",
 	},
 }
 
