@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/stack"
 )
 
 // call is one request and the decision on it. Its memory is used again for later requests.
@@ -68,7 +69,7 @@ func service() *grpc.ServiceDesc {
 
 // handle answers one request of an Envoy.
 func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
-	reserveStack(false)
+	stack.Reserve() // a request that finds all workers busy has a new goroutine
 	s := srv.(*Server)
 	c := s.calls.Get().(*call)
 	defer s.done(c)

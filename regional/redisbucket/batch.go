@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/stack"
 )
 
 // A lane is a queue of takes and the one flush that serves it.
@@ -234,6 +235,7 @@ func (l *lane) leave(w *waiter) (sent bool) {
 // run flushes until nobody waits.
 func (l *lane) run(s *Store) {
 	defer s.flushes.Done()
+	stack.Reserve()
 	for {
 		l.yield()
 		groups, refunds := l.next()

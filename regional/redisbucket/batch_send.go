@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/redis/go-redis/v9"
 
@@ -77,7 +78,11 @@ func (f *flusher) nameReceipt(s *Store, c *call) {
 }
 
 func (s *Store) appendReceiptName(w word, partition int, receipts uint64, place int) word {
-	return fmt.Appendf(w, "%scall:%s:%d:%d", s.head(partition), s.witness.id, receipts, place)
+	w = append(w, s.head(partition)...)
+	w = append(w, "call:"...)
+	w = append(w, s.witness.id...)
+	w = strconv.AppendUint(append(w, ':'), receipts, 10)
+	return strconv.AppendInt(append(w, ':'), int64(place), 10)
 }
 
 // sendCalls sends takes or refunds in one round trip. Afterwards each has a reply or an error.
