@@ -161,12 +161,12 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.need(atOnce, line)
 	case a.Meter && !v.Unready:
 		if charged {
-			c.need(bySweep, line)
+			c.needSweep(now, line)
 		}
 	case charged && a.Cost != 0 && v.Room < v.Allowance/2:
 		c.need(atOnce, line)
 	case charged && a.Cost > 0 && mayWait(a, v):
-		c.need(bySweep, line)
+		c.needSweep(now, line)
 	case charged && a.Cost != 0:
 		c.need(soon, line)
 	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
@@ -249,6 +249,14 @@ func (c *Clerk) need(p pace, lines Set) {
 	if first {
 		c.cfg.Wake()
 	}
+}
+
+// needSweep makes a line due for the agent's next sweep.
+func (c *Clerk) needSweep(now quota.Micros, line Set) {
+	if c.due[bySweep] == 0 {
+		c.schedule.planSweep(now)
+	}
+	c.need(bySweep, line)
 }
 
 // Nudge makes a round of some lines due at once, because the leader waits for it.

@@ -44,6 +44,18 @@ const (
 type schedule struct {
 	from  [paces]quota.Micros
 	sweep quota.Micros
+	// phase is the agent's own moment within each sweepWithin, drawn in its first round. Without it, agents whose
+	// traffic begins together would sweep together for ever, and their work would reach Redis and the leader in bursts.
+	phase quota.Micros
+	// swept is when the last sweep began.
+	swept quota.Micros
+}
+
+// planSweep sets the time of the sweep that books a charge of now.
+func (s *schedule) planSweep(now quota.Micros) {
+	now = max(now, s.swept) // a request can begin before a sweep, and be charged after it
+	next := now + sweepWithin - (now+s.phase)%sweepWithin
+	s.from[bySweep] = max(next, s.from[atOnce])
 }
 
 // Round is a round that has begun.
@@ -90,21 +102,23 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 		undoErr = c.undoNow(ctx, now)
 	}
 
+	id := c.newID()
 	c.mu.Lock()
+	c.schedule.phase = cmp.Or(c.schedule.phase, quota.Micros(id%uint64(sweepWithin)))
 	force := c.due[atOnce] | c.due[soon]
 	wants := c.wants
 	lines := force
 	if c.sweepIsDue(now) {
 		lines = All
+		c.schedule.swept = now
 		c.schedule.sweep = now + sweepEvery
-		c.schedule.from[bySweep] = now + sweepWithin
 	}
 	c.due = [paces]Set{bySweep: c.due[bySweep] &^ lines}
 	c.wants = map[quota.Key]Want{}
 	c.mu.Unlock()
 
 	var batches []Batch
-	batches, r.reached, err = c.cfg.Store.Seal(ctx, lines, force, c.newID())
+	batches, r.reached, err = c.cfg.Store.Seal(ctx, lines, force, id)
 	var sent, later Set
 	bytes := 0
 	for _, b := range batches {
