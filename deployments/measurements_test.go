@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -78,45 +79,76 @@ const (
 )
 
 // recordedJob turns the page's name of a workload into the one in the result files.
-var recordedJob = strings.NewReplacer("rate limit and quota", "real job", "rate limit alone", "rate alone")
+var recordedJob = strings.NewReplacer("rate limit and quota", "real job")
 
-func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
-	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
+const regionalPeer = "peer in each region"
+
+// cleanResults is results for a file of jobs.
+func cleanResults(t *testing.T, name string) figures {
+	t.Helper()
+	f := results(t, name)
 	if strings.Contains(f.text, "NOT CLEAN") || strings.Contains(f.text, "warm-up ended") {
 		t.Errorf("%s has rounds that do not measure their job: record it again", f.path)
 	}
-	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
-	us := func(job string, column int) float64 { return f.number(f.columns("\n"+job+":", "quorate")[column]) }
-	times := func(job, other string) float64 { return f.number(f.columns("", job+", to "+other)[0]) }
-	for _, row := range p.table(t, "CPU: a rate limit plus a monthly quota") {
-		job := recordedJob.Replace(row[0])
-		p.says(t, "| %s | %.0f | %.1f | %.1f |",
-			row[0], us(job, all), times(job, "peer in each region"), times(job, "peer"))
+	return f
+}
+
+// ofJob returns a figure of a system in a job.
+func (f figures) ofJob(job, system string, column int) float64 {
+	return f.number(f.columns("\n"+job+":", system)[column])
+}
+
+// cpuRatio returns the CPU time of a job's first system, as times that of another.
+func (f figures) cpuRatio(job, other string) float64 {
+	return f.number(f.columns("", job+", to "+other)[0])
+}
+
+func TestTailLatenciesAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), cleanResults(t, "bench-latency.txt")
+	const p50, p99, p999 = 8, 9, 10
+	var ratios []float64
+	for _, row := range p.table(t, "Tail latency") {
+		job := "latency at " + row[0] + " a second"
+		system := strings.NewReplacer("`", "", "envoyproxy/ratelimit", regionalPeer).Replace(row[1])
+		ms := func(column int) float64 { return f.ofJob(job, system, column) }
+		ratio := ms(p99) / f.ofJob(job, regionalPeer, p99)
+		p.says(t, "| %s | %s | %.1f | %.1f | %.1f | %.1f |", row[0], row[1], ms(p50), ms(p99), ms(p999), ratio)
+		if system != regionalPeer {
+			ratios = append(ratios, ratio)
+		}
 	}
-	const job = "real job"
-	p.says(t, "the agents take %.0f µs, Redis %.0f and the coordinators %.0f",
-		us(job, agents), us(job, redis), us(job, coordinators))
-	p.says(t, "make %.0f Raft entries a second", us("real job at 150 a second", entries))
-	p.says(t, "a request takes %.1f times the CPU", times("real job with records", "quorate, no records"))
-	p.says(t, "a rate limit takes %.1f times the CPU", times("rates on a cluster", "quorate, one Redis"))
-	readPage(t, frontPage).says(t,
-		"take %.0f µs of CPU for a request with a rate limit and a monthly quota. That is %.1f times",
-		us(job, all), times(job, "peer in each region"))
+	readPage(t, frontPage).says(t, "the p99 is %.1f to %.1f times", slices.Min(ratios), slices.Max(ratios))
+}
+
+func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), cleanResults(t, "bench-latency.txt")
+	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
+	const fullLoad = "real job"
+	for _, row := range p.table(t, "CPU: a rate limit plus a monthly quota") {
+		job, system := "latency at "+row[0], "strict"
+		if row[0] == "full" {
+			job, system = fullLoad, "quorate"
+		}
+		us := func(column int) float64 { return f.ofJob(job, system, column) }
+		p.says(t, "| %s | %.0f | %.0f | %.0f | %.0f | %.2f |",
+			row[0], us(all), us(agents), us(redis), us(coordinators), f.cpuRatio(job, regionalPeer))
+	}
+	p.says(t, "in %.0f Raft entries a second", f.ofJob(fullLoad, "quorate", entries))
+	readPage(t, frontPage).says(t, "a monthly quota takes %.2f times", f.cpuRatio(fullLoad, regionalPeer))
+
+	f = cleanResults(t, "bench-agent.txt")
+	p.says(t, "a rate limit alone takes %.1f times", f.cpuRatio("rate alone", regionalPeer))
+	p.says(t, "a request takes %.1f times the CPU", f.cpuRatio("real job with records", "quorate, no records"))
+	p.says(t, "a rate limit takes %.1f times the CPU", f.cpuRatio("rates on a cluster", "quorate, one Redis"))
 }
 
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-agent.txt")
-	const perCPU, server, redis, p99, toPeer = 1, 2, 3, 6, 10
+	const perCPU, server, redis, toPeer = 1, 2, 3, 10
 	for _, row := range p.table(t, "Single-agent throughput") {
 		block := "\n" + strings.TrimSuffix(row[0], "s") + "s\n"
 		ours, exact := f.columns(block, "quorate"), f.columns(block, "quorate, exact")
 		p.says(t, "| %s | %s | %.1f | %.1f |", row[0], grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
-	}
-	systems := map[string]string{"quorate": "quorate", "envoyproxy/ratelimit": "peer", "an empty handler": "empty handler"}
-	for label, system := range systems {
-		tenth := f.columns("10k keys, at a tenth", system)[p99]
-		half := f.columns("10k keys, at half", system)[p99]
-		p.says(t, "| %s | %s | %s |", label, tenth, half)
 	}
 	many := f.columns("10k keys, 50 callers", "quorate")
 	p.says(t, "takes %s µs in the agent and %s in Redis; an empty handler takes %s",
