@@ -127,7 +127,7 @@ func (l *listing) add(keysReply, entriesReply any) {
 }
 
 // pagesAtOnce is how many pages of a batch are asked for before any of them is read.
-const pagesAtOnce = 8
+const pagesAtOnce = 16
 
 // complete reads the remaining entries. sealed is false if another agent has had the batch answered meanwhile.
 func (l *listing) complete(ctx context.Context, turnsEnd time.Time) (sealed bool, err error) {

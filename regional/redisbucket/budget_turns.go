@@ -7,12 +7,12 @@ import (
 )
 
 // Redis runs one script at a time, so requests wait for whatever a round of bookkeeping does there. These bounds keep
-// each of its calls to about a millisecond. BenchmarkLongestCall measures that.
+// each of its calls to about a millisecond. BenchmarkCallsOfASweep measures that.
 const (
 	// sealLines is how many lines one call seals.
-	sealLines = 8
+	sealLines = 4
 	// pageEntries is how many entries one call lists.
-	pageEntries = 300
+	pageEntries = 150
 	// partItems is how many allowances and hints of one answer a call stores. A longer answer is cut into parts.
 	partItems = 200
 	// sharedItems is how many items the answers of one call have at most, unless it has only one. Each answer counts as

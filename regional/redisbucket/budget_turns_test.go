@@ -56,7 +56,7 @@ func chargeEach(tb testing.TB, lines budget.Store, customers int) {
 
 func TestASweepIsSealedAndListedInShortCalls(t *testing.T) {
 	t.Parallel()
-	const customers, mostKeys, mostWords = 3000, 40, 700
+	const customers, mostKeys, mostWords = 3000, 20, 350
 	s := openAt(t, shared.URL(), nil)
 	lines := s.Budgets()
 	giveTables(t, lines, 10)
@@ -100,32 +100,34 @@ func TestCallsTakeTurnsUntilTheirTimeIsOver(t *testing.T) {
 	}
 }
 
-// BenchmarkLongestCall reports how long the longest script of a sweep holds the server, as the median of the sweeps.
+// BenchmarkCallsOfASweep reports how long the scripts of a sweep hold the server.
 // Each of so many customers has a charge to book, and gets a hint.
-func BenchmarkLongestCall(b *testing.B) {
+func BenchmarkCallsOfASweep(b *testing.B) {
 	for _, customers := range []int{700, 7000, 70_000} {
 		b.Run(strconv.Itoa(customers), func(b *testing.B) {
-			server := redistest.Run(b, "--slowlog-log-slower-than", "100", "--slowlog-max-len", "10000")
+			server := redistest.Run(b, "--slowlog-log-slower-than", "30", "--slowlog-max-len", "10000")
 			s := openAt(b, server.URL(), nil)
 			lines := s.Budgets()
 			giveTables(b, lines, quota.MaxTokens)
-			var longest []time.Duration
+			var took []time.Duration
 			for b.Loop() {
 				chargeEach(b, lines, customers)
 				drainSlowLog(b, s)
 				if err := lines.Apply(b.Context(), answersWithHints(sealAll(b, lines))); err != nil {
 					b.Fatal(err)
 				}
-				longest = append(longest, drainSlowLog(b, s))
+				took = append(took, drainSlowLog(b, s)...)
 			}
-			slices.Sort(longest)
-			b.ReportMetric(longest[len(longest)/2].Seconds()*1e3, "ms/longest-call")
+			slices.Sort(took)
+			for _, percent := range []int{50, 90, 99} {
+				b.ReportMetric(took[len(took)*percent/100].Seconds()*1e3, fmt.Sprintf("p%d-ms/call", percent))
+			}
 		})
 	}
 }
 
-// drainSlowLog empties the server's slow log, and returns the time of its longest script.
-func drainSlowLog(b *testing.B, s *Store) (longest time.Duration) {
+// drainSlowLog empties the server's slow log, and returns the times of its scripts.
+func drainSlowLog(b *testing.B, s *Store) (took []time.Duration) {
 	b.Helper()
 	client := s.client.Load()
 	entries, err := client.SlowLogGet(b.Context(), -1).Result()
@@ -134,11 +136,11 @@ func drainSlowLog(b *testing.B, s *Store) (longest time.Duration) {
 	}
 	for _, e := range entries {
 		if e.Args[0] == "evalsha" {
-			longest = max(longest, e.Duration)
+			took = append(took, e.Duration)
 		}
 	}
 	if err := client.Do(b.Context(), "SLOWLOG", "RESET").Err(); err != nil {
 		b.Fatal(err)
 	}
-	return longest
+	return took
 }
