@@ -15,7 +15,8 @@ import (
 //	amend    changes the customer's record: own limit, anchor, top-up, renewal (account_amend.go)
 //
 // Three amounts are easy to confuse. A customer with a limit of 1,000 and a top-up of 500 who spends 1,200 has used
-// 1,000, the balance has paid 200, and the period has charged 1,200. A reset clears only what is used.
+// 1,000, the balance has paid 200, and the period has charged 1,200. A reset (forgive) clears only the first, and
+// lets the thresholds have their events again.
 
 // account is what a customer has used. It knows no regions.
 type account struct {

@@ -14,8 +14,8 @@ type Customer struct {
 	Record *Record `json:"record,omitempty"`
 	// Balance is what top-ups have left. It pays what the limit has no room for, and is below 0 only for a prepaid budget.
 	Balance quota.Tokens `json:"balance,omitempty"`
-	// Paid is what the balance has paid: in the running period, or without periods since the limit has last had room.
-	// Refunds go to the balance up to this amount.
+	// Paid is what the balance has paid: in the running period, or under a bucket or a sliding window since the limit
+	// has last had room. Refunds go to the balance up to this amount.
 	Paid quota.Tokens `json:"paid,omitempty"`
 	// Waived is what was charged in the present fixed window and does not count: what a reset has forgiven, less the
 	// refunds of more than was used. Only older cluster versions raise it. Otherwise the period keeps the charges.

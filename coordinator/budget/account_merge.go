@@ -100,7 +100,7 @@ func (a *account) refundMerged(t *moment, e Entry) (mergedRefund, []Event) {
 	return refund, events
 }
 
-// inheritRefund gives an heir what refundMerged has freed.
+// inheritRefund gives an heir what refundMerged has freed. Waiting take-backs get none of it: the customer keeps it.
 func (a *account) inheritRefund(t *moment, refund mergedRefund) []Event {
 	events := a.advance(t)
 	if refund.made >= a.period.Start {

@@ -18,9 +18,10 @@ import (
 // 1 February, 250 are refunded. January's invoice stays at 300, February's shows a correction of 250 for January, and
 // the balance gets its 100 back. A day earlier, the same refund would have lowered January's invoice to 50.
 //
-// A refund takes only charges that were made no later than its own charge (account_refund_timeline.go). The rest waits
-// for that charge to be booked (account_refund_pending.go). If it never is, or its period is no longer kept, the rest
-// is reported as unplaced. A refund has no event of its own.
+// A refund skips the charges that the timeline knows to be later than its own (account_refund_timeline.go). The rest
+// waits for its charge to be booked (account_refund_pending.go). If that never happens, or the charge's period is no
+// longer kept, the running period reports the rest as unplaced. An account without periods has neither a timeline nor
+// such a report. Only totals are checked here, not single charges, and a refund has no event of its own.
 
 // Correction is the sum of the refunds that came in one period for the reservations of a closed one.
 type Correction struct {
