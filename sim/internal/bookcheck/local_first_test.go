@@ -25,6 +25,7 @@ func TestAnAllowanceThatWasSpentElsewhereBeforeABreakViolatesHeard(t *testing.T)
 			Violate: func(promise, _ string, _ ...any) { have = append(have, promise) },
 			Ignores: func(quota.Key) bool { return false },
 			Log:     tolerance.NewLog(),
+			Version: func() quota.ClusterVersion { return quota.NewestVersion },
 		})
 		admitAfterBreak := func(s *Store, cost quota.Tokens) {
 			s.Fault()
