@@ -34,16 +34,16 @@ func (w *world) removeByForce(name string) {
 	w.pass(quota.Second)
 }
 
-// addAgain adds a region with the store that it had, to books that a new leader has read from a snapshot.
-func (w *world) addAgain(name string) {
+// addEUAgain adds eu with the store that it had, to books that a new leader has read from a snapshot.
+func (w *world) addEUAgain() {
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
 	if err != nil || restored.Hash() != w.books.Hash() {
 		w.t.Fatalf("the snapshot gives other books: %v", err)
 	}
 	w.books = restored
 	w.elect()
-	w.weigh(name, 1)
-	w.site(name).cut = false
+	w.weigh("eu", 1)
+	w.site("eu").cut = false
 }
 
 func TestARemovedRegionThatReturnsIsBilledOnce(t *testing.T) {
@@ -67,7 +67,7 @@ func TestARemovedRegionThatReturnsIsBilledOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := withPartitionedEU(t)
 			tc.meanwhile(w)
-			w.addAgain("eu")
+			w.addEUAgain()
 			w.pass(5 * quota.Second)
 			if have := w.books.Usage(askOf(w, "leaver", 0).Key).Period().Charged; have != tokens(tc.want) {
 				t.Errorf("the running period has %v, want %d", have, tc.want)
@@ -86,7 +86,7 @@ func TestARemovedRegionReturnsWithoutItsOldAllowances(t *testing.T) {
 	}
 	w.edit(strings.Replace(orgsAndKeys, "1000", "0", 1))
 	w.pass(quota.Second)
-	w.addAgain("eu")
+	w.addEUAgain()
 	w.pass(quota.Second)
 	for _, org := range []string{"leaver", "newcomer"} {
 		if o := w.site("eu").take(askOf(w, org, 1)); o.Fits {
@@ -106,7 +106,7 @@ func TestARemovedRegionBringsNoErasedCustomerBack(t *testing.T) {
 	if places := w.traces("leaver2"); slices.Contains(places, "books") {
 		t.Error("the books keep the name for the removed region")
 	}
-	w.addAgain("eu")
+	w.addEUAgain()
 	w.pass(2 * quota.Second)
 	if places := w.traces("leaver2"); len(places) > 0 || len(w.books.erasures.kept) > 0 {
 		t.Errorf("the name is in %v, and %d erasures are kept", places, len(w.books.erasures.kept))
@@ -133,7 +133,7 @@ func TestARestoredClusterBooksNothingTwiceOfARemovedRegion(t *testing.T) {
 	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &unanswered))
 	w.removeByForce("eu")
 	w.restore(w.backup())
-	w.addAgain("eu")
+	w.addEUAgain()
 	w.pass(5 * quota.Second)
 	eu.take(askOf(w, "leaver", 1))
 	w.pass(2 * quota.Second)
