@@ -65,8 +65,8 @@ func (t *task) gaveUpEarly(ctx context.Context, err error) bool {
 	return ranOutOfTime(ctx, err) && t.unanswered < OutageAfter && !t.e.outage.Down()
 }
 
-// fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even after a
-// wait: it may have charged the request. Shadow rules are not counted.
+// fallBack is the stage that decides without the store, by the newest rules. The store is not asked again, not even
+// after a wait: it may have charged the request. Shadow rules are not counted.
 func (t *task) fallBack(ctx context.Context) stage {
 	if ctx.Err() == nil && !t.outOfTime && t.waitForRefill() {
 		return stageSuspend
@@ -109,8 +109,8 @@ func (t *task) admissionPolicy(it *item) rules.OnStoreFailure {
 	return t.policyFor(it)
 }
 
-// policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no failure
-// that lets them pass. Nor is a budget charged for an answer that its caller may not hear.
+// policyFor returns what decides an item without the store. Callers choose their deadlines, so a short one is no
+// failure that lets them pass. Nor is a budget charged for an answer that its caller may not hear.
 func (t *task) policyFor(it *item) rules.OnStoreFailure {
 	switch {
 	case !t.outOfTime:
@@ -186,7 +186,8 @@ func (t *task) untilLocalTokens() (wait time.Duration) {
 				continue
 			}
 			retry := cmp.Or(v.Retry, bucket.Forever).Duration()
-			if at, ok := b.IfAwake(&it.ask); ok && v.Holding == bucket.OnNothing { // the coordinator may soon say that the share is awake
+			// The coordinator may soon say that the share is awake.
+			if at, ok := b.IfAwake(&it.ask); ok && v.Holding == bucket.OnNothing {
 				retry = max(lookAgain/2, at-t.now)
 			}
 			wait = max(wait, retry)
