@@ -3,6 +3,7 @@ package regional
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"net"
@@ -62,8 +63,8 @@ func startCoordinator(t testing.TB, doc string) *coordinator {
 	served := make(chan error, 1)
 	go func() { served <- c.server.Serve(l) }()
 	t.Cleanup(func() {
-		c.server.Stop()
-		if err := <-served; err != nil {
+		c.server.Stop() // a test that is skipped can end before Serve has begun
+		if err := <-served; err != nil && !errors.Is(err, grpc.ErrServerStopped) {
 			t.Error(err)
 		}
 	})

@@ -38,6 +38,7 @@ func TestBadUsageOfLiveScenarios(t *testing.T) {
 }
 
 func TestInterruptBeforeTheLoadOfAScenarioSaysSo(t *testing.T) {
+	redistest.SkipIfMissing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	code, _, stderr := run(ctx, "live", write(t, "short.yaml", short))
