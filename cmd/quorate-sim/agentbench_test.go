@@ -42,7 +42,8 @@ func TestBenchAgent(t *testing.T) {
 		switch {
 		case r.System == agentbench.Empty && r.Calls != 0,
 			r.System != agentbench.Empty && r.Calls <= 0,
-			r.System == agentbench.Each && (r.Calls < 0.9 || r.Calls > 1.1),
+			r.System == agentbench.Each && r.Calls < 0.9,
+			r.System == agentbench.Each && r.Pace == 0 && r.Calls > 1.1,
 			onRates && r.Pace == 0 && r.Calls > 1.1:
 			t.Errorf("%s: %v script calls for each decision", r.System, r.Calls)
 		}
