@@ -110,7 +110,7 @@ func listMutants(w io.Writer, format output.Format, chosen []mutants.Mutant) err
 // huntMutants hunts one mutant after the other and prints the results. If it is interrupted, it
 // prints the results that it has.
 func huntMutants(ctx context.Context, w, stderr io.Writer, format output.Format, seeds int, chosen []mutants.Mutant) error {
-	h, err := mutants.Open(ctx, seeds)
+	h, err := mutants.OpenFor(ctx, seeds, chosen)
 	if errors.Is(err, mutants.ErrNoTree) {
 		return cli.Fail(cli.Usage, err, "Install Go, clone the repository, and run `go run ./cmd/quorate-sim mutants` in it.")
 	}

@@ -8,7 +8,7 @@
 // change and need no hooks: `go build -overlay` compiles edited copies instead. If the simulator
 // runs the edited code, random worlds hunt the mutant (package hunter). Otherwise, for example for
 // adapters, a test does. Each finding is repeated without the edit: if the checker fails there,
-// too, it has found something else.
+// too, it has found something else. Most mutants share one build: see schema.go.
 //
 // The replaced text must occur exactly once in its file. A test checks this, so that mutants follow
 // changes of the code.

@@ -30,12 +30,20 @@ type Hunt struct {
 	root  string
 	dir   string
 	seeds int
-	sound string // the hunter, built without a mutant
+
+	schema      schema
+	schemaEdits string  // its overlay file
+	sound       program // the hunter, without an active mutant
 }
 
 // Open prepares a hunt with at most seeds random worlds per mutant. It needs the source tree around
 // the working directory, and the go command.
 func Open(ctx context.Context, seeds int) (*Hunt, error) {
+	return OpenFor(ctx, seeds, nil)
+}
+
+// OpenFor is like Open, and compiles the mutants together, which is much faster than one at a time.
+func OpenFor(ctx context.Context, seeds int, mutants []Mutant) (*Hunt, error) {
 	root, err := moduleRoot(ctx)
 	if err != nil {
 		return nil, err
@@ -45,12 +53,40 @@ func Open(ctx context.Context, seeds int) (*Hunt, error) {
 		return nil, fmt.Errorf("open hunt: %w", err)
 	}
 	h := &Hunt{root: root, dir: dir, seeds: seeds}
-	h.sound, err = h.build(ctx, "sound", hunterPackage, "")
-	if err != nil {
+	if err := h.buildSchema(ctx, mutants); err != nil {
 		_ = h.Close()
 		return nil, err
 	}
 	return h, nil
+}
+
+func (h *Hunt) buildSchema(ctx context.Context, mutants []Mutant) (err error) {
+	h.schema, err = newSchema(h.root, mutants)
+	if err != nil {
+		return err
+	}
+	h.schemaEdits, err = overlay(h.root, h.dir, h.schema.texts)
+	if err != nil {
+		return err
+	}
+	h.sound, err = h.build(ctx, "sound", hunterPackage, h.schemaEdits)
+	return err
+}
+
+// withBug returns the sound program of a package with a mutant in it. One that the schema lacks is built in dir.
+func (h *Hunt) withBug(ctx context.Context, sound program, m Mutant, dir, pkg string, verb ...string) (program, error) {
+	if h.schema.mutants[m.Name] {
+		return program{sound.path, m.Name}, nil
+	}
+	texts, err := mutate(h.root, m)
+	if err != nil {
+		return program{}, err
+	}
+	edits, err := overlay(h.root, dir, texts)
+	if err != nil {
+		return program{}, err
+	}
+	return h.build(ctx, filepath.Join(dir, "mutant"), pkg, edits, verb...)
 }
 
 // Close removes all files of the hunt.
@@ -68,19 +104,15 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 		return Finding{}, fmt.Errorf("hunt %s: %w", m.Name, err)
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // Close removes what is left
-	edits, err := overlay(h.root, dir, m)
-	if err != nil {
-		return Finding{}, err
-	}
 	f := Finding{Mutant: m.Name}
 	if m.Test.Name != "" {
-		f.Found, err = h.test(ctx, dir, m.Test, edits)
+		f.Found, err = h.test(ctx, dir, m)
 		if f.Found {
 			f.Checker = m.Test.Name
 		}
 	} else {
 		var trace Trace
-		trace, err = h.sweep(ctx, dir, edits, m.hunterFlags()...)
+		trace, err = h.sweep(ctx, dir, m)
 		f.Found, f.Checker, f.Seeds = trace.Promise != "", trace.Promise, int(trace.Seed)
 	}
 	if err != nil {
@@ -89,13 +121,13 @@ func (h *Hunt) Mutant(ctx context.Context, m Mutant) (Finding, error) {
 	return f, nil
 }
 
-// sweep runs random worlds with the edits. If one breaks a promise, sweep repeats it without them.
-func (h *Hunt) sweep(ctx context.Context, dir, edits string, flags ...string) (Trace, error) {
-	program, err := h.build(ctx, filepath.Join(dir, "hunter"), hunterPackage, edits)
+// sweep runs random worlds with the mutant. If one breaks a promise, sweep repeats it without the mutant.
+func (h *Hunt) sweep(ctx context.Context, dir string, m Mutant) (Trace, error) {
+	mutated, err := h.withBug(ctx, h.sound, m, dir, hunterPackage)
 	if err != nil {
 		return Trace{}, err
 	}
-	found, err := h.runHunter(ctx, program, 1, h.seeds, flags...)
+	found, err := h.runHunter(ctx, mutated, 1, h.seeds, m.hunterFlags()...)
 	if err != nil || found.Promise == "" {
 		return found, err
 	}
@@ -106,8 +138,10 @@ func (h *Hunt) sweep(ctx context.Context, dir, edits string, flags ...string) (T
 	return found, err
 }
 
-func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seeds int, flags ...string) (t Trace, err error) {
-	out, err := h.command(ctx, h.root, program, append(flags, "-first", strconv.FormatUint(first, 10), "-seeds", strconv.Itoa(seeds))...)
+func (h *Hunt) runHunter(ctx context.Context, p program, first uint64, seeds int, flags ...string) (Trace, error) {
+	var t Trace
+	flags = append(flags, "-first", strconv.FormatUint(first, 10), "-seeds", strconv.Itoa(seeds))
+	out, err := p.run(ctx, h.root, flags...)
 	if err != nil {
 		return t, err
 	}
@@ -117,8 +151,9 @@ func (h *Hunt) runHunter(ctx context.Context, program string, first uint64, seed
 	return t, nil
 }
 
-// test runs a test with the edits. Without them it must pass.
-func (h *Hunt) test(ctx context.Context, dir string, t Test, edits string) (found bool, err error) {
+// test runs the test of a mutant. Without the mutant it must pass.
+func (h *Hunt) test(ctx context.Context, dir string, m Mutant) (found bool, err error) {
+	t := m.Test
 	sound, err := h.soundTests(ctx, t.Package)
 	if err != nil {
 		return false, err
@@ -130,26 +165,26 @@ func (h *Hunt) test(ctx context.Context, dir string, t Test, edits string) (foun
 	if failure != "" {
 		return false, fmt.Errorf("%s fails without the bug as well:\n%s", t.Name, failure)
 	}
-	program, err := h.build(ctx, filepath.Join(dir, "test"), "./"+t.Package, edits, "test", "-c", "-vet=off")
+	mutated, err := h.withBug(ctx, sound, m, dir, "./"+t.Package, "test", "-c", "-vet=off")
 	if err != nil {
 		return false, err
 	}
-	failure, err = h.runTest(ctx, program, t)
+	failure, err = h.runTest(ctx, mutated, t)
 	return failure != "", err
 }
 
-// soundTests returns the program with the tests of a package, built without a mutant. A hunt builds it only once.
-func (h *Hunt) soundTests(ctx context.Context, pkg string) (string, error) {
-	program := filepath.Join(h.dir, "sound-"+strings.ReplaceAll(pkg, "/", "-"))
-	if _, err := os.Stat(program); err == nil {
-		return program, nil
+// soundTests returns the program with the tests of a package, without an active mutant. A hunt builds it only once.
+func (h *Hunt) soundTests(ctx context.Context, pkg string) (program, error) {
+	file := filepath.Join(h.dir, "sound-"+strings.ReplaceAll(pkg, "/", "-"))
+	if _, err := os.Stat(file); err == nil {
+		return program{path: file}, nil
 	}
-	return h.build(ctx, program, "./"+pkg, "", "test", "-c")
+	return h.build(ctx, file, "./"+pkg, h.schemaEdits, "test", "-c", "-vet=off")
 }
 
 // runTest returns the output of a test that fails, and "" if it passes.
-func (h *Hunt) runTest(ctx context.Context, program string, t Test) (failure string, err error) {
-	out, err := h.command(ctx, filepath.Join(h.root, filepath.FromSlash(t.Package)), program,
+func (h *Hunt) runTest(ctx context.Context, p program, t Test) (failure string, err error) {
+	out, err := p.run(ctx, filepath.Join(h.root, filepath.FromSlash(t.Package)),
 		"-test.v", "-test.run", "^"+t.Name+"$", "-test.timeout", testTimeout.String())
 	switch text := string(out); {
 	case strings.Contains(text, "--- FAIL: "+t.Name):

@@ -39,34 +39,38 @@ func moduleRoot(ctx context.Context) (string, error) {
 
 // build compiles a package with the edits of an overlay file, "" for none, and returns the program.
 // The default verb is `build`.
-func (h *Hunt) build(ctx context.Context, name, pkg, edits string, verb ...string) (string, error) {
-	program := name
+func (h *Hunt) build(ctx context.Context, name, pkg, edits string, verb ...string) (program, error) {
+	file := name
 	if !filepath.IsAbs(name) {
-		program = filepath.Join(h.dir, name)
+		file = filepath.Join(h.dir, name)
 	}
 	if len(verb) == 0 {
 		verb = []string{"build"}
 	}
-	args := append(verb, "-buildvcs=false", "-ldflags=-s", "-o", program) // without symbols the linker is faster
+	args := append(verb, "-buildvcs=false", "-ldflags=-s", "-o", file) // without symbols the linker is faster
 	if edits != "" {
 		args = append(args, "-overlay", edits)
 	}
-	_, err := h.command(ctx, h.root, "go", append(args, pkg)...)
-	return program, err
+	_, err := program{path: "go"}.run(ctx, h.root, append(args, pkg)...)
+	return program{path: file}, err
 }
 
-// command runs a program in a directory and returns its output. An error contains what the program
+// program is an executable file, and the mutant of its schema that is active, if any.
+type program struct{ path, mutant string }
+
+// run runs the program in a directory and returns its output. An error contains what the program
 // wrote to stderr.
-func (h *Hunt) command(ctx context.Context, dir, name string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, name, args...)
+func (p program) run(ctx context.Context, dir string, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, p.path, args...)
 	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), switchVariable+"="+p.mutant)
 	var out, talk bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &talk
 	if err := cmd.Run(); err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return out.Bytes(), fmt.Errorf("%s: %w\n%s", filepath.Base(name), err, strings.TrimSpace(talk.String()))
+		return out.Bytes(), fmt.Errorf("%s: %w\n%s", filepath.Base(p.path), err, strings.TrimSpace(talk.String()))
 	}
 	return out.Bytes(), nil
 }
