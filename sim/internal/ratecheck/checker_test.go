@@ -22,6 +22,7 @@ type stage struct {
 	owes     [2]quota.Tokens
 	overflow quota.Tokens
 	broken   string
+	quota    string // the options of the limit
 }
 
 func newStage(t *testing.T, requests int) *stage {
@@ -43,8 +44,8 @@ func (s *stage) Overflow(quota.Key) quota.Tokens { return s.overflow }
 func (s *stage) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
 
 func (s *stage) edit(requests int) {
-	text := fmt.Sprintf("{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: %d}}]}",
-		requests)
+	limit := fmt.Sprintf("{unit: minute, requests_per_unit: %d, quota: {%s}}", requests, s.quota)
+	text := fmt.Sprintf("{domain: api, descriptors: [{key: user, rate_limit: %s}]}", limit)
 	set, err := rules.Parse([]quota.Source{{Text: text}})
 	if err != nil {
 		s.t.Fatal(err)
@@ -54,6 +55,24 @@ func (s *stage) edit(requests int) {
 }
 
 func (s *stage) admit(region int, tokens uint64) { s.Admit(region, ann, quota.Whole(tokens)) }
+
+func TestARefundBeyondALoweredWindowIsSpentOnce(t *testing.T) {
+	const window = ann + "##1764547200+60"
+	s := newStage(t, 20)
+	s.quota = "algorithm: fixed_window"
+	s.edit(20)
+	s.Admit(0, window, 20*quota.Token)
+	s.edit(2)
+	s.GiveBack(0, window, 6*quota.Token)
+	s.Admit(0, window, 6*quota.Token)
+	if s.broken != "" {
+		t.Errorf("%s is broken within the refund", s.broken)
+	}
+	s.Admit(0, window, quota.Token)
+	if s.broken != "Bound" {
+		t.Errorf("one more breaks %q, want Bound", s.broken)
+	}
+}
 
 // Each story leaves exactly some tokens to us: one more breaks a promise.
 func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {

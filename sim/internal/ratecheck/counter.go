@@ -230,6 +230,9 @@ func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 
 func (c *counter) giveBack(region int, tokens quota.Tokens) {
 	p := &c.parts[region]
+	if c.lowered != nil && c.limit.InFixedWindows() {
+		c.lowered.keepRefund(c.World.Now(), tokens)
+	}
 	for _, g := range []*gauge{c.all, c.lowered, c.shared, p.own, p.lowered} {
 		if g != nil {
 			g.central.GiveBack(c.World.Now(), tokens)

@@ -15,6 +15,8 @@ type gauge struct {
 	window   quota.Micros
 	driftPPM int64
 	central  check.Central
+	// refunded is what refunds have brought beyond the burst: see keepRefund.
+	refunded quota.Tokens
 }
 
 func newGauge(limit quota.Capacity, window quota.Micros, driftPPM int64) *gauge {
@@ -41,7 +43,14 @@ func (g *gauge) headroom(now quota.Micros) quota.Tokens {
 	if g.window > 0 {
 		return g.limit.Burst + g.central.Headroom(now)
 	}
-	return g.central.Headroom(now)
+	return g.central.Headroom(now) + g.refunded
+}
+
+// keepRefund keeps the part of a refund for which the gauge of a lowered fixed window has no room. The gauge has not
+// seen what was spent under the higher limit, and a region can spend all of that again once it is refunded.
+func (g *gauge) keepRefund(now quota.Micros, tokens quota.Tokens) {
+	room := g.limit.Burst - g.central.Headroom(now)
+	g.refunded += max(0, tokens-room)
 }
 
 // raise takes a limit that covers the present one. What was used stays used.
