@@ -14,6 +14,8 @@ import (
 type clock struct {
 	// offset is the time of the books less the monotonic clock, as far as it is confirmed. It is 0 before the first posting.
 	offset quota.Micros
+	// readAt is the monotonic clock at the last posting.
+	readAt quota.Micros
 	// witnesses has the wall clock of the last agent of each region, less the monotonic clock.
 	witnesses map[string]quota.Micros
 	// expected are the calendars that postings on their way give to accounts, with the times of these postings.
@@ -25,6 +27,8 @@ const (
 	clockSlack = 60 * quota.Second
 	// witnessFor is how long a leader waits to hear most regions, before it believes those that it has heard.
 	witnessFor = silentAfter
+	// mostDrift says that a monotonic clock gains at most one part in so many.
+	mostDrift = 100
 )
 
 func (c *clock) witness(now quota.Micros, region string, wall quota.Micros) {
@@ -37,7 +41,7 @@ func (c *clock) witness(now quota.Micros, region string, wall quota.Micros) {
 }
 
 // confirmed returns the latest time that the leader may name, and whether enough regions were heard to be sure of it.
-func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure bool) {
+func (c *clock) confirmed(now, wall quota.Micros, b *Books) (latest quota.Micros, sure bool) {
 	if b.now > 0 && c.offset == 0 {
 		c.offset = b.now - now
 	}
@@ -46,7 +50,7 @@ func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure
 	heardEnough := 2*len(offsets) >= len(b.regions) || now >= witnessFor || b.now == 0
 	if len(offsets) > 0 && heardEnough {
 		median := offsets[len(offsets)/2] // the leader breaks a tie
-		return now + max(c.offset, median+clockSlack), true
+		return now + max(c.offset-c.drift(now, wall), median+clockSlack), true
 	}
 	if c.offset == 0 {
 		return 0, false
@@ -54,10 +58,20 @@ func (c *clock) confirmed(now quota.Micros, b *Books) (latest quota.Micros, sure
 	return now + c.offset, false
 }
 
+// drift returns what the monotonic clock may have gained since the last posting. The leader's wall clock corrects that,
+// unless it is far ahead. Then the books would run away from the agents' clocks, hour by hour.
+func (c *clock) drift(now, wall quota.Micros) quota.Micros {
+	if wall-(now+c.offset) <= clockSlack {
+		return 0
+	}
+	return (now - c.readAt) / mostDrift
+}
+
 // posting returns a posting with the time, and with the windows that begin, also of some more calendars. doubtful says that a jump waits for more regions. Nothing
 // must be booked meanwhile: it would count in a window that is about to close.
 func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar) (post Posting, doubtful bool) {
-	latest, sure := c.confirmed(now, b)
+	latest, sure := c.confirmed(now, wall, b)
+	c.readAt = now
 	post.Now = min(wall, latest)
 	if post.Now > 0 {
 		c.offset = post.Now - now

@@ -28,6 +28,25 @@ func TestAJumpToTheEndOfAWindowChangesNoClosedPeriod(t *testing.T) {
 	}
 }
 
+func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
+	for name, tt := range map[string]struct{ leaderOff, agentsOff, gainPerMinute quota.Micros }{
+		"the leader is far ahead, and runs fast": {leaderOff: 30 * day, gainPerMinute: quota.Second / 2},
+		"the agents are far behind":              {agentsOff: -30 * day},
+	} {
+		books := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu").books
+		c := clock{offset: began}
+		for minute := range quota.Micros(24 * 60) {
+			truth := began + minute*60*quota.Second
+			now := truth - began + minute*tt.gainPerMinute
+			c.witness(now, "eu", truth+tt.agentsOff)
+			post, _ := c.posting(now, truth+tt.leaderOff, books)
+			if ahead := post.Now - truth; ahead < 0 || ahead > clockSlack {
+				t.Fatalf("%s: after %d minutes the books are %v ahead", name, minute, ahead.Duration())
+			}
+		}
+	}
+}
+
 func TestAJumpTurnsNoShardBeforeVersion5(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu")
 	w.pass(quota.Second)
