@@ -141,6 +141,7 @@ func (b *Buyer) Book(now int64, charge Charge) {
 func (b *Buyer) Export(now int64, account string, s Statement) {
 	was := b.accounts[account]
 	if s.Running.Start != was.Running.Start {
+		was.Running.Start = was.startIn(&s)
 		if was.hasEnded(now, &s) {
 			b.ended += was.sheet().owed()
 			b.noteClosed(account, was.Running)
@@ -169,6 +170,20 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 	if !b.till.Undated {
 		b.checkPlan(&s)
 	}
+}
+
+// startIn returns the start of the running period. One without dates can get them in the step that closes it.
+func (s *Statement) startIn(next *Statement) int64 {
+	if s.Running.Start != 0 || s.Running.End != 0 {
+		return s.Running.Start
+	}
+	for _, p := range next.Closed {
+		isKnown := slices.ContainsFunc(s.Closed, func(known Period) bool { return known.Start == p.Start })
+		if !isKnown {
+			return p.Start
+		}
+	}
+	return 0
 }
 
 // hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, has moved to another
