@@ -174,7 +174,9 @@ func (a *audit) denied(r *region, k int, at moment, cost quota.Tokens, d enforce
 	reason := string(d.Statuses[0].Reason)
 	a.keys[k].denied += cost
 	a.w.count("denied: " + reason)
-	if a.wrongly(r, k, at, cost, reason) && d.Waited {
+	limit := a.w.keys[k].first
+	neverWaits := !limit.Whole && limit.ColdStartWait == 0
+	if a.wrongly(r, k, at, cost, reason) && (d.Waited || neverWaits) {
 		a.expectLease(r, k, at.window, cost)
 	}
 }

@@ -73,12 +73,13 @@ func (a *agent) notify(k quota.Key) {
 	})
 }
 
-// expectLease is for a request that has waited, and was wrongly denied. If its caller had no time for a first lease,
-// the promise is that a retry passes. Simulated callers do not retry, so it looks into the store in their place.
+// expectLease is for a request that was wrongly denied for want of a lease. If its caller or its rule left no time for
+// a first one, the promise is that a retry passes. Simulated callers do not retry, so it looks into the store for them.
 func (a *audit) expectLease(r *region, k int, win rules.Window, cost quota.Tokens) {
 	w := a.w
-	wait := quota.MicrosOf(w.keys[k].first.ColdStartWait)
-	isHasty := w.plan.Deadline > 0 && w.plan.Deadline < wait
+	byRule := quota.MicrosOf(w.keys[k].first.ColdStartWait)
+	wait := max(byRule, quota.MicrosOf(rules.DefaultColdStartWait))
+	isHasty := byRule < wait || w.plan.Deadline > 0 && w.plan.Deadline < wait
 	if !isHasty || !w.measures() || w.keys[k].account != "" {
 		return
 	}
