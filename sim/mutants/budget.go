@@ -189,6 +189,7 @@ var budgetMutants = []Mutant{
 			Old:  ", open: l.open}",
 			New:  "}",
 		}},
+		Test: Test{"coordinator/budget", "TestARemovedRegionThatReturnsIsBilledOnce"},
 	}, {
 		Name:   "account-with-an-exception-closes",
 		Breaks: "R9: an account is deleted although a region has an exception for it.",

@@ -108,7 +108,7 @@ var capacityMutants = []Mutant{
 			Old:  "	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -div.pool.Rate.Tokens}, Burst: -div.pool.Burst})\n",
 			New:  "	debt := partOf(div.pool.Sub(div.pool))\n",
 		}},
-		Test: Test{"sim/internal/world", "TestWhatALoweredBucketLeaves"},
+		Test: Test{"coordinator/planner", "TestRoomIsMadeThoughNobodyHasMuchTooMuch"},
 	}, {
 		Name:   "slow-leases-are-not-refilled",
 		Breaks: "The lease of a limit by the minute, hour or day is never refilled.",

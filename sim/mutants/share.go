@@ -165,7 +165,7 @@ var shareMutants = []Mutant{
 			Old:  "u.Epoch != g.epoch || onShare",
 			New:  "u.Epoch != g.epoch",
 		}},
-		Test: Test{"sim/internal/world", "TestEdits"},
+		Test: Test{"coordinator/planner", "TestHowManyTokensARegionHas"},
 	}, {
 		Name:   "epoch-of-an-earlier-session",
 		Breaks: "A report from an earlier session seems newer than a lease, so the planner overlooks the tokens of that lease.",
