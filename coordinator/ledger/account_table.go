@@ -24,6 +24,8 @@ type accountTable struct {
 	hasGenerations bool
 	// keepsOldNames says that a reset leaves the account of its key's old name alone: see unseen_reset.go.
 	keepsOldNames bool
+	// countsExcess says that a window counts the tokens of a share that never shrank: see Account.countExcess.
+	countsExcess bool
 
 	sum       uint64         // of the hashes of all accounts
 	overdrawn int            // how many accounts are overdrawn
@@ -99,7 +101,7 @@ func (t *accountTable) resplit(now moment, used bool) {
 			continue
 		}
 		t.uncount(a)
-		e := splitChange{a.split, next, now, used, t.hasGenerations}
+		e := splitChange{a.split, next, now, used, t.hasGenerations, t.countsExcess}
 		if !t.hasGenerations {
 			expectReturn(a, e)
 		}

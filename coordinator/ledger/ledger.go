@@ -164,6 +164,7 @@ func (l *Ledger) raise(to quota.ClusterVersion) bool {
 	l.version = to
 	l.accounts.hasGenerations = l.hasGenerations()
 	l.accounts.keepsOldNames = to >= quota.FailoverVersion
+	l.accounts.countsExcess = to >= quota.FailoverVersion
 	return true
 }
 

@@ -66,6 +66,8 @@ type splitChange struct {
 	used bool
 	// hasGenerations is Ledger.hasGenerations.
 	hasGenerations bool
+	// countsExcess is accountTable.countsExcess.
+	countsExcess bool
 }
 
 // freed returns the tokens that the standing shares of unseen keys lose, and that are certainly not spent.

@@ -68,7 +68,7 @@ func (t *accountTable) resplitUnseen(now moment, used bool) {
 		t.keepAllUnseen(now.clock)
 	}
 	for _, u := range t.unseen {
-		e := splitChange{u.split, t.splits.next(u), now, used, t.hasGenerations}
+		e := splitChange{u.split, t.splits.next(u), now, used, t.hasGenerations, t.countsExcess}
 		t.uncount(u)
 		doubtJoined(u, e)
 		u.pool().adopt(u, e)

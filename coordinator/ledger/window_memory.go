@@ -156,10 +156,30 @@ func (a *Account) adoptWindow(e splitChange, shared quota.Tokens) {
 	for i := range m.Most {
 		m.Most[i].Limit = max(m.Most[i].Limit, next.Limit.Burst)
 	}
+	if e.countsExcess {
+		a.countExcess(next)
+	}
 	a.setSplit(next)
 	m.Least = min(m.Least, next.Sum.Burst)
 	// A gain never takes Whole above a.whole(). Otherwise a limit that is lowered and raised again could gain more than it has lost.
 	change := min(a.whole()-before, max(0, a.whole()-m.Whole))
 	m.Whole += change
 	a.level += change
+}
+
+// countExcess is for a region that was unavailable when a limit was lowered. Its share has shrunk only in the ledger,
+// say from 6 to 5, with an Excess of 1. If the share grows again before the region has heard of the 5, it still has
+// the sixth token, and the pool must not have it too.
+func (a *Account) countExcess(next *split) {
+	for _, was := range a.split.Shares {
+		kept := min(was.Excess, next.share(was.Region).Burst-was.Burst)
+		if kept <= 0 {
+			continue
+		}
+		a.Least += kept
+		if h := a.holding(was.Region); h != nil {
+			// A lease from before the limit was lowered has counted these tokens already.
+			h.Began = max(h.Began, min(h.Began, was.Burst)+kept)
+		}
+	}
 }

@@ -91,6 +91,7 @@ var versionChanges = [...][]string{
 		"A rate limit whose reset is removed keeps what it had used before the reset.",
 		"A list of blocks extends those that have another reason, and keeps that reason.",
 		"A refund that waits for its charge cancels no later charges when its budget becomes a fixed window.",
+		"A fixed window counts the tokens that a region has kept because it missed a lower limit.",
 	},
 }
 
