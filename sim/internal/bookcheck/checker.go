@@ -168,9 +168,19 @@ func (c *Checker) book(region string, bk *budget.Booking) {
 			h.waiting = append(h.waiting, slices.DeleteFunc(slices.Clone(b.charges), isOther)...)
 		}
 	}
+	c.choosePlans(step, bk.Entries)
 	for _, k := range slices.Sorted(maps.Keys(differs)) {
 		if differs[k] != 0 {
 			c.Violate("Booked", "a batch of %s differs by %v from what was charged to %s", region, differs[k], k)
+		}
+	}
+}
+
+// choosePlans goes through a batch as it is listed, with refunds among the charges, because the books do so.
+func (c *Checker) choosePlans(step int, entries []budget.Entry) {
+	for _, e := range entries {
+		if !c.Ignores(e.Key) {
+			c.of(e.Key).choosePlan(step, c.now, e)
 		}
 	}
 }

@@ -148,6 +148,12 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 	} else {
 		h.charge(step, now, e)
 	}
+	h.checks[region] = append(h.checks[region], step)
+	return mayWait
+}
+
+// choosePlan takes the plan of an entry that is booked, unless a newer request has chosen one.
+func (h *history) choosePlan(step int, now quota.Micros, e budget.Entry) {
 	isNewest := e.Made == 0 || h.chosen == 0 || e.Latest != 0 && e.Latest >= h.chosenAt
 	if e.Chosen > 0 && (isNewest || h.deleted) {
 		h.deleted = false
@@ -157,8 +163,6 @@ func (h *history) book(step int, now quota.Micros, region string, e budget.Entry
 			h.note(step)
 		}
 	}
-	h.checks[region] = append(h.checks[region], step)
-	return mayWait
 }
 
 func (h *history) refund(now quota.Micros, e budget.Entry) (mayWait bool) {
