@@ -42,6 +42,8 @@ type Checker struct {
 	byKey map[quota.Key]*counter
 	// counters are in the order of their first use, and recent are those that Look has not found over.
 	counters, recent []*counter
+	// forEach are the functions of ForEachKey.
+	forEach []func(quota.Key)
 }
 
 type edit struct {
@@ -80,6 +82,9 @@ func (c *Checker) of(k quota.Key) *counter {
 	c.counters = append(c.counters, one)
 	c.recent = append(c.recent, one)
 	c.Log.Use(k)
+	for _, f := range c.forEach {
+		f(k)
+	}
 	return one
 }
 
@@ -149,6 +154,14 @@ func (c *Checker) Keys() (keys []quota.Key) {
 		keys = append(keys, one.key)
 	}
 	return keys
+}
+
+// ForEachKey calls f with the keys that may be in use, and later with each new one before its first use.
+func (c *Checker) ForEachKey(f func(quota.Key)) {
+	for _, k := range c.Keys() {
+		f(k)
+	}
+	c.forEach = append(c.forEach, f)
 }
 
 // Look notes the tolerances that hold now, also for keys without requests. Call it every second or so. Fixed windows

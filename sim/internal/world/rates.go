@@ -130,14 +130,18 @@ func (w rateWorld) Overflow(k quota.Key) quota.Tokens {
 // countTwice allows for the tokens that a forgotten region has in its shares when it returns.
 func (r *region) countTwice() {
 	w := r.w
-	for _, k := range w.rates.Keys() {
-		_, l := w.truth.Current().Rules().LimitOf(k)
-		if l != nil {
-			fills, _ := l.TimeTo(0, l.Burst)
-			part := l.StandingShare(r.name, w.truth.Current().Shares).Burst
-			w.rates.Allow(tolerance.CountedTwice, k, part, max(fills, l.Rate.Per))
+	config := w.truth.Current()
+	returned := w.loop.Now()
+	w.rates.ForEachKey(func(k quota.Key) {
+		_, l := config.Rules().LimitOf(k)
+		if l == nil {
+			return
 		}
-	}
+		fills, _ := l.TimeTo(0, l.Burst)
+		if left := max(fills, l.Rate.Per) - (w.loop.Now() - returned); left > 0 {
+			w.rates.Allow(tolerance.CountedTwice, k, l.StandingShare(r.name, config.Shares).Burst, left)
+		}
+	})
 }
 
 // auditLease tells the auditor of a new lease, and of its tokens if the ledger has forgotten the region's shares.
