@@ -69,7 +69,6 @@ var ownNeeds = map[string][]string{
 	"window-record-ends-with-it":      {"clocks that are set"},
 	"entries-of-buckets-expire":       {"partitions"},
 	"handover-is-dropped":             {"agents that stop as planned", "store outages", "lost proposals"},
-	"balance-leaves-twice-its-room":   {"top-ups", "prepaid budgets"},
 	"refund-waits-for-no-charge":      {"no faults that lose charges"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},

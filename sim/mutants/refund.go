@@ -42,6 +42,7 @@ var refundMutants = []Mutant{{
 		Old:  "	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)\n",
 		New:  "	return leftOf(a.capacity().Burst, a.usedAt(t), 2*a.customerOrZero().Balance)\n",
 	}},
+	Test: Test{"coordinator/budget", "TestRandomCompanies"},
 }}
 
 // stallMutants are those that need a store which is away for a moment.
