@@ -32,3 +32,27 @@ func TestWorldsThatOnceBrokeAPromise(t *testing.T) {
 		})
 	}
 }
+
+// Each file is a world that still breaks a promise. The test keeps the list in docs/measurements.md reproducible.
+func TestWorldsThatStillBreakAPromise(t *testing.T) {
+	files, err := filepath.Glob("testdata/open/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			s, err := scenario.Load(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := sim.Run(s.Plan, s.Seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(r.Violations) == 0 {
+				t.Errorf("it passes now: if its cause is fixed, move it to testdata/found (%s)", s.About)
+			}
+		})
+	}
+}

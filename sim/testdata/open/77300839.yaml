@@ -1,0 +1,83 @@
+name: "random world"
+about: "while an agent adopts an unrelated edit, its sync loop stands still for 600 ms, and waits for a lease time out"
+seed: 77300839
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limit: {unit: minute, requests_per_unit: 9, quota: {algorithm: token_bucket, burst: 9}}}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+  - {domain: api, descriptor: {client: "u0"}}
+  - {domain: api, descriptor: {client: "u1"}}
+  - {domain: api, descriptor: {client: "u2"}}
+  - {domain: api, descriptor: {client: "u3"}}
+  - {domain: api, descriptor: {client: "u4"}}
+  - {domain: api, descriptor: {client: "u5"}}
+  - {domain: api, descriptor: {client: "u6"}}
+  - {domain: api, descriptor: {client: "u7"}}
+  - {domain: api, descriptor: {client: "u8"}}
+  - {domain: api, descriptor: {client: "u9"}}
+  - {domain: api, descriptor: {client: "u10"}}
+  - {domain: api, descriptor: {client: "u11"}}
+  - {domain: api, descriptor: {client: "u12"}}
+  - {domain: api, descriptor: {client: "u13"}}
+  - {domain: api, descriptor: {client: "u14"}}
+  - {domain: api, descriptor: {client: "u15"}}
+  - {domain: api, descriptor: {client: "u16"}}
+  - {domain: api, descriptor: {client: "u17"}}
+  - {domain: api, descriptor: {client: "u18"}}
+  - {domain: api, descriptor: {client: "u19"}}
+regions:
+  - {name: ap, weight: 2, agents: 1}
+  - {name: eu, weight: 1, agents: 1}
+  - {name: us, weight: 3, agents: 1}
+network: {delay: 40µs}
+log: {commit: 5.12ms}
+clocks: {drift_ppm: 4900}
+prefetch: true
+company: true
+features:
+  - "a company"
+  - "changes of plan"
+  - "days that pass at once"
+  - "drifting clocks"
+  - "edits of a tariff"
+  - "erasures"
+  - "imported balances"
+  - "new users"
+  - "no faults"
+  - "on_store_failure by default"
+  - "prepaid budgets"
+  - "refunds without a reservation"
+  - "removed records"
+  - "renewals"
+  - "resets of customers"
+  - "top-ups"
+  - "top-ups that are taken back"
+settle: 10s
+duration: 1m8s
+wrong_denials: 0
+load:
+  - {region: us, key: "client=u0", burst: {requests: 1, at: 0s, for: 2s}, in_a_row: 8, pause: 400µs}
+  - {region: ap, key: "client=u1", burst: {requests: 1, at: 2s, for: 2s}, in_a_row: 8, pause: 3.2ms}
+  - {region: ap, key: "client=u2", burst: {requests: 1, at: 4s, for: 2s}, in_a_row: 7, pause: 1.6ms}
+  - {region: ap, key: "client=u3", burst: {requests: 1, at: 6s, for: 2s}, in_a_row: 7, pause: 200µs}
+  - {region: ap, key: "client=u4", burst: {requests: 1, at: 8s, for: 2s}, in_a_row: 9, pause: 400µs}
+  - {region: us, key: "client=u5", burst: {requests: 1, at: 10s, for: 2s}, in_a_row: 7, pause: 100µs}
+  - {region: ap, key: "client=u6", burst: {requests: 1, at: 12s, for: 2s}, in_a_row: 9, pause: 800µs}
+  - {region: eu, key: "client=u7", burst: {requests: 1, at: 14s, for: 2s}, in_a_row: 7, pause: 50µs}
+  - {region: ap, key: "client=u8", burst: {requests: 1, at: 16s, for: 2s}, in_a_row: 8, pause: 50µs}
+  - {region: ap, key: "client=u9", burst: {requests: 1, at: 18s, for: 2s}, in_a_row: 7, pause: 100µs}
+  - {region: us, key: "client=u10", burst: {requests: 1, at: 20s, for: 2s}, in_a_row: 8, pause: 1.6ms}
+  - {region: ap, key: "client=u11", burst: {requests: 1, at: 22s, for: 2s}, in_a_row: 9, pause: 800µs}
+  - {region: ap, key: "client=u12", burst: {requests: 1, at: 24s, for: 2s}, in_a_row: 9, pause: 200µs}
+  - {region: us, key: "client=u13", burst: {requests: 1, at: 26s, for: 2s}, in_a_row: 7, pause: 1.6ms}
+  - {region: ap, key: "client=u14", burst: {requests: 1, at: 28s, for: 2s}, in_a_row: 7, pause: 1.6ms}
+  - {region: us, key: "client=u15", burst: {requests: 1, at: 30s, for: 2s}, in_a_row: 9, pause: 100µs}
+  - {region: eu, key: "client=u16", burst: {requests: 1, at: 32s, for: 2s}, in_a_row: 7, pause: 6.4ms}
+  - {region: ap, key: "client=u17", burst: {requests: 1, at: 34s, for: 2s}, in_a_row: 9, pause: 6.4ms}
+  - {region: us, key: "client=u18", burst: {requests: 1, at: 36s, for: 2s}, in_a_row: 7, pause: 200µs}
+  - {region: ap, key: "client=u19", burst: {requests: 1, at: 38s, for: 2s}, in_a_row: 9, pause: 3.2ms}
+heal: 48s
+final: []
