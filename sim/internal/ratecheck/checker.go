@@ -11,8 +11,8 @@ import (
 // World answers the checker's questions about the present. Regions are numbered from 0.
 type World interface {
 	Now() quota.Micros
-	// Excuse returns why what a region admits of a limit is on top of the Bound now, nil if it is not.
-	Excuse(region int, l *rules.Limit) *tolerance.Tolerance
+	// Excuse returns why what a region admits of a key is on top of the Bound now, nil if it is not.
+	Excuse(region int, k quota.Key, l *rules.Limit) *tolerance.Tolerance
 	// Heard reports whether a region has the lower limit that a configuration has given a key: it decides by that one
 	// or a later one, and has no lease of the higher limit.
 	Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool

@@ -32,10 +32,10 @@ func newStage(t *testing.T, requests int) *stage {
 	return s
 }
 
-func (s *stage) Now() quota.Micros                                         { return s.now }
-func (s *stage) Excuse(r int, _ *rules.Limit) *tolerance.Tolerance         { return s.excuses[r] }
-func (s *stage) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool { return !s.behind[r] }
-func (s *stage) Owed(r int, _ quota.Key) quota.Tokens                      { return s.owes[r] }
+func (s *stage) Now() quota.Micros                                              { return s.now }
+func (s *stage) Excuse(r int, _ quota.Key, _ *rules.Limit) *tolerance.Tolerance { return s.excuses[r] }
+func (s *stage) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool      { return !s.behind[r] }
+func (s *stage) Owed(r int, _ quota.Key) quota.Tokens                           { return s.owes[r] }
 
 func (s *stage) Burst(int, quota.Key) quota.Tokens { return 2 * quota.Token }
 

@@ -101,7 +101,7 @@ func (c *counter) newGauge() *gauge { return newGauge(c.limit.Capacity, c.limit.
 func (c *counter) lookAt(region int) {
 	p := &c.parts[region]
 	was := *p
-	p.excuse = c.World.Excuse(region, c.limit)
+	p.excuse = c.World.Excuse(region, c.key, c.limit)
 	p.heard = c.lowered == nil || c.World.Heard(region, c.key, c.limit.Capacity, c.since)
 	if p.excuse != nil {
 		c.Log.Apply(p.excuse, c.key)

@@ -58,7 +58,7 @@ func (w rateWorld) Violate(promise string, k quota.Key, format string, args ...a
 	w.violateFor(promise, k, format, args...)
 }
 
-func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
+func (w rateWorld) Excuse(region int, k quota.Key, l *rules.Limit) *tolerance.Tolerance {
 	r := w.regions[region]
 	if r.excuses.missedEdit && !r.hasUnknownShares() {
 		r.excuses.missedEdit = false
@@ -72,10 +72,23 @@ func (w rateWorld) Excuse(region int, l *rules.Limit) *tolerance.Tolerance {
 		return tolerance.Forgotten
 	case r.overdue() && !l.InFixedWindows(): // there the tokens of an ended session count as spent
 		return tolerance.FrozenClock
-	case l.OnDisconnect == rules.OnDisconnectHold && r.disconnected():
+	case r.disconnected() && r.holds(k, l):
 		return tolerance.Policy
 	}
 	return nil
+}
+
+// holds reports whether a key has on_disconnect: hold, by its newest limit or by the rules that the region still has.
+func (r *region) holds(k quota.Key, newest *rules.Limit) bool {
+	if newest.OnDisconnect == rules.OnDisconnectHold {
+		return true
+	}
+	adoption := r.adoption()
+	if adoption == nil {
+		return false
+	}
+	_, own := adoption.Set.LimitOf(k)
+	return own != nil && own.OnDisconnect == rules.OnDisconnectHold
 }
 
 // Heard is true for a region that lives on its new standing share. One with a lease has heard when the leases are

@@ -1,5 +1,5 @@
 name: "random world"
-about: "a limit that requests bring has more tokens than a central bucket after its rules have come back"
+about: "a partitioned region held its lease by a rule that was removed meanwhile, and the auditor went by the newest rules"
 seed: 77309170
 rules: |
   domain: api
