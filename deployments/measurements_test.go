@@ -240,14 +240,21 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "sweep.txt")
 	whole := func(n float64) string { return grouped(fmt.Sprintf("%.0f", n)) }
 	worlds := whole(f.sum(`^sweep +(\d+) random worlds`))
-	if f.sum(`^overshoot +(\S+) tokens`) != 0 {
-		t.Errorf("%s says that no limit was exceeded, but %s has an overshoot", p.path, f.path)
-	}
+	p.says(t, "largest overshoot of %.0f tokens", f.sum(`^overshoot +(\S+) tokens`))
 	for _, m := range regexp.MustCompile(`(?m)^seed (\d+); see how`).FindAllStringSubmatch(f.text, -1) {
-		if kept, _ := filepath.Glob("../sim/testdata/found/" + m[1] + ".yaml"); len(kept) == 0 {
-			t.Errorf("%s has a broken promise for seed %s, and no test shows that it is mended", f.path, m[1])
+		if kept, _ := filepath.Glob("../sim/testdata/*/" + m[1] + ".yaml"); len(kept) == 0 {
+			t.Errorf("%s has a broken promise for seed %s, and no scenario keeps it", f.path, m[1])
 		}
+		p.says(t, "%s", m[1])
 	}
+	open, _ := filepath.Glob("../sim/testdata/open/*.yaml")
+	for _, file := range open {
+		p.says(t, "%s", strings.TrimSuffix(filepath.Base(file), ".yaml"))
+	}
+	outcome := fmt.Sprintf("%.0f failed a check, and %.0f hit a known limitation",
+		f.sum(`^promises +BROKEN in (\d+)`), f.sum(`^promises .*known findings in (\d+)`))
+	p.says(t, "%s", outcome)
+	readPage(t, frontPage).says(t, "%s", outcome)
 	p.says(t, "In %s runs with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
 	readPage(t, frontPage).says(t, "In %s simulated runs", worlds)
 }
