@@ -42,7 +42,7 @@ func TestPicture(t *testing.T) {
 		t.Skip("`make picture` takes it")
 	}
 	v := open(t, 1000)
-	v.Show(1280, 590, "light")
+	v.Show(1280, 700, "light")
 	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Reconnect Frankfurt"]')`)
 	time.Sleep(story + 15*time.Second) // one story later, the chart is full
 	v.Save(file)
