@@ -31,7 +31,7 @@ type Hunt struct {
 	dir   string
 	seeds int
 
-	schema      schema
+	schema      *schema
 	schemaEdits string  // its overlay file
 	sound       program // the hunter, without an active mutant
 }

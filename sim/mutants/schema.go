@@ -42,13 +42,13 @@ type branch struct {
 }
 
 // newSchema joins the mutants that fit into a schema, and leaves out the others.
-func newSchema(root string, mutants []Mutant) (schema, error) {
-	s := schema{texts: map[string]string{}, mutants: map[string]bool{}}
+func newSchema(root string, mutants []Mutant) (*schema, error) {
+	s := &schema{texts: map[string]string{}, mutants: map[string]bool{}}
 	all := map[string][]branch{}
 	for _, m := range mutants {
 		branches, err := branchesOf(root, m)
 		if err != nil {
-			return schema{}, err
+			return nil, err
 		}
 		s.mutants[m.Name] = branches != nil
 		for file, some := range branches {
@@ -58,7 +58,7 @@ func newSchema(root string, mutants []Mutant) (schema, error) {
 	for file, branches := range all {
 		text, err := readSource(root, file)
 		if err != nil {
-			return schema{}, err
+			return nil, err
 		}
 		source, _ := parseSource(text)
 		s.texts[file] = insert(text, branches)
