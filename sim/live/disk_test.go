@@ -2,7 +2,9 @@ package live
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -26,10 +28,13 @@ func TestLeaderWithAFullDiskIsReplaced(t *testing.T) {
 	if err := full.FillDisk(); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-	defer cancel()
+	// Under steady load the log's file can go on for minutes in the pages that it has. These rules need new ones.
+	if err := w.ApplyRules(t.Context(), document(perSecond)+comments(256<<10)); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the node with the full disk has stopped", func() bool { return !full.Running() })
 	until(t, "another leader", func() bool {
-		leader, err := w.Leader(ctx)
+		leader, err := w.Leader(t.Context())
 		return err == nil && leader != full
 	})
 	admits(t, tr, "us", 200)
@@ -37,11 +42,22 @@ func TestLeaderWithAFullDiskIsReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	until(t, "the node has caught up", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
 		status, err := full.Status(ctx)
 		return err == nil && status.GetReady()
 	})
 	admits(t, tr, "eu", 200)
 	kept(t, tr)
+}
+
+// comments returns at least size bytes of YAML comments that do not compress well.
+func comments(size int) string {
+	var text strings.Builder
+	for text.Len() < size {
+		text.WriteString("# " + rand.Text() + "\n")
+	}
+	return text.String()
 }
 
 func TestDiskOfNobodyIsNotFilled(t *testing.T) {
