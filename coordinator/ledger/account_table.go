@@ -20,12 +20,8 @@ type accountTable struct {
 	unseen map[string]*Account // by limit, see unseen.go
 	splits *splits             // of the configurations in use
 	most   int                 // how many accounts there may be
-	// hasGenerations is Ledger.hasGenerations.
-	hasGenerations bool
-	// keepsOldNames says that a reset leaves the account of its key's old name alone: see unseen_reset.go.
-	keepsOldNames bool
-	// countsExcess says that a window counts the tokens of a share that never shrank: see Account.countExcess.
-	countsExcess bool
+	// version is the cluster version.
+	version quota.ClusterVersion
 
 	sum       uint64         // of the hashes of all accounts
 	overdrawn int            // how many accounts are overdrawn
@@ -101,8 +97,8 @@ func (t *accountTable) resplit(now moment, used bool) {
 			continue
 		}
 		t.uncount(a)
-		e := splitChange{a.split, next, now, used, t.hasGenerations, t.countsExcess}
-		if !t.hasGenerations {
+		e := splitChange{a.split, next, now, used, t.version}
+		if !hasGenerations(t.version) {
 			expectReturn(a, e)
 		}
 		a.pool().adopt(a, e)

@@ -31,7 +31,7 @@ func expectReturn(a *Account, e splitChange) {
 
 // returningSlots returns the slots with which regions begin anew if a sliding window comes back.
 func (e splitChange) returningSlots() quota.Tokens {
-	if !e.hasGenerations && e.was.Orphaned && !e.next.Orphaned && e.next.Limit.Window > 0 {
+	if !hasGenerations(e.version) && e.was.Orphaned && !e.next.Orphaned && e.next.Limit.Window > 0 {
 		return e.next.Sum.Burst
 	}
 	return 0

@@ -9,7 +9,9 @@ import (
 // the ledger and the regions it is a new rate. Its old accounts stay orphans until their leases are given back.
 
 // hasGenerations reports whether rates get generations.
-func (l *Ledger) hasGenerations() bool { return l.Version() >= quota.EnforcementVersion }
+func hasGenerations(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
+
+func (l *Ledger) hasGenerations() bool { return hasGenerations(l.Version()) }
 
 // generations returns those of the rules that the operation sets.
 func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, error) {
@@ -45,7 +47,7 @@ func (l *Ledger) retireGenerations(next *Config, version uint64) {
 // hasEnded reports whether an account has no leases and no rule will ever count its key again, so that its tokens no
 // longer matter. The keys of overrides have no generation, and come back with their domain.
 func (t *accountTable) hasEnded(a *Account) bool {
-	if !t.hasGenerations || !a.Orphaned() || a.split.Override || len(a.held) > 0 {
+	if !hasGenerations(t.version) || !a.Orphaned() || a.split.Override || len(a.held) > 0 {
 		return false
 	}
 	// The unseen keys of a rule that is gone may have moved to another rule, and can move back.

@@ -162,9 +162,7 @@ func (l *Ledger) raise(to quota.ClusterVersion) bool {
 		return false
 	}
 	l.version = to
-	l.accounts.hasGenerations = l.hasGenerations()
-	l.accounts.keepsOldNames = to >= quota.FailoverVersion
-	l.accounts.countsExcess = to >= quota.FailoverVersion
+	l.accounts.version = to
 	return true
 }
 

@@ -64,10 +64,8 @@ type splitChange struct {
 	// used is false if the configuration is new. Then no region can have adopted shares that have become smaller, so
 	// their tokens are not spent.
 	used bool
-	// hasGenerations is Ledger.hasGenerations.
-	hasGenerations bool
-	// countsExcess is accountTable.countsExcess.
-	countsExcess bool
+	// version is the cluster version.
+	version quota.ClusterVersion
 }
 
 // freed returns the tokens that the standing shares of unseen keys lose, and that are certainly not spent.

@@ -68,7 +68,7 @@ func (t *accountTable) resplitUnseen(now moment, used bool) {
 		t.keepAllUnseen(now.clock)
 	}
 	for _, u := range t.unseen {
-		e := splitChange{u.split, t.splits.next(u), now, used, t.hasGenerations, t.countsExcess}
+		e := splitChange{u.split, t.splits.next(u), now, used, t.version}
 		t.uncount(u)
 		doubtJoined(u, e)
 		u.pool().adopt(u, e)
@@ -103,7 +103,7 @@ func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 	}
 	for rule, i := range t.splits.roster.current().singleLimits {
 		k := rule.Sample(i)
-		if t.keepsOldNames && rules.ResetOf(k) > 0 {
+		if t.version >= quota.FailoverVersion && rules.ResetOf(k) > 0 {
 			t.keepReset(k, clock)
 			k = rules.Renamed(k, 0)
 		}

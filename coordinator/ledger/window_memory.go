@@ -156,7 +156,7 @@ func (a *Account) adoptWindow(e splitChange, shared quota.Tokens) {
 	for i := range m.Most {
 		m.Most[i].Limit = max(m.Most[i].Limit, next.Limit.Burst)
 	}
-	if e.countsExcess {
+	if e.version >= quota.FailoverVersion {
 		a.countExcess(next)
 	}
 	a.setSplit(next)
