@@ -55,8 +55,8 @@ func (p port) Take(ctx context.Context, asked enforce.Take) (enforce.TakeResult,
 		return enforce.TakeResult{}, err
 	case err != nil:
 		t.visit.gaveUp(c)
-		unanswered := r.w.loop.Now() - sentAt
-		return enforce.TakeResult{Unanswered: unanswered.Duration(), Strays: t.undo(c)}, why
+		waited := (r.w.loop.Now() - sentAt).Duration()
+		return enforce.TakeResult{Waited: waited, Unanswered: waited, Strays: t.undo(c)}, why
 	}
 	return t.result, nil
 }
