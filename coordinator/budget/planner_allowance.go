@@ -86,7 +86,8 @@ func (p *Planner) wish(b *Books, r *region, o *outlook) quota.Tokens {
 	shard := ShardOf(o.key)
 	booked := &r.lines[shard]
 	if o.account.limit == nil {
-		return wishUncounted(b, booked, o.key)
+		// The books cut an allowance only if the batch has a wish or a charge for its key.
+		return b.grantUncounted(booked, o.key, &o.account, wishUncounted(b, booked, o.key))
 	}
 
 	var wish quota.Tokens
