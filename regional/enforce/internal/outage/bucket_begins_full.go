@@ -23,6 +23,8 @@ type fullBucket struct {
 	level quota.Tokens // at the time at
 	at    quota.Micros
 	log   bucket.Log // of a sliding window, in place of level
+	// largest is the largest part that it has had. A part shrinks while the region has an extra agent.
+	largest quota.Capacity
 	// keepUntil is when it is as if it had never been used.
 	keepUntil quota.Micros
 
@@ -135,7 +137,11 @@ func (f *fullBucket) note(now quota.Micros, a *bucket.Ask, v *bucket.Verdict) {
 	f.level = v.Level
 	f.at = max(f.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
 	f.config = a.Standing.Config
-	f.keepUntil = now + cmp.Or(a.Standing.Lasts, v.Full)
+	if f.part.Burst >= f.largest.Burst {
+		f.largest = f.part
+	}
+	untilLargest, _ := f.largest.TimeTo(f.level, f.largest.Burst)
+	f.keepUntil = now + cmp.Or(a.Standing.Lasts, max(v.Full, untilLargest))
 	if a.Standing.Sliding {
 		f.keepUntil = now + bucket.Keeps(a.Standing.Rate.Per, f.part.Burst)
 	}
