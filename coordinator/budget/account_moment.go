@@ -25,6 +25,7 @@ type moment struct {
 type accountBehaviour interface {
 	needsPeriod(a *account) bool
 	beginTimeline(a *account, charged quota.Tokens)
+	movePeriod(t *moment, a *account, w rules.Window)
 	needsMonth(a *account) bool
 	closeIdle(t *moment, a *account) []Event
 	forgive(t *moment, a *account) []Event

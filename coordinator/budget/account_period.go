@@ -193,13 +193,22 @@ func (a *account) alignPeriod(t *moment) (ended bool) {
 		if w.Start != a.period.Start && t.version.followsThresholds(a) { // it is another period
 			a.customer.tell(0)
 		}
-		a.period.Window = w
+		t.version.movePeriod(t, a, w)
 		a.period.Calendar = a.calendar()
 		if regionsMustKnow && w.End > t.now {
 			a.at = t.now // so that regions are sent a new hint
 		}
 	}
 	return a.periodHasEnded(t)
+}
+
+// movePeriod gives the running period other times. A backup's mark is about restores before that backup, so a period
+// that now begins after it loses the mark.
+func (newestVersion) movePeriod(t *moment, a *account, w rules.Window) {
+	a.period.Window = w
+	if w.Start > t.lost.Start {
+		a.period.Shortened = false
+	}
 }
 
 // ensurePeriod gives a period to an account that no rule counts, before it is charged. So the export has the charges

@@ -92,6 +92,7 @@ var versionChanges = [...][]string{
 		"A list of blocks extends those that have another reason, and keeps that reason.",
 		"A refund that waits for its charge cancels no later charges when its budget becomes a fixed window.",
 		"A fixed window counts the tokens that a region has kept because it missed a lower limit.",
+		"An unused period that a new anchor moves past all restores is no longer marked as shortened.",
 	},
 }
 
