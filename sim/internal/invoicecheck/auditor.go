@@ -171,12 +171,16 @@ func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
 
 func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) == at }
 
-// followRetention lets the closed periods of a customer without a record go, if no rule has counted them for 100 days.
+// followRetention lets the closed periods and unplaced refunds of a customer without a record go, if no rule has
+// counted them for 100 days.
 func (c *customer) followRetention(s *Step) {
 	const keptUncounted = 100 * 24 * 3600 * 1_000_000
 	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUncounted
 	if isDue && !c.last.HasRecord && s.After.Running.Start == 0 {
 		c.last.Closed = nil
+		if !s.After.HasRecord && s.After.Running.Unplaced == 0 && len(s.Charges) == 0 {
+			c.last.Running.Unplaced = 0
+		}
 	}
 	switch {
 	case !s.After.Uncounted:
