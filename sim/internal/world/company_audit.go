@@ -1,6 +1,7 @@
 package world
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -25,8 +26,9 @@ type companyAudit struct {
 	lastBooked budget.Set
 	// cursor is the last event that the auditor has got.
 	cursor uint64
-	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet.
-	foreseen map[eventName]bool
+	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet, with
+	// the times at which it has got them.
+	foreseen map[eventName]quota.Micros
 	zones    map[string]*time.Location
 	// traced is the last statement of each account in the trace.
 	traced map[quota.Key]string
@@ -48,7 +50,7 @@ func (a *companyAudit) begin(t tariff) {
 	*a = companyAudit{
 		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
 		zones: map[string]*time.Location{}, last: map[string]quota.Key{},
-		foreseen: map[eventName]bool{}, traced: map[quota.Key]string{},
+		foreseen: map[eventName]quota.Micros{}, traced: map[quota.Key]string{},
 	}
 	a.follow(t)
 }
@@ -278,11 +280,14 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 // readEvents notes the new events. A copy of the books can have some that the books get later.
 func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck.Step) {
 	lastReal := c.w.truth.Books().Events().Last()
+	if c.w.truth.Books().Events().Gone > c.audit.cursor {
+		defer c.audit.expireForeseen(books.Now())
+	}
 	for e := range books.Events().Since(c.audit.cursor) {
 		name := eventName{e.Key, e.Occasion}
-		foreseen := c.audit.foreseen[name]
+		_, foreseen := c.audit.foreseen[name]
 		if e.ID > lastReal {
-			c.audit.foreseen[name] = true
+			c.audit.foreseen[name] = books.Now()
 		} else {
 			c.audit.cursor = e.ID
 			delete(c.audit.foreseen, name)
@@ -305,6 +310,12 @@ func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck
 			})
 		}
 	}
+}
+
+// expireForeseen is for an entry that has added events and dropped them again, because it has also passed more days
+// than events are kept.
+func (a *companyAudit) expireForeseen(now quota.Micros) {
+	maps.DeleteFunc(a.foreseen, func(_ eventName, at quota.Micros) bool { return now-at > budget.KeepEvents })
 }
 
 // complete adds to a step what the rules say, and the customer's statement.
