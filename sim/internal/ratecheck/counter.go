@@ -49,6 +49,8 @@ type part struct {
 	unseen quota.Tokens
 	// owed is the region's debt when the gauge of a lowered limit last counted it.
 	owed quota.Tokens
+	// countedDebt is what is left of the debt that the region had when it was excused.
+	countedDebt quota.Tokens
 }
 
 func (c *counter) follow(e edit) {
@@ -110,6 +112,7 @@ func (c *counter) lookAt(region int) {
 		c.Log.Apply(tolerance.Unheard, c.key)
 	}
 	c.followDebt(region)
+	c.followExcusedDebt(region, was.excuse != nil)
 	if was.isSeen() && p.isSeen() {
 		p.unseen = 0
 		return
@@ -143,6 +146,21 @@ func (c *counter) followDebt(region int) {
 		owed := min(p.owed, c.World.Owed(region, c.key))
 		c.lowered.central.GiveBack(c.World.Now(), p.owed-owed)
 		p.owed = owed
+	}
+}
+
+// followExcusedDebt is for a region that goes into debt, and is then excused. Its bucket is on top of the Bound, and so
+// is the refill that repays the debt.
+func (c *counter) followExcusedDebt(region int, wasExcused bool) {
+	p := &c.parts[region]
+	switch {
+	case c.limit.Whole:
+	case wasExcused && p.countedDebt > 0:
+		owed := min(p.countedDebt, c.World.Owed(region, c.key))
+		c.all.central.GiveBack(c.World.Now(), p.countedDebt-owed)
+		p.countedDebt = owed
+	case !wasExcused && p.excuse != nil:
+		p.countedDebt = c.World.Owed(region, c.key)
 	}
 }
 
