@@ -195,6 +195,7 @@ func (w *World) forgive(r *region) {
 		return
 	}
 	w.rates.StoreLost(r.number)
+	r.excuses.oldPrefetchUntil = w.loop.Now() + bucket.PrefetchSpan
 	for _, k := range w.rates.Keys() {
 		if owed := r.debt(k); owed > 0 {
 			w.count("debts lost with their store")

@@ -15,6 +15,8 @@ type excuses struct {
 	unknownUpTo uint64
 	// missedEdit says that there was another configuration while the region had such shares.
 	missedEdit bool
+	// oldPrefetchUntil is until when agents may have tokens that they prefetched before the store lost its data.
+	oldPrefetchUntil quota.Micros
 	// isCut and troubledUntil say that the leader may not count the region's reports.
 	isCut         bool
 	troubledUntil quota.Micros

@@ -302,6 +302,10 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 		}
 		return
 	}
+	if !d.Degraded && l.Whole && w.loop.Now() < r.excuses.oldPrefetchUntil {
+		w.tolerances.Apply(tolerance.LostCount, k)
+		return
+	}
 	if d.Degraded {
 		a.owed[k] += cost
 	}
