@@ -23,6 +23,29 @@ func TestARestoredClusterKnowsWhatWasUsed(t *testing.T) {
 	t.Parallel()
 	old := budgetCluster(t, 1)
 	old.book(old.spending(990))
+	c := restoredFrom(t, old)
+	c.book(c.spending(1))
+	if have := c.used(ada); have != 991 {
+		t.Errorf("have %d booked, want 991", have)
+	}
+}
+
+// The region has been partitioned since before the edit.
+func TestARestoredClusterBooksUsageUnderABudgetsFormerName(t *testing.T) {
+	t.Parallel()
+	old := budgetCluster(t, 1)
+	old.book(old.spending(990))
+	old.rules(strings.Replace(monthly, "fixed_window", "fixed_window, counter: calls", 1))
+	c := restoredFrom(t, old)
+	c.book(c.spending(1))
+	if have := c.used(ada + "##counter+calls"); have != 991 {
+		t.Errorf("have %d booked, want 991", have)
+	}
+}
+
+// restoredFrom starts a cluster with a backup of another one.
+func restoredFrom(t *testing.T, old *cluster) *cluster {
+	t.Helper()
 	answer, err := admin(t, old.leader()).Backup(t.Context(), &quoratev1.BackupRequest{})
 	if err != nil {
 		t.Fatal(err)
@@ -31,11 +54,7 @@ func TestARestoredClusterKnowsWhatWasUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b })
-	c.book(c.spending(1))
-	if have := c.used(ada); have != 991 {
-		t.Errorf("have %d booked, want 991", have)
-	}
+	return newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b })
 }
 
 // largeBackup has more accounts than fit one log entry, or one message.

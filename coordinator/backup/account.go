@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // Account is what a customer has used of a budget. A file can have millions, so each is one short text:
@@ -106,6 +109,9 @@ func (b *Backup) Postings() iter.Seq[budget.Posting] {
 	return func(yield func(budget.Posting) bool) {
 		part, size := budget.Posting{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences}, 0
 		part.Restored = b.Version >= quota.InvoiceVersion
+		for _, from := range slices.Sorted(maps.Keys(b.Renamed)) {
+			part.Moves = append(part.Moves, rules.Move{From: from, To: b.Renamed[from]})
+		}
 		for i, a := range b.Accounts {
 			part.Accounts = append(part.Accounts, budget.Account(a))
 			if size += a.Bytes(); size < partBytes && i < len(b.Accounts)-1 {

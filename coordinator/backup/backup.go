@@ -28,6 +28,8 @@ type Backup struct {
 	// Windows are the fixed windows of that time, so that the new cluster can close them. Absences are for the export of closed ones.
 	Windows  []budget.Window  `json:"windows,omitempty"`
 	Absences []budget.Absence `json:"absences,omitempty"`
+	// Renamed has the present class of each budget that was renamed, by its former one.
+	Renamed map[string]string `json:"renamed,omitempty"`
 	// Version is the cluster version. Zero means quota.FirstVersion. Encode writes it, together with the checksum.
 	Version quota.ClusterVersion `json:"-"`
 }

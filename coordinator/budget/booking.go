@@ -21,6 +21,8 @@ type Posting struct {
 	Turn Set
 	// Restored says that Now is the time of a backup, and that what was used since then is lost.
 	Restored bool
+	// Moves are those of a backup, for regions that still report under the former names of budgets.
+	Moves rules.Moves
 	// Accounts are opened as they are, from a backup. Those that have used something, or have a record, stay as they are.
 	Accounts []Account
 	// Forgive sets what these keys have used to 0.
@@ -93,6 +95,9 @@ func (b *Books) Post(p Posting) error {
 	for shard := range p.Turn.Each() {
 		b.turn(shard)
 		b.publish() // a shard's events are sorted while they are in the processor's cache
+	}
+	if len(p.Moves) > 0 {
+		b.moves = p.Moves
 	}
 	for _, a := range p.Accounts {
 		b.reopen(a)

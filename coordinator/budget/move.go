@@ -5,10 +5,14 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // An edit that renames a budget moves its accounts to their new keys: see rules.Move. Regions go on reporting under
 // the former keys for a moment, and the books pass that on.
+
+// Moves returns where renames have taken accounts. Read only.
+func (b *Books) Moves() rules.Moves { return b.moves }
 
 // heirOf returns the key that has taken the place of one that no rule counts, "" if there is none.
 func (b *Books) heirOf(k quota.Key) quota.Key {

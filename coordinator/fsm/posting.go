@@ -15,7 +15,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 		Forgive: each(p.Forgive, key), Close: each(p.Close, key), Region: p.Region, Bookings: each(p.Bookings, fromBooking),
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
 		Done: each(p.Done, fromSpan), Handed: each(p.Handed, fromBooking),
-		Deferred: each(p.Deferred, fromDeferred), Settled: p.Settled,
+		Deferred: each(p.Deferred, fromDeferred), Settled: p.Settled, Moves: each(p.Moves, fromMove),
 	}
 }
 
@@ -28,7 +28,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
 		Done: each(m.GetDone(), toSpan), Handed: each(m.GetHanded(), toBooking),
-		Deferred: each(m.GetDeferred(), toDeferred), Settled: m.GetSettled(),
+		Deferred: each(m.GetDeferred(), toDeferred), Settled: m.GetSettled(), Moves: each(m.GetMoves(), toMove),
 	}
 }
 

@@ -93,6 +93,7 @@ var versionChanges = [...][]string{
 		"A refund that waits for its charge cancels no later charges when its budget becomes a fixed window.",
 		"A fixed window counts the tokens that a region has kept because it missed a lower limit.",
 		"An unused period that a new anchor moves past all restores is no longer marked as shortened.",
+		"Backups keep the former names of budgets, so that late usage reaches its account after a restore.",
 	},
 }
 

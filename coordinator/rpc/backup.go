@@ -143,9 +143,21 @@ func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, e
 			b.Windows = books.Windows()
 			b.Absences = books.Absences()
 		}
+		if b.Version >= quota.FailoverVersion {
+			b.Renamed = renamed(books)
+		}
 	})
 	b.Blocks = backup.Grouped(blocks.At(UnixTime()))
 	return b, whole, err
+}
+
+// renamed returns Backup.Renamed.
+func renamed(books *budget.Books) map[string]string {
+	all := map[string]string{}
+	for _, m := range books.Moves() {
+		all[m.From] = m.To
+	}
+	return all
 }
 
 // appendAccounts appends those accounts from which a new one would differ.

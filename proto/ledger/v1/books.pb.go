@@ -58,8 +58,10 @@ type Post struct {
 	Erase *Erase `protobuf:"bytes,40,opt,name=erase,proto3" json:"erase,omitempty"`
 	// From cluster version 7 on: deferred are settlements that the books keep for region, and settled the ids of those
 	// that they drop.
-	Deferred      []*Deferred `protobuf:"bytes,50,rep,name=deferred,proto3" json:"deferred,omitempty"`
-	Settled       []uint64    `protobuf:"fixed64,51,rep,packed,name=settled,proto3" json:"settled,omitempty"`
+	Deferred []*Deferred `protobuf:"bytes,50,rep,name=deferred,proto3" json:"deferred,omitempty"`
+	Settled  []uint64    `protobuf:"fixed64,51,rep,packed,name=settled,proto3" json:"settled,omitempty"`
+	// From cluster version 8 on: moves come from a backup, and are applied before accounts.
+	Moves         []*Move `protobuf:"bytes,60,rep,name=moves,proto3" json:"moves,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -216,6 +218,13 @@ func (x *Post) GetDeferred() []*Deferred {
 func (x *Post) GetSettled() []uint64 {
 	if x != nil {
 		return x.Settled
+	}
+	return nil
+}
+
+func (x *Post) GetMoves() []*Move {
+	if x != nil {
+		return x.Moves
 	}
 	return nil
 }
@@ -1610,7 +1619,7 @@ var File_ledger_v1_books_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_books_proto_rawDesc = "" +
 	"\n" +
-	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\x93\x05\n" +
+	"\x15ledger/v1/books.proto\x12\tledger.v1\x1a\x19ledger/v1/customers.proto\"\xba\x05\n" +
 	"\x04Post\x12\x15\n" +
 	"\x06now_us\x18\x01 \x01(\x03R\x05nowUs\x123\n" +
 	"\awindows\x18\x02 \x03(\v2\x19.ledger.v1.CalendarWindowR\awindows\x124\n" +
@@ -1630,7 +1639,8 @@ const file_ledger_v1_books_proto_rawDesc = "" +
 	"\x04done\x18\x1e \x03(\v2\x14.ledger.v1.EventSpanR\x04done\x12&\n" +
 	"\x05erase\x18( \x01(\v2\x10.ledger.v1.EraseR\x05erase\x12/\n" +
 	"\bdeferred\x182 \x03(\v2\x13.ledger.v1.DeferredR\bdeferred\x12\x18\n" +
-	"\asettled\x183 \x03(\x06R\asettled\"[\n" +
+	"\asettled\x183 \x03(\x06R\asettled\x12%\n" +
+	"\x05moves\x18< \x03(\v2\x0f.ledger.v1.MoveR\x05moves\"[\n" +
 	"\bDeferred\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x12\x16\n" +
@@ -1799,35 +1809,36 @@ var file_ledger_v1_books_proto_depIdxs = []int32{
 	2,  // 6: ledger.v1.Post.done:type_name -> ledger.v1.EventSpan
 	15, // 7: ledger.v1.Post.erase:type_name -> ledger.v1.Erase
 	1,  // 8: ledger.v1.Post.deferred:type_name -> ledger.v1.Deferred
-	6,  // 9: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
-	20, // 10: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
-	21, // 11: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
-	5,  // 12: ledger.v1.BudgetAccount.timeline:type_name -> ledger.v1.Stretch
-	8,  // 13: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
-	9,  // 14: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
-	9,  // 15: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
-	8,  // 16: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
-	3,  // 17: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
-	4,  // 18: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
-	14, // 19: ledger.v1.Books.lines:type_name -> ledger.v1.Line
-	18, // 20: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
-	22, // 21: ledger.v1.Books.events:type_name -> ledger.v1.Event
-	13, // 22: ledger.v1.Books.moves:type_name -> ledger.v1.Move
-	2,  // 23: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
-	17, // 24: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
-	11, // 25: ledger.v1.Books.lag:type_name -> ledger.v1.Lag
-	1,  // 26: ledger.v1.Books.deferred:type_name -> ledger.v1.Deferred
-	12, // 27: ledger.v1.Lag.former:type_name -> ledger.v1.FormerSource
-	9,  // 28: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
-	9,  // 29: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
-	9,  // 30: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
-	9,  // 31: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
-	16, // 32: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
-	33, // [33:33] is the sub-list for method output_type
-	33, // [33:33] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	33, // [33:33] is the sub-list for extension extendee
-	0,  // [0:33] is the sub-list for field type_name
+	13, // 9: ledger.v1.Post.moves:type_name -> ledger.v1.Move
+	6,  // 10: ledger.v1.BudgetAccount.slots:type_name -> ledger.v1.Slot
+	20, // 11: ledger.v1.BudgetAccount.customer:type_name -> ledger.v1.Customer
+	21, // 12: ledger.v1.BudgetAccount.running:type_name -> ledger.v1.Period
+	5,  // 13: ledger.v1.BudgetAccount.timeline:type_name -> ledger.v1.Stretch
+	8,  // 14: ledger.v1.Booking.entries:type_name -> ledger.v1.Charge
+	9,  // 15: ledger.v1.Booking.defaults:type_name -> ledger.v1.Allowance
+	9,  // 16: ledger.v1.Booking.exceptions:type_name -> ledger.v1.Allowance
+	8,  // 17: ledger.v1.Booking.denied:type_name -> ledger.v1.Charge
+	3,  // 18: ledger.v1.Books.windows:type_name -> ledger.v1.CalendarWindow
+	4,  // 19: ledger.v1.Books.accounts:type_name -> ledger.v1.BudgetAccount
+	14, // 20: ledger.v1.Books.lines:type_name -> ledger.v1.Line
+	18, // 21: ledger.v1.Books.absences:type_name -> ledger.v1.Absence
+	22, // 22: ledger.v1.Books.events:type_name -> ledger.v1.Event
+	13, // 23: ledger.v1.Books.moves:type_name -> ledger.v1.Move
+	2,  // 24: ledger.v1.Books.done:type_name -> ledger.v1.EventSpan
+	17, // 25: ledger.v1.Books.erasures:type_name -> ledger.v1.Erasure
+	11, // 26: ledger.v1.Books.lag:type_name -> ledger.v1.Lag
+	1,  // 27: ledger.v1.Books.deferred:type_name -> ledger.v1.Deferred
+	12, // 28: ledger.v1.Lag.former:type_name -> ledger.v1.FormerSource
+	9,  // 29: ledger.v1.Line.defaults:type_name -> ledger.v1.Allowance
+	9,  // 30: ledger.v1.Line.exceptions:type_name -> ledger.v1.Allowance
+	9,  // 31: ledger.v1.Line.defaults_before:type_name -> ledger.v1.Allowance
+	9,  // 32: ledger.v1.Line.exceptions_before:type_name -> ledger.v1.Allowance
+	16, // 33: ledger.v1.Erase.terms:type_name -> ledger.v1.EraseTerm
+	34, // [34:34] is the sub-list for method output_type
+	34, // [34:34] is the sub-list for method input_type
+	34, // [34:34] is the sub-list for extension type_name
+	34, // [34:34] is the sub-list for extension extendee
+	0,  // [0:34] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_books_proto_init() }

@@ -3,6 +3,7 @@ package world
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"time"
 
@@ -230,6 +231,10 @@ func (c *company) backUp() (restored func()) {
 	tariff := c.tariff
 	restoreAuditor := c.audit.auditor.Backup(int64(c.w.truth.Books().Now()))
 	restoreTill := c.till.Backup()
+	var formerOwners map[quota.Key]string
+	if c.w.truth.Version() >= quota.FailoverVersion {
+		formerOwners = maps.Clone(c.audit.owners)
+	}
 	return func() {
 		c.w.count("restores of a company")
 		restoreAuditor()
@@ -240,5 +245,6 @@ func (c *company) backUp() (restored func()) {
 		}
 		c.tariff = tariff
 		c.audit.begin(tariff)
+		maps.Copy(c.audit.owners, formerOwners)
 	}
 }

@@ -61,6 +61,9 @@ func (w *World) accounts() *budget.Posting {
 		post.Absences = books.Absences()
 		post.Restored = true
 	}
+	if w.truth.Version() >= quota.FailoverVersion {
+		post.Moves = books.Moves()
+	}
 	for shard := range budget.Shards {
 		post.Accounts = books.AppendAccounts(post.Accounts, shard)
 	}
