@@ -2,7 +2,6 @@ package live
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"strings"
 	"testing"
@@ -28,8 +27,8 @@ func TestLeaderWithAFullDiskIsReplaced(t *testing.T) {
 	if err := full.FillDisk(); err != nil {
 		t.Fatal(err)
 	}
-	// Under steady load the log's file can go on for minutes in the pages that it has. These rules need new ones.
-	if err := w.ApplyRules(t.Context(), document(perSecond)+comments(256<<10)); err != nil {
+	// Small entries can fit the pages that the log's file already has. These rules need new ones.
+	if err := w.ApplyRules(t.Context(), document(perSecond)+strings.Repeat("#", 256<<10)); err != nil {
 		t.Fatal(err)
 	}
 	until(t, "the node with the full disk has stopped", func() bool { return !full.Running() })
@@ -49,15 +48,6 @@ func TestLeaderWithAFullDiskIsReplaced(t *testing.T) {
 	})
 	admits(t, tr, "eu", 200)
 	kept(t, tr)
-}
-
-// comments returns at least size bytes of YAML comments that do not compress well.
-func comments(size int) string {
-	var text strings.Builder
-	for text.Len() < size {
-		text.WriteString("# " + rand.Text() + "\n")
-	}
-	return text.String()
 }
 
 func TestDiskOfNobodyIsNotFilled(t *testing.T) {
