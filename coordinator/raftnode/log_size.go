@@ -97,7 +97,7 @@ func (n *Node) compact(ctx context.Context, trailing uint64) (err error) {
 		return err
 	}
 	done := make(chan error, 1)
-	go func() { done <- n.raft.Snapshot().Error() }() // ends when raft answers, or shuts down
+	go func() { done <- n.await(n.raft.Snapshot()) }() // ends when raft answers, or shuts down
 	select {
 	case err = <-done:
 	case <-ctx.Done():

@@ -223,7 +223,7 @@ func (n *Node) logChange(what string, id raft.ServerID, address string, err erro
 // may or may not be committed later.
 func (n *Node) changeMembers(change func(timeout time.Duration) raft.IndexFuture) error {
 	t := n.cfg.Timeouts.Apply
-	return classify(within(t, func() error { return change(t).Error() }))
+	return classify(within(t, func() error { return n.await(change(t)) }))
 }
 
 // Add admits a node that asks for it. It gets its vote by itself when it has caught up.

@@ -33,6 +33,7 @@ type Node struct {
 	failOnce sync.Once
 	stop     context.CancelFunc // of the goroutines below
 	wg       sync.WaitGroup     // the goroutines that Open starts
+	stopped  chan struct{}      // closed after the shutdown of raft
 
 	removing   sync.Mutex // held by Remove
 	reloading  sync.Mutex // held by reload
@@ -54,7 +55,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := makeDataDir(cfg.DataDir); err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
 	}
-	n := &Node{cfg: cfg, failure: make(chan error, 1)}
+	n := &Node{cfg: cfg, failure: make(chan error, 1), stopped: make(chan struct{})}
 	n.leadership.changed = make(chan struct{})
 	if n.bolt, err = former.Open(cfg.DataDir, openBolt, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
@@ -167,11 +168,11 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	// Ignore write errors from now on, because the stores are being closed.
 	n.fail(nil)
-	n.verifier.close(n.cfg.Timeouts.Heartbeat)
 	shutdown := n.raft.Shutdown()
 	// The shutdown waits for answers of other nodes. Closing the connections ends this.
 	n.stream.Close()
 	stopped := within(n.cfg.Timeouts.Transfer, func() error { return shutdown.Error() })
+	close(n.stopped)
 	n.stop()
 	n.wg.Wait()
 	if stopped != nil {

@@ -42,7 +42,7 @@ func (n *Node) Propose(ctx context.Context, entry []byte) (any, error) {
 		})
 		defer stopWatching()
 		f := n.raft.Apply(entry, n.cfg.Timeouts.Apply)
-		if err := f.Error(); err != nil {
+		if err := n.await(f); err != nil {
 			done <- outcome{err: err}
 			return
 		}
@@ -72,7 +72,7 @@ func classify(err error) error {
 func (n *Node) Barrier(ctx context.Context) error {
 	done := make(chan error, 1)
 	// The goroutine ends like the one of Propose.
-	go func() { done <- n.raft.Barrier(n.cfg.Timeouts.Apply).Error() }()
+	go func() { done <- n.await(n.raft.Barrier(n.cfg.Timeouts.Apply)) }()
 	select {
 	case err := <-done:
 		if err != nil {

@@ -47,7 +47,7 @@ func (n *Node) HandOver() {
 }
 
 func (n *Node) transfer(to raft.Server, patience time.Duration) error {
-	return within(patience, func() error { return n.raft.LeadershipTransferToServer(to.ID, to.Address).Error() })
+	return within(patience, func() error { return n.await(n.raft.LeadershipTransferToServer(to.ID, to.Address)) })
 }
 
 // successor returns the first voter that answers now, and has all that is committed. Raft by itself takes the one with the

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/hashicorp/raft"
 )
 
 // Check is a proof of leadership: this node led Term at some moment after
@@ -22,35 +20,13 @@ type verifier struct {
 	mu      sync.Mutex
 	running bool
 	next    *pendingCheck
-	// asking counts the questions that raft has not answered. No new one begins once closed is set.
-	asking sync.WaitGroup
-	closed bool
 }
 
 // askRaft starts raft's own check, and returns a channel for its answer.
 func (n *Node) askRaft() <-chan error {
-	v := &n.verifier
 	answer := make(chan error, 1)
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.closed {
-		answer <- raft.ErrRaftShutdown
-		return answer
-	}
-	v.asking.Go(func() { answer <- n.raft.VerifyLeader().Error() })
+	go func() { answer <- n.await(n.raft.VerifyLeader()) }()
 	return answer
-}
-
-// close waits for raft's answers, but no longer than patience. Raft never answers a question that it has not taken
-// before its shutdown, so that goroutine would stay.
-func (v *verifier) close(patience time.Duration) {
-	v.mu.Lock()
-	v.closed = true
-	v.mu.Unlock()
-	_ = within(patience, func() error { // the shutdown goes on in any case
-		v.asking.Wait()
-		return nil
-	})
 }
 
 type pendingCheck struct {
