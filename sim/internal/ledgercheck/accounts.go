@@ -97,14 +97,16 @@ func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 }
 
 // roundedUp returns the rate that an account counts and nobody has: after a change of unit, it rounds what each region
-// holds up to a millionth of a token.
-func (c *Checker) roundedUp(acct *ledger.Account) quota.Tokens {
+// holds up to a millionth of a token. A millionth a second is 60 millionths a minute after the next change.
+func (c *Checker) roundedUp(acct *ledger.Account) (most quota.Tokens) {
+	per := acct.Limit().Rate.Per
 	for _, config := range c.configs {
-		if _, l := config.Rules().LimitOf(acct.Key); l != nil && l.Rate.Per != acct.Limit().Rate.Per {
-			return quota.Tokens(len(c.ledger.Regions()))
+		if _, l := config.Rules().LimitOf(acct.Key); l != nil && l.Rate.Per != per {
+			each := quota.Tokens(max(1, per/l.Rate.Per))
+			most = max(most, each*quota.Tokens(len(c.ledger.Regions())))
 		}
 	}
-	return 0
+	return most
 }
 
 // woken returns the shares of a bucket whose regions have no session. Others may still have them, and have to give
