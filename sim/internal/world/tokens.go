@@ -27,7 +27,7 @@ const (
 func (w *World) checkTokens() {
 	for _, k := range w.keysToLookAt() {
 		headroom, known := w.rates.Headroom(k)
-		if !known || !w.isOpen(rules.WindowOf(k)) {
+		if !known || !w.isOpen(rules.WindowOf(k)) || w.isWithdrawn(k) {
 			continue
 		}
 		if _, debt := w.rates.Highest(k); debt == 0 {
@@ -60,6 +60,25 @@ func (w *World) isOpen(win rules.Window) bool {
 
 func (a *agent) isIn(win rules.Window) bool {
 	return win.IsZero() || win.Start <= a.wall() && a.wall() < win.End
+}
+
+// isWithdrawn reports whether a key has the name of a reset that is over, and that no region has or can still get.
+// No request counts under it.
+func (w *World) isWithdrawn(k quota.Key) bool {
+	if rules.ResetOf(k) == 0 {
+		return false
+	}
+	plain := rules.Renamed(k, 0)
+	return !slices.ContainsFunc(w.audit.configs, func(config *ledger.Config) bool {
+		l := rateIn(config, plain)
+		return l != nil && l.Renamed(plain) == k && w.mayDecideBy(config.Version)
+	})
+}
+
+// mayDecideBy reports whether some region may decide by a configuration, now or later.
+func (w *World) mayDecideBy(config uint64) bool {
+	has := func(r *ledger.Region) bool { return r.Confirmed == config || slices.Contains(r.Offers(), config) }
+	return config == w.truth.Current().Version || slices.ContainsFunc(w.truth.Regions(), has)
 }
 
 // keysToLookAt returns the present names of the plan's first keys, and other keys that are in use.
