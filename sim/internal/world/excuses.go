@@ -84,6 +84,12 @@ func (r *region) decidesBefore(config uint64) bool {
 	return slices.ContainsFunc(r.agents, func(a *agent) bool { return isOlder(a.config()) })
 }
 
+// beginsBefore reports whether the region's first rules are on their way, and are older than some configuration.
+func (r *region) beginsBefore(config uint64) bool {
+	known := r.w.truth.Region(r.name)
+	return known != nil && known.Confirmed == 0 && known.Offered > 0 && known.Offered < config
+}
+
 // disconnected reports whether the region's store has no session in force.
 func (r *region) disconnected() bool {
 	st := r.store.State(r.time())

@@ -96,7 +96,7 @@ func (r *region) holds(k quota.Key, newest *rules.Limit) bool {
 // never comes into force.
 func (w rateWorld) Heard(region int, k quota.Key, lower quota.Capacity, config uint64) bool {
 	r := w.regions[region]
-	if r.decidesBefore(config) {
+	if r.decidesBefore(config) || r.beginsBefore(config) {
 		return false
 	}
 	acct := w.truth.Account(k)
