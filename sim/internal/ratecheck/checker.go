@@ -126,6 +126,7 @@ func (c *Checker) Restored() {
 	for _, one := range c.recent {
 		c.Log.Apply(tolerance.Restored, one.key)
 		one.fill()
+		one.restored = true
 	}
 }
 

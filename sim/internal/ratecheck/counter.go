@@ -20,6 +20,8 @@ type counter struct {
 
 	// all has the highest limit, and all that is not excused.
 	all *gauge
+	// restored says that all has forgotten what was used before a restore.
+	restored bool
 	// lowered has the present limit, and what the regions have admitted that have heard of it. It is nil while that
 	// limit is the highest.
 	lowered *gauge
@@ -250,6 +252,9 @@ func (c *counter) giveBack(region int, tokens quota.Tokens) {
 	p := &c.parts[region]
 	if c.lowered != nil && c.limit.InFixedWindows() {
 		c.lowered.keepRefund(c.World.Now(), tokens)
+	}
+	if c.restored && c.limit.InFixedWindows() {
+		c.all.keepRefund(c.World.Now(), tokens)
 	}
 	for _, g := range []*gauge{c.all, c.lowered, c.shared, p.own, p.lowered} {
 		if g != nil {

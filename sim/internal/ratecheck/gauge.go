@@ -46,8 +46,8 @@ func (g *gauge) headroom(now quota.Micros) quota.Tokens {
 	return g.central.Headroom(now) + g.refunded
 }
 
-// keepRefund keeps the part of a refund for which the gauge of a lowered fixed window has no room. The gauge has not
-// seen what was spent under the higher limit, and a region can spend all of that again once it is refunded.
+// keepRefund keeps the part of a refund for which the gauge of a fixed window has no room. The gauge has not seen what
+// was spent under a higher limit or before a restore, and a region can spend all of that again once it is refunded.
 func (g *gauge) keepRefund(now quota.Micros, tokens quota.Tokens) {
 	room := g.limit.Burst - g.central.Headroom(now)
 	g.refunded += max(0, tokens-room)
