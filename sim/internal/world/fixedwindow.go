@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -93,14 +94,19 @@ func (t *tally) sum(k *KeyReport) {
 
 // checkWindows checks that the windows that began after healing were used. It skips runs in which
 // clocks were set, because agents disagree on when a window begins. It also skips runs with edits,
-// because the tokens of a standing share that has shrunk may be spent.
+// because the tokens of a standing share that has shrunk may be spent. The same holds for some
+// minutes after a change of regions.
 func (w *World) checkWindows(k int) {
 	if w.plan.Faults.Steps > 0 || w.plan.Faults.Edits > 0 || w.plan.Faults.Limits > 0 {
 		return
 	}
 	t, limit := w.audit.keys[k], w.keys[k].limit
+	from := w.measureFrom()
+	if w.hasChangedRegions() {
+		from += tolerance.WindowsRecover + limit.Rate.Per
+	}
 	for win, m := range t.windows {
-		if win.Start < w.unixZero+w.measureFrom() {
+		if win.Start < w.unixZero+from {
 			continue
 		}
 		owned := limit.Burst / quota.PPM * quota.Tokens(limit.Standing)
@@ -110,4 +116,10 @@ func (w *World) checkWindows(k int) {
 		}
 		w.count("windows measured after healing")
 	}
+}
+
+// hasChangedRegions reports whether the run has had other regions or weights than it has now.
+func (w *World) hasChangedRegions() bool {
+	differs := func(c *ledger.Config) bool { return !slices.Equal(c.Shares, w.truth.Current().Shares) }
+	return slices.ContainsFunc(w.audit.configs, differs)
 }
