@@ -33,6 +33,7 @@ func (x *explorer) checkAllHaveHeard() {
 		_, most := x.left(k)
 		cost := most + x.hintLag(k, most) + 1
 		if x.askAll(k, cost, w.regions) == 0 {
+			x.pass(tolerance.HintDelay) // the request may have changed the plan, which lowers a limit
 			continue
 		}
 		if !x.mayHaveRenewed(k, w.wall()) {
