@@ -22,6 +22,9 @@ type bound struct {
 	peak, funds int64
 	// ceilings is the history that a Moment indexes: see till_lowered.go.
 	ceilings []int64
+	// hasOwn says that the customer has a limit of their own, and ownSince since when.
+	hasOwn   bool
+	ownSince Moment
 }
 
 // orders is the top-ups and take-backs that the books have.
@@ -83,6 +86,8 @@ type Admission struct {
 	Checked Moment
 	// Region is set for a local-first budget. Then each region is held to the limit by itself.
 	Region string
+	// Outdated is the limit in that region's rules, while it has not heard of the one that has replaced it.
+	Outdated int64
 }
 
 // Admit checks an admission.
@@ -95,7 +100,7 @@ func (b *Buyer) Admit(a Admission) {
 	}
 	b.admitted += a.Cost
 	b.counted[a.Key] += a.Cost
-	limit := b.limitSince(a.Checked)
+	limit := max(b.limitSince(a.Checked), a.Outdated)
 	if most := limit + b.resets*b.peak + b.funds + b.lost; b.counted[a.Key]-b.refunded-b.unnamed > most {
 		b.fail("Bound", "%d of %s are admitted and %d refunded, %d lost, limits up to %d, %d resets, top-ups of %d",
 			b.counted[a.Key], a.Key, b.refunded+b.unnamed, b.lost, limit, b.resets, b.funds)

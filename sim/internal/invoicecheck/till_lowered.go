@@ -14,21 +14,29 @@ func (b *Buyer) Now() Moment { return Moment(max(0, len(b.ceilings)-1)) }
 // noteCeiling notes the ceiling that the export has.
 func (b *Buyer) noteCeiling() {
 	var ceiling int64
+	hadOwn := b.hasOwn
+	b.hasOwn = false
 	for _, s := range b.accounts {
 		ceiling = max(ceiling, s.Running.Limit, s.Used)
+		b.hasOwn = b.hasOwn || !s.ByPlan && s.HasRecord
 	}
-	if len(b.ceilings) == 0 || b.ceilings[b.Now()] != ceiling {
+	getsOwn := b.hasOwn && !hadOwn
+	if getsOwn || len(b.ceilings) == 0 || b.ceilings[b.Now()] != ceiling {
 		b.ceilings = append(b.ceilings, ceiling)
 	}
+	if getsOwn {
+		b.ownSince = b.Now()
+	}
 }
+
+// GotOwnLimitAfter reports whether the customer has got a limit of their own after some moment.
+func (b *Buyer) GotOwnLimitAfter(checked Moment) bool { return b.ownSince > checked }
 
 // notePlan notes the limit that a request names. It can count before the export has it, unless the customer has their
 // own.
 func (b *Buyer) notePlan(limit int64) {
-	for _, s := range b.accounts {
-		if !s.ByPlan && s.HasRecord {
-			return
-		}
+	if b.hasOwn {
+		return
 	}
 	b.ceilings = append(b.ceilings, limit)
 	b.noteCeiling()

@@ -108,6 +108,7 @@ func (c *company) serveIn(r *region, b *buyer) {
 	wasRemoved := a.isRemoved()
 	wasUnsound := r.lines.isUnsound(b)
 	checked := b.checked[r]
+	hadOldRules := r.decidesBefore(c.w.truth.Current().Version)
 	b.asking++
 	b.beginCall(r, s.estimate)
 	a.decide(req, func(d enforce.Decision, ok bool) {
@@ -132,8 +133,14 @@ func (c *company) serveIn(r *region, b *buyer) {
 		case wasUnsound || r.lines.isUnsound(b):
 			c.w.tolerances.Apply(tolerance.LostCharge, b.key())
 		default:
-			key := d.Statuses[0].Rule.Key(req.Domain, req.Descriptors[0].Entries, 0)
-			c.admit(r, b, invoicecheck.Admission{Key: string(key), Cost: cost, Span: span, Checked: checked})
+			rule := d.Statuses[0].Rule
+			key := rule.AppendBudgetKey(nil, req.Domain, req.Descriptors[0].Entries, 0)
+			admission := invoicecheck.Admission{Key: string(key), Cost: cost, Span: span, Checked: checked}
+			if c.tariff.localFirst && (hadOldRules || b.GotOwnLimitAfter(checked)) {
+				c.w.tolerances.Apply(tolerance.OldAllowance, b.key())
+				admission.Outdated = int64(rule.Limits[0].Burst)
+			}
+			c.admit(r, b, admission)
 		}
 		s.reservation = settle.Reserve(&d, a.wall())
 		if c.rand.IntN(4) > 0 {
