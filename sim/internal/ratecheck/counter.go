@@ -20,7 +20,7 @@ type counter struct {
 
 	// all has the highest limit, and all that is not excused.
 	all *gauge
-	// restored says that all has forgotten what was used before a restore.
+	// restored says that a restore has refilled the gauges, so they do not know of earlier use.
 	restored bool
 	// lowered has the present limit, and what the regions have admitted that have heard of it. It is nil while that
 	// limit is the highest.

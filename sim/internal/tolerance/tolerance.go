@@ -101,7 +101,7 @@ const (
 
 	// One in so many tokens may be wrongly denied: at half of a limit, and at up to three quarters of it.
 	DeniedAtHalf, DeniedBelowLimit = 20, 5
-	// WindowsRecover is for how long, and one window more, fixed windows can lack tokens after a change of regions.
+	// WindowsRecover plus one window is how long fixed windows can lack tokens after a change of regions.
 	WindowsRecover = 120 * quota.Second
 	// FairShare and WindowUse are the parts of its fair share, and of a fixed window, that a region must get.
 	FairShare, WindowUse = 0.95, 0.9
