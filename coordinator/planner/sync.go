@@ -100,6 +100,10 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 		return []ledger.Op{open}
 	case s == nil, s.Incarnation != id && (req.Incarnation.Replaces != s.Incarnation || req.Leaving):
 		return nil
+	case s.Incarnation == id && req.Drop && lr.Lingers:
+		// The end of its session can make the ledger forget a removed region, which needs the time to report its
+		// last settlements. The session expires by itself.
+		return nil
 	case s.Incarnation != id, req.Drop && req.Session == s.ID:
 		// The region's store has lost or dropped the session, so its leases are not in use.
 		r.ending = s.ID
