@@ -130,7 +130,7 @@ func (w *World) spendable(k quota.Key) (sum quota.Tokens, ok bool) {
 		if slices.ContainsFunc(r.agents, (*agent).owes) {
 			return 0, false
 		}
-		if adoption := r.adoption(); adoption != nil {
+		if adoption := r.adoption(); adoption != nil && !adoption.Unknown { // a removed region denies all
 			sum += r.spendable(adoption, k)
 		}
 		if h, _ := acct.Holding(r.name); h.Flight != nil && w.mayApply(r, k, h.Epoch) {
