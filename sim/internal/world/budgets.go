@@ -89,6 +89,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	}
 	check, before := w.budgets.check, w.lastBatches(b)
 	takenBefore := w.hasTaken(b)
+	closing := w.closing(b)
 	w.budgets.tookOver = false
 	w.company.applying(b)
 	res := w.truth.Apply(index, b)
@@ -113,12 +114,12 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 			w.count("charges handed over")
 			w.budgets.tookOver = true
 		}
-		check.Posted(&post.Posting, booked, taken)
 		for _, k := range post.Close {
-			if !hasAccount(w.truth.Books(), k) {
+			if w.wasDeleted(closing[k]) {
 				check.Deleted(k)
 			}
 		}
+		check.Posted(&post.Posting, booked, taken)
 		w.tracePosting(&post.Posting, booked)
 	}
 	check.Edited(w.truth.Current().Rules(), w.truth.BooksAreBehind())

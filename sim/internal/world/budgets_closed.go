@@ -1,0 +1,29 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// closing returns the accounts that an entry would delete if they are idle, before it is applied.
+func (w *World) closing(b ledger.Batch) map[quota.Key]budget.Usage {
+	all := map[quota.Key]budget.Usage{}
+	for _, op := range b.Ops {
+		post, _ := op.(ledger.Post)
+		for _, k := range post.Close {
+			all[k] = w.truth.Books().Usage(k)
+		}
+	}
+	return all
+}
+
+// wasDeleted reports whether the entry has deleted such an account. An explorer closes accounts in postings with
+// bookings, which can open them again. Then only the loss of the plan shows.
+func (w *World) wasDeleted(before budget.Usage) bool {
+	books := w.truth.Books()
+	if !hasAccount(books, before.Key) {
+		return true
+	}
+	return before.Used == 0 && books.Usage(before.Key).Limit != before.Limit
+}
