@@ -58,6 +58,9 @@ LDFLAGS := -w $(if $(VERSION),$(STAMP).stamp=$(VERSION) $(shell git log -1 --abb
 COMPILE := -trimpath -gcflags=all=-dwarf=false
 export CGO_ENABLED := 0
 export GOFLAGS     := $(filter-out $(COMPILE),$(shell $(GO) env GOFLAGS)) $(COMPILE)
+# Python compiles each module once, too. Many container images turn that off.
+unexport PYTHONDONTWRITEBYTECODE
+export PYTHONPYCACHEPREFIX := $(CURDIR)/.cache/pycache
 BUILD = $(GO) build -ldflags '$(LDFLAGS)' -o bin/
 # The race detector needs a C compiler; without one the tests run all the same.
 RACE := $(if $(shell command -v $(firstword $(shell $(GO) env CC)) 2>/dev/null),-race)
@@ -94,7 +97,7 @@ release: $(ZONES) ## Build: archives, images, Debian packages, SBOM and checksum
 
 .cache/tzdata-%/tzdata/zoneinfo:
 	@command -v python3 >/dev/null || { echo "The image's time zones come from PyPI. Install python3, or add TZDATA= to go without."; exit 1; }
-	$(call venv,.cache/tzdata-$*/pip,--no-compile --target .cache/tzdata-$* tzdata==$*)
+	$(call venv,.cache/tzdata-$*/pip,--target .cache/tzdata-$* tzdata==$*)
 
 reproducible: release ## Long tests: make the release again from an empty cache in another folder, and compare (long)
 	rm -rf .cache/again
@@ -403,7 +406,7 @@ client-packages: ## Build: build the release files of the Python and Node client
 # The tests install into empty projects from these wheels, and from this cache of npm.
 $(CLIENT_TOOLS)/python/installed: deployments/clients/python/requirements-dev.txt
 	rm -rf $(@D)
-	$(call venv,$(@D),--no-compile -r $<)
+	$(call venv,$(@D),-r $<)
 	$(@D)/bin/pip download -q --disable-pip-version-check -d $(@D)/wheels -c $< aiohttp fastapi httpx urllib3 uvicorn websockets
 	@touch $@
 
@@ -413,12 +416,12 @@ $(CLIENT_TOOLS)/node/installed: deployments/clients/node/package.json
 	cd $(@D) && npm install --cache npm --ignore-scripts --no-package-lock --no-audit --no-fund
 	@touch $@
 
-# venv makes a folder with a package of PyPI.
+# venv makes a folder with a package of PyPI. Python compiles the few of its modules that are used when it imports them.
 define venv
 @command -v python3 >/dev/null || { echo "python3 is missing: apt-get install python3 python3-venv"; exit 1; }
 @mkdir -p .cache
 python3 -m venv $(1) || { [ "$$(id -u)" = 0 ] && apt-get update -q && apt-get install -y -q python3-venv && python3 -m venv $(1); }
-$(1)/bin/pip install -q --disable-pip-version-check $(2)
+$(1)/bin/pip install -q --disable-pip-version-check --no-compile $(2)
 endef
 
 test-console: redis chromium ## System tests: drive the console in a real Chromium; PICTURES=DIR keeps pictures (CHROMIUM=path)

@@ -77,7 +77,8 @@ func TestPromtoolAlertsFire(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := fmt.Sprintf("rule_files: [%s]\nevaluation_interval: 15s\ntests:\n", rules)
+	// The sample scrapes every 15 seconds, and evaluates at the default interval of Prometheus.
+	file := fmt.Sprintf("rule_files: [%s]\nevaluation_interval: 1m\ntests:\n", rules)
 	missing := map[string]bool{}
 	for _, a := range alerts(t) {
 		missing[a.Alert] = true
