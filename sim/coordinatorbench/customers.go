@@ -98,7 +98,13 @@ func runCustomers(ctx context.Context, cfg Config) (result *CustomerResult, err 
 	if b.world, err = startWorld(ctx, b.document()); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, b.world.Close()) }()
+	defer func() {
+		// A node that is writing a large snapshot cannot stop in time, and that error would discard the results.
+		for _, node := range b.world.Coordinators() {
+			node.Kill()
+		}
+		err = errors.Join(err, b.world.Close())
+	}()
 	if b.leader, err = b.world.AwaitLeader(ctx); err != nil {
 		return nil, err
 	}
