@@ -110,8 +110,9 @@ func (c *Checker) Edited(set *rules.Set, pending bool) {
 	e := edit{step: c.next(), wall: c.Wall(), rules: set, pending: pending}
 	c.edits = append(c.edits, e)
 	for _, h := range c.keys {
+		wasCounted := h.was != nil // a key that is newer than a restored backup has nothing to count anew
 		h.edit(e, c.now)
-		if h.isMoving || h.movedAt == e.wall-tolerance.BooksClock {
+		if wasCounted && (h.isMoving || h.movedAt == e.wall-tolerance.BooksClock) {
 			c.Log.Apply(tolerance.Recounted, h.key)
 		}
 	}
