@@ -113,7 +113,7 @@ var (
 
 	LostMemory = add(Tolerance{
 		Name:   "an agent's memory is lost",
-		Needs:  allOf(AgentKill, StoreFailure),
+		Needs:  allOf(AgentKill, StoreFailure|NewStore),
 		Amount: "what the agent had counted in memory and not delivered",
 		Row:    "| an agent is killed while Redis is down or slow |",
 	})
@@ -125,7 +125,7 @@ var (
 	})
 	UnfinishedStop = add(Tolerance{
 		Name:   "an agent has stopped without its store and the leader",
-		Needs:  allOf(AgentStop, StoreFailure, Partition|BadNetwork|Election|Removal|Restore|OldVersion),
+		Needs:  allOf(AgentStop, StoreFailure|NewStore, Partition|BadNetwork|Election|Removal|Restore|OldVersion),
 		Amount: "as LostMemory, DeadAgent and LostCall together",
 		Row:    "| an agent stops while it reaches neither Redis nor the coordinators |",
 	})

@@ -16,6 +16,8 @@ const (
 	// StoreTimeout is a call that a store answers late or never, although it is up.
 	StoreTimeout
 	StoreLoss
+	// NewStore is a store that cannot count a request, because it has had no answer of the coordinators yet.
+	NewStore
 	AgentKill
 	AgentStop
 	// ClockError is a clock that drifts or is set.
@@ -46,6 +48,7 @@ var faultNames = map[Fault]string{
 	StoreOutage:   "a store outage",
 	StoreTimeout:  "a store timeout",
 	StoreLoss:     "a store's data loss",
+	NewStore:      "a new store",
 	AgentKill:     "a killed agent",
 	AgentStop:     "a stopped agent",
 	ClockError:    "a wrong clock",

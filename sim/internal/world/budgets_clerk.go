@@ -35,7 +35,12 @@ func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdi
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])
 	}
-	return c.r.clerk.Follow(c.r.now(), asks, verdicts, charged)
+	all := c.r.clerk.Follow(c.r.now(), asks, verdicts, charged)
+	isLeftToMemory := func(o budget.Outcome) bool { return o.Unready && (o.NeedsMemory || charged) }
+	if slices.ContainsFunc(all, isLeftToMemory) {
+		c.r.a.region.w.tolerances.Happen(tolerance.NewStore)
+	}
+	return all
 }
 
 func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Outcome {
