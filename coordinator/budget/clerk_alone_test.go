@@ -137,6 +137,32 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 	}
 }
 
+func TestACallThatRunsAfterStrayLifeIsGivenBack(t *testing.T) {
+	for name, hasReceipt := range map[string]bool{"its answer comes": true, "its receipt has expired": false} {
+		t.Run(name, func(t *testing.T) {
+			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
+			eu.spendAtOnce(500)
+			w.pass(quota.Second / 2)
+			asks := []Ask{w.ask(400, user("ann"))}
+			var net []quota.Tokens
+			err := ErrPending
+			charged := func(context.Context) ([]quota.Tokens, error) { return net, err }
+			eu.clerk.Undo(w.now, Stray{Asks: asks, Charged: charged})
+			w.pass(StrayLife + 10*quota.Second)
+
+			eu.lines.Take(w.now, asks)
+			err = nil
+			if hasReceipt {
+				net = []quota.Tokens{tokens(400)}
+			}
+			w.pass(5 * quota.Second)
+			if used := w.books.Usage(asks[0].Key).Used; used != tokens(500) {
+				t.Errorf("%v is used, want 500", used)
+			}
+		})
+	}
+}
+
 func TestAJournalRulesOutNothingThatItHasForgotten(t *testing.T) {
 	var j journal
 	chargeAt := func(second int) Entry {

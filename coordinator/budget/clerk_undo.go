@@ -42,7 +42,8 @@ type stray struct {
 const (
 	// maxStrays bounds the strays that wait. What a further one has charged counts as unknown.
 	maxStrays = 1 << 16
-	// StrayLife is how long a clerk tries to find out what a stray has charged. A store must remember it for longer.
+	// StrayLife is how long a clerk believes a store that finds no charge of a stray. A store must remember it for
+	// longer. The store is asked about an older stray all the same, because only that keeps its call from running.
 	StrayLife = 600 * quota.Second
 )
 
@@ -80,11 +81,12 @@ func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached Set) (owing 
 		lines := linesOf(s.Asks)
 		var net []quota.Tokens
 		err := ErrPending
-		switch {
-		case now-s.since >= StrayLife:
-			err = ErrUnknown
-		case failed == nil && lines&reached == lines:
+		if failed == nil && lines&reached == lines {
 			net, err = s.Charged(ctx)
+		}
+		isOld := now-s.since >= StrayLife
+		if isOld && err == nil && net == nil {
+			err = ErrUnknown
 		}
 
 		c.mu.Lock()

@@ -25,7 +25,7 @@ import (
 // uses the same few names again and again, and takes new ones after a call without an answer. So that receipt stays.
 // Whoever asks for a receipt and finds none marks the name as void, and a call that finds the mark does nothing.
 
-// receiptLife is the TTL of a receipt or a void mark, in milliseconds: much longer than an agent keeps asking for it.
+// receiptLife is the TTL of a receipt or a void mark, in milliseconds: much longer than an agent relies on it.
 const receiptLife = int64(6 * budget.StrayLife / 1000)
 
 // receipt is the receipt of a call without an answer. The requests of the call share it.
