@@ -45,7 +45,11 @@ func knows(shares quota.Shares, region string) bool {
 // key's record.
 func (a *Adoption) smaller(key quota.Key, l *rules.Limit) bucket.Standing {
 	st := bucket.Standing{Capacity: l.StandingShare(a.Region, a.Shares), Sliding: l.Window > 0, Config: a.Version}
-	if was, _, counted := a.before(key); counted {
+	if a.prev == nil {
+		return st
+	}
+	if _, old := a.prev.set.LimitOf(key); old != nil { // also of a key that was reset since
+		was := old.StandingShare(a.Region, a.prev.shares)
 		st.Burst = min(st.Burst, was.Burst)
 		st.Rate.Tokens = min(st.Rate.Tokens, was.In(st.Rate.Per).Rate.Tokens)
 	}
