@@ -95,6 +95,18 @@ func TestRefundsLowerTheDemand(t *testing.T) {
 	}
 }
 
+func TestARefundHidesNoMoreDemandThanTheBucketHolds(t *testing.T) {
+	tr := New(Config{})
+	tr.Observe(hit("a", -500, true, 10, 10))
+	tr.Collect(quota.Second)
+	for range 14 {
+		tr.Observe(hit("a", 1, true, 9, 10))
+	}
+	if have := tr.Collect(2 * quota.Second); len(have) != 1 || have[0].Admitted != 4*quota.Token {
+		t.Errorf("have %+v, want 4 admitted", have)
+	}
+}
+
 func TestIdleKeySaysSoOnce(t *testing.T) {
 	tr := New(Config{Idle: time.Second})
 	tr.Observe(hit("a", 2, true, 8, 10))
