@@ -37,16 +37,18 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 	a.compare(c, s, c.booked(want, s, collected), have)
 }
 
-// withWaitingRefundsLast returns a step in the other order that is right. A refund whose charge is not in the running
-// period can wait, and be placed after a later charge of the same step.
+// withWaitingRefundsLast returns a step in the other order that is right. The part of a refund whose charge is not in
+// the running period can wait, and be placed after a later charge of the same step.
 func (c *customer) withWaitingRefundsLast(s Step) *Step {
 	var first, last []Charge
 	for _, charge := range s.Charges {
-		if charge.Net < 0 && c.leftBy(charge.Made) < 0 {
-			last = append(last, charge)
-		} else {
-			first = append(first, charge)
+		waiting := charge
+		waiting.Net = max(charge.Net, c.leftBy(charge.Made))
+		if waiting.Net < 0 {
+			last = append(last, waiting)
+			charge.Net -= waiting.Net
 		}
+		first = append(first, charge)
 	}
 	s.Charges = slices.Concat(first, last)
 	return &s

@@ -84,7 +84,7 @@ var (
 	})
 	UntracedCall = add(Tolerance{
 		Name:   "nobody knows whether a call was reported",
-		Needs:  allOf(StoreFailure, AgentStop|Election|Restore|OldVersion),
+		Needs:  allOf(StoreFailure, AgentStop|Election|Removal|Restore|OldVersion),
 		Amount: "the cost of that request, which is refunded even if it was never charged",
 		Row:    "| Redis never answers a call, and the leader cannot tell",
 	})

@@ -82,6 +82,12 @@ var (
 		Amount: "what the agent had admitted from memory, up to its region's bucket",
 		Row:    "| an agent exits while Redis is down |",
 	})
+	TwoEdits = add(Tolerance{
+		Name:   "a store has missed two edits",
+		Needs:  allOf(StoreFailure, Edit),
+		Amount: "what agents admit from memory of a key that the store's rules do not have",
+		Row:    "| two edits while a region's Redis is down |",
+	})
 	LoneAgent = add(Tolerance{
 		Name:   "only some agents are without their store",
 		Needs:  allOf(StoreFailure),

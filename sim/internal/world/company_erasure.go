@@ -47,7 +47,8 @@ func (c *company) erased(op *budget.Erase) {
 		if slices.Equal(b.selector().Terms, op.Selector.Terms) {
 			c.w.count(either(b.open > 0, "erasures with open reservations", "erasures"))
 			at := max(op.At, c.w.truth.Books().Now())
-			b.Erase(int64(at))
+			now := max(c.w.wall(), c.w.truth.Books().Now())
+			b.Erase(int64(min(at, now))) // a leader's clock that is ahead does not make the books remember it longer
 			switch {
 			case c.till.Undated:
 				b.abandon(tolerance.OlderInvoice)

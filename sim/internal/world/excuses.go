@@ -3,7 +3,9 @@ package world
 import (
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // excuses are the faults of one region under which some promises do not hold, for as long as they can matter.
@@ -72,6 +74,25 @@ func (r *region) overdue() bool {
 		}
 	}
 	return lag > 0 && st.Now+lag >= min(st.Deadline, st.Trust)
+}
+
+// excuseTwoEdits allows for a cost that an agent admits from memory, if its key is newer than the rules that the
+// region's store has confirmed, and that store is two edits behind. The ledger may then reserve no share for it.
+func (r *region) excuseTwoEdits(k quota.Key, cost quota.Tokens) {
+	w := r.w
+	known := w.truth.Region(r.name)
+	if known == nil || !w.tolerances.Permits(tolerance.TwoEdits) {
+		return
+	}
+	configs := w.audit.configs
+	confirmed := slices.IndexFunc(configs, func(c *ledger.Config) bool { return c.Version == known.Confirmed })
+	if confirmed < 0 || len(configs[confirmed+1:]) < 2 {
+		return
+	}
+	if _, old := configs[confirmed].Rules().LimitOf(k); old == nil {
+		const untilAdmitted = 1 // a full central bucket would end the tolerance before it has seen the cost
+		w.rates.Allow(tolerance.TwoEdits, k, cost, untilAdmitted)
+	}
 }
 
 // hasUnknownShares reports whether the region still decides by a configuration that the ledger has forgotten for it.

@@ -44,7 +44,8 @@ func (w *World) presence() (all []presence) {
 	}
 	for _, r := range w.truth.Regions() {
 		isCutOff := w.net.IsCut(r.Name, nodeName) // the leader notices that late in a region without leases
-		all = append(all, presence{r.Name, r.Session == nil || r.Session.Silent || isCutOff})
+		hasLapsed := r.Session == nil || r.Session.Silent || w.region(r.Name).disconnected()
+		all = append(all, presence{r.Name, hasLapsed || isCutOff})
 	}
 	return all
 }
@@ -106,6 +107,7 @@ func (r *region) forgotten(away bool) {
 	if r.lines == nil {
 		return
 	}
+	r.lines.knownFrom = w.wall() + tolerance.BooksClock // the leader drops its journals
 	if forced && w.truth.Version() >= quota.FailoverVersion {
 		r.lines.keptUntil = w.truth.Books().Now() + budget.KeepRemoved
 		r.lines.revoke()

@@ -323,6 +323,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	}
 	if d.Degraded {
 		a.owe(k, cost)
+		r.excuseTwoEdits(k, cost)
 	}
 	if d.Degraded && c.req.Settle {
 		a.settled[k] += cost

@@ -56,6 +56,22 @@ func TestALoneAgentIsExcusedForFortySeconds(t *testing.T) {
 	wantLeft(t, eu, 102, "Bound")
 }
 
+func TestOnlyTwoEditsExcuseWhatAnAgentAdmitsOfANewKey(t *testing.T) {
+	const sliding = "unit: minute, requests_per_unit: 100, quota: {algorithm: sliding_window_log"
+	edits := []string{sliding + "}", sliding + ", standing_share: 0.5}"}
+	for count, want := range map[int]uint64{1: 100, 2: 103} {
+		w := newShop(t, "unit: minute, requests_per_unit: 100", "eu", "us")
+		w.happen(Event{Kind: plan.Outage, Region: "eu"})
+		for _, limit := range edits[:count] {
+			w.propose(ledger.SetRules{Sources: shopRules(limit)}, func() {})
+			w.pass(2 * quota.Second)
+		}
+		w.keys[0].key += "##log+60"
+		w.region("eu").excuseTwoEdits(w.keys[0].key, 3*quota.Token)
+		wantLeft(t, w.region("us"), want, "Bound")
+	}
+}
+
 func TestAnEditExcusesOnlyTheNextFixedWindows(t *testing.T) {
 	for _, tt := range []struct {
 		reason   string
