@@ -69,3 +69,23 @@ func TestOnlyALocalFirstBudgetGivesUpEarlyOnASilentServer(t *testing.T) {
 		}
 	}
 }
+
+// lateTimer is a context whose deadline has passed before its timer fires.
+type lateTimer struct{ context.Context }
+
+func (lateTimer) Deadline() (time.Time, bool) { return time.Unix(1, 0), true }
+
+func TestATakeThatFailsAfterItsDeadlineLeavesTheContextEnded(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL(), nil)
+	st := connected(t, s)
+	if err := r.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if _, err := s.Take(lateTimer{ctx}, of(st, ask("k", 1, tenADay))); err == nil || ctx.Err() == nil {
+		t.Errorf("the take ends with %v, and its context with %v", err, ctx.Err())
+	}
+}

@@ -45,6 +45,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 		res, err = s.ask(ctx, &t)
 	}
 	if err != nil {
+		awaitPassedDeadline(ctx)
 		return enforce.TakeResult{Waited: res.Waited, Unanswered: res.Unanswered, Strays: res.Strays}, err
 	}
 	if index != nil {
@@ -73,6 +74,14 @@ func (s *Store) ask(ctx context.Context, t *enforce.Take) (enforce.TakeResult, e
 		return enforce.TakeResult{Waited: a.waited, Unanswered: a.unanswered, Strays: s.undo(t, &a)}, err
 	}
 	return a.result(t.Asks), nil
+}
+
+// awaitPassedDeadline lets a context end if its deadline has passed. In a process that was stalled, its timer can be
+// the last to fire. The enforcer goes by the context, and would bill from memory an answer that nobody hears.
+func awaitPassedDeadline(ctx context.Context) {
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) <= 0 {
+		<-ctx.Done()
+	}
 }
 
 // tooLateForBudgets returns an error if a take has budgets, and its caller would not hear any more that it is admitted.
@@ -142,7 +151,7 @@ func (s *Store) await(ctx context.Context, w *waiter, timeout, more time.Duratio
 
 // timeForBudgets returns how long a request with budgets may wait for the store, if its caller has a deadline. The rest
 // is for the way back, because a gateway that has given up would not serve what the customer is charged for. If
-// the server is already silent, the wait is hopeless, and a request that memory can decide leaves most of its time.
+// the server is already silent, the wait is hopeless, and leaves more: most of the time, if all are local-first.
 func timeForBudgets(ctx context.Context, w *waiter, hopeless bool) (time.Duration, bool) {
 	if len(w.budgets) == 0 {
 		return 0, false
@@ -153,10 +162,13 @@ func timeForBudgets(ctx context.Context, w *waiter, hopeless bool) (time.Duratio
 	}
 	left := time.Until(deadline)
 	needsStore := func(a budget.Ask) bool { return !a.Fallback.LocalFirst }
-	if hopeless && !slices.ContainsFunc(w.budgets, needsStore) {
-		return left / 4, true
+	switch {
+	case !hopeless:
+		return left - min(left/5, answerTime), true
+	case slices.ContainsFunc(w.budgets, needsStore):
+		return left - min(left/2, answerTime), true
 	}
-	return left - min(left/5, answerTime), true
+	return left / 4, true
 }
 
 // release returns the answer that a waiter has got. The waiter must not be used afterwards.
