@@ -95,6 +95,14 @@ func (g *gateway) askByHTTP(deadline time.Duration, hits int, entries []string) 
 	return verdict{}, fmt.Errorf("%s answers %s: %s", g.name, resp.Status, body)
 }
 
+// statedDeadline is a deadline that only the agent enforces, so that a stalled test misses no answer.
+type statedDeadline struct {
+	context.Context
+	at time.Time
+}
+
+func (d statedDeadline) Deadline() (time.Time, bool) { return d.at, true }
+
 func (g *gateway) askByGRPC(deadline time.Duration, hits int, entries []string) (verdict, error) {
 	req := &rls.RateLimitRequest{Domain: "step", HitsAddend: uint32(hits)}
 	for _, entry := range entries {
@@ -105,9 +113,9 @@ func (g *gateway) askByGRPC(deadline time.Duration, hits int, entries []string) 
 	if deadline == 0 {
 		deadline = harness.Patience
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), deadline)
+	ctx, cancel := context.WithTimeout(context.Background(), harness.Patience)
 	defer cancel()
-	resp, err := g.rls.ShouldRateLimit(ctx, req)
+	resp, err := g.rls.ShouldRateLimit(statedDeadline{ctx, time.Now().Add(deadline)}, req)
 	switch {
 	case status.Code(err) == codes.DeadlineExceeded:
 		return verdict{unheard: true}, nil

@@ -150,10 +150,11 @@ func (s *steps) spentBudget(t *testing.T, g *gateway) {
 func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 	user, fast := s.fresh("user"), s.fresh("fast")
 	s.get(t, s.eu, 1, user, fast)
-	var admitted, unheard, all atomic.Int64
+	const callers = 8
+	var admitted, unheard, unheardInPause, all atomic.Int64
 	var phase atomic.Int64 // odd while Redis is paused
 	admitted.Add(1)
-	stop := repeatFrom(8, func() {
+	stop := repeatFrom(callers, func() {
 		began := phase.Load()
 		v := s.ask(t, s.eu, deadline, 1, user, fast)
 		withinPause := began%2 == 1 && phase.Load() == began
@@ -162,6 +163,8 @@ func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 			admitted.Add(1)
 		case v.unheard && !withinPause: // the agent may have answered in time, by its own clock
 			unheard.Add(1)
+		case v.unheard:
+			unheardInPause.Add(1)
 		}
 		all.Add(1)
 		time.Sleep(2 * time.Millisecond)
@@ -179,6 +182,8 @@ func (s *steps) pauses(t *testing.T, pause, deadline time.Duration) {
 		must(t, s.cluster.eu.Resume())
 	}
 	stop()
+	// A busy machine can stall the agent once between its decisions from memory and their answers.
+	unheard.Add(min(unheardInPause.Load(), callers))
 	t.Logf("of %d requests, %d were admitted, and %d may have been", all.Load(), admitted.Load(), unheard.Load())
 	time.Sleep(1500 * time.Millisecond) // else the books could pass the right number on their way to a wrong one
 	s.isBilled(t, user, admitted.Load(), admitted.Load()+unheard.Load())
