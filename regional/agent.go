@@ -102,7 +102,8 @@ func (a *Agent) assemble() error {
 		return err
 	}
 	var err error
-	if a.admission, err = a.newAdmission(); err != nil {
+	a.admission, err = a.newAdmission()
+	if err != nil {
 		return err
 	}
 	a.demand = demand.New(demand.Config{})

@@ -24,7 +24,8 @@ func NewTrack() (*Track, error) {
 		return nil, fmt.Errorf("open pipe for load shedding: %w", err)
 	}
 	t := &Track{in: in, out: out}
-	if t.poller, err = out.SyscallConn(); err != nil {
+	t.poller, err = out.SyscallConn()
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("poll pipe for load shedding: %w", err), t.Close())
 	}
 	return t, nil
