@@ -98,6 +98,14 @@ func (ad *admission) enter(ctx context.Context, req *enforce.Request, offered ti
 	return door.Enter(ctx, shed.KindOf(req), offered)
 }
 
+// enterAgain paces the next attempt of a request that waits for tokens, because thousands can wake together. It has
+// been admitted, so it queues with the settlements, which are never shed.
+func (ad *admission) enterAgain(ctx context.Context) {
+	if ad.gate != nil {
+		_ = ad.http.Enter(ctx, shed.Settlement, 0)
+	}
+}
+
 // decideInTurn is decideFor behind admission control.
 func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforce.Decision) error {
 	if err := a.admission.enter(ctx, &req, 0); err != nil {

@@ -2,31 +2,10 @@ package regional
 
 import (
 	"context"
-	"crypto/rand"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/waitqueue"
 )
-
-// claimStore is a store in which agents can agree on the order of their waits: see waitqueue.Caller.
-type claimStore interface {
-	Claim(ctx context.Context, name, holder string, age, life time.Duration) (left time.Duration, err error)
-}
-
-// claimTimeout bounds a call for a claim.
-const claimTimeout = 250 * time.Millisecond
-
-// claims are an agent's dealings with other agents about the order of waits.
-type claims struct {
-	store  claimStore // nil if the region's store has no claims
-	holder string     // this agent's name in a claim
-}
-
-func newClaims(store Store) *claims {
-	claiming, _ := store.(claimStore)
-	return &claims{store: claiming, holder: rand.Text()}
-}
 
 // waiter is the waitqueue.Caller of a goroutine.
 type waiter struct {
@@ -57,13 +36,7 @@ func (w *waiter) Now() time.Duration { return time.Since(w.agent.start) }
 func (w *waiter) Ask() (Decision, error) { return w.ask() }
 
 func (w *waiter) Claim(age, life time.Duration) (time.Duration, error) {
-	c := w.agent.claims
-	if c.store == nil {
-		return 0, nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), claimTimeout)
-	defer cancel()
-	return c.store.Claim(ctx, rules.Digest(w.name), c.holder, age, life)
+	return w.agent.claims.claim(w.name, age, life)
 }
 
 func (w *waiter) Sleep(pause time.Duration) error {
@@ -76,7 +49,7 @@ func (w *waiter) Await() error { return until(w, w.woken) }
 
 func (w *waiter) Wake() { w.woken <- struct{}{} }
 
-// Go starts a goroutine that ends within claimTimeout.
+// Go starts a goroutine that ends within twice claimTimeout.
 func (w *waiter) Go(look func()) {
 	if w.agent.claims.store != nil {
 		go look()

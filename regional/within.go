@@ -18,7 +18,12 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 	within, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
 	req.Waits = true
+	hasAsked := false
 	ask := func() (d enforce.Decision, err error) {
+		if hasAsked {
+			a.admission.enterAgain(within)
+		}
+		hasAsked = true
 		req.MaxDelay = maxDelay(within)
 		err = a.decideFor(ctx, req, &d)
 		return d, err

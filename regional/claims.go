@@ -1,0 +1,68 @@
+package regional
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// claimStore is a store in which agents can agree on the order of their waits: see waitqueue.Caller.
+type claimStore interface {
+	Claim(ctx context.Context, name, holder string, age, life time.Duration) (left time.Duration, err error)
+}
+
+const (
+	// claimTimeout bounds a call for a claim.
+	claimTimeout = 250 * time.Millisecond
+	// Each claim is a call of its own, so waits for thousands of keys would take all connections from the decisions.
+	// maxClaimCalls are sent at a time, and one beyond maxClaims is left out, which only changes the order of waits.
+	maxClaimCalls, maxClaims = 3, 64
+)
+
+var errManyClaims = errors.New("too many claims are under way")
+
+// claims are an agent's dealings with other agents about the order of waits.
+type claims struct {
+	store         claimStore // nil if the region's store has no claims
+	holder        string     // this agent's name in a claim
+	places, calls *semaphore.Weighted
+}
+
+func newClaims(store Store) *claims {
+	claiming, _ := store.(claimStore)
+	return &claims{
+		store:  claiming,
+		holder: rand.Text(),
+		places: semaphore.NewWeighted(maxClaims),
+		calls:  semaphore.NewWeighted(maxClaimCalls),
+	}
+}
+
+// claim is waitqueue.Caller.Claim.
+func (c *claims) claim(name string, age, life time.Duration) (time.Duration, error) {
+	if c.store == nil {
+		return 0, nil
+	}
+	if !c.places.TryAcquire(1) {
+		return 0, errManyClaims
+	}
+	defer c.places.Release(1)
+
+	came := time.Now()
+	queued, stop := context.WithTimeout(context.Background(), claimTimeout)
+	defer stop()
+	if c.calls.Acquire(queued, 1) != nil {
+		return 0, errManyClaims
+	}
+	defer c.calls.Release(1)
+
+	// The call has its whole timeout, because the store takes a missed one for a failure of its server.
+	ctx, cancel := context.WithTimeout(context.Background(), claimTimeout)
+	defer cancel()
+	return c.store.Claim(ctx, rules.Digest(name), c.holder, age+time.Since(came), life)
+}
