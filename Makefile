@@ -156,7 +156,7 @@ test-race: redis ## Check: run the tests of concurrent code with the race detect
 	@$(TEST_RACE) -run Concurrent $(call having,^func Test.*Concurrent,$(SEQUENTIAL:/...=))
 
 # The slow tests of these packages only compute, so CI runs them while others wait. The rest run in real time.
-VIRTUAL = $(call list,./sim ./sim/bench ./sim/model ./sim/mutants ./sim/report ./sim/internal/... \
+VIRTUAL = $(call list,./sim ./sim/bench ./sim/model ./sim/mutants ./sim/report ./sim/scenario ./sim/internal/... \
 	./coordinator/budget ./coordinator/planner)
 
 .PHONY: slow-virtual slow-real
