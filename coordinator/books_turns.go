@@ -32,12 +32,32 @@ func (t *term) turn(ctx context.Context, among budget.Set) (turned budget.Set, e
 	return turned, t.post(ctx, budget.Posting{Turn: turned})
 }
 
-// turnAll turns all shards that need it. An edit of the rules would otherwise do that in its own entry.
-func (t *term) turnAll(ctx context.Context) error {
-	for left := budget.All; ; {
+// maxPasses bounds turnAll, because some shards can be due all the time.
+const maxPasses = 3
+
+// turner is what turnAll needs of a term.
+type turner interface {
+	turn(ctx context.Context, among budget.Set) (budget.Set, error)
+	behind() budget.Set
+}
+
+// turnAll turns all shards that need it. An edit of the rules would otherwise do that in its own entry, and no session
+// is renewed meanwhile. Periods can end during a pass of several turns, so another pass follows it.
+func turnAll(ctx context.Context, t turner) error {
+	for range maxPasses {
+		if turns, err := turnEach(ctx, t); turns <= 1 || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// turnEach is one pass over the shards.
+func turnEach(ctx context.Context, t turner) (turns int, _ error) {
+	for left := budget.All; ; turns++ {
 		turned, err := t.turn(ctx, left)
 		if turned == 0 || err != nil {
-			return err
+			return turns, err
 		}
 		left = left&^turned | t.behind()
 	}
@@ -66,7 +86,7 @@ func (t *term) turnBehind(ctx context.Context) {
 func (t *term) edit(ctx context.Context, ops []ledger.Op) (ledger.Result, error) {
 	defer t.scheduleNow()
 	if slices.ContainsFunc(ops, setsRules) {
-		if err := t.turnAll(ctx); err != nil {
+		if err := turnAll(ctx, t); err != nil {
 			return ledger.Result{}, notApplied(err)
 		}
 	}
