@@ -73,8 +73,8 @@ var shareMutants = []Mutant{
 		Breaks: "An agent whose Redis is away serves the larger share of newer rules, which the coordinators do not count yet.",
 		Edits: []Edit{{
 			File: "regional/lease/ahead.go",
-			Old:  "if was, _, counted := a.before(key); counted {",
-			New:  "if was, _, counted := a.before(key); counted && a.Unknown {",
+			Old:  "a.prev.set.LimitOf(key); old != nil {",
+			New:  "a.prev.set.LimitOf(key); old != nil && a.Unknown {",
 		}},
 		Test: Test{"regional/enforce", "TestNewRulesCountWhileTheStoreIsAway"},
 	}, {
