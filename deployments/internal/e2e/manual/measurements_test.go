@@ -243,7 +243,11 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "sweep.txt")
 	whole := func(n float64) string { return grouped(fmt.Sprintf("%.0f", n)) }
 	worlds := whole(f.sum(`^sweep +(\d+) random worlds`))
-	p.says(t, "largest overshoot of %.0f tokens", f.sum(`^overshoot +(\S+) tokens`))
+	if overshoot := f.sum(`^overshoot +(\S+) tokens`); overshoot > 0 {
+		p.says(t, "largest overshoot of %.0f tokens", overshoot)
+	} else {
+		p.says(t, "No run exceeded the bound of a strict limit")
+	}
 	for _, m := range regexp.MustCompile(`(?m)^seed (\d+); see how`).FindAllStringSubmatch(f.text, -1) {
 		if kept, _ := filepath.Glob("../sim/testdata/*/" + m[1] + ".yaml"); len(kept) == 0 {
 			t.Errorf("%s has a broken promise for seed %s, and no scenario keeps it", f.path, m[1])
