@@ -128,6 +128,9 @@ func (h *Hunt) sweep(ctx context.Context, dir string, m Mutant) (Trace, error) {
 		return Trace{}, err
 	}
 	found, err := h.runHunter(ctx, mutated, 1, h.seeds, m.hunterFlags()...)
+	for err == nil && int(found.Seed) < h.seeds && h.isOpenBug(found.Seed) {
+		found, err = h.runHunter(ctx, mutated, found.Seed+1, h.seeds-int(found.Seed), m.hunterFlags()...)
+	}
 	if err != nil || found.Promise == "" {
 		return found, err
 	}
@@ -136,6 +139,12 @@ func (h *Hunt) sweep(ctx context.Context, dir string, m Mutant) (Trace, error) {
 		err = fmt.Errorf("the code without the bug breaks %s at seed %d as well: %s", sound.Promise, sound.Seed, sound.What)
 	}
 	return found, err
+}
+
+// isOpenBug reports whether a seed is known to fail without a mutant, so that it says nothing about one.
+func (h *Hunt) isOpenBug(seed uint64) bool {
+	_, err := os.Stat(filepath.Join(h.root, "sim", "testdata", "open", fmt.Sprintf("%d.yaml", seed)))
+	return err == nil
 }
 
 func (h *Hunt) runHunter(ctx context.Context, p program, first uint64, seeds int, flags ...string) (Trace, error) {

@@ -57,6 +57,7 @@ var stepMutants = []Mutant{
 			Old:  "net[i] = max(0, a.Cost)",
 			New:  "net[i] = 0 * a.Cost",
 		}},
+		Test: Test{"coordinator/budget", "TestDoubtWaivesOnlyTheDoubtfulRequest"},
 	}, {
 		Name:   "doubt-refunds-earlier-usage",
 		Breaks: "A call that a store has lost with its data is refunded, although it was never booked.",
