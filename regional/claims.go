@@ -19,9 +19,10 @@ type claimStore interface {
 const (
 	// claimTimeout bounds a call for a claim.
 	claimTimeout = 250 * time.Millisecond
-	// Each claim is a call of its own, so waits for thousands of keys would take all connections from the decisions.
-	// maxClaimCalls are sent at a time, and one beyond maxClaims is left out, which only changes the order of waits.
-	maxClaimCalls, maxClaims = 3, 64
+	// maxClaimCalls is how many claims are sent at a time. Each takes a connection, which decisions need too.
+	maxClaimCalls = 3
+	// maxClaims bounds those that are sent or queued. A further one is left out, which only changes the order of waits.
+	maxClaims = 64
 )
 
 var errManyClaims = errors.New("too many claims are under way")

@@ -86,7 +86,7 @@ func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached Set) (owing 
 		}
 		isOld := now-s.since >= StrayLife
 		if isOld && err == nil && net == nil {
-			err = ErrUnknown
+			err = ErrUnknown // its receipt may have expired
 		}
 
 		c.mu.Lock()

@@ -251,7 +251,10 @@ func (e *entry) report(now quota.Micros) quota.Usage {
 	u.Window = (now - e.since).Duration()
 	// If more was given back than admitted, the rest lowers the next report, as far as the bucket can hold it.
 	e.usage.Admitted = max(min(u.Admitted, 0), -u.Burst)
-	e.usage.Denied, e.usage.Largest, e.usage.Refused, e.usage.Undecided = 0, 0, 0, 0
+	e.usage.Denied = 0
+	e.usage.Largest = 0
+	e.usage.Refused = 0
+	e.usage.Undecided = 0
 	u.Admitted, u.GaveBack, e.usage.GaveBack = max(u.Admitted, 0), u.GaveBack || u.Admitted < 0, false
 	e.since, e.touched, e.dirty, e.reported = now, now, false, true
 	e.denying, e.denied = e.denied, false

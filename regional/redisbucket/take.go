@@ -151,7 +151,7 @@ func (s *Store) await(ctx context.Context, w *waiter, timeout, more time.Duratio
 
 // timeForBudgets returns how long a request with budgets may wait for the store, if its caller has a deadline. The rest
 // is for the way back, because a gateway that has given up would not serve what the customer is charged for. If
-// the server is already silent, the wait is hopeless, and leaves more: most of the time, if all are local-first.
+// the server is already silent, the wait is hopeless and ends sooner: after a quarter, if no budget is strict.
 func timeForBudgets(ctx context.Context, w *waiter, hopeless bool) (time.Duration, bool) {
 	if len(w.budgets) == 0 {
 		return 0, false

@@ -76,6 +76,10 @@ func (r *region) overdue() bool {
 	return lag > 0 && st.Now+lag >= min(st.Deadline, st.Trust)
 }
 
+// untilAdmitted is the least life of a tolerance for one cost. A full central bucket would otherwise end the tolerance
+// before it has seen that cost.
+const untilAdmitted = 1
+
 // excuseTwoEdits allows for a cost that an agent admits from memory, if its key is newer than the rules that the
 // region's store has confirmed, and that store is two edits behind. The ledger may then reserve no share for it.
 func (r *region) excuseTwoEdits(k quota.Key, cost quota.Tokens) {
@@ -90,7 +94,6 @@ func (r *region) excuseTwoEdits(k quota.Key, cost quota.Tokens) {
 		return
 	}
 	if _, old := configs[confirmed].Rules().LimitOf(k); old == nil {
-		const untilAdmitted = 1 // a full central bucket would end the tolerance before it has seen the cost
 		w.rates.Allow(tolerance.TwoEdits, k, cost, untilAdmitted)
 	}
 }

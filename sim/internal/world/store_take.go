@@ -150,7 +150,6 @@ func (t *take) audit() {
 			w.tolerances.Apply(tolerance.Policy, a.Key)
 		default:
 			if a.Standing.Whole && v.Level < 0 {
-				const untilAdmitted = 1 // a full central bucket would end the tolerance before it has seen the cost
 				w.rates.Allow(tolerance.Debt, a.Key, min(a.Cost-v.Uncharged, -v.Level), untilAdmitted)
 			}
 			w.rates.Admit(r.number, a.Key, a.Cost-v.Uncharged)
