@@ -20,6 +20,7 @@ var _ blocklist.Store = (*redisbucket.Store)(nil)
 type blocks struct {
 	*blocklist.List
 	store   blocklist.Store // nil if the region's store keeps no copy
+	timeout time.Duration   // of one sync in the background
 	log     *slog.Logger
 	sampler sampler
 }
@@ -31,7 +32,7 @@ func (a *Agent) newBlocks() *blocks {
 		Help: "Blocks that this agent knows, also some that have ended. An agent that differs from the others for long reaches neither the coordinators nor a Redis that has them.",
 	})
 	a.registry.MustRegister(count)
-	b := &blocks{log: a.log, List: blocklist.New(func(index *rules.Blocks, n int) {
+	b := &blocks{log: a.log, timeout: a.cfg.storeTimeout(), List: blocklist.New(func(index *rules.Blocks, n int) {
 		a.enforcer.SetBlocks(index)
 		count.Set(float64(n))
 	})}
@@ -68,7 +69,7 @@ func (b *blocks) watch(ctx context.Context) {
 		case <-b.Changed():
 		case <-tick.C:
 		}
-		once, cancel := context.WithTimeout(ctx, watchTimeout)
+		once, cancel := context.WithTimeout(ctx, b.timeout)
 		_ = b.sync(once) // the store logs that it is away
 		cancel()
 	}

@@ -218,13 +218,13 @@ func (c Config) redis() redisbucket.Config {
 	return redisbucket.Config{URL: c.Redis, Access: c.RedisAccess, PoolSize: c.RedisPoolSize, Durable: c.RedisDurable, Budget: c.RedisTimeout, WakeAfter: c.Timing.WakeAfter}
 }
 
-// storeTimeout bounds a call of the store that is no decision, 0 for the uplink's default. An embedded store compiles
-// all scripts in the first call, so on a busy machine a short timeout would keep the agent unready.
+// storeTimeout bounds a call of the store that is no decision. An embedded store answers nothing while it compiles
+// scripts, so on a busy machine a short timeout would keep the agent unready, or open the circuit breaker.
 func (c Config) storeTimeout() time.Duration {
 	if c.Redis == Embedded {
 		return time.Minute
 	}
-	return 0
+	return time.Second
 }
 
 // withDefaults sets empty fields to their defaults.

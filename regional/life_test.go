@@ -9,11 +9,13 @@ import (
 	"time"
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
+	"github.com/redis/go-redis/v9"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -279,6 +281,27 @@ func TestEmbeddedStore(t *testing.T) {
 	}
 	if !strings.Contains(a.log.String(), "embedded") {
 		t.Error("no warning about the embedded store")
+	}
+}
+
+// On a busy machine the embedded store needs seconds to compile a script, and all other calls wait for it.
+func TestABusyEmbeddedStoreIsNoOutage(t *testing.T) {
+	const busyForSeconds = `
+		local function now() return tonumber(redis.call("TIME")[1]) end
+		local began = now()
+		while now() < began + 6 do end
+		return 1`
+	c := startCoordinator(t, rulesDoc)
+	a := startAgent(t, Embedded, nil, c.addr)
+	a.ready(t)
+	addr := strings.TrimPrefix(a.embedded.Config(redisbucket.Config{}).URL, "redis://")
+	client := redis.NewClient(&redis.Options{Addr: addr, ReadTimeout: patience})
+	defer client.Close()
+	if err := client.Eval(t.Context(), busyForSeconds, nil).Err(); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(a.log.String(), "Redis does not answer") {
+		t.Error("the circuit breaker has opened")
 	}
 }
 

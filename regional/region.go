@@ -25,6 +25,8 @@ type region struct {
 	metrics  *metrics
 	log      *slog.Logger
 	start    time.Time // decisions count time from here
+	// timeout bounds one look at the store that no request waits for.
+	timeout time.Duration
 	// wake holds a token when the region wants to be watched now.
 	wake chan struct{}
 	// ready is closed when there are rules for the first time.
@@ -42,7 +44,7 @@ type region struct {
 func (a *Agent) newRegion() *region {
 	r := &region{
 		name: a.cfg.Region, store: a.store, enforcer: a.enforcer, metrics: a.metrics, log: a.log, start: a.start,
-		wake: make(chan struct{}, 1), ready: make(chan struct{}),
+		timeout: a.cfg.storeTimeout(), wake: make(chan struct{}, 1), ready: make(chan struct{}),
 	}
 	r.Region = agentloop.NewRegion(agentloop.RegionConfig{
 		Name: r.name, Agent: a.cfg.Agent, Store: r.store, Enforcer: r.enforcer,
@@ -70,8 +72,8 @@ func (a *Agent) newRegion() *region {
 	return r
 }
 
-// watchTimeout bounds one look at the store that no request waits for.
-const watchTimeout = time.Second
+// leaveTimeout bounds what a stopping agent still writes to the store.
+const leaveTimeout = 2 * time.Second
 
 // watch lets the region watch its store until ctx ends.
 func (r *region) watch(ctx context.Context) {
@@ -80,7 +82,7 @@ func (r *region) watch(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*watchTimeout)
+			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
 			r.Leave(last)
 			cancel()
 			if keys := r.enforcer.Owing(); keys > 0 {
@@ -96,7 +98,7 @@ func (r *region) watch(ctx context.Context) {
 
 // watchOnce does what is due, and returns when more is.
 func (r *region) watchOnce(ctx context.Context) time.Duration {
-	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	wait, err := r.Watch(ctx)
 	if err != nil {
