@@ -52,10 +52,19 @@ func describe(path string) (string, error) {
 		}
 		files = archive
 	}
-	if zones, _ := fs.Glob(files, "[AEP]*/*"); len(zones) == 0 { // Africa, Europe, Pacific and so on
+	if !hasZones(files) {
 		return "", errors.New(path + " has no files like America/Vancouver")
 	}
 	return version(files) + " in " + path, nil
+}
+
+// hasZones reports whether there is any zone. Each status of a node asks, so it lists folders only if it must.
+func hasZones(files fs.FS) bool {
+	if _, err := fs.Stat(files, "America/Vancouver"); err == nil {
+		return true
+	}
+	zones, _ := fs.Glob(files, "[AEP]*/*") // Africa, Europe, Pacific and so on
+	return len(zones) > 0
 }
 
 // version returns the release of the IANA database, from the first line of one of the files that name it.
