@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -100,10 +102,8 @@ func (r *roster) read(entries []string) {
 	agents := map[string]bool{r.agent: true}
 	var promises []int
 	for _, entry := range entries {
-		var agent string
-		var promise int
-		_, err := fmt.Sscanf(entry, entryFormat, &agent, &promise, new(int64))
-		if err != nil || agent == r.agent || r.unchanged[entry] >= goneAfter {
+		agent, promise, ok := parseEntry(entry)
+		if !ok || agent == r.agent || r.unchanged[entry] >= goneAfter {
 			r.obsolete = append(r.obsolete, entry)
 			continue
 		}
@@ -114,6 +114,22 @@ func (r *roster) read(entries []string) {
 		r.count = len(agents)
 	}
 	r.hasRoom = len(promises) == 0 || slices.Min(promises) >= len(agents)
+}
+
+// parseEntry reads the first two fields of entryFormat. Each beat reads all entries, for which fmt.Sscanf is slow.
+func parseEntry(entry string) (agent string, promise int, ok bool) {
+	quoted, err := strconv.QuotedPrefix(entry)
+	if err != nil {
+		return "", 0, false
+	}
+	agent, err = strconv.Unquote(quoted)
+	if err != nil {
+		return "", 0, false
+	}
+	numbers := strings.TrimPrefix(entry[len(quoted):], " ")
+	number, _, hasTime := strings.Cut(numbers, " ")
+	promise, err = strconv.Atoi(number)
+	return agent, promise, err == nil && hasTime
 }
 
 // hasGathered reports whether all agents have had the time to enter this incarnation's roster.
