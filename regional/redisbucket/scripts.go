@@ -103,18 +103,19 @@ func assemble(edit func(source string) string, parts ...string) *script {
 	s := &script{name: parts[len(parts)-1]}
 	// With a shebang, a server that is out of memory refuses a script before it runs, not in the
 	// middle. Without flags it also says that the script declares all its keys. It needs Redis 7.
-	s.source = "#!lua\n"
+	shebang := "#!lua"
 	if s.name == "config" || s.name == "trial" {
-		s.source = "#!lua flags=no-writes\n"
+		shebang = "#!lua flags=no-writes"
 	}
+	texts := []string{shebang}
 	for _, part := range parts {
 		text, err := files.ReadFile("scripts/" + part + ".lua")
 		if err != nil {
 			panic(err) // the name is misspelt
 		}
-		s.source += string(text) + "\n"
+		texts = append(texts, string(text))
 	}
-	s.source = edit(s.source)
+	s.source = edit(strings.Join(texts, "\n") + "\n")
 	sum := sha1.Sum([]byte(s.source)) //nolint:gosec // see the import
 	s.sha = hex.EncodeToString(sum[:])
 	return s
