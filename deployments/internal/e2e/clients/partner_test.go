@@ -65,7 +65,7 @@ func openTerminal(t *testing.T) terminal {
 
 	shell := exec.Command("bash", "-c", "exec bash -e 2>>shell.log")
 	shell.Dir = dir
-	shell.Env = []string{"PATH=" + strings.Join(path, ":"), "PYTHONPATH=" + library, "PYTHONDONTWRITEBYTECODE=1"}
+	shell.Env = []string{"PATH=" + strings.Join(path, ":"), "PYTHONPATH=" + library, harness.PythonCache}
 	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that its jobs end with it
 	in, err := shell.StdinPipe()
 	must(t, err)

@@ -29,11 +29,11 @@ descriptors:
 	overloaded := application(t, func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"status": 504, "reason": "overloaded"}`, http.StatusGatewayTimeout)
 	})
-	hook := exec.CommandContext(t.Context(), "python", "-B", harness.Testdata("litellm/hook.py"))
+	hook := exec.CommandContext(t.Context(), "python", harness.Testdata("litellm/hook.py"))
 	hook.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PYTHONPATH=litellm", "LITELLM_LOCAL_MODEL_COST_MAP=True",
 		"HTTP_PROXY=" + proxy, "OVERLOADED_URL=" + overloaded, "QUORATE_URL=" + c.Regions[0].URL,
-		"QUORATE_CLIENT_TOKEN=" + quoratetest.ClientToken + "\n", "QUORATE_COUNT_CALLS=user",
+		"QUORATE_CLIENT_TOKEN=" + quoratetest.ClientToken + "\n", "QUORATE_COUNT_CALLS=user", harness.PythonCache,
 	}
 	if out, err := hook.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
@@ -48,10 +48,10 @@ descriptors:
   - {key: user, value: paying, rate_limit: {unlimited: true}}
   - {key: user, value: blocked, rate_limit: {unit: minute, requests_per_unit: 0}}
 `)
-	server := exec.CommandContext(t.Context(), "python", "-B", harness.Testdata("litellm/preloaded.py"))
+	server := exec.CommandContext(t.Context(), "python", harness.Testdata("litellm/preloaded.py"))
 	server.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PYTHONPATH=litellm", "LITELLM_LOCAL_MODEL_COST_MAP=True",
-		"QUORATE_URL=" + c.Regions[0].URL, "QUORATE_CLIENT_TOKEN=" + quoratetest.ClientToken,
+		"QUORATE_URL=" + c.Regions[0].URL, "QUORATE_CLIENT_TOKEN=" + quoratetest.ClientToken, harness.PythonCache,
 	}
 	if out, err := server.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -19,6 +19,9 @@ var clusterCommands = []string{"./cmd/quorate-coordinator", "./cmd/quorate-agent
 // built has the binaries of the working tree. All packages share it, because Go links no binary that is up to date.
 var built = filepath.Join(root, "bin", "e2e")
 
+// PythonCache is the variable with which Python compiles each module once, and writes nothing beside the samples.
+var PythonCache = "PYTHONPYCACHEPREFIX=" + filepath.Join(root, ".cache", "pycache")
+
 var build = sync.OnceValue(func() error {
 	if err := os.MkdirAll(built, 0o750); err != nil {
 		return err

@@ -66,7 +66,7 @@ func TestSellingPlansDoesWhatItShows(t *testing.T) {
 
 	const install = "python3 -m venv venv && venv/bin/pip install fastapi uvicorn ./deployments/clients/python"
 	p = p.edited(t, install, `ln -s "$CLIENT_TOOLS/python" venv
-export PYTHONPATH='`+client+`' PYTHONDONTWRITEBYTECODE=1
+export PYTHONPATH='`+client+`' '`+harness.PythonCache+`'
 sed -i.page 's|http://localhost:[0-9]*|http://localhost:8080|; s|domain="api",|& timeout=60,|' app.py`)
 	const followed = `until curl -si 'localhost:8080/v1/check?domain=api&requests=pro&org=acme' | grep -q 'q=5000;'`
 	p = p.edited(t, "$ sleep 2;", "$ "+followed+"; do sleep 0.1; done;")
