@@ -9,15 +9,41 @@ from litellm.proxy._types import UserAPIKeyAuth
 QUESTION = {"litellm_call_id": "1", "max_tokens": 600, "messages": [{"role": "user", "content": "hello"}]}
 
 
-async def status(hook: quorate._PROXY_Quorate, user: str, tokens: int | None = None) -> int:
-    """Makes a call, which the model answers with so many tokens."""
+async def ask(hook: quorate._PROXY_Quorate, user: str) -> quorate.Refusal | None:
+    """Begins a call. If that is admitted, it holds its estimate."""
     try:
         await hook.async_pre_call_hook(UserAPIKeyAuth(user_id=user), None, QUESTION, "acompletion")
     except quorate.Refusal as refusal:
-        return refusal.status_code
-    if tokens is not None:
-        await hook.book(quorate.calls.get()["1"], tokens)
-    return 200
+        return refusal
+    return None
+
+
+async def status(hook: quorate._PROXY_Quorate, user: str) -> int:
+    refusal = await ask(hook, user)
+    return refusal.status_code if refusal else 200
+
+
+async def ask_after_refund(user: str) -> quorate.Refusal | None:
+    """Obeys `Retry-After: 1`, which a strict budget answers until it has reported a refund (docs/costs.md)."""
+    for _ in range(30):
+        refusal = await ask(quorate.hook, user)
+        if refusal is None or refusal.status_code != 429 or refusal.headers["Retry-After"] != "1":
+            return refusal
+        await asyncio.sleep(1)
+    raise AssertionError(f"{user} is still told to retry in a second")
+
+
+async def tokens_are_refunded_and_calls_are_not() -> None:
+    """Two estimates would not fit into the user's 1,000 tokens, and a fourth call not into the three calls."""
+    for call in range(3):
+        refusal = await ask_after_refund("ann")
+        assert refusal is None, (call, refusal.message)
+        await asyncio.sleep(0.2)  # the region reports the estimate while the model answers
+        await quorate.hook.book(quorate.calls.get()["1"], 10)
+    refusal = await ask_after_refund("ann")
+    assert refusal is not None, "a fourth call is admitted"
+    assert refusal.status_code == 429, refusal.message
+    assert int(refusal.headers["Retry-After"]) > 24 * 3600, refusal.message
 
 
 def hook_with(**variables: str) -> quorate._PROXY_Quorate:
@@ -46,9 +72,7 @@ def attachments_cost_a_flat_estimate() -> None:
 
 
 async def main() -> None:
-    # Three estimates would not fit into the user's 1,000 tokens, and a fourth call not into the three calls.
-    have = [await status(quorate.hook, "ann", 10) for _ in range(4)]
-    assert have == [200, 200, 200, 429], have
+    await tokens_are_refunded_and_calls_are_not()
     have = [await status(quorate.hook, "bob") for _ in range(2)]
     assert have == [200, 429], have
 
