@@ -113,11 +113,15 @@ func (c *Coordinator) LoseDisk() error {
 // Replace admits a node that has lost its disk in the place of the member that it was, as an operator
 // does. It returns an error if the node has taken part before.
 func (w *World) Replace(ctx context.Context, c *Coordinator) error {
-	if status, err := c.Status(ctx); err == nil && len(status.GetMembers()) > 0 {
+	status, err := w.awaitRaft(ctx, c)
+	if err != nil {
+		return err
+	}
+	if len(status.GetMembers()) > 0 {
 		return fmt.Errorf("%s is a %s with an empty data directory", c.Name, status.GetRole())
 	}
 	var lost string
-	err := w.await(ctx, "admit "+c.Name, func(ctx context.Context) error {
+	err = w.await(ctx, "admit "+c.Name, func(ctx context.Context) error {
 		leader, err := w.Leader(ctx)
 		if err != nil {
 			return err
@@ -144,4 +148,17 @@ func (w *World) Replace(ctx context.Context, c *Coordinator) error {
 		_, err = leader.Admin().RemoveNode(ctx, &quoratev1.RemoveNodeRequest{Member: lost})
 		return err
 	})
+}
+
+// awaitRaft returns the status of a node once its Raft runs. Until then, it lists the members in its settings.
+func (w *World) awaitRaft(ctx context.Context, c *Coordinator) (*quoratev1.NodeStatusResponse, error) {
+	var status *quoratev1.NodeStatusResponse
+	err := w.await(ctx, "the start of "+c.Name, func(ctx context.Context) (err error) {
+		status, err = c.Status(ctx)
+		if status.GetRole() == "starting" {
+			return errors.New("it is still starting")
+		}
+		return err
+	})
+	return status, err
 }

@@ -56,3 +56,39 @@ func TestDiskOfNobodyIsNotFilled(t *testing.T) {
 		t.Errorf("have %v, want %v", err, ErrOptions)
 	}
 }
+
+// A node without its disk keeps starting until another node answers it.
+func TestReplaceWaitsForANodeThatIsStarting(t *testing.T) {
+	t.Parallel()
+	w := start(t, Options{Regions: []RegionSpec{{Name: "eu"}}})
+	lost := w.coordinators[0]
+	others := w.coordinators[1:]
+	if err := w.Replace(t.Context(), lost); err == nil || !strings.Contains(err.Error(), "empty data directory") {
+		t.Fatalf("a member: have %v, want a refusal", err)
+	}
+
+	for _, c := range others {
+		c.Kill()
+	}
+	if err := lost.LoseDisk(); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the node is starting", func() bool {
+		status, err := lost.Status(t.Context())
+		return err == nil && status.GetRole() == "starting"
+	})
+	soon, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if err := w.Replace(soon, lost); !errors.Is(err, context.DeadlineExceeded) {
+		t.Fatalf("a node that is starting: have %v, want a wait until the deadline", err)
+	}
+
+	for _, c := range others {
+		if err := c.Restart(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Replace(t.Context(), lost); err != nil {
+		t.Fatal(err)
+	}
+}
