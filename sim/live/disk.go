@@ -150,7 +150,7 @@ func (w *World) Replace(ctx context.Context, c *Coordinator) error {
 	})
 }
 
-// awaitRaft returns the status of a node once its Raft runs. Until then, it lists the members in its settings.
+// awaitRaft returns the status of a node once its Raft runs. A starting node reports the members from its settings.
 func (w *World) awaitRaft(ctx context.Context, c *Coordinator) (*quoratev1.NodeStatusResponse, error) {
 	var status *quoratev1.NodeStatusResponse
 	err := w.await(ctx, "the start of "+c.Name, func(ctx context.Context) (err error) {
