@@ -377,9 +377,12 @@ $(GATEWAYS)/installed: | $(UV)
 test-litellm: $(LITELLM)/installed ## System tests: drive LiteLLM's proxy with the hook of deployments/litellm (installs 0.8 GB)
 	PATH=$(CURDIR)/$(LITELLM)/bin:$$PATH $(TEST) -tags gateways -run '^TestLiteLLM' $(E2E)/gateways
 
+# LiteLLM sets context variables in a finalizer, which can crash Python before 3.12 (CPython issue 148891).
 $(LITELLM)/installed: | $(UV)
+	@command -v micromamba >/dev/null || { echo "LiteLLM's Python comes from conda-forge, which needs micromamba."; exit 1; }
 	rm -rf $(LITELLM)
-	$(call venv,$(LITELLM),'litellm[proxy]==$(LITELLM:.cache/litellm-%=%)')
+	micromamba create -y -q -p $(CURDIR)/$(LITELLM) -c conda-forge python=3.12
+	$(UV) pip install -q --python $(LITELLM)/bin/python 'litellm[proxy]==$(LITELLM:.cache/litellm-%=%)'
 	@touch $@
 
 .PHONY: test-openapi test-clients
