@@ -3,6 +3,9 @@ package raftnode
 import (
 	"errors"
 	"io"
+	"regexp"
+	"runtime/pprof"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -72,6 +75,20 @@ func (p *peer) silence() {
 	p.wg.Wait()
 }
 
+// waitingLeader matches the stack of a leader's main loop that is blocked in its select.
+var waitingLeader = regexp.MustCompile(`\[select.*\ngithub\.com/hashicorp/raft\.\(\*Raft\)\.leaderLoop\(`)
+
+// leaderWaits reports whether the main loop of a leader waits for work. No call of raft tells that:
+// each is answered before the loop has checked once more that it still leads.
+func leaderWaits(t *testing.T) bool {
+	t.Helper()
+	var stacks strings.Builder
+	if err := pprof.Lookup("goroutine").WriteTo(&stacks, 2); err != nil {
+		t.Fatal(err)
+	}
+	return waitingLeader.MatchString(stacks.String())
+}
+
 // hashicorp/raft#695. Raft hands heartbeats to the transport's heartbeat handler,
 // beside its main loop, which goes on leading until something wakes it; what is
 // proposed then is written under the term that the heartbeat has just brought. A
@@ -125,6 +142,7 @@ func TestDeposedLeaderWritesNothingInTheNextTerm(t *testing.T) {
 			eventually(t, "n1 leads and has nothing to do", func() bool {
 				return n1.State() == raft.Leader && n1.Barrier(time.Second).Error() == nil
 			})
+			eventually(t, "the main loop of n1 waits", func() bool { return leaderWaits(t) })
 			led := n1.CurrentTerm()
 			before, _ := store.LastIndex()
 
