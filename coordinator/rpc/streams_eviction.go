@@ -6,9 +6,6 @@ const maxPolicy = 64
 // setEviction notes by which policy the agent of a stream says that its region's Redis may evict keys, "" for none.
 func (s *streams) setEviction(st *stream, policy string) {
 	policy = printable(policy[:min(len(policy), maxPolicy)])
-	if st.eviction == policy { // only the stream's own requests change it, one after the other
-		return
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st.eviction = policy

@@ -5,9 +5,6 @@ func (s *streams) setOverload(st *stream, bottleneck string) {
 	if bottleneck != "" && bottleneck != "redis" {
 		bottleneck = "agent"
 	}
-	if st.overload == bottleneck { // only the stream's own requests change it, one after the other
-		return
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st.overload = bottleneck

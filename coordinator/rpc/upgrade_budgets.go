@@ -11,9 +11,7 @@ import (
 
 // setObstacle notes what the agent of a stream says is in the way of budgets.
 func (s *streams) setObstacle(st *stream, text string) {
-	if text = printable(text); st.obstacle == text { // only the stream's own requests change it, one after the other
-		return
-	}
+	text = printable(text)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st.obstacle = text
