@@ -16,6 +16,7 @@ type Clerk struct {
 	mu       sync.Mutex
 	due      [paces]Set // lines that need a round, by how soon
 	wants    map[quota.Key]Want
+	totals   totals
 	refusals map[quota.Key]refusal
 	denials  denials
 	untold   untold
@@ -70,15 +71,6 @@ type Outcome struct {
 	Withheld bool
 }
 
-// refusal says that a need cannot be met for now.
-type refusal struct {
-	need  quota.Tokens
-	until quota.Micros
-	used  quota.Tokens // by the last hint; with less, as after a reset, it is over
-	// withheld says that an unreachable region holds what is needed.
-	withheld bool
-}
-
 const (
 	// maxWants bounds the wants of one round, and the refusals that are remembered.
 	maxWants = 4096
@@ -105,7 +97,7 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 	}
 	return &Clerk{
 		cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}, denials: denials{}, probes: probes{},
-		untold: untold{wants: map[quota.Key]Want{}}, memos: newMemos(),
+		untold: untold{wants: map[quota.Key]Want{}}, memos: newMemos(), totals: totals{},
 	}
 }
 
@@ -171,7 +163,7 @@ func (c *Clerk) Follow(now quota.Micros, asks []Ask, verdicts []Verdict, charged
 	for i := range asks {
 		all[i] = Outcome{Verdict: verdicts[i], Coming: c.follow(now, &asks[i], &verdicts[i], charged)}
 		all[i].NeedsMemory = c.memorize(now, &asks[i], &verdicts[i], charged)
-		if !verdicts[i].Fits && c.refused(now, &asks[i]) {
+		if !verdicts[i].Fits && c.refused(now, &asks[i], &verdicts[i]) {
 			all[i].Withheld = c.refusals[asks[i].Key].withheld
 		}
 	}
@@ -207,12 +199,9 @@ func (c *Clerk) follow(now quota.Micros, a *Ask, v *Verdict, charged bool) (comi
 		c.needSweep(now, line)
 	case charged && a.Cost != 0:
 		c.need(soon, line)
-	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a):
-		w := a.want()
-		w.Least = a.Need
-		w.Total = max(a.Need, a.Cost)
+	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a, v):
 		c.untold.note(a)
-		return c.want(atOnce, w)
+		return c.wantRoom(a, v)
 	case !v.Fits && c.denials.isNews(now, a):
 		c.untold.note(a)
 		c.want(soon, a.want())
@@ -251,11 +240,6 @@ func mayBeLeft(a *Ask, v *Verdict) bool {
 		return true
 	}
 	return a.Need <= v.Terms.Total(a.Limit)-v.Used
-}
-
-func (c *Clerk) refused(now quota.Micros, a *Ask) bool {
-	r, ok := c.refusals[a.Key]
-	return ok && now < r.until && a.Need >= r.need
 }
 
 // want adds a want to the next round, and reports whether it had room.

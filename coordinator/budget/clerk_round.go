@@ -71,6 +71,8 @@ type Round struct {
 	fresh Set
 	// doubts has the place in Doubts at which each doubt begins, by its first ask.
 	doubts map[*Ask]int
+	// totals are those of its wants.
+	totals totals
 }
 
 // Empty reports whether there is nothing to tell or to ask.
@@ -119,6 +121,8 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 	}
 	c.due = [paces]Set{bySweep: c.due[bySweep] &^ lines}
 	c.wants = map[quota.Key]Want{}
+	r.totals = c.totals
+	c.totals = totals{}
 	c.progress.sealed++
 	c.mu.Unlock()
 
@@ -208,7 +212,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *Respo
 		c.due[atOnce] |= Only(deferredLine)
 	}
 	c.outage.read(now, resp.Tables)
-	c.remember(now, r.Wants, resp)
+	c.remember(now, r, resp)
 	c.reconsider(resp.Answers)
 	c.due[atOnce] |= open | broke | resp.Again
 	c.due[soon] |= Set(c.outage.away.Load()) | c.strayLines() | c.untold.lines()
@@ -242,38 +246,4 @@ func (c *Clerk) hear(now quota.Micros, r *Round, resp *Response) {
 	}
 	c.untold.told(r.Wants, booked&r.fresh)
 	c.resolveDoubts(now, r, resp.Unbooked)
-}
-
-// remember notes which wants were refused.
-func (c *Clerk) remember(now quota.Micros, wants []Want, resp *Response) {
-	maps.DeleteFunc(c.refusals, func(_ quota.Key, r refusal) bool { return now >= r.until })
-	for _, k := range resp.Refused {
-		i, ok := slices.BinarySearchFunc(wants, k, func(w Want, k quota.Key) int { return cmp.Compare(w.Key, k) })
-		if ok && len(c.refusals) < maxWants {
-			c.refusals[k] = refusal{need: wants[i].Least, until: now + refusedFor}
-		}
-	}
-	for _, k := range resp.Withheld {
-		if r, ok := c.refusals[k]; ok {
-			r.withheld = true
-			c.refusals[k] = r
-		}
-	}
-}
-
-// reconsider drops the refusals of keys that have used less than they had.
-func (c *Clerk) reconsider(answers []Answer) {
-	for i := 0; i < len(answers) && len(c.refusals) > 0; i++ {
-		for _, h := range answers[i].Hints {
-			r, ok := c.refusals[h.Key]
-			switch {
-			case !ok:
-			case h.Used < r.used:
-				delete(c.refusals, h.Key)
-			default:
-				r.used = h.Used
-				c.refusals[h.Key] = r
-			}
-		}
-	}
 }
