@@ -169,6 +169,7 @@ func (c *Clerk) Prepare(now quota.Micros, asks []Ask) {
 	for i := range asks {
 		a := &asks[i]
 		a.Ticket = c.ticketFor(now, a)
+		a.MayLog = a.isPlainCheck() && c.cfg.Version() >= quota.FleetVersion
 		a.Aside = c.unackedUsage.unbooked(now, a)
 		if c.inFallback(All) {
 			a.Aside = add(a.Aside, c.outage.lines.lines[ShardOf(a.Key)].unbooked(now, a))

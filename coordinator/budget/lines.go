@@ -43,6 +43,8 @@ type entries struct {
 	refunds map[refundKey]quota.Tokens
 	// tickets are those of the writes that the entries include, sorted by series.
 	tickets []TicketSet
+	// predictions has the keys whose last change was a logged charge: see lines_logged.go.
+	predictions Predictions
 }
 
 type entry struct {
@@ -51,6 +53,9 @@ type entry struct {
 	chosen   quota.Tokens
 	at       quota.Micros // the last change
 	times
+	// logged is the sum of its logged charges, and isLogged says that it has had no others.
+	logged   quota.Tokens
+	isLogged bool
 }
 
 // unbookedAt returns what an entry counts against the allowance, which is 0 once it has been unchanged for expires.
@@ -93,8 +98,13 @@ const addedFor = 3600 * quota.Second
 // Take is Store.Take.
 func (ls *Lines) Take(now quota.Micros, asks []Ask) []Verdict {
 	verdicts, fit := ls.judge(now, asks, 1)
-	if fit {
-		ls.charge(now, asks, verdicts, (*Ask).needsTable)
+	if !fit {
+		return verdicts
+	}
+	isLogged := ls.mayLog(asks, verdicts)
+	ls.charge(now, asks, verdicts, (*Ask).needsTable)
+	for i := 0; isLogged && i < len(asks); i++ {
+		ls.lines[ShardOf(asks[i].Key)].noteLogged(now, &asks[i], &verdicts[i])
 	}
 	return verdicts
 }
@@ -233,12 +243,15 @@ func (es *entries) put(now quota.Micros, e Entry, expires quota.Micros) quota.To
 			es.byKey = map[quota.Key]entry{}
 		}
 		es.keys = append(es.keys, e.Key)
-		es.slots += slotsOf(e.Key)
 		old.made = e.Made
+	}
+	if !ok || old.isLogged {
+		es.slots += slotsOf(e.Key)
+		delete(es.predictions, e.Key)
 	}
 	was := old.unbookedAt(now, expires)
 	unbooked := max(0, add(was, e.Net))
-	next := entry{net: add(old.net, e.Net), unbooked: unbooked, chosen: old.chosen, at: now}
+	next := entry{net: add(old.net, e.Net), unbooked: unbooked, chosen: old.chosen, at: now, logged: old.logged}
 	if e.form().replaces(e, old.chosen, old.latest) {
 		next.chosen = e.Chosen
 	}
@@ -287,6 +300,7 @@ func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
 		if l.sealedID == 0 || a.To != l.sealedID {
 			continue
 		}
+		hints := l.deriveHints(a)
 		if a.Last != a.To {
 			*l = line{broke: a.Last, added: l.added}
 		} else if a.Replaces {
@@ -297,7 +311,7 @@ func (ls *Lines) Apply(now quota.Micros, answers []Answer) {
 		l.endBatch()
 		l.defaults = changed(l.defaults, a.Table.Defaults)
 		l.perKey = changed(l.perKey, a.Table.Exceptions)
-		l.storeHints(now, a.Hints)
+		l.storeHints(now, hints)
 		l.mark = a.Mark
 	}
 }
@@ -331,6 +345,7 @@ func (l *line) storeHints(now quota.Micros, hints []Hint) {
 	for _, h := range hints {
 		had := len(l.hints)
 		l.hints[h.Key] = hint{h, now}
+		delete(l.open.predictions, h.Key) // it was made from the previous hint
 		wasPowerOfTwo := had&(had-1) == 0
 		if len(l.hints) > had && wasPowerOfTwo {
 			maps.DeleteFunc(l.hints, func(_ quota.Key, h hint) bool { return h.isOver(now) })
@@ -369,6 +384,7 @@ func (ls *Lines) Clone() *Lines {
 			es.keys = slices.Clone(es.keys)
 			es.refunds = maps.Clone(es.refunds)
 			es.tickets = slices.Clone(es.tickets)
+			es.predictions = maps.Clone(es.predictions)
 		}
 	}
 	return &c

@@ -57,7 +57,8 @@ type Batch struct {
 	ID uint64
 	// Prev is the last booked batch that the line knows of, 0 in an empty store.
 	Prev uint64
-	// First is set on the first batch after a break (full resync). It asks for all hints again.
+	// First is set on the first batch after a break (full resync), or after the store has lost writes. It asks for all
+	// hints again.
 	First bool
 	// Entries has one entry per key for its charges, and one per key and request time for the refunds not netted against
 	// those.

@@ -1,10 +1,6 @@
 package budget
 
-import (
-	"math"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "github.com/quorate/quorate/coordinator/quota"
 
 // This file decides when a region needs a new hint because of usage elsewhere. Sending every booking to every region
 // would multiply the traffic, so small changes are skipped while a customer is far from the limit. Hints are queued for
@@ -76,6 +72,5 @@ func mattersElsewhere(b *Books, e Entry) bool {
 	if rate := a.capacity().Rate; !a.limit.InFixedWindows() && rate.Per > 0 {
 		usage += float64(rate.Tokens) * float64(b.now) / float64(rate.Per)
 	}
-	apart := max(1, float64(total)/hintSteps)
-	return math.Floor(usage/apart) != math.Floor((usage-float64(e.Net))/apart)
+	return hintStep(usage, total) != hintStep(usage-float64(e.Net), total)
 }

@@ -90,7 +90,10 @@ type Ask struct {
 	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
 	// Otherwise the key's hint, if it has one, caps the allowance.
 	LocalFirst bool
-	// Fallback is for the clerk. Stores ignore it.
+	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Clerk.Prepare sets it from
+	// cluster version 10 on. Stores may ignore it.
+	MayLog bool
+	// Fallback is for the clerk. A store reads only its WindowEnd, if it logs the ask.
 	Fallback Fallback
 
 	// isLateCost is true if Meter was set by Clerk.Prepare, so that the key is not really a meter's.
@@ -140,6 +143,8 @@ type Verdict struct {
 	Unready bool
 	// LocalFirst says that the ask is local-first, and that the line's hints are complete for it.
 	LocalFirst bool
+	// Logged says that the store has appended the charge to a log: see Ask.MayLog.
+	Logged bool
 	// Room is the headroom: Allowance less the unbooked usage. Late costs can take it below 0.
 	Allowance, Room quota.Tokens
 	// Used is the global usage as far as this region knows: the hint plus its own unbooked usage. With LocalFirst, the
