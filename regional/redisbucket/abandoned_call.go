@@ -46,10 +46,13 @@ type receipt struct {
 	admitted []string
 	// doubtful says that the server has no receipt, and may have lost it.
 	doubtful bool
+	// continuity is what has been found out since about the call's lines, by shard.
+	continuity map[int]*continuityCheck
 }
 
-// admits returns how many requests of a set the call has admitted. set is an index among the sets with budgets.
-func (r *receipt) admits(ctx context.Context, set int) (int, error) {
+// admits returns how many requests of a set the call has admitted. set is an index among the sets with budgets, and asks
+// are those of one of its requests.
+func (r *receipt) admits(ctx context.Context, set int, asks []budget.Ask) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.read {
@@ -59,7 +62,7 @@ func (r *receipt) admits(ctx context.Context, set int) (int, error) {
 	}
 	switch {
 	case r.doubtful:
-		return 0, budget.ErrUnknown
+		return 0, r.proveUnbooked(ctx, asks)
 	case len(r.admitted) == 0:
 		return 0, nil
 	case set >= len(r.admitted):
@@ -69,7 +72,7 @@ func (r *receipt) admits(ctx context.Context, set int) (int, error) {
 	if err != nil {
 		return 0, budget.ErrUnknown
 	}
-	return n, nil
+	return max(0, n), nil // a set that was not served has a negative number
 }
 
 func (r *receipt) fetch(ctx context.Context) error {
@@ -168,7 +171,7 @@ func (a *answer) charges(ctx context.Context, asks []budget.Ask) ([]quota.Tokens
 	verdicts := a.verdicts
 	switch {
 	case a.receipt != nil:
-		n, err := a.receipt.admits(ctx, a.set)
+		n, err := a.receipt.admits(ctx, a.set, asks)
 		if err != nil || a.place >= n {
 			return nil, err
 		}

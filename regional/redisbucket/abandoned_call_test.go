@@ -197,7 +197,7 @@ func TestACallThatComesAfterTheQuestionDoesNothing(t *testing.T) {
 
 	r := receipt{store: s, key: string(c.receipt), number: c.number, incarnation: st.Incarnation}
 	r.sentAt = time.Now()
-	if n, err := r.admits(t.Context(), 0); n != 0 || err != nil {
+	if n, err := r.admits(t.Context(), 0, []budget.Ask{spend("k#month", 1)}); n != 0 || err != nil {
 		t.Fatalf("have %d, %v", n, err)
 	}
 	if _, err := runInts(t.Context(), s.client.Load(), c.script(), c.args); err != nil {

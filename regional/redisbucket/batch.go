@@ -87,9 +87,11 @@ type group struct {
 	asks []bucket.Ask // a copy of the first request's; ignore Cost and Prefetch
 	// budgets is a copy of the first request's, with the earliest time of all. If there are any, all requests of the
 	// group have the same costs.
-	budgets []budget.Ask
-	waiters []*waiter
-	busy    bool // a request wants to prefetch tokens
+	budgets  []budget.Ask
+	waiters  []*waiter
+	identity uint64 // see Store.identity
+	isPlain  bool   // it goes to the script for plain checks
+	busy     bool   // a request wants to prefetch tokens
 	// prefetch is how much to prefetch from each bucket, empty for nothing.
 	prefetch []quota.Tokens
 }
@@ -176,6 +178,7 @@ func (s *Store) join(t *enforce.Take) (*waiter, error) {
 	g := l.open[id]
 	if g == nil || !g.fits(t) {
 		g = s.newGroup(to, t)
+		g.identity = id
 		l.queue = append(l.queue, g)
 		l.open[id] = g
 	}
@@ -210,6 +213,7 @@ func (s *Store) newWaiter(l *batchQueue, partition int, t *enforce.Take) *waiter
 func (s *Store) newGroup(to destination, t *enforce.Take) *group {
 	g := s.groups.Get().(*group)
 	g.destination = to
+	g.isPlain = false
 	g.asks = append(g.asks[:0], t.Asks...)
 	g.budgets = append(g.budgets[:0], t.Budgets...)
 	g.prefetch = g.prefetch[:0]

@@ -26,11 +26,22 @@ type flusher struct {
 	cmds       []redis.Cmder
 	// receipts is in the names of its receipts, and in no others. It is 0 when it needs new names.
 	receipts uint64
+	detours  detours
 }
 
-// flush serves groups in one round trip and answers all waiters. It returns how many it has sent, and whether no call
-// had a reply.
+// flush serves groups and answers all waiters. That takes one round trip, and a second for any detours. It returns how
+// many requests it has sent, and whether no call of the last round trip had a reply.
 func (f *flusher) flush(s *Store, groups []*group) (requests int, failed bool) {
+	f.route(s, groups)
+	requests, failed = f.roundTrip(s, groups, true)
+	if unserved := f.reroute(); len(unserved) > 0 {
+		_, failed = f.roundTrip(s, unserved, false)
+	}
+	return requests, failed
+}
+
+// roundTrip sends groups, and answers the waiters of those that are served. isFirst is false for a detour.
+func (f *flusher) roundTrip(s *Store, groups []*group, isFirst bool) (requests int, failed bool) {
 	ctx := context.Background() // the waiters have their own deadlines
 	f.sent = f.sent[:0]
 	f.partitions = f.partitions[:0]
@@ -50,7 +61,9 @@ func (f *flusher) flush(s *Store, groups []*group) (requests int, failed bool) {
 	if len(f.sent) == 0 {
 		return 0, false
 	}
-	s.metrics.takes.Add(float64(requests))
+	if isFirst {
+		s.metrics.takes.Add(float64(requests))
+	}
 	s.metrics.calls.Add(float64(len(f.sent)))
 	s.sendCalls(ctx, "take", f.partitions, f.cmds)
 	failed = !slices.ContainsFunc(f.cmds, hasReply)
@@ -130,8 +143,8 @@ func (c *call) deliver(cmd redis.Cmder) (lost bool) {
 	return r != nil
 }
 
-// divide puts groups into calls. Those of one partition keep their order, except that the groups without buckets have
-// calls of their own.
+// divide puts groups into calls. Those of one partition keep their order, except that plain groups and those without
+// buckets have calls of their own.
 func (f *flusher) divide(groups []*group) []*call {
 	n := 0
 	for _, g := range groups {
@@ -153,7 +166,7 @@ func (f *flusher) divide(groups []*group) []*call {
 // lastFor returns the last call of the kind that a group needs, nil for none.
 func lastFor(calls []*call, g *group) *call {
 	for _, c := range slices.Backward(calls) {
-		if c.partition == g.partition && c.groups[0].onlyBudgets() == g.onlyBudgets() {
+		if c.partition == g.partition && c.groups[0].onlyBudgets() == g.onlyBudgets() && c.isPlain() == g.isPlain {
 			return c
 		}
 	}

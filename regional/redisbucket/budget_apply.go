@@ -22,6 +22,7 @@ import (
 func (b *budgetStore) Apply(ctx context.Context, answers []budget.Answer) error {
 	var ahead, last, short []budget.Answer
 	for _, a := range answers {
+		a.Hints = b.neededHints(&a)
 		if itemsOf(&a) <= partItems {
 			short = append(short, a)
 			continue
@@ -119,7 +120,7 @@ func (b *budgetStore) applyCall(answers []budget.Answer, ends bool) lineCall {
 	for i := range answers {
 		items += itemsOf(&answers[i])
 	}
-	keys := make([]any, 0, 4*len(answers)+items)
+	keys := make([]any, 0, keysPerLine*len(answers)+items)
 	argv := make([]any, 0, 11*len(answers))
 	for i := range answers {
 		a := &answers[i]
@@ -211,9 +212,9 @@ func hintLife(h *budget.Hint) (life int64) {
 	return life
 }
 
-// addEntries is how many entries one call adds. Each has six arguments, and some hosted services refuse a command with
-// 4,000.
-const addEntries = 600
+// addEntries is how many entries one call adds. Each has seven arguments, and some hosted services refuse a command
+// with 4,000.
+const addEntries = 550
 
 // Add implements budget.Store. It charges the entries without checking allowances. A long batch is split, and each part
 // has its own idempotency key in Redis, so a retry adds no part twice.
@@ -222,12 +223,13 @@ func (b *budgetStore) Add(ctx context.Context, batch budget.Batch) (added bool, 
 	first := b.line(batch.Shard).head + ":added:" + strconv.FormatUint(batch.ID, 10)
 	var calls []lineCall
 	for entries := batch.Entries; len(calls) == 0 || len(entries) > 0; {
-		argv := appendEntries(nil, cutFirst(&entries, addEntries))
+		part := cutFirst(&entries, addEntries)
 		mark := first
 		if len(calls) > 0 {
 			mark += "." + strconv.Itoa(len(calls))
 		}
-		calls = append(calls, b.newCall(sc, batch.Shard, []any{mark}, argv))
+		keys := b.line(batch.Shard).appendHints([]any{mark}, part)
+		calls = append(calls, b.newCall(sc, batch.Shard, keys, appendEntries(nil, part)))
 	}
 	if err := b.send(ctx, sc, lengthy, calls); err != nil {
 		return false, err

@@ -148,7 +148,8 @@ func (b *budgetStore) move(ctx context.Context, incarnation string, names []stri
 			share = v.onClockOf(p, share)
 		}
 		argv := appendShare([]any{own, string(key), string(to.Key), exact(to.Chosen)}, share)
-		calls = append(calls, b.newCall(sc, shard, []any{b.markKey(shard), name, leased}, append(argv, region...)))
+		keys := []any{b.markKey(shard), name, leased, b.line(shard).hint(to.Key)}
+		calls = append(calls, b.newCall(sc, shard, keys, append(argv, region...)))
 	}
 	if err := b.send(ctx, sc, lengthy, calls); err != nil {
 		return false, err

@@ -3,6 +3,7 @@ package redisbucket
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -18,25 +19,42 @@ func (s *Store) Budgets() budget.Store { return s.budgets }
 // budgetStore implements budget.Store on Redis, so that all agents of a region share allowances and unbooked usage.
 // This file has what its operations have in common: the Redis keys of a line, sending script calls, and reporting
 // corrupt data. The package comment describes the stored data.
-type budgetStore struct{ s *Store }
+type budgetStore struct {
+	s *Store
+	// predictions has those of each line's batch, from Seal until its answer is applied.
+	predictions [budget.Shards]atomic.Pointer[batchPredictions]
+	lastCharges lastCharges
+}
+
+// keysPerLine is how many keys of a line each script gets: see budget_line.lua.
+const keysPerLine = 6
 
 // lineKeys are the Redis keys of a line. Its head is the hash with its batch ids and default allowances. Fields of type
 // any hold strings, converted once to save allocations in each call.
 type lineKeys struct {
-	state any    // the region's, or in a cluster the partition's
-	own   [4]any // the head, the two hashes of entries, the per-key allowances
+	state any // the region's, or in a cluster the partition's
+	own   [keysPerLine]any
 	head  string // begins all names of the line
 	hints keyName
 }
 
 func newLineKeys(state, head string, escaped bool) lineKeys {
 	return lineKeys{
-		state: state, head: head, own: [4]any{head, head + ":0", head + ":1", head + ":exceptions"},
+		state: state, head: head,
+		own:   [...]any{head, head + ":0", head + ":1", head + ":exceptions", head + ":log", head + ":view"},
 		hints: keyName{head: head + ":hint:", escaped: escaped},
 	}
 }
 
 func (l *lineKeys) hint(k quota.Key) string { return l.hints.of(k) }
+
+// appendHints appends the Redis keys of the entries' hints to the KEYS of a call.
+func (l *lineKeys) appendHints(keys []any, entries []budget.Entry) []any {
+	for _, e := range entries {
+		keys = append(keys, l.hint(e.Key))
+	}
+	return keys
+}
 
 func (b *budgetStore) line(shard int) *lineKeys { return &b.s.names().lines[shard] }
 
@@ -54,7 +72,7 @@ type lineCall struct {
 // newCall returns a call whose KEYS are the state, the keys of a line, and more.
 func (b *budgetStore) newCall(sc *script, shard int, more, argv []any) lineCall {
 	l := b.line(shard)
-	words := make([]any, 0, 8+len(more)+len(argv))
+	words := make([]any, 0, 4+keysPerLine+len(more)+len(argv))
 	words = append(words, "evalsha", sc.sha, 1+len(l.own)+len(more), l.state)
 	words = append(words, l.own[:]...)
 	words = append(words, more...)

@@ -68,6 +68,7 @@ type lineTwins struct {
 	ids     uint64
 	sealed  []budget.Batch  // all that were ever sealed
 	past    []budget.Answer // all that were ever applied
+	logged  *int            // counts the logged charges of all histories
 }
 
 // twinKeys are in two lines. The last one takes 16 slots.
@@ -85,8 +86,10 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 	}
 	t.Cleanup(func() { _ = s.Close() })
 	st := state(t, s)
+	logged := 0
 	rapid.Check(t, func(t *rapid.T) {
 		w := &lineTwins{t: t, real: s.budgets, now: twinsBegin, ids: math.MaxUint64, state: st, rates: newPrefix()}
+		w.logged = &logged
 		w.buckets = bucket.NewStore(minute)
 		w.buckets.Incarnate(w.now, st.Incarnation)
 		w.forget()
@@ -100,6 +103,9 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 		}
 		w.seal(twinLines, twinLines)
 	})
+	if canLog := cfg.ServerID == ""; canLog != (logged > 0) {
+		t.Errorf("%d charges were logged", logged)
+	}
 }
 
 // forget gives the lines new names, so that they are empty.
@@ -107,6 +113,7 @@ func (w *lineTwins) forget() {
 	for shard := range twinLines.Each() {
 		l := w.real.line(shard)
 		*l = newLineKeys(l.state.(string), l.state.(string)+newPrefix(), false)
+		w.real.predictions[shard].Store(nil)
 	}
 }
 
@@ -157,7 +164,9 @@ func (w *lineTwins) requestTime() quota.Micros {
 func (w *lineTwins) step() {
 	switch pick(w, "step",
 		"take", "take", "take", "together", "settle", "round", "round", "tick", "seal", "again", "add", "crowd",
-		"flush", "restart", "checks") {
+		"flush", "restart", "checks", "plain", "plain") {
+	case "plain":
+		w.plainChecks()
 	case "take":
 		w.take(w.request())
 	case "together":
@@ -278,7 +287,7 @@ func (w *lineTwins) request() []budget.Ask {
 		case "refund":
 			a.Cost = -a.Cost
 		}
-		asks[i] = a
+		asks[i] = w.perhapsPlain(a)
 	}
 	if w.real.s.cluster != nil { // a refund across partitions leaves an empty entry, which the reference does not have
 		shard := budget.ShardOf(asks[0].Key)
@@ -287,7 +296,7 @@ func (w *lineTwins) request() []budget.Ask {
 	return asks
 }
 
-// check draws the usual request, for which budget_take.lua has shortcuts. Its limit is a few requests above what the
+// check draws the usual request, for which the scripts have shortcuts. Its limit is a few requests above what the
 // key has used, so that a run crosses it.
 func (w *lineTwins) check() []budget.Ask {
 	cost := pick[quota.Tokens](w, "cost", 1, 2, 3)
@@ -298,13 +307,13 @@ func (w *lineTwins) check() []budget.Ask {
 	before, _ := w.ref.Judge(w.now, []budget.Ask{a})
 	left := quota.Tokens(rapid.IntRange(0, 20).Draw(w.t, "left"))
 	a.Limit = bounded(max(0, before[0].Used) + left)
-	return []budget.Ask{a}
+	return []budget.Ask{w.perhapsPlain(a)}
 }
 
 func (w *lineTwins) take(asks []budget.Ask) {
 	have, err := w.real.Take(context.Background(), asks)
 	w.must(err)
-	w.same("take", w.ref.Take(w.now, asks), have)
+	w.same("take", w.ref.Take(w.now, w.loggedAs(have, asks)), have)
 }
 
 // settle refunds a part of a charge that is sealed, and asks again.
@@ -341,8 +350,14 @@ func (w *lineTwins) together(request func() []budget.Ask) {
 	}
 	// The requests are concurrent, so a flush may serve them in any order.
 	f := new(flusher)
-	f.flush(s, groups)
-	for _, c := range f.sent {
+	for f.route(s, groups); len(groups) > 0; groups = f.reroute() {
+		f.roundTrip(s, groups, true)
+		w.compareCalls(f.sent)
+	}
+}
+
+func (w *lineTwins) compareCalls(calls []*call) {
+	for _, c := range calls {
 		for _, g := range c.groups {
 			for _, waiter := range g.waiters {
 				w.compare(waiter)
@@ -363,7 +378,7 @@ func (w *lineTwins) rate(beside quota.Key) bucket.Ask {
 func (w *lineTwins) compare(waiter *waiter) {
 	w.must(waiter.err)
 	t := of(w.state, waiter.asks...)
-	t.Budgets = waiter.budgets
+	t.Budgets = w.loggedAs(waiter.verdicts, waiter.budgets)
 	want, err := t.In(w.buckets, &w.ref, w.now, w.now)
 	w.must(err)
 	have := waiter.result(waiter.asks)

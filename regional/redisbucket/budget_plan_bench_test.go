@@ -68,12 +68,17 @@ type planRegion struct {
 	flusher  flusher
 	customer func() uint64
 	tickets  uint64
+	// used is what the leader has booked in the period that ends at periodEnd.
+	used      map[quota.Key]quota.Tokens
+	periodEnd quota.Micros
 }
 
 // newPlanRegion returns a region in which every second customer has a hint.
 func newPlanRegion(b *testing.B, load planLoad) *planRegion {
 	r := &planRegion{planLoad: load, b: b, store: openAt(b, shared.URL(), nil)}
 	r.state = state(b, r.store)
+	r.used = map[quota.Key]quota.Tokens{}
+	r.periodEnd = quota.Micros(time.Now().UnixMicro()) + day
 	rng := rand.New(rand.NewPCG(1, 1))
 	r.customer = func() uint64 { return rng.Uint64N(planCustomers) }
 	if load.skewed {
@@ -86,6 +91,9 @@ func newPlanRegion(b *testing.B, load planLoad) *planRegion {
 		batch.Entries = append(batch.Entries, budget.Entry{Key: k})
 	}
 	r.answer(batches)
+	r.serve() // the first batch after a break gets all its hints
+	r.answer(sealAll(b, r.store.budgets))
+	r.flusher = flusher{}
 	return r
 }
 
@@ -104,6 +112,8 @@ func (r *planRegion) serve() {
 		a.Most = planLimit
 		a.LocalFirst = !r.strict
 		a.Made = quota.Micros(time.Now().UnixMicro())
+		a.MayLog = !r.strict && !r.reserves
+		a.Fallback.WindowEnd = r.periodEnd
 		r.call(customers, a)
 		if r.reserves {
 			a.Cost = -quota.Token
@@ -134,6 +144,7 @@ func (r *planRegion) call(customers []uint64, a budget.Ask) {
 		g := lastGroup[customer]
 		if g == nil || !g.fits(&t) {
 			g = r.store.newGroup(r.store.destinationOf(&t), &t)
+			g.identity = customer
 			lastGroup[customer] = g
 			groups = append(groups, g)
 		}
@@ -154,8 +165,10 @@ func (r *planRegion) answer(batches []budget.Batch) {
 			a.Last = 2 // a break, which brings the table
 			a.Table.Defaults = []budget.Allowance{{Name: "c", Tokens: planLimit / 30}}
 		}
-		for j := range a.Hints {
-			a.Hints[j].Terms = r.terms
+		lasts := r.periodEnd - a.Mark.At
+		for j, e := range batches[i].Entries {
+			r.used[e.Key] += e.Net
+			a.Hints[j] = budget.Hint{Key: e.Key, Used: r.used[e.Key], Lasts: lasts, Next: lasts, Terms: r.terms}
 		}
 	}
 	repeat(r.b, func() error { return r.store.budgets.Apply(r.b.Context(), answers) })

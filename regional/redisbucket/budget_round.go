@@ -56,7 +56,7 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 }
 
 func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64) lineCall {
-	more := make([]any, 0, 4*len(shards))
+	more := make([]any, 0, keysPerLine*len(shards))
 	forced := make([]byte, len(shards))
 	for i, shard := range shards {
 		forced[i] = '0'
@@ -81,16 +81,25 @@ type listing struct {
 	store       *budgetStore
 	read, count int
 	seen        map[quota.Key]bool // a key is numbered again when its entry could not be read
+	// fields has the field of each of Entries, and log is the charge log.
+	fields []entryField
+	log    string
 	// lacksEntry says that an entry could not be read, and mayLackTickets the same of a field that may hold tickets.
 	lacksEntry, mayLackTickets bool
 	// allowsTickets is false if the data has schema version 1, which has no tickets (layout.go).
 	allowsTickets bool
 }
 
+// entryField is where a hash has an entry. Its name is the entry's key, or a budget.LateKey.
+type entryField struct {
+	name   quota.Key
+	number int
+}
+
 // readSealed reads one batch in the reply of budget_seal.lua.
 func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) {
 	words, _ := reply.([]any)
-	if len(words) != 10 {
+	if len(words) != 11 {
 		return nil, false
 	}
 	line, _ := words[0].(int64)
@@ -114,7 +123,8 @@ func (b *budgetStore) readSealed(shards []int, reply any) (l *listing, ok bool) 
 	mark, _ := words[6].(string)
 	l.Mark = parseHintMark(mark)
 	l.allowsTickets = words[7] != "1"
-	l.add(words[8], words[9])
+	l.log, _ = words[8].(string)
+	l.add(words[9], words[10])
 	return l, true
 }
 
@@ -139,6 +149,7 @@ func (l *listing) add(keysReply, entriesReply any) {
 		case !l.seen[e.Key]:
 			l.seen[e.Key] = true
 			l.Entries = append(l.Entries, e.Listed())
+			l.fields = append(l.fields, entryField{name: e.Key, number: l.read + i + 1})
 		}
 	}
 	l.read += len(keys)

@@ -61,9 +61,10 @@ func (l *listing) addTickets(field, text string) {
 
 // finish returns the batch that was read. Amounts and tickets must be booked together or not at all: an amount without
 // its ticket would be billed again from the agent's copy, and a ticket without its refund would lose that. So a damaged
-// batch that may have tickets is reported as empty, and the copies take its place.
+// batch that may have tickets is reported as empty, and the copies take its place. So is one with a damaged log.
 func (l *listing) finish() budget.Batch {
-	if l.mayLackTickets || l.lacksEntry && len(l.Tickets) > 0 {
+	isLogReadable := l.mergeLog()
+	if !isLogReadable || l.mayLackTickets || l.lacksEntry && len(l.Tickets) > 0 {
 		l.Entries = nil
 		l.Tickets = nil
 	}
@@ -78,7 +79,7 @@ func (b *budgetStore) Flush(ctx context.Context, flushes []budget.Flush) (positi
 	calls := make([]lineCall, len(flushes))
 	for i, f := range flushes {
 		argv := []any{f.Position, string(appendTicketsField(nil, f.Ticket.Series)), f.Ticket.Number}
-		calls[i] = b.newCall(sc, f.Shard, nil, appendEntries(argv, f.Entries))
+		calls[i] = b.newCall(sc, f.Shard, b.line(f.Shard).appendHints(nil, f.Entries), appendEntries(argv, f.Entries))
 	}
 	if err := b.send(ctx, sc, lengthy, calls); err != nil {
 		return nil, err

@@ -70,7 +70,9 @@ func TestAServerThatReturnsFromASnapshotIsNotTrusted(t *testing.T) {
 			if err := errors.Join(r.Kill(), r.Restart(true)); err != nil {
 				t.Fatal(err)
 			}
-			if net, err := chargedBy(t, lost); !errors.Is(err, budget.ErrUnknown) {
+			state(t, s)
+			net, err := lost.Strays[0].Charged(t.Context())
+			if !errors.Is(err, budget.ErrUnknown) && !errors.Is(err, budget.ErrPending) {
 				t.Errorf("a call whose receipt is lost has charged %v, %v; want a doubt", net, err)
 			}
 

@@ -31,6 +31,7 @@ func (c *clustered) connected(ctx context.Context, cn *redis.Conn) error {
 	if _, _, err := c.identifyNode(ctx, cn, true, nil); err != nil {
 		return fmt.Errorf("identify redis node: %w", err)
 	}
+	c.s.flagLostWrites(ctx, cn)
 	return nil
 }
 

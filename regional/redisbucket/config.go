@@ -256,6 +256,6 @@ func open(cfg Config, edit func(source string) string) (*Store, error) {
 	for i := range s.queues {
 		s.queues[i].open = make(map[uint64]*group)
 	}
-	s.budgets = &budgetStore{s}
+	s.budgets = &budgetStore{s: s}
 	return s, nil
 }

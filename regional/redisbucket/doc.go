@@ -67,29 +67,36 @@
 //	                        exceptions: how many there are; default:<class>: an allowance
 //	                        mark: "at class class ", the budget.Mark of the last answer
 //	                        answered: the incarnation and the server's run_id at the last answer
+//	                        serial: the number of the open batch; brokeAt: the time of the latest break
+//	                        lostWrites: 1 until the next batch, see lost_writes.go
 //	<line>:0, <line>:1      hashes of entries. <key>: "net unbooked chosen at"; #1, #2...: the keys in the
 //	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
 //	                        version 7 on, " requestTime first latest netted" follows. A refund can have an entry
 //	                        under budget.LateKey. "#r<start> <key>" is what such refunds free in the period with
 //	                        that start, and #refunds says that there are such fields. "#t<series>" has the
-//	                        numbers of a series' tickets (budget.Ticket), and is numbered like a key
+//	                        numbers of a series' tickets (budget.Ticket), and is numbered like a key. #log is
+//	                        the charge log of a sealed batch
+//	<line>:log              string: the charge log of the open batch, see budget_log.go
+//	<line>:view             string: a cache of the line for plain checks, see plain_view.lua
 //	<line>:exceptions       sorted set: the keys with an allowance of their own, which is the score
 //	<line>:hint:<key>       string with a lifetime: "era used lasts next at". It counts in its era only.
 //	                        A customer's terms follow as " own limit burst balance anchor", and " start end"
-//	                        if their period is not the rule's; then it lives for years
+//	                        if their period is not the rule's; then it lives for years. A key with logged
+//	                        charges has a running total here instead: see budget_total.lua
 //	<line>:added:<id>       string with a lifetime: when Add has added this batch
 //	<prefix>call:<id>:...   string with a lifetime: the receipt of a call that has charged budgets,
 //	                        see abandoned_call.go
 //	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each
 //	                        partition: see budget_carry_over.go
 //
-// The scripts need no right that those of buckets do not. So turns replace RENAME, numbered fields
-// HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
+// Only the charge log needs rights that buckets do not, and it is optional. So turns replace RENAME, numbered
+// fields HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
 // deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
 //
 // The script that takes rates judges a request's budgets before it charges anything (budget_take.lua). A call reads
 // each line and each entry once, and equal requests cost it as much as one. It returns hints as they are stored
-// (budget_hint.go). A line whose exceptions were evicted begins anew after its next batch.
+// (budget_hint.go). A line whose exceptions were evicted begins anew after its next batch. Plain checks of
+// local-first budgets have a faster script (plain_call.lua), and are billed from a log (budget_log.go).
 //
 // # Sentinels
 //

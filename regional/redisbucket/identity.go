@@ -98,6 +98,9 @@ func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error 
 		s.log.Info("new incarnation of the regional store", "incarnation", id, "before", reply[2], "run_id", sv.run, "replid", sv.replid)
 	}
 	s.replacedOldData(reply)
+	if fresh {
+		s.flagLostWrites(ctx, cn)
+	}
 	if s.rollback.needed.Load() {
 		mark, err := runInts(ctx, cn, s.scripts.rollbackCheck, s.rollbackCheckWords(0))
 		if err != nil {

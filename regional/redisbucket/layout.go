@@ -18,9 +18,9 @@ import (
 // correct. Every script compares the number before it writes anything. So from the moment that a
 // later release raises it, these agents leave the data alone, and decide as they do without Redis.
 //
-// Layout 2 adds tickets to the lines of budgets, for cluster version 10. An older agent would report a batch without
-// its tickets, and the copies would then be billed too. So a script raises the number in the same call in which it
-// writes a ticket, and no replica or snapshot has one without the other. Data of layout 1 is valid in layout 2.
+// Layout 2 adds tickets and charge logs to the lines of budgets, for cluster version 10. An older agent would report a
+// batch without them, so the copies would be billed too, and the log not at all. A script raises the number before it
+// writes either, so no replica or snapshot has one without the other. Data of layout 1 is valid in layout 2.
 //
 // Release 271c4cd is older than layout 1. Its state names no region, and its records are hashes. Its
 // configuration is kept. Its incarnation ends, as if the server had lost the buckets.

@@ -61,11 +61,12 @@ func (s *Store) noteLeftBehind(ctx context.Context, cn *redis.Conn) {
 	if holder := cn.HGet(ctx, s.names().state, "cluster").Val(); holder != "" && !s.owner.expects(holder) {
 		return // they are another cluster's
 	}
-	var counts []*redis.StringCmd
+	var counts, logs []*redis.StringCmd
 	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error { // a hash without entries is missing, which is an error
 		for shard := range budget.Shards {
 			head := s.budgets.line(shard).head
 			counts = append(counts, p.HGet(ctx, head+":0", "#count"), p.HGet(ctx, head+":1", "#count"))
+			logs = append(logs, p.Get(ctx, head+":log"), p.HGet(ctx, head+":0", "#log"), p.HGet(ctx, head+":1", "#log"))
 		}
 		return nil
 	})
@@ -73,6 +74,9 @@ func (s *Store) noteLeftBehind(ctx context.Context, cn *redis.Conn) {
 	for _, count := range counts {
 		n, _ := count.Int()
 		entries += n
+	}
+	for _, log := range logs {
+		entries += min(1, len(log.Val())) // at least
 	}
 	s.noteDropped(entries)
 }

@@ -13,8 +13,8 @@ import (
 var errRights = errors.New("the redis user has too few rights")
 
 // ACL returns the command that creates a user with exactly the rights that a store with this prefix
-// needs. In a cluster run it on every node. A database other than 0 needs +select, too. +scan is needed only
-// once, when the cluster gets budgets, so a store does not insist on it.
+// needs. In a cluster run it on every node. A database other than 0 needs +select, too. A store does not insist on the
+// last three: +scan is needed only once, when the cluster gets budgets, and +mget and +append only save CPU.
 func ACL(user, prefix string, inCluster bool) string {
 	line := "ACL SETUSER " + user + " on >PASSWORD resetchannels resetkeys ~" + prefix + "* -@all"
 	for _, p := range probes(prefix, inCluster) {
@@ -22,7 +22,7 @@ func ACL(user, prefix string, inCluster bool) string {
 			line += " " + p.right
 		}
 	}
-	return line + " +scan"
+	return line + " +scan +mget +append"
 }
 
 // nodeRight is the only right that a store does without: see rollback_detector.go.

@@ -213,14 +213,17 @@ const (
 	verdictHasCredit
 )
 
-// answerBudgets reads a group's budget verdicts, and gives each waiting request its own. admitted is how many requests,
-// counted from the first, were admitted.
-func (c *call) answerBudgets(r *takeReply, g *group, admitted int) {
+// newVerdicts returns the memory for the budget verdicts of all the group's requests, which the waiters keep.
+func (g *group) newVerdicts() []budget.Verdict {
+	return make([]budget.Verdict, len(g.budgets)*len(g.waiters))
+}
+
+// answerBudgets gives each waiting request its budget verdicts. all is from newVerdicts, and begins with those of the
+// first request. admitted is how many requests, counted from the first, were admitted.
+func (g *group) answerBudgets(all []budget.Verdict, admitted int) {
 	n := len(g.budgets)
-	all := make([]budget.Verdict, n*len(g.waiters)) // the waiters keep them
 	for i := range g.budgets {
 		a := &g.budgets[i]
-		all[i] = c.readVerdict(r, a)
 		for index := 1; index < len(g.waiters); index++ {
 			all[index*n+i] = repeated(all[i], a, index, admitted)
 		}
@@ -270,6 +273,7 @@ func repeated(v budget.Verdict, a *budget.Ask, index, admitted int) budget.Verdi
 		more := a.Cost * quota.Tokens(min(index, admitted-1))
 		v.Room -= more
 		v.Used = min(v.Used+more, quota.MaxTokens)
+		v.Logged = v.Logged && index < admitted
 		v.Fits = index < admitted || a.Need <= v.Spendable(a.Limit)
 	}
 	return v

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// call is one call of take.lua or take_budgets.lua, for groups with the same destination. Its memory is
+// call is one call of a script for takes, for groups with the same destination. Its memory is
 // used again, so that composing it allocates next to nothing.
 type call struct {
 	destination
@@ -23,6 +23,7 @@ type call struct {
 	receipt word
 	stamp   stamp
 	budgets callBudgets
+	plain   plainCall
 
 	shares []share
 	words  []word // the keys of the buckets, then the sets, then the shares
@@ -30,7 +31,7 @@ type call struct {
 
 	// The words of a reply with budgets, by their type.
 	numbers []int64
-	hints   []string
+	texts   []string
 }
 
 // target is where a call goes: the server, or a partition of a cluster.
@@ -117,6 +118,10 @@ func (c *call) script() *script {
 	switch sc := &c.store.scripts; {
 	case c.budgetAsks == 0:
 		return sc.take
+	case c.isPlain() && c.buckets == 0:
+		return sc.takePlainBudgets
+	case c.isPlain():
+		return sc.takePlain
 	case c.buckets == 0:
 		return sc.takeBudgets
 	default:
@@ -124,21 +129,32 @@ func (c *call) script() *script {
 	}
 }
 
+func (c *call) isPlain() bool { return c.groups[0].isPlain }
+
+// keyCount returns the length of KEYS, while the arguments end with it.
+func (c *call) keyCount() int {
+	const beforeKeys = 3 // the command, the script, the number of keys
+	return len(c.args) - beforeKeys
+}
+
 // compose writes the arguments of the call.
 func (c *call) compose(s *Store) {
-	const beforeKeys = 3 // the command, the script, the number of keys
 	c.store = s
+	if c.isPlain() {
+		c.composePlain()
+		return
+	}
 	most := 2*c.buckets + len(c.groups) // if each bucket has a share of its own
 	c.words = slices.Grow(c.words[:0], most)[:most]
 
 	c.args = append(c.args[:0], "evalsha", &c.script().sha, nil, &c.to.state)
 	c.appendBucketKeys()
-	receiptIndex := len(c.args) - beforeKeys + 1
+	receiptIndex := c.keyCount() + 1
 	if c.budgetAsks > 0 {
 		c.budgets.collect(c.groups)
 		c.args = c.budgets.appendKeys(append(c.args, &c.receipt), s.names())
 	}
-	c.args[2] = len(c.args) - beforeKeys
+	c.args[2] = c.keyCount()
 
 	beforeArgv := len(c.args)
 	if c.groups[0].onlyBudgets() {
@@ -260,6 +276,7 @@ func (c *call) fail(err error, r *receipt) {
 
 // notify wakes the waiters. Those whose callers have given up get their rates back.
 func (c *call) notify() {
+	c.store.budgets.lastCharges.note(c)
 	for _, g := range c.groups {
 		for _, w := range g.waiters {
 			if left := w.over.Swap(true); left {

@@ -107,13 +107,13 @@ func (c *call) read(cmd redis.Cmder) ([]int64, error) {
 	}
 	words, err := cmd.(values).Result()
 	c.numbers = c.numbers[:0]
-	c.hints = c.hints[:0]
+	c.texts = c.texts[:0]
 	for _, w := range words {
 		switch w := w.(type) {
 		case int64:
 			c.numbers = append(c.numbers, w)
 		case string:
-			c.hints = append(c.hints, w)
+			c.texts = append(c.texts, w)
 		}
 	}
 	return c.numbers, err
@@ -121,9 +121,12 @@ func (c *call) read(cmd redis.Cmder) ([]int64, error) {
 
 // answer decodes the reply and wakes all waiting requests. If the reply is malformed, it wakes none and returns false.
 func (c *call) answer(numbers []int64) bool {
+	if c.isPlain() {
+		return c.answerPlain(numbers)
+	}
 	r := takeReply{numbers: numbers}
 	if last := len(numbers) - 1; c.budgetAsks > 0 && last >= 0 {
-		r = takeReply{numbers: numbers[:last], hints: c.hints, clock: quota.Micros(numbers[last])}
+		r = takeReply{numbers: numbers[:last], hints: c.texts, clock: quota.Micros(numbers[last])}
 	}
 	r.expect(r.next() == 1)
 	now := r.micros()
@@ -159,7 +162,11 @@ func (c *call) answerSet(r *takeReply, g *group, now quota.Micros, left []bucket
 			w.answer = answer{now: now, start: left, place: i, n: admitted}
 		}
 		if len(g.budgets) > 0 { // then this is its only run
-			c.answerBudgets(r, g, admitted)
+			verdicts := g.newVerdicts()
+			for i := range g.budgets {
+				verdicts[i] = c.readVerdict(r, &g.budgets[i])
+			}
+			g.answerBudgets(verdicts, admitted)
 		}
 		if to < len(g.waiters) {
 			left = charged(left, g.waiters[from].asks, admitted)

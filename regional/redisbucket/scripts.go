@@ -20,8 +20,10 @@ type scripts struct {
 	charge, apply, tidy                                 *script
 	incarnate, state, renew, drop, adopt, config, first *script
 	budgetSeal, budgetPage, budgetApply, budgetAdd      *script
-	budgetFlush                                         *script
+	budgetFlush, budgetProgress                         *script
 	budgetMark, budgetMove, rollbackCheck, trial, owner *script
+	// These are takeBoth and takeBudgets for plain checks.
+	takePlain, takePlainBudgets *script
 	// In a cluster only; state is read by part there.
 	part, seal, version *script
 	all                 []*script
@@ -35,9 +37,10 @@ const (
 	takeParts    = "region refill no_budgets " + servingParts
 	// chargeParts are the files that charge and refund budgets. refund.lua is for rates only.
 	// The frozen one changes nothing for a cluster of the newest version.
-	chargeParts = "budget_line budget_entry frozen_v6_entry"
+	chargeParts = "budget_line budget_total budget_entry frozen_v6_entry"
 	// budgetParts check and charge the budgets of a call. They need chargeParts.
 	budgetParts = "budget_hint budget_refund budget_take"
+	plainParts  = "budget_total plain_call plain_view plain_budget"
 )
 
 // build assembles the scripts. edit is applied to every source: the embedded server cannot read a
@@ -58,6 +61,8 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.take = one(node, place, takeParts)
 	sc.takeBoth = one(node, place, "region refill", chargeParts, budgetParts, servingParts)
 	sc.takeBudgets = one("layout now", chargeParts, budgetParts, "take_budgets")
+	sc.takePlain = one(node, place, "region refill", plainParts, "plain_bucket take_plain")
+	sc.takePlainBudgets = one("layout now", plainParts, "take_plain_budgets")
 	sc.refund = one(node, place, "region", "refill", bucketParts, "refund")
 	sc.receipt = one("layout", node, "receipt")
 	sc.charge = one(node, place, "region", "refill", bucketParts, "charge")
@@ -75,9 +80,10 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 	sc.first = one("layout", node, here, "first")
 	sc.budgetSeal = one("layout", "budget_line", "budget_list", "budget_seal")
 	sc.budgetPage = one("layout", "budget_line", "budget_list", "budget_page")
-	sc.budgetApply = one("layout", "budget_line", "budget_apply")
+	sc.budgetApply = one("layout", "budget_line", "budget_total", "budget_apply")
 	sc.budgetAdd = one("layout", chargeParts, "budget_open", "budget_add")
 	sc.budgetFlush = one("layout", chargeParts, "budget_open", "budget_flush")
+	sc.budgetProgress = one("layout", "budget_progress")
 	sc.budgetMark = one("layout", "budget_mark")
 	sc.budgetMove = one(node, place, "region", "refill", bucketParts, chargeParts, "budget_open", "budget_move")
 	if inCluster {
@@ -90,7 +96,7 @@ func build(inCluster bool, edit func(source string) string) (sc scripts) {
 
 // calledBy returns the script of a call: that of a take or a refund, and otherwise usual.
 func (sc *scripts) calledBy(words []any, usual *script) *script {
-	for _, s := range []*script{sc.take, sc.takeBoth, sc.takeBudgets, sc.refund} {
+	for _, s := range []*script{sc.take, sc.takeBoth, sc.takeBudgets, sc.takePlain, sc.takePlainBudgets, sc.refund} {
 		if words[1] == &s.sha || words[1] == s.sha {
 			return s
 		}

@@ -10,8 +10,8 @@
 --   latest       the time of the newest one
 --   netted       the latest request time among the refunds included in net
 --
--- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call, int, INTEGER, MAX)
--- and budget_line.lua (add, requireLayout2).
+-- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call, int, INTEGER, MAX),
+-- budget_line.lua (add, delete, requireLayout2) and budget_total.lua (retract).
 local FOUR = INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER .. ' ' .. INTEGER
 local ENTRY = FOUR .. ' ' .. FOUR -- net unbooked chosen at requestTime first latest netted
 
@@ -44,6 +44,14 @@ local function newEntry(key, text)
   return entry
 end
 
+-- Copies the open usage of a running total into an empty entry, so that a refund finds its charge. If the entry is then
+-- changed, writeOpen retracts that usage from the log. From then on the entry counts, and the total's copy is ignored.
+local function adoptLogged(entry, total, hint)
+  entry.logged, entry.hint = total.open, hint
+  entry.net, entry.unbooked, entry.chosen, entry.at = total.open, total.open, total.chosen, total.openAt
+  entry.requestTime, entry.first, entry.latest = total.first, total.first, total.latest
+end
+
 -- Returns the open entry of a key. It is read from Redis once per call.
 local function entryOf(line, key)
   line.entries = line.entries or {}
@@ -64,6 +72,7 @@ end
 -- Counts a new entry in its line, and returns its number. Slots bound the size of a batch: an entry takes one for each
 -- 64 bytes of its key, rounded up.
 local function takeSlot(line, key)
+  if line.slots == 0 then delete(KEYS[line.k + VIEW]) end -- which may say that the line has no entries
   line.count = line.count + 1
   line.slots = line.slots + (#key <= 64 and 1 or ceil(#key / 64))
   return line.count
@@ -80,6 +89,8 @@ local function put(line, entry, cost, chosen, requestTime, latest, now, expires)
   if not entry.at then
     entry.number = takeSlot(line, entry.key)
     entry.requestTime = requestTime
+  elseif entry.logged and not entry.number then
+    entry.number = takeSlot(line, entry.key)
   end
   if entry.chosen == 0 or latest > 0 and latest >= entry.latest then entry.chosen = chosen end
   if requestTime < entry.requestTime then entry.requestTime = requestTime end
@@ -149,6 +160,7 @@ local function writeOpen(line)
     else
       call('HSET', line.open, entry.key, text)
     end
+    if entry.logged then retract(KEYS[line.k + LOG], entry.hint, entry.logged) end
     entry = entry.changedBefore
   end
 end

@@ -2,7 +2,7 @@
 --
 -- The line's position, the id of its latest batch, is a fencing token: nothing is written unless it is the expected
 -- one. Otherwise a delayed call could run after the books have charged the agent's copy, and bill the usage twice.
--- KEYS: the region's state, the four keys of the line.
+-- KEYS: the region's state, the six keys of the line, the hint of each entry.
 -- ARGV: the expected position, the field and the number of the ticket, then the entries as chargeListed reads them.
 -- Reply: {the line's position, or '0' if it has no table; 1 if the line was corrupt and reset}.
 --

@@ -1,15 +1,18 @@
 -- Shared functions by which the budget scripts read and validate a line, and reset a corrupt one. budget.Lines is the
--- reference implementation, and doc.go lists the stored fields. A line is four consecutive KEYS:
+-- reference implementation, and doc.go lists the stored fields. A line is six consecutive KEYS:
 --
 --   k         its head, a hash with batch ids and default allowances
 --   k+1, k+2  two hashes of entries, one open and one sealed; sealing swaps their roles
 --   k+3       a sorted set of per-key allowances, which stored names call exceptions
+--   k+4       the charge log of the open batch (budget_log.go)
+--   k+5       its view, a cache for plain checks (plain_view.lua)
 --
 -- In the head, 'turn' (0 or 1) says which hash is open, 'sealed' is the id of the unanswered batch, and 'last' that of
--- the last booked one. '0' is no batch, and a line whose 'last' is '0' has no table yet.
+-- the last booked one. '0' is no batch, and a line whose 'last' is '0' has no table yet. 'serial' numbers the open
+-- batch, and grows by one with each seal.
 --
--- KEYS[1] is the region's state. Names from prepended files: prelude.lua (call, MAX, LAYOUT_2) and layout.lua or
--- region.lua (layout).
+-- KEYS[1] is the region's state. Names from prepended files: prelude.lua (call, MAX, LAYOUT_2, LINE_KEYS) and
+-- layout.lua or region.lua (layout).
 local CHUNK = 2000 -- so many values are unpacked at once; Lua refuses 8000
 
 -- a + b, clamped to the range from -MAX to MAX.
@@ -84,7 +87,7 @@ local function mayBeOutdated(head)
 end
 
 local function deleteLine(k)
-  for i = k, k + 3 do delete(KEYS[i]) end
+  for i = k, k + LINE_KEYS - 1 do delete(KEYS[i]) end
 end
 
 -- Returns read(k, ...), which must write nothing. If the line at KEYS[k] is corrupt, it is deleted with its unbooked

@@ -1,6 +1,6 @@
 -- Reads a further page of a batch that was too large for the reply of budget_seal.lua. Paging keeps each call short, so
 -- that requests do not wait. A sealed batch never changes, so its pages are consistent.
--- KEYS: the region's state, the four keys of the line.
+-- KEYS: the region's state, the six keys of the line.
 -- ARGV: the id of the batch, the numbers of the first and the last entry.
 -- Reply: {keys, entries}; {} if the batch has been answered meanwhile.
 --

@@ -11,7 +11,7 @@
 -- voided the receipt, the call does nothing: see abandoned_call.go.
 --
 -- These keys and arguments come after those of the other script:
--- KEYS: the receipt; then for each line its four keys, and the hints of its budgets.
+-- KEYS: the receipt; then for each line its six keys, and the hints of its budgets.
 -- ARGV: the number of the call, the TTL of a receipt in milliseconds, the fields of the default allowances, the keys of
 --   the budgets, and the plan. The plan is one JSON array, which costs Redis less than separate arguments:
 --   - the index of the other script's last argument, the index of the receipt in KEYS, the number of defaults;
@@ -44,8 +44,8 @@
 -- Amounts are micro-tokens, and times other than the TTL microseconds. Names from prepended files: prelude.lua (call,
 -- int), region.lua or now.lua (now), budget_line.lua (readLine, entryHashes, hasLostAllowances, mayBeOutdated, add,
 -- amount), budget_entry.lua (newEntry, readUnbooked, unbookedAt, putText, expand, isRefund, charge, writeOpen,
--- writeTickets, FOUR), budget_hint.lua (readHint, minHeadroom, headroomUpTo) and budget_refund.lua (refundedOf,
--- refundCreditOf, noteRefund, writeRefunds).
+-- writeTickets, adoptLogged, FOUR), budget_total.lua (totalIn), budget_hint.lua (readHint, minHeadroom, headroomUpTo)
+-- and budget_refund.lua (refundedOf, refundCreditOf, noteRefund, writeRefunds).
 local plan = cjson.decode(ARGV[#ARGV])
 local lastSet, receipt = plan[1], plan[2]
 if redis.pcall('GET', KEYS[receipt]) == 'void' then return { 0 } end
@@ -54,24 +54,39 @@ local judgeBudgets, chargeBudgets, saveBudgets
 do
   local FITS, LINE_FULL, NO_TABLE, ENTRY_LOST, LINE_LOST, LOCAL_FIRST, HAS_CREDIT = 1, 2, 4, 8, 16, 32, 64
   local MAX_OPEN, MAX_OPEN_KNOWN = 16384, 65536 -- as in package budget
-  local MARK = 6 -- its index in line.head; the defaults follow it
+  local MARK, SERIAL = 6, 7 -- their indexes in line.head; the defaults follow them
   local KEYS, ARGV, unpack, find, tryCall = KEYS, ARGV, unpack, string.find, redis.pcall -- locals are faster
   local firstDefault = lastSet + 3
   local lastDefault = firstDefault + plan[3] - 1
   local budgets, lines = {}, {}
 
+  -- Takes a budget's hint from the value of its Redis key, if that is a running total. The logged usage stands in for
+  -- the entries that the key lacks.
+  local function useTotal(budget, hintKey, value, era)
+    local total = totalIn(value, era, budget.line.head[SERIAL], budget.line.sealed)
+    if not total then return end
+    budget.hint = era .. ' ' .. format(FOUR, total.used, total.lasts, total.falls, total.at) .. total.terms
+    if total.sealed > 0 and not budget.sealedAt then
+      budget.sealedUsage, budget.sealedAt = total.sealed, total.sealedAt
+    end
+    if total.open > 0 and not budget.entry then
+      budget.entry = newEntry(budget.key, false)
+      adoptLogged(budget.entry, total, hintKey)
+    end
+  end
+
   -- Reads the line at KEYS[k], and its budgets with the keys ARGV[from..to]. A budget has an entry if the key has an
   -- open one.
   local function read(k, from, to)
-    local head = call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', 'last', 'mark',
+    local head = call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', 'last', 'mark', 'serial',
       unpack(ARGV, firstDefault, lastDefault))
     local batch, era, perKeyCount, last = head[2], head[3] or '0', head[4], head[5]
-    for i = MARK + 1, #head do head[i] = amount(head[i]) end
+    for i = SERIAL + 1, #head do head[i] = amount(head[i]) end
     local openKey, sealedKey = entryHashes(k, head[1])
     local open = call('HMGET', openKey, '#count', '#places', '#refunds', unpack(ARGV, from, to))
     local sealed = batch and batch ~= '0' and call('HMGET', sealedKey, '#refunds', unpack(ARGV, from, to))
     local line = {
-      key = KEYS[k], open = openKey, sealed = sealed and sealedKey, head = head, ready = last and last ~= '0',
+      k = k, open = openKey, sealed = sealed and sealedKey, head = head, ready = last and last ~= '0',
       count = amount(open[1]), slots = amount(open[2]), changed = false,
     }
     if open[3] or sealed and sealed[1] then line.hasRefunds = true end
@@ -88,8 +103,11 @@ do
         local score = call('ZADD', KEYS[k + 3], 'XX', 'INCR', '0', key) -- ZSCORE, without the right to it
         if score then budget.perKeyAllowance = amount(score) else onDefault = true end
       end
-      local hint = tryCall('GET', KEYS[k + 3 + i])
-      if hint and not hint.err and find(hint, era .. ' ', 1, true) == 1 then budget.hint = hint end
+      local hintKey = KEYS[k + LINE_KEYS + i - 1]
+      local hint = tryCall('GET', hintKey)
+      if hint and not hint.err then
+        if find(hint, era .. ' ', 1, true) == 1 then budget.hint = hint else useTotal(budget, hintKey, hint, era) end
+      end
       budgets[from + i - 1 - lastDefault] = budget -- its key has that index among the keys
     end
     if onDefault and hasLostAllowances(k, int(amount(perKeyCount))) then line.ready = false end
@@ -101,7 +119,7 @@ do
   for i = 1, plan[4] do
     local default, cost, need, cap, chosen, expires, limit, unflushed, settles, class = unpack(plan, p + 1, p + 10)
     allTerms[i] = {
-      default = MARK + default, cost = cost, need = need, cap = cap, chosen = chosen, expires = expires,
+      default = SERIAL + default, cost = cost, need = need, cap = cap, chosen = chosen, expires = expires,
       limit = limit, unflushed = unflushed, settles = settles == 1, periodStart = plan[p + 11],
       refundWaits = plan[p + 12] == 1, hasTickets = plan[p + 13] == 1,
       inMark = class >= 0 and ' ' .. int(class) .. ' ', -- as a line's mark has the class
@@ -117,7 +135,7 @@ do
     p = p + 1
     local n = plan[p]
     lines[i] = readLine(read, k, a + 1, a + n)
-    k = k + 4 + n
+    k = k + LINE_KEYS + n
     a = a + n
   end
 
@@ -144,7 +162,7 @@ do
     local budget, terms = ask.budget, ask.terms
     local line, entry, cost, need = budget.line, budget.entry, terms.cost, terms.need
     local allowance = line.ready and (budget.perKeyAllowance or line.head[terms.default]) or 0
-    local risksRefund = cost < 0 and not terms.hasTickets and mayBeOutdated(line.key)
+    local risksRefund = cost < 0 and not terms.hasTickets and mayBeOutdated(KEYS[line.k])
     local flags = line.ready and not risksRefund and 0 or NO_TABLE
     if line.lost then flags = flags + LINE_LOST end
     if budget.lost then flags = flags + ENTRY_LOST end
@@ -170,8 +188,8 @@ do
     if mark and find(mark, terms.inMark, 1, true) then
       flags = flags + LOCAL_FIRST
       -- Most customers are far from their limit, so a cheap lower bound of their headroom is enough.
-      headroom = need > 0 and credit == 0 and minHeadroom(budget.hint, terms.limit) - unbooked
-      if not headroom or headroom < needed or headroom < needed * n then -- n is 0 after a denial
+      headroom = credit == 0 and minHeadroom(budget.hint, terms.limit) - unbooked
+      if not headroom or headroom <= 0 or headroom < needed or headroom < needed * n then -- n can be 0
         credit = refundCreditOf(budget, terms, credit)
         headroom = headroomUpTo(terms.limit, budget, terms, unbooked, credit, 0)
       end
@@ -278,7 +296,9 @@ do
       if cost > terms.cost then outcomes[#outcomes] = '?' end -- a receipt must not say that this refund was made
       if n > 0 and cost ~= 0 then
         if terms.hasTickets then
-          ticketWrites[#ticketWrites + 1] = { budget.line, ask.tickets[1], table.concat(ask.tickets, ' ', 2, n + 1) }
+          local numbers = n == 1 and ask.tickets[2] or table.concat(ask.tickets, ' ', 2, n + 1)
+          local w = #ticketWrites
+          ticketWrites[w + 1], ticketWrites[w + 2], ticketWrites[w + 3] = budget.line, ask.tickets[1], numbers
         end
         change = change + enter(ask, cost * n) - cost * (n - 1)
         if earlierChanges then earlierChanges[budget] = change end
@@ -309,7 +329,7 @@ do
       writeOpen(lines[i])
       if lines[i].refunds then writeRefunds(lines[i]) end
     end
-    for i = 1, #ticketWrites do writeTickets(unpack(ticketWrites[i])) end
+    for w = 1, #ticketWrites, 3 do writeTickets(ticketWrites[w], ticketWrites[w + 1], ticketWrites[w + 2]) end
     call('SET', KEYS[receipt], table.concat(outcomes, ' '), 'PX', ARGV[lastSet + 2])
   end
 end

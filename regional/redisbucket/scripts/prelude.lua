@@ -11,6 +11,9 @@ local misplaced = false -- a function in a cluster: see place.lua
 local LAYOUT, LAYOUT_2 = '1', '2'
 local function refuse(layout) return redis.error_reply('LAYOUT ' .. layout) end
 
+-- Where a line of budgets has its charge log and its view among its keys, and how many it has: see budget_line.lua.
+local LOG, VIEW, LINE_KEYS = 4, 5, 6
+
 -- The only clock. Read it once in each script: it goes on while the script runs.
 local function clock()
   local t = redis.call('TIME')

@@ -1,0 +1,171 @@
+package redisbucket
+
+import (
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Redis is the part of a region that is hardest to scale, so plain checks (budget.Ask.MayLog) move their bookkeeping to
+// the agent. They are decided by a running total, and billed from a charge log:
+//
+//	Take    updates the key's running total, and appends an item to its line's log (plain_budget.lua)
+//	Seal    hands the log over as one string, which this file sums into the entries of the batch
+//	Apply   skips each hint that the running total will derive by itself (budget.Prediction)
+//
+// So a round costs Redis almost nothing per key. All other charges update entries. If a key with logged usage gets one
+// of those, its entry takes that usage over, and an item with a negative cost retracts it from the log. Nothing is
+// billed from a running total, so losing one changes no invoice.
+
+// logItem is one item of a charge log. Its fields are stored in this order: see LOG_ITEM in budget_total.lua.
+type logItem struct {
+	// cost is 0 or less in a retraction, which has no other field but the key.
+	cost, chosen quota.Tokens
+	requestTime  quota.Micros
+	// entriesBefore is how many numbered fields the hash of entries had, so that a batch keeps the order of its charges.
+	entriesBefore int
+	prediction    budget.Prediction
+	// key is stored as the Redis key of its hint.
+	key quota.Key
+}
+
+// usualItemBytes estimates the size of a stored item.
+const usualItemBytes = 110
+
+func (p *packedReader) logItem(hints keyName, shard int) logItem {
+	item := logItem{cost: p.tokens(), chosen: p.tokens(), requestTime: p.micros(), entriesBefore: int(p.number())}
+	item.prediction = budget.Prediction{Used: p.tokens(), Lasts: p.micros(), Limit: p.tokens(), Terms: p.terms()}
+	name := p.text()
+	item.key = hints.key(name)
+	isInLine := strings.HasPrefix(name, hints.head) && budget.ShardOf(item.key) == shard
+	isValid := item.cost <= 0 || item.chosen >= 0 && item.requestTime > 0
+	if !isInLine || !isValid {
+		p.fail()
+	}
+	return item
+}
+
+// logSum is a charge log, summed by key.
+type logSum struct {
+	// entries are in the order of their first items, and entriesBefore has that field of these items.
+	entries       []budget.Entry
+	entriesBefore []int
+	indexOf       map[quota.Key]int
+	predictions   budget.Predictions
+}
+
+// sumLog reads the charge log of a line. ok is false if it is corrupt.
+func sumLog(log string, hints keyName, shard int) (sum logSum, ok bool) {
+	items := len(log)/usualItemBytes + 1
+	sum = logSum{
+		entries: make([]budget.Entry, 0, items), entriesBefore: make([]int, 0, items),
+		indexOf: make(map[quota.Key]int, items), predictions: make(budget.Predictions, items),
+	}
+	p := packedReader{rest: log}
+	for p.rest != "" {
+		sum.add(p.logItem(hints, shard))
+	}
+	return sum, !p.isCorrupt
+}
+
+func (s *logSum) add(item logItem) {
+	i, isKnown := s.indexOf[item.key]
+	isRetraction := item.cost <= 0
+	if !isKnown && isRetraction { // Redis has lost the items that it retracts
+		return
+	}
+	if !isKnown {
+		i = len(s.entries)
+		s.indexOf[item.key] = i
+		s.entries = append(s.entries, budget.Entry{Key: item.key, Made: item.requestTime})
+		s.entriesBefore = append(s.entriesBefore, item.entriesBefore)
+	}
+	e := &s.entries[i]
+	e.Net = max(0, bounded(e.Net+item.cost))
+	if isRetraction {
+		delete(s.predictions, item.key)
+		return
+	}
+	if e.Chosen == 0 || item.requestTime >= e.Latest {
+		e.Chosen = item.chosen
+	}
+	e.Made = min(e.Made, item.requestTime)
+	e.Latest = max(e.Latest, item.requestTime)
+	s.predictions[item.key] = item.prediction
+}
+
+// mergedWith returns the entries of the log and of the hash, in the order of their first charges.
+func (s *logSum) mergedWith(stored []budget.Entry, fields []entryField) []budget.Entry {
+	if len(stored) == 0 {
+		return s.entries
+	}
+	for i, field := range fields {
+		if j, isLogged := s.indexOf[field.name]; isLogged {
+			s.entries[j] = withLogged(stored[i], s.entries[j])
+			delete(s.predictions, field.name)
+		}
+	}
+	all := make([]budget.Entry, 0, len(s.entries)+len(stored))
+	next := 0 // in s.entries
+	for i, field := range fields {
+		for ; next < len(s.entries) && s.entriesBefore[next] < field.number; next++ {
+			all = append(all, s.entries[next])
+		}
+		if _, isLogged := s.indexOf[field.name]; !isLogged {
+			all = append(all, stored[i])
+		}
+	}
+	return append(all, s.entries[next:]...)
+}
+
+// withLogged adds to a stored entry what it has not taken over from the log. That is nothing, unless Redis has lost the
+// key's running total.
+func withLogged(stored, logged budget.Entry) budget.Entry {
+	if logged.Net == 0 {
+		return stored
+	}
+	stored.Net = bounded(stored.Net + logged.Net)
+	if stored.Made != 0 {
+		stored.Made = min(stored.Made, logged.Made)
+		stored.Latest = max(stored.Latest, logged.Latest)
+	}
+	return stored
+}
+
+// batchPredictions are the predictions in the log of one sealed batch.
+type batchPredictions struct {
+	batch uint64
+	budget.Predictions
+}
+
+// mergeLog adds the charge log to the batch, and keeps its predictions for Apply. It returns false if the log is corrupt.
+func (l *listing) mergeLog() (ok bool) {
+	kept := &l.store.predictions[l.Shard]
+	kept.Store(nil)
+	if l.log == "" {
+		return true
+	}
+	line := l.store.line(l.Shard)
+	sum, ok := sumLog(l.log, line.hints, l.Shard)
+	if !ok {
+		l.store.noteLost(quota.Key(line.head), "a charge log in Redis cannot be read: its batch is discarded", l.Shard)
+		return false
+	}
+	l.Entries = sum.mergedWith(l.Entries, l.fields)
+	if hasLostHints := l.First; !hasLostHints {
+		kept.Store(&batchPredictions{l.ID, sum.predictions})
+	}
+	return true
+}
+
+// neededHints returns the hints of an answer that Redis cannot derive.
+func (b *budgetStore) neededHints(a *budget.Answer) []budget.Hint {
+	kept := &b.predictions[a.Shard]
+	p := kept.Load()
+	if p == nil || p.batch != a.To {
+		return a.Hints
+	}
+	kept.CompareAndSwap(p, nil)
+	return p.NeededHints(a)
+}

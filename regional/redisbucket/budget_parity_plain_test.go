@@ -1,0 +1,79 @@
+package redisbucket
+
+import (
+	"slices"
+
+	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// The steps of TestLinesEqualReference that reach the charge log.
+
+// perhapsPlain mostly allows an ask to be logged, if a clerk would.
+func (w *lineTwins) perhapsPlain(a budget.Ask) budget.Ask {
+	spends := 0 < a.Cost && a.Cost <= a.Need
+	if spends && a.LocalFirst && a.Made != 0 && !a.Settles && a.Ticket.IsZero() {
+		a.MayLog = pick(w, "may log", true, true, true, false)
+		a.Expires = pick(w, "window", 32*day, 32*day, 10*minute, 0)
+		a.Fallback.WindowEnd = twinsBegin + pick(w, "window end", 10*minute, day)
+	}
+	return a
+}
+
+// loggedAs allows the reference to log only what Redis has logged, because a store may decline to.
+func (w *lineTwins) loggedAs(verdicts []budget.Verdict, asks []budget.Ask) []budget.Ask {
+	asks = slices.Clone(asks)
+	for i := range asks {
+		asks[i].MayLog = asks[i].MayLog && verdicts[i].Logged
+		if verdicts[i].Logged {
+			*w.logged++
+		}
+	}
+	return asks
+}
+
+// plainChecks plays a few rounds in which customers are far from their limit, so that hints are skipped.
+func (w *lineTwins) plainChecks() {
+	for range rapid.IntRange(1, 3).Draw(w.t, "rounds") {
+		var answers []budget.Answer
+		for _, b := range w.seal(twinLines, twinLines) {
+			answers = append(answers, w.predictableAnswer(b))
+		}
+		if rapid.Bool().Draw(w.t, "checks meanwhile") {
+			w.together(w.plainCheck)
+		}
+		w.apply(answers)
+		if pick(w, "checks afterwards", true, true, false) {
+			w.together(w.plainCheck)
+		}
+	}
+}
+
+func (w *lineTwins) plainCheck() (asks []budget.Ask) {
+	for _, k := range pick(w, "keys", twinKeys[:1], twinKeys[:2], twinKeys[2:3], twinKeys[3:]) {
+		cost := pick[quota.Tokens](w, "cost", 1, 2, 3, 1, 2, quota.MaxTokens/4)
+		asks = append(asks, w.perhapsPlain(budget.Ask{
+			Key: k, Class: pick(w, "class", "free", "paid"), Cost: cost, Need: cost, Chosen: w.amount("chosen"),
+			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(), LocalFirst: true,
+		}))
+	}
+	return asks
+}
+
+// predictableAnswer books a batch, with hints that are close to what the line knows.
+func (w *lineTwins) predictableAnswer(b budget.Batch) budget.Answer {
+	a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
+	a.Mark.Classes = []uint32{budget.ClassID("free"), budget.ClassID("paid")}
+	for _, k := range twinKeys {
+		if budget.ShardOf(k) != b.Shard {
+			continue
+		}
+		known, _ := w.ref.Judge(w.now, []budget.Ask{{Key: k}})
+		used := max(0, bounded(known[0].Used+pick[quota.Tokens](w, "elsewhere", 0, 1, 2, 30, -1)))
+		lasts := max(0, known[0].Lasts-pick(w, "later", 0, quota.Second, 0, minute))
+		a.Hints = append(a.Hints, budget.Hint{Key: k, Used: used, Lasts: lasts, Next: lasts, Terms: known[0].Terms})
+	}
+	return a
+}

@@ -1,0 +1,84 @@
+package redisbucket
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+)
+
+// A group that the script for plain checks has not served takes a detour: a second round trip, to the general script. A
+// flusher remembers such keys and lines for a while, and sends their requests to the general script at once.
+
+// Why a group was not served. The first two are as in plain_call.lua.
+const (
+	unusualKey    = -1
+	unusualLine   = -2
+	unusualServer = -3
+)
+
+const (
+	// forgetDetoursEvery is how often all agents try the plain script again, at the same moments of Unix time.
+	forgetDetoursEvery = 15 * time.Second
+	// keysRetryFor is how long they then keep trying it for a key. The general script gives a key an entry, which makes
+	// it unusual until its line is sealed. So a busy key returns only if the plain script is the first after a seal.
+	keysRetryFor = 1500 * time.Millisecond
+	// detourKeys is the size of the table of keys. A collision only sends a key to the slower script.
+	detourKeys = 1 << 15
+)
+
+// detours remembers the groups that were not served.
+type detours struct {
+	since time.Time
+	lines budget.Set
+	keys  map[uint64]bool // by group.identity, modulo detourKeys
+}
+
+func (d *detours) forgetIfDue(now time.Time) {
+	if since := now.Truncate(forgetDetoursEvery); !since.Equal(d.since) {
+		*d = detours{since: since, keys: map[uint64]bool{}}
+	}
+}
+
+func (d *detours) note(now time.Time, g *group, why int) {
+	switch {
+	case why == unusualServer:
+		d.lines = budget.All
+	case why == unusualLine:
+		d.lines |= g.lines()
+	case now.Sub(d.since) >= keysRetryFor:
+		d.keys[g.identity%detourKeys] = true
+	}
+}
+
+func (d *detours) has(g *group) bool {
+	return d.lines != 0 && d.lines&g.lines() != 0 || d.keys[g.identity%detourKeys]
+}
+
+func (g *group) lines() (lines budget.Set) {
+	for i := range g.budgets {
+		lines |= budget.Only(budget.ShardOf(g.budgets[i].Key))
+	}
+	return lines
+}
+
+// route chooses the groups that go to the script for plain checks.
+func (f *flusher) route(s *Store, groups []*group) {
+	f.detours.forgetIfDue(time.Now())
+	isEmbedded := s.cfg.ServerID != "" // that server's Lua has no struct library
+	for _, g := range groups {
+		g.isPlain = !isEmbedded && g.hasOnlyPlainChecks() && !f.detours.has(g)
+	}
+}
+
+// reroute returns the groups that the last round trip has not served, for the general script.
+func (f *flusher) reroute() (groups []*group) {
+	for _, c := range f.sent {
+		for _, u := range c.plain.unserved {
+			u.group.isPlain = false
+			f.detours.note(time.Now(), u.group, u.why)
+			groups = append(groups, u.group)
+		}
+		c.plain.unserved = nil
+	}
+	return groups
+}

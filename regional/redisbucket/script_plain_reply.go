@@ -1,0 +1,107 @@
+package redisbucket
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// This file decodes the reply of the script for plain checks, which plain_call.lua describes.
+
+// cannotRunHere is the whole reply of a server that lacks the script's commands, or refuses them to the user.
+const cannotRunHere = 2
+
+// unservedGroup is a group that needs a detour.
+type unservedGroup struct {
+	group *group
+	why   int
+}
+
+// answerPlain is answer for plain checks. The requests of unserved groups go on waiting.
+func (c *call) answerPlain(numbers []int64) bool {
+	var unserved []unservedGroup
+	if len(numbers) == 1 && numbers[0] == cannotRunHere {
+		for _, g := range c.groups {
+			unserved = append(unserved, unservedGroup{g, unusualServer})
+		}
+		c.setAside(unserved)
+		return true
+	}
+	if len(numbers) != 2 || len(c.texts) != 2 {
+		return false
+	}
+	_, outcomes, _ := strings.Cut(c.texts[0], " ")
+	results := packedReader{rest: c.texts[1]}
+	balances := make([]bucket.Balance, c.buckets) // the waiters keep them
+	for _, g := range c.groups {
+		var outcome string
+		outcome, outcomes, _ = strings.Cut(outcomes, " ")
+		switch admitted, err := strconv.Atoi(outcome); {
+		case err != nil:
+			return false
+		case admitted < 0:
+			unserved = append(unserved, unservedGroup{g, admitted})
+		default:
+			shared := answer{now: quota.Micros(numbers[1]), start: cutFirst(&balances, len(g.asks)), n: admitted}
+			g.answerPlain(&results, shared)
+		}
+	}
+	if results.isCorrupt || results.rest != "" {
+		return false
+	}
+	c.setAside(unserved)
+	c.notify()
+	return true
+}
+
+// setAside moves some groups, which are in the call's order, from the call to plain.unserved.
+func (c *call) setAside(unserved []unservedGroup) {
+	c.plain.unserved = unserved
+	served := c.groups[:0]
+	for _, g := range c.groups {
+		if len(unserved) > 0 && unserved[0].group == g {
+			unserved = unserved[1:]
+			continue
+		}
+		served = append(served, g)
+	}
+	c.groups = served
+}
+
+// answerPlain reads the results of a group, and gives each of its waiters a copy of shared with them.
+func (g *group) answerPlain(results *packedReader, shared answer) {
+	for i := range g.asks {
+		shared.start[i] = bucket.Balance{
+			Level: results.tokens(), Unspent: results.micros(),
+			Holding: bucket.OnStanding, Capacity: g.asks[i].Standing.Capacity,
+		}
+	}
+	for place, w := range g.waiters {
+		w.answer = shared
+		w.place = place
+	}
+	verdicts := g.newVerdicts()
+	for i := len(g.budgets) - 1; i >= 0; i-- { // as in planSet
+		verdicts[i] = results.verdict(&g.budgets[i], shared.n > 0)
+	}
+	g.answerBudgets(verdicts, shared.n)
+}
+
+// verdict reads the verdict on an ask of a set's first request.
+func (p *packedReader) verdict(a *budget.Ask, isAdmitted bool) budget.Verdict {
+	v := budget.Verdict{Fits: true, LocalFirst: true, Logged: isAdmitted, Allowance: p.tokens()}
+	unbooked := p.tokens()
+	if isAdmitted {
+		unbooked += a.Cost
+	}
+	v.Room = v.Allowance - unbooked
+	v.Used = p.tokens() + unbooked
+	v.Lasts = p.micros()
+	v.Next = v.Lasts
+	v.Age = p.micros()
+	v.Terms = p.terms()
+	return v
+}

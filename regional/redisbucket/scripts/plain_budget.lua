@@ -1,0 +1,78 @@
+-- Serves an ask of a local-first budget, for plain_call.lua. It decides by the key's running total, and appends the
+-- charge to the line's log (budget_total.lua). It leaves a customer who is about to reach their limit to take.lua.
+--
+-- The ask has the indexes in KEYS of the hint, the view and the line; those in ARGV of the default allowance's field and
+-- of the total's TTL; the budget.ClassID; cost, need, limit, chosen, requestTime, expires and unflushed, as in
+-- budget_take.lua; and how long the rule's period still lasts. After the next ask's kind and position follows the key.
+-- Its result is the allowance, the unbooked usage before the set, and the hint's usage, remaining time, age and terms.
+--
+-- Names from prepended files: prelude.lua (call, MAX, LOG), region.lua or now.lua (now), budget_total.lua,
+-- plain_call.lua and plain_view.lua.
+do
+  local MAX_LOG_BYTES = 131072 -- further charges go to entries, so that a partition does not fill Redis
+  local TERMS_LIFE = '315360000000' -- termsLife in budget_apply.go
+
+  -- Returns what a customer with terms of their own (budget_hint.lua) may use. That is 0 if they have used more than
+  -- their plan includes, which needs budget_refund.lua.
+  local function limitUnder(terms, limit, used)
+    local own, burst, balance = match(terms, '^ ([01]) %d+ (%d+) (%d+) %d+')
+    if own == '1' then limit = burst + 0 end
+    if not own or used > limit then return 0 end
+    return min(MAX, limit + balance)
+  end
+
+  serve[BUDGET] = function(p, n, r)
+    local k, v, line, field, life, class, cost, need, limit, askedPlan, requestTime, expires, unflushed, periodLasts,
+      nextKind, nextAsk, keyAt = decode('<HHHHHI4ddddddddBI4', plan, p)
+    local isLineReadable, refusal, serial, era, hasSealedBatch, allowance, entriesBefore, sealedEntry, sealedEntryAt =
+      pcall(readLineFor, keyAt, v, line, class, ARGV[field])
+    if not isLineReadable then return UNUSUAL_LINE end
+    if refusal then return refusal end
+    local isReadable, used, lasts, falls, at, terms, open, openAt, chosen, first, latest, sealed, sealedAt =
+      pcall(readTotal, values[k], era, serial, hasSealedBatch)
+    if not isReadable then return UNUSUAL_KEY end
+
+    local age = now > at and now - at or 0
+    if age < lasts then
+      if falls ~= lasts then return UNUSUAL_KEY end -- it is no fixed window
+      lasts = lasts - age
+      periodLasts = lasts
+    else
+      if terms ~= '' then return UNUSUAL_KEY end -- the customer may have a period of their own
+      used, lasts, age = 0, 0, 0
+    end
+    if periodLasts > expires then return UNUSUAL_KEY end -- the TTL would be too short
+    if open > 0 and now - openAt >= expires then return UNUSUAL_KEY end
+
+    local unbooked = unflushed + open
+    -- A sealed entry has taken over what was logged before it.
+    if now - (sealedEntryAt or sealedAt) < expires then unbooked = unbooked + (sealedEntry or sealed) end
+    local available = terms == '' and limit or limitUnder(terms, limit, used)
+    if used + unbooked + need * (n + 1) > available then return UNUSUAL_KEY end
+
+    local last = r
+    if nextKind > 0 then n, last = serve[nextKind](nextAsk, n, r + 1) end
+    if n > 0 then lasts, age = periodLasts, 0 end -- a charge renews the hint: see lines_logged.go in package budget
+    results[r] = pack('<ddddds', allowance, unbooked, used, lasts, age, terms)
+    if n <= 0 then return n, last end
+
+    if open == 0 then chosen, first, latest = 0, requestTime, 0 end
+    if chosen == 0 or requestTime >= latest then chosen = askedPlan end
+    if requestTime < first then first = requestTime end
+    if requestTime > latest then latest = requestTime end
+    open = open + cost * n
+    local hint = KEYS[k]
+    values[k] = pack(TOTAL, TOTAL_MARKER, era, serial,
+      used, lasts, lasts, now, terms, open, now, chosen, first, latest, sealed, sealedAt)
+    call('SET', hint, values[k], 'PX', terms == '' and ARGV[life] or TERMS_LIFE)
+
+    local predicted = used + sealed + open
+    local item = pack(LOG_ITEM, cost * n, askedPlan, requestTime, entriesBefore,
+      predicted < MAX and predicted or MAX, lasts, limit, terms, #hint, hint)
+    if appendToLog(KEYS[line + LOG], item) > MAX_LOG_BYTES then
+      values[v] = CLOSED
+      call('SET', KEYS[v], CLOSED)
+    end
+    return n, last
+  end
+end

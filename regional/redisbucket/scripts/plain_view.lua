@@ -1,0 +1,65 @@
+-- Reads a line (budget_line.lua) for plain_budget.lua. A view caches what plain checks need of the line's other keys, in
+-- a string that MGET can read. A script that changes those keys deletes it, and the next check builds it again. These
+-- functions raise an error for corrupt data, which take.lua then reports.
+--
+-- Names from prepended files: prelude.lua (call, int, LAYOUT_2), region.lua or layout.lua (layout), and
+-- plain_call.lua (plan, values, pack, decode, UNUSUAL_KEY, UNUSUAL_LINE).
+
+-- A view has the line's serial number, its era, which hash of entries is open, its number of sealed batches (0 or 1),
+-- whether it has entries, and its number of per-key allowances. Classes follow, each with its default allowance.
+local VIEW_FORMAT, CLASS_FORMAT = '<dsBBBI4I4d', '<I4d'
+local CLOSED = '' -- the view of a line whose log is full
+
+-- Adds a class to the view at KEYS[v] of the line at KEYS[k], and returns the view. field names the class's default
+-- allowance. It returns nothing if the line does not decide the class local-first.
+local function extendView(v, k, class, field)
+  local openIndex, batch, era, perKeyCount, last, mark, serial, default =
+    unpack(call('HMGET', KEYS[k], 'turn', 'sealed', 'era', 'exceptions', 'last', 'mark', 'serial', field))
+  local isMarked = mark and string.find(mark, ' ' .. int(class) .. ' ', 1, true)
+  if not isMarked or not last or not serial or serial == '0' then return end
+  if values[v] then
+    values[v] = values[v] .. pack(CLASS_FORMAT, class, default or 0)
+  else
+    local hasEntries = call('HGET', KEYS[k + 1], '#count') or call('HGET', KEYS[k + 2], '#count')
+    values[v] = pack(VIEW_FORMAT, serial, era or '0', openIndex == '1' and 1 or 0, batch == '0' and 0 or 1,
+      hasEntries and 1 or 0, perKeyCount or 0, class, default or 0)
+  end
+  if layout ~= LAYOUT_2 then call('HSET', KEYS[1], 'layout', LAYOUT_2) end -- see layout.go
+  call('SET', KEYS[v], values[v])
+  return values[v]
+end
+
+-- Reads the line at KEYS[k], with its view at KEYS[v], for the key at byte keyAt of the plan. It returns why the key
+-- cannot be logged. Otherwise it returns false, the line's serial number and era, whether it has a sealed batch, the
+-- key's allowance, and the number of open entries; and of the key's sealed entry, if any, the usage and its time.
+local function readLineFor(keyAt, v, k, class, field)
+  local MAX_OPEN = 16384 -- as in package budget
+  local view = values[v] or extendView(v, k, class, field)
+  if not view or view == CLOSED then return UNUSUAL_LINE end
+  local serial, era, openIndex, sealedBatches, hasEntries, perKeyCount, found, allowance, at = decode(VIEW_FORMAT, view)
+  while found ~= class do
+    if at > #view then view = extendView(v, k, class, field) end
+    if not view then return UNUSUAL_LINE end
+    found, allowance, at = decode(CLASS_FORMAT, view, at)
+  end
+  local hasSealedBatch = sealedBatches == 1
+  if hasEntries == 0 and perKeyCount == 0 then return false, serial, era, hasSealedBatch, allowance, 0 end
+
+  local key = decode('<I4c0', plan, keyAt)
+  if perKeyCount > 0 then
+    local own = call('ZADD', KEYS[k + 3], 'XX', 'INCR', '0', key) -- ZSCORE, without the right to it
+    local hasLostSome = not own and #call('ZRANGE', KEYS[k + 3], -perKeyCount, -perKeyCount) == 0
+    if hasLostSome then return UNUSUAL_LINE end
+    if own then allowance = own + 0 end
+  end
+  if hasEntries == 0 then return false, serial, era, hasSealedBatch, allowance, 0 end
+
+  local open = call('HMGET', KEYS[k + 1 + openIndex], '#refunds', key, '#count', '#places')
+  local sealed = hasSealedBatch and call('HMGET', KEYS[k + 2 - openIndex], '#refunds', key) or {}
+  local count, slots = (open[3] or 0) + 0, (open[4] or 0) + 0
+  if open[1] or sealed[1] or slots >= MAX_OPEN then return UNUSUAL_LINE end
+  if open[2] then return UNUSUAL_KEY end
+  if not sealed[2] then return false, serial, era, hasSealedBatch, allowance, count end
+  local usage, changedAt = match(sealed[2], '^%-?%d+ (%d+) %d+ (%d+)')
+  return false, serial, era, hasSealedBatch, allowance, count, usage + 0, changedAt + 0
+end
