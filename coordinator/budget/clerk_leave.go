@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"context"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -105,6 +106,15 @@ func (c *Clerk) takeUnflushed(lines Set) (all []Batch) {
 		}
 	}
 	return all
+}
+
+// SaveToStore reverses the abandoned calls and flushes the in-memory entries, without a round. It is the last step of a
+// shutdown that has not reached the leader, so that another agent can report them. No round may be in progress.
+func (c *Clerk) SaveToStore(ctx context.Context, now quota.Micros) error {
+	if _, err := c.undo(ctx, now, All); err != nil {
+		return err
+	}
+	return c.endOutage(ctx, now, Set(c.outage.active.Load()))
 }
 
 // Owed returns what would be lost if the agent exited now: the entries that only it may have, and the number of

@@ -1,6 +1,7 @@
 package agentloop
 
 import (
+	"context"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -64,6 +65,14 @@ func (r *Rounds) Leave() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.departure = new(departure)
+}
+
+// SaveToStore writes to the store what is still in memory, after final rounds that have not booked everything. It has the
+// store's timeout, also if ctx has ended.
+func (r *Rounds) SaveToStore(ctx context.Context) error {
+	return r.timed(ctx, "save usage from memory", func(ctx context.Context) error {
+		return r.cfg.Clerk.SaveToStore(ctx, r.cfg.Now())
+	})
 }
 
 // Left reports whether the final rounds are over, and whether all known usage is booked. If a pass is complete and more

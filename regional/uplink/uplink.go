@@ -229,6 +229,7 @@ func (u *Uplink) leave(ctx context.Context) {
 	}
 	if !booked && !u.rounds.leave(ctx) { // the report may have found the leader
 		u.cfg.Logger.Warn("left before all budgets were booked; another agent books what the region's Redis has")
+		_ = u.rounds.SaveToStore(ctx) // logLoss names what is left
 		u.rounds.logLoss()
 	}
 	u.publish()

@@ -58,8 +58,22 @@ func (a *agent) leave() {
 				a.exit()
 				return
 			}
-			a.rounds.leave(deadline, func(bool) { a.exit() })
+			a.rounds.leave(deadline, a.saveAndExit)
 		})
+	})
+}
+
+// saveAndExit gives the store what the last rounds have left in memory.
+func (a *agent) saveAndExit(booked bool) {
+	if booked {
+		a.exit()
+		return
+	}
+	save := func() { _ = a.rounds.SaveToStore(context.Background()) } // exit counts what is left
+	a.spawn(nil, save, func(finished bool) {
+		if finished {
+			a.exit()
+		}
 	})
 }
 

@@ -164,16 +164,27 @@ func (r *rounds) leave(deadline quota.Micros, then func(booked bool)) {
 		then(true)
 		return
 	}
+	r.cancelCall()
 	r.left = then
 	r.leaveBy = deadline
 	r.Leave()
 	r.wake(0)
 	r.after(max(0, deadline-r.a.region.w.loop.Now()), func() {
 		if r.left != nil && r.leaveBy == deadline {
-			r.endLeave(false)
+			r.cancelCall()
+			r.step()
 		}
 	})
 }
+
+// cancelCall stops waiting for the leader, as the end of a context does. The round still makes its calls of the store.
+func (r *rounds) cancelCall() {
+	if r.open != nil {
+		r.end(r.open, nil, errNoAnswer)
+	}
+}
+
+func (r *rounds) isOutOfTime() bool { return r.left != nil && r.a.region.w.loop.Now() >= r.leaveBy }
 
 func (r *rounds) endLeave(booked bool) {
 	then := r.left
@@ -187,7 +198,7 @@ func (r *rounds) step() {
 		return
 	}
 	if r.left != nil {
-		if over, booked := r.Left(); over {
+		if over, booked := r.Left(); over || r.isOutOfTime() {
 			r.endLeave(booked)
 			return
 		}
@@ -214,7 +225,7 @@ func (r *rounds) step() {
 func (r *rounds) send(round *agentloop.Round) {
 	w, region, l, incarnation := r.a.region.w, r.a.region.name, r.leader, r.incarnation
 	r.noteHanding(round.Request.Handed)
-	if l == nil { // the link has ended during the seal
+	if l == nil || r.isOutOfTime() { // the link or the time has ended during the seal
 		r.end(round, nil, errNoAnswer)
 		return
 	}
