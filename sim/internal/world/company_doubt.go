@@ -38,9 +38,10 @@ func (c *company) doubt(b *buyer, amount quota.Tokens, cause *tolerance.Toleranc
 }
 
 // undoneInDoubt says that nobody can tell whether a store has counted an amount. That goes in the customer's favour.
+// The fault is the call's own timeout, however long a partition has delayed this.
 func (c *company) undoneInDoubt(key quota.Key, amount quota.Tokens) {
 	if b := c.ownerOf(key); b != nil {
-		c.w.tolerances.Apply(tolerance.Unanswered, b.key())
+		c.w.tolerances.Continue(tolerance.Unanswered, b.key())
 		b.Waive(int64(amount))
 		b.Refund(int64(amount), false)
 	}

@@ -92,8 +92,13 @@ func (v *visit) had(t trouble) {
 		return
 	}
 	v.troubles |= t
-	if t == unknown || t == unanswered {
+	if t == unanswered {
 		v.excuse(tolerance.Unanswered)
+	}
+	if t == unknown { // its fault is the call's own timeout, however long a partition has delayed this
+		for k := range v.held {
+			v.x.w.tolerances.Continue(tolerance.Unanswered, k)
+		}
 	}
 }
 
