@@ -46,12 +46,14 @@ coordinators. Its variants are "real job at 150 a second", "rate alone",
 small local_first limit, and "strict visitors" to a strict one; both have a variant
 "… at 500 a second". "pages over distance" and "real job over distance" measure latency in
 the farthest region, with round trips of 80 to 240 ms. "latency at 300 a second", and the
-same at 1000 and 2000, measure the tail latency of the real job. "flood of addresses" and
-"flood of customers" offer one agent half, once and twice its capacity.
+same at 1000 and 2000, measure the tail latency of the real job. "flood of addresses",
+"flood of customers" and "flood of strict customers" offer one agent half, once and twice its
+capacity.
 
 "plan" and "plan with skewed customers" are the real job with local_first. These show how one
-region scales: "rate on 3 primaries", "plan with 20 agents", "plan with 20 agents on 6 primaries"
-and "20 idle agents on 6 primaries". A summary has their ratios to --peer and --baseline.
+region scales: "rate on 3 primaries", "plan with 2 agents" and the same with 6 and 20,
+"plan with 20 agents on 6 primaries" and "20 idle agents on 6 primaries".
+A summary has their ratios to --peer and --baseline.
 
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Give --binaries for figures that you publish: this program's own coordinators log more.

@@ -16,11 +16,16 @@ import (
 
 // flood is a job that overloads one server. Nobody in it is over their limit, so each denial is wrong.
 type flood struct {
-	name   string
-	limits limits
+	name        string
+	limits      limits
+	enforcement string
 }
 
-var floods = []flood{{"flood of addresses", smallRate}, {"flood of customers", rateAndBudget}}
+var floods = []flood{
+	{"flood of addresses", smallRate, localFirst},
+	{"flood of customers", rateAndBudget, localFirst},
+	{"flood of strict customers", rateAndBudget, strict},
+}
 
 const (
 	floodTimeout = time.Second
@@ -82,7 +87,7 @@ func (b *floodBench) run(ctx context.Context, name string) (err error) {
 	if err != nil {
 		return err
 	}
-	d := &deployment{setup: setup{system: name, enforcement: localFirst, localCustomers: true}}
+	d := &deployment{setup: setup{system: name, enforcement: b.enforcement, localCustomers: b.enforcement == localFirst}}
 	defer func() { err = errors.Join(err, d.stop(), core.release()) }()
 	if err := d.startFlooded(ctx, programs{peer: b.cfg.Peer, binaries: b.cfg.Binaries}, core); err != nil {
 		return err
@@ -171,7 +176,7 @@ func peakMB(pid int) (int, error) {
 const floodLegend = `
 A flood goes to one server with a core to itself, over gRPC in an open loop with a timeout of 1 s. Redis, coordinators
 and the load share the other cores. The load is a multiple of what the first system decides for 200 callers in a closed
-loop. All limits are local_first, and nobody is over theirs. Each row is a single run.
+loop. Limits are local_first unless the name says strict, and nobody is over theirs. Each row is a single run.
 `
 
 const floodColumns = "\toffered/s\tdecided/s\trefused/s\ttimed out/s\twrong denials\twithout Redis\tpeak MB\t\n"

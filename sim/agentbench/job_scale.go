@@ -55,16 +55,18 @@ func fleetJobs() []job {
 	ours := func(agents int, l layout) setup {
 		return setup{system: Quorate, agents: agents, layout: l, localCustomers: true}
 	}
-	twenty := func(l layout) []entrant {
-		return []entrant{{Quorate, ours(20, l)}, {Peer, setup{system: Peer, agents: 20, layout: l}}}
+	withPeer := func(agents int, l layout) []entrant {
+		return []entrant{{Quorate, ours(agents, l)}, {Peer, setup{system: Peer, agents: agents, layout: l}}}
 	}
 	largest := ours(20, onSixPrimaries)
 	return []job{
 		{name: shardedRateJob, limits: rateAlone, callers: 200, entrants: []entrant{
 			{Quorate, ours(2, onCluster)}, {withOneRedis, ours(2, oneRedis)},
 		}},
-		{name: fleetJob, limits: rateAndBudget, callers: 200, entrants: twenty(oneRedis)},
-		{name: shardedJob, limits: rateAndBudget, callers: 200, entrants: twenty(onSixPrimaries)},
+		{name: "plan with 2 agents", limits: rateAndBudget, callers: 200, entrants: withPeer(2, oneRedis)},
+		{name: "plan with 6 agents", limits: rateAndBudget, callers: 200, entrants: withPeer(6, oneRedis)},
+		{name: fleetJob, limits: rateAndBudget, callers: 200, entrants: withPeer(20, oneRedis)},
+		{name: shardedJob, limits: rateAndBudget, callers: 200, entrants: withPeer(20, onSixPrimaries)},
 		{name: idleJob, limits: rateAndBudget, keys: 1, entrants: []entrant{{Quorate, largest}, largest.ofBaseline()}},
 	}
 }
