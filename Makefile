@@ -256,7 +256,7 @@ test-budgets: redis ## System tests: check on real processes that monthly budget
 	$(TEST) -tags budgets $(E2E)/budgets
 
 # What depends on the server: scripts, rights, identity, clusters and sentinels.
-ON_OTHER_SERVERS := Hosted|Anonymous|TestCluster$$|WhatAServerLacks|FillsUp|Option|SentinelsReplaceThePrimary|MinimalRights|LostContinuity|ADurableServer|EqualReference|FrozenSamples|AtomicSlotMigration
+ON_OTHER_SERVERS := Hosted|Anonymous|TestCluster$$|WhatAServerLacks|FillsUp|Option|SentinelsReplaceThePrimary|MinimalRights|LostContinuity|ADurableServer|EqualReference|FrozenSamples|AtomicSlotMigration|Logged|LostWrites|WithoutAReceipt
 
 .PHONY: test-valkey
 test-valkey: $(VALKEY)/installed ## System tests: run the store's tests on Valkey (installs it into .cache/ with micromamba)

@@ -46,12 +46,12 @@ type receipt struct {
 	admitted []string
 	// doubtful says that the server has no receipt, and may have lost it.
 	doubtful bool
-	// continuity is what has been found out since about the call's lines, by shard.
-	continuity map[int]*continuityCheck
+	// continuity is what has been found out since about the call's lines: see continuity.go.
+	continuity continuity
 }
 
-// admits returns how many requests of a set the call has admitted. set is an index among the sets with budgets, and asks
-// are those of one of its requests.
+// admits returns how many requests of a set the call has admitted. set is an index among the sets with budgets, and
+// asks are those of one of its requests.
 func (r *receipt) admits(ctx context.Context, set int, asks []budget.Ask) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -28,8 +28,9 @@ import (
 // costs one script call for each round trip, however many requests it has, and many keys share a
 // call. No request waits only to share a call.
 //
-// A batch queue has one flush at a time. So requests are served in the order of their arrival, exactly as if
-// each had its own call. A server has one batch queue: a second one would halve the batches, and a call costs
+// A batch queue has one flush at a time. So requests are served as if each had its own call, and no request
+// overtakes one of an earlier flush.
+// A server has one batch queue: a second one would halve the batches, and a call costs
 // several times as much as a request in it. In a cluster each node has a batch queue, and a flush
 // has a call for each partition.
 //

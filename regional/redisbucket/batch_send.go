@@ -29,18 +29,8 @@ type flusher struct {
 	detours  detours
 }
 
-// flush serves groups and answers all waiters. That takes one round trip, and a second for any detours. It returns how
-// many requests it has sent, and whether no call of the last round trip had a reply.
-func (f *flusher) flush(s *Store, groups []*group) (requests int, failed bool) {
-	f.route(s, groups)
-	requests, failed = f.roundTrip(s, groups, true)
-	if unserved := f.reroute(); len(unserved) > 0 {
-		_, failed = f.roundTrip(s, unserved, false)
-	}
-	return requests, failed
-}
-
-// roundTrip sends groups, and answers the waiters of those that are served. isFirst is false for a detour.
+// roundTrip sends groups, and answers the waiters of those that are served. isFirst is false for a detour. It returns
+// how many requests it has sent, and whether no call had a reply.
 func (f *flusher) roundTrip(s *Store, groups []*group, isFirst bool) (requests int, failed bool) {
 	ctx := context.Background() // the waiters have their own deadlines
 	f.sent = f.sent[:0]
@@ -138,6 +128,9 @@ func (c *call) deliver(cmd redis.Cmder) (lost bool) {
 	if lost && c.budgetAsks > 0 {
 		r = &receipt{store: c.store, partition: c.partition, key: string(c.receipt), number: c.number,
 			incarnation: c.to.incarnation, sentAt: c.stamp.at}
+		for _, g := range c.groups {
+			r.continuity.pending |= linesOf(g.budgets)
+		}
 	}
 	c.fail(takeFailed(err), r)
 	return r != nil

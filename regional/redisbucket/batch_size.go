@@ -105,12 +105,17 @@ func (p *batchSizer) probed(load serverLoad, sizeBefore int) {
 func (l *batchQueue) flush(s *Store, groups []*group) {
 	sentAt := time.Since(s.start)
 	l.sentAt.Store(int64(sentAt))
-	requests, failed := l.flusher.flush(s, groups)
+	l.flusher.route(s, groups)
+	requests, failed := l.flusher.roundTrip(s, groups, true)
+	took := time.Since(s.start) - sentAt
+	if unserved := l.flusher.reroute(); len(unserved) > 0 {
+		l.sentAt.Store(int64(time.Since(s.start))) // Redis has just answered
+		_, failed = l.flusher.roundTrip(s, unserved, false)
+	}
 	l.sentAt.Store(0)
 	if requests == 0 {
 		return
 	}
-	took := time.Since(s.start) - sentAt
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !failed && l.sizer.needsProbe(requests, took) {

@@ -328,3 +328,12 @@ func TestCloseFailsWhatWaits(t *testing.T) {
 		t.Errorf("after Close: want %v, have %v", enforce.ErrStoreDown, err)
 	}
 }
+
+// flush is batchQueue.flush without a queue.
+func (f *flusher) flush(s *Store, groups []*group) {
+	f.route(s, groups)
+	f.roundTrip(s, groups, true)
+	if unserved := f.reroute(); len(unserved) > 0 {
+		f.roundTrip(s, unserved, false)
+	}
+}

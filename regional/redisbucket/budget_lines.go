@@ -24,6 +24,7 @@ type budgetStore struct {
 	// predictions has those of each line's batch, from Seal until its answer is applied.
 	predictions [budget.Shards]atomic.Pointer[batchPredictions]
 	lastCharges lastCharges
+	hasAdvised  atomic.Bool // see adviseRights
 }
 
 // keysPerLine is how many keys of a line each script gets: see budget_line.lua.

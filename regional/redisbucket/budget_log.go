@@ -15,8 +15,8 @@ import (
 //	Apply   skips each hint that the running total will derive by itself (budget.Prediction)
 //
 // So a round costs Redis almost nothing per key. All other charges update entries. If a key with logged usage gets one
-// of those, its entry takes that usage over, and an item with a negative cost retracts it from the log. Nothing is
-// billed from a running total, so losing one changes no invoice.
+// of those, its entry takes that usage over, and an item with a negative cost retracts it from the log. The two cancel
+// out, and losing a running total changes no invoice.
 
 // logItem is one item of a charge log. Its fields are stored in this order: see LOG_ITEM in budget_total.lua.
 type logItem struct {
@@ -139,7 +139,8 @@ type batchPredictions struct {
 	budget.Predictions
 }
 
-// mergeLog adds the charge log to the batch, and keeps its predictions for Apply. It returns false if the log is corrupt.
+// mergeLog adds the charge log to the batch, and keeps its predictions for Apply. It returns false if the log is
+// corrupt.
 func (l *listing) mergeLog() (ok bool) {
 	kept := &l.store.predictions[l.Shard]
 	kept.Store(nil)

@@ -166,6 +166,40 @@ func TestLoggedChargesAreBilledOnceWhateverIsLost(t *testing.T) {
 	}
 }
 
+func TestAUserWithTheRightsOfAnEarlierReleaseHasNothingLogged(t *testing.T) {
+	t.Parallel()
+	r := newLoggingRegion(t)
+	r.do("acl", "setuser", "lines", "-mget", "-append")
+	earlier := r.store.cfg
+	r.store = openAt(t, r.server.URL(), func(cfg *Config) {
+		cfg.Access = earlier.Access
+		cfg.Prefix = earlier.Prefix
+	})
+	if v := r.charge("ann", 5); !v.Fits || v.Logged {
+		t.Errorf("have %+v", v)
+	}
+	r.wantBooked("ann", 5)
+}
+
+func TestAnErasureRemovesLoggedUsage(t *testing.T) {
+	t.Parallel()
+	r := newLoggingRegion(t)
+	erase := func(b budget.Batch) {
+		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Hints: []budget.Hint{{Key: "ann"}}}
+		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{a}) })
+	}
+	r.charge("ann", 5)
+	first := r.sealOf("ann")
+	r.charge("ann", 5)
+	erase(first)
+	erase(r.sealOf("ann"))
+	line := r.line("ann")
+	left, err := r.server.Do("exists", line.hint("ann"), line.head+":log", line.head+":0", line.head+":1")
+	if left != "0" {
+		t.Errorf("%s keys are left, %v", left, err)
+	}
+}
+
 func TestAnUnreadableLogDiscardsItsBatch(t *testing.T) {
 	t.Parallel()
 	r := newLoggingRegion(t)

@@ -77,3 +77,12 @@ func (w *lineTwins) predictableAnswer(b budget.Batch) budget.Answer {
 	}
 	return a
 }
+
+// forgetDetours waits until the store is idle, and lets it try the plain script again, whatever the time of day.
+func (w *lineTwins) forgetDetours() {
+	s := w.real.s
+	s.flushes.Wait()
+	for shard := range twinLines.Each() {
+		s.queueOf(s.partitioning.ofLine(shard)).flusher.detours = detours{}
+	}
+}

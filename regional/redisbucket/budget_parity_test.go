@@ -311,6 +311,7 @@ func (w *lineTwins) check() []budget.Ask {
 }
 
 func (w *lineTwins) take(asks []budget.Ask) {
+	w.forgetDetours()
 	have, err := w.real.Take(context.Background(), asks)
 	w.must(err)
 	w.same("take", w.ref.Take(w.now, w.loggedAs(have, asks)), have)

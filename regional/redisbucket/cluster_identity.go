@@ -99,7 +99,8 @@ func (c *clustered) identifyAll(ctx context.Context, sources func(to server) str
 	found = primaries{at: time.Now(), lives: map[string]string{}, identities: map[string]string{}}
 	err = c.client.ForEachMaster(ctx, func(ctx context.Context, node *redis.Client) error {
 		cn := node.Conn()
-		defer cn.Close() //nolint:errcheck // it only goes back to the pool
+		defer cn.Close()            //nolint:errcheck // it only goes back to the pool
+		c.s.flagLostWrites(ctx, cn) // a connection to a promoted replica can be an old one
 		sv, has, err := c.identifyNode(ctx, cn, false, sources)
 		mu.Lock()
 		defer mu.Unlock()

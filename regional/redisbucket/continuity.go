@@ -2,7 +2,7 @@ package redisbucket
 
 import (
 	"context"
-	"errors"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -14,79 +14,74 @@ import (
 // books, and the leader answers its next batch with a break (full resync). So if a later batch is booked without a
 // break, the call has certainly billed nothing, and must not be refunded.
 
-// recheckAfter is how long the requests of a call share an undecided continuityCheck.
+// recheckAfter is how long the requests of a call share one look at its lines.
 const recheckAfter = 5 * time.Millisecond
 
-// continuityCheck follows one line until a batch is booked that was sealed after the receipt was found missing.
-type continuityCheck struct {
-	// awaited is the serial number of that batch, or 0 before the first look.
-	awaited   int64
+// continuity follows the lines of a call, until each has had a batch booked that was sealed after the receipt was found
+// missing.
+type continuity struct {
+	// pending has the lines that are not decided yet, and broken those that have had a break.
+	pending, broken budget.Set
+	// awaited is the serial number of each line's batch, or 0 before the first look.
+	awaited   [budget.Shards]int64
 	checkedAt time.Time
-	// result is nil if the line has had no break, and otherwise budget.ErrPending or budget.ErrUnknown.
-	result error
 }
 
-// proveUnbooked returns nil if no batch can have had the asks of the call, and otherwise an error of Stray.Charged. The
-// caller holds the lock.
+// proveUnbooked returns nil if no batch can have had these asks of the call, and otherwise an error of Stray.Charged.
+// The caller holds the lock.
 func (r *receipt) proveUnbooked(ctx context.Context, asks []budget.Ask) error {
-	if r.continuity == nil {
-		r.continuity = map[int]*continuityCheck{}
+	hasTicket := func(a budget.Ask) bool { return !a.Ticket.IsZero() }
+	if slices.ContainsFunc(asks, hasTicket) { // the books reverse it exactly, and need not wait
+		return budget.ErrUnknown
 	}
-	for i := range asks {
-		if !asks[i].Ticket.IsZero() { // the books reverse it exactly, and need not wait
-			return budget.ErrUnknown
-		}
-		shard := budget.ShardOf(asks[i].Key)
-		if r.continuity[shard] == nil {
-			r.continuity[shard] = &continuityCheck{result: budget.ErrPending}
-		}
-		if err := r.checkContinuity(ctx, shard); err != nil {
+	c := &r.continuity
+	if c.pending != 0 && time.Since(c.checkedAt) >= recheckAfter {
+		if err := r.checkContinuity(ctx); err != nil {
 			return err
 		}
+	}
+	switch lines := linesOf(asks); {
+	case lines&c.broken != 0:
+		return budget.ErrUnknown
+	case lines&c.pending != 0:
+		return budget.ErrPending
 	}
 	return nil
 }
 
-func (r *receipt) checkContinuity(ctx context.Context, shard int) error {
-	c := r.continuity[shard]
-	if !errors.Is(c.result, budget.ErrPending) || time.Since(c.checkedAt) < recheckAfter {
-		return c.result
+// checkContinuity looks at all pending lines, in one call.
+func (r *receipt) checkContinuity(ctx context.Context) error {
+	c := &r.continuity
+	b := r.store.budgets
+	sc := r.store.scripts.budgetProgress
+	words := []any{"evalsha", sc.sha, 2 + c.pending.Len(), b.line(r.partition).state, r.key}
+	for shard := range c.pending.Each() {
+		words = append(words, b.line(shard).head)
 	}
-	p, err := r.store.budgets.progressOf(ctx, shard)
-	if err != nil {
+	calls := []lineCall{{shard: r.partition, words: words}}
+	if err := b.send(ctx, sc, brief, calls); err != nil {
 		return err
 	}
-	c.checkedAt = time.Now()
-	switch {
-	case p.sinceBreak <= time.Since(r.sentAt):
-		c.result = budget.ErrUnknown
-	case c.awaited == 0:
-		c.awaited = p.open
-	case p.booked >= c.awaited:
-		c.result = nil
-	}
-	return c.result
-}
-
-// lineProgress is the reply of budget_progress.lua.
-type lineProgress struct {
-	open, booked int64 // serial numbers of batches
-	sinceBreak   time.Duration
-}
-
-func (b *budgetStore) progressOf(ctx context.Context, shard int) (p lineProgress, err error) {
-	sc := b.s.scripts.budgetProgress
-	calls := []lineCall{b.newCall(sc, shard, nil, nil)}
-	if err := b.send(ctx, sc, brief, calls); err != nil {
-		return p, err
-	}
+	const perLine = 3
 	reply := calls[0].reply
-	if len(reply) != 3 {
-		return p, misfit(sc.name)
+	if len(reply) != perLine*c.pending.Len() {
+		return misfit(sc.name)
 	}
-	p.open, _ = reply[0].(int64)
-	p.booked, _ = reply[1].(int64)
-	sinceBreak, _ := reply[2].(int64)
-	p.sinceBreak = quota.Micros(sinceBreak).Duration()
-	return p, nil
+	c.checkedAt = time.Now()
+	for shard := range c.pending.Each() {
+		progress := cutFirst(&reply, perLine)
+		open, _ := progress[0].(int64)
+		booked, _ := progress[1].(int64)
+		sinceBreak, _ := progress[2].(int64)
+		switch {
+		case quota.Micros(sinceBreak).Duration() <= time.Since(r.sentAt):
+			c.broken |= budget.Only(shard)
+			c.pending &^= budget.Only(shard)
+		case c.awaited[shard] == 0:
+			c.awaited[shard] = open
+		case booked >= c.awaited[shard]:
+			c.pending &^= budget.Only(shard)
+		}
+	}
+	return nil
 }

@@ -20,7 +20,8 @@ const (
 	// forgetDetoursEvery is how often all agents try the plain script again, at the same moments of Unix time.
 	forgetDetoursEvery = 15 * time.Second
 	// keysRetryFor is how long they then keep trying it for a key. The general script gives a key an entry, which makes
-	// it unusual until its line is sealed. So a busy key returns only if the plain script is the first after a seal.
+	// it unusual until its line is sealed. So a busy key goes back to the plain script only if its first request after
+	// a seal is sent there.
 	keysRetryFor = 1500 * time.Millisecond
 	// detourKeys is the size of the table of keys. A collision only sends a key to the slower script.
 	detourKeys = 1 << 15
@@ -44,19 +45,19 @@ func (d *detours) note(now time.Time, g *group, why int) {
 	case why == unusualServer:
 		d.lines = budget.All
 	case why == unusualLine:
-		d.lines |= g.lines()
+		d.lines |= linesOf(g.budgets)
 	case now.Sub(d.since) >= keysRetryFor:
 		d.keys[g.identity%detourKeys] = true
 	}
 }
 
 func (d *detours) has(g *group) bool {
-	return d.lines != 0 && d.lines&g.lines() != 0 || d.keys[g.identity%detourKeys]
+	return d.lines != 0 && d.lines&linesOf(g.budgets) != 0 || d.keys[g.identity%detourKeys]
 }
 
-func (g *group) lines() (lines budget.Set) {
-	for i := range g.budgets {
-		lines |= budget.Only(budget.ShardOf(g.budgets[i].Key))
+func linesOf(asks []budget.Ask) (lines budget.Set) {
+	for i := range asks {
+		lines |= budget.Only(budget.ShardOf(asks[i].Key))
 	}
 	return lines
 }

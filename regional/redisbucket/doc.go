@@ -89,9 +89,9 @@
 //	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each
 //	                        partition: see budget_carry_over.go
 //
-// Only the charge log needs rights that buckets do not, and it is optional. So turns replace RENAME, numbered
-// fields HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that cannot be read is
-// deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
+// Only the charge log needs rights that buckets do not, and it is optional. The other scripts do without:
+// turns replace RENAME, numbered fields HGETALL, PEXPIRE 0 replaces DEL, and a default that ends becomes 0. A line that
+// cannot be read is deleted and begins anew, and an entry counts as empty; either loses what it had not booked.
 //
 // The script that takes rates judges a request's budgets before it charges anything (budget_take.lua). A call reads
 // each line and each entry once, and equal requests cost it as much as one. It returns hints as they are stored

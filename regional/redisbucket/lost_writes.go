@@ -77,8 +77,8 @@ func (charge lastCharge) isLost(receipt *redis.StringCmd) bool {
 	return errors.Is(receipt.Err(), redis.Nil) || err == nil && number < charge.number
 }
 
-// flagLostWrites checks a new connection before its first use, which would overwrite the receipts. After an error, the
-// next connection checks again.
+// flagLostWrites checks the server of a connection. It must run before new charges overwrite the receipts. After an
+// error, the next connection checks again.
 func (s *Store) flagLostWrites(ctx context.Context, cn *redis.Conn) {
 	charges := s.budgets.lastCharges.recent()
 	receipts := map[int]*redis.StringCmd{}

@@ -36,7 +36,10 @@ func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 	for _, want := range []error{nil, budget.ErrUnknown} {
 		r := newLoggingRegion(t)
 		earlier := r.sealOf("ann")
-		missing := receipt{store: r.store, sentAt: time.Now().Add(time.Minute), read: true, doubtful: true}
+		// It was sent clearly after the line began, to an incarnation that has ended.
+		missing := receipt{store: r.store, key: r.store.head(0) + "call", incarnation: "earlier"}
+		missing.sentAt = time.Now().Add(time.Minute)
+		missing.continuity.pending = budget.Only(earlier.Shard)
 		wantOutcome := func(when string, want error) {
 			t.Helper()
 			time.Sleep(recheckAfter)

@@ -27,6 +27,7 @@ func (c *call) answerPlain(numbers []int64) bool {
 		for _, g := range c.groups {
 			unserved = append(unserved, unservedGroup{g, unusualServer})
 		}
+		c.store.budgets.adviseRights()
 		c.setAside(unserved)
 		return true
 	}
@@ -55,6 +56,14 @@ func (c *call) answerPlain(numbers []int64) bool {
 	c.setAside(unserved)
 	c.notify()
 	return true
+}
+
+// adviseRights tells the operator, once, that the script cannot run.
+func (b *budgetStore) adviseRights() {
+	if !b.hasAdvised.Swap(true) {
+		b.s.log.Info("local-first budgets take less of Redis's CPU if its user has the rights +mget +append; " +
+			"this user lacks them, or the server does not tell")
+	}
 }
 
 // setAside moves some groups, which are in the call's order, from the call to plain.unserved.

@@ -1,15 +1,15 @@
 -- Serves an ask of a local-first budget, for plain_call.lua. It decides by the key's running total, and appends the
 -- charge to the line's log (budget_total.lua). It leaves a customer who is about to reach their limit to take.lua.
 --
--- The ask has the indexes in KEYS of the hint, the view and the line; those in ARGV of the default allowance's field and
--- of the total's TTL; the budget.ClassID; cost, need, limit, chosen, requestTime, expires and unflushed, as in
+-- The ask has the indexes in KEYS of the hint, the view and the line; those in ARGV of the default allowance's field
+-- and of the total's TTL; the budget.ClassID; cost, need, limit, chosen, requestTime, expires and unflushed, as in
 -- budget_take.lua; and how long the rule's period still lasts. After the next ask's kind and position follows the key.
 -- Its result is the allowance, the unbooked usage before the set, and the hint's usage, remaining time, age and terms.
 --
 -- Names from prepended files: prelude.lua (call, MAX, LOG), region.lua or now.lua (now), budget_total.lua,
 -- plain_call.lua and plain_view.lua.
 do
-  local MAX_LOG_BYTES = 131072 -- further charges go to entries, so that a partition does not fill Redis
+  local MAX_LOG_BYTES = 131072 -- then the view is closed, so that a partition does not fill Redis
   local TERMS_LIFE = '315360000000' -- termsLife in budget_apply.go
 
   -- Returns what a customer with terms of their own (budget_hint.lua) may use. That is 0 if they have used more than
@@ -22,7 +22,7 @@ do
   end
 
   serve[BUDGET] = function(p, n, r)
-    local k, v, line, field, life, class, cost, need, limit, askedPlan, requestTime, expires, unflushed, periodLasts,
+    local k, v, line, field, life, class, cost, need, limit, askedChosen, requestTime, expires, unflushed, periodLasts,
       nextKind, nextAsk, keyAt = decode('<HHHHHI4ddddddddBI4', plan, p)
     local isLineReadable, refusal, serial, era, hasSealedBatch, allowance, entriesBefore, sealedEntry, sealedEntryAt =
       pcall(readLineFor, keyAt, v, line, class, ARGV[field])
@@ -57,7 +57,7 @@ do
     if n <= 0 then return n, last end
 
     if open == 0 then chosen, first, latest = 0, requestTime, 0 end
-    if chosen == 0 or requestTime >= latest then chosen = askedPlan end
+    if chosen == 0 or requestTime >= latest then chosen = askedChosen end
     if requestTime < first then first = requestTime end
     if requestTime > latest then latest = requestTime end
     open = open + cost * n
@@ -67,7 +67,7 @@ do
     call('SET', hint, values[k], 'PX', terms == '' and ARGV[life] or TERMS_LIFE)
 
     local predicted = used + sealed + open
-    local item = pack(LOG_ITEM, cost * n, askedPlan, requestTime, entriesBefore,
+    local item = pack(LOG_ITEM, cost * n, askedChosen, requestTime, entriesBefore,
       predicted < MAX and predicted or MAX, lasts, limit, terms, #hint, hint)
     if appendToLog(KEYS[line + LOG], item) > MAX_LOG_BYTES then
       values[v] = CLOSED

@@ -1,6 +1,6 @@
--- Reads a line (budget_line.lua) for plain_budget.lua. A view caches what plain checks need of the line's other keys, in
--- a string that MGET can read. A script that changes those keys deletes it, and the next check builds it again. These
--- functions raise an error for corrupt data, which take.lua then reports.
+-- Reads a line (budget_line.lua) for plain_budget.lua. A view caches what plain checks need of the line's other keys,
+-- in a string that MGET can read. A script that changes those keys deletes it, and the next check builds it again.
+-- These functions raise an error for corrupt data, which take.lua then reports.
 --
 -- Names from prepended files: prelude.lua (call, int, LAYOUT_2), region.lua or layout.lua (layout), and
 -- plain_call.lua (plan, values, pack, decode, UNUSUAL_KEY, UNUSUAL_LINE).
@@ -29,9 +29,9 @@ local function extendView(v, k, class, field)
   return values[v]
 end
 
--- Reads the line at KEYS[k], with its view at KEYS[v], for the key at byte keyAt of the plan. It returns why the key
--- cannot be logged. Otherwise it returns false, the line's serial number and era, whether it has a sealed batch, the
--- key's allowance, and the number of open entries; and of the key's sealed entry, if any, the usage and its time.
+-- Reads the line at KEYS[k], with its view at KEYS[v], for the key at byte keyAt of the plan. If the key cannot be
+-- logged, it returns why. Otherwise it returns false, the line's serial number and era, whether it has a sealed batch,
+-- the key's allowance, and the number of open entries; and of the key's sealed entry, if any, the usage and its time.
 local function readLineFor(keyAt, v, k, class, field)
   local MAX_OPEN = 16384 -- as in package budget
   local view = values[v] or extendView(v, k, class, field)

@@ -3,7 +3,7 @@
 --   level at incarnation|name=value|name=value...
 --
 -- Most records have no named fields. doc.go lists them. No value contains a |. The short path in
--- take.lua reads and writes the commonest records itself.
+-- take.lua and plain_bucket.lua have fast paths for the commonest.
 
 -- The value of each known field, and the position after it. A later release may add fields of other
 -- names without a new layout.
