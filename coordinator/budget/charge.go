@@ -39,10 +39,16 @@ func (newestVersion) earlyRefunds(entries []Entry) (early, rest []Entry) {
 	}
 	chargedFrom := map[quota.Key]quota.Micros{}
 	for _, e := range entries {
-		if e.Net > 0 {
+		// With recovered copies, a key can have several charges.
+		if from, ok := chargedFrom[e.Key]; e.Net > 0 && (!ok || e.Made < from) {
 			chargedFrom[e.Key] = e.Made
 		}
 	}
+	return refundsBefore(chargedFrom, entries)
+}
+
+// refundsBefore separates the refunds that were made before their key's time.
+func refundsBefore(chargedFrom map[quota.Key]quota.Micros, entries []Entry) (early, rest []Entry) {
 	for _, e := range entries {
 		if e.isRefund() && e.Made < chargedFrom[e.Key] {
 			early = append(early, e)

@@ -1,6 +1,10 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // Frozen: logs of cluster version 9 and older must keep their meaning.
 
@@ -18,6 +22,20 @@ func (v version9) restrict(p Posting) Posting {
 		p.Bookings[i].Tickets = nil
 	}
 	return v.newestVersion.restrict(p)
+}
+
+// earlyRefunds goes by a key's last charge in the batch, rather than by its oldest.
+func (version9) earlyRefunds(entries []Entry) (early, rest []Entry) {
+	if !slices.ContainsFunc(entries, Entry.isRefund) {
+		return nil, entries
+	}
+	chargedFrom := map[quota.Key]quota.Micros{}
+	for _, e := range entries {
+		if e.Net > 0 {
+			chargedFrom[e.Key] = e.Made
+		}
+	}
+	return refundsBefore(chargedFrom, entries)
 }
 
 // beginTickets is called at the upgrade to version 10. Restored books may have booked writes while stripping their

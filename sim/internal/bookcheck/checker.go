@@ -200,11 +200,12 @@ func InBookingOrder(entries []budget.Entry, v quota.ClusterVersion) []budget.Ent
 	hasEarly := v >= quota.ResilienceVersion && !slices.ContainsFunc(entries, isUndated)
 	var early, charges, late []budget.Entry
 	for _, e := range entries {
-		isLaterCharge := func(other budget.Entry) bool { return other.Key == e.Key && other.Net > 0 && other.Made > e.Made }
+		isCharge := func(other budget.Entry) bool { return other.Key == e.Key && other.Net > 0 }
+		mayBeItsCharge := func(other budget.Entry) bool { return isCharge(other) && other.Made <= e.Made }
 		switch {
 		case e.Net >= 0:
 			charges = append(charges, e)
-		case hasEarly && slices.ContainsFunc(entries, isLaterCharge):
+		case hasEarly && slices.ContainsFunc(entries, isCharge) && !slices.ContainsFunc(entries, mayBeItsCharge):
 			early = append(early, e)
 		default:
 			late = append(late, e)
