@@ -2,6 +2,7 @@ package budget
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -111,10 +112,11 @@ func (c *Clerk) takeUnflushed(lines Set) (all []Batch) {
 // SaveToStore reverses the abandoned calls and flushes the in-memory entries, without a round. It is the last step of a
 // shutdown that has not reached the leader, so that another agent can report them. No round may be in progress.
 func (c *Clerk) SaveToStore(ctx context.Context, now quota.Micros) error {
-	if _, err := c.undo(ctx, now, All); err != nil {
-		return err
-	}
-	return c.endOutage(ctx, now, Set(c.outage.active.Load()))
+	_, undoErr := c.undo(ctx, now, All)
+	c.mu.Lock()
+	c.giveUpAbandoned(now, All) // otherwise such a call and its fallback could both be billed
+	c.mu.Unlock()
+	return errors.Join(undoErr, c.endOutage(ctx, now, Set(c.outage.active.Load())))
 }
 
 // Owed returns what would be lost if the agent exited now: the entries that only it may have, and the number of

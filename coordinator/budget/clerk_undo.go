@@ -19,7 +19,7 @@ type Stray struct {
 	Charged func(context.Context) ([]quota.Tokens, error)
 }
 
-// Errors of Stray.Charged.
+// Errors of Stray.Charged. ErrPending means that the outcome is not known yet, and ErrUnknown that it never will be.
 var (
 	ErrPending = errors.New("the store may still answer the call")
 	ErrUnknown = errors.New("the store does not know what became of the call")

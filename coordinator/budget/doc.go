@@ -56,7 +56,7 @@
 // several regions can admit the same remainder. This needs a Mark, by which the leader says that the line's hints are
 // complete (planner_mark.go). Without one, only the allowance counts, as far as other regions have not spent it
 // (planner_overdrawn.go). Without the store, each agent decides from its cache (clerk_fallback.go). The books book both
-// kinds alike.
+// kinds alike. A store may derive the hints of its own charges, and skip the leader's (Prediction).
 //
 // # Invoices
 //

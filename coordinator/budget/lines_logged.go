@@ -3,8 +3,8 @@ package budget
 import "github.com/quorate/quorate/coordinator/quota"
 
 // Redis appends plain checks to a charge log, which is cheaper than updating their entries. Lines needs no log. It only
-// mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that the
-// leader's hint can be skipped (see Prediction).
+// mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that
+// the leader's hint can be skipped (see Prediction).
 
 // isPlainCheck reports whether an ask only spends from a local-first budget with a fixed window.
 func (a *Ask) isPlainCheck() bool {
@@ -69,8 +69,8 @@ func (l *line) renewHint(now quota.Micros, a *Ask, v *Verdict) quota.Tokens {
 	return h.Used
 }
 
-// deriveHints adds the logged usage of the sealed batch to the hints, and returns the hints of its answer that are still
-// needed.
+// deriveHints adds the logged usage of the sealed batch to the hints, and returns the hints of its answer that are
+// still needed.
 func (l *line) deriveHints(a *Answer) []Hint {
 	for k, e := range l.sealed.byKey {
 		if h, ok := l.hints[k]; ok && e.logged > 0 {

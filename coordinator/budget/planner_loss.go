@@ -44,8 +44,8 @@ func (p *Planner) Losses(now quota.Micros, b *Books, region string, req *Request
 	return all
 }
 
-// wasResetBefore reports whether a batch is the first after its store has lost track of the line. A batch that does not
-// follow the last one proves nothing: it may be a slow agent's copy of an earlier one.
+// wasResetBefore reports whether a batch is the first after its store has lost the line or some writes. A batch that
+// does not follow the last one proves nothing: it may be a slow agent's copy of an earlier one.
 func (l *bookedLine) wasResetBefore(batch *Batch) bool {
 	onlyGotNewTable := l.owes == batchesToReturn-1 // see removed_region.go
 	return batch.First && batch.Prev == l.last && !onlyGotNewTable

@@ -179,7 +179,7 @@ func (v *Verdict) Net(a *Ask) quota.Tokens {
 
 const (
 	// MaxOpen bounds the open entries of a line, in slots. A key takes one slot for each 64 bytes, rounded up. So a region
-	// holds about a million unbooked keys.
+	// holds about a million unbooked keys. A key that has only logged charges takes none.
 	MaxOpen = 16_384
 	// MaxOpenKnown replaces MaxOpen for refunds, and for keys with a hint or a per-key allowance, so that a flood of new
 	// keys does not lock out known customers.

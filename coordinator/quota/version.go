@@ -115,6 +115,8 @@ var versionChanges = [...][]string{
 	FleetVersion: {
 		"Agents keep a copy of each reservation and refund until it is booked, so a Redis failover loses none.",
 		"Budgets get a new layout in Redis, which agents of 0.6.0 and earlier cannot use.",
+		"Local-first budgets take less of Redis's CPU, if its user has +mget +append. They also work without.",
+		"What a region shows as left of such a budget usually lags other regions, by up to 0.5 %.",
 		"The URL of a Redis Cluster may set the number of `partitions`.",
 		"A `ban` may use `denials_per_second`.",
 	},

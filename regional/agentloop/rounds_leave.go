@@ -67,8 +67,8 @@ func (r *Rounds) Leave() {
 	r.departure = new(departure)
 }
 
-// SaveToStore writes to the store what is still in memory, after final rounds that have not booked everything. It has the
-// store's timeout, also if ctx has ended.
+// SaveToStore writes to the store what is still in memory, after final rounds that have not booked everything. It has
+// the store's timeout, also if ctx has ended.
 func (r *Rounds) SaveToStore(ctx context.Context) error {
 	return r.timed(ctx, "save usage from memory", func(ctx context.Context) error {
 		return r.cfg.Clerk.SaveToStore(ctx, r.cfg.Now())

@@ -43,7 +43,7 @@ type Config struct {
 	// Credentials of the connection; nil means no TLS.
 	Credentials credentials.TransportCredentials
 	Timing      quota.Timing
-	// Leave bounds the last report at shutdown. Default 2 s.
+	// Leave bounds the last report at shutdown. Default 2 s. If it fails, one call of the store may follow.
 	Leave time.Duration
 	// StoreTimeout bounds one call of the store. Default 1 s.
 	StoreTimeout time.Duration
