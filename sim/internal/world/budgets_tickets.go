@@ -234,6 +234,9 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 	_, err := p.call(ctx, patient, func() {
 		positions = l.store.Flush(l.time(), flushes)
 		for i, f := range flushes {
+			if hasNoTable := positions[i] == 0; hasNoTable {
+				l.r.w.tolerances.Happen(tolerance.NewStore)
+			}
 			if f.IsAddedAt(positions[i]) {
 				l.r.w.count("budgets charged after an outage")
 				l.noteWrite(by, f.Ticket, f.Entries...)

@@ -1,5 +1,5 @@
 name: "random world"
-about: "an agent that stops in a partition, just after a Redis timeout, ends with charges that Redis could take"
+about: "an agent stops in a partition before its new Redis has had a table, so Redis refuses its usage"
 seed: 93100015
 rules: |
   domain: api
