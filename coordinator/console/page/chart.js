@@ -69,7 +69,7 @@ function measure() {
   fill($('scale'), marks, m => m[1], ([, text, c = '']) => html('span', { class: c }, text), (span, [y]) => { span.style.top = y + 'px' })
   $('parts').style.top = line + 'px'
   // A burst or a new window lets admitted requests pass the line for a moment.
-  const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, resets every ${limit.every}` : `, burst ${number(limit.burst)}`
+  const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, resets every ${limit.every}` : `; peaks above it spend the burst of ${number(limit.burst)}`
   $('legend-limit').hidden = !limit.rate
   say($('legend-limit'), `Limit ${number(rate)}${unit.text}${atOnce}`)
   say($('ago'), seconds === 60 ? '1 minute ago' : '2 minutes ago')

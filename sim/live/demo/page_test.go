@@ -35,16 +35,16 @@ func TestPage(t *testing.T) {
 	v.Picture("demo-organisation")
 }
 
-// The picture of the README goes to $PICTURE. It shows a leader that was stopped, and a region that is cut off.
+// The picture of the README goes to $PICTURE. It shows a healthy cluster, after a failover and a partition.
 func TestPicture(t *testing.T) {
 	file := os.Getenv("PICTURE")
 	if file == "" {
 		t.Skip("`make picture` takes it")
 	}
 	v := open(t, 1000)
-	v.Show(1280, 700, "light")
+	v.Show(1280, 620, "light")
 	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Reconnect Frankfurt"]')`)
-	time.Sleep(story + 15*time.Second) // one story later, the chart is full
+	time.Sleep(story + 48*time.Second) // the chart is full, and the region has recovered
 	v.Save(file)
 }
 
