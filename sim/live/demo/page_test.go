@@ -42,7 +42,7 @@ func TestPicture(t *testing.T) {
 		t.Skip("`make picture` takes it")
 	}
 	v := open(t, 1000)
-	v.Show(1280, 620, "light")
+	v.Show(1280, 599, "light")
 	v.Await("a region is cut off", `document.querySelector('#regions [aria-label="Reconnect Frankfurt"]')`)
 	time.Sleep(story + 48*time.Second) // the chart is full, and the region has recovered
 	v.Save(file)
