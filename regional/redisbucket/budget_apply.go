@@ -1,7 +1,9 @@
 package redisbucket
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -74,6 +76,9 @@ const (
 func (b *budgetStore) sendAnswers(
 	ctx context.Context, answers []budget.Answer, ends bool, interleaveEnd time.Time,
 ) error {
+	slices.SortStableFunc(answers, func(x, y budget.Answer) int {
+		return cmp.Compare(b.partitionOf(x.Shard), b.partitionOf(y.Shard))
+	})
 	var calls []lineCall
 	var carried [][]budget.Answer // by call
 	for len(answers) > 0 {
@@ -101,13 +106,10 @@ func (b *budgetStore) sendAnswers(
 
 // shareACall returns how many of the first answers go into one call, at least 1.
 func (b *budgetStore) shareACall(answers []budget.Answer) int {
-	if b.s.cluster != nil { // neighbouring lines are in different slots
-		return 1
-	}
 	items := 0
 	for i := range answers {
 		items += itemsPerLine + itemsOf(&answers[i])
-		if items > sharedItems {
+		if items > sharedItems || b.partitionOf(answers[i].Shard) != b.partitionOf(answers[0].Shard) {
 			return max(1, i)
 		}
 	}

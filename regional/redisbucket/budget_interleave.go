@@ -10,8 +10,8 @@ import (
 // uses many small calls, interleaved with requests. These bounds keep each call to about a millisecond, which
 // BenchmarkCallsOfASweep measures.
 const (
-	// sealLines is how many lines one call seals.
-	sealLines = 4
+	// sealLines is how many lines one call seals: all those of a partition, if a cluster has 12.
+	sealLines = 6
 	// pageEntries is how many entries one call lists.
 	pageEntries = 150
 	// partItems is how many allowances and hints of one answer a call stores. A longer answer is cut into parts.
@@ -20,7 +20,7 @@ const (
 	// itemsPerLine more, for reading and ending its batch.
 	sharedItems  = 100
 	itemsPerLine = 6
-	// clusterCalls is how many calls share a round trip in a cluster, where each is about one line.
+	// clusterCalls is how many calls share a round trip in a cluster.
 	clusterCalls = 16
 )
 

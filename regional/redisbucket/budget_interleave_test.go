@@ -56,7 +56,7 @@ func chargeEach(tb testing.TB, lines budget.Store, customers int) {
 
 func TestASweepIsSealedAndListedInShortCalls(t *testing.T) {
 	t.Parallel()
-	const customers, maxKeys, maxWords = 3000, 1 + 4*keysPerLine, 350
+	const customers, maxKeys, maxWords = 3000, 1 + sealLines*keysPerLine, 2*pageEntries + 10*sealLines
 	s := openAt(t, shared.URL(), nil)
 	lines := s.Budgets()
 	giveTables(t, lines, 10)

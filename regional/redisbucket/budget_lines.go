@@ -59,10 +59,18 @@ func (l *lineKeys) appendHints(keys []any, entries []budget.Entry) []any {
 
 func (b *budgetStore) line(shard int) *lineKeys { return &b.s.names().lines[shard] }
 
+// partitionOf returns the partition of a line, which is 0 outside a Redis Cluster.
+func (b *budgetStore) partitionOf(shard int) int {
+	if b.s.cluster == nil {
+		return 0
+	}
+	return b.s.partitioning.ofLine(shard)
+}
+
 // defaultPrefix and a class name the field of a line's head that has the default allowance of that class.
 const defaultPrefix = "default:"
 
-// lineCall is a script call about one line, or on a single server about several.
+// lineCall is a script call about some lines of one partition.
 type lineCall struct {
 	shard int
 	words []any

@@ -20,11 +20,7 @@ import (
 // Seal implements budget.Store. A line that still has an unanswered batch returns that one again. The lines of the set
 // force are sealed even without entries. reached holds the lines that were read successfully, even if others failed.
 func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint64) (batches []budget.Batch, reached budget.Set, err error) {
-	together := sealLines
-	if b.s.cluster != nil { // neighbouring lines are in different slots
-		together = 1
-	}
-	sets := slices.Collect(slices.Chunk(slices.Collect(lines.Each()), together))
+	sets := b.sealedTogether(lines)
 	calls := make([]lineCall, len(sets))
 	for i, shards := range sets {
 		calls[i] = b.sealCall(shards, force, id)
@@ -52,7 +48,21 @@ func (b *budgetStore) Seal(ctx context.Context, lines, force budget.Set, id uint
 			}
 		}
 	}
+	slices.SortFunc(batches, func(x, y budget.Batch) int { return cmp.Compare(x.Shard, y.Shard) })
 	return batches, reached, err
+}
+
+// sealedTogether divides lines among script calls. Those of a call are in one partition.
+func (b *budgetStore) sealedTogether(lines budget.Set) (sets [][]int) {
+	var byPartition [maxPartitions][]int
+	for shard := range lines.Each() {
+		p := b.partitionOf(shard)
+		byPartition[p] = append(byPartition[p], shard)
+	}
+	for _, shards := range byPartition {
+		sets = slices.AppendSeq(sets, slices.Chunk(shards, sealLines))
+	}
+	return sets
 }
 
 func (b *budgetStore) sealCall(shards []int, force budget.Set, id uint64) lineCall {
