@@ -137,11 +137,13 @@ func (c *clustered) identifyNode(
 	if err := c.recordPartitions(ctx, cn); err != nil {
 		return sv, has, fmt.Errorf("record the number of partitions: %w", err)
 	}
-	load := s.scripts.all
-	if !fresh {
-		load = []*script{s.scripts.incarnate, s.scripts.rollbackCheck}
+	if fresh {
+		if err := s.preloadScripts(ctx, cn, sv); err != nil {
+			return sv, has, err
+		}
 	}
-	if err := loadScripts(ctx, cn, load); err != nil {
+	// The calls below are not repeated after NOSCRIPT.
+	if err := loadScripts(ctx, cn, []*script{s.scripts.incarnate, s.scripts.rollbackCheck}); err != nil {
 		return sv, has, err
 	}
 	argv := []any{"", sv.run, sv.replid, s.wakeAfter(), s.cfg.Region, sv.keeps}

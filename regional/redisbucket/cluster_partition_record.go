@@ -49,9 +49,12 @@ func (c *clustered) recordPartitions(ctx context.Context, cn *redis.Conn) error 
 	if n.count() == maxPartitions {
 		return nil
 	}
+	if err := loadScripts(ctx, cn, []*script{partitionsScript}); err != nil {
+		return err
+	}
 	var cmds []redis.Cmder
 	for _, tag := range tags {
-		words := []any{"eval", partitionsScript.source, 1, recordName(c.s.cfg.Prefix, tag), n.record()}
+		words := []any{"evalsha", partitionsScript.sha, 1, recordName(c.s.cfg.Prefix, tag), n.record()}
 		cmds = append(cmds, newValues(ctx, words))
 	}
 	if err := tryEach(ctx, cn, cmds...); err != nil {

@@ -159,14 +159,16 @@ func (c Config) withDefaults() Config {
 
 // Store is a region's store on Redis. It is safe for concurrent use.
 type Store struct {
-	cfg         Config
-	address     address
-	log         *slog.Logger
-	client      atomic.Pointer[redis.Client] // replaced after a fail-over; nil in a cluster
-	cluster     *clustered                   // nil except in a cluster
-	breaker     *gobreaker.CircuitBreaker[struct{}]
-	tripped     atomic.Int64 // breakers that are not closed
-	scripts     scripts
+	cfg     Config
+	address address
+	log     *slog.Logger
+	client  atomic.Pointer[redis.Client] // replaced after a fail-over; nil in a cluster
+	cluster *clustered                   // nil except in a cluster
+	breaker *gobreaker.CircuitBreaker[struct{}]
+	tripped atomic.Int64 // breakers that are not closed
+	scripts scripts
+	// preloaded has the run_id of the process that was sent all scripts, by node id.
+	preloaded   sync.Map
 	metrics     metrics
 	corruptKeys corruptKeys
 

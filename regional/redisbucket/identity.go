@@ -75,7 +75,7 @@ func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error 
 		err = s.refuseForeign(ctx, cn)
 	}
 	if err == nil && fresh {
-		err = loadScripts(ctx, cn, s.scripts.all)
+		err = s.preloadScripts(ctx, cn, sv)
 	}
 	if err != nil {
 		return fmt.Errorf("identify redis server: %w", err)
@@ -111,19 +111,6 @@ func (s *Store) identify(ctx context.Context, cn *redis.Conn, fresh bool) error 
 		}
 	}
 	return s.recordIncarnation(id, false)
-}
-
-// loadScripts spares later calls the sources. Where the server does not offer that, each script is sent when it is missing.
-func loadScripts(ctx context.Context, cn *redis.Conn, list []*script) error {
-	if _, err := cn.Pipelined(ctx, func(p redis.Pipeliner) error {
-		for _, sc := range list {
-			p.ScriptLoad(ctx, sc.source)
-		}
-		return nil
-	}); err != nil && !unsupported(err) {
-		return fmt.Errorf("load scripts: %w", err)
-	}
-	return nil
 }
 
 // ownData checks that a reply of incarnate.lua is about data of this region.
