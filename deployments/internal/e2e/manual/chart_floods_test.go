@@ -1,51 +1,23 @@
 package manual
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-var update = flag.Bool("update", false, "draw the charts again from their result files")
-
 func TestTheChartOfFloodsIsTheRecordedOne(t *testing.T) {
-	const name = "bench-floods.svg"
 	f := results(t, "bench-floods.txt")
 	addresses := floodPanel(f, "flood of addresses", "New IP addresses")
 	customers := floodPanel(f, "flood of customers", "Customers with a monthly quota")
 	want := fmt.Sprintf(floodChart, addresses, customers, f.one(`^commit (\w{8})`))
-	if *update {
-		harness.Write(t, "../sim/results", name, want)
-	}
-	if results(t, name).text != want {
-		t.Errorf("%s differs from %s: run this test with -update", name, f.path)
-	}
+	wantChart(t, "bench-floods.svg", want)
 }
 
-// floodChart frames two panels. It paints its own background, because the page around it may not have the theme that
-// the browser reports.
-const floodChart = `<svg xmlns="http://www.w3.org/2000/svg" width="840" height="380" viewBox="0 0 840 380">
-<style>
-svg{color:#1f2937;font:13px system-ui,sans-serif}
-rect{fill:#fff}
-text,circle{fill:currentColor}
-path,polyline{fill:none;stroke:currentColor}
-.quorate{color:#2563eb}
-.peer{color:#b45309;stroke-dasharray:6 4}
-@media (prefers-color-scheme:dark){
-svg{color:#e6e9ee}
-rect{fill:#0f141a}
-.quorate{color:#6ea0ff}
-.peer{color:#f5a742}
-}
-</style>
-<rect width="840" height="380" rx="6"/>
-<g transform="translate(80 290)">
+// floodChart frames two panels.
+const floodChart = chartFrame + `<g transform="translate(80 290)">
 %s</g>
 <g transform="translate(495 290)">
 %s</g>

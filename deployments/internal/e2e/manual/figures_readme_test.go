@@ -19,15 +19,22 @@ func TestThePerformanceTableIsTheRecordedOne(t *testing.T) {
 	f = results(t, "bench-distance.txt")
 	row("p50 latency | %.0f ms | %.0f ms | %.0f ms", f, "pages over distance", "central peer", p50)
 
-	f = results(t, "bench-visitors.txt")
-	for label, job := range map[string]string{"500 a second": "visitors at 500 a second", "full load": "visitors"} {
-		p.says(t, "%s: CPU per check | %.0f µs | %.0f µs | %.0f µs |",
-			label, f.ofJob("strict "+job, "quorate", cpu), f.ofJob(job, "quorate", cpu), f.ofJob(job, regionalPeer, cpu))
+	ratios := func(label, file, strict, localFirst string) {
+		t.Helper()
+		f := cleanResults(t, file)
+		p.says(t, "%s: CPU per check | %.2f× | %.2f× |",
+			label, f.cpuRatio(strict, regionalPeer), f.cpuRatio(localFirst, regionalPeer))
 	}
+	ratios("a budget, at full load", "bench-plan.txt", "real job", "plan")
+	ratios("at full load", "bench-visitors.txt", "strict visitors", "visitors")
+	ratios("500 a second", "bench-visitors.txt", "strict visitors at 500 a second", "visitors at 500 a second")
 
 	f = results(t, "bench-floods.txt")
-	const decided = 1
-	p.says(t, "decided a second | not measured | %s | %s |",
-		grouped(f.columns("flood of customers:", "quorate at 2x")[decided]),
-		grouped(f.columns("flood of customers:", "peer at 2x")[decided]))
+	decided := func(flood, system string) string {
+		c := f.columns(flood+":", system+" at 2x")
+		return grouped(c[1]) + " of " + grouped(c[0])
+	}
+	const strict, localFirst = "flood of strict customers", "flood of customers"
+	p.says(t, "decided a second | %s | %s | %s, and %s",
+		decided(strict, "quorate"), decided(localFirst, "quorate"), decided(strict, "peer"), decided(localFirst, "peer"))
 }

@@ -104,35 +104,50 @@ func (f figures) cpuRatio(job, other string) float64 {
 
 func TestTailLatenciesAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), cleanResults(t, "bench-latency.txt")
-	const p50, p99, p999 = 8, 9, 10
+	const cpu, p50, p99, p999 = 1, 8, 9, 10
 	for _, row := range p.table(t, "Tail latency") {
 		job := "latency at " + row[0] + " a second"
 		system := strings.NewReplacer("`", "", "envoyproxy/ratelimit", regionalPeer).Replace(row[1])
-		ms := func(column int) float64 { return f.ofJob(job, system, column) }
-		ratio := ms(p99) / f.ofJob(job, regionalPeer, p99)
-		p.says(t, "| %s | %s | %.1f | %.1f | %.1f | %.1f |", row[0], row[1], ms(p50), ms(p99), ms(p999), ratio)
+		of := func(column int) float64 { return f.ofJob(job, system, column) }
+		p.says(t, "| %s | %s | %.1f | %.1f | %.1f | %.0f |", row[0], row[1], of(p50), of(p99), of(p999), of(cpu))
 	}
 }
 
+// cpuRange is cpuRatio with the least and the largest ratio of a round.
+func (f figures) cpuRange(job, other string) string {
+	c := f.columns("", job+", to "+other)
+	return fmt.Sprintf("%s (%s to %s)", c[0], c[1], c[2])
+}
+
 func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
-	p, f := readPage(t, measurements), cleanResults(t, "bench-latency.txt")
+	p, f := readPage(t, measurements), cleanResults(t, "bench-plan.txt")
 	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
-	const fullLoad = "real job"
-	for _, row := range p.table(t, "CPU: a rate limit plus a monthly quota") {
-		job, system := "latency at "+row[0], "strict"
-		if row[0] == "full" {
-			job, system = fullLoad, "quorate"
-		}
-		us := func(column int) float64 { return f.ofJob(job, system, column) }
-		p.says(t, "| %s | %.0f | %.0f | %.0f | %.0f | %.2f |",
-			row[0], us(all), us(agents), us(redis), us(coordinators), f.cpuRatio(job, regionalPeer))
+	for label, job := range map[string]string{
+		"`strict`": "real job", "`local_first`": "plan", "skewed customers": "plan with skewed customers",
+	} {
+		us := func(column int) float64 { return f.ofJob(job, "quorate", column) }
+		p.says(t, "%s | %.0f | %.0f | %.0f | %.0f | %s |",
+			label, us(all), us(agents), us(redis), us(coordinators), f.cpuRange(job, regionalPeer))
 	}
-	p.says(t, "in %.0f Raft entries a second", f.ofJob(fullLoad, "quorate", entries))
+	p.says(t, "in %.0f Raft entries a second", f.ofJob("plan", "quorate", entries))
+	p.says(t, "%s times the Redis time", f.one(`Redis time, times the baseline's +(\S+)`))
 
 	f = cleanResults(t, "bench-agent.txt")
-	p.says(t, "a rate limit alone takes %.1f times", f.cpuRatio("rate alone", regionalPeer))
 	p.says(t, "a request takes %.1f times the CPU", f.cpuRatio("real job with records", "quorate, no records"))
-	p.says(t, "a rate limit takes %.1f times the CPU", f.cpuRatio("rates on a cluster", "quorate, one Redis"))
+}
+
+func TestFiguresOfAGrowingRegionAreTheRecordedOnes(t *testing.T) {
+	p, f := readPage(t, measurements), cleanResults(t, "bench-scale.txt")
+	const agents, redis = 2, 3
+	for _, region := range growingRegions {
+		job := "plan with " + region
+		p.says(t, "| %s | %.0f | %.0f | %s |",
+			region, f.ofJob(job, "quorate", agents), f.ofJob(job, "quorate", redis), f.cpuRange(job, "peer"))
+	}
+	p.says(t, "takes %.0f µs of one Redis, and %s times",
+		f.ofJob("rate on 3 primaries", "quorate, one Redis", redis), f.one(`times one server's +(\S+)`))
+	p.says(t, "take %s cores, which is %s times",
+		f.columns("\n20 idle agents", "quorate")[0], f.one(`primaries, times the baseline +(\S+)`))
 }
 
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
