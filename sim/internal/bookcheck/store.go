@@ -116,10 +116,7 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 		if ch.checked > 0 && l.last == 0 {
 			s.c.Violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
 		}
-		ch.most = h.highest(s.region, s.c.batch(batchID{s.region, shard, l.last}).booked)
-		if !s.c.Log.Permits(tolerance.OldAllowance) { // the region has had time to hear of the present limit
-			ch.most = h.numbers[len(h.numbers)-1].tokens
-		}
+		ch.most = s.limitSince(h, s.c.batch(batchID{s.region, shard, l.last}).booked)
 		s.noteTolerance(ch, h)
 		ch.excused = !s.sound.Has(shard) && s.faults > 0
 		l.open = append(l.open, ch)
@@ -132,6 +129,14 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 			s.leaveOutOfBound(ch)
 		}
 	}
+}
+
+// limitSince returns the highest limit that the region may go by, with a table from some step of the books.
+func (s *Store) limitSince(h *history, tableAt int) quota.Tokens {
+	if !s.c.Log.Permits(tolerance.OldAllowance) { // the region has had time to hear of the present limit
+		return h.numbers[len(h.numbers)-1].tokens
+	}
+	return h.highest(s.region, tableAt)
 }
 
 // noteTolerance says why a charge is not held to the limit of the books, if it is not.

@@ -18,7 +18,7 @@ func (s *Store) TookAlone(agent string, a *budget.Ask, v *budget.Verdict, onlyBy
 	}
 	h, shard := s.c.of(a.Key), budget.ShardOf(a.Key)
 	tableAt := s.bookedStep(shard, s.lines[shard].last)
-	ch.most = h.highest(s.region, tableAt)
+	ch.most = s.limitSince(h, tableAt)
 	ch.local = a.LocalFirst && !ch.late
 	_, own := onlyBy.BudgetOf(a.Key)
 	switch {
