@@ -42,7 +42,10 @@ func (p *Part) Asked(a *budget.Ask) {
 	if p.keys[a.Key] == nil {
 		p.keys[a.Key] = new(told)
 	}
-	p.keys[a.Key].class = budget.ClassID(a.Class)
+	// The settlement of a reservation under former rules is a meter's, and does not have the budget's class.
+	if isMeter := a.Meter && !a.LocalFirst; !isMeter {
+		p.keys[a.Key].class = budget.ClassID(a.Class)
+	}
 }
 
 // Saw tells a verdict of the store.

@@ -1,5 +1,5 @@
 name: "random world"
-about: "Redis fails after a budget is renamed, and an agent admits more than its part, though far below the limit"
+about: "after a rename, a settlement under the former rule made the checker overlook the agent's hints"
 seed: 96201565
 rules: |
   domain: api
