@@ -234,7 +234,7 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 	whole := func(n float64) string { return grouped(fmt.Sprintf("%.0f", n)) }
 	worlds := whole(f.sum(`^sweep +(\d+) random worlds`))
 	if overshoot := f.sum(`^overshoot +(\S+) tokens`); overshoot > 0 {
-		p.says(t, "largest overshoot of %.0f tokens", overshoot)
+		p.says(t, "largest overshoot of %.0f token", overshoot)
 	} else {
 		p.says(t, "No run exceeded the bound of a strict limit")
 	}
