@@ -39,7 +39,7 @@ func (r *loggingRegion) do(words ...string) {
 	}
 }
 
-func (r *loggingRegion) line(k quota.Key) *lineKeys { return r.store.budgets.line(budget.ShardOf(k)) }
+func (r *loggingRegion) annsLine() *lineKeys { return r.store.budgets.line(budget.ShardOf("ann")) }
 
 // charge makes a plain check, or with a negative cost a refund.
 func (r *loggingRegion) charge(k quota.Key, cost quota.Tokens) budget.Verdict {
@@ -75,10 +75,10 @@ func (r *loggingRegion) answer(batches []budget.Batch) {
 	repeat(r.t, func() error { return r.store.budgets.Apply(r.t.Context(), answers) })
 }
 
-// sealOf seals the line of a key, even if it is empty.
-func (r *loggingRegion) sealOf(k quota.Key) budget.Batch {
+// sealAnnsLine seals that line, even if it is empty.
+func (r *loggingRegion) sealAnnsLine() budget.Batch {
 	r.t.Helper()
-	line := budget.Only(budget.ShardOf(k))
+	line := budget.Only(budget.ShardOf("ann"))
 	var batches []budget.Batch
 	repeat(r.t, func() (err error) {
 		batches, _, err = r.store.budgets.Seal(r.t.Context(), line, line, rand.Uint64()|1)
@@ -145,10 +145,10 @@ func TestLoggedChargesAreBilledOnceWhateverIsLost(t *testing.T) {
 	for name, upset := range map[string]func(*loggingRegion){
 		"the right to APPEND":    func(r *loggingRegion) { r.do("acl", "setuser", "lines", "-append") },
 		"the right to MGET":      func(r *loggingRegion) { r.do("acl", "setuser", "lines", "-mget") },
-		"the running total":      func(r *loggingRegion) { r.do("del", r.line("ann").hint("ann")) },
-		"the end of the total":   func(r *loggingRegion) { r.do("set", r.line("ann").hint("ann"), "\x01x") },
-		"the view":               func(r *loggingRegion) { r.do("del", r.line("ann").head+":view") },
-		"the contents of a view": func(r *loggingRegion) { r.do("set", r.line("ann").head+":view", "x") },
+		"the running total":      func(r *loggingRegion) { r.do("del", r.annsLine().hint("ann")) },
+		"the end of the total":   func(r *loggingRegion) { r.do("set", r.annsLine().hint("ann"), "\x01x") },
+		"the view":               func(r *loggingRegion) { r.do("del", r.annsLine().head+":view") },
+		"the contents of a view": func(r *loggingRegion) { r.do("set", r.annsLine().head+":view", "x") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newLoggingRegion(t)
@@ -189,11 +189,11 @@ func TestAnErasureRemovesLoggedUsage(t *testing.T) {
 		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{a}) })
 	}
 	r.charge("ann", 5)
-	first := r.sealOf("ann")
+	first := r.sealAnnsLine()
 	r.charge("ann", 5)
 	erase(first)
-	erase(r.sealOf("ann"))
-	line := r.line("ann")
+	erase(r.sealAnnsLine())
+	line := r.annsLine()
 	left, err := r.server.Do("exists", line.hint("ann"), line.head+":log", line.head+":0", line.head+":1")
 	if left != "0" {
 		t.Errorf("%s keys are left, %v", left, err)
@@ -205,7 +205,7 @@ func TestAnUnreadableLogDiscardsItsBatch(t *testing.T) {
 	r := newLoggingRegion(t)
 	r.charge("ann", 100)
 	r.charge("ann", -3) // the entry has taken over, so the log must be read up to its retraction
-	r.do("append", r.line("ann").head+":log", "garbage")
+	r.do("append", r.annsLine().head+":log", "garbage")
 	r.wantBooked("ann", 0)
 	r.charge("ann", 5)
 	r.wantBooked("ann", 5)

@@ -22,7 +22,7 @@ func TestALineReportsLostWrites(t *testing.T) {
 		}
 		restricted(t, r.server)
 		for _, want := range []bool{isLost, false} {
-			b := r.sealOf("ann")
+			b := r.sealAnnsLine()
 			if b.First != want {
 				t.Errorf("with a lost write %t: First is %t, want %t", isLost, b.First, want)
 			}
@@ -35,7 +35,7 @@ func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 	t.Parallel()
 	for _, want := range []error{nil, budget.ErrUnknown} {
 		r := newLoggingRegion(t)
-		earlier := r.sealOf("ann")
+		earlier := r.sealAnnsLine()
 		// It was sent clearly after the line began, to an incarnation that has ended.
 		missing := receipt{store: r.store, key: r.store.head(0) + "call", incarnation: "earlier"}
 		missing.sentAt = time.Now().Add(time.Minute)
@@ -51,7 +51,7 @@ func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 		r.answer([]budget.Batch{earlier})
 		wantOutcome("after a batch that was sealed earlier", budget.ErrPending)
 
-		later := r.sealOf("ann")
+		later := r.sealAnnsLine()
 		a := budget.Answer{Shard: later.Shard, To: later.ID, Last: later.ID}
 		if want != nil {
 			missing.sentAt = time.Now()
