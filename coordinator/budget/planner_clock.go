@@ -142,10 +142,13 @@ func rolloverAfterSkip(b *Books, at quota.Micros, windows []Window) (due Set) {
 	return due
 }
 
-// isPostedLate reports whether a window that accounts have needed since its start is posted only shortly before its
-// end. The next one could then come before their shards are rolled over.
+// maxPastHour bounds how long after its calendar's window an account's period begins: see account.pastHour.
+const maxPastHour = 3600 * quota.Second
+
+// isPostedLate reports whether a window that accounts have needed since the start of their periods is posted only
+// shortly before its end. The next one could then come before their shards are rolled over.
 func isPostedLate(b *Books, w Window, at quota.Micros) bool {
-	wasNeeded := b.now > 0 && b.edited < w.Start && slices.Contains(b.calendars.needed, w.Calendar)
+	wasNeeded := b.now > 0 && b.edited < w.Start+maxPastHour && slices.Contains(b.calendars.needed, w.Calendar)
 	return wasNeeded && w.End-at <= longJump
 }
 

@@ -79,3 +79,30 @@ func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
 		t.Errorf("%+v have become %+v", seen, closed)
 	}
 }
+
+// The customer's periods end at 00:20. The books stand still from 00:10 until the end of the week, and the calendar is
+// edited meanwhile.
+func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	const minute = 60 * quota.Second
+	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))
+	advanceTo := func(at quota.Micros) {
+		windows := windowsAt(w.books, at, nil)
+		w.post(Posting{Now: at, Windows: windows, Turn: rolloverAfterSkip(w.books, at, windows)})
+	}
+	midnight := began - began%day + 2*day
+	billed := time.UnixMicro(int64(midnight + 20*minute)).UTC()
+	anchor := Change{Key: ann, Anchor: new(rules.DateOf(billed)), AnchorTime: rules.TimeOfDayOf(billed)}
+	w.post(w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}}))
+	advanceTo(midnight + 10*minute)
+	w.now = w.books.now - began
+	w.hand((&Ask{Key: ann, Made: w.books.now}).Entry(tokens(60)))
+	w.edit(limit(100, "week", "algorithm: fixed_window, time_zone: Africa/Abidjan"))
+
+	advanceTo(midnight + 7*day - 1)
+	seen := w.books.Usage(ann).Customer.Closed
+	advanceTo(midnight + 7*day)
+	if closed := w.books.Usage(ann).Customer.Closed; len(seen) == 0 || !slices.Equal(closed, seen) {
+		t.Errorf("%+v have become %+v", seen, closed)
+	}
+}

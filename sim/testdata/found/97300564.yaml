@@ -1,5 +1,5 @@
 name: "random world"
-about: "the calendar is edited before the books have closed an ended period, which then merges with the next"
+about: "the books stand still for a period, its calendar is edited, and a period that ends past the hour stays closed"
 seed: 97300564
 rules: |
   domain: api
