@@ -28,7 +28,11 @@ At half and at a tenth of a system's own best rate, each request is timed from w
 // WriteTable draws the report.
 func (r Report) WriteTable(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintf(w, "commit %s, %s, %s, %s\nmedians of %d interleaved rounds: %s\n", r.Commit, r.Go, r.CPU, r.Date, r.Rounds, r.Command)
+	fmt.Fprintf(w, "commit %s, %s, %s, %s\n", r.Commit, r.Go, r.CPU, r.Date)
+	if len(r.Jobs)+len(r.Results)+len(r.InProcess) > 0 { // floods have no rounds
+		fmt.Fprintf(w, "medians of %d interleaved rounds: ", r.Rounds)
+	}
+	fmt.Fprintln(w, r.Command)
 	writeJobs(w, r.Jobs)
 	writeFloods(w, r.Floods)
 	if len(r.Results) > 0 {
