@@ -1,5 +1,5 @@
 name: "random world"
-about: "a refund from the first seconds after a restore is never booked"
+about: "an agent's clock is 39 s behind, so the books date its copy of a lost refund before a restore, and drop it"
 seed: 96202937
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "Redis loses its data and then fails, and a per-region rate limit exceeds its bound"
+about: "Redis fails while a key is in debt, and the in-memory bucket spends the refill that repays it"
 seed: 96204278
 rules: |
   domain: api

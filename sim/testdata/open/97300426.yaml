@@ -1,5 +1,5 @@
 name: "random world"
-about: "rules change while Redis pauses and then fails, and a local-first rate limit exceeds its bound in one region"
+about: "a paused Redis runs its queued checks before it is charged what the agents have admitted from memory"
 seed: 97300426
 rules: |
   domain: api
