@@ -75,10 +75,11 @@ func (p page) says(t *testing.T, format string, args ...any) {
 const (
 	measurements = "../docs/measurements.md"
 	frontPage    = "../README.md"
+	changelog    = "../CHANGELOG.md"
 )
 
 // recordedJob turns the page's name of a workload into the one in the result files.
-var recordedJob = strings.NewReplacer("rate limit and quota", "real job")
+var recordedJob = strings.NewReplacer("rate limit and quota", "real job", "partitioned", "cut off")
 
 const regionalPeer = "peer in each region"
 
@@ -130,7 +131,7 @@ func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
 			label, us(all), us(agents), us(redis), us(coordinators), f.cpuRange(job, regionalPeer))
 	}
 	p.says(t, "in %.0f Raft entries a second", f.ofJob("plan", "quorate", entries))
-	p.says(t, "%s times the Redis time", f.one(`Redis time, times the baseline's +(\S+)`))
+	readPage(t, changelog).says(t, "%s times the Redis time", f.one(`Redis time, times the baseline's +(\S+)`))
 
 	f = cleanResults(t, "bench-agent.txt")
 	p.says(t, "a request takes %.1f times the CPU", f.cpuRatio("real job with records", "quorate, no records"))
@@ -146,8 +147,8 @@ func TestFiguresOfAGrowingRegionAreTheRecordedOnes(t *testing.T) {
 	}
 	p.says(t, "takes %.0f µs of one Redis, and %s times",
 		f.ofJob("rate on 3 primaries", "quorate, one Redis", redis), f.one(`times one server's +(\S+)`))
-	p.says(t, "take %s cores, which is %s times",
-		f.columns("\n20 idle agents", "quorate")[0], f.one(`primaries, times the baseline +(\S+)`))
+	p.says(t, "take %s cores", f.columns("\n20 idle agents", "quorate")[0])
+	readPage(t, changelog).says(t, "%s times the CPU", f.one(`primaries, times the baseline +(\S+)`))
 }
 
 func TestFiguresOfAgentsAreTheRecordedOnes(t *testing.T) {
@@ -211,7 +212,7 @@ func TestComparisonIsTheRecordedOne(t *testing.T) {
 	const ours, static, gossip, localFirst = 0, 1, 3, 4
 	const oursOver, staticOver, gossipOver, localFirstOver, used = 5, 6, 8, 9, 10
 	for _, row := range p.table(t, "Comparison with other approaches") {
-		c := f.columns("", row[0])
+		c := f.columns("", recordedJob.Replace(row[0]))
 		p.says(t, "| %s | %s | %s | %s | %s | %s | %s | %s |",
 			row[0], c[ours], c[localFirst], c[static], c[gossip], c[localFirstOver], c[gossipOver], c[used])
 		if c[oursOver] != "0" || c[staticOver] != "0" {

@@ -8,10 +8,11 @@ import (
 func TestFiguresOfVisitorsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-visitors.txt")
 	const all = 1
+	jobOf := strings.NewReplacer("`local_first`", "visitors", "`strict`", "strict visitors", " at full load", "")
 	for _, row := range p.table(t, "CPU: rate limits by IP address") {
-		job := row[0]
+		job := jobOf.Replace(row[0])
 		us := f.number(f.columns("\n"+job+":", "quorate")[all])
-		p.says(t, "| %s | %.0f | %s |", job, us, f.columns("", job+", to peer in each region")[0])
+		p.says(t, "| %s | %.0f | %s |", row[0], us, f.columns("", job+", to peer in each region")[0])
 	}
 }
 
