@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"os"
 	"strings"
 	"testing"
 
@@ -80,5 +81,16 @@ func TestBenchCoordinatorBadUsage(t *testing.T) {
 		if code != cli.Usage || !strings.Contains(stderr, strings.TrimSuffix(args, " --only customers")) || stdout != "" {
 			t.Errorf("%s: have code %d, stdout %q, stderr %q", args, code, stdout, stderr)
 		}
+	}
+}
+
+func TestBenchCoordinatorReachesASnapshot(t *testing.T) {
+	if os.Getenv("QUORATE_LONG") == "" {
+		t.Skip("each node writes 256 MiB of log: set QUORATE_LONG=1")
+	}
+	args := strings.Fields("bench-coordinator --only budgets --accounts 3001 --active 1000 --time 1s")
+	code, stdout, stderr := run(t.Context(), args...)
+	if code != cli.OK || !strings.Contains(stdout, "all nodes take a snapshot") {
+		t.Errorf("have code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/sim/agentbench"
 	"github.com/quorate/quorate/sim/live"
 )
@@ -45,7 +46,7 @@ type BudgetPhase struct {
 	Hints  float64 `json:"hints_per_s"`
 	// LeaderCores is the CPU time for each second, of the node that leads at the end.
 	LeaderCores float64 `json:"leader_cores"`
-	// LogBytes is what a follower receives each second.
+	// LogBytes is what a follower receives each second, after compression.
 	LogBytes float64 `json:"log_bytes_per_s"`
 	// The longest times for which a region had no batch booked, and its session not renewed. It tries both every 0.1 s.
 	BookingPause  float64 `json:"booking_pause_s"`
@@ -56,8 +57,8 @@ type BudgetPhase struct {
 }
 
 const (
-	// snapshotBytes is the default of raftnode.Config.SnapshotBytes. Ballast fills the log up to ballastMargin before it.
-	snapshotBytes, ballastMargin = 256 << 20, 3 << 20
+	// ballastBytes is the length of the keys that fill the log.
+	ballastBytes = 16 << 10
 	// afterSnapshot is for deleting the old log.
 	afterSnapshot = 2 * time.Second
 	// patience bounds a phase that waits for something.
@@ -143,19 +144,19 @@ func (b *budgetBench) weigh(ctx context.Context, empty heaps) error {
 }
 
 // snapshot has all nodes take one. Nothing but the size of the log causes that, so the regions add long keys to their batches until
-// the log is nearly full, and the usual load fills the rest.
+// the first node begins its snapshot.
 func (b *budgetBench) snapshot(ctx context.Context) error {
 	if !b.Budgets.Snapshot {
 		return nil
 	}
 	old := b.snapshots()
+	b.setBallast(ballastBytes)
 	err := b.phase(ctx, "long keys fill the log", func(time.Time) (bool, error) {
-		now, err := b.tally(ctx)
-		bytes := ballastFor(snapshotBytes - ballastMargin - int64(b.logBytes(tally{}, now)))
-		for _, s := range b.spenders {
-			s.ballast.Store(bytes)
+		if !b.isWritingSnapshot() && maps.Equal(b.snapshots(), old) {
+			return false, nil
 		}
-		return bytes == 0, err
+		b.setBallast(0)
+		return true, nil
 	})
 	if err != nil {
 		return err
@@ -171,18 +172,16 @@ func (b *budgetBench) snapshot(ctx context.Context) error {
 	})
 }
 
-// ballastFor returns the length of the keys that fill some room in the log. They get shorter towards the end, so that the rounds that
-// are under way do not overfill it.
-func ballastFor(room int64) int64 {
-	const longest, shortest, rounds = 16 << 10, 1 << 10, 4
-	if room <= 0 {
-		return 0
+func (b *budgetBench) setBallast(bytes int64) {
+	for _, s := range b.spenders {
+		s.ballast.Store(bytes)
 	}
-	bytes := int64(longest)
-	for bytes > shortest && bytes*budget.Shards*int64(len(names))*rounds > room {
-		bytes /= 2
-	}
-	return bytes
+}
+
+// isWritingSnapshot reports whether any node has an incomplete snapshot.
+func (b *budgetBench) isWritingSnapshot() bool {
+	incomplete, _ := fs.Glob(os.DirFS(b.world.Dir()), "*/snapshots/*.tmp") // the pattern is valid
+	return len(incomplete) > 0
 }
 
 // snapshots returns the names of the complete snapshots of each node, joined.
