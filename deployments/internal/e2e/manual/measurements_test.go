@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -176,13 +177,29 @@ func TestFiguresOfCoordinatorsAreTheRecordedOnes(t *testing.T) {
 		grouped(f.columns("", "requests move to another region")[changes]))
 }
 
+func TestFiguresOfTheLeaderAreTheRecordedOnes(t *testing.T) {
+	f := results(t, "bench-leader.txt")
+	millions := func(keys string) float64 {
+		var runs []float64
+		for _, m := range f.all(`Count/` + keys + ` .* (\d+) keys/s`) {
+			runs = append(runs, f.number(m[1])/1e6)
+		}
+		slices.Sort(runs)
+		return runs[len(runs)/2]
+	}
+	readPage(t, measurements).says(t, "%.1f million reported keys if it knows 100,000, and %.1f million if",
+		millions("100000"), millions("10000000"))
+}
+
 func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-budgets.txt")
 	const cores, booking, ended = 3, 5, 7
 	p.says(t, "has %s accounts without records", grouped(f.one(`^(\d+) accounts`)))
 	p.says(t, "takes %s cores of the leader", f.columns("", "keys are active")[cores])
-	if f.columns("", "all nodes take a snapshot")[ended] != "0" || f.columns("", "the leader is killed")[ended] != "0" {
-		t.Errorf("%s says that no session ends, but %s has one", p.path, f.path)
+	for _, phase := range []string{"long keys fill the log", "all nodes take a snapshot", "the leader is killed"} {
+		if f.columns("", phase)[ended] != "0" {
+			t.Errorf("%s says that no session ends, but %s has one in %q", p.path, f.path, phase)
+		}
 	}
 
 	f = results(t, "bench-customers.txt")
