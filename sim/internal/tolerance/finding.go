@@ -12,7 +12,7 @@ type Finding struct {
 // to fill. To mend it would change what the logs of these clusters mean.
 var ReturnedRate = Finding{
 	Name: "a rate has come back before cluster version 7",
-	Row:  "A rate that is removed and added again can be exceeded.",
+	Row:  "A rate limit that is removed and added again can be exceeded.",
 }
 
 // RemovedReset concerns the former names of a key that was reset before cluster version 8, until that reset is
