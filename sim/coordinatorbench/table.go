@@ -60,7 +60,8 @@ func (r *CustomerResult) write(w io.Writer) {
 }
 
 func writePhases(w io.Writer, phases []BudgetPhase) {
-	fmt.Fprint(w, "A pause is the longest time for which a region had nothing booked, or its session not renewed. It tries every 0.1 s.\n")
+	fmt.Fprint(w, "A pause is the longest time for which a region had nothing booked, or its session not renewed. "+
+		"It tries every 0.1 s.\n")
 	fmt.Fprint(w, "The log is counted as a follower receives it, compressed.\n\n")
 	fmt.Fprint(w, "\tseconds\tkeys booked/s\thints/s\tcores of the leader\tlog MB/s\tbooking pause s\trenewal pause s\t"+
 		"sessions ended\telections\t\n")
