@@ -289,18 +289,12 @@ func (r *rollout) statuses(t *testing.T) (all []*quoratev1.NodeStatusResponse) {
 // nodesAgree checks that all coordinators, old or new, have computed the same state from the same log.
 func (r *rollout) nodesAgree(t *testing.T) {
 	t.Helper()
-	harness.Await(t, "all nodes are at the same entry", func() error {
-		all := r.statuses(t)
-		for _, s := range all {
-			if s.GetAppliedIndex() != all[0].GetAppliedIndex() || s.GetStateHash() == "" {
-				return fmt.Errorf("%s is at entry %d with the hash %q, %s at %d", s.GetNode(), s.GetAppliedIndex(), s.GetStateHash(), all[0].GetNode(), all[0].GetAppliedIndex())
-			}
+	var hashes stateHashes
+	harness.Await(t, "all nodes agree on a recent entry", func() error {
+		err := hashes.add(r.statuses(t))
+		if errors.Is(err, errDiverged) {
+			t.Fatal(err)
 		}
-		for _, s := range all {
-			if s.GetStateHash() != all[0].GetStateHash() {
-				t.Fatalf("at entry %d %s has the state %s, and %s has %s", s.GetAppliedIndex(), s.GetNode(), s.GetStateHash(), all[0].GetNode(), all[0].GetStateHash())
-			}
-		}
-		return nil
+		return err
 	})
 }
