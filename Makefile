@@ -249,8 +249,9 @@ $(OLD): | history
 history:
 	@git cat-file -e '$(FIRST)^{commit}' 2>/dev/null || { echo "This needs the history back to $(FIRST): git fetch --unshallow"; exit 1; }
 
+# Two clusters at a time: more can overload a small machine, and an overloaded agent sheds requests.
 test-upgrade: history redis ## System tests: build each release, and upgrade a cluster of it under load (minutes)
-	$(TEST) -tags upgrade -parallel $(words $(RELEASES)) -run TestRollingUpgrade $(E2E)/upgrade
+	$(TEST) -tags upgrade -parallel 2 -run TestRollingUpgrade $(E2E)/upgrade
 
 test-budgets: redis ## System tests: check on real processes that monthly budgets are exact after fail-overs, edits and a restore (minutes)
 	$(TEST) -tags budgets $(E2E)/budgets
