@@ -30,6 +30,8 @@ const (
 	ResilienceVersion
 	// FleetVersion keeps refunds through a Redis failover, and makes regions with many agents or shards cheaper.
 	FleetVersion
+	// TeamsVersion lets many teams share a cluster: an edit of the rules affects only the keys whose limits it changes.
+	TeamsVersion
 
 	// NewestVersion is the last one that this build knows. A new cluster begins with it.
 	NewestVersion = ClusterVersion(len(versionChanges) - 1)
@@ -119,6 +121,9 @@ var versionChanges = [...][]string{
 		"What a region shows as left of such a budget usually lags other regions, by up to 0.5 %.",
 		"The URL of a Redis Cluster may set the number of `partitions`.",
 		"A `ban` may use `denials_per_second`.",
+	},
+	TeamsVersion: {
+		"When an edit moves keys to another rule, the other keys of that rule keep their standing shares.",
 	},
 }
 
