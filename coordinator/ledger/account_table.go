@@ -1,11 +1,6 @@
 package ledger
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "github.com/quorate/quorate/coordinator/quota"
 
 // MaxAccounts bounds the accounts, and with them the memory of each node. A region needs one for each key of which it has
 // more than its standing share. It may need half of all accounts, so that the others have some, too. Of further keys it
@@ -31,15 +26,15 @@ type accountTable struct {
 func (t *accountTable) full() bool                 { return len(t.byKey) >= t.most }
 func (t *accountTable) fullFor(region string) bool { return t.beyond[region] >= t.most/2 }
 
-// all yields the accounts of keys, and then those of unseen keys in a fixed order.
+// all yields the accounts of keys, and then those of unseen keys, each in no fixed order.
 func (t *accountTable) all(yield func(*Account) bool) {
 	for _, a := range t.byKey {
 		if !yield(a) {
 			return
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(t.unseen)) {
-		if !yield(t.unseen[id]) {
+	for _, u := range t.unseen {
+		if !yield(u) {
 			return
 		}
 	}

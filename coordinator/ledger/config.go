@@ -21,6 +21,8 @@ type Config struct {
 	rules        *rules.Set // Sources with Limits
 	forBooks     *rules.Set // rules without the own rates, which concern no budget
 	hash         [32]byte   // of Sources, Limits and Generations, which can be megabytes
+	// against has for each region a table of two weights: its own, and the sum of all others.
+	against map[string]quota.Shares
 }
 
 // KeyLimit is the limit of a single key for a time, or a customer's own rate. No result depends on Origin, nor on the
@@ -69,6 +71,27 @@ func (c *Config) finish() {
 	c.forBooks = c.withoutOwnRates()
 	content := appendList(appendList(nil, c.Sources, appendSource), c.Limits, appendKeyLimit)
 	c.hash = sha256.Sum256(appendGenerations(content, c.Generations))
+	c.indexWeights()
+}
+
+func (c *Config) indexWeights() {
+	var total int64
+	for _, s := range c.Shares {
+		total += s.Weight
+	}
+	c.against = make(map[string]quota.Shares, len(c.Shares))
+	for _, s := range c.Shares {
+		c.against[s.Region] = quota.Shares{s, {Weight: total - s.Weight}}
+	}
+}
+
+// standingShare returns a region's standing share of a limit. It takes constant time, unless the limit has weights of
+// its own.
+func (c *Config) standingShare(l *quota.Limit, region string) quota.Capacity {
+	if len(l.Weights) > 0 || len(c.Shares) <= 2 {
+		return l.StandingShare(region, c.Shares)
+	}
+	return l.StandingShare(region, c.against[region])
 }
 
 func (op SetRules) apply(l *Ledger) error {

@@ -60,7 +60,7 @@ func (op Offer) fits(l *Ledger, r *Region) bool {
 		if still[a.split] || !a.split.algorithm.needsRoom(a, &was) {
 			return false
 		}
-		if a.unseen != "" && was.Confirmed > 0 && a.split.counts.areAlike() {
+		if a.unseen != "" && !a.split.mayGrow(&was, &l.roster) {
 			return false
 		}
 		then := *a
@@ -204,6 +204,9 @@ func partsOf(ro *roster, next *Config, all []*Region) (limits []limitParts) {
 		_, counts := splits.branch(k, nil)
 		newest := counts[len(counts)-1].limit
 		if newest == nil || !rules.OverrideOf(k).IsZero() {
+			continue
+		}
+		if splits.steadyUnder(counts) != "" { // the shares of one table always fit
 			continue
 		}
 		p := limitParts{free: newest.Capacity}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -96,6 +97,7 @@ func (l *Ledger) WithoutBooks() State {
 			a.Key, a.split.Limit, a.level, a.at, held, a.returns, m.base, m.oldFill, a.unseen, a.owner, a.Memory, m.overflow, m.doubtUntil,
 		})
 	}
+	slices.SortFunc(s.Accounts[l.Len():], func(a, b AccountState) int { return cmp.Compare(a.Unseen, b.Unseen) })
 	return s
 }
 

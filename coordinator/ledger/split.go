@@ -25,6 +25,8 @@ type split struct {
 	limit     []byte // the encoding of Limit
 	counts    counts
 	algorithm algorithm // the same in all splits that an account ever has
+	// steadyUnder is "" unless the limit is steady: see split_steady.go.
+	steadyUnder string
 }
 
 type share struct {
@@ -92,6 +94,8 @@ type splits struct {
 	// them, so the map is cleared when it has maxOverrides. Then some accounts have copies of their own.
 	overrides map[string]*split
 	buffer    counts
+	// membership is computed at its first use, because Restore fills the roster after the splits are made.
+	membership *membership
 }
 
 // branch is a part of the tree of splits: each level stands for a configuration.
@@ -169,11 +173,18 @@ func (t *splits) in(b *branch, k quota.Key, all counts) *split {
 // next returns the split of an account. If no rule counts its key any more, the account keeps its
 // last limit, which regions may still be using.
 func (t *splits) next(a *Account) *split {
-	known := a.split.counts
-	if a.split.Override || a.unseen != "" {
-		known = nil // they may be those of another key
+	if a.split.Override {
+		return t.nextWith(a, nil) // its counts may be those of another key
 	}
+	return t.nextWith(a, a.split.counts)
+}
+
+// nextWith is next, given what is known to count the account's key.
+func (t *splits) nextWith(a *Account, known counts) *split {
 	b, all := t.branch(a.Key, known)
+	if b.split == nil {
+		b.split = t.reuse(a.split, a.Key, all)
+	}
 	next := t.in(b, a.Key, all)
 	if !next.Orphaned && (a.unseen == "" || next.continues(a)) {
 		return next
@@ -212,6 +223,9 @@ func (t *splits) finish(k quota.Key, next *split, all counts) *split {
 	next.counts, next.algorithm = slices.Clone(all), algorithmOf(k, next.Limit)
 	next.Sum.Rate.Per = next.Limit.Rate.Per
 	next.Override = !rules.OverrideOf(k).IsZero()
+	if !next.Orphaned && !next.Override {
+		next.steadyUnder = t.steadyUnder(all)
+	}
 	lowered := all.lowered(next.Limit.Capacity)
 	for _, r := range t.roster.regions {
 		used, c := all.usable(r, next.Limit.Capacity, t.roster.limits, t.roster.version)
@@ -255,7 +269,7 @@ func (t counts) usable(
 		if old := t.in(v); v < limits && old.limit != nil {
 			now := old.limit.Limit
 			now.Capacity = now.Capacity.In(per).Min(limit)
-			part := now.StandingShare(r.Name, old.config.Shares)
+			part := old.config.standingShare(&now, r.Name)
 			if cluster >= quota.ResilienceVersion {
 				part = part.Min(c) // shares are whole tokens, so a smaller burst can round to a higher rate
 			}
@@ -288,23 +302,6 @@ func (t counts) startsFull(r *Region) bool {
 	return t[len(t)-1].config.Version == r.Offered+1 && t.in(r.Offered).limit == nil
 }
 
-// areAlike reports whether all configurations give each region the same share of the key, because they differ only in
-// the limits of other keys.
-func (t counts) areAlike() bool {
-	for _, e := range t {
-		first := t[0]
-		sameRules := e.config.documents == first.config.documents && slices.Equal(e.config.Shares, first.config.Shares)
-		if e.limit == nil || !sameRules {
-			return false
-		}
-		if e.limit.Capacity != first.limit.Capacity || e.limit.Standing != first.limit.Standing ||
-			e.limit.Alone != first.limit.Alone {
-			return false
-		}
-	}
-	return true
-}
-
 // in returns what counts the key in one configuration.
 func (t counts) in(version uint64) counted {
 	for _, e := range t {
@@ -322,7 +319,7 @@ func (t counts) share(version uint64, region string, per quota.Micros) quota.Cap
 	if e.limit == nil {
 		return quota.Capacity{Rate: quota.Rate{Per: per}}
 	}
-	c := e.limit.StandingShare(region, e.config.Shares)
+	c := e.config.standingShare(&e.limit.Limit, region)
 	if per > 0 {
 		c = c.In(per)
 	}

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -67,15 +66,24 @@ func (t *accountTable) resplitUnseen(now moment, used bool) {
 	if !used {
 		t.keepAllUnseen(now.clock)
 	}
-	for _, u := range t.unseen {
-		e := splitChange{u.split, t.splits.next(u), now, used, t.version}
+	var obsolete []string
+	for id, u := range t.unseen {
+		var known counts
+		if used { // otherwise keepUnseen may have given it another key
+			known = u.split.counts
+		}
+		e := splitChange{u.split, t.splits.nextWith(u, known), now, used, t.version}
 		t.uncount(u)
 		doubtJoined(u, e)
 		u.pool().adopt(u, e)
 		t.count(u)
+		if t.isObsolete(u) {
+			obsolete = append(obsolete, id)
+		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(t.unseen)) { // whether one is idle can depend on another
-		if u := t.unseen[id]; t.isObsolete(u) && t.idle(u, now) {
+	slices.Sort(obsolete) // whether one is idle can depend on another
+	for _, id := range obsolete {
+		if u := t.unseen[id]; t.idle(u, now) {
 			t.uncount(u)
 			delete(t.unseen, id)
 		}
