@@ -82,7 +82,10 @@ type GetRulesResponse struct {
 	// cluster_version says which accounts an edit keeps. It is 0 for an earlier version of the rules, and from release 0.2.0.
 	ClusterVersion uint32 `protobuf:"varint,6,opt,name=cluster_version,json=clusterVersion,proto3" json:"cluster_version,omitempty"`
 	// stranded are the records and balances that these rules do not count. It is absent if there are none.
-	Stranded      *Stranded `protobuf:"bytes,7,opt,name=stranded,proto3" json:"stranded,omitempty"`
+	Stranded *Stranded `protobuf:"bytes,7,opt,name=stranded,proto3" json:"stranded,omitempty"`
+	// caller_domain is the domain that the caller's certificate is scoped to, or empty. A scoped caller gets no stranded.
+	// It is not set for an earlier version.
+	CallerDomain  string `protobuf:"bytes,8,opt,name=caller_domain,json=callerDomain,proto3" json:"caller_domain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -164,6 +167,13 @@ func (x *GetRulesResponse) GetStranded() *Stranded {
 		return x.Stranded
 	}
 	return nil
+}
+
+func (x *GetRulesResponse) GetCallerDomain() string {
+	if x != nil {
+		return x.CallerDomain
+	}
+	return ""
 }
 
 // Stranded are accounts with a record or a balance that no rule counts.
@@ -424,8 +434,11 @@ type ApplyRulesRequest struct {
 	// strand_accounts allows an edit after which no rule counts some records or balances. From cluster version 5 on, such an
 	// edit is otherwise refused with FAILED_PRECONDITION.
 	StrandAccounts bool `protobuf:"varint,4,opt,name=strand_accounts,json=strandAccounts,proto3" json:"strand_accounts,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// rebase limits if_version to the domains that the edit changes. The leader keeps later edits of other domains.
+	// Releases up to 0.7.0 ignore it.
+	Rebase        bool `protobuf:"varint,5,opt,name=rebase,proto3" json:"rebase,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ApplyRulesRequest) Reset() {
@@ -486,9 +499,18 @@ func (x *ApplyRulesRequest) GetStrandAccounts() bool {
 	return false
 }
 
+func (x *ApplyRulesRequest) GetRebase() bool {
+	if x != nil {
+		return x.Rebase
+	}
+	return false
+}
+
 type PreviewRulesRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sources       []*Source              `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Sources []*Source              `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
+	// rebase_from has the effect of if_version with rebase in ApplyRulesRequest.
+	RebaseFrom    *uint64 `protobuf:"varint,2,opt,name=rebase_from,json=rebaseFrom,proto3,oneof" json:"rebase_from,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -528,6 +550,13 @@ func (x *PreviewRulesRequest) GetSources() []*Source {
 		return x.Sources
 	}
 	return nil
+}
+
+func (x *PreviewRulesRequest) GetRebaseFrom() uint64 {
+	if x != nil && x.RebaseFrom != nil {
+		return *x.RebaseFrom
+	}
+	return 0
 }
 
 type ApplyRulesResponse struct {
@@ -3707,7 +3736,9 @@ type NodeStatusResponse struct {
 	Webhook *WebhookStatus `protobuf:"bytes,30,opt,name=webhook,proto3" json:"webhook,omitempty"`
 	// crowded_rules are the ids of the rules whose keys have asked for more leases than this leader could make, in the
 	// last minute.
-	CrowdedRules  []string `protobuf:"bytes,33,rep,name=crowded_rules,json=crowdedRules,proto3" json:"crowded_rules,omitempty"`
+	CrowdedRules []string `protobuf:"bytes,33,rep,name=crowded_rules,json=crowdedRules,proto3" json:"crowded_rules,omitempty"`
+	// revocations is set if the node has a revoked_file.
+	Revocations   *RevocationStatus `protobuf:"bytes,90,opt,name=revocations,proto3" json:"revocations,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3910,6 +3941,76 @@ func (x *NodeStatusResponse) GetCrowdedRules() []string {
 	return nil
 }
 
+func (x *NodeStatusResponse) GetRevocations() *RevocationStatus {
+	if x != nil {
+		return x.Revocations
+	}
+	return nil
+}
+
+// RevocationStatus describes the revocation list that a node enforces.
+type RevocationStatus struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Entries int64                  `protobuf:"varint,1,opt,name=entries,proto3" json:"entries,omitempty"`
+	// digest is equal on nodes with the same entries.
+	Digest string `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	// problem says why the file is unreadable or invalid. The earlier entries then stay in effect.
+	Problem       string `protobuf:"bytes,3,opt,name=problem,proto3" json:"problem,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RevocationStatus) Reset() {
+	*x = RevocationStatus{}
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RevocationStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RevocationStatus) ProtoMessage() {}
+
+func (x *RevocationStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RevocationStatus.ProtoReflect.Descriptor instead.
+func (*RevocationStatus) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *RevocationStatus) GetEntries() int64 {
+	if x != nil {
+		return x.Entries
+	}
+	return 0
+}
+
+func (x *RevocationStatus) GetDigest() string {
+	if x != nil {
+		return x.Digest
+	}
+	return ""
+}
+
+func (x *RevocationStatus) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
 // WebhookStatus says how far the leader is with sending events.
 type WebhookStatus struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3926,7 +4027,7 @@ type WebhookStatus struct {
 
 func (x *WebhookStatus) Reset() {
 	*x = WebhookStatus{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3938,7 +4039,7 @@ func (x *WebhookStatus) String() string {
 func (*WebhookStatus) ProtoMessage() {}
 
 func (x *WebhookStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[49]
+	mi := &file_quorate_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3951,7 +4052,7 @@ func (x *WebhookStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookStatus.ProtoReflect.Descriptor instead.
 func (*WebhookStatus) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{49}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *WebhookStatus) GetWaiting() int64 {
@@ -3999,7 +4100,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4011,7 +4112,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[50]
+	mi := &file_quorate_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4024,7 +4125,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{50}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ActivityRequest) GetKey() []byte {
@@ -4092,7 +4193,7 @@ type KeyActivity struct {
 
 func (x *KeyActivity) Reset() {
 	*x = KeyActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4104,7 +4205,7 @@ func (x *KeyActivity) String() string {
 func (*KeyActivity) ProtoMessage() {}
 
 func (x *KeyActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[51]
+	mi := &file_quorate_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4117,7 +4218,7 @@ func (x *KeyActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyActivity.ProtoReflect.Descriptor instead.
 func (*KeyActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{51}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *KeyActivity) GetKey() []byte {
@@ -4246,7 +4347,7 @@ type Chart struct {
 
 func (x *Chart) Reset() {
 	*x = Chart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4258,7 +4359,7 @@ func (x *Chart) String() string {
 func (*Chart) ProtoMessage() {}
 
 func (x *Chart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[52]
+	mi := &file_quorate_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4271,7 +4372,7 @@ func (x *Chart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chart.ProtoReflect.Descriptor instead.
 func (*Chart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{52}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Chart) GetKey() *KeyActivity {
@@ -4322,7 +4423,7 @@ type ChartRegion struct {
 
 func (x *ChartRegion) Reset() {
 	*x = ChartRegion{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4334,7 +4435,7 @@ func (x *ChartRegion) String() string {
 func (*ChartRegion) ProtoMessage() {}
 
 func (x *ChartRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[53]
+	mi := &file_quorate_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4347,7 +4448,7 @@ func (x *ChartRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChartRegion.ProtoReflect.Descriptor instead.
 func (*ChartRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{53}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ChartRegion) GetRegion() string {
@@ -4419,7 +4520,7 @@ type RegionActivity struct {
 
 func (x *RegionActivity) Reset() {
 	*x = RegionActivity{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4431,7 +4532,7 @@ func (x *RegionActivity) String() string {
 func (*RegionActivity) ProtoMessage() {}
 
 func (x *RegionActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[54]
+	mi := &file_quorate_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4444,7 +4545,7 @@ func (x *RegionActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionActivity.ProtoReflect.Descriptor instead.
 func (*RegionActivity) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{54}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RegionActivity) GetRegion() string {
@@ -4536,7 +4637,7 @@ type RuleTotal struct {
 
 func (x *RuleTotal) Reset() {
 	*x = RuleTotal{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4548,7 +4649,7 @@ func (x *RuleTotal) String() string {
 func (*RuleTotal) ProtoMessage() {}
 
 func (x *RuleTotal) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[55]
+	mi := &file_quorate_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4561,7 +4662,7 @@ func (x *RuleTotal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleTotal.ProtoReflect.Descriptor instead.
 func (*RuleTotal) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{55}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *RuleTotal) GetRule() string {
@@ -4603,7 +4704,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4615,7 +4716,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[56]
+	mi := &file_quorate_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4628,7 +4729,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{56}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ActivityResponse) GetLeader() *NodeStatusResponse {
@@ -4691,7 +4792,7 @@ type RuleChart struct {
 
 func (x *RuleChart) Reset() {
 	*x = RuleChart{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4703,7 +4804,7 @@ func (x *RuleChart) String() string {
 func (*RuleChart) ProtoMessage() {}
 
 func (x *RuleChart) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[57]
+	mi := &file_quorate_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4716,7 +4817,7 @@ func (x *RuleChart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChart.ProtoReflect.Descriptor instead.
 func (*RuleChart) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{57}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *RuleChart) GetRule() string {
@@ -4741,7 +4842,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[58]
+	mi := &file_quorate_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4753,7 +4854,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[58]
+	mi := &file_quorate_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4766,7 +4867,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{58}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{59}
 }
 
 type BackupResponse struct {
@@ -4779,7 +4880,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_quorate_v1_admin_proto_msgTypes[59]
+	mi := &file_quorate_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4791,7 +4892,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_admin_proto_msgTypes[59]
+	mi := &file_quorate_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4804,7 +4905,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{59}
+	return file_quorate_v1_admin_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *BackupResponse) GetJson() []byte {
@@ -4821,7 +4922,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x16quorate/v1/admin.proto\x12\n" +
 	"quorate.v1\x1a\x16quorate/v1/lease.proto\"6\n" +
 	"\x0fGetRulesRequest\x12#\n" +
-	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xbc\x02\n" +
+	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\"\xe1\x02\n" +
 	"\x10GetRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12,\n" +
 	"\asources\x18\x02 \x03(\v2\x12.quorate.v1.SourceR\asources\x12%\n" +
@@ -4829,7 +4930,8 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\voutstanding\x18\x04 \x01(\v2\x17.quorate.v1.OutstandingR\voutstanding\x12\x18\n" +
 	"\abudgets\x18\x05 \x01(\bR\abudgets\x12'\n" +
 	"\x0fcluster_version\x18\x06 \x01(\rR\x0eclusterVersion\x120\n" +
-	"\bstranded\x18\a \x01(\v2\x14.quorate.v1.StrandedR\bstranded\"o\n" +
+	"\bstranded\x18\a \x01(\v2\x14.quorate.v1.StrandedR\bstranded\x12#\n" +
+	"\rcaller_domain\x18\b \x01(\tR\fcallerDomain\"o\n" +
 	"\bStranded\x12\x1a\n" +
 	"\baccounts\x18\x01 \x01(\x03R\baccounts\x12/\n" +
 	"\x13balance_microtokens\x18\x02 \x01(\x03R\x12balanceMicrotokens\x12\x16\n" +
@@ -4845,16 +4947,20 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06change\x18\a \x01(\tR\x06change\x12\x1c\n" +
 	"\tforgotten\x18\b \x01(\bR\tforgotten\";\n" +
 	"\x11ListEditsResponse\x12&\n" +
-	"\x05edits\x18\x01 \x03(\v2\x10.quorate.v1.EditR\x05edits\"\xb7\x01\n" +
+	"\x05edits\x18\x01 \x03(\v2\x10.quorate.v1.EditR\x05edits\"\xcf\x01\n" +
 	"\x11ApplyRulesRequest\x12,\n" +
 	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\x12\"\n" +
 	"\n" +
 	"if_version\x18\x02 \x01(\x04H\x00R\tifVersion\x88\x01\x01\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\tR\amessage\x12'\n" +
-	"\x0fstrand_accounts\x18\x04 \x01(\bR\x0estrandAccountsB\r\n" +
-	"\v_if_version\"C\n" +
+	"\x0fstrand_accounts\x18\x04 \x01(\bR\x0estrandAccounts\x12\x16\n" +
+	"\x06rebase\x18\x05 \x01(\bR\x06rebaseB\r\n" +
+	"\v_if_version\"y\n" +
 	"\x13PreviewRulesRequest\x12,\n" +
-	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\"\x83\x03\n" +
+	"\asources\x18\x01 \x03(\v2\x12.quorate.v1.SourceR\asources\x12$\n" +
+	"\vrebase_from\x18\x02 \x01(\x04H\x00R\n" +
+	"rebaseFrom\x88\x01\x01B\x0e\n" +
+	"\f_rebase_from\"\x83\x03\n" +
 	"\x12ApplyRulesResponse\x12#\n" +
 	"\rrules_version\x18\x01 \x01(\x04R\frulesVersion\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x129\n" +
@@ -5137,7 +5243,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x01(\bR\aanswers\"D\n" +
 	"\vWaitingNode\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12!\n" +
-	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\xd4\a\n" +
+	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\"\x94\b\n" +
 	"\x12NodeStatusResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x12\n" +
@@ -5165,11 +5271,16 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\n" +
 	"time_zones\x18  \x03(\v2-.quorate.v1.NodeStatusResponse.TimeZonesEntryR\ttimeZones\x123\n" +
 	"\awebhook\x18\x1e \x01(\v2\x19.quorate.v1.WebhookStatusR\awebhook\x12#\n" +
-	"\rcrowded_rules\x18! \x03(\tR\fcrowdedRules\x1a<\n" +
+	"\rcrowded_rules\x18! \x03(\tR\fcrowdedRules\x12>\n" +
+	"\vrevocations\x18Z \x01(\v2\x1c.quorate.v1.RevocationStatusR\vrevocations\x1a<\n" +
 	"\x0eTimeZonesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x1d\n" +
-	"\x1b_worst_headroom_microtokens\"\x84\x01\n" +
+	"\x1b_worst_headroom_microtokens\"^\n" +
+	"\x10RevocationStatus\x12\x18\n" +
+	"\aentries\x18\x01 \x01(\x03R\aentries\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\tR\x06digest\x12\x18\n" +
+	"\aproblem\x18\x03 \x01(\tR\aproblem\"\x84\x01\n" +
 	"\rWebhookStatus\x12\x18\n" +
 	"\awaiting\x18\x01 \x01(\x03R\awaiting\x12\"\n" +
 	"\roldest_age_us\x18\x02 \x01(\x03R\voldestAgeUs\x12\x18\n" +
@@ -5289,7 +5400,7 @@ func file_quorate_v1_admin_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_admin_proto_rawDescData
 }
 
-var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_quorate_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
 var file_quorate_v1_admin_proto_goTypes = []any{
 	(*GetRulesRequest)(nil),     // 0: quorate.v1.GetRulesRequest
 	(*GetRulesResponse)(nil),    // 1: quorate.v1.GetRulesResponse
@@ -5340,36 +5451,37 @@ var file_quorate_v1_admin_proto_goTypes = []any{
 	(*Member)(nil),              // 46: quorate.v1.Member
 	(*WaitingNode)(nil),         // 47: quorate.v1.WaitingNode
 	(*NodeStatusResponse)(nil),  // 48: quorate.v1.NodeStatusResponse
-	(*WebhookStatus)(nil),       // 49: quorate.v1.WebhookStatus
-	(*ActivityRequest)(nil),     // 50: quorate.v1.ActivityRequest
-	(*KeyActivity)(nil),         // 51: quorate.v1.KeyActivity
-	(*Chart)(nil),               // 52: quorate.v1.Chart
-	(*ChartRegion)(nil),         // 53: quorate.v1.ChartRegion
-	(*RegionActivity)(nil),      // 54: quorate.v1.RegionActivity
-	(*RuleTotal)(nil),           // 55: quorate.v1.RuleTotal
-	(*ActivityResponse)(nil),    // 56: quorate.v1.ActivityResponse
-	(*RuleChart)(nil),           // 57: quorate.v1.RuleChart
-	(*BackupRequest)(nil),       // 58: quorate.v1.BackupRequest
-	(*BackupResponse)(nil),      // 59: quorate.v1.BackupResponse
-	nil,                         // 60: quorate.v1.Region.OverloadsEntry
-	nil,                         // 61: quorate.v1.Region.RedisServersEntry
-	nil,                         // 62: quorate.v1.Region.ForeignRedisEntry
-	nil,                         // 63: quorate.v1.Region.UnspentKeysEntry
-	nil,                         // 64: quorate.v1.BudgetUsage.KeysEntry
-	nil,                         // 65: quorate.v1.Denial.KeysEntry
-	nil,                         // 66: quorate.v1.NodeStatusResponse.TimeZonesEntry
-	(*Source)(nil),              // 67: quorate.v1.Source
-	(*KeyLimit)(nil),            // 68: quorate.v1.KeyLimit
-	(*Capacity)(nil),            // 69: quorate.v1.Capacity
-	(*Assignment)(nil),          // 70: quorate.v1.Assignment
+	(*RevocationStatus)(nil),    // 49: quorate.v1.RevocationStatus
+	(*WebhookStatus)(nil),       // 50: quorate.v1.WebhookStatus
+	(*ActivityRequest)(nil),     // 51: quorate.v1.ActivityRequest
+	(*KeyActivity)(nil),         // 52: quorate.v1.KeyActivity
+	(*Chart)(nil),               // 53: quorate.v1.Chart
+	(*ChartRegion)(nil),         // 54: quorate.v1.ChartRegion
+	(*RegionActivity)(nil),      // 55: quorate.v1.RegionActivity
+	(*RuleTotal)(nil),           // 56: quorate.v1.RuleTotal
+	(*ActivityResponse)(nil),    // 57: quorate.v1.ActivityResponse
+	(*RuleChart)(nil),           // 58: quorate.v1.RuleChart
+	(*BackupRequest)(nil),       // 59: quorate.v1.BackupRequest
+	(*BackupResponse)(nil),      // 60: quorate.v1.BackupResponse
+	nil,                         // 61: quorate.v1.Region.OverloadsEntry
+	nil,                         // 62: quorate.v1.Region.RedisServersEntry
+	nil,                         // 63: quorate.v1.Region.ForeignRedisEntry
+	nil,                         // 64: quorate.v1.Region.UnspentKeysEntry
+	nil,                         // 65: quorate.v1.BudgetUsage.KeysEntry
+	nil,                         // 66: quorate.v1.Denial.KeysEntry
+	nil,                         // 67: quorate.v1.NodeStatusResponse.TimeZonesEntry
+	(*Source)(nil),              // 68: quorate.v1.Source
+	(*KeyLimit)(nil),            // 69: quorate.v1.KeyLimit
+	(*Capacity)(nil),            // 70: quorate.v1.Capacity
+	(*Assignment)(nil),          // 71: quorate.v1.Assignment
 }
 var file_quorate_v1_admin_proto_depIdxs = []int32{
-	67, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
+	68, // 0: quorate.v1.GetRulesResponse.sources:type_name -> quorate.v1.Source
 	10, // 1: quorate.v1.GetRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	2,  // 2: quorate.v1.GetRulesResponse.stranded:type_name -> quorate.v1.Stranded
 	4,  // 3: quorate.v1.ListEditsResponse.edits:type_name -> quorate.v1.Edit
-	67, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
-	67, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
+	68, // 4: quorate.v1.ApplyRulesRequest.sources:type_name -> quorate.v1.Source
+	68, // 5: quorate.v1.PreviewRulesRequest.sources:type_name -> quorate.v1.Source
 	10, // 6: quorate.v1.ApplyRulesResponse.outstanding:type_name -> quorate.v1.Outstanding
 	9,  // 7: quorate.v1.ApplyRulesResponse.estimate:type_name -> quorate.v1.Estimate
 	2,  // 8: quorate.v1.ApplyRulesResponse.stranded:type_name -> quorate.v1.Stranded
@@ -5379,21 +5491,21 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	11, // 12: quorate.v1.RemoveLimitRequest.key:type_name -> quorate.v1.KeyName
 	16, // 13: quorate.v1.LimitChange.limit:type_name -> quorate.v1.TemporaryLimit
 	10, // 14: quorate.v1.LimitChange.outstanding:type_name -> quorate.v1.Outstanding
-	68, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
+	69, // 15: quorate.v1.TemporaryLimit.key_limit:type_name -> quorate.v1.KeyLimit
 	16, // 16: quorate.v1.ListLimitsResponse.limits:type_name -> quorate.v1.TemporaryLimit
-	60, // 17: quorate.v1.Region.overloads:type_name -> quorate.v1.Region.OverloadsEntry
-	61, // 18: quorate.v1.Region.redis_servers:type_name -> quorate.v1.Region.RedisServersEntry
-	62, // 19: quorate.v1.Region.foreign_redis:type_name -> quorate.v1.Region.ForeignRedisEntry
-	63, // 20: quorate.v1.Region.unspent_keys:type_name -> quorate.v1.Region.UnspentKeysEntry
+	61, // 17: quorate.v1.Region.overloads:type_name -> quorate.v1.Region.OverloadsEntry
+	62, // 18: quorate.v1.Region.redis_servers:type_name -> quorate.v1.Region.RedisServersEntry
+	63, // 19: quorate.v1.Region.foreign_redis:type_name -> quorate.v1.Region.ForeignRedisEntry
+	64, // 20: quorate.v1.Region.unspent_keys:type_name -> quorate.v1.Region.UnspentKeysEntry
 	20, // 21: quorate.v1.ListRegionsResponse.regions:type_name -> quorate.v1.Region
 	22, // 22: quorate.v1.ListRegionsResponse.refused:type_name -> quorate.v1.RefusedAgent
 	21, // 23: quorate.v1.ListRegionsResponse.certificates:type_name -> quorate.v1.AgentCertificate
-	69, // 24: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
-	70, // 25: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
-	69, // 26: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
-	69, // 27: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
-	69, // 28: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
-	69, // 29: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
+	70, // 24: quorate.v1.LeaseHolder.lease:type_name -> quorate.v1.Capacity
+	71, // 25: quorate.v1.LeaseHolder.in_flight:type_name -> quorate.v1.Assignment
+	70, // 26: quorate.v1.LeaseHolder.standing_share:type_name -> quorate.v1.Capacity
+	70, // 27: quorate.v1.LeaseHolder.old_share:type_name -> quorate.v1.Capacity
+	70, // 28: quorate.v1.Account.limit:type_name -> quorate.v1.Capacity
+	70, // 29: quorate.v1.Account.pool:type_name -> quorate.v1.Capacity
 	29, // 30: quorate.v1.Account.holders:type_name -> quorate.v1.LeaseHolder
 	30, // 31: quorate.v1.ListLeasesResponse.accounts:type_name -> quorate.v1.Account
 	32, // 32: quorate.v1.ExplainRequest.entries:type_name -> quorate.v1.Entry
@@ -5402,70 +5514,71 @@ var file_quorate_v1_admin_proto_depIdxs = []int32{
 	16, // 35: quorate.v1.ExplainedLimit.temporary:type_name -> quorate.v1.TemporaryLimit
 	36, // 36: quorate.v1.ExplainedLimit.budget:type_name -> quorate.v1.BudgetUsage
 	38, // 37: quorate.v1.ExplainedLimit.away:type_name -> quorate.v1.AwayRegion
-	64, // 38: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
+	65, // 38: quorate.v1.BudgetUsage.keys:type_name -> quorate.v1.BudgetUsage.KeysEntry
 	37, // 39: quorate.v1.BudgetUsage.corrections:type_name -> quorate.v1.BudgetCorrection
 	35, // 40: quorate.v1.ExplainResponse.limits:type_name -> quorate.v1.ExplainedLimit
 	40, // 41: quorate.v1.ExplainResponse.denials:type_name -> quorate.v1.Denial
-	65, // 42: quorate.v1.Denial.keys:type_name -> quorate.v1.Denial.KeysEntry
+	66, // 42: quorate.v1.Denial.keys:type_name -> quorate.v1.Denial.KeysEntry
 	46, // 43: quorate.v1.NodeStatusResponse.members:type_name -> quorate.v1.Member
 	47, // 44: quorate.v1.NodeStatusResponse.waiting:type_name -> quorate.v1.WaitingNode
-	66, // 45: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
-	49, // 46: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
-	36, // 47: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
-	51, // 48: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
-	53, // 49: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
-	48, // 50: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
-	52, // 51: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
-	51, // 52: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
-	55, // 53: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
-	54, // 54: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
-	57, // 55: quorate.v1.ActivityResponse.rule_chart:type_name -> quorate.v1.RuleChart
-	53, // 56: quorate.v1.RuleChart.regions:type_name -> quorate.v1.ChartRegion
-	0,  // 57: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
-	3,  // 58: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
-	6,  // 59: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
-	7,  // 60: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
-	12, // 61: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
-	13, // 62: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
-	14, // 63: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
-	17, // 64: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
-	19, // 65: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
-	24, // 66: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
-	25, // 67: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
-	26, // 68: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
-	28, // 69: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
-	33, // 70: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
-	41, // 71: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
-	50, // 72: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
-	58, // 73: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
-	42, // 74: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
-	43, // 75: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
-	44, // 76: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
-	1,  // 77: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
-	5,  // 78: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
-	8,  // 79: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
-	8,  // 80: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
-	15, // 81: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
-	15, // 82: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
-	15, // 83: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
-	18, // 84: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
-	23, // 85: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
-	27, // 86: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
-	27, // 87: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
-	27, // 88: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
-	31, // 89: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
-	39, // 90: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
-	48, // 91: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
-	56, // 92: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
-	59, // 93: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
-	45, // 94: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
-	45, // 95: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
-	45, // 96: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
-	77, // [77:97] is the sub-list for method output_type
-	57, // [57:77] is the sub-list for method input_type
-	57, // [57:57] is the sub-list for extension type_name
-	57, // [57:57] is the sub-list for extension extendee
-	0,  // [0:57] is the sub-list for field type_name
+	67, // 45: quorate.v1.NodeStatusResponse.time_zones:type_name -> quorate.v1.NodeStatusResponse.TimeZonesEntry
+	50, // 46: quorate.v1.NodeStatusResponse.webhook:type_name -> quorate.v1.WebhookStatus
+	49, // 47: quorate.v1.NodeStatusResponse.revocations:type_name -> quorate.v1.RevocationStatus
+	36, // 48: quorate.v1.KeyActivity.budget:type_name -> quorate.v1.BudgetUsage
+	52, // 49: quorate.v1.Chart.key:type_name -> quorate.v1.KeyActivity
+	54, // 50: quorate.v1.Chart.regions:type_name -> quorate.v1.ChartRegion
+	48, // 51: quorate.v1.ActivityResponse.leader:type_name -> quorate.v1.NodeStatusResponse
+	53, // 52: quorate.v1.ActivityResponse.chart:type_name -> quorate.v1.Chart
+	52, // 53: quorate.v1.ActivityResponse.keys:type_name -> quorate.v1.KeyActivity
+	56, // 54: quorate.v1.ActivityResponse.rules:type_name -> quorate.v1.RuleTotal
+	55, // 55: quorate.v1.ActivityResponse.regions:type_name -> quorate.v1.RegionActivity
+	58, // 56: quorate.v1.ActivityResponse.rule_chart:type_name -> quorate.v1.RuleChart
+	54, // 57: quorate.v1.RuleChart.regions:type_name -> quorate.v1.ChartRegion
+	0,  // 58: quorate.v1.Admin.GetRules:input_type -> quorate.v1.GetRulesRequest
+	3,  // 59: quorate.v1.Admin.ListEdits:input_type -> quorate.v1.ListEditsRequest
+	6,  // 60: quorate.v1.Admin.ApplyRules:input_type -> quorate.v1.ApplyRulesRequest
+	7,  // 61: quorate.v1.Admin.PreviewRules:input_type -> quorate.v1.PreviewRulesRequest
+	12, // 62: quorate.v1.Admin.SetLimit:input_type -> quorate.v1.SetLimitRequest
+	13, // 63: quorate.v1.Admin.ResetLimit:input_type -> quorate.v1.ResetLimitRequest
+	14, // 64: quorate.v1.Admin.RemoveLimit:input_type -> quorate.v1.RemoveLimitRequest
+	17, // 65: quorate.v1.Admin.ListLimits:input_type -> quorate.v1.ListLimitsRequest
+	19, // 66: quorate.v1.Admin.ListRegions:input_type -> quorate.v1.ListRegionsRequest
+	24, // 67: quorate.v1.Admin.AddRegion:input_type -> quorate.v1.AddRegionRequest
+	25, // 68: quorate.v1.Admin.DrainRegion:input_type -> quorate.v1.DrainRegionRequest
+	26, // 69: quorate.v1.Admin.RemoveRegion:input_type -> quorate.v1.RemoveRegionRequest
+	28, // 70: quorate.v1.Admin.ListLeases:input_type -> quorate.v1.ListLeasesRequest
+	33, // 71: quorate.v1.Admin.Explain:input_type -> quorate.v1.ExplainRequest
+	41, // 72: quorate.v1.Admin.NodeStatus:input_type -> quorate.v1.NodeStatusRequest
+	51, // 73: quorate.v1.Admin.Activity:input_type -> quorate.v1.ActivityRequest
+	59, // 74: quorate.v1.Admin.Backup:input_type -> quorate.v1.BackupRequest
+	42, // 75: quorate.v1.Admin.AddNode:input_type -> quorate.v1.AddNodeRequest
+	43, // 76: quorate.v1.Admin.RemoveNode:input_type -> quorate.v1.RemoveNodeRequest
+	44, // 77: quorate.v1.Admin.StepDown:input_type -> quorate.v1.StepDownRequest
+	1,  // 78: quorate.v1.Admin.GetRules:output_type -> quorate.v1.GetRulesResponse
+	5,  // 79: quorate.v1.Admin.ListEdits:output_type -> quorate.v1.ListEditsResponse
+	8,  // 80: quorate.v1.Admin.ApplyRules:output_type -> quorate.v1.ApplyRulesResponse
+	8,  // 81: quorate.v1.Admin.PreviewRules:output_type -> quorate.v1.ApplyRulesResponse
+	15, // 82: quorate.v1.Admin.SetLimit:output_type -> quorate.v1.LimitChange
+	15, // 83: quorate.v1.Admin.ResetLimit:output_type -> quorate.v1.LimitChange
+	15, // 84: quorate.v1.Admin.RemoveLimit:output_type -> quorate.v1.LimitChange
+	18, // 85: quorate.v1.Admin.ListLimits:output_type -> quorate.v1.ListLimitsResponse
+	23, // 86: quorate.v1.Admin.ListRegions:output_type -> quorate.v1.ListRegionsResponse
+	27, // 87: quorate.v1.Admin.AddRegion:output_type -> quorate.v1.RegionChange
+	27, // 88: quorate.v1.Admin.DrainRegion:output_type -> quorate.v1.RegionChange
+	27, // 89: quorate.v1.Admin.RemoveRegion:output_type -> quorate.v1.RegionChange
+	31, // 90: quorate.v1.Admin.ListLeases:output_type -> quorate.v1.ListLeasesResponse
+	39, // 91: quorate.v1.Admin.Explain:output_type -> quorate.v1.ExplainResponse
+	48, // 92: quorate.v1.Admin.NodeStatus:output_type -> quorate.v1.NodeStatusResponse
+	57, // 93: quorate.v1.Admin.Activity:output_type -> quorate.v1.ActivityResponse
+	60, // 94: quorate.v1.Admin.Backup:output_type -> quorate.v1.BackupResponse
+	45, // 95: quorate.v1.Admin.AddNode:output_type -> quorate.v1.MembersChange
+	45, // 96: quorate.v1.Admin.RemoveNode:output_type -> quorate.v1.MembersChange
+	45, // 97: quorate.v1.Admin.StepDown:output_type -> quorate.v1.MembersChange
+	78, // [78:98] is the sub-list for method output_type
+	58, // [58:78] is the sub-list for method input_type
+	58, // [58:58] is the sub-list for extension type_name
+	58, // [58:58] is the sub-list for extension extendee
+	0,  // [0:58] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_admin_proto_init() }
@@ -5475,6 +5588,7 @@ func file_quorate_v1_admin_proto_init() {
 	}
 	file_quorate_v1_lease_proto_init()
 	file_quorate_v1_admin_proto_msgTypes[6].OneofWrappers = []any{}
+	file_quorate_v1_admin_proto_msgTypes[7].OneofWrappers = []any{}
 	file_quorate_v1_admin_proto_msgTypes[35].OneofWrappers = []any{}
 	file_quorate_v1_admin_proto_msgTypes[48].OneofWrappers = []any{}
 	type x struct{}
@@ -5483,7 +5597,7 @@ func file_quorate_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_admin_proto_rawDesc), len(file_quorate_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   67,
+			NumMessages:   68,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
