@@ -31,14 +31,15 @@ const boundRules = `
 domain: api
 descriptors:
   - key: user
-    rate_limit: {unit: second, requests_per_unit: 20, quota: {burst: 10, standing_share: 1}}
+    rate_limit: {unit: second, requests_per_unit: 20, quota: {burst: 10, standing_share: 1, on_store_failure: local}}
   - key: pair
     rate_limits:
-      - {name: fast, unit: second, requests_per_unit: 10, quota: {burst: 5, standing_share: 1}}
-      - {name: slow, unit: minute, requests_per_unit: 60, quota: {burst: 30, standing_share: 1}}
+      - {name: fast, unit: second, requests_per_unit: 10, quota: {burst: 5, standing_share: 1, on_store_failure: local}}
+      - {name: slow, unit: minute, requests_per_unit: 60,
+         quota: {burst: 30, standing_share: 1, on_store_failure: local}}
   - key: dark
     shadow_mode: true
-    rate_limit: {unit: second, requests_per_unit: 3, quota: {standing_share: 1}}
+    rate_limit: {unit: second, requests_per_unit: 3, quota: {standing_share: 1, on_store_failure: local}}
   - key: other
     rate_limit: {unit: second, requests_per_unit: %d, quota: {on_store_failure: deny}}
 `

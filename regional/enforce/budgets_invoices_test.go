@@ -22,16 +22,16 @@ descriptors:
     - {name: slow, unit: hour, requests_per_unit: 5, quota: {cold_start_wait: 0s}}
 `
 
-// newInvoicedWorld returns a world in a cluster of quota.InvoiceVersion.
+// newInvoicedWorld returns a world with invoicedRules.
 func newInvoicedWorld(t *testing.T) *budgetWorld {
-	return newWorldOf(t, quota.InvoiceVersion, invoicedRules)
+	return newWorldOf(t, quota.NewestVersion, invoicedRules)
 }
 
 // newWorldOf returns a world with some rules and limits of single keys, in a cluster of a version.
 func newWorldOf(t *testing.T, cluster quota.ClusterVersion, doc string, limits ...quota.KeyLimit) *budgetWorld {
-	w := newBudgetWorld(t)
+	w := newBudgetWorldAt(t, cluster)
 	c := quota.Config{
-		Version: 3, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: w.shares,
+		Version: 2, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: w.shares,
 		Budgets: true, Cluster: cluster, Limits: limits,
 	}
 	blob, err := lease.Encode(c, "eu", w.e.Adoption())
@@ -40,7 +40,7 @@ func newWorldOf(t *testing.T, cluster quota.ClusterVersion, doc string, limits .
 	}
 	w.read()
 	w.books.Follow(budget.Config{
-		Version: 3, RulesVersion: 2, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"}, Cluster: c.Cluster,
+		Version: 2, RulesVersion: 2, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"}, Cluster: c.Cluster,
 	})
 	w.clerk.Nudge(budget.All)
 	w.book()
@@ -60,7 +60,10 @@ func (w *budgetWorld) settleReserved(entries string, reserved quota.Micros, esti
 }
 
 func TestOnlyARefundOfTheRunningPeriodFreesHeadroom(t *testing.T) {
-	w := newInvoicedWorld(t)
+	refundAcrossARenewal(t, newInvoicedWorld(t))
+}
+
+func refundAcrossARenewal(t *testing.T, w *budgetWorld) {
 	before := w.wall()
 	w.decide(80, d("user=ann"))
 	w.book()

@@ -115,7 +115,7 @@ func TestK63MemoryWithoutRoomDenies(t *testing.T) {
 		{1, 5},
 		{0, 20 * 5}, // the default, which is not none
 	} {
-		w := newWorld(t, userLimit("second", 5), func(c *Config) { c.MaxLocalKeys = tc.keys })
+		w := newWorld(t, withLocalFallback(userLimit("second", 5)), func(c *Config) { c.MaxLocalKeys = tc.keys })
 		w.fail = ErrStoreDown
 		w.decide(1, d("user=first"))
 		w.now += time.Second
@@ -177,7 +177,9 @@ func TestK66AnOutageLongerThanThePeriod(t *testing.T) {
 		w := newWorld(t, fmt.Sprintf(`
 domain: api
 descriptors:
-  - {key: user, rate_limit: {unit: minute, requests_per_unit: 10, quota: {algorithm: %s, standing_share: 1}}}
+  - {key: user,
+     rate_limit: {unit: minute, requests_per_unit: 10,
+       quota: {algorithm: %s, standing_share: 1, on_store_failure: local}}}
 `, algorithm))
 		w.now = 2 * time.Hour
 		w.connect(1)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // silentStore answers no take whose caller is out of time, and says that it has been silent for some time.
@@ -33,14 +35,21 @@ func (w *world) decideTooLate(req Request) Decision {
 }
 
 func TestOnlyASilentStoreBeginsAnOutage(t *testing.T) {
+	timeOutOnSpentBuckets(t, quota.NewestVersion, 10)
+}
+
+// timeOutOnSpentBuckets checks which timeouts begin an outage. Before that, it sends some requests to a limit of 10.
+func timeOutOnSpentBuckets(t *testing.T, cluster quota.ClusterVersion, requests int) {
 	for unanswered, isOutage := range map[time.Duration]bool{0: false, OutageAfter - 1: false, OutageAfter: true} {
 		for _, key := range []string{"user=a", "bucket=a", "fixed=a", "sliding=a"} {
 			logged := false
-			w := newWorld(t, localFullRules, func(c *Config) {
+			w := newWorldAt(t, cluster, localFullRules, func(c *Config) {
 				c.Store = silentStore{c.Store, unanswered}
 				c.Failed = func(error) { logged = true }
 			})
-			w.wantPassing("with time", 10, key)
+			if have := w.passing(requests, key); have != 10 {
+				t.Errorf("with time, %d requests of %s pass, want 10", have, key)
+			}
 			admitted := !w.decideTooLate(Request{Descriptors: []Descriptor{d(key)}}).Over
 			if down := w.e.outage.Down(); admitted != isOutage || down != isOutage || logged != isOutage {
 				t.Errorf("%s after %v: admitted %v, outage %v, logged %v; want all %v",

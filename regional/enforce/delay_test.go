@@ -162,7 +162,7 @@ func (w *world) lease(entries string, c quota.Capacity) quota.Key {
 // While the store is away the local bucket says how long: it begins empty, so what
 // it admits waits for all of it to fill.
 func TestDelayWithoutTheStore(t *testing.T) {
-	w := newWorld(t, shapedRules)
+	w := newWorld(t, withLocalFallback(shapedRules))
 	w.fail = ErrStoreDown
 	w.delayed("an empty bucket", -1, w.decide(1, d("user=a")))
 	w.now += 500 * ms

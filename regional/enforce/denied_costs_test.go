@@ -142,7 +142,7 @@ func (h *hangsUp) Take(ctx context.Context, t Take) (TakeResult, error) {
 }
 
 func TestDeniedCostsCountWhileTheStoreIsUnavailable(t *testing.T) {
-	w := newWorld(t, dialectRules)
+	w := newWorld(t, withLocalFallback(dialectRules))
 	w.fail = ErrStoreDown
 	w.gateway(0, d("team=a"))
 	w.now += 6 * time.Minute // 1000 tokens

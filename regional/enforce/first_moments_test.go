@@ -83,7 +83,8 @@ func TestRequestsWaitForTheFirstTokensWithoutTheStore(t *testing.T) {
 		after, wait time.Duration // since the outage began
 		over        bool
 	}{{"second", 0, 10 * time.Millisecond, false}, {"day", 0, 0, true}, {"minute", 0, 0, true}, {"minute", firstMoments, 0, false}} {
-		w := newWorld(t, "domain: api\ndescriptors: [{key: user, rate_limit: {unit: "+c.unit+", requests_per_unit: 100, quota: {standing_share: 1}}}]\n")
+		w := newWorld(t, "domain: api\ndescriptors: [{key: user, rate_limit: {unit: "+c.unit+
+			", requests_per_unit: 100, quota: {standing_share: 1, on_store_failure: local}}}]\n")
 		w.fail, w.waitsWithoutStore = ErrStoreDown, true
 		w.decide(1, d("user=other", 0))
 		w.now += c.after

@@ -57,7 +57,7 @@ func TestLookSaysWhatDecideWillDo(t *testing.T) {
 }
 
 func TestLookNamesTheSource(t *testing.T) {
-	w := newWorld(t, lookDoc)
+	w := newWorld(t, withLocalFallback(lookDoc))
 	for _, c := range []struct {
 		name   string
 		d      Descriptor

@@ -22,7 +22,7 @@ descriptors:
 `
 
 func TestAMeterCountsExactlyWhatIsServed(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	w.onAwait = func(k quota.Key) error { t.Errorf("a request waits for %s", k); return nil }
 	served := int64(0)
 	for range 6 {
@@ -47,7 +47,7 @@ func TestAMeterCountsExactlyWhatIsServed(t *testing.T) {
 }
 
 func TestAMeterCountsBeyondEveryLimit(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	for range 2 {
 		w.want("a large cost", false, w.decide(4_000_000_000, d("model=large")))
 		w.book()
@@ -56,7 +56,7 @@ func TestAMeterCountsBeyondEveryLimit(t *testing.T) {
 }
 
 func TestAMeterIsSettled(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	for actual, want := range map[uint64]int64{30: 30, 250: 250} {
 		entry := "model=m" + quota.Whole(actual).String()
 		if dec := w.decide(100, d(entry)); !dec.Statuses[0].Charged() {
@@ -68,7 +68,7 @@ func TestAMeterIsSettled(t *testing.T) {
 }
 
 func TestAMeterCountsWithoutTheStore(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	w.late = ErrStoreDown // the store has charged it, and does not say so
 	w.want("a lost answer", false, w.decide(2, d("model=large")))
 	w.late, w.fail = nil, ErrStoreDown
@@ -81,7 +81,7 @@ func TestAMeterCountsWithoutTheStore(t *testing.T) {
 }
 
 func TestAMeterCountsBeforeItsLineHasATable(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	w.lines = budget.Lines{}
 	w.want("an empty store", false, w.decide(7, d("model=large")))
 	w.book()
@@ -89,7 +89,7 @@ func TestAMeterCountsBeforeItsLineHasATable(t *testing.T) {
 }
 
 func TestAMeterCountsNoDryRunAndNoCallerWhoHasGone(t *testing.T) {
-	w := newWorldOf(t, quota.InvoiceVersion, planRules)
+	w := newWorldOf(t, quota.NewestVersion, planRules)
 	req := Request{Domain: "api", Descriptors: []Descriptor{d("model=large")}}
 	if dec, err := w.e.Look(context.Background(), w.now, req); err != nil || dec.Over {
 		t.Fatalf("have %+v, %v", dec, err)
@@ -109,25 +109,29 @@ descriptors:
 `
 
 func TestAnOverrideReplacesOnlyItsOwnKind(t *testing.T) {
+	checkOverrides(t, quota.NewestVersion, []overrideCase{
+		{"the budget counts beside a rate", "org=a", "5000/minute", 100, false, 100},
+		{"and denies", "org=a", "5000/minute", 2000, true, 0},
+		{"by the number of its key", "org=low", "5000/minute", 100, true, 0},
+		{"the rate denies beside a budget", "org=a", "5000/month", 100, true, 0},
+		{"which replaces that of the rule", "org=a", "5000/month", 1, false, 0},
+	})
+}
+
+// overrideCase is a request with an override under overriddenRules, and what it adds to the rule's own budget.
+type overrideCase struct {
+	name            string
+	entry, override string
+	hits            uint32
+	over            bool
+	used            int64
+}
+
+func checkOverrides(t *testing.T, cluster quota.ClusterVersion, cases []overrideCase) {
 	lowered := quota.KeyLimit{Key: "api|org=low#month", Requests: 50, Per: rules.UnitMonth.Period()}
-	for _, c := range []struct {
-		name            string
-		cluster         quota.ClusterVersion
-		entry, override string
-		hits            uint32
-		over            bool
-		used            int64
-	}{
-		{"the budget counts beside a rate", quota.InvoiceVersion, "org=a", "5000/minute", 100, false, 100},
-		{"and denies", quota.InvoiceVersion, "org=a", "5000/minute", 2000, true, 0},
-		{"by the number of its key", quota.InvoiceVersion, "org=low", "5000/minute", 100, true, 0},
-		{"the rate denies beside a budget", quota.InvoiceVersion, "org=a", "5000/month", 100, true, 0},
-		{"which replaces that of the rule", quota.InvoiceVersion, "org=a", "5000/month", 1, false, 0},
-		{"version 4 counts no budget", quota.CustomerVersion, "org=a", "5000/minute", 2000, false, 0},
-		{"and no rate", quota.CustomerVersion, "org=a", "5000/month", 100, false, 0},
-	} {
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWorldOf(t, c.cluster, overriddenRules, lowered)
+			w := newWorldOf(t, cluster, overriddenRules, lowered)
 			asked := d(c.entry)
 			asked.Override, _ = rules.ParseOverride(c.override)
 			if _, l, k := w.e.Adoption().Set.Overridden("api", asked.Entries, asked.Override); !l.IsBudget() {

@@ -89,7 +89,7 @@ func TestOverridesAndTheRulesTheyMeet(t *testing.T) {
 		asks                      int
 	}{
 		{"a rule", "7/minute", "user=a", "api/user", "7 per minute", WithinLease, 1},
-		{"a rule with several limits", "7/minute", "many=a", "api/many", "7 per minute", WithinLease, 1},
+		{"a rule whose daily limit stays", "7/minute", "many=a", "api/many", "1 per day", WithinLease, 2},
 		{"an unlimited rule", "7/minute", "free=a", "api/free", "7 per minute", WithinLease, 1},
 		{"no rule", "7/month", "nobody=a", "api#override", "7 per month", WithinLease, 1},
 		{"a longer descriptor than the rule's", "7/year", "user=a|deeper=b", "api#override", "7 per year", WithinLease, 1},

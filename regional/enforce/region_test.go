@@ -59,7 +59,11 @@ func TestReasons(t *testing.T) {
 		{"deny, cut off", "deny", func(w *world, k quota.Key) { w.now += 11 * time.Second }, 1, true, CoordinatorUnreachable},
 		{"allow, cut off", "allow", func(w *world, k quota.Key) { w.now += 11 * time.Second }, 100, false, CoordinatorUnreachable},
 		{"deny, connected", "deny", func(*world, quota.Key) {}, 1, false, StandingShare},
-		{"store away, nothing accrued yet", "user", func(w *world, k quota.Key) { w.fail = ErrStoreDown }, 1, true, StoreDegraded},
+		{"store away", "user", func(w *world, k quota.Key) { w.fail = ErrStoreDown }, 1, false, StoreDegraded},
+		{"store away, nothing accrued yet", "user", func(w *world, k quota.Key) {
+			w.adopt(withLocalFallback(leaseRules))
+			w.fail = ErrStoreDown
+		}, 1, true, StoreDegraded},
 		{"larger than the limit", "user", func(*world, quota.Key) {}, 101, true, BurstExceeded},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -223,7 +227,7 @@ func TestStaleViewIsRefreshedOnce(t *testing.T) {
 }
 
 func TestUnknownOutcomeIsNotSentAgain(t *testing.T) {
-	w := newWorld(t, standingRules)
+	w := newWorld(t, withLocalFallback(standingRules))
 	w.lost = context.DeadlineExceeded
 	dec := w.want("the answer is lost", true, w.decide(4, d("user=a")))
 	if w.takes != 1 || dec.Statuses[0].Reason != StoreDegraded {
@@ -248,13 +252,13 @@ func TestCancelledRequestHasNoAnswer(t *testing.T) {
 
 // Demand is what arrives: admitted and denied, not what other rules denied.
 func TestDemandIsReported(t *testing.T) {
-	w := newWorld(t, `
+	w := newWorld(t, withLocalFallback(`
 domain: api
 descriptors:
   - {key: user, rate_limit: {unit: minute, requests_per_unit: 100, quota: {standing_share: 1}}}
   - {key: few, rate_limit: {unit: minute, requests_per_unit: 1, quota: {standing_share: 1}}}
   - {key: dark, shadow_mode: true, rate_limit: {unit: minute, requests_per_unit: 1, quota: {standing_share: 1}}}
-`)
+`))
 	for range 3 {
 		w.decide(1, d("user=a"), d("few=x"), d("dark=x"))
 	}

@@ -140,14 +140,14 @@ func TestWhichOfTwoLimitsIsReported(t *testing.T) {
 
 // While Redis is away, a limit with on_store_failure: allow stops nobody.
 func TestALimitThatAdmitsEverythingIsNotReported(t *testing.T) {
-	w := newWorld(t, `
+	w := newWorld(t, withLocalFallback(`
 domain: api
 descriptors:
   - key: user
     rate_limits:
       - {name: minute, unit: minute, requests_per_unit: 60, quota: {standing_share: 1, on_store_failure: allow}}
       - {name: hour, unit: hour, requests_per_unit: 3600, quota: {standing_share: 1}}
-`)
+`))
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
 	w.now += 10 * time.Second

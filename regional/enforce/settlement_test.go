@@ -137,7 +137,7 @@ func TestASettlingLimitChargesWhateverThereIs(t *testing.T) {
 		{"several, of which the last has no room", []uint32{70, 70, 40}, 30 * time.Second, quota.Whole(40)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWorld(t, costRules, copying)
+			w := newWorld(t, withLocalFallback(costRules), copying)
 			look := d("stream=a", 0)
 			w.want("a look before", false, w.decide(0, look))
 			var last Status
@@ -154,7 +154,7 @@ func TestASettlingLimitChargesWhateverThereIs(t *testing.T) {
 		})
 	}
 	// Without the store there is the debt, as the bucket for that time begins empty.
-	w := newWorld(t, costRules)
+	w := newWorld(t, withLocalFallback(costRules))
 	w.fail = ErrStoreDown
 	s := w.want("without the store", false, w.decide(70, d("stream=a"))).Statuses[0]
 	w.fail = nil
@@ -241,7 +241,7 @@ func TestSettle(t *testing.T) {
 
 // While the store is away a refund lowers what is owed for the key, and nothing else.
 func TestFallbackRefunds(t *testing.T) {
-	w := newWorld(t, costRules)
+	w := newWorld(t, withLocalFallback(costRules))
 	w.fail = ErrStoreDown
 	w.want("the outage begins: empty", true, w.decide(1, d("user=a")))
 	w.want("nothing was admitted yet", false, w.decide(1, back("user=a", 5)))
@@ -277,7 +277,7 @@ func TestFallbackRefundOfUnknownOutcome(t *testing.T) {
 }
 
 func TestFallbackDebtAndSettle(t *testing.T) {
-	w := newWorld(t, costRules)
+	w := newWorld(t, withLocalFallback(costRules))
 	w.e.SetView(View{Region: w.store.State(w.time()).Region, Now: w.time(), Agents: 2})
 	w.fail = ErrStoreDown
 	w.want("the outage begins: empty", true, w.decide(1, d("tokens=a")))

@@ -16,13 +16,13 @@ const fallbackRules = `
 domain: api
 descriptors:
   - key: user
-    rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 1}}
+    rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 1, on_store_failure: local}}
   - key: deny
     rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 1, on_store_failure: deny}}
   - key: allow
     rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 1, on_store_failure: allow}}
   - key: none
-    rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 0}}
+    rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 0, on_store_failure: local}}
 `
 
 func (w *world) settle() {

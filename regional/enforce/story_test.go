@@ -13,7 +13,7 @@ import (
 // The stories in testdata are about one agent in region eu, users with a limit each, and the
 // region's Redis. The commands:
 //
-//	limit 100 minute [regions=2] [quota]   the limit of each user; regions that divide it
+//	limit 100 minute [regions=2] [quota]   the limit of each user; regions that divide it; on_store_failure=local
 //	ask ann [cost=2] [times=3]             requests; the last answer is printed
 //	bucket ann                             what the region has of the limit
 //	lease ann of=80 [credit=30]            the coordinators give a lease of 80, with new tokens
@@ -69,6 +69,9 @@ domain: api
 descriptors:
   - {key: user, rate_limit: {unit: %s, requests_per_unit: %s, quota: {%s}}}
 `, c.Word(2), c.Word(1), c.Args["quota"])
+	if c.Args["on_store_failure"] == "local" {
+		doc = withLocalFallback(doc)
+	}
 	if s.w == nil {
 		s.w = newWorld(s, "domain: api\ndescriptors: []\n")
 		s.w.onAwait, s.w.waitsWithoutStore = s.await, true

@@ -35,7 +35,7 @@ descriptors:
 		}},
 	} {
 		t.Run(path.name, func(t *testing.T) {
-			w := newWorld(t, doc)
+			w := newWorld(t, withLocalFallback(doc))
 			path.set(w)
 			for key, over := range map[string]bool{
 				"zero": true, "zero share": true, "zero allow": true, "zero hold": true, "zero leaky": true, "zero fixed": true,
