@@ -16,7 +16,7 @@ func opened(t *testing.T) *ledger.Ledger {
 	t.Helper()
 	l := ledger.New()
 	res := l.Apply(1, ledger.Batch{Term: 1, Ops: []ledger.Op{
-		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
+		ledger.Found{Cluster: "c", Version: quota.NewestVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		ledger.SetRules{Sources: []quota.Source{{Name: "a.yaml", Text: document}}},
 		ledger.OpenSession{Region: "eu", Incarnation: "i"},
 		ledger.Offer{Region: "eu", Version: 2},
@@ -193,7 +193,7 @@ func TestHeadroomDoesNotFollowSlidingWindows(t *testing.T) {
 	const key = quota.Key("api|user=ada##log+60")
 	l := ledger.New()
 	l.Apply(1, ledger.Batch{Term: 1, Ops: []ledger.Op{
-		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
+		ledger.Found{Cluster: "c", Version: quota.NewestVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		ledger.SetRules{Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api\ndescriptors:\n  - {key: user, rate_limit: {unit: minute, requests_per_unit: 10, quota: {algorithm: sliding_window_log}}}\n"}}},
 		ledger.OpenSession{Region: "eu", Incarnation: "i"},
 		ledger.Offer{Region: "eu", Version: 2},

@@ -36,11 +36,16 @@ type leader struct {
 	wall   quota.Micros
 }
 
-func start(t *testing.T) *leader {
+func start(t *testing.T) *leader { return startAt(t, quota.NewestVersion) }
+
+func startAt(t *testing.T, cluster quota.ClusterVersion) *leader {
 	l := ledger.New()
 	res := l.Apply(1, ledger.Batch{Term: 1, Ops: []ledger.Op{
 		ledger.Lead{Node: "n1"},
-		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+		ledger.Found{
+			Cluster: "c", Version: cluster,
+			Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		},
 		ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: document}}},
 	}})
 	started := &leader{Log: New(), ledger: l, silent: map[string]quota.Micros{}}
@@ -242,17 +247,6 @@ func TestKeysForPeople(t *testing.T) {
 		if _, have := describe(quota.Key(tt.key)); have != tt.want {
 			t.Errorf("%s: have %q, want %q", tt.reason, have, tt.want)
 		}
-	}
-}
-
-func TestSlowLimitsShowWhatIsSpent(t *testing.T) {
-	l := start(t)
-	day := used("shop|day=x", 60, 0)
-	day.Level, day.Burst = quota.Whole(5), quota.Whole(45)
-	l.pass(1, map[string][]quota.Usage{"eu": {day}})
-	l.pass(3, nil)
-	if v := l.Look(l.now, Question{Limit: 1}); len(v.Keys) != 1 || !about(v.Keys[0].Used, 0.4) {
-		t.Errorf("have %+v, want 0.4 of the limit", v.Keys)
 	}
 }
 

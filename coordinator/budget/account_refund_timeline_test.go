@@ -14,7 +14,9 @@ func TestAWaitingRefundLeavesLaterChargesAloneWhenPeriodsBegin(t *testing.T) {
 		t.Fatal(err)
 	}
 	monthly := toppedUpAccount(t).limit
-	for version, want := range map[quota.ClusterVersion]int{quota.EnforcementVersion: 1, quota.FailoverVersion: 51} {
+	for version, want := range map[quota.ClusterVersion]int{
+		quota.EnforcementVersion: 1, quota.FailoverVersion: 51, quota.NewestVersion: 51,
+	} {
 		at := contextOn(t, monthly, time.March, 9)
 		at.version = Config{Cluster: version}.behaviour()
 		reserved := at.now - 10*quota.Second

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
 var benchedRecords = flag.Int("records", 100_000, "the records in the benchmarks of the books")
@@ -47,7 +45,6 @@ func (l *longestStep) report(b *testing.B) {
 // withClosedPeriods returns a world of the newest version, whose customers have as many closed periods as are kept.
 func withClosedPeriods(b *testing.B, anchors int) *world {
 	w := withRecords(b, *benchedRecords, anchors)
-	w.upgradeTo(quota.NewestVersion)
 	for range KeptPeriods {
 		w.now += 31 * day
 		w.rollOverAll(new(longestStep))

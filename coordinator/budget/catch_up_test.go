@@ -128,35 +128,6 @@ func (tw *twins) compare(k quota.Key) {
 	}
 }
 
-func TestAccountsThatCatchUpEndAsIfAnEditHadVisitedThem(t *testing.T) {
-	lags := 0
-	for seed := range uint64(40) {
-		tw := &twins{t: t, rand: rand.New(rand.NewPCG(seed, 2))}
-		tw.eager = newWorld(t, seed, withCalendars(plans[0]), "eu")
-		tw.lazy = newWorld(t, seed, withCalendars(plans[0]), "eu")
-		tw.eager.upgradeTo(quota.InvoiceVersion)
-		tw.lazy.upgradeTo(quota.ScaleVersion)
-		for range 12 {
-			tw.pass(quota.Micros(tw.rand.IntN(20*24)) * hour)
-			for range 30 {
-				tw.charge(tw.lazy.cfg.Rules)
-			}
-			tw.topUp()
-			edition := tw.lazy.books.edition
-			tw.edit(withCalendars(plans[tw.rand.IntN(len(plans))]))
-			if tw.lazy.books.edition != edition {
-				lags++
-			}
-			for _, a := range slices.Concat(tw.eager.books.Accounts(), tw.lazy.books.Accounts()) {
-				tw.compare(a.Key)
-			}
-		}
-	}
-	if lags < 100 {
-		t.Errorf("only %d edits have left accounts behind", lags)
-	}
-}
-
 // changedLimits counts the accounts that do not have the limits from before.
 func changedLimits(b *Books, before map[quota.Key]*rules.Limit) (n int) {
 	for k, l := range before {
@@ -170,7 +141,6 @@ func changedLimits(b *Books, before map[quota.Key]*rules.Limit) (n int) {
 func TestNoEntryOfAnEditVisitsManyAccounts(t *testing.T) {
 	const records = 2*sweepAccounts + 1000
 	w := withRecords(t, records, 1)
-	w.upgradeTo(quota.ScaleVersion)
 	for _, document := range []string{plans[1], plans[3]} {
 		before := limitsOf(w.books)
 		w.edit(document)
@@ -198,7 +168,6 @@ func TestARestoredNodeFallsBehindLikeTheOthers(t *testing.T) {
 	const other = ", {key: ip, rate_limit: {unit: day, requests_per_unit: %d}}]}"
 	document := func(n int) string { return strings.TrimSuffix(plans[0], "]}") + fmt.Sprintf(other, n) }
 	w := withRecords(t, 10, 1)
-	w.upgradeTo(quota.ScaleVersion)
 	w.edit(document(9))
 	gone := w.ask(1, rules.Entry{Key: "ip", Value: "a"}).Key
 	w.post(Posting{Accounts: []Account{{Key: gone}}, Close: []quota.Key{gone}}) // which leaves its cell
@@ -218,7 +187,6 @@ func TestAnOverrideIsCountedAgainWhenItsRuleAllowsIt(t *testing.T) {
 	const rate = "{unit: minute, requests_per_unit: 5}"
 	allowing := strings.Replace(fmt.Sprintf(forbidding, rate), "false", "true", 1)
 	w := newWorld(t, 1, allowing, "eu")
-	w.upgradeTo(quota.ScaleVersion)
 	w.pass(quota.Second)
 	const key = "shop|user=ann##budget+86400"
 	w.post(Posting{Accounts: []Account{{Key: key, Chosen: tokens(9), Used: tokens(1), At: w.books.now}}})
@@ -233,7 +201,6 @@ func TestAnOverrideIsCountedAgainWhenItsRuleAllowsIt(t *testing.T) {
 
 func TestTheCalendarsOfAccountsThatAreBehindStayNamed(t *testing.T) {
 	w := withRecords(t, 10, 5)
-	w.upgradeTo(quota.ScaleVersion)
 	want := w.books.Calendars()
 	w.edit(plans[1])
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
@@ -271,7 +238,6 @@ func TestEveryLineGetsItsTurnToVisit(t *testing.T) {
 func TestASpentKeyGetsNoDefaultWhenItsOwnRuleGoes(t *testing.T) {
 	const own = ", {key: user, value: ann, rate_limit: {unit: month, requests_per_unit: 5}}]}"
 	w := newWorld(t, 1, strings.TrimSuffix(plans[4], "]}")+own, "ap", "eu", "us")
-	w.upgradeTo(quota.ScaleVersion)
 	w.tamper = func(p *Posting) { // as for a region whose share of 5 is nothing
 		for i := range p.Bookings {
 			proposals := &p.Bookings[i].Wishes
@@ -289,7 +255,6 @@ func TestASpentKeyGetsNoDefaultWhenItsOwnRuleGoes(t *testing.T) {
 
 func TestARolloverMovesAPartOfALargeShard(t *testing.T) {
 	w := newWorld(t, 1, plans[0], "eu")
-	w.upgradeTo(quota.ScaleVersion)
 	w.pass(quota.Second)
 	var accounts []Account
 	for i := 0; len(accounts) < maxMoves+10; i++ {
@@ -312,7 +277,6 @@ func TestARolloverMovesAPartOfALargeShard(t *testing.T) {
 
 func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 	w := withRecords(t, 3*sweepAccounts, 1)
-	w.upgradeTo(quota.ScaleVersion)
 	w.edit(limit(6000, "month", "algorithm: fixed_window")) // which lets all defaults grow
 	for _, r := range w.books.regions {
 		for shard := range Shards / 2 {
@@ -349,7 +313,6 @@ func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 
 func TestNoDefaultGrowsWhileAccountsMayMove(t *testing.T) {
 	w := withRecords(t, 100, 1)
-	w.upgradeTo(quota.ScaleVersion)
 	w.site("eu").spend(1000, 100, user("ann"))
 	w.pass(quota.Second)
 	w.cfg.Older = []*rules.Set{w.cfg.Rules}
@@ -370,7 +333,6 @@ func TestNoDefaultGrowsWhileAccountsMayMove(t *testing.T) {
 
 func TestACopyHasTheAccountsThatWereBehindAtItsBegin(t *testing.T) {
 	w := withRecords(t, 500, 28)
-	w.upgradeTo(quota.ScaleVersion)
 	w.edit(plans[1])
 	w.post(Posting{Turn: Only(3) | Only(60)})
 	want := w.books.Hash()

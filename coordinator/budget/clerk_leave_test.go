@@ -1,52 +1,19 @@
 package budget
 
 import (
-	"context"
-	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// slowAdd is a store that has time for only one Add in each round.
-type slowAdd struct {
-	*site
-	calls int
-}
-
-func (s *slowAdd) Add(ctx context.Context, b Batch) (bool, error) {
-	s.calls++
-	if s.calls > 1 {
-		return false, context.DeadlineExceeded
-	}
-	return s.site.Add(ctx, b)
-}
-
-func TestAStopLosesNothingToASlowStore(t *testing.T) {
-	w, eu := ticketWorld(t, quota.ResilienceVersion)
-	var asks []Ask
-	for i := range 40 {
-		a := w.ask(1, user(fmt.Sprint(i)))
-		a.Need = 0
-		asks = append(asks, a)
-	}
-	eu.clerk.Alone(w.now, asks, true)
-	for range 3 {
-		eu.clerk.cfg.Store = &slowAdd{site: eu}
-		eu.lastRound(true)
-	}
-	for _, a := range asks {
-		if have := w.books.Usage(a.Key).Used; have != tokens(1) {
-			t.Errorf("%s is billed %v, want 1", a.Key, have)
-		}
-	}
-}
-
 func TestAStopRefundsNoCallThatCannotHaveFitted(t *testing.T) {
+	stopAfterACallAtTheLimit(t, quota.NewestVersion)
+}
+
+func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 	for name, raised := range map[string]bool{"spent": false, "raised meanwhile": true} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window"), "eu")
-			w.upgradeTo(quota.ResilienceVersion)
+			w := newWorldAt(t, cluster, 1, limit(1000, "month", "algorithm: fixed_window"), "eu")
 			w.pass(quota.Second)
 			eu := w.site("eu")
 			eu.spend(1000, 100, user("ann"))
@@ -74,7 +41,6 @@ func TestAStopRefundsNoCallThatCannotHaveFitted(t *testing.T) {
 
 func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 	w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window"), "eu")
-	w.upgradeTo(quota.FleetVersion)
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.spend(1000, 100, user("ann"))
@@ -101,7 +67,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 }
 
 func TestAStopHandsOverWhatAnEmptyStoreRefuses(t *testing.T) {
-	w, eu := outageOfEU(t, quota.FleetVersion)
+	w, eu := outageOfEU(t, quota.NewestVersion)
 	eu.lines = new(Lines)
 	eu.storeDown = false
 	eu.lastRound(false)

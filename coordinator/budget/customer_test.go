@@ -110,15 +110,15 @@ type company struct {
 // TestRandomCompanies checks that nobody gets more than plan and top-ups, that the periods add up to what was charged,
 // that balances lose nothing, that the last token can be spent, and that a node which has started from a snapshot stays
 // equal.
-func TestRandomCompanies(t *testing.T) {
-	for seed := range uint64(*worlds / 3) {
+func TestRandomCompanies(t *testing.T) { randomCompanies(t, quota.NewestVersion, *worlds/3) }
+
+func randomCompanies(t *testing.T, cluster quota.ClusterVersion, seeds int) {
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			amounts := func() map[quota.Key]quota.Tokens { return map[quota.Key]quota.Tokens{} }
 			c := &company{highest: amounts(), toppedUp: amounts(), charged: amounts(), admitted: amounts(), invoiced: map[quota.Key]Period{}, told: map[string]bool{}}
-			c.world = newWorld(t, seed, limit([]int{0, 100}[seed%2], "day", "algorithm: fixed_window, notify_at: [50%, 100%]"), "ap", "eu", "us")
-			if seed%4 >= 2 {
-				c.upgrade()
-			}
+			plan := limit([]int{0, 100}[seed%2], "day", "algorithm: fixed_window, notify_at: [50%, 100%]")
+			c.world = newWorldAt(t, cluster, seed, plan, "ap", "eu", "us")
 			c.pass(quota.Second)
 			c.tamper = c.follow
 			for _, name := range customers {
@@ -281,7 +281,7 @@ func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 		{Change{Key: "shop|user=b"}, ErrRecords},
 		{Change{Key: "shop|user=a", Version: &one, ID: "x", TopUp: tokens(1)}, nil},
 		{Change{Key: "shop|user=a", Version: &one, ID: "x", TopUp: tokens(1)}, ErrRepeated},
-		{Change{Key: "shop|user=a", ID: "y", TopUp: -tokens(2)}, ErrBalance},
+		{Change{Key: "shop|user=a", ID: "y", TopUp: -tokens(2)}, nil}, // it takes what is left
 		{Change{Key: "shop|user=a", TopUp: tokens(2)}, ErrPosting},
 		{Change{Key: "shop|user=a", Remove: true}, nil},
 		{Change{Key: "shop|user=a", Remove: true}, ErrNoRecord},

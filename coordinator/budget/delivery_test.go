@@ -21,7 +21,7 @@ func booksWithEvents(t rapid.TB, n int) *Books {
 }
 
 func restored(t rapid.TB, s State) *Books {
-	b, err := Restore(s, Config{Rules: &rules.Set{}, Cluster: quota.InvoiceVersion})
+	b, err := Restore(s, Config{Rules: &rules.Set{}, Cluster: quota.NewestVersion})
 	if err != nil {
 		t.Fatal(err)
 	}

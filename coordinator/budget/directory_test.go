@@ -102,7 +102,7 @@ func TestBelowVisitsOnlyTheAccountsOfItsAnswer(t *testing.T) {
 	for i := range 50_000 {
 		s.Accounts = append(s.Accounts, Account{Key: apiKey(i), Used: 1})
 	}
-	b, err := Restore(s, Config{Rules: &rules.Set{}})
+	b, err := Restore(s, Config{Rules: &rules.Set{}, Cluster: quota.NewestVersion})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,6 @@ func eraseLeaver() Posting {
 // withTwoOrgs returns a world in which two organisations have a record, use in both regions, and events.
 func withTwoOrgs(t *testing.T, seed uint64) *world {
 	w := newWorld(t, seed, orgsAndKeys, "eu", "us")
-	w.upgrade()
 	w.pass(quota.Second)
 	for _, org := range []string{"leaver", "leaver2"} {
 		if err := w.amend(Change{Key: quota.Key("shop|org=" + org + "|user=ann"), Limit: new(tokens(5000))}); err != nil {
@@ -175,7 +174,7 @@ func BenchmarkAnErasureBesideAMillionEvents(b *testing.B) {
 		s.Accounts = append(s.Accounts, Account{Key: apiKey(i), Used: 1})
 		s.Queue.Events = append(s.Queue.Events, Event{ID: uint64(i + 1), Key: apiKey(i)})
 	}
-	books, err := Restore(s, Config{Rules: &rules.Set{}})
+	books, err := Restore(s, Config{Rules: &rules.Set{}, Cluster: quota.NewestVersion})
 	if err != nil {
 		b.Fatal(err)
 	}

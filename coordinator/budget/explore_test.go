@@ -30,15 +30,17 @@ var customers = []string{"ann", "bob"}
 
 // TestRandomWorlds checks the bound, that each charge is booked once, that the last token can be spent after the
 // faults, and that a snapshot gives the same books. In a third of the worlds the planner's proposals are random.
-func TestRandomWorlds(t *testing.T) {
-	for seed := range uint64(*worlds) {
+func TestRandomWorlds(t *testing.T) { randomWorlds(t, quota.NewestVersion, *worlds) }
+
+func randomWorlds(t *testing.T, cluster quota.ClusterVersion, seeds int) {
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			x := &exploration{
 				algorithm: []string{"fixed_window", "sliding_window_log", "token_bucket"}[seed%3], lossy: seed%4 == 3,
 				replicas: map[string]*Lines{}, admitted: map[quota.Key][]Slot{},
 				charged: map[quota.Key]quota.Tokens{}, bookings: map[quota.Key]quota.Tokens{},
 			}
-			x.world = newWorld(t, seed, "domain: shop", "ap", "eu", "us")
+			x.world = newWorldAt(t, cluster, seed, "domain: shop", "ap", "eu", "us")
 			x.requests, x.oneWay = 20+x.rand.IntN(300), step*quota.Micros(1+x.rand.IntN(10))
 			x.editLimit(x.requests)
 			x.booked = x.sawBooking

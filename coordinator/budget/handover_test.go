@@ -23,9 +23,7 @@ func (s *site) lastRound(answered bool) {
 
 // outageOfEU returns a world in which eu has admitted its whole allowance of a budget of 100 without its store.
 func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
-	w := newWorld(t, 1, limit(100, "month", "algorithm: fixed_window, standing_share: 1"), "eu", "us")
-	w.cfg.Cluster = version
-	w.follow()
+	w := newWorldAt(t, version, 1, limit(100, "month", "algorithm: fixed_window, standing_share: 1"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.storeDown = true
@@ -37,7 +35,7 @@ func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
 }
 
 func TestAHandoverIsBookedOnce(t *testing.T) {
-	w, eu := outageOfEU(t, quota.InvoiceVersion)
+	w, eu := outageOfEU(t, quota.NewestVersion)
 	ann := w.ask(1, user("ann")).Key
 	eu.lastRound(false)
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
@@ -55,13 +53,5 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 	eu.clerk = NewClerk(eu.clerk.cfg)
 	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); o.Fits {
 		t.Errorf("the next agent has %+v", o)
-	}
-}
-
-func TestAnOlderClusterTakesNoHandover(t *testing.T) {
-	w, eu := outageOfEU(t, quota.CustomerVersion)
-	eu.lastRound(true)
-	if owed, _ := eu.clerk.Owed(); len(owed) != 1 || owed[0].Net != tokens(50) || w.books.Usage(owed[0].Key).Used != 0 {
-		t.Errorf("%v is owed, want the 50 that the log must name", owed)
 	}
 }

@@ -18,14 +18,13 @@ func TestANewDefaultIsNotForAKeyThatHasGotItsOwnRule(t *testing.T) {
 		tamper  func(*Posting)
 	}{
 		{"the planner names her", quota.ScaleVersion, nil},
-		{"the books need no planner for it", quota.EnforcementVersion, func(p *Posting) {
+		{"the books need no planner for it", quota.NewestVersion, func(p *Posting) {
 			for i := range p.Bookings {
 				p.Bookings[i].Wishes.Exceptions = nil
 			}
 		}},
 	} {
-		w := newWorld(t, 1, limit(3, "month", "algorithm: token_bucket"), "ap", "eu", "us")
-		w.upgradeTo(tt.version)
+		w := newWorldAt(t, tt.version, 1, limit(3, "month", "algorithm: token_bucket"), "ap", "eu", "us")
 		w.pass(quota.Second)
 		annByOldRules := w.ask(6, user("ann"))
 		w.tamper = tt.tamper

@@ -10,7 +10,6 @@ import (
 func distantWorld(t *testing.T, requests int) *world {
 	t.Helper()
 	w := newWorld(t, 1, limit(requests, "month", "algorithm: fixed_window"), "ap", "eu", "us")
-	w.upgradeTo(quota.NewestVersion)
 	w.oneWay = 80 * millisecond
 	w.pass(2 * quota.Second)
 	return w

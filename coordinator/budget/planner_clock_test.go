@@ -47,20 +47,6 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 	}
 }
 
-func TestAJumpRollsNoShardOverBeforeVersion5(t *testing.T) {
-	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu")
-	w.pass(quota.Second)
-	w.site("eu").spend(10, 10, user("ann"))
-	w.tamper = func(p *Posting) {
-		if p.Needs() > quota.CustomerVersion {
-			t.Fatalf("the cluster would refuse %+v", p)
-		}
-	}
-	w.skip(monthAfter(began, 1) - began - w.now - 10*quota.Second)
-	w.site("eu").spend(20, 10, user("ann"))
-	w.pass(2 * quota.Second)
-}
-
 func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))

@@ -15,7 +15,6 @@ const withoutAllowances = "algorithm: fixed_window, enforcement: local_first, st
 func newLocalWorld(t *testing.T, document string) (w *world, eu, us *site) {
 	w = newWorld(t, 1, "domain: shop", "eu", "us")
 	w.oneWay = 80 * millisecond
-	w.upgradeTo(quota.NewestVersion)
 	w.edit(document)
 	w.pass(2 * quota.Second)
 	return w, w.site("eu"), w.site("us")

@@ -204,6 +204,7 @@ func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
 		}
 	}
 	w.edit(limit(200, "day", "algorithm: fixed_window"))
+	finishEdit(t, w.books)
 	w.pass(quota.Second)
 	if w.site("us").take(w.ask(1, user("ann"))).Fits {
 		t.Error("admitted, although the new limit is used up")

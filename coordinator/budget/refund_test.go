@@ -15,7 +15,6 @@ import (
 func newestWorld(t *testing.T, document string) *world {
 	t.Helper()
 	w := newWorld(t, 1, document, "eu")
-	w.upgradeTo(quota.NewestVersion)
 	w.pass(quota.Second)
 	return w
 }
@@ -260,27 +259,6 @@ func TestARefundFindsItsChargeAfterTwoBudgetsHaveGotOneCounter(t *testing.T) {
 	}
 	if used := w.books.Usage(successor).Used; sum != tokens(20) || used != tokens(20) {
 		t.Errorf("%v are invoiced and %v used, want 20", sum, used)
-	}
-}
-
-func TestARestoreOfVersion4MarksItsPeriodsAfterTheUpgrade(t *testing.T) {
-	w := newWorld(t, 1, limit(1000, "day", "algorithm: fixed_window"), "eu")
-	w.pass(quota.Second)
-	w.site("eu").spend(40, 40, user("ann"))
-	w.pass(2 * quota.Second)
-	backup := w.backup()
-	w.pass(5 * quota.Second)
-	backup.Absences = Restoration(backup.Now, began+w.now)
-	if backup.Needs() > quota.CustomerVersion {
-		t.Fatalf("the backup needs version %d", backup.Needs())
-	}
-	w.restore(backup)
-	w.pass(quota.Second)
-	w.upgradeTo(quota.NewestVersion)
-	w.skip(day)
-	u := w.books.Usage("shop|user=ann")
-	if closed := u.Customer.Closed; len(closed) != 1 || !closed[0].Shortened || u.Period().Shortened {
-		t.Errorf("have %+v and %+v", closed, u.Period())
 	}
 }
 

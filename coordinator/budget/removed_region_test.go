@@ -14,7 +14,6 @@ import (
 func withPartitionedEU(t *testing.T) *world {
 	t.Helper()
 	w := withTwoOrgs(t, 1)
-	w.upgradeTo(quota.NewestVersion)
 	w.pass(quota.Second)
 	w.site("eu").cut = true
 	for range 3 {

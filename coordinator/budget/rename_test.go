@@ -47,7 +47,6 @@ var renamings = map[string][]string{
 func newRollout(t *testing.T, seed uint64, document string) *rollout {
 	x := &rollout{world: newWorld(t, seed, "domain: shop", "ap", "eu", "us"), adopted: map[string]*rules.Set{}}
 	x.oneWay = 40 * millisecond
-	x.upgradeTo(quota.NewestVersion)
 	x.edit(document)
 	x.adopt("ap", "eu", "us")
 	x.pass(quota.Second / 2)

@@ -11,10 +11,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// withRecords returns a world of version 5 whose customers have a limit and one of some anchors.
+// withRecords returns a world whose customers have a limit and one of some anchors.
 func withRecords(t testing.TB, records, anchors int) *world {
-	w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
-	w.upgrade()
+	return withRecordsAt(t, quota.NewestVersion, records, anchors)
+}
+
+func withRecordsAt(t testing.TB, cluster quota.ClusterVersion, records, anchors int) *world {
+	w := newWorldAt(t, cluster, 1, limit(1000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
 	w.pass(quota.Second)
 	m := new(Amendment)
 	for i := range records {
@@ -37,7 +40,9 @@ func limitsOf(b *Books) map[quota.Key]*rules.Limit {
 	return all
 }
 
-func TestAnEditThatLowersNothingVisitsNoAccount(t *testing.T) {
+func TestAnEditThatLowersNothingVisitsNoAccount(t *testing.T) { checkVisits(t, quota.NewestVersion) }
+
+func checkVisits(t *testing.T, cluster quota.ClusterVersion) {
 	const plan = "{key: user, rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window%s}}}"
 	for descriptors, visits := range map[string]bool{
 		fmt.Sprintf(plan, 1000, "") + ", {key: ip, rate_limit: {unit: day, requests_per_unit: 5}}": false,
@@ -46,7 +51,7 @@ func TestAnEditThatLowersNothingVisitsNoAccount(t *testing.T) {
 		fmt.Sprintf(plan, 1000, ", time_zone: Asia/Tokyo"): false,
 		fmt.Sprintf(plan, 500, ""):                         true,
 	} {
-		w := withRecords(t, 200, 28)
+		w := withRecordsAt(t, cluster, 200, 28)
 		w.site("eu").spend(30, 8, user("ann"))
 		w.pass(quota.Second)
 		twin, err := Restore(w.books.Snapshot(), w.cfg)
@@ -57,6 +62,8 @@ func TestAnEditThatLowersNothingVisitsNoAccount(t *testing.T) {
 		before := limitsOf(w.books)
 		w.edit("{domain: shop, descriptors: [" + descriptors + "]}")
 		twin.Follow(w.cfg)
+		finishEdit(t, w.books)
+		finishEdit(t, twin)
 		for k, l := range limitsOf(w.books) {
 			if (l != before[k]) != visits {
 				t.Fatalf("%s: the account %s is visited: %v", descriptors, k, !visits)

@@ -23,23 +23,26 @@ import (
 //	late us CUSTOMER 5       a cost that is known afterwards
 //	spend us CUSTOMER [N]    requests that wait, until one is denied or N tokens are spent
 //	books CUSTOMER           what is booked, and the allowances
-//	set CUSTOMER 50 [DATE]   a record with a limit, which is -1 for none, and an anchor
+//	set CUSTOMER 50 [DATE]   a record with a limit, which is -1 for none, and an anchor like 2027-01-17[T09:30:00]
 //	topup CUSTOMER 5 ID      a top-up; rm CUSTOMER removes the record
 //	periods CUSTOMER         the closed periods and the present one
 //	events                   those since the last such command
-//	upgrade                  to quota.InvoiceVersion; then an anchor can be like 2027-01-17T09:30:00
+//	upgrade                  in testdata/frozen: from version 4 to version 5
 //	renew CUSTOMER ID [50]   closes the period now
 //	bring CUSTOMER 50 20     an import with a balance and a use
 //	reserve                  notes the time; refund us CUSTOMER 5 is for a reservation of that time
-//	newest                   upgrades to quota.NewestVersion; then entries have times
+//	newest                   in testdata/frozen: upgrades to quota.NewestVersion
 //	hold us CUSTOMER 5 NAME  a reservation that waits; settle us CUSTOMER -3 NAME corrects it
 //	erase user=ann           erases a customer
 //	pass 2s, skip 12h        time passes, with rounds or without
 //	cross 2027-02-01         time passes, with rounds around the begin of that day
 //	cut us, heal us, down us, up us, wipe us, weigh us 2, elect, ahead 48h, forgive CUSTOMER, backup, restore
-func TestStories(t *testing.T) {
-	transcript.Test(t, "testdata/*.txt", func(s *transcript.Story) func(transcript.Command) {
-		p := &play{Story: s, held: map[string]quota.Micros{}}
+func TestStories(t *testing.T) { playStories(t, quota.NewestVersion, "testdata/*.txt") }
+
+// playStories plays the stories that match a pattern, each in a new cluster of some version.
+func playStories(t *testing.T, cluster quota.ClusterVersion, pattern string) {
+	transcript.Test(t, pattern, func(s *transcript.Story) func(transcript.Command) {
+		p := &play{Story: s, cluster: cluster, held: map[string]quota.Micros{}}
 		return func(c transcript.Command) {
 			if words := strings.Fields(c.Line); !p.change(words[0], words[1:]) && !p.fault(words[0], words[1:]) && !p.sell(words[0], words[1:]) {
 				p.request(words[0], words[1:])
@@ -50,6 +53,7 @@ func TestStories(t *testing.T) {
 
 type play struct {
 	*transcript.Story
+	cluster  quota.ClusterVersion // at the start
 	w        *world
 	backup   Posting
 	cursor   uint64
@@ -84,7 +88,7 @@ func customer(word string) (all []rules.Entry) {
 func (p *play) change(verb string, args []string) bool {
 	switch w := p.w; verb {
 	case "regions":
-		p.w = newWorld(p.T, 1, "domain: shop", args...)
+		p.w = newWorldAt(p.T, p.cluster, 1, "domain: shop", args...)
 	case "limit":
 		w.edit(limit(p.number(args[0]), args[1], strings.Join(args[2:], " ")))
 	case "rules":
@@ -96,7 +100,7 @@ func (p *play) change(verb string, args []string) bool {
 		}
 		w.follow()
 	case "upgrade":
-		w.upgrade()
+		w.upgradeTo(quota.InvoiceVersion)
 	case "newest":
 		w.upgradeTo(quota.NewestVersion)
 	case "erase":
@@ -158,7 +162,11 @@ func (p *play) request(verb string, args []string) {
 		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (o.Terms.Total(a.Limit) - o.Used).Floor())
 	case "refund":
 		a := w.ask(-p.number(args[2]), customer(args[1])...)
-		a.Key = LateKey(a.Key, p.reserved)
+		if a.Made == 0 { // up to version 6
+			a.Key = LateKey(a.Key, p.reserved)
+		} else {
+			a.Made = p.reserved
+		}
 		a.Need = 0
 		w.site(args[0]).take(a)
 	case "hold":

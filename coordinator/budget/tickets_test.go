@@ -14,8 +14,7 @@ import (
 
 // ticketWorld returns a world in which ann has used 500 of a monthly 1,000,000.
 func ticketWorld(t *testing.T, version quota.ClusterVersion) (*world, *site) {
-	w := newWorld(t, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
-	w.upgradeTo(version)
+	w := newWorldAt(t, version, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.decide(w.ask(500, user("ann")))
@@ -85,7 +84,7 @@ func (w *world) wantBilled(want int) {
 func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.FleetVersion)
+			w, eu := ticketWorld(t, quota.NewestVersion)
 			for range seed {
 				w.rand.Uint64()
 			}
@@ -125,7 +124,7 @@ func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 	for _, runs := range []string{"never", "before the stop", "long after the stop"} {
 		t.Run(runs, func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.FleetVersion)
+			w, eu := ticketWorld(t, quota.NewestVersion)
 			reserve, _ := w.reservation()
 			run := eu.abandon(reserve)
 			if runs == "before the stop" { // and another agent reports it
@@ -165,7 +164,7 @@ func (s *delayedFlush) Flush(_ context.Context, flushes []Flush) ([]uint64, erro
 func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 	for _, delay := range []quota.Micros{0, 4 * step, 8 * step, 30 * step, 5 * quota.Second} {
 		t.Run(delay.Duration().String(), func(t *testing.T) {
-			w, eu := outageOfEU(t, quota.FleetVersion)
+			w, eu := outageOfEU(t, quota.NewestVersion)
 			store := &delayedFlush{site: eu}
 			eu.clerk.ticketStore = store
 			eu.storeDown = false
@@ -186,7 +185,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 }
 
 func TestALargeOutageIsFlushedInParts(t *testing.T) {
-	w, eu := ticketWorld(t, quota.FleetVersion)
+	w, eu := ticketWorld(t, quota.NewestVersion)
 	var keys []quota.Key
 	for i := 0; len(keys) < 2*flushSlots+1; i++ {
 		if a := w.ask(1, user(fmt.Sprint(i))); ShardOf(a.Key) == 0 {
@@ -204,7 +203,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 }
 
 func TestCopiesStayBoundedInAPartition(t *testing.T) {
-	w, eu := ticketWorld(t, quota.FleetVersion)
+	w, eu := ticketWorld(t, quota.NewestVersion)
 	unprotected := 0
 	eu.clerk.cfg.Unprotected = func() { unprotected++ }
 	eu.cut = true
@@ -240,7 +239,7 @@ func parkLostRefund(w *world, eu *site) {
 }
 
 func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
-	w, eu := ticketWorld(t, quota.FleetVersion)
+	w, eu := ticketWorld(t, quota.NewestVersion)
 	parkLostRefund(w, eu)
 	w.books.AwaitReturn("eu")
 	w.weigh("eu", -1)
@@ -248,7 +247,7 @@ func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
 }
 
 func TestAnErasureReachesParkedCopies(t *testing.T) {
-	w, eu := ticketWorld(t, quota.FleetVersion)
+	w, eu := ticketWorld(t, quota.NewestVersion)
 	parkLostRefund(w, eu)
 	reg := &w.books.region("eu").tickets
 	if reg.parkedBytes == 0 {
@@ -285,7 +284,7 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.FleetVersion)
+			w, eu := ticketWorld(t, quota.NewestVersion)
 			reserve, _ := w.reservation()
 			eu.decide(reserve)
 			eu.cut = true
@@ -296,24 +295,6 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 			w.wantBilled(4500)
 		})
 	}
-}
-
-func TestAnOutdatedLineTakesNoRefundWithoutATicket(t *testing.T) {
-	w, eu := ticketWorld(t, quota.ResilienceVersion)
-	snapshot := eu.lines.Clone()
-	reserve, refund := w.reservation()
-	eu.decide(reserve)
-	w.pass(2 * quota.Second)
-	eu.lines = snapshot
-	eu.lines.Restart()
-	eu.cut = true
-	if o := eu.decide(refund); o.Uncharged != tokens(3900) {
-		t.Fatalf("the line has taken the refund: %+v", o)
-	}
-	eu.clerk.Alone(w.now, []Ask{refund}, true)
-	w.pass(quota.Second) // rounds fail, and must leave it in memory
-	eu.cut = false
-	w.wantBilled(600)
 }
 
 func TestTicketSetsEqualPlainSets(t *testing.T) {

@@ -63,8 +63,13 @@ type event struct {
 }
 
 func newWorld(t testing.TB, seed uint64, document string, regions ...string) *world {
+	return newWorldAt(t, quota.NewestVersion, seed, document, regions...)
+}
+
+// newWorldAt returns a world in a cluster of some version.
+func newWorldAt(t testing.TB, cluster quota.ClusterVersion, seed uint64, document string, regions ...string) *world {
 	w := &world{t: t, rand: rand.New(rand.NewPCG(seed, 1)), books: NewBooks(), planner: NewPlanner(), now: step, oneWay: step}
-	w.cfg.Cluster = quota.CustomerVersion
+	w.cfg.Cluster = cluster
 	for _, name := range regions {
 		w.weigh(name, 1)
 	}
@@ -88,11 +93,18 @@ func (w *world) edit(document string) {
 	w.follow()
 }
 
-func (w *world) upgrade() { w.upgradeTo(quota.InvoiceVersion) }
-
 func (w *world) upgradeTo(v quota.ClusterVersion) {
 	w.cfg.Cluster = v
 	w.follow()
+}
+
+// finishEdit rolls shards over until all accounts follow the last edit, as the leader does before regions get it.
+func finishEdit(t testing.TB, b *Books) {
+	for b.Behind() != 0 {
+		if err := b.Post(Posting{Turn: b.NextTurn(b.Behind())}); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 func (w *world) follow() {

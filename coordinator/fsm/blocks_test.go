@@ -20,7 +20,7 @@ func wholeSetBlocks() ledger.SetBlocks {
 
 func TestBlocksSurviveTheSnapshot(t *testing.T) {
 	l := ledger.New()
-	found := ledger.Found{Cluster: "c", Version: quota.FailoverVersion}
+	found := ledger.Found{Cluster: "c", Version: quota.NewestVersion}
 	l.Apply(1, ledger.Batch{Ops: []ledger.Op{found, wholeSetBlocks()}})
 	var file bytes.Buffer
 	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {

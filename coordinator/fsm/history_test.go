@@ -26,11 +26,15 @@ func capacity(rate, burst uint64) quota.Capacity {
 
 // history is a life of a small cluster: founding, sessions, leases in all
 // states, an edit and a second term.
-func history() []ledger.Batch {
+func history() []ledger.Batch { return historyAt(quota.NewestVersion) }
+
+func historyAt(cluster quota.ClusterVersion) []ledger.Batch {
 	const ada, bob = quota.Key("api|user=ada"), quota.Key("api|user=bob")
 	return []ledger.Batch{
 		{Term: 2, At: 0, Ops: []ledger.Op{
-			ledger.Found{Cluster: "c-1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+			ledger.Found{
+				Cluster: "c-1", Version: cluster, Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+			},
 			ledger.Lead{Node: "n1", Address: "n1:7600"},
 			ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document}}},
 		}},

@@ -11,7 +11,7 @@ import (
 func TestASnapshotKeepsARegionThatLingers(t *testing.T) {
 	l := ledger.New()
 	l.Apply(1, ledger.Batch{Ops: []ledger.Op{
-		ledger.Found{Cluster: "c", Version: quota.InvoiceVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
+		ledger.Found{Cluster: "c", Version: quota.NewestVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		ledger.AddRegion{Region: "us"},
 		ledger.OpenSession{Region: "us", Incarnation: "i"},
 		ledger.RemoveRegion{Region: "us"},

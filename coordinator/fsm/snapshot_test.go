@@ -109,21 +109,6 @@ func TestSnapshotIsACopy(t *testing.T) {
 	}
 }
 
-func TestSnapshotBytesAreCompatibleForEver(t *testing.T) {
-	f := New()
-	// One account: accounts are written in no particular order.
-	apply(t, f, 5, history()[:3])
-	apply(t, f, 8, []ledger.Batch{{Term: 2, At: 3_000_000, Stood: 500_000, Ops: history()[3].Ops[:1]}, history()[4]})
-	golden(t, "snapshot-1.hex", persisted(t, f))
-	restored := New()
-	if err := restored.Restore(io.NopCloser(bytes.NewReader(fromGolden(t, "snapshot-1.hex")))); err != nil {
-		t.Fatal(err)
-	}
-	if restored.Last() != f.Last() {
-		t.Errorf("have %v, want %v", restored.Last(), f.Last())
-	}
-}
-
 // Any changed, missing or additional byte makes the restore fail, and the state
 // from before stays.
 func TestDamagedSnapshotsChangeNothing(t *testing.T) {

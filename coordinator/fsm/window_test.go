@@ -19,7 +19,7 @@ func TestASlidingWindowSurvivesASnapshot(t *testing.T) {
 	f := New()
 	apply(t, f, 1, []ledger.Batch{
 		{Term: 2, Ops: []ledger.Op{
-			ledger.Found{Cluster: "c-1", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
+			ledger.Found{Cluster: "c-1", Version: quota.NewestVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 			rule("sliding_window_log"), ledger.OpenSession{Region: "eu", Incarnation: "i-eu"}, ledger.Offer{Region: "eu", Version: 2},
 			ledger.Assign{Region: "eu", Session: 1, Key: key, Lease: quota.Capacity{Rate: quota.Rate{Per: 60 * quota.Second}, Burst: quota.Whole(7)}, Credit: quota.Whole(7)},
 			ledger.EndSession{Region: "eu", Session: 1},

@@ -33,7 +33,7 @@ func TestBlocksAreAMapWhoseOldValuesStay(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		l, want := New(), map[quota.Key]int64{}
-		l.Apply(1, Batch{Ops: []Op{Found{Cluster: "c", Version: quota.CustomerVersion}}})
+		l.Apply(1, Batch{Ops: []Op{Found{Cluster: "c", Version: quota.NewestVersion}}})
 		for second := range int64(6) {
 			op := SetBlocks{Add: keys.Draw(t, "add"), Remove: keys.Draw(t, "remove"), Until: rapid.Int64Range(0, 7).Draw(t, "until"), Now: quota.Micros(second) * quota.Second}
 			before := l.Blocks()

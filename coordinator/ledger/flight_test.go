@@ -28,7 +28,10 @@ descriptors:
 			t.Fatalf("%T: %v", op, err)
 		}
 	}
-	must(Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}})
+	must(Found{
+		Cluster: "c", Version: quota.NewestVersion,
+		Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+	})
 	must(SetRules{Sources: doc(0.3)})
 	for _, r := range []string{"eu", "us"} {
 		must(OpenSession{Region: r, Incarnation: r + "/1"})
@@ -68,7 +71,7 @@ func TestAPoolThatGetsMoreRateGetsNoTokensForThePast(t *testing.T) {
 			}
 		}
 	}
-	do(0, Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}},
+	do(0, Found{Cluster: "c", Version: quota.NewestVersion, Shares: quota.Shares{{Region: "eu", Weight: 1}}},
 		SetRules{Sources: []quota.Source{{Name: "a.yaml", Text: `domain: api
 descriptors:
   - key: user

@@ -14,7 +14,7 @@ const carolsRule = "  - {key: user, value: carol, rate_limit: {unit: minute, req
 // raised returns a ledger whose limit was just raised from 100 to 200 a minute. Each of three standing shares has grown from 30 to 60.
 // before and after are more rules.
 func raised(t *testing.T, before, after string) *driver {
-	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(100, "minute", 0.9) + before}})
+	d := foundAt(t, quota.FirstVersion, []quota.Source{{Name: "api.yaml", Text: document(100, "minute", 0.9) + before}})
 	d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(200, "minute", 0.9) + after}}})
 	d.adoptAll()
 	return d
@@ -77,7 +77,8 @@ func TestAKeyFromAnotherRuleGetsNoOverflow(t *testing.T) {
 	raised(t, "", carolsRule).wantOverflow("her rule is new, so her shares grow", "carol", 90)
 
 	for wait, want := range map[quota.Micros]float64{30: 0, 70: 90} {
-		d = foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(100, "minute", 0.9) + carolsRule}})
+		d = foundAt(t, quota.FirstVersion,
+			[]quota.Source{{Name: "api.yaml", Text: document(100, "minute", 0.9) + carolsRule}})
 		for _, limit := range []int{100, 200} {
 			d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(limit, "minute", 0.9)}}})
 			d.adoptAll()
@@ -103,7 +104,7 @@ func TestAnOverflowEndsWithItsRule(t *testing.T) {
 
 // Carol had half of the limit for a moment, and may have spent what she lost then. So she does not get what the others have.
 func TestAKeyThatHadALimitOfItsOwnKeepsItsOwnOverflow(t *testing.T) {
-	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(200, "minute", 0.45)}})
+	d := foundAt(t, quota.FirstVersion, []quota.Source{{Name: "api.yaml", Text: document(200, "minute", 0.45)}})
 	own := []KeyLimit{{KeyLimit: quota.KeyLimit{Key: userKey(t, "carol"), Per: 60 * quota.Second, Requests: 100}}}
 	for _, op := range []Op{
 		SetLimits{Set: own}, SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(200, "minute", 0.9)}}}, SetLimits{Remove: own},
@@ -117,7 +118,7 @@ func TestAKeyThatHadALimitOfItsOwnKeepsItsOwnOverflow(t *testing.T) {
 
 // A region that is away refills by its old, higher limit.
 func TestNoOverflowWhileARegionHasAHigherLimit(t *testing.T) {
-	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(1000, "minute", 0.1)}})
+	d := foundAt(t, quota.FirstVersion, []quota.Source{{Name: "api.yaml", Text: document(1000, "minute", 0.1)}})
 	d.must(EndSession{Region: "eu", Session: d.session("eu")})
 	for _, standing := range []float64{0.1, 0.9} {
 		d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(100, "minute", standing)}}})

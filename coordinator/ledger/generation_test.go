@@ -20,9 +20,9 @@ func TestNoSessionOpensWhileItsShareIsLent(t *testing.T) {
 		again   []quota.Source
 		want    error
 	}{
-		"the rule stays away":                 {quota.EnforcementVersion, documents[4], ErrOverdrawn},
-		"it comes back":                       {quota.EnforcementVersion, rule, ErrOverdrawn},
-		"it comes back with a new name":       {quota.EnforcementVersion, renamed, ErrOverdrawn},
+		"the rule stays away":                 {quota.NewestVersion, documents[4], ErrOverdrawn},
+		"it comes back":                       {quota.NewestVersion, rule, ErrOverdrawn},
+		"it comes back with a new name":       {quota.NewestVersion, renamed, ErrOverdrawn},
 		"it stays away in an older cluster":   {quota.FirstVersion, documents[4], ErrOverdrawn},
 		"it has a new name in an older one":   {quota.FirstVersion, renamed, ErrOverdrawn},
 		"an old log keeps its faulty meaning": {quota.ScaleVersion, rule, nil}, // see frozen_return.go
@@ -47,7 +47,7 @@ func TestNoSessionOpensWhileItsShareIsLent(t *testing.T) {
 
 func TestASlidingWindowThatComesBackBeginsWithAFullPool(t *testing.T) {
 	const first = "api|user=bob##log+1"
-	d := foundAt(t, quota.EnforcementVersion, slidings[1])
+	d := foundAt(t, quota.NewestVersion, slidings[1])
 	want := d.Opening(first).Level(d.Clock())
 	for _, sources := range [][]quota.Source{documents[4], slidings[1]} {
 		d.must(SetRules{Sources: sources})

@@ -22,7 +22,7 @@ func TestHistoryHasEveryEdit(t *testing.T) {
 	}
 	one := []quota.Source{{Name: "a.yaml", Text: "domain: a\n"}}
 	by := func(who string) Origin { return Origin{Time: "2026-12-23T15:00:00Z", Who: who, Change: "c"} }
-	do(Found{Cluster: "c"})
+	do(Found{Cluster: "c", Version: quota.NewestVersion})
 	do(SetRules{Sources: one, Origin: by("ann")})
 	do(SetRules{Sources: one, Origin: by("nobody: nothing changes")})
 	do(AddRegion{Region: "eu", Weight: 1, Origin: by("bob")})

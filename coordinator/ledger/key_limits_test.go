@@ -31,10 +31,6 @@ descriptors:
 func TestAnOwnRateOutlastsATemporaryLimit(t *testing.T) {
 	d := thirds(t)
 	bought := SetLimits{Set: []KeyLimit{ownRate("api|user=bob", 500, quota.Second)}}
-	if err := d.do(bought); !errors.Is(err, ErrNeedsUpgrade) {
-		t.Fatalf("before version 5: have %v", err)
-	}
-	d.must(Upgrade{Version: quota.InvoiceVersion})
 	for _, step := range []struct {
 		name string
 		op   func() SetLimits
@@ -54,24 +50,23 @@ func TestAnOwnRateOutlastsATemporaryLimit(t *testing.T) {
 }
 
 func TestOwnRatesHaveRoomOfTheirOwn(t *testing.T) {
-	full, err := ownRates(MaxOwnRates).after(nil, quota.InvoiceVersion)
+	full, err := ownRates(MaxOwnRates).after(nil, quota.NewestVersion)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := &Config{Limits: full}
 	oneMore := SetLimits{Set: []KeyLimit{ownRate("api|org=new#minute", 1, quota.Second)}}
-	if err := oneMore.Check(c, quota.InvoiceVersion); !errors.Is(err, ErrOwnRates) {
+	if err := oneMore.Check(c, quota.NewestVersion); !errors.Is(err, ErrOwnRates) {
 		t.Errorf("one more: have %v", err)
 	}
 	oneMore.Set[0].Until = 1
-	if err := oneMore.Check(c, quota.InvoiceVersion); err != nil {
+	if err := oneMore.Check(c, quota.NewestVersion); err != nil {
 		t.Errorf("a temporary limit beside them: %v", err)
 	}
 }
 
 func TestAnOwnRateOpensNoAccountOfABudget(t *testing.T) {
 	d := foundWith(t, planRules)
-	d.must(Upgrade{Version: quota.InvoiceVersion})
 	d.adoptAll()
 	d.must(ownRates(3))
 	if n := d.Books().Len(); n != 0 {
@@ -82,7 +77,6 @@ func TestAnOwnRateOpensNoAccountOfABudget(t *testing.T) {
 // BenchmarkEditBesideOwnRates is one edit and its rollout to three regions, one after the other: seven entries.
 func BenchmarkEditBesideOwnRates(b *testing.B) {
 	d := foundWith(b, planRules)
-	d.must(Upgrade{Version: quota.InvoiceVersion})
 	d.adoptAll()
 	d.must(ownRates(10_000))
 	d.adoptAll()
@@ -94,7 +88,6 @@ func BenchmarkEditBesideOwnRates(b *testing.B) {
 
 func TestOwnRatesSurviveASnapshotDuringARollout(t *testing.T) {
 	d := foundWith(t, planRules)
-	d.must(Upgrade{Version: quota.InvoiceVersion})
 	d.adoptAll()
 	d.must(ownRates(3))
 	d.adopt("eu")

@@ -67,7 +67,9 @@ func (d *driver) must(ops ...Op) {
 // 100/s with burst 100, standing shares of 3 tokens each.
 func found(t testing.TB) *driver { return foundWith(t, documents[0]) }
 
-func foundWith(t testing.TB, sources []quota.Source) *driver { return foundAt(t, 0, sources) }
+func foundWith(t testing.TB, sources []quota.Source) *driver {
+	return foundAt(t, quota.NewestVersion, sources)
+}
 
 func foundAt(t testing.TB, version quota.ClusterVersion, sources []quota.Source) *driver {
 	d := &driver{TB: t, Ledger: New()}
@@ -202,26 +204,6 @@ func TestAShareThatGrowsWaitsForRoom(t *testing.T) {
 	}
 }
 
-// A rule is removed, and comes back while a region still has a lease of before. The shares of the others
-// begin full, so they have to wait until there is room for them.
-func TestARuleThatComesBackWaitsForAnOldLease(t *testing.T) {
-	d := found(t)
-	d.must(d.assignment("us", 94, 0), d.confirmation2("us"))
-	for _, document := range []int{4, 8} {
-		d.must(SetRules{Sources: documents[document]})
-		if document == 4 {
-			d.adopt("ap")
-			d.adopt("eu")
-			d.adopt("us")
-		}
-	}
-	offer := Offer{Region: "eu", Version: d.Current().Version}
-	if err := d.do(offer); !errors.Is(err, ErrNoRoom) {
-		t.Errorf("have %v, want %v", err, ErrNoRoom)
-	}
-	d.must(d.assignment("us", 30, 0), d.confirmation2("us"), offer)
-}
-
 // confirmation2 confirms the assignment made earlier in the same batch.
 func (d *driver) confirmation2(region string) Confirm {
 	return Confirm{Region: region, Session: d.session(region), Key: userKey(d, "bob"), Epoch: d.Region(region).Session.Epochs + 1}
@@ -231,7 +213,10 @@ func (d *driver) confirmation2(region string) Confirm {
 func TestNoAccountBeforeTheFirstOffer(t *testing.T) {
 	d := &driver{TB: t, Ledger: New()}
 	d.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+		Found{
+			Cluster: "c1", Version: quota.NewestVersion,
+			Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		},
 		SetRules{Sources: documents[0]}, OpenSession{Region: "us", Incarnation: "us-1"},
 	)
 	if err := d.do(d.assignment("us", 50, quota.Token)); !errors.Is(err, ErrNoRule) {
@@ -353,7 +338,10 @@ func TestASharePendingAdoptionIsKeptBack(t *testing.T) {
 	const tok = quota.Token
 	d := &driver{TB: t, Ledger: New()}
 	d.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+		Found{
+			Cluster: "c1", Version: quota.NewestVersion,
+			Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		},
 		SetRules{Sources: documents[0]},
 		OpenSession{Region: "us", Incarnation: "us-1"},
 	)
@@ -372,7 +360,10 @@ func TestASharePendingAdoptionIsKeptBack(t *testing.T) {
 	d.must(AddRegion{Region: "ap", Weight: 1}, OpenSession{Region: "ap", Incarnation: "ap-1"})
 	late := &driver{TB: t, Ledger: New()}
 	late.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}},
+		Found{
+			Cluster: "c1", Version: quota.NewestVersion,
+			Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		},
 		SetRules{Sources: documents[0]},
 		OpenSession{Region: "eu", Incarnation: "eu-1"}, OpenSession{Region: "us", Incarnation: "us-1"},
 		SetRules{Sources: documents[1]},

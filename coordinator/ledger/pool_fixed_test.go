@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func windowDocument(n int, unit string, standing float64) string {
@@ -193,7 +194,10 @@ func TestAnEditOfTheWindowsBeginsANewCount(t *testing.T) {
 	if !d.Account(bobs(60)).Orphaned() {
 		t.Error("the minute is still counted")
 	}
-	if d.Opening("api|user=bob##3600+3600") == nil || d.Opening(bobs(61)) != nil {
+	bob := []rules.Entry{{Key: "user", Value: "bob"}}
+	rule := d.Current().Rules().Match("api", bob)
+	hour := rule.WindowKey("api", bob, 0, rule.Limits[0].WindowAt(3600*quota.Second))
+	if d.Opening(hour) == nil || d.Opening(bobs(61)) != nil {
 		t.Error("hours should be counted, and minutes should not")
 	}
 	if err := d.do(Assign{Region: "eu", Session: d.session("eu"), Key: bobs(61), Lease: quota.Capacity{Rate: quota.Rate{Per: minute}}}); !errors.Is(err, ErrNoRule) {

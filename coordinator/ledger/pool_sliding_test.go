@@ -82,17 +82,10 @@ type slots struct {
 	key quota.Key
 }
 
-func newSlots(t *testing.T) *slots {
-	d := &driver{TB: t, Ledger: New()}
-	d.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}, {Region: "ap", Weight: 1}}},
-		SetRules{Sources: slidings[0]},
-	)
-	for _, r := range []string{"ap", "eu", "us"} {
-		d.must(OpenSession{Region: r, Incarnation: r + "-1"})
-		d.adopt(r)
-	}
-	return &slots{d, userKey(t, "bob") + "##log+1"}
+func newSlots(t *testing.T) *slots { return newSlotsAt(t, quota.NewestVersion) }
+
+func newSlotsAt(t *testing.T, cluster quota.ClusterVersion) *slots {
+	return &slots{foundAt(t, cluster, slidings[0]), userKey(t, "bob") + "##log+1"}
 }
 
 func (s *slots) epoch(region string) quota.Epoch {
@@ -383,48 +376,6 @@ func TestReturnsAreBounded(t *testing.T) {
 	s.want("thirty sessions in a third of a second", 60, 30, 3)
 	s.tick(quota.Second + quota.Second/50 - 10_000)
 	s.want("a window after the last", 90, 0, 3)
-}
-
-// What shares of one kind of window may have used says nothing of those of another.
-func TestUnseenKeysOfEachWayToCount(t *testing.T) {
-	s := newSlots(t)
-	s.must(s.lease("us", 4, 1)) // bob is known, and has nothing in use
-	s.must(s.confirmed("us", 0))
-	release := s.lease("us", 0, 0)
-	release.Release = true
-	s.must(release)
-	s.must(s.confirmed("us", 3))
-	edit := func(to []quota.Source) {
-		s.must(SetRules{Sources: to})
-		for _, r := range []string{"ap", "eu", "us"} {
-			s.adopt(r)
-		}
-	}
-	edit(slidings[1]) // shares of 20
-	edit(slidings[0]) // of 3
-	log, fixed := userKey(t, "ann")+"##log+1", quota.Key("api|user=ann##420+60")
-	want := func(what string, k quota.Key, level uint64) {
-		t.Helper()
-		if have := s.Opening(k).Level(s.Clock()); have != quota.Whole(level) {
-			t.Errorf("%s: an unseen key opens with %v, want %d", what, have, level)
-		}
-	}
-	want("the shares of the log have shrunk", log, 40)
-	edit(documents[5]) // fixed windows, shares of 10
-	want("fixed windows have not", fixed, 70)
-	edit(documents[6]) // of 3
-	want("now they have", fixed, 70)
-	edit(slidings[0])
-	want("the log still has, and it gives three new shares", log, 31)
-	if have := s.Account(s.key).Level(s.Clock()); have != quota.Whole(31) {
-		t.Errorf("a key that was seen has %v, want what an unseen one has", have)
-	}
-	s.tick(quota.Second + quota.Second/50)
-	want("for a window", log, 91)
-	edit(documents[6])
-	want("theirs is longer", fixed, 70)
-	s.tick(beginsAfter(minute))
-	want("and over at once", fixed, 91)
 }
 
 // A region that was away goes on with its part of a lowered limit. When it is back, what it has used is still in the window.

@@ -179,12 +179,6 @@ func (u usage) uncounted(l *Ledger, a *Account) string {
 // given twice, the hash is the same (I8).
 func TestAnyHistoryKeepsTheInvariants(t *testing.T) { anyHistory(t, quota.NewestVersion) }
 
-// Before rates have generations, the unseen keys of a sliding window that has come back may owe slots: see
-// frozen_return.go.
-func TestAnyHistoryOfTheFirstVersionKeepsTheInvariants(t *testing.T) {
-	anyHistory(t, quota.FirstVersion)
-}
-
 // removedWindows has the sliding windows that an edit has removed at some time, by the names of their unseen keys.
 type removedWindows map[string]bool
 

@@ -39,7 +39,10 @@ func TestRenumber(t *testing.T) {
 func TestANewClusterGoesOnAfterALostOne(t *testing.T) {
 	d := &driver{TB: t, Ledger: New()}
 	d.must(
-		Found{Cluster: "c1", Shares: quota.Shares{{Region: "us", Weight: 1}}, After: Numbers{Config: 7, Session: 9}},
+		Found{
+			Cluster: "c1", Version: quota.NewestVersion,
+			Shares: quota.Shares{{Region: "us", Weight: 1}}, After: Numbers{Config: 7, Session: 9},
+		},
 		SetRules{Sources: documents[0]},
 		OpenSession{Region: "us", Incarnation: "us-1"},
 	)

@@ -253,7 +253,7 @@ func TestAnOldShareWakesOnlyWhenOthersHaveGivenItBack(t *testing.T) {
 	limit := func(n int) SetRules {
 		return SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(n, "second", 0.9)}}}
 	}
-	d := foundAt(t, quota.EnforcementVersion, limit(100).Sources)
+	d := foundAt(t, quota.NewestVersion, limit(100).Sources)
 	d.end("eu")
 	d.must(limit(99))
 	d.adopt("ap")

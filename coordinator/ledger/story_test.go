@@ -30,10 +30,12 @@ import (
 //	regions                           which regions there are
 //	advance 10s                       time passes
 //	show ann                          who has what
-func TestStories(t *testing.T) {
-	transcript.Test(t, "testdata/*.txt", func(s *transcript.Story) func(transcript.Command) {
+func TestStories(t *testing.T) { playStories(t, quota.NewestVersion, "testdata/*.txt") }
+
+func playStories(t *testing.T, cluster quota.ClusterVersion, pattern string) {
+	transcript.Test(t, pattern, func(s *transcript.Story) func(transcript.Command) {
 		d := &driver{TB: s, Ledger: New()}
-		d.must(Found{Cluster: "c1"})
+		d.must(Found{Cluster: "c1", Version: cluster})
 		return (&story{Story: s, d: d}).run
 	})
 }

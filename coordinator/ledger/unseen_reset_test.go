@@ -43,7 +43,7 @@ func TestAResetForgivesNothingUnderTheOldName(t *testing.T) {
 }
 
 func TestRepeatedResetsLeaveNoAccountsBehind(t *testing.T) {
-	d := foundAt(t, quota.FailoverVersion, documents[0])
+	d := foundAt(t, quota.NewestVersion, documents[0])
 	for range 5 {
 		d.setLimitsEverywhere(SetLimits{Set: d.nextReset(userKey(t, "ann"))})
 	}

@@ -59,7 +59,10 @@ func TestUnseenKeysHaveTheTokensOfAShareThatWasNotAdopted(t *testing.T) {
 		{"a sliding window", slidings[1], "api|user=ann##log+1"},
 	} {
 		d := &driver{TB: t, Ledger: New()}
-		d.must(Found{Cluster: "c1", Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}}, SetRules{Sources: edit.to})
+		d.must(Found{
+			Cluster: "c1", Version: quota.NewestVersion,
+			Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		}, SetRules{Sources: edit.to})
 		d.must(OpenSession{Region: "us", Incarnation: "us-1"})
 		d.adopt("us")
 		before, share := d.Opening(edit.key).Level(d.Clock()), d.Opening(edit.key).Share("eu").Burst

@@ -17,7 +17,7 @@ func TestRulesAreOfferedWhenAllAccountsHaveCaughtUp(t *testing.T) {
 	}
 	d := newDesk(t, monthly(1000), "eu")
 	accounts := []budget.Account{{Key: "api|user=ann", Used: quota.Token, At: 1}}
-	d.commit(ledger.Upgrade{Version: quota.ScaleVersion}, ledger.Post{Posting: budget.Posting{Now: 1, Accounts: accounts}})
+	d.commit(ledger.Post{Posting: budget.Posting{Now: 1, Accounts: accounts}})
 	d.round()
 	d.sync("eu")
 	d.round()
@@ -47,7 +47,7 @@ func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) 
 		for n := range 21_000 {
 			post.Accounts = append(post.Accounts, budget.Account{Key: quota.Key(fmt.Sprint("api|user=", n)), At: 1})
 		}
-		d.commit(ledger.Upgrade{Version: quota.ScaleVersion}, ledger.Post{Posting: post})
+		d.commit(ledger.Post{Posting: post})
 		d.commit(ledger.SetRules{Sources: rulesWith(second)})
 		offered := d.l.Region("eu").Offered
 		keeper := NewBookkeeper()

@@ -35,7 +35,10 @@ func newDeskOf(t *testing.T, l *ledger.Ledger, sources []quota.Source, regions .
 	for _, r := range regions {
 		shares = append(shares, quota.Share{Region: r, Weight: 1})
 	}
-	d.commit(ledger.Found{Cluster: "test", Shares: shares}, ledger.SetRules{Sources: sources})
+	d.commit(ledger.Found{
+		Cluster: "test", Version: quota.NewestVersion,
+		Shares: shares,
+	}, ledger.SetRules{Sources: sources})
 	d.elect()
 	for range 3 {
 		for _, r := range regions {

@@ -72,7 +72,7 @@ func dividing(t *testing.T, first, limit quota.Capacity, standing float64, regio
 	for _, m := range regions {
 		shares = append(shares, quota.Share{Region: m.region, Weight: m.weight})
 	}
-	must(ledger.Found{Cluster: "test", Shares: shares})
+	must(ledger.Found{Cluster: "test", Version: quota.NewestVersion, Shares: shares})
 	for _, m := range regions {
 		must(ledger.OpenSession{Region: m.region, Incarnation: m.region})
 	}

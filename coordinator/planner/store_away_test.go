@@ -66,7 +66,7 @@ func TestANewcomerGetsNoRulesInARegionThatNeverHadAny(t *testing.T) {
 func TestANewcomerGetsRulesAfterTheBlocks(t *testing.T) {
 	d := newDesk(t, thousand, "eu")
 	block := ledger.SetBlocks{Add: []quota.Key{"api|user=mal"}}
-	for _, err := range d.commit(ledger.Upgrade{Version: quota.CustomerVersion}, block) {
+	for _, err := range d.commit(block) {
 		if err != nil {
 			t.Fatal(err)
 		}

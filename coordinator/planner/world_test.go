@@ -94,7 +94,7 @@ func newWorld(seed uint64, sources []quota.Source, names ...string) *world {
 		w.regions = append(w.regions, r)
 	}
 	w.number = 1
-	w.apply(ledger.Found{Cluster: "test", Shares: shares}, ledger.SetRules{Sources: sources})
+	w.apply(ledger.Found{Cluster: "test", Version: quota.NewestVersion, Shares: shares}, ledger.SetRules{Sources: sources})
 	w.elect()
 	w.run(3 * quota.Second) // sessions open, configurations are adopted, and shares may be put to sleep
 	w.entries, w.ops = 0, map[string]int{}

@@ -33,7 +33,6 @@ func lastBackup(t *testing.T, reg prometheus.Gatherer) time.Time {
 func TestABackupIsEnoughForANewCluster(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	n, _, conn := serve(t, func(cfg *Config) { cfg.Registerer = reg })
-	n.apply(ledger.Found{Cluster: "c1", Version: quota.DialectVersion})
 	for _, r := range []string{"us", "eu", "ap"} {
 		n.apply(ledger.AddRegion{Region: r, Weight: 2})
 		n.apply(ledger.OpenSession{Region: r, Incarnation: r + "-1"})
@@ -59,7 +58,8 @@ func TestABackupIsEnoughForANewCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(b.Regions) != 2 || b.Regions["us"] != 2 || b.Session != 3 || b.Version != quota.DialectVersion || b.Config != n.ledger.Current().Version {
+	if len(b.Regions) != 2 || b.Regions["us"] != 2 || b.Session != 3 || b.Version != quota.NewestVersion ||
+		b.Config != n.ledger.Current().Version {
 		t.Errorf("have %+v", b)
 	}
 	if weight, ok := b.Regions["eu"]; !ok || weight != 0 {

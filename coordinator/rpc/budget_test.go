@@ -154,7 +154,7 @@ func FuzzRound(f *testing.F) {
 			return
 		}
 		books, planner := budget.NewBooks(), budget.NewPlanner()
-		books.Follow(budget.Config{Version: 1, Regions: []string{"eu"}})
+		books.Follow(budget.Config{Cluster: quota.NewestVersion, Version: 1, Regions: []string{"eu"}})
 		lines := books.Snapshot().Lines
 		for i := range req.Batches {
 			req.Batches[i].Prev = lines[req.Batches[i].Shard].Last

@@ -42,10 +42,12 @@ func TestEveryChangeIsOneLineInTheLog(t *testing.T) {
 	}
 	all()
 	const want = `level=INFO msg="administrative change" who="ann@laptop (not proven)" what="rules: + a/user" result="rules version 1"
-level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: weight 1" result="configuration version 2"
+level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: weight 1"` +
+		` result="configuration version 3"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: weight 1" result="no change"
 level=WARN msg="administrative change failed" who="ann@laptop (not proven)" what="region eu: removed" result="not drained: region eu has its part of every limit"
-level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: drained" result="configuration version 3"
+level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: drained"` +
+		` result="configuration version 4"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="add node n4" result=done
 level=WARN msg="administrative change failed" who="ann@laptop (not proven)" what="remove node n1" result="the members were not changed"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="let another node lead" result=done

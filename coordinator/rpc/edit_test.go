@@ -59,21 +59,21 @@ func TestAnswerIsOfThisEdit(t *testing.T) {
 	}
 	n.after = follow
 	rules, err := applyRules(t, c, "mine", nil)
-	if err != nil || !rules.GetChanged() || rules.GetRulesVersion() != 1 || rules.GetConfigVersion() != 1 {
-		t.Errorf("apply: have %v, %v, want a change to rules 1 and configuration 1", rules, err)
+	if err != nil || !rules.GetChanged() || rules.GetRulesVersion() != 1 || rules.GetConfigVersion() != 2 {
+		t.Errorf("apply: have %v, %v, want a change to rules 1 and configuration 2", rules, err)
 	}
 	n.err, n.after = nil, func() {
 		n.apply(ledger.DrainRegion{Region: "sa"})
 		n.err = ErrNotLeader
 	}
 	region, err := c.AddRegion(t.Context(), &quoratev1.AddRegionRequest{Name: "eu", Weight: 1})
-	if err != nil || !region.GetChanged() || region.GetConfigVersion() != 4 {
-		t.Errorf("add: have %v, %v, want a change to configuration 4", region, err)
+	if err != nil || !region.GetChanged() || region.GetConfigVersion() != 5 {
+		t.Errorf("add: have %v, %v, want a change to configuration 5", region, err)
 	}
 	// What an edit that came between has done already is no change of this one.
 	n.err, n.after, n.before = nil, func() {}, func() { n.apply(setRules("same")) }
 	rules, err = applyRules(t, c, "same", nil)
-	if err != nil || rules.GetChanged() || rules.GetRulesVersion() != 3 || rules.GetConfigVersion() != 6 {
-		t.Errorf("apply what another has just applied: have %v, %v, want no change at rules 3 and configuration 6", rules, err)
+	if err != nil || rules.GetChanged() || rules.GetRulesVersion() != 3 || rules.GetConfigVersion() != 7 {
+		t.Errorf("apply what another has just applied: have %v, %v, want no change at rules 3 and configuration 7", rules, err)
 	}
 }

@@ -34,8 +34,6 @@ func TestAnErasureThatHasBegunDoesNotRedirect(t *testing.T) {
 		books := new(booksOfNode)
 		n, s, _ := serve(t, func(cfg *Config) { cfg.Books = books })
 		books.node = n
-		n.apply(ledger.Found{Cluster: "c"})
-		n.apply(ledger.Upgrade{Version: quota.EnforcementVersion})
 		n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: rulesOf("api")}}})
 		if c.blocked {
 			n.apply(ledger.SetBlocks{Add: []quota.Key{"api|user=ann"}})

@@ -89,7 +89,7 @@ func TestSupportChangesTheLimitOfOneKey(t *testing.T) {
 		t.Errorf("remove the limit of the key that the list shows: %v", err)
 	}
 	for _, want := range []string{
-		`who=support/sue what="shop|plan=paid|user=bob: temporary limit 200/minute for 1h0m0s, because: launch day" result="configuration version 2"`,
+		`who=support/sue what="shop|plan=paid|user=bob: temporary limit 200/minute for 1h0m0s, because: launch day" result="configuration version 3"`,
 		`who=reader/bob what=SetLimit`,
 		`what="shop|plan=paid|user=bob: end the temporary limit"`,
 	} {
@@ -146,37 +146,6 @@ func TestLimitsThatCannotBeSet(t *testing.T) {
 		if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%v, %s: have %v, want %q", tt.key, tt.limit, err, tt.want)
 		}
-	}
-}
-
-func TestAResetRenamesAllKeysOfTheRule(t *testing.T) {
-	n, _, conn := serve(t)
-	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: shopRules}}})
-	c := quoratev1.NewAdminClient(conn)
-	// Another edit comes in between. Then the server begins again.
-	n.before = func() {
-		n.before = func() {}
-		n.apply(ledger.AddRegion{Region: "sa", Weight: 4})
-	}
-	if _, err := c.ResetLimit(t.Context(), &quoratev1.ResetLimitRequest{Key: shopKey("", "user=bob"), Reason: "our mistake"}); err != nil {
-		t.Fatal(err)
-	}
-	limits := n.ledger.Current().Limits
-	if len(limits) != 2 || limits[0].Reset != n.ledger.Current().Version || limits[1].Key != "shop|user=bob#s" {
-		t.Fatalf("have %v, want both limits of the rule", limits)
-	}
-	if w := rules.WindowOf(limits[0].Key); w.Length() != 86400*quota.Second || (w.Start/quota.Second)%86400 != 15*3600 {
-		t.Errorf("the window of the reset is %v, want a day in Tokyo", w)
-	}
-	set := n.ledger.Current().Rules()
-	if k := set.Match("shop", []rules.Entry{{Key: "user", Value: "bob"}}).Key("shop", []rules.Entry{{Key: "user", Value: "bob"}}, 0); rules.ResetOf(k) != limits[1].Reset {
-		t.Errorf("requests are counted under %s", k)
-	}
-	if _, err := c.ResetLimit(t.Context(), &quoratev1.ResetLimitRequest{Key: shopKey("s", "user=bob")}); err != nil {
-		t.Fatal(err)
-	}
-	if again := n.ledger.Current().Limits; len(again) != 2 || again[1].Key != limits[1].Key || again[1].Reset <= limits[1].Reset {
-		t.Errorf("a second reset: have %v, want another number for one limit", again)
 	}
 }
 

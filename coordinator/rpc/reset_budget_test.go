@@ -50,7 +50,6 @@ func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
 	} {
 		books := new(lateBooks)
 		n, _, conn := serve(t, func(cfg *Config) { cfg.Books = books })
-		n.apply(ledger.Found{Cluster: "c", Version: quota.BudgetVersion})
 		if err := n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: planRules}}}).Err(0); err != nil {
 			t.Fatal(err)
 		}

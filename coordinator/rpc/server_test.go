@@ -119,7 +119,14 @@ func echo(_ context.Context, req quota.SyncRequest, _ bool) (quota.SyncResponse,
 
 func serve(t *testing.T, change ...func(*Config)) (*node, *Server, *grpc.ClientConn) {
 	t.Helper()
+	return serveAt(t, quota.NewestVersion, change...)
+}
+
+// serveAt is serve for a cluster of some version.
+func serveAt(t *testing.T, cluster quota.ClusterVersion, change ...func(*Config)) (*node, *Server, *grpc.ClientConn) {
+	t.Helper()
 	n := &node{ledger: ledger.New(), sync: echo, hint: Hint{"n2", "n2:7600"}, before: func() {}, after: func() {}}
+	n.apply(ledger.Found{Cluster: "c1", Version: cluster})
 	cfg := Config{AnswerTimeout: 200 * time.Millisecond, SendTimeout: 200 * time.Millisecond}
 	for _, f := range change {
 		f(&cfg)

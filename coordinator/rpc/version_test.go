@@ -14,8 +14,7 @@ import (
 )
 
 func TestRulesOfALaterVersionWaitForTheUpgrade(t *testing.T) {
-	n, _, conn := serve(t)
-	n.apply(ledger.Found{Cluster: "c"})
+	n, _, conn := serveAt(t, quota.FirstVersion)
 	c := quoratev1.NewAdminClient(conn)
 	sources := []*quoratev1.Source{{Name: "api.yaml", Text: rulesOf("api") + "dialect: envoyproxy\n"}}
 	before := n.ledger.Index()
@@ -36,7 +35,7 @@ func TestRulesOfALaterVersionWaitForTheUpgrade(t *testing.T) {
 }
 
 func TestADryRunOf271c4cdChangesNothing(t *testing.T) {
-	n, _, conn := serve(t)
+	n, _, conn := serveAt(t, quota.FirstVersion)
 	req := &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "api.yaml", Text: rulesOf("api")}}}
 	req.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 3, protowire.VarintType), 1))
 	a, err := quoratev1.NewAdminClient(conn).ApplyRules(t.Context(), req)
@@ -47,8 +46,7 @@ func TestADryRunOf271c4cdChangesNothing(t *testing.T) {
 
 // Agents need some time to find a new leader. Until then an old one may be missing in its list.
 func TestANewLeaderUpgradesNothing(t *testing.T) {
-	n, _, conn := serve(t, func(cfg *Config) { cfg.Versions = noMembers{} })
-	n.apply(ledger.Found{Cluster: "c"})
+	n, _, conn := serveAt(t, quota.FirstVersion, func(cfg *Config) { cfg.Versions = noMembers{} })
 	a, err := quoratev1.NewClusterClient(conn).Upgrade(t.Context(), &quoratev1.UpgradeRequest{})
 	if o := a.GetObstacles(); len(o) != 1 || o[0].GetKind() != "leader" || n.ledger.Version() != quota.FirstVersion {
 		t.Errorf("have %v, %v and version %d", a, err, n.ledger.Version())

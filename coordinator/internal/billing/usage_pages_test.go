@@ -22,7 +22,7 @@ func booksWith(t testing.TB, post budget.Posting) (*budget.Books, *rules.Set) {
 		t.Fatal(err)
 	}
 	books := budget.NewBooks()
-	books.Follow(budget.Config{Version: 1, RulesVersion: 1, Rules: set})
+	books.Follow(budget.Config{Version: 1, RulesVersion: 1, Rules: set, Cluster: quota.NewestVersion})
 	if err := books.Post(post); err != nil {
 		t.Fatal(err)
 	}

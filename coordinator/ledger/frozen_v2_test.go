@@ -10,7 +10,7 @@ import (
 
 func TestAnUpgradeBooksWhatThePoolsLack(t *testing.T) {
 	const day = 24 * 3600 * quota.Second
-	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(1000, "day", 0.3)}})
+	d := foundAt(t, quota.FirstVersion, []quota.Source{{Name: "api.yaml", Text: document(1000, "day", 0.3)}})
 	bob := userKey(t, "bob")
 	// The region gets a lease with all its tokens, spends some, and gives the lease back with the others.
 	spend := func(k quota.Key, lease, back uint64) {

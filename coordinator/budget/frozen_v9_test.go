@@ -2,6 +2,7 @@ package budget
 
 import (
 	"context"
+	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -52,4 +53,60 @@ func TestUsageFromMemoryIsNotBilledTwice(t *testing.T) {
 			}
 		})
 	}
+}
+
+// slowAdd is a store that has time for only one Add in each round.
+type slowAdd struct {
+	*site
+	calls int
+}
+
+func (s *slowAdd) Add(ctx context.Context, b Batch) (bool, error) {
+	s.calls++
+	if s.calls > 1 {
+		return false, context.DeadlineExceeded
+	}
+	return s.site.Add(ctx, b)
+}
+
+func TestAStopLosesNothingToASlowStore(t *testing.T) {
+	w, eu := ticketWorld(t, quota.ResilienceVersion)
+	var asks []Ask
+	for i := range 40 {
+		a := w.ask(1, user(fmt.Sprint(i)))
+		a.Need = 0
+		asks = append(asks, a)
+	}
+	eu.clerk.Alone(w.now, asks, true)
+	for range 3 {
+		eu.clerk.cfg.Store = &slowAdd{site: eu}
+		eu.lastRound(true)
+	}
+	for _, a := range asks {
+		if have := w.books.Usage(a.Key).Used; have != tokens(1) {
+			t.Errorf("%s is billed %v, want 1", a.Key, have)
+		}
+	}
+}
+
+func TestAnOutdatedLineTakesNoRefundWithoutATicket(t *testing.T) {
+	w, eu := ticketWorld(t, quota.ResilienceVersion)
+	snapshot := eu.lines.Clone()
+	reserve, refund := w.reservation()
+	eu.decide(reserve)
+	w.pass(2 * quota.Second)
+	eu.lines = snapshot
+	eu.lines.Restart()
+	eu.cut = true
+	if o := eu.decide(refund); o.Uncharged != tokens(3900) {
+		t.Fatalf("the line has taken the refund: %+v", o)
+	}
+	eu.clerk.Alone(w.now, []Ask{refund}, true)
+	w.pass(quota.Second) // rounds fail, and must leave it in memory
+	eu.cut = false
+	w.wantBilled(600)
+}
+
+func TestAStopRefundsNoCallThatCannotHaveFittedAtVersion9(t *testing.T) {
+	stopAfterACallAtTheLimit(t, quota.ResilienceVersion)
 }
