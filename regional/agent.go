@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/regional/envoyrls"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/internal/offenders"
 	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/internal/waiting"
@@ -45,6 +46,7 @@ type Agent struct {
 	registry     *registry
 	embedded     *embedded.Server // nil with a Redis outside
 	store        Store
+	capabilities *contract.Capabilities // of the store
 	region       *region
 	demand       *demand.Tracker
 	enforcer     *enforce.Enforcer
@@ -101,6 +103,7 @@ func (a *Agent) assemble() error {
 	if err := a.openStore(); err != nil {
 		return err
 	}
+	a.adaptStore()
 	var err error
 	a.admission, err = a.newAdmission()
 	if err != nil {
@@ -128,7 +131,7 @@ func (a *Agent) assemble() error {
 		decisions.Decided = heavy.add
 		decisions.Offended = tally.Add
 	}
-	clerk.serve(&decisions)
+	clerk.serve(&decisions, a.capabilities)
 	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })
 	registerUncounted(a.registry, a.enforcer)
@@ -138,8 +141,8 @@ func (a *Agent) assemble() error {
 	a.blocks = a.newBlocks()
 	a.region = a.newRegion()
 	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
-	a.claims = newClaims(a.store)
-	a.carrier = &carrier{store: a.store, adoption: a.enforcer.Adoption, log: a.log}
+	a.claims = newClaims(a.capabilities.Claims)
+	a.carrier = &carrier{store: a.capabilities.CarryOver, adoption: a.enforcer.Adoption, log: a.log}
 	var creds credentials.TransportCredentials
 	if cfg.CoordinatorTLS != nil {
 		creds = credentials.NewTLS(cfg.CoordinatorTLS)

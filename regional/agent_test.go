@@ -58,7 +58,7 @@ descriptors:
 - key: stream
   rate_limit: {unit: hour, requests_per_unit: 20, quota: {max_debt: 5, settle: true, standing_share: 1}}
 - key: brisk
-  rate_limit: {unit: second, requests_per_unit: 2, quota: {standing_share: 1}}
+  rate_limit: {unit: second, requests_per_unit: 2, quota: {on_store_failure: local, standing_share: 1}}
 - key: quick
   rate_limit: {unit: second, requests_per_unit: 2000, quota: {standing_share: 1, on_store_failure: deny}}
 - key: seen

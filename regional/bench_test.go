@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -40,7 +39,7 @@ func BenchmarkInProcess(b *testing.B) {
 		return a
 	}
 	inMemory := func(b *testing.B) *Agent {
-		store, err := memory.WithRules("here", benchDoc)
+		store, err := storeWithRules("here", benchDoc)
 		if err != nil {
 			b.Fatal(err)
 		}

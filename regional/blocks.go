@@ -11,10 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
-	"github.com/quorate/quorate/regional/redisbucket"
 )
-
-var _ blocklist.Store = (*redisbucket.Store)(nil)
 
 // blocks are the agent's blocks, and their copy in the region's store.
 type blocks struct {
@@ -36,7 +33,7 @@ func (a *Agent) newBlocks() *blocks {
 		a.enforcer.SetBlocks(index)
 		count.Set(float64(n))
 	})}
-	b.store, _ = a.store.(blocklist.Store)
+	b.store = a.capabilities.Blocks
 	return b
 }
 

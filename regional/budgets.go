@@ -11,27 +11,21 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/uplink"
 )
-
-// budgetStore is a Store that also keeps the lines of budgets. With any other, budgets stay on leases.
-type budgetStore interface{ Budgets() budget.Store }
-
-// jointStore is a budgetStore whose Take decides enforce.Take.Budgets.
-type jointStore interface{ TakesBudgets() }
 
 // newBudgets returns the agent's clerk with what its rounds need, nil if the coordinators do not count its budgets. The
 // region and the enforcer are created later, and are needed only when the agent runs.
 func (a *Agent) newBudgets() (*uplink.Budgets, *countingClerk) {
-	store, ok := a.store.(budgetStore)
-	if !ok || a.cfg.Alone {
+	if a.capabilities.Budgets == nil || a.cfg.Alone {
 		return nil, nil
 	}
 	clerk := newCountingClerk(a.registry)
 	wake := make(chan struct{}, 1)
 	inquire := make(chan struct{}, 1)
 	clerk.Clerk = budget.NewClerk(budget.ClerkConfig{
-		Store: store.Budgets(), Rand: rand.Uint64, Failed: a.storeFailed,
+		Store: a.capabilities.Budgets, Rand: rand.Uint64, Failed: a.storeFailed,
 		Undone: clerk.countUndone, Waived: clerk.countWaived, Adopt: a.adoptSettlements,
 		Version: a.clusterVersion, Unprotected: clerk.unprotected.Inc,
 		Agents: func() int { return a.region.Agents() },
@@ -68,11 +62,10 @@ func signalTo(c chan<- struct{}) func() {
 }
 
 // serve lets decisions use the clerk, which may be nil, in the way that their store allows.
-func (c *countingClerk) serve(cfg *enforce.Config) {
-	_, joint := cfg.Store.(jointStore)
+func (c *countingClerk) serve(cfg *enforce.Config, store *contract.Capabilities) {
 	switch {
 	case c == nil:
-	case joint:
+	case store.AtomicBudgets:
 		cfg.Clerk = c
 	default:
 		cfg.Budgets = c

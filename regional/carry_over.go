@@ -11,19 +11,14 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/redisbucket"
 )
 
-// carryingStore is a Store that can move what customers have used on leases into its budgets: see redisbucket.Store.CarryOver.
-type carryingStore interface {
-	ExpectBudgets(ctx context.Context, config uint64) error
-	CarryOver(ctx context.Context, incarnation string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool, err error)
-}
-
 // carrier keeps the counts of customers when the cluster gets budgets. It is the region's half; the other is in package ledger.
 type carrier struct {
-	store    Store
+	store    contract.CarryOver // nil if a custom store lacks it
 	adoption func() *lease.Adoption
 	log      *slog.Logger
 	// done says that the store has nothing to move.
@@ -33,8 +28,8 @@ type carrier struct {
 }
 
 // expectBudgets must succeed before the region goes from one configuration to the next.
-func expectBudgets(ctx context.Context, s Store, from *lease.Adoption, to quota.Config) error {
-	if store, ok := s.(carryingStore); ok && from != nil && !from.Budgets && to.Budgets {
+func expectBudgets(ctx context.Context, store contract.CarryOver, from *lease.Adoption, to quota.Config) error {
+	if store != nil && from != nil && !from.Budgets && to.Budgets {
 		return store.ExpectBudgets(ctx, from.Version)
 	}
 	return nil
@@ -49,8 +44,7 @@ const (
 
 // run works until ctx ends.
 func (c *carrier) run(ctx context.Context) {
-	store, ok := c.store.(carryingStore)
-	if !ok {
+	if c.store == nil {
 		return
 	}
 	tick := time.NewTicker(carryEvery)
@@ -60,7 +54,7 @@ func (c *carrier) run(ctx context.Context) {
 		switch ad := c.adoption(); {
 		case ad == nil || ad.Budgets && c.done.Load():
 		case ad.Budgets:
-			if err := c.carry(ctx, store, ad); err != nil && ctx.Err() == nil && time.Since(logged) >= remindEvery {
+			if err := c.carry(ctx, ad); err != nil && ctx.Err() == nil && time.Since(logged) >= remindEvery {
 				logged = time.Now()
 				c.log.Warn("what customers have used before the cluster got budgets may not be counted yet; this agent tries again", "err", err)
 			}
@@ -92,9 +86,9 @@ func (c *carrier) Obstacle() string {
 }
 
 // carry makes one attempt.
-func (c *carrier) carry(ctx context.Context, store carryingStore, ad *lease.Adoption) error {
+func (c *carrier) carry(ctx context.Context, ad *lease.Adoption) error {
 	c.obstacle.Store("")
-	done, err := store.CarryOver(ctx, ad.Incarnation, func(k quota.Key) (budget.Entry, bucket.Standing) {
+	done, err := c.store.CarryOver(ctx, ad.Incarnation, func(k quota.Key) (budget.Entry, bucket.Standing) {
 		key, chosen := ad.Set.BudgetAfter(k)
 		if w := rules.WindowOf(k); key == "" || !w.IsZero() && wall() >= w.End {
 			return budget.Entry{}, bucket.Standing{}
@@ -109,7 +103,7 @@ func (c *carrier) carry(ctx context.Context, store carryingStore, ad *lease.Adop
 // leases as they were. The coordinator repeats what is not applied.
 func (c *carrier) holdBack(asks []bucket.ApplyAsk) []bucket.ApplyAsk {
 	ad := c.adoption()
-	if _, carries := c.store.(carryingStore); !carries || ad == nil || !ad.Budgets || c.done.Load() {
+	if c.store == nil || ad == nil || !ad.Budgets || c.done.Load() {
 		return asks
 	}
 	return slices.DeleteFunc(slices.Clone(asks), func(a bucket.ApplyAsk) bool {

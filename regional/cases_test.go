@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/memory"
 )
 
 // mixDoc has a rule for every option that has a say in metrics or in what is counted,
@@ -35,7 +34,7 @@ descriptors:
 // measured is an agent that is alone with doc, and its metrics.
 func measured(t *testing.T, doc string) (*Agent, *prometheus.Registry) {
 	t.Helper()
-	store, err := memory.WithRules("here", doc)
+	store, err := storeWithRules("here", doc)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,12 +9,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/internal/contract"
 )
-
-// claimStore is a store in which agents can agree on the order of their waits: see waitqueue.Caller.
-type claimStore interface {
-	Claim(ctx context.Context, name, holder string, age, life time.Duration) (left time.Duration, err error)
-}
 
 const (
 	// claimTimeout bounds a call for a claim.
@@ -29,15 +25,14 @@ var errManyClaims = errors.New("too many claims are under way")
 
 // claims are an agent's dealings with other agents about the order of waits.
 type claims struct {
-	store         claimStore // nil if the region's store has no claims
-	holder        string     // this agent's name in a claim
+	store         contract.Claims // nil if the region's store has no claims
+	holder        string          // this agent's name in a claim
 	places, calls *semaphore.Weighted
 }
 
-func newClaims(store Store) *claims {
-	claiming, _ := store.(claimStore)
+func newClaims(store contract.Claims) *claims {
 	return &claims{
-		store:  claiming,
+		store:  store,
 		holder: rand.Text(),
 		places: semaphore.NewWeighted(maxClaims),
 		calls:  semaphore.NewWeighted(maxClaimCalls),

@@ -24,8 +24,7 @@ type BudgetExplained struct {
 
 // isBudget reports whether the coordinators count a limit for this agent.
 func (a *Agent) isBudget(ad *lease.Adoption, l *rules.Limit) bool {
-	_, keeps := a.store.(budgetStore)
-	return keeps && !a.cfg.Alone && ad.Budgets && l.IsBudget()
+	return a.clerk != nil && ad.Budgets && l.IsBudget()
 }
 
 // explainBudget is explainLimit for a budget. Its allowance takes the place of a lease.

@@ -76,7 +76,8 @@ func startCoordinator(t testing.TB, doc string) *coordinator {
 func config(version uint64, doc string) quota.Config {
 	return quota.Config{
 		Version: version, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}},
-		Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		Shares:  quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}},
+		Cluster: quota.NewestVersion, // without Budgets, which need the books of a real coordinator: see startLeader
 	}
 }
 

@@ -154,7 +154,7 @@ func (r *rushed) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, 
 
 func TestWaitBehindOthersThatCameBetweenLookAndCharge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", ownDoc)
+		store, err := storeWithRules("here", ownDoc)
 		if err != nil {
 			t.Fatal(err)
 		}

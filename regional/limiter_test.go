@@ -37,7 +37,7 @@ descriptors:
 // synctest all of it lives in virtual time.
 func alone(t testing.TB) *Agent {
 	t.Helper()
-	store, err := memory.WithRules("here", ownDoc)
+	store, err := storeWithRules("here", ownDoc)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -407,7 +407,7 @@ func TestLimitersAllocateNothing(t *testing.T) {
 // What others use of a key here is seen: the share, and a lease of nothing in its place.
 func TestExplainShowsAShareThatSleeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", ownDoc)
+		store, err := storeWithRules("here", ownDoc)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/quorate/quorate/regional/memory"
 )
 
 func TestWaitTakesItsTime(t *testing.T) {
@@ -151,7 +149,7 @@ func TestWaitsEndWithTheAgent(t *testing.T) {
 // others do not wait with it.
 func TestALargeWaitDoesNotBlockTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", "domain: shop\ndescriptors:\n- {key: half, rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 0.5}}}")
+		store, err := storeWithRules("here", "domain: shop\ndescriptors:\n- {key: half, rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 0.5}}}")
 		if err != nil {
 			t.Fatal(err)
 		}

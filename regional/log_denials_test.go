@@ -13,8 +13,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/quorate/quorate/regional/memory"
 )
 
 const deniedDoc = `
@@ -69,7 +67,7 @@ func (r *recorder) take() []map[string]string {
 // telling starts an agent with doc that logs so many lines a second.
 func telling(t *testing.T, doc string, lines int) (*Agent, *recorder, *prometheus.Registry) {
 	t.Helper()
-	store, err := memory.WithRules("here", doc)
+	store, err := storeWithRules("here", doc)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/memory"
 )
 
 func TestMetricsOfEnvoyproxyRatelimit(t *testing.T) {
@@ -21,7 +20,7 @@ descriptors:
 - {key: tried, value: x, shadow_mode: true, rate_limit: {unit: day, requests_per_unit: 1, quota: {standing_share: 1}}}
 - {key: country, descriptors: [{key: city, detailed_metric: true, rate_limit: {unit: day, requests_per_unit: 10, quota: {standing_share: 1}}}]}
 `
-	store, err := memory.WithRules("here", doc)
+	store, err := storeWithRules("here", doc)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +74,7 @@ descriptors:
 - {key: user, detailed_metric: true, rate_limit: &ten {unit: hour, requests_per_unit: 10}}
 - {key: token, hash_value: true, detailed_metric: true, rate_limit: *ten}
 `
-	store, err := memory.WithRules("here", doc)
+	store, err := storeWithRules("here", doc)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -115,7 +115,7 @@ func TestK57MiddlewareFollowsThePolicies(t *testing.T) {
 // inMemory is an agent that serves a document alone.
 func inMemory(t *testing.T, doc string) *Agent {
 	t.Helper()
-	store, err := memory.WithRules("here", doc)
+	store, err := storeWithRules("here", doc)
 	if err != nil {
 		t.Fatal(err)
 	}

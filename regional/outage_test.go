@@ -8,7 +8,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/headers"
-	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -84,7 +83,7 @@ func TestDebtsAreSettledWhenTheStoreAnswers(t *testing.T) {
 
 func settledWhenAnswered(t *testing.T, asks func(t *testing.T, a *Agent) error) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", ownDoc)
+		store, err := storeWithRules("here", ownDoc)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -217,7 +216,7 @@ func TestAMissingRightIsNamed(t *testing.T) {
 // A region that reaches no coordinator goes on when its Redis restarts without data: its agents know the rules.
 func TestARegionThatIsCutOffKeepsItsRules(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 30, quota: {standing_share: 1}}}]")
+		store, err := storeWithRules("here", "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 30, quota: {standing_share: 1}}}]")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -52,7 +52,7 @@ func (a *Agent) newRegion() *region {
 			Read: r.noteRead, Adopted: r.noteAdopted, Unusable: r.noteUnusable,
 			BeforeFirst: a.blocks.sync, // no request may be decided before the blocks are read
 			BeforeAdopt: func(ctx context.Context, from *lease.Adoption, to quota.Config) error {
-				return expectBudgets(ctx, r.store, from, to)
+				return expectBudgets(ctx, a.capabilities.CarryOver, from, to)
 			},
 		},
 		Now: func() time.Duration { return time.Since(r.start) }, Wall: wall,

@@ -28,7 +28,7 @@ func duringOutages(t *testing.T, play func(outageScene)) {
 	} {
 		t.Run(kind, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				store, err := memory.WithRules("here", fmt.Sprintf(doc, kind))
+				store, err := storeWithRules("here", fmt.Sprintf(doc, kind))
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -9,16 +9,12 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/once"
-	"github.com/quorate/quorate/regional/redisbucket"
 )
-
-var _ once.Marks = (*redisbucket.Store)(nil)
 
 // newSettler returns what settles each id once: in the region if its store has marks, and otherwise at this agent.
 func (a *Agent) newSettler() *once.Settler {
-	marks, _ := a.store.(once.Marks)
 	return once.New(once.Config{
-		Marks: marks, Logger: a.log, Registerer: a.registry, Agent: a.cfg.Agent,
+		Marks: a.capabilities.Marks, Logger: a.log, Registerer: a.registry, Agent: a.cfg.Agent,
 		RefundRates: func(req enforce.Request) bool { return a.enforcer.RefundRates(time.Since(a.start), req) },
 		Finished:    func(id uint64) { a.clerk.Finished(id) },
 		MayHandOver: func() bool { return a.whyUnkept() == "" && a.clerk.Unkept() == 0 },

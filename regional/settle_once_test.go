@@ -67,14 +67,15 @@ func left(t *testing.T, a *Agent, key string) int {
 const settlingDoc = `
 domain: ai
 descriptors:
-- {key: rate, rate_limit: {unit: hour, requests_per_unit: 1, quota: {burst: 1000, standing_share: 1}}}
+- {key: rate, rate_limit: {unit: hour, requests_per_unit: 1,
+    quota: {on_store_failure: local, burst: 1000, standing_share: 1}}}
 - {key: open, rate_limit: {unit: hour, requests_per_unit: 1, quota: {burst: 1000, standing_share: 1, on_store_failure: allow}}}
 - {key: trial, shadow_mode: true, rate_limit: {unit: hour, requests_per_unit: 1, quota: {burst: 1000, standing_share: 1}}}
 - {key: budget, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}}
 `
 
 func settlingStore(t *testing.T) *memory.Store {
-	store, err := memory.WithRules("here", settlingDoc)
+	store, err := storeWithRules("here", settlingDoc)
 	if err != nil {
 		t.Fatal(err)
 	}

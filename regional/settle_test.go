@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/memory"
 )
 
 // A reservation of an estimate is settled at what it has cost; the level tells.
@@ -104,7 +103,7 @@ func TestACancelledReservationIsGivenBack(t *testing.T) {
 // A shadow rule admits what it does not charge. So there is nothing to give back.
 func TestWhatWasNeverChargedIsNotGivenBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", `domain: shop
+		store, err := storeWithRules("here", `domain: shop
 descriptors:
 - {key: model, shadow_mode: true, rate_limit: {unit: day, requests_per_unit: 20, quota: {standing_share: 1}}}
 `)
@@ -131,7 +130,7 @@ descriptors:
 // A Redis that does not answer may not have taken a refund, so the answer must not say that it has.
 func TestNothingIsGivenBackWithoutTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := memory.WithRules("here", ownDoc)
+		store, err := storeWithRules("here", ownDoc)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,12 +7,14 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/uplink"
 )
 
-// Store is a region's store as an agent uses it, safe for concurrent use. If several agents share it, it should
-// also be an enforce.TallyStore.
+// Store is a region's store as an agent uses it, safe for concurrent use. These methods are enough for rate limits
+// at a single agent. The built-in stores have more, and New logs which of those a custom store lacks, with the effect.
+// A wrapper keeps them all by embedding *memory.Store or *redisbucket.Store instead of this interface.
 type Store interface {
 	enforce.Store
 	uplink.Store
@@ -30,6 +32,14 @@ var (
 	_ Store             = (*redisbucket.Store)(nil)
 	_ uplink.OwnedStore = (*redisbucket.Store)(nil)
 )
+
+// adaptStore finds the store's capabilities, and warns of each one that a custom store lacks.
+func (a *Agent) adaptStore() {
+	a.capabilities = contract.Adapt(a.store)
+	for _, gap := range a.capabilities.Missing {
+		a.log.Warn("the custom store lacks optional methods", "methods", gap.Methods, "effect", gap.Effect)
+	}
+}
 
 // chargesDropped counts entries of budgets that the store has dropped.
 func (a *Agent) chargesDropped(entries int) {

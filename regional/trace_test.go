@@ -10,8 +10,6 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 	"google.golang.org/grpc/metadata"
-
-	"github.com/quorate/quorate/regional/memory"
 )
 
 const (
@@ -28,7 +26,7 @@ descriptors:
 
 func tracedStore(tb testing.TB) Store {
 	tb.Helper()
-	store, err := memory.WithRules("eu", tracedDoc)
+	store, err := storeWithRules("eu", tracedDoc)
 	if err != nil {
 		tb.Fatal(err)
 	}

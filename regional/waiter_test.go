@@ -42,7 +42,7 @@ func (s *claimingStore) Claim(_ context.Context, _, by string, age, life time.Du
 // partnerStore has 100 tokens a second, and a burst of 1,000.
 func partnerStore(t *testing.T) *claimingStore {
 	t.Helper()
-	buckets, err := memory.WithRules("here", `
+	buckets, err := storeWithRules("here", `
 domain: shop
 descriptors:
 - {key: tokens, rate_limit: {unit: second, requests_per_unit: 100, quota: {burst: 1000, standing_share: 1}}}`)

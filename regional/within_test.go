@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/waiting"
-	"github.com/quorate/quorate/regional/memory"
 )
 
 // The rules of alone: a user has 10 a second and a burst of 3.
@@ -86,7 +85,7 @@ func TestDecideWithin(t *testing.T) {
 func TestAWaitWithoutAChanceIsNotHeld(t *testing.T) {
 	for algorithm, mostHeld := range map[string]int32{"token_bucket": 3, "sliding_window_log": 0, "fixed_window": 12} {
 		synctest.Test(t, func(t *testing.T) {
-			store, err := memory.WithRules("here", "domain: ai\ndescriptors:\n- {key: k, rate_limit: {unit: minute, requests_per_unit: 8, quota: {standing_share: 1, algorithm: "+algorithm+"}}}")
+			store, err := storeWithRules("here", "domain: ai\ndescriptors:\n- {key: k, rate_limit: {unit: minute, requests_per_unit: 8, quota: {standing_share: 1, algorithm: "+algorithm+"}}}")
 			if err != nil {
 				t.Fatal(err)
 			}

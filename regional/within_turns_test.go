@@ -8,13 +8,11 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/quorate/quorate/regional/memory"
 )
 
 func agentWithOneASecond(t *testing.T, quota string) *Agent {
 	t.Helper()
-	store, err := memory.WithRules("here", `
+	store, err := storeWithRules("here", `
 domain: ai
 descriptors:
 - {key: k, rate_limit: {unit: second, requests_per_unit: 1, quota: {standing_share: 1, `+quota+`}}}`)

@@ -19,8 +19,9 @@ import (
 // It is safe for concurrent use. Each argument named now is from a monotonic clock.
 type Clerk struct {
 	cfg ClerkConfig
-	// ticketStore is cfg.Store, or nil if that keeps no tickets.
+	// Each of these is cfg.Store, or nil if a custom store does not implement it.
 	ticketStore TicketStore
+	sweepStore  SweepStore
 
 	mu             sync.Mutex
 	due            [urgencies]Set // lines that need a round, by how soon
@@ -126,10 +127,11 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 		cfg.Unprotected = func() {}
 	}
 	ticketStore, _ := cfg.Store.(TicketStore)
+	sweepStore, _ := cfg.Store.(SweepStore)
 	return &Clerk{
 		cfg: cfg, wants: map[quota.Key]Want{}, refusals: map[quota.Key]refusal{}, probes: probes{},
 		recentDenials: recentDenials{}, pendingDenials: pendingDenials{wants: map[quota.Key]Want{}},
-		cache: newUsageCache(), totals: totals{}, ticketStore: ticketStore,
+		cache: newUsageCache(), totals: totals{}, ticketStore: ticketStore, sweepStore: sweepStore,
 	}
 }
 

@@ -43,15 +43,14 @@ type checkpoint struct {
 
 // claimSweep claims the sweep that is due, if any, and puts it off if another agent has swept lately.
 func (c *Clerk) claimSweep(ctx context.Context, now quota.Micros) SweepClaim {
-	store, ok := c.cfg.Store.(sweepStore)
-	if !ok {
+	if c.sweepStore == nil {
 		return SweepClaim{}
 	}
 	every, ok := c.beginClaim(now)
 	if !ok {
 		return SweepClaim{}
 	}
-	claim, err := store.ClaimSweep(ctx, every-claimEarly)
+	claim, err := c.sweepStore.ClaimSweep(ctx, every-claimEarly)
 	if err != nil { // the agent sweeps for itself, and so finds the lines that are unavailable
 		return SweepClaim{}
 	}
@@ -117,7 +116,7 @@ func (c *Clerk) finishSweep(ctx context.Context, r *Round, healthy bool) {
 	}
 	c.mu.Unlock()
 
-	if store, ok := c.cfg.Store.(sweepStore); ok && finished {
-		_ = store.FinishSweep(ctx, r.claim.Begun, booked) // the next sweep covers these charges, too
+	if c.sweepStore != nil && finished {
+		_ = c.sweepStore.FinishSweep(ctx, r.claim.Begun, booked) // the next sweep covers these charges, too
 	}
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// sweepStore is a Store that also keeps the region's SweepLog. With any other, each agent sweeps for itself.
-type sweepStore interface {
+// SweepStore is a Store that also keeps the region's SweepLog. With any other, each agent sweeps for itself.
+type SweepStore interface {
+	// ClaimSweep and FinishSweep are SweepLog.Claim and SweepLog.Finish, on the store's clock.
 	ClaimSweep(ctx context.Context, every quota.Micros) (SweepClaim, error)
 	FinishSweep(ctx context.Context, number uint64, booked Set) error
 }

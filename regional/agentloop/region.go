@@ -81,6 +81,9 @@ type Region struct {
 // NewRegion returns a region that has not read its store yet.
 func NewRegion(cfg RegionConfig) *Region {
 	r := &Region{cfg: cfg, rules: adopter{sem: make(chan struct{}, 1)}, roster: roster{agent: cfg.Agent}}
+	if cfg.Agent != "" {
+		r.roster.store, _ = cfg.Store.(RosterStore)
+	}
 	r.agentCount.Store(&agentCount{})
 	return r
 }

@@ -16,24 +16,17 @@ type agentCount struct {
 	isCounted, hasGathered bool
 }
 
-// rosterStore returns the store, if the agent keeps an entry there.
-func (r *Region) rosterStore() (rosterStore, bool) {
-	store, ok := r.cfg.Store.(rosterStore)
-	return store, ok && r.cfg.Agent != ""
-}
-
 // heartbeat renews the agent's entry in the roster, if that is due. The caller holds the lock of r.rules, and has just
 // read s. After an error the agent keeps its count, and the next heartbeat tries again.
 func (r *Region) heartbeat(ctx context.Context, s bucket.State) {
-	store, ok := r.rosterStore()
 	list := &r.roster
 	list.follow(s.Incarnation)
-	if !ok || !list.beat(r.cfg.Now()) || list.renew(ctx, store, s.Now, 1) != nil {
+	if list.store == nil || !list.beat(r.cfg.Now()) || list.renew(ctx, s.Now, 1) != nil {
 		return
 	}
 	r.publishAgentCount(s)
 	// Decisions use the new count now, so the entry can announce it. An agent that has just joined waits for that.
-	if list.count != list.promised && list.renew(ctx, store, s.Now, 0) == nil {
+	if list.count != list.promised && list.renew(ctx, s.Now, 0) == nil {
 		r.publishAgentCount(s)
 	}
 }
@@ -50,7 +43,7 @@ func (r *Region) publishAgentCount(s bucket.State) {
 // isUncounted reports whether other agents may divide the standing shares without counting this one. After a loss of
 // data that is assumed until all have registered again. A region's first incarnation has lost no entries.
 func (r *Region) isUncounted(s bucket.State) bool {
-	if _, ok := r.rosterStore(); !ok {
+	if r.roster.store == nil {
 		return false
 	}
 	h := r.agentCount.Load()
@@ -65,12 +58,11 @@ func (r *Region) Leave(ctx context.Context) {
 	if r.cfg.Enforcer.Owing() > 0 {
 		_, _ = r.poll(ctx) // there is no later attempt
 	}
-	store, ok := r.rosterStore()
-	if _, _, down := r.cfg.Enforcer.Away(); !ok || down || r.rules.lock(ctx) != nil {
+	if _, _, down := r.cfg.Enforcer.Away(); r.roster.store == nil || down || r.rules.lock(ctx) != nil {
 		return
 	}
 	defer r.rules.unlock()
 	if len(r.roster.obsolete) > 0 {
-		_, _ = store.Roster(ctx, r.roster.obsolete, "")
+		_, _ = r.roster.store.Roster(ctx, r.roster.obsolete, "")
 	}
 }

@@ -13,7 +13,10 @@ import (
 // read: what the old one knew of missing buckets must not fill them.
 func TestStandingShareOfAnotherIncarnationIsEmpty(t *testing.T) {
 	text := "domain: api\ndescriptors:\n  - key: user\n    rate_limit: {unit: second, requests_per_unit: 10, quota: {standing_share: 1}}\n"
-	c := quota.Config{Version: 1, Sources: []quota.Source{{Name: "a", Text: text}}, Shares: quota.Shares{{Region: "eu", Weight: 1}}}
+	c := quota.Config{
+		Version: 1, Cluster: quota.NewestVersion, Budgets: true,
+		Sources: []quota.Source{{Name: "a", Text: text}}, Shares: quota.Shares{{Region: "eu", Weight: 1}},
+	}
 	blob, err := lease.Encode(c, "eu", nil)
 	if err != nil {
 		t.Fatal(err)

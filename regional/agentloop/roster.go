@@ -21,8 +21,8 @@ import (
 //
 // Entries age by the reader's successful beats, and not by a clock. So an outage of the store removes nobody.
 
-// rosterStore is a RegionStore with a roster. With any other, only the leader counts agents.
-type rosterStore interface {
+// RosterStore is a RegionStore with a roster. With any other, only the leader counts agents.
+type RosterStore interface {
 	// Roster removes some entries, adds one unless it is empty, and returns all, in one atomic step.
 	Roster(ctx context.Context, remove []string, add string) ([]string, error)
 }
@@ -41,6 +41,8 @@ const (
 
 // roster is what one agent knows of the roster.
 type roster struct {
+	// store is nil if the agent keeps no entry: it has no name, or a custom store has no roster.
+	store RosterStore
 	agent string
 	// unchanged has the entries of the last answer, and for how many beats each has been there.
 	unchanged map[string]int
@@ -75,9 +77,9 @@ func (r *roster) beat(now time.Duration) bool {
 }
 
 // renew writes the agent's entry, and reads the others. beats is by how much that ages them.
-func (r *roster) renew(ctx context.Context, store rosterStore, now quota.Micros, beats int) error {
+func (r *roster) renew(ctx context.Context, now quota.Micros, beats int) error {
 	promise := max(1, r.count)
-	entries, err := store.Roster(ctx, r.obsolete, fmt.Sprintf(entryFormat, r.agent, promise, now))
+	entries, err := r.store.Roster(ctx, r.obsolete, fmt.Sprintf(entryFormat, r.agent, promise, now))
 	if err != nil {
 		return err
 	}

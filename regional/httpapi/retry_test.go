@@ -32,7 +32,10 @@ const frontEndStart = 1_700_000_000 * quota.Second
 func newFrontEnd(t *testing.T, doc string) *frontEnd {
 	t.Helper()
 	f := &frontEnd{t: t, now: time.Hour, store: bucket.NewStore(60 * quota.Second)}
-	c := quota.Config{Version: 1, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: quota.Shares{{Region: "eu", Weight: 1}}}
+	c := quota.Config{
+		Version: 1, Cluster: quota.NewestVersion, Budgets: true,
+		Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: quota.Shares{{Region: "eu", Weight: 1}},
+	}
 	blob, err := lease.Encode(c, "eu", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -37,5 +37,19 @@ func (b budgets) Add(ctx context.Context, batch budget.Batch) (added bool, err e
 	return added, err
 }
 
+func (b budgets) Flush(ctx context.Context, flushes []budget.Flush) (positions []uint64, err error) {
+	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { positions = ls.Flush(now, flushes) })
+	return positions, err
+}
+
+func (b budgets) ClaimSweep(ctx context.Context, every quota.Micros) (claim budget.SweepClaim, err error) {
+	err = b.do(ctx, func(_ *budget.Lines, now quota.Micros) { claim = b.s.sweeps.Claim(now, every) })
+	return claim, err
+}
+
+func (b budgets) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
+	return b.do(ctx, func(*budget.Lines, quota.Micros) { b.s.sweeps.Finish(number, booked) })
+}
+
 // TakesBudgets says that Take decides enforce.Take.Budgets.
 func (s *Store) TakesBudgets() {}

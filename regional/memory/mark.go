@@ -6,10 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/internal/once"
 )
-
-var _ once.Marks = (*Store)(nil)
 
 // Mark stores value under the name of a settlement unless it has one, and returns the value that it has now. It is for quorate's own use.
 func (s *Store) Mark(ctx context.Context, name, value string) (first string, err error) {

@@ -23,26 +23,43 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/lease"
 )
 
 // Store is a region's store. It is safe for concurrent use.
 type Store struct {
+	*server
+	stopped atomic.Bool
+}
+
+var (
+	_ contract.Store       = (*Store)(nil)
+	_ contract.BudgetStore = budgets{}
+)
+
+// server is the state that all connections to a store share.
+type server struct {
+	clock func() quota.Micros
+
 	mu       sync.Mutex
 	bucket   *bucket.Store
 	swept    quota.Micros
 	replaced string // the incarnation that ended because the clock went back
-	stopped  atomic.Bool
-	*counts
+	counts
 }
 
-// counts is what a store has besides its buckets. It is behind a pointer, so that a Store stays comparable.
+// counts is what a store has besides its buckets.
 type counts struct {
 	tallies map[string]tally // by the ID of the rule
 	lines   budget.Lines
 	marks   once.Table
 	toCarry bool // records hold usage of budgets: see CarryOver
+	sweeps  budget.SweepLog
+	roster  map[string]bool
+	claims  map[string]claim
+	blocks  map[string]string
 }
 
 func clock() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
@@ -52,10 +69,26 @@ const sweepEvery = 10 * quota.Second
 
 // New returns an empty store. The coordinator says whether it is the region's first. If the region
 // had another one before, buckets start empty.
-func New() *Store {
-	s := &Store{bucket: bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter)), swept: clock(), counts: &counts{tallies: map[string]tally{}}}
-	s.bucket.Incarnate(s.swept, newIncarnation())
+func New() *Store { return NewWithClock(clock) }
+
+// NewWithClock is New with another source of Unix time. It is for tests.
+func NewWithClock(now func() quota.Micros) *Store {
+	s := &Store{server: &server{clock: now}}
+	s.reset()
 	return s
+}
+
+// Connect returns another connection to the same data, on which Stop acts separately. It is for tests.
+func (s *Store) Connect() *Store { return &Store{server: s.server} }
+
+// reset begins a new incarnation without any data.
+func (s *server) reset() {
+	s.swept = s.clock()
+	s.bucket = bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter))
+	s.bucket.Incarnate(s.swept, newIncarnation())
+	s.counts = counts{
+		tallies: map[string]tally{}, roster: map[string]bool{}, claims: map[string]claim{}, blocks: map[string]string{},
+	}
 }
 
 func newIncarnation() string { return "memory-" + rand.Text() }
@@ -86,8 +119,8 @@ func (s *Store) Stop(stopped bool) { s.stopped.Store(stopped) }
 func (s *Store) Empty() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.replaced, s.bucket = s.bucket.State(s.swept).Incarnation, New().bucket
-	*s.counts = counts{tallies: map[string]tally{}}
+	s.replaced = s.bucket.State(s.swept).Incarnation
+	s.reset()
 }
 
 // answers returns an error if the store does not answer.
@@ -119,7 +152,7 @@ func (s *Store) do(ctx context.Context, step func(b *bucket.Store, now quota.Mic
 // now reads the clock, and begins a new incarnation or drops records if that is due. The caller holds
 // the mutex.
 func (s *Store) now() quota.Micros {
-	now := clock()
+	now := s.clock()
 	if s.bucket.Behind(now) {
 		s.replaced, s.swept = s.bucket.State(now).Incarnation, now
 		s.bucket.Incarnate(now, newIncarnation())
@@ -128,6 +161,7 @@ func (s *Store) now() quota.Micros {
 		s.swept = now
 		s.bucket.Sweep(now)
 		s.sweepTallies(now)
+		s.sweepClaims(now)
 	}
 	return now
 }

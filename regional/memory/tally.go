@@ -10,8 +10,6 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-var _ enforce.TallyStore = (*Store)(nil)
-
 // tally is the tally of a rule, and the time of its last look.
 type tally struct {
 	enforce.Tally

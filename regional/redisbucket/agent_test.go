@@ -90,6 +90,7 @@ func (a *agent) adopt(algorithm, doc string) {
 	a.version++
 	doc = "domain: api\ndescriptors:\n" + strings.ReplaceAll(doc, "WITH", "algorithm: "+algorithm+", standing_share: 1")
 	blob, err := lease.Encode(quota.Config{
+		Cluster: quota.NewestVersion,
 		Version: a.version, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: quota.Shares{{Region: "eu", Weight: 1}},
 	}, "eu", a.e.Adoption())
 	if err != nil {

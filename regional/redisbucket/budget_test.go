@@ -56,7 +56,10 @@ func executed(t *testing.T, r *redistest.Server) map[string]int {
 func decider(t *testing.T, s *Store, doc string) *enforce.Enforcer {
 	t.Helper()
 	ctx := t.Context()
-	c := quota.Config{Version: 1, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: quota.Shares{{Region: "eu", Weight: 1}}}
+	c := quota.Config{
+		Version: 1, Cluster: quota.NewestVersion, Budgets: true,
+		Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: quota.Shares{{Region: "eu", Weight: 1}},
+	}
 	blob, err := lease.Encode(c, "eu", nil)
 	if err != nil {
 		t.Fatal(err)

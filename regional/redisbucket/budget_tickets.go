@@ -15,8 +15,6 @@ import (
 // (see budget.Ticket). A ticket consists of a series id and a sequence number. A hash of entries has one field per
 // series: "#t42" with the value "7 8 10" holds three tickets of series 42.
 
-var _ budget.TicketStore = (*budgetStore)(nil)
-
 const ticketsPrefix = "#t"
 
 func appendTicketsField(w word, series uint64) word {

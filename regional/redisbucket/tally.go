@@ -17,8 +17,6 @@ import (
 // A tally is the string <prefix>looks:<digest of the rule's ID>, in a Redis Cluster <prefix>{<tag>}looks:<digest>. It
 // grants no tokens, so it stays valid across incarnations, and a lost or stale one causes no overshoot.
 
-var _ enforce.TallyStore = (*Store)(nil)
-
 // This script omits the #!lua line, which some servers cannot read. That line keeps a script from running out of memory
 // halfway, and this one writes only in its last step.
 var tallyScript = assemble(stripShebang, "tally")

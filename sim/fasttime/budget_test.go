@@ -1,41 +1,9 @@
 package fasttime
 
 import (
-	"context"
 	"testing"
 	"time"
-
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/regional/bucket"
 )
-
-// lines is a client's way to the budgets of its store.
-type lines struct{ *client }
-
-func (c *client) Budgets() budget.Store { return lines{c} }
-
-func (l lines) step(ctx context.Context, f func(*budget.Lines)) error {
-	return l.do(ctx, func(*bucket.Store) error { f(l.redis.lines); return nil })
-}
-
-func (l lines) Take(ctx context.Context, asks []budget.Ask) (verdicts []budget.Verdict, err error) {
-	err = l.step(ctx, func(ls *budget.Lines) { verdicts = ls.Take(now(), asks) })
-	return verdicts, err
-}
-
-func (l lines) Seal(ctx context.Context, which, force budget.Set, id uint64) (batches []budget.Batch, reached budget.Set, err error) {
-	err = l.step(ctx, func(ls *budget.Lines) { batches, reached = ls.Seal(which, force, id), which })
-	return batches, reached, err
-}
-
-func (l lines) Apply(ctx context.Context, answers []budget.Answer) error {
-	return l.step(ctx, func(ls *budget.Lines) { ls.Apply(now(), answers) })
-}
-
-func (l lines) Add(ctx context.Context, b budget.Batch) (added bool, err error) {
-	err = l.step(ctx, func(ls *budget.Lines) { added = ls.Add(now(), b) })
-	return added, err
-}
 
 func TestABudgetIsExactAfterALostLeaderACutAndAnEmptyStore(t *testing.T) {
 	const monthly = `

@@ -5,11 +5,11 @@
 //
 //	load ──► regional.Agent ──gRPC──► coordinator.Node ──Raft── coordinator.Node
 //	              │                        │
-//	          bucket.Store              bbolt, snapshots
+//	          memory.Store              bbolt, snapshots
 //
 // A goroutine that waits for a socket would stop virtual time, so three things are replaced: the
-// network (in memory; each link has a delay and can be cut), the region's Redis (package bucket's
-// reference behind a mutex) and the clocks. Everything else is what the binaries run.
+// network (in memory; each link has a delay and can be cut), the region's Redis (package
+// memory) and the clocks. Everything else is what the binaries run.
 //
 // One test, TestRandomLeaderIsolationOverTCP, runs the same world for a few seconds in real time,
 // over TCP through package netproxy.

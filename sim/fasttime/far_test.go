@@ -131,8 +131,6 @@ func (c *callers) wantNoneDenied(what string) {
 
 // hasRecord reports whether the store has anything of a key.
 func (r *redis) hasRecord(key string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	_, ok := r.store.Read(quota.Key(key))
+	_, ok, _ := r.store.Read(context.Background(), quota.Key(key))
 	return ok
 }

@@ -58,7 +58,7 @@ func (w *world) addRegion(name string) {
 	askLeader(w, func(ctx context.Context, c quoratev1.AdminClient) (*quoratev1.RegionChange, error) {
 		return c.AddRegion(ctx, &quoratev1.AddRegionRequest{Name: name, Weight: 1})
 	})
-	w.regions[name] = &region{name: name, redis: newRedis(name)}
+	w.regions[name] = &region{name: name, redis: newRedis()}
 	w.addAgent(name)
 }
 

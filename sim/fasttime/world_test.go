@@ -111,7 +111,7 @@ func (w *world) begin(doc string, started []string) {
 	}
 	w.apply(doc)
 	for _, name := range all {
-		w.regions[name] = &region{name: name, redis: newRedis(name)}
+		w.regions[name] = &region{name: name, redis: newRedis()}
 	}
 	for _, name := range started {
 		w.addAgent(name)
@@ -210,7 +210,7 @@ func (w *world) addAgent(name string) *agent {
 	w.t.Helper()
 	r := w.regions[name]
 	r.made++
-	a := &agent{name: fmt.Sprintf("%s-%d", name, r.made), region: r, client: &client{redis: r.redis}}
+	a := &agent{name: fmt.Sprintf("%s-%d", name, r.made), region: r, client: r.redis.connect()}
 	w.network.slow(a.name, agentLine)
 	var err error
 	a.Agent, err = regional.New(regional.Config{
