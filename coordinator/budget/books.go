@@ -166,7 +166,7 @@ func (b *Books) classesOf(dst []string, k quota.Key, a *account) []string {
 
 func (b *Books) appendOlderClasses(dst []string, k quota.Key) []string {
 	for _, set := range b.cfg.Older {
-		if _, l := set.BudgetOf(k); l != nil {
+		if _, l := set.BudgetOf(k); l != nil && !slices.Contains(dst, l.Class()) {
 			dst = append(dst, l.Class())
 		}
 	}

@@ -164,15 +164,35 @@ func (b *Books) makeAllDue() {
 
 // checkDefaults marks a line stale if the regions' default allowances of a class add up to more than its new limit.
 func (b *Books) checkDefaults() {
-	for _, r := range b.regions {
-		for shard := range r.lines {
-			for class := range r.lines[shard].defaults.now {
-				if headroom, ok := b.defaultHeadroom(nil, shard, class); ok && headroom < 0 {
-					r.lines[shard].stale = true
-				}
+	var overdrawn []string
+	for shard := range Shards {
+		if shard == 0 || !b.haveSameDefaults(shard-1, shard) {
+			overdrawn = b.overdrawnClasses(shard)
+		}
+		for _, r := range b.regions {
+			booked := &r.lines[shard]
+			hasDefault := func(class string) bool { return booked.defaults.get(class, present) != None }
+			if slices.ContainsFunc(overdrawn, hasDefault) {
+				booked.stale = true
 			}
 		}
 	}
+}
+
+// haveSameDefaults reports whether each region has the same defaults in two shards, as is usual.
+func (b *Books) haveSameDefaults(x, y int) bool {
+	differs := func(r *region) bool { return r.lines[x].defaults.sum != r.lines[y].defaults.sum }
+	return !slices.ContainsFunc(b.regions, differs)
+}
+
+// overdrawnClasses returns the classes whose defaults in a shard add up to more than their limit.
+func (b *Books) overdrawnClasses(shard int) (classes []string) {
+	for class := range b.classes {
+		if headroom, _ := b.defaultHeadroom(nil, shard, class); headroom < 0 {
+			classes = append(classes, class)
+		}
+	}
+	return classes
 }
 
 // checkLoneKeys opens accounts for the lone keys of a rule set of which the regions hold too much. When such a rule is

@@ -40,6 +40,7 @@ type peer struct {
 	// lossSince is the time of the books from which its store has last lost usage. An idle line that shows the same loss
 	// later does not move it back.
 	lossSince quota.Micros
+	shares    regionShares
 }
 
 // plannedLine is a line as the planner knows it: what waits for its next batch.
@@ -59,6 +60,7 @@ type plannedLine struct {
 	answered  uint64
 	// defaultsVersion is the version of the configuration by which the line has all its defaults.
 	defaultsVersion uint64
+	defaultsDiff    defaultsDiff
 	// urgent says that a request or an edit waits for the next batch.
 	urgent bool
 	// booked is when the last batch was booked.

@@ -2,7 +2,6 @@ package budget
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -64,7 +63,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	}
 	slices.SortFunc(bk.Wishes.Exceptions, func(x, y Allowance) int { return cmp.Compare(x.Name, y.Name) })
 	if planned.defaultsVersion != b.cfg.Version {
-		bk.Wishes.Defaults = proposeDefaults(b, r, bk.Shard)
+		bk.Wishes.Defaults = slices.Clone(p.peer(r).proposeDefaults(b, r, bk.Shard))
 		proposeLoneKeys(b, bk)
 	}
 }
@@ -103,7 +102,11 @@ func (p *Planner) propose(b *Books, r *region, o *projection) quota.Tokens {
 		proposed = p.allowanceFor(b, r, o)
 	}
 	byDefault := max(0, booked.defaults.get(o.account.limit.Class(), present))
-	if proposed == byDefault && p.peer(r).lines[shard].defaultsVersion == b.cfg.Version {
+	if proposed != byDefault {
+		return proposed
+	}
+	// While older rules are in use, a key may need a cap below its default. The books check that if they charge it.
+	if p.peer(r).lines[shard].defaultsVersion == b.cfg.Version || o.entry.Net > 0 && p.isSteady(b, r, shard) {
 		return None // the books would make the same of it
 	}
 	return proposed
@@ -182,24 +185,4 @@ func (p *Planner) closing(b *Books, r *region) bool {
 		return true
 	}
 	return b.cfg.Shares[i].Weight == 0 && p.peer(r).leaving
-}
-
-// proposeDefaults returns the defaults of a line that differ from the region's shares.
-func proposeDefaults(b *Books, r *region, shard int) (all []Allowance) {
-	defaults := &r.lines[shard].defaults
-	for _, c := range b.cfg.Rules.Budgets() {
-		var share quota.Tokens
-		if c.Only == "" || ShardOf(c.Only) == shard {
-			share = shareOf(c.Limit, c.Limit.Burst, r.name, b.cfg.Shares)
-		}
-		if class := c.Limit.Class(); share != max(0, defaults.get(class, present)) {
-			all = append(all, Allowance{class, share})
-		}
-	}
-	for _, class := range slices.Sorted(maps.Keys(defaults.now)) {
-		if _, ok := b.classes[class]; !ok && class != localPermit && !keepsDefault(b, r, class) {
-			all = append(all, Allowance{class, None})
-		}
-	}
-	return all
 }

@@ -73,8 +73,9 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 		planned := &pr.lines[shard]
 		defaults := &r.lines[shard].defaults
 		for class, was := range defaults.before {
-			if was > defaults.get(class, present) {
+			if planned.urgent || was != None && was > defaults.get(class, present) {
 				planned.urgent = true
+				break
 			}
 		}
 		if _, differs := p.proposePermit(b, r, shard); differs {
@@ -83,7 +84,7 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 		if planned.defaultsVersion == b.cfg.Version || pr.silent(now) {
 			continue
 		}
-		proposals := proposeDefaults(b, r, shard)
+		proposals := pr.proposeDefaults(b, r, shard)
 		if len(proposals) == 0 && len(b.cfg.Older) == 0 {
 			planned.defaultsVersion = b.cfg.Version
 		}
@@ -92,6 +93,7 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 			granted := max(0, min(w.Tokens, headroom))
 			if granted != max(0, defaults.get(w.Name, present)) {
 				planned.urgent = true
+				break
 			}
 		}
 	}

@@ -8,12 +8,13 @@ package budget
 // 100, at least 400 must be left beyond what the regions hold.
 const routineDefaults = 4
 
-// isSteady reports whether a line's defaults are its region's shares, with no edit, rename or drain under way.
+// isSteady reports whether a line's defaults are its region's shares, with no rename or drain under way.
 func (p *Planner) isSteady(b *Books, r *region, shard int) bool {
 	if b.renames.inUse || isDrained(b, r) {
 		return false
 	}
-	return p.peer(r).lines[shard].defaultsVersion == b.cfg.Version
+	pr := p.peer(r)
+	return pr.lines[shard].defaultsVersion == b.cfg.Version || len(pr.proposeDefaults(b, r, shard)) == 0
 }
 
 // isRoutine reports whether an entry of a steady line leaves its key on the default allowance.

@@ -126,8 +126,9 @@ func (b *Books) AwaitsDefaults(region string) bool {
 
 // awaitsDefaults reports whether a line of a region lacks a default that it could get.
 func (newestVersion) awaitsDefaults(b *Books, r *region) bool {
+	shares := sharesOf(b, r)
 	for shard := range r.lines {
-		for _, w := range proposeDefaults(b, r, shard) {
+		for _, w := range diffDefaults(b, r, shard, &shares).changes {
 			headroom, _ := b.defaultHeadroom(r, shard, w.Name)
 			if min(w.Tokens, headroom) > 0 && r.lines[shard].defaults.get(w.Name, present) == None {
 				return true
