@@ -61,7 +61,8 @@ const (
 
 type agentName struct{ region, agent string }
 
-// bucket is the central bucket of one account.
+// bucket is the central bucket of one account. Its limits are copies, because a pointer into the ledger would keep a
+// whole version of the rules in memory.
 type bucket struct {
 	limit *quota.Capacity // in force now: after a change, the larger of old and new
 	newer *quota.Capacity // in force alone from until on
@@ -150,7 +151,8 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 		}
 		b := h.buckets[u.Key]
 		if b == nil {
-			b = &bucket{limit: a.Capacity(), newer: a.Capacity(), at: now}
+			limit := new(*a.Capacity())
+			b = &bucket{limit: limit, newer: limit, at: now}
 			b.level = b.full()
 			h.buckets[a.Key] = b // not u.Key, which would take memory of its own
 		}
@@ -196,7 +198,7 @@ func (h *headroom) count(level quota.Tokens) {
 func (b *bucket) charge(now quota.Micros, limit *quota.Capacity, pool quota.Capacity, admitted quota.Tokens, window quota.Micros) quota.Tokens {
 	b.refill(now)
 	if *limit != *b.newer {
-		b.newer, b.until = limit, now+changeDelay
+		b.newer, b.until = new(*limit), now+changeDelay
 		both := b.limit.In(limit.Rate.Per).Max(*limit)
 		b.change(&both)
 	}

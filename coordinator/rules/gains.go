@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 	"sync"
+	"weak"
 )
 
 // GainsKeysSince reports whether the rule may count keys that it did not count in an older set. A new rule gains none if
@@ -15,8 +16,10 @@ func (r *Rule) GainsKeysSince(old *Set) bool {
 	c := root.comparison
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if newer := path[0].parent; c.newer != newer {
-		c.newer, c.keeps, c.counts = newer, map[childrenOf]bool{}, map[string]bool{}
+	if newer := path[0].parent; c.newer.Value() != newer {
+		c.newer = weak.Make(newer)
+		c.keeps = map[childrenOf]bool{}
+		c.counts = map[string]bool{}
 	}
 	was := root
 	for _, n := range path {
@@ -33,10 +36,11 @@ func (r *Rule) GainsKeysSince(old *Set) bool {
 // comparison belongs to the root of a domain, and remembers answers about the domain in one newer set. The ledger asks
 // about every rule, and each answer looks at all siblings, so without it an edit would take quadratic time. It changes no result.
 type comparison struct {
-	mu     sync.Mutex
-	newer  *node // the root
-	keeps  map[childrenOf]bool
-	counts map[string]bool // by the keys and exact values of a path
+	mu sync.Mutex
+	// newer is the root in the newer set. With a strong pointer, one old set would keep all later ones in memory.
+	newer  weak.Pointer[node]
+	keeps  map[childrenOf]bool // by the node of the older set
+	counts map[string]bool     // by the keys and exact values of a path
 	// accepts has the keys and exact values of all descriptors of the domain itself. An open one has the empty value.
 	accepts map[Entry]bool
 }
@@ -91,10 +95,10 @@ func (n *node) mayCount(path []*node) bool {
 }
 
 func (c *comparison) keepsChildren(n, old *node, key string) bool {
-	keeps, known := c.keeps[childrenOf{n, key}]
+	keeps, known := c.keeps[childrenOf{old, key}]
 	if !known {
 		keeps = n.keepsChildren(old, key)
-		c.keeps[childrenOf{n, key}] = keeps
+		c.keeps[childrenOf{old, key}] = keeps
 	}
 	return keeps
 }
