@@ -39,6 +39,7 @@ var ErrSender = planner.ErrSender
 type budgetService struct {
 	quoratev1.UnimplementedBudgetServer
 	*Server
+	classLists *classLists
 }
 
 // Book implements quoratev1.BudgetServer.
@@ -46,6 +47,9 @@ func (b budgetService) Book(ctx context.Context, m *quoratev1.BookRequest) (*quo
 	from, err := b.sender(ctx, m.GetSender(), len(m.GetBatches()) > 0)
 	if err != nil {
 		return nil, b.toStatus(err)
+	}
+	if !b.classLists.expand(m) {
+		return &quoratev1.BookResponse{UnknownClassesDigest: true}, nil
 	}
 	req, err := toRound(m)
 	if err != nil {
@@ -55,7 +59,9 @@ func (b budgetService) Book(ctx context.Context, m *quoratev1.BookRequest) (*quo
 	if err != nil {
 		return nil, b.toStatus(err)
 	}
-	return fromRound(resp), nil
+	answer := fromRound(resp)
+	b.classLists.shorten(m, answer)
+	return answer, nil
 }
 
 // Due implements quoratev1.BudgetServer.

@@ -36,6 +36,8 @@ type link struct {
 	cancel   context.CancelFunc
 	done     chan struct{} // closed when the reader has ended
 
+	classLists classLists
+
 	mu       sync.Mutex
 	queue    []received
 	overflow bool

@@ -175,7 +175,7 @@ func (r *rounds) book(ctx context.Context, req *budget.Request) (*budget.Respons
 	}
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
-	m, err := quoratev1.NewBudgetClient(to.link.conn).Book(ctx, fromRound(r.sender(to), req))
+	m, err := to.link.classLists.book(ctx, quoratev1.NewBudgetClient(to.link.conn), r.sender(to), req)
 	if err != nil {
 		return nil, fmt.Errorf("book at %s: %w", to.link.endpoint, err)
 	}

@@ -120,10 +120,12 @@ type BookRequest struct {
 	Doubts []*Spent `protobuf:"bytes,11,rep,name=doubts,proto3" json:"doubts,omitempty"`
 	// From cluster version 10 on: copies are those of writes whose tickets are late. released has a ticket for each
 	// series of which the agent holds copies, and says that it holds none up to that number.
-	Copies        []*TicketCopy `protobuf:"bytes,12,rep,name=copies,proto3" json:"copies,omitempty"`
-	Released      []*Ticket     `protobuf:"bytes,13,rep,name=released,proto3" json:"released,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Copies   []*TicketCopy `protobuf:"bytes,12,rep,name=copies,proto3" json:"copies,omitempty"`
+	Released []*Ticket     `protobuf:"bytes,13,rep,name=released,proto3" json:"released,omitempty"`
+	// known_classes_digests name further lists that the response may leave out: see HintMark.
+	KnownClassesDigests []uint64 `protobuf:"fixed64,14,rep,packed,name=known_classes_digests,json=knownClassesDigests,proto3" json:"known_classes_digests,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *BookRequest) Reset() {
@@ -243,6 +245,13 @@ func (x *BookRequest) GetCopies() []*TicketCopy {
 func (x *BookRequest) GetReleased() []*Ticket {
 	if x != nil {
 		return x.Released
+	}
+	return nil
+}
+
+func (x *BookRequest) GetKnownClassesDigests() []uint64 {
+	if x != nil {
+		return x.KnownClassesDigests
 	}
 	return nil
 }
@@ -404,7 +413,10 @@ type HintMark struct {
 	// at_us is the Unix time up to which the line has all hints.
 	AtUs int64 `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
 	// classes are the FNV-1a hashes of the classes of these budgets.
-	Classes       []uint32 `protobuf:"fixed32,2,rep,packed,name=classes,proto3" json:"classes,omitempty"`
+	Classes []uint32 `protobuf:"fixed32,2,rep,packed,name=classes,proto3" json:"classes,omitempty"`
+	// classes_digest is the leader's name for a list of classes, or 0. A batch may have it in place of a list that came
+	// with it on the same connection. An answer has it in place of a list if the request has that digest.
+	ClassesDigest uint64 `protobuf:"fixed64,3,opt,name=classes_digest,json=classesDigest,proto3" json:"classes_digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -451,6 +463,13 @@ func (x *HintMark) GetClasses() []uint32 {
 		return x.Classes
 	}
 	return nil
+}
+
+func (x *HintMark) GetClassesDigest() uint64 {
+	if x != nil {
+		return x.ClassesDigest
+	}
+	return 0
 }
 
 type Spent struct {
@@ -653,9 +672,12 @@ type BookResponse struct {
 	// unbooked says for each of the request's doubts whether it is certain that no batch has had it.
 	Unbooked []bool `protobuf:"varint,10,rep,packed,name=unbooked,proto3" json:"unbooked,omitempty"`
 	// seen has the tickets whose copies the coordinators no longer need, for the series of released.
-	Seen          []*TicketSet `protobuf:"bytes,11,rep,name=seen,proto3" json:"seen,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Seen []*TicketSet `protobuf:"bytes,11,rep,name=seen,proto3" json:"seen,omitempty"`
+	// unknown_classes_digest says that the leader has forgotten the list of some batch's mark, and has done nothing.
+	// The agent repeats the request with full lists.
+	UnknownClassesDigest bool `protobuf:"varint,12,opt,name=unknown_classes_digest,json=unknownClassesDigest,proto3" json:"unknown_classes_digest,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *BookResponse) Reset() {
@@ -763,6 +785,13 @@ func (x *BookResponse) GetSeen() []*TicketSet {
 		return x.Seen
 	}
 	return nil
+}
+
+func (x *BookResponse) GetUnknownClassesDigest() bool {
+	if x != nil {
+		return x.UnknownClassesDigest
+	}
+	return false
 }
 
 type LineAnswer struct {
@@ -1385,7 +1414,7 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xfb\x03\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xaf\x04\n" +
 	"\vBookRequest\x12*\n" +
 	"\x06sender\x18\x01 \x01(\v2\x12.quorate.v1.SenderR\x06sender\x12+\n" +
 	"\abatches\x18\x02 \x03(\v2\x11.quorate.v1.BatchR\abatches\x12&\n" +
@@ -1400,7 +1429,8 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	" \x03(\fR\alookups\x12)\n" +
 	"\x06doubts\x18\v \x03(\v2\x11.quorate.v1.SpentR\x06doubts\x12.\n" +
 	"\x06copies\x18\f \x03(\v2\x16.quorate.v1.TicketCopyR\x06copies\x12.\n" +
-	"\breleased\x18\r \x03(\v2\x12.quorate.v1.TicketR\breleased\"8\n" +
+	"\breleased\x18\r \x03(\v2\x12.quorate.v1.TicketR\breleased\x122\n" +
+	"\x15known_classes_digests\x18\x0e \x03(\x06R\x13knownClassesDigests\"8\n" +
 	"\x12DeferredSettlement\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\"\xdf\x01\n" +
@@ -1411,10 +1441,11 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x05first\x18\x04 \x01(\bR\x05first\x12+\n" +
 	"\aentries\x18\x05 \x03(\v2\x11.quorate.v1.SpentR\aentries\x12(\n" +
 	"\x04mark\x18\x06 \x01(\v2\x14.quorate.v1.HintMarkR\x04mark\x12/\n" +
-	"\atickets\x18\a \x03(\v2\x15.quorate.v1.TicketSetR\atickets\"9\n" +
+	"\atickets\x18\a \x03(\v2\x15.quorate.v1.TicketSetR\atickets\"`\n" +
 	"\bHintMark\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x18\n" +
-	"\aclasses\x18\x02 \x03(\aR\aclasses\"\xc4\x01\n" +
+	"\aclasses\x18\x02 \x03(\aR\aclasses\x12%\n" +
+	"\x0eclasses_digest\x18\x03 \x01(\x06R\rclassesDigest\"\xc4\x01\n" +
 	"\x05Spent\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12'\n" +
 	"\x0fnet_microtokens\x18\x02 \x01(\x12R\x0enetMicrotokens\x12-\n" +
@@ -1428,7 +1459,7 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\x11total_microtokens\x18\x03 \x01(\x03R\x10totalMicrotokens\x12-\n" +
 	"\x12chosen_microtokens\x18\x04 \x01(\x03R\x11chosenMicrotokens\x12-\n" +
 	"\x12denied_microtokens\x18\x05 \x01(\x03R\x11deniedMicrotokens\x12\x17\n" +
-	"\amade_us\x18\x06 \x01(\x03R\x06madeUs\"\x9b\x03\n" +
+	"\amade_us\x18\x06 \x01(\x03R\x06madeUs\"\xd1\x03\n" +
 	"\fBookResponse\x120\n" +
 	"\aanswers\x18\x01 \x03(\v2\x16.quorate.v1.LineAnswerR\aanswers\x12.\n" +
 	"\x06tables\x18\x02 \x03(\v2\x16.quorate.v1.LineAnswerR\x06tables\x12\x18\n" +
@@ -1441,7 +1472,8 @@ const file_quorate_v1_budget_proto_rawDesc = "" +
 	"\alookups\x18\t \x03(\v2\x16.quorate.v1.LineAnswerR\alookups\x12\x1a\n" +
 	"\bunbooked\x18\n" +
 	" \x03(\bR\bunbooked\x12)\n" +
-	"\x04seen\x18\v \x03(\v2\x15.quorate.v1.TicketSetR\x04seen\"\xa3\x02\n" +
+	"\x04seen\x18\v \x03(\v2\x15.quorate.v1.TicketSetR\x04seen\x124\n" +
+	"\x16unknown_classes_digest\x18\f \x01(\bR\x14unknownClassesDigest\"\xa3\x02\n" +
 	"\n" +
 	"LineAnswer\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x0e\n" +
