@@ -26,7 +26,8 @@ type Log struct {
 	mu      sync.Mutex
 	keys    map[quota.Key]*entry // by nameOf
 	regions map[string]*region
-	rules   map[string]ruleCounts   // requests, by the id of the rule
+	rules   map[string]ruleCounts // requests, by the id of the rule
+	ranking ruleRanking
 	denied  map[string]*ruleDenials // by the id of the rule
 	finds   map[string]quota.Micros
 	bars    [3]float64   // by Order: what a new key must exceed
@@ -43,6 +44,7 @@ func New() *Log {
 	return &Log{
 		keys: map[quota.Key]*entry{}, regions: map[string]*region{}, denied: map[string]*ruleDenials{},
 		rules: map[string]ruleCounts{}, finds: map[string]quota.Micros{}, missed: -earlier * quota.Second,
+		ranking: newRuleRanking(),
 	}
 }
 
@@ -243,6 +245,7 @@ func (l *Log) activity(now quota.Micros, region, name string, a *quota.Activity)
 	window := quota.MicrosOf(a.Window)
 	for _, one := range a.Rules {
 		r.counts.add(now, window, float64(one.Admitted), float64(one.Denied))
+		l.ranking.add(one)
 		l.countRule(now, window, region, one)
 	}
 }

@@ -142,8 +142,9 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 		_, denied := c.sum(60, secondOf(now))
 		v.Rules = append(v.Rules, Rule{ID: id, AdmittedPerS: admitted / 5, Denied: denied})
 	}
+	requests := l.requestsOfRules(v.Second)
 	slices.SortFunc(v.Rules, func(a, b Rule) int {
-		by := cmp.Compare(b.AdmittedPerS, a.AdmittedPerS)
+		by := cmp.Compare(requests[b.ID], requests[a.ID])
 		if q.Order == Denied {
 			by = cmp.Compare(b.Denied, a.Denied)
 		}

@@ -58,6 +58,7 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 	l.ageErasures(now)
 	l.prune(now)
 	l.choose(now)
+	l.keepBusiestRules()
 	l.chooseRule(now)
 }
 

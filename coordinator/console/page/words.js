@@ -27,6 +27,9 @@ export function health(state) {
   if (down.length) return [`${list(down.map(c => c.name))} ${down.length > 1 ? 'are' : 'is'} unreachable. Limits are still enforced`, true]
   const joined = state.regions.filter(r => r.joined)
   if (!joined.length) return ['No region is connected yet', false]
+  const waiting = state.regions.filter(r => !r.joined).map(r => r.name)
+  if (waiting.length > 3) return [`${waiting.length} of ${state.regions.length} regions have not connected yet`, true]
+  if (waiting.length) return [`${list(waiting)} ${waiting.length > 1 ? 'have' : 'has'} not connected yet`, true]
   return [joined.length > 1 ? 'All regions connected' : `${joined[0].name} is connected`, false]
 }
 
