@@ -56,6 +56,7 @@ func (t *tool) regionsAdd() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			t.warnOfSize(c)
 			done := "no change"
 			switch {
 			case a.GetChanged() && old > 0:

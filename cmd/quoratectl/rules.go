@@ -118,6 +118,7 @@ func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleE
 	}
 	e.printKept(c.ErrOrStderr())
 	e.warnOfShortages(c)
+	t.warnOfSizeWith(c, e.sources)
 	t.warnOfBans(c, e)
 	return nil
 }

@@ -59,6 +59,7 @@ func checkLimits(inEffect *quoratev1.GetRulesResponse, regions []*quoratev1.Regi
 		checkLostRegions(regions, strict, nodes),
 		checkChoices(strict, quota.ClusterVersion(inEffect.GetClusterVersion())),
 		checkZeroShares(strict),
+		checkSize(set, regions),
 		checkShares(SmallShares(set, regions, inEffect.GetClusterVersion())),
 	)
 }
