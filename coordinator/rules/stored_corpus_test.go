@@ -21,6 +21,7 @@ var releases = map[string]string{
 	"90ba8823": "24c4a091f6d60c8be95bb1a8e342168090bfa55c341454ec6c50e008b02aca89",
 	"ce427873": "2d62de63b20f9e0555c6b7d924e14e5af29a356ed0cdd0146fba8e416258c8ec",
 	"3dd12798": "06458a4501ceabf135e4014a44c5cc723b3195873b87533edb900b733a0275a5",
+	"07559a02": "a5b42e9ac8bf977fb85375095bbfa72fd028e46ca05cbbd5ed5beb1b0e5f13ee",
 }
 
 // corpus returns the documents of a release, and their meaning.
@@ -135,6 +136,19 @@ func bansOf(set *Set) string {
 	return b.String()
 }
 
+// thresholdsOf writes what release 07559a02 has added to the meaning of rules.
+func thresholdsOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		for i, l := range r.Limits {
+			if l.Ban != nil {
+				fmt.Fprintf(&b, "%q limit %d: ban from %d denials a second\n", r.ID, i, l.Ban.Threshold())
+			}
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -143,7 +157,8 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
 		}
 		// The meaning of a release ends before what later ones have added.
-		have := strings.Split(meaningOf(set)+budgetsOf(set)+invoicesOf(set)+enforcementOf(set)+bansOf(set), "\n")
+		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
+		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
 				t.Fatalf("rules of %s mean something else:\nhave %s\nwant %s", release, have[min(i, len(have)-1)], line)

@@ -30,6 +30,8 @@ type frozenRegion struct {
 	Strings map[string][]byte
 	Hashes  map[string]map[string]string
 	Sets    map[string][]redis.Z
+	// Query is the end of the agent's Redis URL.
+	Query string
 	// Customers has what the release's agent said that the region has left.
 	Customers []struct {
 		Key, Value  string
@@ -95,6 +97,7 @@ func (f frozenRegion) open(t *testing.T, url string) *Store {
 	stopped := strings.NewReplacer(
 		"redis.call('TIME')", fmt.Sprintf("{ %d, %d }", f.Time.Unix(), f.Time.Nanosecond()/1000),
 		"call('SET', key, text, ...)", "call('SET', key, text)")
+	url += f.Query
 	// Durable, because these are other servers than those of the sample.
 	s, err := open(Config{URL: url, Region: f.Region, Durable: true, Timeout: patient, DialTimeout: patient, Budget: patient}, stopped.Replace)
 	if err != nil {

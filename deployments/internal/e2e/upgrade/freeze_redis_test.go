@@ -25,6 +25,8 @@ type redisSample struct {
 	Budgets   []regionalBudget
 	// Blocked has the blocks of the domain shop, as the coordinator has listed them.
 	Blocked []string
+	// Query is the end of the agent's Redis URL, like "?partitions=12".
+	Query string
 }
 
 // regionalBudget is what a region has of a customer's budget, in requests.

@@ -84,7 +84,7 @@ func TestFreeze(t *testing.T) {
 	})
 	s.conn = dial(t, s.Coordinator(0))
 	single, parted := redistest.Run(t), redistest.RunCluster(t, 3, false)
-	s.found(t, map[string]string{"eu": single.URL(), "us": parted.URL()})
+	s.found(t, map[string]string{"eu": single.URL(), "us": parted.URL() + frozenPartitions})
 
 	s.closingCustomers(t)
 	s.firstCustomers(t)
@@ -95,6 +95,8 @@ func TestFreeze(t *testing.T) {
 	s.logInWithTwoSpellings(t)
 	s.refundTooMuch(t, "customer=waiting")
 	s.localFirstPayers(t)
+	s.loggedPayer(t)
+	s.reserveAndCancel(t, "eu")
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -107,6 +109,7 @@ func TestFreeze(t *testing.T) {
 	s.editLimit(t, limitLowered, 200)
 	s.refundTooMuch(t, "customer=waiting-later")
 	s.hammer(t, "us", "crawler")
+	s.reserveAndCancel(t, "us")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -114,6 +117,9 @@ func TestFreeze(t *testing.T) {
 	last := s.keepCoordinator(t, "snapshot")
 	inEU := s.spendAlone(t, "eu", last.Books)
 	inUS := s.spendAlone(t, "us", last.Books)
+	inUS.Query = frozenPartitions
+	s.reserveAndCancel(t, "eu")
+	s.reserveAndCancel(t, "us")
 	for _, kill := range s.kills {
 		kill()
 	}
@@ -252,7 +258,8 @@ func (s *story) setLimit(t *testing.T, who string, requests int64) {
 func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
-	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience + s.more
+	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
+	text += frozenFleet + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
 	})
