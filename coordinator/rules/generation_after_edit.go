@@ -1,10 +1,6 @@
 package rules
 
-import (
-	"slices"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "github.com/quorate/quorate/coordinator/quota"
 
 // maxLaterKeys bounds the patterns of keys that have another generation than their rate, because each request is
 // compared with all of them. With more, the whole rate begins anew.
@@ -126,9 +122,4 @@ func (r *Rule) rateLike(l *Limit) *Limit {
 		return nil
 	}
 	return like
-}
-
-// hasRates reports whether some limit is no budget. r may be nil.
-func (r *Rule) hasRates() bool {
-	return r != nil && slices.ContainsFunc(r.Limits, func(l Limit) bool { return !l.IsBudget() })
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func (e *edited) edit(descriptors ...string) error {
 func (e *edited) key(user string) quota.Key {
 	entries := []Entry{{"user", user}}
 	r := e.set.Match("d", entries)
-	if !r.hasRates() {
+	if r == nil || len(slices.Collect(r.rates)) == 0 {
 		return ""
 	}
 	return r.Key("d", entries, 0)

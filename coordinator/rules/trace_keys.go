@@ -6,13 +6,17 @@ import (
 	"strings"
 )
 
-// traceKeys divides the keys of each rule with rates by what counts them in another set. It calls visit for each
+// traceKeys divides the keys of each rule by what counts them in another set. It calls visit for each
 // group, with the other set's rule or nil. Where patterns overlap, a group can have keys that are not in it, but each
 // key is in a group with the right rule.
 //
 // It reports whether it has come to the end. It gives up on the rare sets that would take seconds to compare.
 func traceKeys(s, other *Set, visit func(r, other *Rule, keys tracedKeys)) (complete bool) {
-	t := tracer{visit: visit, left: maxTraceSteps}
+	return (&tracer{visit: visit}).run(s, other)
+}
+
+func (t *tracer) run(s, other *Set) (complete bool) {
+	t.left = maxTraceSteps
 	for _, domain := range s.Domains() {
 		var root *node
 		if other != nil {
@@ -51,6 +55,9 @@ func (k tracedKeys) with(part string, some bool) tracedKeys {
 type tracer struct {
 	visit func(r, other *Rule, keys tracedKeys)
 	left  int // steps
+	// longValues gives values above maxValue a group of their own where that of the short ones does not fit.
+	// Generations are replicated state, and do without.
+	longValues bool
 }
 
 // below follows a group of keys that lead to n in one set. In the other set they lead to other, which may be nil.
@@ -62,7 +69,7 @@ func (t *tracer) below(n, other *node, keys tracedKeys) {
 	if other == nil {
 		other = &node{}
 	}
-	if n.rule.hasRates() {
+	if n.rule != nil {
 		t.visit(n.rule, other.rule, keys)
 	}
 	for _, c := range n.children {
@@ -102,10 +109,11 @@ func (t *tracer) unnamedValues(n, other *node, key string, keys tracedKeys) {
 		switch {
 		case c.share: // it has a single key
 		case c.hash:
-			hidden := Part{Key: key, Value: c.encoding().pattern, Pattern: c.pieces != nil, Digest: Digest("")}
+			hidden := c.digestPart()
 			t.below(c, other.countedChild(hidden), keys.with(string(appendPart(nil, key, "", hidden.Value))+"=*", false))
 		default:
-			t.among(c, others, keys)
+			ofShort := t.among(c, others, keys)
+			t.long(c, other, ofShort, keys)
 		}
 		others = withoutValue(others, c.value) // c takes all these values, so later descriptors have none
 		if t.left <= 0 {
@@ -115,7 +123,8 @@ func (t *tracer) unnamedValues(n, other *node, key string, keys tracedKeys) {
 }
 
 // among follows the values of an open descriptor to those of the other set, of which the first that fits has a value.
-func (t *tracer) among(c *node, others []*node, keys tracedKeys) {
+// It returns the descriptor that has the values which no narrower one takes, or nil.
+func (t *tracer) among(c *node, others []*node, keys tracedKeys) *node {
 	for _, o := range others {
 		t.left--
 		counting := o
@@ -125,12 +134,32 @@ func (t *tracer) among(c *node, others []*node, keys tracedKeys) {
 		switch {
 		case o.pieces == nil || fits(o.pieces, cmp.Or(c.value, "*")):
 			t.below(c, counting, keys.with(c.partPattern(), false))
-			return
+			return counting
 		case c.pieces == nil || overlap(c.pieces, o.pieces):
 			t.below(c, counting, keys.with(o.partPattern(), true))
 		}
 	}
 	t.below(c, nil, keys.with(c.partPattern(), false))
+	return nil
+}
+
+// long follows the long values of an open descriptor. Their keys name its pattern, so they never move to another one.
+func (t *tracer) long(c, otherParent, ofShort *node, keys tracedKeys) {
+	if !t.longValues {
+		return
+	}
+	part := c.digestPart()
+	counting := otherParent.countedChild(part)
+	coversDigests := strings.HasSuffix(c.partPattern(), "*")
+	if counting != ofShort || !coversDigests {
+		pattern := appendHidden(appendPart(nil, c.key, "", part.Value), part.Value)
+		t.below(c, counting, keys.with(string(pattern)+"*", true))
+	}
+}
+
+// digestPart returns the part that an open descriptor gives a hashed or long value which no descriptor names.
+func (n *node) digestPart() Part {
+	return Part{Key: n.key, Value: n.encoding().pattern, Pattern: n.pieces != nil, Digest: Digest("")}
 }
 
 // openChildren returns the children with a key that accept several values, in the order in which Match tries them.

@@ -34,13 +34,10 @@ type Adoption struct {
 	prev  *generation  // the configuration before it, nil for the first
 	next  bool         // no version was skipped since prev
 	ahead bool         // the region has adopted prev, and not these rules: see Ahead
-	// grown is how standing shares may last have grown before this configuration was adopted. Some rules of prev
-	// have others, by rule ID, and some single keys, by rules.EntriesOf. unknown says that every share may have
-	// grown since prev.
+	// history is how standing shares may last have grown before this configuration was adopted. unknown says that
+	// every share may have grown since prev.
+	history history
 	unknown bool
-	grown   growth
-	others  map[string]growth
-	single  map[string]growth
 	// lost is when the present incarnation began, 0 if the region has never lost its buckets. They
 	// were empty at emptyAt, when nobody else used the region's shares any more.
 	lost, emptyAt quota.Micros
@@ -80,7 +77,7 @@ func Adopt(region string, s bucket.State, cur, prev bucket.Adopted) (*Adoption, 
 	}
 	a := &Adoption{
 		Region: region, Version: b.Version, Set: g.set, Shares: g.shares, Incarnation: s.Incarnation, Read: s.Now,
-		since: cur.Since, grown: b.Grown, others: b.Others, single: b.Single, Budgets: b.Budgets, Cluster: b.Cluster,
+		since: cur.Since, history: b.history, Budgets: b.Budgets, Cluster: b.Cluster,
 	}
 	a.Unknown = !knows(a.Shares, region)
 	if !s.First {
@@ -107,23 +104,19 @@ func (a *Adoption) follow(b blob, cur, prev bucket.Adopted) {
 	if err != nil {
 		// An agent of another version has written it. Nobody knows which shares have grown.
 		a.lost, a.emptyAt = max(a.lost, cur.Since), max(a.emptyAt, cur.Since)
-		a.grown, a.others, a.single, a.unknown = growth{}, nil, nil, true
+		a.history = history{}
+		a.unknown = true
 		return
 	}
 	a.prev = &p
 	a.next = prev.Version+1 == cur.Version
 	if b.After != prev.Version {
 		// Another agent adopted prev in between, and the record does not say what grew.
-		a.unknown, a.grown, a.others, a.single = true, empty(prev.Since), nil, nil
+		a.history = history{Grown: empty(prev.Since)}
+		a.unknown = true
 	}
 	// If the store has moved to an earlier clock, it has moved these times, too.
-	a.grown.At = min(a.grown.At, prev.Since)
-	for _, all := range []map[string]growth{a.others, a.single} {
-		for id, g := range all {
-			g.At = min(g.At, prev.Since)
-			all[id] = g
-		}
-	}
+	a.history.clamp(prev.Since)
 }
 
 func load(rec bucket.Adopted) (blob, generation, error) {
@@ -250,27 +243,25 @@ func (a *Adoption) StandingOf(key quota.Key, now quota.Micros) bucket.Standing {
 // share last grew. counted is false if no rule counted the key, or there was no configuration.
 func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, counted bool) {
 	if a.prev == nil {
-		return share, a.grown, false
+		return share, a.history.Grown, false
 	}
 	r, l := a.prev.set.LimitOf(key)
 	switch {
 	case l == nil || a.prev.precedesReset(key, l):
-		return share, a.grown, false
+		return share, a.history.Grown, false
 	case l.Override: // it belongs to no rule, but its share grows with the share table, too
-		last := a.grown.At
-		for _, g := range a.others {
+		last := a.history.Grown.At
+		for _, g := range a.history.Others {
 			last = max(last, g.At)
 		}
 		if last > 0 {
 			grown = empty(last)
 		}
 	default:
-		grown = a.grown
-		if g, ok := a.others[limitOf(r.ID, l)]; ok {
-			grown = g
-		}
+		entries := rules.EntriesOf(key)
+		grown = a.history.ofLimit(r, l).of(entries)
 		// A reset begins full, but only under its new name. The old names have grown with their rule.
-		if g, ok := a.single[limitOf(rules.EntriesOf(key), l)]; ok && (g.At >= grown.At || l.Renamed(key) == key) {
+		if g, ok := a.history.Single[limitOf(entries, l)]; ok && (g.At >= grown.At || l.Renamed(key) == key) {
 			grown = g
 		}
 		if g, ok := a.formerGrowth(key, l); ok {

@@ -26,6 +26,7 @@ func doc(n, burst int, share float64, other int) string {
 
 func config(version uint64, text string, weights ...int64) quota.Config {
 	c := quota.Config{Version: version, Sources: []quota.Source{{Name: "a.yaml", Text: text}}, Shares: quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}}
+	c.Cluster = quota.NewestVersion
 	for i, w := range weights {
 		c.Shares[i].Weight = w
 	}
@@ -475,6 +476,7 @@ func TestARegionThatJoinsLateBeginsEmpty(t *testing.T) {
 	late := bucket.State{Now: now, Since: 0, ConfigSince: now, Region: bucket.Region{Incarnation: "i", Config: 1}}
 	late.Since = 10 * quota.Second // its store is old
 	cfg := quota.Config{
+		Cluster: quota.NewestVersion,
 		Version: 1,
 		Sources: []quota.Source{{Name: "a.yaml", Text: "domain: a\ndescriptors:\n  - key: k\n    rate_limit: {unit: second, requests_per_unit: 100, quota: {standing_share: 0.5}}\n"}},
 		Shares:  quota.Shares{{Region: "us", Weight: 1}},

@@ -29,12 +29,8 @@ type blob struct {
 	// After is the version that was adopted before this one, as the adopting agent saw it; 0 for
 	// none.
 	After uint64 `json:"after"`
-	// Grown is how standing shares of the region may last have grown, the adoption of After included.
-	Grown growth `json:"grown"`
-	// Others has the limits for which that is different, by limitOf.
-	Others map[string]growth `json:"others,omitempty"`
-	// Single has the limits of single keys that were changed, by limitOf or formerName.
-	Single map[string]growth `json:"single,omitempty"`
+	// history is that of the configuration After.
+	history
 }
 
 type blobSource struct {
@@ -83,7 +79,7 @@ func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
 	b.Late = c.Late && cur == nil
 	if cur != nil {
 		b.After = cur.Version
-		b.Grown, b.Others, b.Single = cur.growth()
+		b.history = cur.nextHistory(c.Cluster)
 	}
 	text, err := json.Marshal(b)
 	if err != nil {

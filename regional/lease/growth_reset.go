@@ -26,7 +26,7 @@ func (a *Adoption) formerResets() map[string][]uint64 {
 			resets[entries] = append(resets[entries], reset)
 		}
 	}
-	for id := range a.single {
+	for id := range a.history.Single {
 		add(quota.Key(id))
 	}
 	for _, r := range a.prev.set.Single() {
@@ -39,7 +39,7 @@ func (a *Adoption) formerResets() map[string][]uint64 {
 	return resets
 }
 
-// namesOf returns the present name of a single key's limit and its former ones, by their IDs in Adoption.single.
+// namesOf returns the present name of a single key's limit and its former ones, by their IDs in history.Single.
 func namesOf(r *rules.Rule, limit int, formerResets []uint64) map[string]quota.Key {
 	id := limitOf(r.Only, &r.Limits[limit])
 	present := r.Sample(limit)
@@ -55,9 +55,9 @@ func namesOf(r *rules.Rule, limit int, formerResets []uint64) map[string]quota.K
 // formerGrowth returns the growth of a key that was a former name under the previous configuration, if it differs from
 // that of its rule.
 func (a *Adoption) formerGrowth(key quota.Key, l *rules.Limit) (g growth, ok bool) {
-	if len(a.single) == 0 {
+	if len(a.history.Single) == 0 {
 		return g, false
 	}
-	g, ok = a.single[formerName(limitOf(rules.EntriesOf(key), l), rules.ResetOf(key))]
+	g, ok = a.history.Single[formerName(limitOf(rules.EntriesOf(key), l), rules.ResetOf(key))]
 	return g, ok
 }

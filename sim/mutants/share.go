@@ -55,8 +55,8 @@ var shareMutants = []Mutant{
 		Breaks: "A standing share has grown because the temporary limit of its key was over. After the next edit, the region takes a bucket without a record for full.",
 		Edits: []Edit{{
 			File: "regional/lease/adoption.go",
-			Old:  "a.single[limitOf(rules.EntriesOf(key), l)]; ok",
-			New:  "a.single[limitOf(rules.EntriesOf(key), l)]; ok && a.Unknown",
+			Old:  "a.history.Single[limitOf(entries, l)]; ok",
+			New:  "a.history.Single[limitOf(entries, l)]; ok && a.Unknown",
 		}},
 		Test: Test{"regional/lease", "TestStandingOfAMissingRecord"},
 	}, {

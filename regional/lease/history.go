@@ -1,0 +1,160 @@
+package lease
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// history says how the standing shares of one configuration may last have grown. The region's store keeps only two
+// configurations, so the record of each has the history of the one before it.
+type history struct {
+	// Grown is the growth of most limits. It is the earliest one, so there are few others after an edit of one rule.
+	Grown growth `json:"grown"`
+	// Others has the limits for which that is different, by limitOf.
+	Others map[string]growth `json:"others,omitempty"`
+	// Single has the limits of single keys that were changed, by limitOf or formerName.
+	Single map[string]growth `json:"single,omitempty"`
+	// Groups has the limits in which only some keys have grown, by limitOf. It only refines the fields above, which are
+	// safe for all keys without it.
+	Groups map[string]limitGrowth `json:"groups,omitempty"`
+}
+
+// ofLimit returns the growth of a rule's limit.
+func (h *history) ofLimit(r *rules.Rule, l *rules.Limit) limitGrowth {
+	if lg, ok := h.Groups[limitOf(r.ID, l)]; ok {
+		return lg
+	}
+	if g, ok := h.Others[limitOf(r.ID, l)]; ok {
+		return limitGrowth{Rest: g}
+	}
+	return limitGrowth{Rest: h.Grown}
+}
+
+// clamp moves all times back to t at most.
+func (h *history) clamp(t quota.Micros) {
+	h.Grown.At = min(h.Grown.At, t)
+	for _, all := range []map[string]growth{h.Others, h.Single} {
+		for id, g := range all {
+			g.At = min(g.At, t)
+			all[id] = g
+		}
+	}
+	for id, lg := range h.Groups {
+		h.Groups[id] = lg.noLaterThan(t)
+	}
+}
+
+// nextHistory returns the history of this configuration, for the record of the next one.
+func (a *Adoption) nextHistory(cluster quota.ClusterVersion) history {
+	if a.prev == nil && !a.unknown {
+		return history{}
+	}
+	t := growthTrace{adoption: a, limits: map[*rules.Limit]limitGrowth{}, singles: map[string]bool{}}
+	if a.unknown || !a.Set.OriginsIn(a.prev.set, t.addOrigin) {
+		return history{Grown: empty(a.since)}
+	}
+	h := history{Others: map[string]growth{}, Groups: map[string]limitGrowth{}}
+	for _, r := range a.Set.Rules() {
+		for i := range r.Limits {
+			l := &r.Limits[i]
+			lg := t.limits[l]
+			lg.expire(a.since - a.refilling(l))
+			all := lg.ofAll()
+			if len(h.Others) == 0 || all.At < h.Grown.At {
+				h.Grown = all
+			}
+			h.Others[limitOf(r.ID, l)] = all
+			if len(lg.Groups) > 0 && recordsGrowthByGroup(cluster) && a.isLeased(l) {
+				h.Groups[limitOf(r.ID, l)] = lg
+			}
+		}
+	}
+	maps.DeleteFunc(h.Others, func(_ string, g growth) bool { return g == h.Grown })
+	boundGroups(h.Groups, maxGroups)
+	h.Single = a.singleGrowth(t.singles, &h)
+	return h
+}
+
+// isLeased reports whether regions have standing shares of a limit. The growth of other limits decides nothing.
+func (a *Adoption) isLeased(l *rules.Limit) bool { return !l.Whole && (!a.Budgets || !l.IsBudget()) }
+
+// growthTrace collects how the shares of each limit have grown, from the origins of its keys.
+type growthTrace struct {
+	adoption *Adoption
+	limits   map[*rules.Limit]limitGrowth
+	// singles are the keys that have moved by themselves, by rules.EntriesOf. They go into history.Single.
+	singles map[string]bool
+}
+
+// addOrigin records the growth of keys with one origin. Those that were in a group of the old limit stay in a group.
+func (t *growthTrace) addOrigin(o rules.Origin) {
+	a := t.adoption
+	if o.OldLimit == nil {
+		t.add(o, o.Keys, a.grewFromNothing())
+		return
+	}
+	share := o.Limit.StandingShare(a.Region, a.Shares)
+	was := o.OldLimit.StandingShare(a.Region, a.prev.shares)
+	old := a.history.ofLimit(o.OldRule, o.OldLimit)
+	t.add(o, o.Keys, a.grew(share, was, old.of(string(o.Keys))))
+	for _, group := range old.Groups {
+		if keys, overlaps := group.Keys.Within(o.Keys); overlaps && keys != o.Keys {
+			t.add(o, keys, a.grew(share, was, group.Growth))
+		}
+	}
+}
+
+// add records the growth of some or all keys of an origin.
+func (t *growthTrace) add(o rules.Origin, keys rules.KeyGroup, g growth) {
+	lg := t.limits[o.Limit]
+	isOneKey := !strings.Contains(string(keys), "*")
+	switch {
+	case keys == o.Keys && !o.Partial:
+		lg.Rest = lg.Rest.or(g)
+	case isOneKey && (len(t.singles) < maxSingle || t.singles[string(keys)]):
+		t.singles[string(keys)] = true
+	default:
+		lg.Groups = append(lg.Groups, groupGrowth{keys, g})
+	}
+	t.limits[o.Limit] = lg
+}
+
+// singleGrowth returns how the shares of single keys may last have grown, if that differs from what h says of their
+// rules. It leaves out keys whose shares have refilled since. keys had rules of their own.
+func (a *Adoption) singleGrowth(keys map[string]bool, h *history) map[string]growth {
+	for id := range a.history.Single {
+		keys[rules.EntriesOf(quota.Key(id))] = true
+	}
+	for _, r := range slices.Concat(a.prev.set.Single(), a.Set.Single()) {
+		keys[r.Only] = true
+	}
+	single := make(map[string]growth)
+	resets := a.formerResets()
+	for entries := range keys {
+		r := a.Set.OnlyFor(entries)
+		for i := 0; r != nil && i < len(r.Limits); i++ {
+			l := &r.Limits[i]
+			rest := h.ofLimit(r, l).of(entries)
+			for id, name := range namesOf(r, i, resets[entries]) {
+				g := a.growthOfKey(name, l)
+				if rest != g && max(g.At, rest.At)+a.refilling(l) > a.since {
+					single[id] = g
+				}
+			}
+		}
+	}
+	return single
+}
+
+// growthOfKey returns how the standing share of one key may last have grown, this configuration included.
+func (a *Adoption) growthOfKey(key quota.Key, l *rules.Limit) growth {
+	was, grown, counted := a.before(key)
+	if !counted {
+		return a.grewFromNothing()
+	}
+	return a.grew(l.StandingShare(a.Region, a.Shares), was, grown)
+}
