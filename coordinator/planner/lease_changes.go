@@ -72,7 +72,10 @@ func (c leaseChanges) excessCut(a *allocation, short shortage) (to part, worth b
 func (c leaseChanges) keeps(a *allocation, to part) part {
 	if !a.active() {
 		to = to.min(part{a.goal[rate], max(a.goal[burst], partOf(a.share)[burst])})
-		to[burst] = max(to[burst], min(a.cur()[burst], c.policy.idleBurst()))
+		// The goals do not count idle bursts, so those of many regions can take the room that a new share needs.
+		if idle := min(a.cur()[burst], c.policy.idleBurst()); idle > to[burst] && !c.overcommitted()[burst] {
+			to[burst] = idle
+		}
 	}
 	if a.mustStayAwake() {
 		to = to.max(partOf(a.share.Min(a.lease())))
