@@ -180,7 +180,7 @@ func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
 // divide sets the fair parts and the goals.
 func (p *slotPlan) divide() {
 	left := p.leftInReach()[burst]
-	overrun := slices.ContainsFunc(p.all, func(s *slots) bool { return s.overrun })
+	overrun := p.isOverrun(left)
 	if !overrun {
 		p.divideFreeSlots(left)
 	}
@@ -195,6 +195,16 @@ func (p *slotPlan) divide() {
 	})
 	p.addSurplus(burst, left)
 	p.limitSlots(left)
+}
+
+// isOverrun reports whether regions ask for more than the slots in reach. Denials do not show that while a fifth of the
+// slots is free. They come from slots that lie in the wrong region, and fair parts would keep them there.
+func (p *slotPlan) isOverrun(total int64) bool {
+	free := total
+	for _, s := range p.near {
+		free -= max(s.inUse, s.floor()[burst])
+	}
+	return slices.ContainsFunc(p.all, func(s *slots) bool { return s.overrun && free < total/5+s.largestCost })
 }
 
 // divideFreeSlots gives free slots first to regions that have too few for a request now, and then to all,
