@@ -24,8 +24,9 @@ type Ledger struct {
 	blocks   Blocks
 	books    *budget.Books // nil before quota.BudgetVersion
 
-	rollout    bool     // regions were offered a configuration, or have adopted one, and resplit has not followed yet
-	lackedRoom *Account // had no room for a new configuration, see Offer.fits
+	rollout bool // regions were offered a configuration, or have adopted one, and resplit has not followed yet
+	// obstacles has, by region, why its last offer did not fit. It is no part of the replicated state.
+	obstacles map[string]obstacle
 }
 
 // New returns the state before the first entry: no cluster, no regions, no rules.

@@ -80,16 +80,17 @@ func (op Offer) fits(l *Ledger, r *Region) bool {
 		return !then.Orphaned() && (growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0)
 	}
 	// The same offer comes again every second, and most often the same account lacks room still.
-	if a := l.lackedRoom; a != nil && (l.Account(a.Key) == a || l.accounts.unseen[a.unseen] == a) && lacksRoom(a) {
+	last := l.obstacles[r.Name]
+	if a := last.account(&l.accounts); a != nil && last.version == op.Version && lacksRoom(a) {
 		return false
 	}
 	for a := range l.accounts.all {
 		if lacksRoom(a) {
-			l.lackedRoom = a
+			l.noteObstacle(op, a)
 			return false
 		}
 	}
-	l.lackedRoom = nil
+	delete(l.obstacles, r.Name)
 	return true
 }
 
@@ -149,7 +150,8 @@ func (ro *roster) leavesRoom(next *Config) error {
 	if len(away) == 0 {
 		return fmt.Errorf("%w: each of them needs a part of some limit that another one has. Change the weights of one rule after the other", ErrCircle)
 	}
-	return fmt.Errorf("%w: the others need a part of some limit that %s keeps. Wait until it is back, or remove it first with quoratectl regions rm %s --force",
+	return fmt.Errorf("%w: the others need a part of some limit that %s keeps. "+
+		"Wait until it is back, or stop all its agents and remove it with quoratectl regions rm %s --force",
 		ErrAway, strings.Join(away, " or "), away[0])
 }
 

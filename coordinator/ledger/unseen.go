@@ -143,6 +143,9 @@ func (t *accountTable) keepUnseen(k quota.Key, clock quota.Micros) {
 			doubt(u, clock)
 		}
 		t.unseen[id] = u
+	case keepsSampleKeys(t.version) && s.Only == "" && t.splits.of(u.Key).limitID() == id:
+		// k may come from a removed wildcard, whose limit and shares must not count for the other keys.
+		return
 	default:
 		t.uncount(u)
 		u.Key = k
@@ -169,3 +172,6 @@ func (t *accountTable) hadOwn(k quota.Key) bool {
 	_, all := t.splits.branch(k, nil)
 	return slices.ContainsFunc(all, func(e counted) bool { return e.rule != nil && e.rule.Only != "" })
 }
+
+// keepsSampleKeys reports whether an account of unseen keys keeps its key for as long as its limit counts that.
+func keepsSampleKeys(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
