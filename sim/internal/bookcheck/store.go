@@ -112,6 +112,8 @@ func (s *Store) Took(asks []budget.Ask, verdicts []budget.Verdict, admitted bool
 			if own.IsLocalFirstBudget() {
 				s.checkLocalFirst(ch, a, &verdicts[i])
 			}
+		} else {
+			l.expire(ch, a.Expires)
 		}
 		if ch.checked > 0 && l.last == 0 {
 			s.c.Violate("Bound", "%s admits %v of %s without a table", s.region, ch.net, a.Key)
@@ -137,6 +139,16 @@ func (s *Store) limitSince(h *history, tableAt int) quota.Tokens {
 		return h.numbers[len(h.numbers)-1].tokens
 	}
 	return h.highest(s.region, tableAt)
+}
+
+// expire is told a charge by an algorithm that the books no longer have. If that has a window, the store forgets the
+// key's unreported usage of earlier windows, so the books' algorithm cannot count it until it is reported.
+func (l *line) expire(next *charge, window quota.Micros) {
+	for _, ch := range l.open {
+		if window > 0 && ch.key == next.key && next.clock-ch.clock >= window {
+			ch.checked = 0
+		}
+	}
 }
 
 // noteTolerance says why a charge is not held to the limit of the books, if it is not.

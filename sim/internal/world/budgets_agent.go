@@ -3,6 +3,7 @@ package world
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -232,7 +233,7 @@ func (r *rounds) send(round *agentloop.Round) {
 	skipped := w.budgets.skipped
 	w.send(region, nodeName, func() {
 		req := *round.Request
-		req.Wall += w.budgets.skipped - skipped // no message is on its way for that long
+		postdate(&req, w.budgets.skipped-skipped)
 		r.a.region.lines.noteReport(l, &req)
 		l.book(region, incarnation, &req, func(resp *budget.Response, err error) {
 			w.send(nodeName, region, func() { r.end(round, resp, err) })
@@ -305,4 +306,14 @@ func (r *rounds) poll() {
 		})
 	})
 	r.after(budget.PollFor+quota.MicrosOf(w.plan.Timing.Answer), func() { done(0, 0) })
+}
+
+// postdate makes a request as if it had been sent after the time that was skipped on its way. No message is on its way
+// for days.
+func postdate(req *budget.Request, skipped quota.Micros) {
+	req.Wall += skipped
+	req.Copies = slices.Clone(req.Copies)
+	for i := range req.Copies {
+		req.Copies[i].Age += skipped
+	}
 }
