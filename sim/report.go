@@ -71,7 +71,8 @@ func (k KeyReport) Utilization() float64 {
 func (r Report) Broken() bool { return len(r.Violations) > 0 }
 
 // Violation is a promise that was broken. Promise is an invariant of package
-// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Anew, Denials, Liveness, Booked, Paid,
+// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Rollout, Bystander, Anew,
+// Denials, Liveness, Booked, Paid,
 // Innocent, Time or Exact, see Run.
 type Violation struct {
 	Promise string       `json:"promise"`

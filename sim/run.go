@@ -23,6 +23,8 @@ import (
 //	          from a bucket that is not above zero, and they are charged down to that debt.
 //	Edit      When the leader thinks that a region has adopted rules, no agent that it knows
 //	          there decides by older ones.
+//	Rollout   Without faults, an edit is in effect within ten seconds and one sliding window, however busy the keys.
+//	Bystander Without faults, edits of other limits deny nobody who stays within their region's standing share.
 //	Anew      From cluster version 7, a rate that comes back or gets another enforcement has other keys.
 //	          After any other edit it has the same.
 //	Kept      When a token bucket that each region has whole gets another limit, no repaid debt returns, no open one

@@ -16,7 +16,7 @@ func TestHalfOfALimitIsServedInRandomWorlds(t *testing.T) {
 	}
 	for _, faults := range []bool{false, true} {
 		plans := with(draw.Switches{
-			draw.HalfLoad: true, draw.Calm: !faults,
+			draw.HalfLoad: true, draw.Calm: !faults, draw.RoutineEdits: false,
 			draw.NewUsers: false, draw.Long: false, draw.Budgets: false, draw.Company: false,
 		})
 		s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: seeds, Plan: plans})

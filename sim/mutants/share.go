@@ -122,6 +122,23 @@ var shareMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/planner", "TestRoomIsMadeThoughNobodyHasMuchTooMuch"},
 	}, {
+		Name:   "idle-bursts-block-a-new-region",
+		Breaks: "Idle regions keep a little burst of a busy key, so that its pool never has room for a new region.",
+		Edits: []Edit{{
+			File: "coordinator/planner/lease_changes.go",
+			Old:  "idle > to[burst] && !c.overcommitted()[burst]",
+			New:  "idle > to[burst]",
+		}},
+		Test: Test{"sim/internal/world", "TestAChangeThatNeedsRoomFinishes"},
+	}, {
+		Name:   "removed-override-empties-bystanders",
+		Breaks: "When an override is removed, the standing shares of all keys of the general rule start empty.",
+		Edits: []Edit{{
+			File: "regional/lease/history.go",
+			Old:  "boundGroups(h.Groups, maxGroups)",
+			New:  "boundGroups(h.Groups, 0)",
+		}},
+	}, {
 		Name:   "tokens-kept-for-later",
 		Breaks: "Of a small limit, a region keeps tokens for requests that may come, although another region has a request now.",
 		Edits: []Edit{{

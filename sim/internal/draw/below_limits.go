@@ -17,7 +17,7 @@ import (
 var (
 	// NewUsers each come once, and spend a small limit in a row. The coordinator is near, so none may be denied.
 	NewUsers = add(Feature{
-		Name: "new users", OneIn: 2, Needs: all(Calm),
+		Name: "new users", OneIn: 2, Needs: all(Calm), Not: all(RoutineEdits),
 		Rate: func(rate *Rate, r *rand.Rand) {
 			rate.Unit = OneOf(r, "second", "second", "minute")
 			rate.Requests = 2 + r.IntN(19)
@@ -28,7 +28,7 @@ var (
 	})
 	// HalfLoad asks for half of each limit: from the start in a calm world, and otherwise after the healing.
 	HalfLoad = add(Feature{
-		Name: "customers at half of their limits", Not: all(NewUsers, Long),
+		Name: "customers at half of their limits", Not: all(NewUsers, Long, RoutineEdits),
 		When: func(w *World) bool { return w.Has(Calm) || w.source("half").IntN(16) == 0 },
 		Rate: func(rate *Rate, _ *rand.Rand) {
 			if rate.Algorithm == slidingWindow { // no other region can use the standing share of a sliding window

@@ -12,7 +12,9 @@ var (
 	// OlderVersion begins with an older cluster version, and upgrades at some time.
 	OlderVersion = add(Feature{Name: "an older cluster version that is upgraded", OneIn: 10})
 	TwoAgents    = add(Feature{Name: "two agents in each region", OneIn: 2})
-	// JoiningRegion begins with one region, which then has all of a limit.
+	// ManyRegions has 6 to 16 regions, where other worlds have 2 to 4.
+	ManyRegions = add(Feature{Name: "many regions", OneIn: 10, Not: all(Long)})
+	// JoiningRegion begins with one region, which then has all of a limit, unless the world has many.
 	JoiningRegion = add(Feature{
 		Name: "a region that joins", OneIn: 16, Not: all(Calm),
 		Rate: func(rate *Rate, _ *rand.Rand) { rate.Standing = byDefault },

@@ -8,7 +8,18 @@ import (
 )
 
 // Calm worlds have no faults, so that nearly every denial below a limit is a bug.
-var Calm = add(Feature{Name: "no faults", OneIn: 10, Not: all(Long)})
+var Calm = add(Feature{
+	Name: "no faults", Not: all(Long),
+	When: func(w *World) bool { return w.source("has no faults").IntN(oneInCalm(w)) == 0 },
+})
+
+// oneInCalm makes calm worlds more frequent among those with many regions, where edits have the most to wait for.
+func oneInCalm(w *World) int {
+	if w.Has(ManyRegions) {
+		return 3
+	}
+	return 7
+}
 
 // SoundStores worlds have no fault that can lose a charge, so that each request must be on an invoice.
 var SoundStores = add(Feature{

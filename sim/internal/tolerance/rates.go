@@ -221,6 +221,8 @@ const (
 	ReconnectTakes = 30 * quota.Second
 	// RecallTakes is how long connected regions may keep more than a lowered limit, and a sliding window longer.
 	RecallTakes = 60 * quota.Second
+	// RolloutTakes is how long an edit may take without faults, besides the wait for the slots of a sliding window.
+	RolloutTakes = 10 * quota.Second
 
 	// One in so many tokens may be wrongly denied: at half of a limit, and at up to three quarters of it.
 	DeniedAtHalf, DeniedBelowLimit = 20, 5

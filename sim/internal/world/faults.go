@@ -38,7 +38,7 @@ func faultsOfVersion(v quota.ClusterVersion) tolerance.Fault {
 	switch {
 	case v < quota.EnforcementVersion:
 		return tolerance.OldVersion | tolerance.UndatedVersion
-	case v < quota.NewestVersion:
+	case v < quota.FleetVersion:
 		return tolerance.OldVersion
 	}
 	return 0

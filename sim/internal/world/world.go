@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/fsm"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -111,6 +112,9 @@ func newWorld(p Plan, seed uint64) (*World, error) {
 	}
 	if p.Features == nil && (p.Explore || p.Company) {
 		p.Features = draw.Activities(p, seed)
+	}
+	if slices.Contains(p.Features, draw.RoutineEdits.Name) {
+		p.Rules = draw.FirstTeams(seed).Replace(p.Rules)
 	}
 	if p.Company {
 		p.Rules = withTariff(p.Rules, firstTariff(&p, seed))

@@ -1,0 +1,105 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/ledgercheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+var _ = activity(draw.RoutineEdits, func(w *World) {
+	teams := draw.FirstTeams(w.seed)
+	w.keepPartnerBusy(teams.Busy)
+	w.often(draw.OneOf[quota.Micros](w.rand, 1, 4, 8)*quota.Second, func() { w.editRoutinely(&teams) })
+	w.watchRollouts(0)
+})
+
+// keepPartnerBusy sends steady requests for one key, from one region or from several.
+func (w *World) keepPartnerBusy(limit draw.Rate) {
+	perSecond := draw.OneOf[quota.Micros](w.rand, 40, 40, 90, 150)
+	if limit.Unit == "minute" {
+		perSecond /= 40
+	}
+	regions := w.regions[:draw.OneOf(w.rand, 1, 1+w.rand.IntN(len(w.regions)))]
+	req := requestFor(draw.EditedDomain, 1, rules.Entry{Key: limit.Key, Value: "busy"})
+	w.often(quota.Second/perSecond, func() {
+		draw.OneOf(w.rand, regions...).anyAgent(w.rand).decide(req, func(enforce.Decision, bool) {})
+	})
+}
+
+func requestFor(domain string, hits int64, entries ...rules.Entry) enforce.Request {
+	return enforce.Request{Domain: domain, Hits: uint32(hits), Descriptors: []enforce.Descriptor{{Entries: entries}}}
+}
+
+// editRoutinely changes the teams' rules, or a region's weight.
+func (w *World) editRoutinely(teams *draw.Teams) {
+	now := w.truth.Current()
+	var op ledger.Op
+	if w.rand.IntN(6) == 0 {
+		op = ledger.AddRegion{Region: draw.OneOf(w.rand, now.Shares...).Region, Weight: int64(1 + w.rand.IntN(4))}
+	} else {
+		teams.Edit(w.rand)
+		op = ledger.SetRules{Sources: teams.Replace(now.Sources), IfVersion: new(now.RulesVersion)}
+	}
+	w.propose(op, func() { w.count("routine edits") })
+}
+
+// watchRollouts gives each configuration after the version seen a deadline.
+func (w *World) watchRollouts(seen uint64) {
+	config := w.truth.Current()
+	if config.Version > seen {
+		w.awaitRollout(config.Version, w.loop.Now())
+	}
+	w.loop.After(quota.Second, func() { w.watchRollouts(config.Version) })
+}
+
+// awaitRollout checks that a configuration takes effect in time: all regions have it or a later one, and have given
+// back what exceeds a lowered limit.
+func (w *World) awaitRollout(version uint64, began quota.Micros) {
+	obstacle := w.obstacleTo(version)
+	switch took := w.loop.Now() - began; {
+	case obstacle == "":
+		w.count("rollouts that finished in time")
+	case took >= tolerance.RolloutTakes+w.waitForSlots():
+		w.violate("Rollout", "after %v, configuration %d waits for %s", took.Duration(), version, obstacle)
+	default:
+		w.loop.After(quota.Second/4, func() { w.awaitRollout(version, began) })
+	}
+}
+
+// obstacleTo names a region or a key that keeps a configuration from being in effect, if there is one.
+func (w *World) obstacleTo(version uint64) string {
+	for _, r := range w.truth.Regions() {
+		if r.Confirmed < version {
+			return r.Name
+		}
+	}
+	var overdrawn []quota.Key
+	w.truth.Accounts(func(a *ledger.Account) bool {
+		if !a.InFixedWindow() && a.Limit().Window == 0 && ledgercheck.IsNegative(a.Pool()) {
+			overdrawn = append(overdrawn, a.Key)
+		}
+		return true
+	})
+	if len(overdrawn) == 0 {
+		return ""
+	}
+	return string(slices.Min(overdrawn))
+}
+
+// waitForSlots returns the longest sliding window whose slots must be free before a standing share can grow.
+func (w *World) waitForSlots() (longest quota.Micros) {
+	for _, r := range w.truth.Current().Rules().Rules() {
+		for i := range r.Limits {
+			if window := r.Limits[i].Window; window < 3600*quota.Second {
+				longest = max(longest, window)
+			}
+		}
+	}
+	return longest
+}
