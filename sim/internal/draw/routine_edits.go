@@ -15,7 +15,7 @@ import (
 var RoutineEdits = add(Feature{
 	Name: "routine edits beside bystanders", OneIn: 2, Needs: all(Calm), Not: all(OlderVersion),
 	Plan: func(w *World, r *rand.Rand) {
-		if len(w.Regions) > 2 && r.IntN(3) > 0 {
+		if len(w.Regions) > 2 {
 			at := w.Start + quota.Micros(3+r.IntN(15))*quota.Second
 			w.Events = append(w.Events, plan.Event{At: at, Kind: plan.Join, Region: w.Regions[len(w.Regions)-1].Name})
 		}
@@ -28,10 +28,10 @@ const (
 	QuietDomain  = "quiet"
 )
 
-// Teams is the rules of two domains. Both have a general limit for each tenant's users, which no edit changes.
-// EditedDomain also has exceptions from that limit, which come and go, and the limit of a busy partner.
+// Teams is the rules of two domains. Both have a general limit for each tenant's users, which no edit changes, and
+// the limit of a busy partner. EditedDomain also has exceptions from the general limit, which come and go.
 type Teams struct {
-	// Busy is the limit of the key "partner".
+	// Busy is the limit of the partner in EditedDomain.
 	Busy Rate
 	// algorithm is that of the general limits and the exceptions.
 	algorithm string
@@ -93,7 +93,8 @@ func (t Teams) Replace(sources []quota.Source) []quota.Source {
 		}
 	}
 	sources = withDomain(sources, EditedDomain, edited...)
-	return withDomain(sources, QuietDomain, "{key: tenant, descriptors: ["+everybody+"]}")
+	const partner = "{key: partner, rate_limit: {unit: second, requests_per_unit: 100}}"
+	return withDomain(sources, QuietDomain, partner, "{key: tenant, descriptors: ["+everybody+"]}")
 }
 
 // limit returns a limit whose requests wait for no lease, so that the pool cannot hide an empty standing share.

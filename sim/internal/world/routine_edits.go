@@ -15,6 +15,7 @@ import (
 var _ = activity(draw.RoutineEdits, func(w *World) {
 	teams := draw.FirstTeams(w.seed)
 	w.keepPartnerBusy(teams.Busy)
+	w.pollAsPartner()
 	w.often(draw.OneOf[quota.Micros](w.rand, 1, 4, 8)*quota.Second, func() { w.editRoutinely(&teams) })
 	w.watchRollouts(0)
 })
@@ -30,6 +31,17 @@ func (w *World) keepPartnerBusy(limit draw.Rate) {
 	w.often(quota.Second/perSecond, func() {
 		draw.OneOf(w.rand, regions...).anyAgent(w.rand).decide(req, func(enforce.Decision, bool) {})
 	})
+}
+
+// pollAsPartner uses 40 % of a limit in one region, at an even pace. The other regions lend their shares, and no
+// request waits for their last tokens.
+func (w *World) pollAsPartner() {
+	if w.loop.Now() >= w.faultsEnd() {
+		return
+	}
+	req := requestFor(draw.QuietDomain, 1, rules.Entry{Key: "partner", Value: "steady"})
+	w.regions[0].agents[0].decide(req, func(enforce.Decision, bool) {})
+	w.loop.After(quota.Second/40, w.pollAsPartner)
 }
 
 func requestFor(domain string, hits int64, entries ...rules.Entry) enforce.Request {
