@@ -29,6 +29,8 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 
 // ownNeeds has what single mutants need besides, by the names that a sweep prints.
 var ownNeeds = map[string][]string{
+	"removed-override-empties-bystanders": {"routine edits beside bystanders"},
+
 	"credit-beside-a-growing-share":   {"edits of rules and weights"},
 	"refund-on-expiry":                {"partitions"},
 	"demand-by-consumption":           {"steady demand after the healing"},
