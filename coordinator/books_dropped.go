@@ -24,7 +24,7 @@ func (t *term) noteDropped(ctx context.Context, req quota.SyncRequest) {
 	var isNews bool
 	t.with(func(_ quota.Micros, l *ledger.Ledger) {
 		isOwn := (req.Cluster == "" || req.Cluster == l.Cluster()) && l.Region(req.Region) != nil
-		isNews = isOwn && l.Version() >= quota.ResilienceVersion && !slices.ContainsFunc(l.Books().Absences(), covers)
+		isNews = isOwn && recordsDroppedCharges(l.Version()) && !slices.ContainsFunc(l.Books().Absences(), covers)
 	})
 	if !isNews {
 		return

@@ -65,7 +65,7 @@ func (t *term) sendEvents(ctx context.Context) {
 func (t *term) markDelivered(ctx context.Context, upTo uint64, done []budget.Span) error {
 	p := budget.Posting{Delivered: upTo}
 	t.with(func(_ quota.Micros, l *ledger.Ledger) {
-		if l.Version() >= quota.InvoiceVersion {
+		if recordsEachDelivery(l.Version()) {
 			p.Done = done
 		}
 	})

@@ -322,7 +322,7 @@ func (c Config) foundingWith(message string) []ledger.Op {
 	}}
 	if len(b.Rules) > 0 {
 		op := ledger.SetRules{Sources: b.Sources(), Origin: c.origin(message, "all rules")}
-		if c.foundingVersion() >= quota.EnforcementVersion {
+		if restoresGenerations(c.foundingVersion()) {
 			op.Restored = b.RestoredGenerations(after.Config)
 		}
 		ops = append(ops, op)
@@ -336,7 +336,7 @@ func (c Config) foundingWith(message string) []ledger.Op {
 // foundingText says with what this node would begin a new cluster. Nodes compare it, and those that know only the
 // first version do not name it.
 func (c Config) foundingText() string {
-	if v := c.foundingVersion(); v > quota.FirstVersion {
+	if v := c.foundingVersion(); isNamedAtFounding(v) {
 		return fmt.Sprintf("%s at --cluster-version %d", c.foundingContent(), v)
 	}
 	return c.foundingContent()

@@ -15,7 +15,6 @@ import (
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
 )
 
@@ -51,7 +50,7 @@ func (t *term) restoreAccounts(ctx context.Context) error {
 	progress := rate.Sometimes{Interval: 5 * time.Second}
 	for part := range b.Postings() {
 		progress.Do(func() { n.log.Info("restoring the accounts of the backup", "done", done, "of", len(b.Accounts)) })
-		if done == 0 && b.Version == quota.CustomerVersion {
+		if done == 0 && recordsRestoreAsAbsence(b.Version) {
 			part.Absences = slices.Concat(part.Absences, budget.Restoration(b.BookedAt, rpc.UnixTime()))
 		}
 		done += len(part.Accounts)

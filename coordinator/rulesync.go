@@ -173,7 +173,7 @@ func (r *ruleSync) readSource(inForce []quota.Source) ([]quota.Source, error) {
 // again when other rules are in force: a node that starts may not know yet that they are the stored ones.
 func (r *ruleSync) parse(sources []quota.Source, inForce *ledger.Config) {
 	digest, dialect := digestOf(sources), r.node.cfg.Dialect
-	if servers, remote := r.source.(ruleServers); remote && dialect == "" && r.version >= quota.DialectVersion {
+	if servers, remote := r.source.(ruleServers); remote && dialect == "" && hasDialects(r.version) {
 		dialect = servers.Dialect()
 	}
 	if digest == r.digest && dialect == r.dialect && (r.invalid == nil || inForce.RulesVersion == r.against) {

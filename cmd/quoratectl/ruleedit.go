@@ -50,7 +50,7 @@ func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, ol
 	return ruleEdit{
 		version: current.GetRulesVersion(), sources: sources, budgets: current.GetBudgets(),
 		changes: rules.DiffAt(old, new, cluster), gone: rules.NewEdit(old, new, cluster).Gone(), lowered: lowered(old, new),
-		mayStrand: cluster >= quota.InvoiceVersion && !rules.KeepsClasses(old, new),
+		mayStrand: refusesStranding(cluster) && !rules.KeepsClasses(old, new),
 		shortages: rulesview.Shortages(old, new),
 	}
 }

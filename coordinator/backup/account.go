@@ -108,7 +108,7 @@ const partBytes = 1 << 20
 func (b *Backup) Postings() iter.Seq[budget.Posting] {
 	return func(yield func(budget.Posting) bool) {
 		part, size := budget.Posting{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences}, 0
-		part.Restored = b.Version >= quota.InvoiceVersion
+		part.Restored = marksRestoredPeriods(b.Version)
 		part.Gaps = b.Gaps
 		for _, from := range slices.Sorted(maps.Keys(b.Renamed)) {
 			part.Moves = append(part.Moves, rules.Move{From: from, To: b.Renamed[from]})

@@ -56,7 +56,7 @@ func (b *Backup) Blockings() (parts [][]ledger.Op) {
 
 // checkBlocks returns why a new cluster would not get all blocks.
 func (b *Backup) checkBlocks() error {
-	if len(b.Blocks) > 0 && b.Version < quota.CustomerVersion {
+	if len(b.Blocks) > 0 && !hasBlocks(b.Version) {
 		return fmt.Errorf(`its blocks need cluster version %d. Correct "cluster_version", or use another copy`, quota.CustomerVersion)
 	}
 	var blocks ledger.Blocks

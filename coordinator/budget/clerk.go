@@ -171,7 +171,7 @@ func (c *Clerk) Prepare(now quota.Micros, asks []Ask) {
 	for i := range asks {
 		a := &asks[i]
 		a.Ticket = c.ticketFor(now, a)
-		a.MayLog = a.isPlainCheck() && c.cfg.Version() >= quota.FleetVersion
+		a.MayLog = a.isPlainCheck() && hasChargeLog(c.cfg.Version())
 		a.Aside = c.unackedUsage.unbooked(now, a)
 		if c.inFallback(All) {
 			a.Aside = add(a.Aside, c.outage.lines.lines[ShardOf(a.Key)].unbooked(now, a))

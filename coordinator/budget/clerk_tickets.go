@@ -81,7 +81,7 @@ func (c *Clerk) issueTicket(now quota.Micros, shard int, entries []Entry) Ticket
 
 // usesTickets reports whether both the store and the cluster's version have tickets.
 func (c *Clerk) usesTickets() bool {
-	return c.ticketStore != nil && c.cfg.Version() >= quota.FleetVersion
+	return c.ticketStore != nil && hasTickets(c.cfg.Version())
 }
 
 // ticketFor returns the ticket of an ask, which is zero unless it is a reservation or a refund. Reservations need one

@@ -57,5 +57,5 @@ func getsChecksum(b ledger.Batch, cluster quota.ClusterVersion) bool {
 			cluster = max(cluster, op.Version)
 		}
 	}
-	return cluster >= quota.EnforcementVersion
+	return hasChecksums(cluster)
 }

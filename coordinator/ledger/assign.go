@@ -64,7 +64,7 @@ func (op Assign) check(l *Ledger, r *Region, a *Account, opened bool) error {
 // wakesLentShare reports whether a release would wake a share that others may still have. A region that has not heard
 // of a lower limit wakes with its part of the old one, which is more than the pool counts: see usable.
 func (l *Ledger) wakesLentShare(a *Account, r *Region) bool {
-	if l.Version() < quota.EnforcementVersion || !a.Sleeps() || !a.Overdrawn() {
+	if !guardsLentShares(l.Version()) || !a.Sleeps() || !a.Overdrawn() {
 		return false
 	}
 	oldShare, _ := a.split.counts.usable(r, a.split.Limit.Capacity, l.limits, l.version)

@@ -37,7 +37,7 @@ func (op Upgrade) apply(l *Ledger) error {
 		return ErrInvalid
 	}
 	if l.raise(op.Version) {
-		if op.Version >= quota.BudgetVersion {
+		if announcesUpgrade(op.Version) {
 			// Regions learn of budgets and of later versions with a configuration.
 			l.reconfigure(l.next(func(next *Config) {
 				if next.RulesVersion > 1 { // an edit may have removed a rate

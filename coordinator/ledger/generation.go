@@ -8,9 +8,6 @@ import (
 // From quota.EnforcementVersion on, a rate that was removed and comes back has a new generation, and so other keys. To
 // the ledger and the regions it is a new rate. Its old accounts stay orphans until their leases are given back.
 
-// hasGenerations reports whether rates get generations.
-func hasGenerations(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
-
 func (l *Ledger) hasGenerations() bool { return hasGenerations(l.Version()) }
 
 // generations returns those of the rules that the operation sets.

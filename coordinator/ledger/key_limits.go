@@ -138,7 +138,7 @@ func (op SetLimits) after(before []KeyLimit, cluster quota.ClusterVersion) ([]Ke
 		if _, err := rules.DecodeKey(k.Key); err != nil || k.Requests < 0 || k.Requests > quota.MaxWhole || k.Per < 0 {
 			return nil, ErrInvalid
 		}
-		if k.IsOwnRate() && cluster < quota.InvoiceVersion {
+		if k.IsOwnRate() && !hasCustomRates(cluster) {
 			return nil, fmt.Errorf("%w: an own rate needs cluster version %d", ErrNeedsUpgrade, quota.InvoiceVersion)
 		}
 		limits = append(limits, k)

@@ -168,7 +168,7 @@ func (l *Ledger) raise(to quota.ClusterVersion) bool {
 
 // followBooks tells the books what an operation may have changed, and opens them when the cluster gets budgets.
 func (l *Ledger) followBooks() {
-	if l.Version() < quota.BudgetVersion {
+	if !hasBudgets(l.Version()) {
 		return
 	}
 	if l.books == nil {

@@ -98,7 +98,7 @@ func (op RemoveRegion) apply(l *Ledger) error {
 		return err
 	}
 	if !l.Leaves(r) {
-		r.Lingers = l.Version() >= quota.InvoiceVersion
+		r.Lingers = keepsRemovedRegions(l.Version())
 		l.reconfigure(l.next(reweigh(r.Name, -1)))
 		l.record(Edit{Origin: op.Origin})
 	}
@@ -153,7 +153,7 @@ func (l *Ledger) Leaves(r *Region) bool {
 
 // forget deletes a region without a session, and what it has kept of fixed windows.
 func (l *Ledger) forget(r *Region) {
-	if byForce := !r.Lingers; byForce && l.Version() >= quota.FailoverVersion {
+	if byForce := !r.Lingers; byForce && billsReturningRegions(l.Version()) {
 		l.books.AwaitReturn(r.Name)
 	}
 	l.accounts.endLeases(r.Name, "", true, l.now())

@@ -270,7 +270,7 @@ func (t counts) usable(
 			now := old.limit.Limit
 			now.Capacity = now.Capacity.In(per).Min(limit)
 			part := old.config.standingShare(&now, r.Name)
-			if cluster >= quota.ResilienceVersion {
+			if capsAtOldShare(cluster) {
 				part = part.Min(c) // shares are whole tokens, so a smaller burst can round to a higher rate
 			}
 			c = part

@@ -111,7 +111,7 @@ func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 	}
 	for rule, i := range t.splits.roster.current().singleLimits {
 		k := rule.Sample(i)
-		if t.version >= quota.FailoverVersion && rules.ResetOf(k) > 0 {
+		if keepsUsageBeforeReset(t.version) && rules.ResetOf(k) > 0 {
 			t.keepReset(k, clock)
 			k = rules.Renamed(k, 0)
 		}

@@ -156,7 +156,7 @@ func (a *Account) adoptWindow(e splitChange, shared quota.Tokens) {
 	for i := range m.Most {
 		m.Most[i].Limit = max(m.Most[i].Limit, next.Limit.Burst)
 	}
-	if e.version >= quota.FailoverVersion {
+	if countsExcessInWindows(e.version) {
 		a.countExcess(next)
 	}
 	a.setSplit(next)

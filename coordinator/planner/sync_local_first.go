@@ -46,7 +46,7 @@ func (t *Term) countUse(now quota.Micros, r *region, req quota.SyncRequest) {
 
 // answerUse returns the answer to the report of a sync, and what the agent needs for the next one.
 func (t *Term) answerUse(now quota.Micros, l *ledger.Ledger, r *region, req quota.SyncRequest) *quota.UseAnswer {
-	if l.Version() < quota.EnforcementVersion {
+	if !hasLocalFirstRates(l.Version()) {
 		return nil
 	}
 	var answer quota.UseAnswer

@@ -185,10 +185,10 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	if e.ifVersion != nil && *e.ifVersion != old.RulesVersion {
 		return nil, old, a.toStatus(fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ledger.ErrVersion, old.RulesVersion, *e.ifVersion))
 	}
-	if cluster < quota.BudgetVersion || !resp.GetChanged() {
+	if !hasBudgets(cluster) || !resp.GetChanged() {
 		return resp, old, nil
 	}
-	if cluster >= quota.EnforcementVersion {
+	if hasGenerations(cluster) {
 		names := next.BegunAnew(old.Rules())
 		resp.RatesBegunAnew = names[:min(len(names), shownRates)]
 	}
@@ -196,7 +196,7 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	resp.LostKeys += effect.Lost
 	resp.ChangedKeys += effect.Changed
 	resp.Stranded = effect.Stranded
-	if err == nil && !e.mayStrand && cluster >= quota.InvoiceVersion {
+	if err == nil && !e.mayStrand && refusesStranding(cluster) {
 		err = effect.Refusal()
 	}
 	return resp, old, a.toStatus(err)

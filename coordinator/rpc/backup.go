@@ -10,7 +10,6 @@ import (
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -116,7 +115,7 @@ func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, e
 	var inSteps bool
 	err = s.node.Read(ctx, func(v View) {
 		rulesVersion = v.Ledger.Current().RulesVersion
-		inSteps = v.Ledger.Version() >= quota.InvoiceVersion && s.cfg.Books != nil
+		inSteps = backsUpByShard(v.Ledger.Version()) && s.cfg.Books != nil
 	})
 	var accounts []budget.Account
 	for shard := 0; err == nil && inSteps && shard < budget.Shards; shard++ {
@@ -139,14 +138,14 @@ func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, e
 		if !inSteps {
 			b.Accounts = appendAccounts(nil, books.Accounts())
 		}
-		if b.Version >= quota.CustomerVersion {
+		if backsUpPeriods(b.Version) {
 			b.Windows = books.Windows()
 			b.Absences = books.Absences()
 		}
-		if b.Version >= quota.FailoverVersion {
+		if backsUpRenames(b.Version) {
 			b.Renamed = renamed(books)
 		}
-		if b.Version >= quota.ResilienceVersion {
+		if backsUpRestores(b.Version) {
 			b.Gaps = books.Gaps()
 		}
 	})

@@ -11,7 +11,7 @@ import (
 // extendOnly keeps an edit from shortening blocks or replacing their reasons, and warns of those that keep another end
 // than it asks for. Before quota.FailoverVersion the ledger replaces a block as a whole, so these keys are left out.
 func (e *blocksEdit) extendOnly() {
-	e.op.ExtendOnly = e.version >= quota.FailoverVersion
+	e.op.ExtendOnly = extendsBlocks(e.version)
 	var add, later, earlier []quota.Key
 	for _, k := range e.op.Add {
 		was, isBlocked := e.before.Get(k, e.op.Now)

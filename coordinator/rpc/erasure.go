@@ -97,7 +97,7 @@ func (s erasuresService) erase(ctx context.Context, e *billing.Erasure) error {
 	}
 	var at quota.Micros
 	err := s.node.Read(ctx, func(v View) {
-		if v.Ledger.Version() >= quota.EnforcementVersion {
+		if datesErasures(v.Ledger.Version()) {
 			at = UnixTime()
 		}
 	})

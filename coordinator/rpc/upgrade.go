@@ -92,7 +92,7 @@ func (c clusterService) preview(ctx context.Context, wanted uint32) (*quoratev1.
 		}
 	}
 	resp.Obstacles = append(memberObstacles(c.node.Status().Members, c.cfg.Versions.Members(), to), agents...)
-	if from < quota.BudgetVersion && to >= quota.BudgetVersion {
+	if !hasBudgets(from) && hasBudgets(to) {
 		resp.Obstacles = append(resp.Obstacles, c.streams.obstacles()...)
 	}
 	return resp, nil

@@ -24,7 +24,7 @@ type fates struct {
 }
 
 func newFates(old, new *Set, cluster quota.ClusterVersion) fates {
-	return fates{NewEdit(old, new, cluster), old.rulesByID(), new.rulesByID(), cluster >= quota.BudgetVersion}
+	return fates{NewEdit(old, new, cluster), old.rulesByID(), new.rulesByID(), hasBudgets(cluster)}
 }
 
 // of returns the sentence for a limit of a rule whose facts have changed, "" if there is nothing to say. The facts of

@@ -125,7 +125,7 @@ type Edit struct {
 // NewEdit returns an edit in a cluster of some version.
 func NewEdit(old, new *Set, cluster quota.ClusterVersion) *Edit {
 	e := &Edit{old: old, new: new, hidden: map[string]bool{}}
-	if cluster >= quota.InvoiceVersion {
+	if movesAccounts(cluster) {
 		e.moves = MovesOf(old, new)
 	}
 	for _, was := range old.Budgets() {

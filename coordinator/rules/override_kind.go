@@ -12,7 +12,7 @@ import (
 // rule may be nil. From quota.InvoiceVersion on, an override below a day replaces only the rates. A longer one replaces
 // only the limits by the day or longer, or the rates if the rule has nothing else. Meters always count.
 func (o Override) Kept(r *Rule, cluster quota.ClusterVersion) (limits []int) {
-	if r == nil || cluster < quota.InvoiceVersion {
+	if r == nil || !overridesKeepOtherKinds(cluster) {
 		return nil
 	}
 	for i := range r.Limits {

@@ -21,7 +21,7 @@ func (o Override) Times(n uint32) (Override, error) {
 
 // Check returns an ErrOverride if a cluster of this version cannot count the override.
 func (o Override) Check(cluster quota.ClusterVersion) error {
-	if cluster >= quota.CustomerVersion || o.IsZero() || o.unit() != UnitUnknown {
+	if overridesHaveMultipliers(cluster) || o.IsZero() || o.unit() != UnitUnknown {
 		return nil
 	}
 	return fmt.Errorf("%w: %s: a period of several units needs cluster version %d; give one unit, or run `quoratectl cluster upgrade`", ErrOverride, o, quota.CustomerVersion)

@@ -13,7 +13,7 @@ func (l *Limit) StoreFailureAt(cluster quota.ClusterVersion) OnStoreFailure {
 		return OnStoreFailureLocal
 	case l.IsBudget() || l.storeFailureWritten || l.OnStoreFailure != OnStoreFailureLocal:
 		return l.OnStoreFailure
-	case l.Whole, cluster >= quota.EnforcementVersion && !l.windowed() && l.Burst > 0:
+	case l.Whole, defaultsToLocalFull(cluster) && !l.windowed() && l.Burst > 0:
 		return OnStoreFailureLocalFull
 	}
 	return OnStoreFailureLocal

@@ -79,7 +79,7 @@ func (c *clustered) noteRefusal(err error) {
 // warnOfVersion warns if the quorate cluster still accepts agents that know only 64 partitions. It does not refuse,
 // because the agent has already used the store when it learns the cluster version.
 func (c *clustered) warnOfVersion(m *quota.SyncResponse) {
-	if len(c.parts) == maxPartitions || m.Version == 0 || m.Version >= quota.FleetVersion {
+	if len(c.parts) == maxPartitions || m.Version == 0 || supportsPartitionCount(m.Version) {
 		return
 	}
 	c.record.warning.Do(func() {

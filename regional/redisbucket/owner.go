@@ -95,7 +95,7 @@ func (o *owner) expects(cluster string) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if cluster == "" {
-		return o.version < quota.ResilienceVersion
+		return !claimsStores(o.version)
 	}
 	return o.cluster == "" || o.cluster == cluster
 }
@@ -109,7 +109,7 @@ func (o *owner) claimArgs(yieldFor time.Duration) (b claimArgs, yields bool) {
 	if o.foreign != "" && (o.vacantSince.IsZero() || time.Since(o.vacantSince) < yieldFor) {
 		return b, true
 	}
-	b.creates = o.version >= quota.ResilienceVersion
+	b.creates = claimsStores(o.version)
 	b.replaces = o.version > 0 && b.ago < claimLife
 	return b, false
 }

@@ -41,7 +41,8 @@ func (f *follower) answered(l *link, m *received) {
 	if f.cluster == "" && m.resp.Refusal == nil {
 		f.cluster = m.resp.Cluster
 	}
-	if was := f.route.Load(); l == nil || m.protocol < quota.CustomerVersion || f.cluster == "" || f.cluster != m.resp.Cluster || was != nil && was.link == l {
+	if was := f.route.Load(); l == nil || !servesBlocks(m.protocol) || f.cluster == "" ||
+		f.cluster != m.resp.Cluster || was != nil && was.link == l {
 		return
 	}
 	f.route.Store(&route{link: l, cluster: f.cluster})

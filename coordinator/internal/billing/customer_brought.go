@@ -74,7 +74,7 @@ func (l luggage) brought(
 		return b, nil, wrongf("the customer has had top-ups, and their balance is %s, not %s; leave the balance out, and "+
 			"change it with a top-up", c.Balance, b.Balance)
 	}
-	if b != (budget.Brought{}) && cluster < quota.InvoiceVersion {
+	if b != (budget.Brought{}) && !importsBalances(cluster) {
 		return b, nil, fmt.Errorf("%w: a balance and a use can be imported from cluster version %d on; run "+
 			"`quoratectl cluster upgrade`", ledger.ErrNeedsUpgrade, quota.InvoiceVersion)
 	}

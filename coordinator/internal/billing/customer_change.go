@@ -39,7 +39,7 @@ type customerTerms struct {
 func (t customerTerms) change(found *foundCustomer) (budget.Change, error) {
 	c := budget.Change{Key: found.Key}
 	namesPlan := found.Limit != nil && found.Limit.Counter != ""
-	if namesPlan && found.cluster >= quota.InvoiceVersion { // or the counter's smallest limit shows until a request comes
+	if namesPlan && recordsChoosePlans(found.cluster) { // or the counter's smallest limit shows until a request comes
 		c.Chosen = found.Limit.Burst
 	}
 	switch {
@@ -59,7 +59,7 @@ func (t customerTerms) change(found *foundCustomer) (budget.Change, error) {
 	}
 	anchor, err := parseAnchor(*t.anchor, found.terms)
 	c.Anchor = &anchor.Date
-	if found.cluster >= quota.InvoiceVersion {
+	if anchorsHaveTimes(found.cluster) {
 		c.AnchorTime = anchor.Time
 	} else if anchor.Time != 0 {
 		found.warnings = append(found.warnings, "the anchor's time of day counts only from cluster version 5 on")

@@ -30,7 +30,7 @@ type rateChange struct {
 func findRate(
 	c ledger.Config, cluster quota.ClusterVersion, domain string, name customerName, text string,
 ) (rateChange, error) {
-	if cluster < quota.InvoiceVersion && text != "" {
+	if !hasCustomRates(cluster) && text != "" {
 		return rateChange{}, fmt.Errorf("%w: an own rate needs cluster version %d; see `quoratectl cluster upgrade`",
 			ledger.ErrNeedsUpgrade, quota.InvoiceVersion)
 	}

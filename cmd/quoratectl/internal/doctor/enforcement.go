@@ -33,7 +33,7 @@ func checkUncounted(regions []*quoratev1.Region) []check {
 
 // SmallShares returns the warnings of rules.Set.SmallShares, if a cluster of this version can follow their advice.
 func SmallShares(set *rules.Set, regions []*quoratev1.Region, cluster uint32) rules.Problems {
-	if quota.ClusterVersion(cluster) < quota.EnforcementVersion {
+	if !hasEnforcementModes(quota.ClusterVersion(cluster)) {
 		return nil
 	}
 	return set.SmallShares(weightsOf(regions))

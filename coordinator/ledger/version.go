@@ -1,0 +1,35 @@
+package ledger
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// This file names each behaviour of the package that depends on the cluster version.
+
+// guardsLentShares reports whether a release is refused if it would wake a share that other regions may still hold.
+func guardsLentShares(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
+
+// announcesUpgrade reports whether an upgrade to this version creates a new configuration.
+func announcesUpgrade(v quota.ClusterVersion) bool { return v >= quota.BudgetVersion }
+
+// hasCustomRates reports whether a customer can have a custom rate limit.
+func hasCustomRates(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
+
+// hasBudgets reports whether the coordinators count limits of a day or more.
+func hasBudgets(v quota.ClusterVersion) bool { return v >= quota.BudgetVersion }
+
+// keepsRemovedRegions reports whether a removed region stays until its usage is booked.
+func keepsRemovedRegions(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
+
+// billsReturningRegions reports whether a region that was removed by force is billed when it returns.
+func billsReturningRegions(v quota.ClusterVersion) bool { return v >= quota.FailoverVersion }
+
+// capsAtOldShare reports whether no more is reserved for an unavailable region than its old share.
+func capsAtOldShare(v quota.ClusterVersion) bool { return v >= quota.ResilienceVersion }
+
+// keepsUsageBeforeReset reports whether a key gets its earlier usage back when its reset is removed.
+func keepsUsageBeforeReset(v quota.ClusterVersion) bool { return v >= quota.FailoverVersion }
+
+// countsExcessInWindows reports whether a fixed window counts what a region kept because it missed a lower limit.
+func countsExcessInWindows(v quota.ClusterVersion) bool { return v >= quota.FailoverVersion }
+
+// hasGenerations reports whether rates get generations.
+func hasGenerations(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }

@@ -1,0 +1,11 @@
+package planner
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// This file names each behaviour of the package that depends on the cluster version.
+
+// isSentToRegions reports whether configurations include the cluster version.
+func isSentToRegions(v quota.ClusterVersion) bool { return v >= quota.CustomerVersion }
+
+// hasLocalFirstRates reports whether regions report their usage of local-first rate limits.
+func hasLocalFirstRates(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
