@@ -19,6 +19,8 @@ func (a *Agent) newSettler() *once.Settler {
 		Finished:    func(id uint64) { a.clerk.Finished(id) },
 		MayHandOver: func() bool { return a.whyUnkept() == "" && a.clerk.Unkept() == 0 },
 		HandOver:    func(all []budget.Deferred) { a.clerk.Defer(all) },
+		MayCopy:     func() bool { return copiesSettlements(a.clusterVersion()) },
+		Conceal:     a.enforcer.Conceal,
 		CreditRefund: func(k quota.Key, amount quota.Tokens) {
 			if a.clerk != nil {
 				a.clerk.CreditRefund(k, amount)

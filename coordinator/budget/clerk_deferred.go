@@ -28,6 +28,9 @@ func (c *Clerk) Defer(all []Deferred) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.outbox.unacked = append(c.outbox.unacked, all...)
+	if len(all) > 0 {
+		c.requestRound(soon, Only(deferredLine))
+	}
 }
 
 // Unkept returns how many settlements passed to Defer the coordinators have not acknowledged yet.
@@ -37,7 +40,7 @@ func (c *Clerk) Unkept() int {
 	return len(c.outbox.unacked)
 }
 
-// Finished reports that a settlement received through ClerkConfig.Adopt is done, so that the coordinators delete it.
+// Finished reports that a settlement from ClerkConfig.Adopt or Defer is done, so that the coordinators delete it.
 func (c *Clerk) Finished(id uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -49,10 +52,24 @@ func (o *outbox) isDue(now quota.Micros) bool { return len(o.unacked) > 0 && now
 
 // fill adds to a request the finished ids, and as many due settlements as fit.
 func (o *outbox) fill(now quota.Micros, r *Request) {
+	o.dropFinished()
 	if o.isDue(now) {
 		r.Deferred = firstDeferred(o.unacked)
 	}
 	r.Settled = slices.Clip(o.finished)
+}
+
+// dropFinished removes the copies of settlements that the agent has applied before the books acknowledged them. It
+// must not run during a round, whose answer refers to a prefix of unacked.
+func (o *outbox) dropFinished() {
+	if len(o.unacked) == 0 || len(o.finished) == 0 {
+		return
+	}
+	finished := slices.Sorted(slices.Values(o.finished))
+	o.unacked = slices.DeleteFunc(slices.Clone(o.unacked), func(d Deferred) bool {
+		_, isFinished := slices.BinarySearch(finished, d.ID)
+		return isFinished
+	})
 }
 
 // answered drops what a response acknowledges, and backs off if the books have not accepted the settlements.

@@ -45,3 +45,17 @@ func TestQueuedRefundsCountOnlyForTheirOutage(t *testing.T) {
 	eu.take(ask)
 	eu.wantHeadroom("in the next outage", ask, 40)
 }
+
+func TestTheCopyOfAFinishedSettlementIsNotSent(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	eu := w.site("eu")
+	eu.cut = true
+	eu.clerk.Defer([]Deferred{{ID: 1, Body: []byte("finished")}, {ID: 3, Body: []byte("waiting")}})
+	w.pass(quota.Second)
+	eu.clerk.Finished(1)
+	eu.cut = false
+	w.pass(resendDeferredAfter + 5*quota.Second)
+	if w.books.DeferredSettlements() != 1 || eu.clerk.Unkept() != 0 {
+		t.Errorf("the books have %d, and the agent %d; want 1 and 0", w.books.DeferredSettlements(), eu.clerk.Unkept())
+	}
+}

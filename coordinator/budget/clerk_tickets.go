@@ -84,17 +84,17 @@ func (c *Clerk) usesTickets() bool {
 	return c.ticketStore != nil && hasTickets(c.cfg.Version())
 }
 
-// ticketFor returns the ticket of an ask, which is zero unless it is a reservation or a refund. Reservations need one
-// because a recovered refund would otherwise cancel earlier usage. The caller holds the lock.
+// ticketFor returns the ticket of an ask, which is zero unless it is a reservation, its settlement or a refund.
+// Reservations need one because a recovered refund would otherwise cancel earlier usage. The caller holds the lock.
 func (c *Clerk) ticketFor(now quota.Micros, a *Ask) Ticket {
-	isReservation := a.Reserves && a.Cost > 0
-	needsTicket := isReservation || a.Cost < 0
+	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved && ticketsSettledCosts(c.cfg.Version()))
+	needsTicket := isReservedCost || a.Cost < 0
 	if !needsTicket || !c.usesTickets() {
 		return Ticket{}
 	}
 	shard := ShardOf(a.Key)
 	share := refundShare
-	if isReservation {
+	if isReservedCost {
 		share = reservationShare
 	}
 	if !c.copies.hasSpace(shard, share) {

@@ -65,7 +65,7 @@ type Ask struct {
 	Made quota.Micros
 	// Settles says that the ask only corrects an earlier request, and so chooses no plan.
 	Settles bool
-	// Reserved says that a settlement came with its reservation. No decision depends on it; it remains for compatibility.
+	// Reserved says that a settlement belongs to a reservation.
 	Reserved bool
 	// Reserves says that Cost is an estimate, which a later ask settles.
 	Reserves bool

@@ -313,3 +313,13 @@ func TestTicketSetsEqualPlainSets(t *testing.T) {
 		}
 	})
 }
+
+func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
+	w, eu := ticketWorld(t, quota.NewestVersion)
+	extra := w.ask(300, user("ann"))
+	extra.Settles = true
+	extra.Reserved = true
+	eu.decide(extra)
+	eu.lines = new(Lines)
+	w.wantBilled(800)
+}

@@ -207,3 +207,6 @@ func hasTickets(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
 
 // recordsLosses reports whether the books record when a region's store has lost usage.
 func recordsLosses(v quota.ClusterVersion) bool { return v >= quota.ResilienceVersion }
+
+// ticketsSettledCosts reports whether a cost that the settlement of a reservation adds gets a ticket, as refunds do.
+func ticketsSettledCosts(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

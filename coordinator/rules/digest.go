@@ -58,12 +58,21 @@ func hasDigest(entries []Entry) bool {
 	return slices.ContainsFunc(entries, func(e Entry) bool { return DigestIn(e.Value) != "" })
 }
 
-// withDigests returns the encodings for entries of which some values are digests.
-func withDigests(all []encoding, entries []Entry) []encoding {
-	next := make([]encoding, len(entries))
-	copy(next, all)
+// digestsIn returns DigestIn of each value.
+func digestsIn(entries []Entry) []string {
+	digests := make([]string, len(entries))
 	for i, e := range entries {
-		next[i].digest = DigestIn(e.Value)
+		digests[i] = DigestIn(e.Value)
+	}
+	return digests
+}
+
+// withDigests returns the encodings for entries of which some values are given as digests.
+func withDigests(all []encoding, digests []string) []encoding {
+	next := make([]encoding, len(digests))
+	copy(next, all)
+	for i, digest := range digests {
+		next[i].digest = digest
 	}
 	return next
 }
@@ -74,7 +83,7 @@ func (r *Rule) withDigests(entries []Entry) *Rule {
 		return r
 	}
 	next := *r
-	next.encodings = withDigests(r.encodings, entries)
+	next.encodings = withDigests(r.encodings, digestsIn(entries))
 	return &next
 }
 

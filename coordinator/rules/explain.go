@@ -82,7 +82,7 @@ func (s *Set) ExplainAnyOrder(domain string, entries []Entry) (*Rule, []string) 
 // ExplainOverride returns the result of Overridden, and a line that says whether the override
 // applies. The line is empty if there is no override or no document has the domain.
 func (s *Set) ExplainOverride(domain string, entries []Entry, o Override) (rule *Rule, limit *Limit, key quota.Key, line string) {
-	rule, limit, key = s.overridden(domain, entries, o, hasDigest(entries))
+	rule, limit, key = s.overridden(domain, entries, o, digestsIn(entries))
 	matched := s.Match(domain, entries)
 	switch {
 	case o.IsZero() || !s.HasDomain(domain) || len(entries) == 0:

@@ -76,7 +76,7 @@ func TestOrdinaryValuesGetNoWarning(t *testing.T) {
 
 func TestAWarningShowsNoSecret(t *testing.T) {
 	have := setWith(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`).Doubts()
-	if len(have) != 1 || strings.Contains(have[0].Message, "s3cret") {
+	if len(have) != 2 || strings.Contains(have[0].Message+have[1].Message, "s3cret") {
 		t.Errorf("have %v", have)
 	}
 }

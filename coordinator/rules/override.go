@@ -134,11 +134,11 @@ func CheckEntries(entries []Entry) error {
 // whatever the algorithm of the rule is. It has no standing shares, because nobody knew
 // the limit before the request.
 func (s *Set) Overridden(domain string, entries []Entry, o Override) (*Rule, *Limit, quota.Key) {
-	return s.overridden(domain, entries, o, false)
+	return s.overridden(domain, entries, o, nil)
 }
 
-// overridden is Overridden. With digests, some values are digests: see DigestIn.
-func (s *Set) overridden(domain string, entries []Entry, o Override, digests bool) (*Rule, *Limit, quota.Key) {
+// overridden is Overridden. digests is nil, or has for each entry the digest that replaces its value, if any.
+func (s *Set) overridden(domain string, entries []Entry, o Override, digests []string) (*Rule, *Limit, quota.Key) {
 	if s == nil || len(entries) == 0 || o.IsZero() || s.domains[domain] == nil {
 		return nil, nil, ""
 	}
@@ -160,8 +160,8 @@ func (s *Set) overridden(domain string, entries []Entry, o Override, digests boo
 	if rule == root.unmatched {
 		encodings = root.encodingsOf(taken, entries)
 	}
-	if digests {
-		encodings = withDigests(encodings, entries)
+	if digests != nil {
+		encodings = withDigests(encodings, digests)
 	}
 	var buf [256]byte
 	limit := rule.override(o)

@@ -95,7 +95,7 @@ func (s *Set) Doubts() Problems {
 	if s == nil {
 		return nil
 	}
-	return slices.Concat(s.doubts, s.literalDoubts(), s.enforcementDoubts(), s.strictBudgetDoubts())
+	return slices.Concat(s.doubts, s.literalDoubts(), s.enforcementDoubts(), s.strictBudgetDoubts(), s.secretDoubts())
 }
 
 func (b *builder) doubt(n *node, format string, args ...any) {

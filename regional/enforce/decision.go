@@ -55,6 +55,8 @@ type Descriptor struct {
 	// of the rule that matches, and needs no such rule. It has a bucket of its own over all
 	// regions. rules.Set.Overridden says where it counts.
 	Override rules.Override
+	// Digests is nil unless Enforcer.Conceal has removed secrets from Entries. It is for quorate's own use.
+	Digests []string
 }
 
 // Reason says why a status is what it is. The values are stable: they appear in

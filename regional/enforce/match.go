@@ -67,27 +67,38 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *Request, p *plan
 
 // findRules finds the rule of each descriptor.
 func (m *matcher) findRules() {
-	set, domain, replaces := m.snap.Set, m.req.Domain, false
+	replaces := false
 	for i := range m.req.Descriptors {
-		from := &m.req.Descriptors[i]
-		if m.req.AnyOrder {
-			set.ArrangeFrom(domain, from.Entries, from.Sources)
-		}
-		d := planned{claim: -1, entries: set.Resolve(domain, from.Entries, from.Sources)}
-		if from.Override != (rules.Override{}) {
-			d.rule, d.limit, d.key = set.Overridden(domain, d.entries, from.Override)
-		}
-		if d.limit == nil {
-			d.rule = set.Match(domain, d.entries)
+		m.descriptors = append(m.descriptors, planned{claim: -1})
+		d := &m.descriptors[i]
+		if from := &m.req.Descriptors[i]; from.Digests == nil {
+			m.findRule(d, from)
 		} else {
-			m.keepOtherKinds(&d, from.Override)
+			m.findConcealedRule(d, from)
 		}
-		m.descriptors = append(m.descriptors, d)
 		replaces = replaces || d.rule != nil && len(d.rule.Replaces) > 0
 	}
 	if replaces {
 		m.replace()
 	}
+}
+
+// findRule sets the entries, the rule and the override of d.
+func (m *matcher) findRule(d *planned, from *Descriptor) {
+	set, domain := m.snap.Set, m.req.Domain
+	if m.req.AnyOrder {
+		set.ArrangeFrom(domain, from.Entries, from.Sources)
+	}
+	d.entries = set.Resolve(domain, from.Entries, from.Sources)
+	if from.Override != (rules.Override{}) {
+		d.rule, d.limit, d.key = set.Overridden(domain, d.entries, from.Override)
+	}
+	if d.limit == nil {
+		d.rule = set.Match(domain, d.entries)
+	} else {
+		m.keepOtherKinds(d, from.Override)
+	}
+	d.keyRule = d.rule
 }
 
 // keepOtherKinds finds the rule's limits that still apply beside a request's override. An override replaces only its
@@ -186,9 +197,9 @@ func (m *matcher) addQuestion(d *planned, l *rules.Limit, i int) quota.Key {
 	case l.Override:
 		m.name = append(m.name[:0], d.key...)
 	case q.budget:
-		m.name = d.rule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
+		m.name = d.keyRule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
 	default:
-		m.name = d.rule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
+		m.name = d.keyRule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
 	}
 	if q.budget {
 		q.ask.Key = quota.Key(m.name)

@@ -34,6 +34,7 @@ type plan struct {
 // planned is one descriptor of the request.
 type planned struct {
 	rule     *rules.Rule
+	keyRule  *rules.Rule   // builds its keys; it differs from rule only after Enforcer.Conceal
 	entries  []rules.Entry // as the rule spells them
 	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
 	replaced bool

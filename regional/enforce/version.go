@@ -64,3 +64,6 @@ func (s *snapshot) budgetsSurviveSlowStore() bool { return s.Cluster >= quota.Re
 
 // reportsTimeouts reports whether decisions can have Decision.TimedOut.
 func (s *snapshot) reportsTimeouts() bool { return s.Cluster >= quota.ResilienceVersion }
+
+// concealsSettlements reports whether all agents understand Descriptor.Digests in a settlement that is handed over.
+func concealsSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

@@ -118,7 +118,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Settled"}
         "202":
-          description: Deferred. Redis is away; it is settled if Redis is back within a day. The agent leaves it with the coordinators after 10 minutes, or when it stops. A refund acts at once on rate limits that this agent has charged in memory.
+          description: Deferred. Redis is away; it is settled if Redis is back within a day. The coordinators get it after about a second if it settles a reserved budget, and otherwise after 10 minutes or when the agent stops. A refund acts at once on rate limits that this agent has charged in memory.
           content: *settled
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}

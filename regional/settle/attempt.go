@@ -40,10 +40,14 @@ type attempt struct {
 	// marks has one for the arrival, and one for each agent that has adopted the attempt since.
 	marks []mark
 	req   enforce.Request
-	// adopted is its id at the coordinators, 0 if it has arrived at this agent.
+	// adopted is its id at the coordinators, 0 if it exists only at this agent.
 	adopted uint64
-	bytes   int          // about how much memory it takes
-	began   quota.Micros // on Config.Now
+	// copied is true if it has arrived at this agent, and adopted is the id of its copy: see copy.go.
+	copied bool
+	// sentLastMark is true if it has won all marks but the last, and the store may have that one too.
+	sentLastMark bool
+	bytes        int          // about how much memory it takes
+	began        quota.Micros // on Config.Now
 	// chargedHere is true if the estimate may be in this agent's memory, so that its rate limits may be refunded early.
 	chargedHere bool
 	notBefore   quota.Micros // see awaitsCharge; 0 before it has its mark
@@ -63,10 +67,22 @@ func (s *Settler) newAttempt(earlier []mark, id string, req enforce.Request) *at
 	return a
 }
 
+// newAdoption returns the attempt with which this agent competes for a settlement that the coordinators keep.
+func (s *Settler) newAdoption(marks []mark, req enforce.Request) *attempt {
+	last := marks[len(marks)-1]
+	return s.newAttempt(marks, "adopted "+last.Name+last.Value, req)
+}
+
+// arrivedHere reports whether the attempt has come from a client, and not from the coordinators.
+func (a *attempt) arrivedHere() bool { return a.adopted == 0 || a.copied }
+
 // claim writes the attempt's marks. The outcome is settled if it has won them all, and the caller must then apply it.
 // After an error it is safe to call again.
 func (a *attempt) claim(ctx context.Context, store Marks) (outcome string, err error) {
-	for _, m := range a.marks {
+	for i, m := range a.marks {
+		if i == len(a.marks)-1 {
+			a.sentLastMark = true
+		}
 		first, err := store.Mark(ctx, m.Name, m.Value)
 		switch {
 		case err != nil:

@@ -35,7 +35,7 @@ func (s *Settler) mayHaveCharged(req *enforce.Request) bool {
 // refundEarly refunds a deferred attempt in memory, unless one with its id has. The caller holds the lock.
 func (s *Settler) refundEarly(a *attempt) {
 	name := a.marks[0].Name
-	if s.refunded[name] != nil {
+	if s.refunded[name] != nil || !a.arrivedHere() {
 		return
 	}
 	if a.chargedHere && s.cfg.RefundRates != nil && s.cfg.RefundRates(a.req) {
@@ -73,7 +73,8 @@ func (s *Settler) repeatsEarlyRefund(a *attempt) bool {
 // reverseEarlyRefund charges again what this agent has refunded early to rate limits, for an attempt that has lost the
 // mark.
 func (s *Settler) reverseEarlyRefund(ctx context.Context, a *attempt) error {
-	if !a.req.RatesRefunded || a.adopted != 0 {
+	lostToOwnCopy := a.copied && a.sentLastMark // which knows of the early refund, and does not repeat it
+	if !a.req.RatesRefunded || !a.arrivedHere() || lostToOwnCopy {
 		return nil
 	}
 	charge := a.req

@@ -24,6 +24,8 @@ type handed struct {
 	Reserved      quota.Micros       `json:"reserved_us"`
 	Accounts      []enforce.Account  `json:"accounts,omitzero"`
 	RatesRefunded bool               `json:"rates_refunded,omitempty"`
+	// ChargedBy is set only in a copy, whose agent goes on running.
+	ChargedBy string `json:"charged_by,omitempty"`
 }
 
 type handedDescriptor struct {
@@ -33,12 +35,14 @@ type handedDescriptor struct {
 	Hits     uint64         `json:"hits"`
 	Refund   bool           `json:"refund,omitempty"`
 	Override string         `json:"override,omitempty"`
+	// Digests is as in enforce.Descriptor. It exists from cluster version 11.
+	Digests []string `json:"digests,omitempty"`
 }
 
 // Leave empties the queue of an agent that stops, and returns its attempts for budget.Clerk.Defer.
 func (s *Settler) Leave() (all []budget.Deferred) {
 	for s.Waiting() > 0 {
-		all = append(all, s.first().deferred())
+		all = s.appendHanded(all, s.first())
 		s.advanceQueue(true)
 	}
 	return all
@@ -48,15 +52,16 @@ func (s *Settler) Leave() (all []budget.Deferred) {
 const handOverBytes = maxDeferredBytes / 8
 
 // handOver gives the coordinators the attempts that have waited for MaxDeferral, and more if the queue is half full.
+// It adds copies of those that stay.
 func (s *Settler) handOver() {
 	if s.cfg.HandOver == nil || !s.cfg.MayHandOver() {
 		return
 	}
 	var all []budget.Deferred
 	for _, a := range s.takeOverdue() {
-		all = append(all, a.deferred())
+		all = s.appendHanded(all, a)
 	}
-	s.cfg.HandOver(all)
+	s.cfg.HandOver(append(all, s.copyWaiting()...))
 }
 
 // takeOverdue takes the attempts for one handover out of the queue.
@@ -66,7 +71,7 @@ func (s *Settler) takeOverdue() (taken []*attempt) {
 	now := s.cfg.Now()
 	before := s.bytes
 	s.queue = slices.DeleteFunc(s.queue, func(a *attempt) bool {
-		needsSpace := before > maxDeferredBytes/2 && a.adopted == 0 // an adopted one would only be offered again
+		needsSpace := before > maxDeferredBytes/2 && a.arrivedHere() // an adopted one would only be offered again
 		isOverdue := needsSpace || now-a.began >= MaxDeferral
 		if !isOverdue || before-s.bytes >= handOverBytes {
 			return false
@@ -78,12 +83,20 @@ func (s *Settler) takeOverdue() (taken []*attempt) {
 	return taken
 }
 
-func (a *attempt) deferred() budget.Deferred {
-	req := &a.req
-	h := handed{Marks: a.marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+// appendHanded appends an attempt that leaves the queue, unless its copy is enough.
+func (s *Settler) appendHanded(all []budget.Deferred, a *attempt) []budget.Deferred {
+	if a.isCoveredByCopy() {
+		return all
+	}
+	req := s.cfg.Conceal(a.req)
+	return append(all, newHanded(a.marks, &req).encode())
+}
+
+func newHanded(marks []mark, req *enforce.Request) handed {
+	h := handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
 	h.RatesRefunded = req.RatesRefunded
 	for _, d := range req.Descriptors {
-		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund}
+		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund, Digests: d.Digests}
 		for _, e := range d.Entries {
 			out.Entries = append(out.Entries, [2]string{e.Key, e.Value})
 		}
@@ -92,6 +105,10 @@ func (a *attempt) deferred() budget.Deferred {
 		}
 		h.Descriptors = append(h.Descriptors, out)
 	}
+	return h
+}
+
+func (h handed) encode() budget.Deferred {
 	body, _ := json.Marshal(h) // it has only text and numbers
 	sum := sha256.Sum256(body)
 	return budget.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
@@ -107,8 +124,7 @@ func (s *Settler) Adopt(all []budget.Deferred) error {
 			errs = append(errs, fmt.Errorf("read the settlement %x: %w", d.ID, err))
 			continue
 		}
-		last := marks[len(marks)-1]
-		a := s.newAttempt(marks, "adopted "+last.Name+last.Value, req)
+		a := s.newAdoption(marks, req)
 		a.adopted = d.ID
 		s.enqueue(a) // if not, it is offered again
 	}
@@ -120,7 +136,7 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 	err := json.Unmarshal(body, &h)
 	req := enforce.Request{
 		Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts,
-		RatesRefunded: h.RatesRefunded,
+		RatesRefunded: h.RatesRefunded, ChargedBy: h.ChargedBy,
 	}
 	if err != nil {
 		return nil, req, err
@@ -129,7 +145,7 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 		return nil, req, errors.New("its marks are missing or cut off")
 	}
 	for _, d := range h.Descriptors {
-		out := enforce.Descriptor{Sources: d.Sources, Hits: new(d.Hits), Refund: d.Refund}
+		out := enforce.Descriptor{Sources: d.Sources, Hits: new(d.Hits), Refund: d.Refund, Digests: d.Digests}
 		for _, e := range d.Entries {
 			out.Entries = append(out.Entries, rules.Entry{Key: e[0], Value: e[1]})
 		}

@@ -131,7 +131,8 @@ func TestTheFormOfMarksStays(t *testing.T) {
 }
 
 func FuzzAdopt(f *testing.F) {
-	f.Add(newRegion(1).agent().newAttempt(nil, "id", job("a", 5)).deferred().Body)
+	a := newRegion(1).agent().newAttempt(nil, "id", job("a", 5))
+	f.Add(newHanded(a.marks, &a.req).encode().Body)
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := newRegion(1)
 		s := r.agent()

@@ -61,6 +61,10 @@ type Config struct {
 	// HandOver takes attempts to the coordinators, and is called only after MayHandOver has agreed. Both may be nil.
 	MayHandOver func() bool
 	HandOver    func([]budget.Deferred)
+	// MayCopy reports whether HandOver should also get early copies: see copy.go. It may be nil.
+	MayCopy func() bool
+	// Conceal is enforce.Enforcer.Conceal. Without it, settlements are handed over with their secrets.
+	Conceal func(enforce.Request) enforce.Request
 	// Now reads a monotonic clock, and Wall the Unix time.
 	Now, Wall func() quota.Micros
 	Rand      func() uint64
@@ -89,6 +93,9 @@ type Settler struct {
 
 // New returns a settler. Call Retry while it is Waiting.
 func New(cfg Config) *Settler {
+	if cfg.Conceal == nil {
+		cfg.Conceal = func(req enforce.Request) enforce.Request { return req }
+	}
 	return &Settler{cfg: cfg, adopted: map[uint64]bool{}, refunded: map[string]*attempt{}}
 }
 

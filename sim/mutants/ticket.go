@@ -7,8 +7,8 @@ var ticketMutants = []Mutant{
 		Breaks: "Only reservations get a ticket, so a Redis that returns with old data loses refunds.",
 		Edits: []Edit{{
 			File: "coordinator/budget/clerk_tickets.go",
-			Old:  "needsTicket := isReservation || a.Cost < 0\n",
-			New:  "needsTicket := isReservation\n",
+			Old:  "needsTicket := isReservedCost || a.Cost < 0\n",
+			New:  "needsTicket := isReservedCost\n",
 		}},
 	}, {
 		Name:   "copy-waits-for-one-batch",

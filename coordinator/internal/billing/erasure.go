@@ -35,6 +35,7 @@ type Erasure struct {
 	// accounts has their number in each shard.
 	accounts [budget.Shards]int
 	balance  quota.Tokens
+	secrets  secretTerms
 }
 
 // Spellings select one customer: as the request spells them, and as the rules do if these ignore case.
@@ -55,13 +56,15 @@ func NewErasure(req *quoratev1.EraseCustomerRequest) (*Erasure, error) {
 		return nil, wrongf("the reason has %d characters, and may have %d", n, maxReason)
 	}
 	selector, err := selectorOf(req.GetDomain(), entries)
-	return &Erasure{Selector: Spellings{selector}, req: req}, err
+	return &Erasure{Selector: Spellings{selector}, req: req, secrets: newSecretTerms()}, err
 }
 
 // SpellAs adds the spelling of the rules. Call it once, before anything is found.
 func (e *Erasure) SpellAs(set *rules.Set) {
 	typed := entriesOfKeys(e.req.GetKeys())
 	folded := set.Folded(e.req.GetDomain(), typed)
+	e.secrets.noteRules(set, e.req.GetDomain(), typed)
+	e.secrets.noteRules(set, e.req.GetDomain(), folded)
 	isBlank := slices.ContainsFunc(folded, func(e rules.Entry) bool { return e.Value == "" })
 	if !isBlank && !slices.Equal(folded, typed) {
 		e.Selector = append(e.Selector, budget.Select(e.req.GetDomain(), folded))
@@ -95,6 +98,7 @@ func (e *Erasure) FindAccounts(b *budget.Books, shard int) {
 			e.answer.Records++
 		}
 		e.show(k)
+		e.secrets.noteKey(e.Selector, k)
 	}
 }
 
@@ -114,7 +118,10 @@ func (e *Erasure) FindRest(c ledger.Config, blocks ledger.Blocks, events budget.
 		}
 	}
 	for _, s := range e.Selector {
-		e.answer.Events += uint32(len(events.Below(s)))
+		for _, event := range events.Below(s) {
+			e.answer.Events++
+			e.secrets.noteKey(e.Selector, event.Key)
+		}
 	}
 	e.warn(c.Rules())
 
@@ -163,7 +170,7 @@ func (e *Erasure) Postings() (all []budget.Posting) {
 		accounts += n
 		if accounts >= accountsPerErase || shard == budget.Shards-1 {
 			for _, s := range e.Selector {
-				all = append(all, budget.Posting{Erase: &budget.Erase{Selector: s, Shards: shards}})
+				all = append(all, budget.Posting{Erase: &budget.Erase{Selector: e.secrets.conceal(s), Shards: shards}})
 			}
 			shards = 0
 			accounts = 0

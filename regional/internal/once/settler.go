@@ -41,6 +41,8 @@ type Config struct {
 	CreditRefund func(quota.Key, quota.Tokens)
 	MayHandOver  func() bool
 	HandOver     func([]budget.Deferred)
+	MayCopy      func() bool
+	Conceal      func(enforce.Request) enforce.Request
 	// Finished is as in settle.Config. It is needed only with Adopt.
 	Finished   func(id uint64)
 	Logger     *slog.Logger
@@ -66,7 +68,7 @@ func New(cfg Config) *Settler {
 	s.Settler = settle.New(settle.Config{
 		Marks: cfg.Marks, Apply: cfg.Apply, Finished: cfg.Finished, Rand: rand.Uint64,
 		RefundRates: cfg.RefundRates, Agent: cfg.Agent, CreditRefund: cfg.CreditRefund,
-		MayHandOver: cfg.MayHandOver, HandOver: cfg.HandOver,
+		MayHandOver: cfg.MayHandOver, HandOver: cfg.HandOver, MayCopy: cfg.MayCopy, Conceal: cfg.Conceal,
 		Now:   func() quota.Micros { return quota.MicrosOf(time.Since(began)) },
 		Wall:  func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
 		Count: func(outcome string) { s.outcomes.WithLabelValues(outcome).Inc() },

@@ -1,0 +1,48 @@
+package enforce
+
+import "slices"
+
+// Conceal returns a settlement without the values that its rules hash, so that the coordinators can store it. Any agent
+// decides the result as it would the original. In a cluster whose agents may not understand that form, it returns req
+// unchanged. It is for quorate's own use.
+func (e *Enforcer) Conceal(req Request) Request {
+	current := e.InForce()
+	if current == nil || !concealsSettlements(current.Cluster) {
+		return req
+	}
+	req.Descriptors = slices.Clone(req.Descriptors)
+	for i := range req.Descriptors {
+		d := &req.Descriptors[i]
+		if d.Digests != nil {
+			continue
+		}
+		entries := slices.Clone(d.Entries)
+		if req.AnyOrder {
+			current.Set.ArrangeFrom(req.Domain, entries, d.Sources)
+		}
+		entries = current.Set.Resolve(req.Domain, entries, d.Sources)
+		entries, d.Digests = current.Set.Conceal(req.Domain, entries, d.Override)
+		if d.Digests != nil {
+			d.Entries = entries
+			d.Sources = nil
+		}
+	}
+	return req
+}
+
+// findConcealedRule is findRule for a descriptor from Conceal, whose entries are already arranged and resolved.
+func (m *matcher) findConcealedRule(d *planned, from *Descriptor) {
+	found := m.snap.Set.MatchConcealed(m.req.Domain, from.Entries, from.Digests, from.Override)
+	d.entries = from.Entries
+	d.rule = found.Rule
+	d.keyRule = found.KeyRule
+	if found.Override == nil {
+		return
+	}
+	d.limit = found.Override
+	d.key = found.OverrideKey
+	d.kept = from.Override.Kept(found.Rule, m.snap.Cluster)
+	if len(d.kept) == 0 {
+		d.rule = found.OverrideRule
+	}
+}
