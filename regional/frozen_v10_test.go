@@ -10,7 +10,7 @@ import (
 
 func TestAHandoverOfVersion10WaitsForTheStopAndSettlesAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
-	c := startSecretsCluster(t, quota.FleetVersion)
+	c := startSettlingCluster(t, quota.FleetVersion)
 	a := c.startAgent()
 	reservation := c.reserve(a, "secret-old")
 	c.must(c.redis.Kill())

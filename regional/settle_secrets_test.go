@@ -26,16 +26,16 @@ import (
 const hashedPlan = `{domain: api, descriptors: [{key: user, hash_value: true, rate_limit: {
   unit: year, requests_per_unit: 100000, quota: {algorithm: fixed_window, enforcement: local_first}}}]}`
 
-// secretsCluster is a real coordinator and a real Redis, with the rules hashedPlan.
-type secretsCluster struct {
+// settlingCluster is a real coordinator and a real Redis, with the rules hashedPlan.
+type settlingCluster struct {
 	leader
 	t       *testing.T
 	dataDir string
 	redis   *redistest.Server
 }
 
-func startSecretsCluster(t *testing.T, version quota.ClusterVersion) *secretsCluster {
-	c := &secretsCluster{t: t, redis: redistest.Run(t)}
+func startSettlingCluster(t *testing.T, version quota.ClusterVersion) *settlingCluster {
+	c := &settlingCluster{t: t, redis: redistest.Run(t)}
 	c.leader = startLeader(t, func(cfg *node.Config) {
 		cfg.ClusterVersion = version
 		c.dataDir = cfg.DataDir
@@ -44,14 +44,14 @@ func startSecretsCluster(t *testing.T, version quota.ClusterVersion) *secretsClu
 	return c
 }
 
-func (c *secretsCluster) startAgent() *running {
+func (c *settlingCluster) startAgent() *running {
 	a := startAgent(c.t, c.redis.URL(), func(cfg *Config) { cfg.ClientToken = settlersToken }, c.addr)
 	a.ready(c.t)
 	return a
 }
 
 // reserve reserves 500, and waits until that is booked.
-func (c *secretsCluster) reserve(a *running, user string) (reservation string) {
+func (c *settlingCluster) reserve(a *running, user string) (reservation string) {
 	check := fmt.Sprintf(`{"domain": "api", "descriptors": [{"user": %q}], "hits": 500, "reserve": true}`, user)
 	eventually(c.t, "the reservation is admitted", func() bool {
 		reservation = postJSON(c.t, a.Agent, "/v1/check", check).Reservation
@@ -61,7 +61,7 @@ func (c *secretsCluster) reserve(a *running, user string) (reservation string) {
 	return reservation
 }
 
-func (c *secretsCluster) awaitUsed(user string, want uint64) {
+func (c *settlingCluster) awaitUsed(user string, want uint64) {
 	c.t.Helper()
 	key := quota.Key("api|user==" + rules.Digest(user))
 	eventually(c.t, fmt.Sprint(user, " has used ", want), func() (ok bool) {
@@ -70,12 +70,12 @@ func (c *secretsCluster) awaitUsed(user string, want uint64) {
 	})
 }
 
-func (c *secretsCluster) keptSettlements() (n int) {
+func (c *settlingCluster) keptSettlements() (n int) {
 	c.books(c.t, func(b *budget.Books) { n = b.DeferredSettlements() })
 	return n
 }
 
-func (c *secretsCluster) must(err error) {
+func (c *settlingCluster) must(err error) {
 	c.t.Helper()
 	if err != nil {
 		c.t.Fatal(err)
@@ -83,7 +83,7 @@ func (c *secretsCluster) must(err error) {
 }
 
 // stores reports whether any file of the coordinator contains a text.
-func (c *secretsCluster) stores(text string) (found bool) {
+func (c *settlingCluster) stores(text string) (found bool) {
 	c.must(filepath.WalkDir(c.dataDir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -95,7 +95,7 @@ func (c *secretsCluster) stores(text string) (found bool) {
 	return found
 }
 
-func (c *secretsCluster) erase(key, value string) (accounts uint32) {
+func (c *settlingCluster) erase(key, value string) (accounts uint32) {
 	conn, err := grpc.NewClient(c.addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	c.must(err)
 	defer conn.Close()
@@ -107,7 +107,7 @@ func (c *secretsCluster) erase(key, value string) (accounts uint32) {
 
 func TestHashedValuesReachNoCoordinatorsStorage(t *testing.T) {
 	t.Parallel()
-	c := startSecretsCluster(t, quota.NewestVersion)
+	c := startSettlingCluster(t, quota.NewestVersion)
 	a := c.startAgent()
 	reservation := c.reserve(a, "secret-copied")
 	c.reserve(a, "secret-handed")
@@ -144,7 +144,7 @@ func TestHashedValuesReachNoCoordinatorsStorage(t *testing.T) {
 
 func TestAnErasureFindsAnAccountFromBeforeItsKeyWasHashed(t *testing.T) {
 	t.Parallel()
-	c := &secretsCluster{t: t, leader: startLeader(t)}
+	c := &settlingCluster{t: t, leader: startLeader(t)}
 	topUp := budget.Change{Key: ann, ID: "order", TopUp: quota.Token}
 	c.edit(t, ledger.Post{Posting: budget.Posting{Amendment: &budget.Amendment{Changes: []budget.Change{topUp}}}})
 	c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: hashedPlan}}})

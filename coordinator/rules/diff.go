@@ -223,6 +223,9 @@ func (l Limit) facts() []fact {
 	if len(l.notifyAt) > 0 {
 		f = append(f, fact{"notify_at", strings.Trim(fmt.Sprint(l.notifyAt), "[]") + " percent"})
 	}
+	if l.final {
+		f = append(f, fact{"counts", "final"})
+	}
 	if l.Counter != "" {
 		f = append(f, fact{"counter", l.Counter})
 	}

@@ -30,7 +30,7 @@ var (
 	quotaKeys = []string{
 		"algorithm", "shape", "burst", "max_debt", "settle", "hits_per_request", "standing_share", "on_disconnect",
 		"on_store_failure", "cold_start_wait", "on_cold_start", "weights", "align", "time_zone", "counter", "starts",
-		"prepaid", "notify_at", "was", "meter", "enforcement", "ban",
+		"prepaid", "notify_at", "was", "meter", "enforcement", "ban", "counts",
 	}
 	// listedLimitKeys are the keys of an item of rate_limits.
 	listedLimitKeys = slices.DeleteFunc(slices.Clone(limitKeys), func(k string) bool { return k == "unlimited" })
@@ -143,6 +143,9 @@ func (b *builder) limit(rule *Rule, f field, known []string) (parsed parsedLimit
 	if b.since(quota.InvoiceVersion, q.Get("meter")).Bool() {
 		b.meter(rule, l, f, fields, q)
 		return parsed, true
+	}
+	if counts := q.Get("counts"); counts.Exists() {
+		counts.KeyProblem("`counts` requires `meter: true`, because a limit must count estimates; add a meter beside it")
 	}
 	if b.since(quota.CustomerVersion, q.Get("prepaid")).Bool() {
 		l.prepay(q, unit, requests, multiplier)

@@ -9,11 +9,26 @@ import (
 )
 
 // meterKeys are those of the block `quota` that have a meaning for a meter.
-var meterKeys = []string{"meter", "algorithm", "align", "time_zone", "starts", "counter", "hits_per_request", "was"}
+var meterKeys = []string{
+	"meter", "counts", "algorithm", "align", "time_zone", "starts", "counter", "hits_per_request", "was",
+}
 
 // IsMeter reports whether the limit only counts. It is a budget in fixed windows with the number 0, which no request
 // has to meet.
 func (l *Limit) IsMeter() bool { return l.meter }
+
+// CountsFinal reports whether the limit is a meter of final costs: a reservation adds nothing to it, and its settlement
+// adds the actual cost.
+func (l *Limit) CountsFinal() bool { return l.final }
+
+// counts reads the key `counts` of a meter.
+func (b *builder) counts(f field, l *Limit) {
+	text, ok := b.since(quota.TeamsVersion, f).Text()
+	l.final = text == "final"
+	if f.Exists() && ok && !l.final {
+		f.Problem("`counts` must be `final`, not %s; remove it to count estimates too", quoted(text))
+	}
+}
 
 // meter completes a limit with `meter: true`. f is the whole limit, fields are its keys, and q those of its block
 // `quota`.
@@ -29,6 +44,7 @@ func (b *builder) meter(rule *Rule, l *Limit, f field, fields, q strictyaml.Fiel
 		algorithm.Problem("a meter counts in fixed windows; write `algorithm: fixed_window`, or leave it out")
 	}
 	l.meter = true
+	b.counts(q.Get("counts"), l)
 	l.Algorithm = FixedWindow
 	l.Standing = 0
 

@@ -145,6 +145,9 @@ func (l *Limit) hasNameOf(o *Limit) bool { return l.Name == o.Name }
 func (l *Limit) sameUnit(o *Limit) bool { return max(1, l.HitsPerRequest) == max(1, o.HitsPerRequest) }
 
 func (l *Limit) countsLike(o *Limit) bool {
+	if (l.final || o.final) && l.meter != o.meter { // a final meter that is added beside a budget is not its successor
+		return false
+	}
 	return l.Rate.Per == o.Rate.Per && l.prepaid == o.prepaid && l.sameUnit(o)
 }
 

@@ -121,6 +121,8 @@ type Limit struct {
 	prepaid, temporary bool
 	// meter says that the budget only counts: see IsMeter.
 	meter bool
+	// final is `counts: final`: see CountsFinal.
+	final bool
 	// renamed says that the budget takes the accounts of the limit or the counter that was called was.
 	renamed bool
 	was     string

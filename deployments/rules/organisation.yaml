@@ -4,10 +4,15 @@ domain: budgets
 descriptors:
   # 100 million tokens a calendar month.
   - key: organisation
-    rate_limit:
-      unit: month
-      requests_per_unit: 100000000
-      quota: {algorithm: fixed_window}
+    rate_limits:
+      - name: plan
+        unit: month
+        requests_per_unit: 100000000
+        quota: {algorithm: fixed_window}
+      # Invoice this meter. Unlike the budget, it never counts an estimate.
+      - name: billed
+        unit: month
+        quota: {meter: true, counts: final}
 
   # 5 million tokens a day.
   - key: team

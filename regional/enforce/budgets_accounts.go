@@ -39,6 +39,8 @@ type Account struct {
 	// Hits is the limit's hits_per_request, 0 for 1. It divides the cost: with 1,000, a request of 2,500 hits costs
 	// 2.5.
 	Hits int64 `json:"h,omitempty"`
+	// Final says that it is a meter which has left the estimate out, so the settlement adds the whole actual cost.
+	Final bool `json:"f,omitempty"`
 }
 
 // ErrAccount means that a settlement names an account which no decision could have named.
@@ -77,7 +79,7 @@ func (t *task) charges() (c Charges) {
 	}
 	c.Accounts = []Account{} // not nil, even if it stays empty
 	note := func(descriptor int, k quota.Key, l *rules.Limit) {
-		a := Account{Descriptor: descriptor, Key: k, Plan: planOf(l)}
+		a := Account{Descriptor: descriptor, Key: k, Plan: planOf(l), Final: l.CountsFinal()}
 		if l.HitsPerRequest > 1 {
 			a.Hits = l.HitsPerRequest
 		}
@@ -134,7 +136,7 @@ func (t *task) followAccounts() {
 	}
 	owed := map[quota.Key]quota.Tokens{}
 	for _, a := range t.req.Accounts {
-		sum := owed[a.Key] + cost(&t.req, a.Descriptor)/quota.Tokens(max(1, a.Hits))
+		sum := owed[a.Key] + settledCost(&t.req, a)
 		owed[a.Key] = max(-quota.MaxTokens, min(sum, quota.MaxTokens))
 	}
 	p := &t.plan
@@ -184,7 +186,7 @@ func (newestVersion) dateAccount(t *task, it *item) {
 		ac.made = t.req.Reserved
 	}
 	ac.reserves = t.req.Reserves
-	ac.reserved = t.req.Accounts != nil
+	ac.reserved = t.req.Accounts != nil || t.req.AfterReserve
 	ac.notePeriod(it.window)
 }
 

@@ -35,6 +35,9 @@ type Request struct {
 	// Accounts are those of the Charges that this request settles. It changes these budgets and no others, whatever the
 	// rules say by now. With nil, the present rules choose the budgets.
 	Accounts []Account
+	// AfterReserve says that the check which this request settles has reserved, so meters with `counts: final` lack its
+	// estimate. It matters only if Accounts is nil.
+	AfterReserve bool
 	// ChargedBy names the agent that has admitted the reservation from its memory. It is empty if the store has.
 	ChargedBy string
 	// RatesRefunded says that Enforcer.RefundRates has done its part of this settlement.
@@ -55,6 +58,8 @@ type Descriptor struct {
 	// of the rule that matches, and needs no such rule. It has a bucket of its own over all
 	// regions. rules.Set.Overridden says where it counts.
 	Override rules.Override
+	// Estimate is set in a settlement, where Hits and Refund are only the difference to the actual cost.
+	Estimate uint64
 	// Digests is nil unless Enforcer.Conceal has removed secrets from Entries. It is for quorate's own use.
 	Digests []string
 }

@@ -51,7 +51,7 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *Request, p *plan
 		case d.limit == nil && d.rule.Unlimited:
 			p.unlimitedQuota = p.unlimitedQuota || m.isQuota(d.rule) && !d.rule.Shadow
 		case d.limit != nil || len(d.rule.Limits) > 0:
-			m.add(d, cost(req, i))
+			m.add(d, i)
 		}
 	}
 	if req.LooksFirst {
@@ -147,8 +147,8 @@ func (m *matcher) isBudget(l *rules.Limit) bool {
 	return m.snap.Budgets && m.e.cfg.Budgets != nil && l.IsBudget()
 }
 
-// add adds the cost of a descriptor to the claims of its keys.
-func (m *matcher) add(d *planned, cost quota.Tokens) {
+// add adds the cost of the descriptor with an index to the claims of its keys.
+func (m *matcher) add(d *planned, index int) {
 	first, hasMeters := len(m.questions), false
 	if d.limit != nil {
 		m.addQuestion(d, d.limit, -1)
@@ -163,10 +163,10 @@ func (m *matcher) add(d *planned, cost quota.Tokens) {
 		}
 	}
 	if len(m.questions) > first {
-		d.claim, _ = m.claimOf(d.rule, m.questions[first].ask.Key, first, cost)
+		d.claim, _ = m.claimOf(d.rule, m.questions[first].ask.Key, first, cost(m.req, index))
 	}
 	if hasMeters {
-		m.addMeters(d, cost)
+		m.addMeters(d, index)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 //   - in the agent's in-memory fallback, which is flushed to the store later
 
 // addMeters adds a claim for each meter of a descriptor's rule.
-func (m *matcher) addMeters(d *planned, cost quota.Tokens) {
+func (m *matcher) addMeters(d *planned, index int) {
 	if !m.snap.Budgets || m.e.cfg.Budgets == nil {
 		return
 	}
@@ -29,6 +29,7 @@ func (m *matcher) addMeters(d *planned, cost quota.Tokens) {
 			continue
 		}
 		first := len(m.questions)
+		cost := meterCost(m.req, index, &d.rule.Limits[i])
 		at, isNew := m.claimOf(d.rule, m.addQuestion(d, &d.rule.Limits[i], i), first, cost)
 		if isNew {
 			m.claims[at].meter = true

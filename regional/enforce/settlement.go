@@ -27,6 +27,7 @@ func Settlement(req Request, estimate, actual uint64) (Request, error) {
 			return Request{}, ErrSettlement
 		}
 		out.Descriptors[i] = Descriptor{Entries: d.Entries, Sources: d.Sources, Hits: &difference, Refund: actual < estimate, Override: d.Override}
+		out.Descriptors[i].Estimate = estimate
 	}
 	return out, nil
 }

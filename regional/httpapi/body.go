@@ -44,7 +44,7 @@ func readBody(r *http.Request) (body []byte, kind string, err error) {
 // The fields of the JSON bodies.
 var (
 	checkFields  = []string{"domain", "descriptors", "hits", "override", "wait_ms", "reserve"}
-	settleFields = []string{"domain", "descriptors", "override", "estimate", "actual", "reservation"}
+	settleFields = []string{"domain", "descriptors", "override", "estimate", "actual", "reservation", "reserved"}
 )
 
 // parseCheckBody reads the JSON body of /v1/check. Its values are only values: none names a source.

@@ -320,6 +320,9 @@ components:
         override: {$ref: "#/components/schemas/Overrides"}
         estimate: {$ref: "#/components/schemas/Costs", description: The hits of the check.}
         actual: *actual
+        reserved:
+          type: boolean
+          description: "The check had `reserve`, so meters with `counts: final` get the whole actual cost, not the difference."
     Reservation:
       type: string
       minLength: 1

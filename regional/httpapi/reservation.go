@@ -30,10 +30,11 @@ type reservation struct {
 	Estimate uint64 `json:"e"`
 	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
 	Estimates []uint64 `json:"es,omitempty"`
-	// Waived, At and Accounts are those of a settle.Reservation.
+	// Waived, At, Accounts and HasFinal are those of a settle.Reservation.
 	Waived   uint64            `json:"w,omitempty"`
 	At       quota.Micros      `json:"t,omitempty"`
 	Accounts []enforce.Account `json:"a,omitzero"`
+	HasFinal bool              `json:"f,omitempty"`
 	// ChargedBy is as in enforce.Request.
 	ChargedBy string `json:"c,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
@@ -75,6 +76,7 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 	}
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
 	r.Waived = math.MaxUint64 // so that the id has its whole length
+	r.HasFinal = true
 	r.At = wall()
 	req.Reserves = true
 	r.Request, _ = json.Marshal(fields) // it has only text
@@ -108,6 +110,7 @@ func (r *reservation) admitted(d enforce.Decision) {
 	r.Waived = charged.Waived
 	r.At = charged.At
 	r.Accounts = charged.Accounts
+	r.HasFinal = charged.HasFinal
 	if len(r.id()) > maxReservation {
 		r.Accounts = nil
 		r.ChargedBy = ""
@@ -152,7 +155,7 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	if err != nil {
 		return req, err
 	}
-	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts}.Complete(&req)
+	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts, HasFinal: r.HasFinal}.Complete(&req)
 	req.ChargedBy = r.ChargedBy
 	if err := req.CheckAccounts(); err != nil || r.At < 0 || r.At > quota.Micros(quota.MaxTokens) {
 		return req, errChanged

@@ -77,10 +77,12 @@ func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 		o.fail("give reservation, or domain, descriptors and estimate, the hits that were asked for")
 	}
 	req := o.request()
+	reserved := o.flag("reserved")
 	if o.err != nil {
 		return s, o.err
 	}
 	s.Request, err = settlementOf(req, estimate, actual)
+	s.AfterReserve = reserved
 	return s, err
 }
 

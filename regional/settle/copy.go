@@ -44,7 +44,8 @@ func (s *Settler) dueForCopy() (due []*attempt) {
 
 // needsCopy reports whether the attempt corrects a reserved budget, still waits for the store, and exists only here.
 func (a *attempt) needsCopy() bool {
-	return len(a.req.Accounts) > 0 && a.notBefore == 0 && a.adopted == 0
+	isReserved := len(a.req.Accounts) > 0 || a.req.AfterReserve
+	return isReserved && a.notBefore == 0 && a.adopted == 0
 }
 
 // noteCopied makes an attempt the first adopter of its own copy.

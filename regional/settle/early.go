@@ -46,7 +46,7 @@ func (s *Settler) refundEarly(a *attempt) {
 		return
 	}
 	for _, account := range a.req.Accounts {
-		if d := a.req.Descriptors[account.Descriptor]; d.Refund {
+		if d := a.req.Descriptors[account.Descriptor]; d.Refund && !account.Final {
 			amount := quota.Whole(*d.Hits) / quota.Tokens(max(1, account.Hits))
 			s.cfg.CreditRefund(account.Key, amount)
 			a.credits = append(a.credits, credit{account.Key, amount})

@@ -24,6 +24,7 @@ type handed struct {
 	Reserved      quota.Micros       `json:"reserved_us"`
 	Accounts      []enforce.Account  `json:"accounts,omitzero"`
 	RatesRefunded bool               `json:"rates_refunded,omitempty"`
+	AfterReserve  bool               `json:"after_reserve,omitempty"`
 	// ChargedBy is set only in a copy, whose agent goes on running.
 	ChargedBy string `json:"charged_by,omitempty"`
 }
@@ -35,6 +36,7 @@ type handedDescriptor struct {
 	Hits     uint64         `json:"hits"`
 	Refund   bool           `json:"refund,omitempty"`
 	Override string         `json:"override,omitempty"`
+	Estimate uint64         `json:"estimate,omitempty"`
 	// Digests is as in enforce.Descriptor. It exists from cluster version 11.
 	Digests []string `json:"digests,omitempty"`
 }
@@ -95,8 +97,10 @@ func (s *Settler) appendHanded(all []budget.Deferred, a *attempt) []budget.Defer
 func newHanded(marks []mark, req *enforce.Request) handed {
 	h := handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
 	h.RatesRefunded = req.RatesRefunded
+	h.AfterReserve = req.AfterReserve
 	for _, d := range req.Descriptors {
 		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund, Digests: d.Digests}
+		out.Estimate = d.Estimate
 		for _, e := range d.Entries {
 			out.Entries = append(out.Entries, [2]string{e.Key, e.Value})
 		}
@@ -136,7 +140,7 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 	err := json.Unmarshal(body, &h)
 	req := enforce.Request{
 		Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts,
-		RatesRefunded: h.RatesRefunded, ChargedBy: h.ChargedBy,
+		RatesRefunded: h.RatesRefunded, ChargedBy: h.ChargedBy, AfterReserve: h.AfterReserve,
 	}
 	if err != nil {
 		return nil, req, err
@@ -146,6 +150,7 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 	}
 	for _, d := range h.Descriptors {
 		out := enforce.Descriptor{Sources: d.Sources, Hits: new(d.Hits), Refund: d.Refund, Digests: d.Digests}
+		out.Estimate = d.Estimate
 		for _, e := range d.Entries {
 			out.Entries = append(out.Entries, rules.Entry{Key: e[0], Value: e[1]})
 		}

@@ -18,6 +18,8 @@ type Reservation struct {
 	At quota.Micros
 	// Accounts are the budgets that were charged. It is nil in the ids of release 0.3.0 and older.
 	Accounts []enforce.Account
+	// HasFinal says that some meter has left the estimate out. It stands in for Account.Final if Accounts is dropped.
+	HasFinal bool
 }
 
 // Reserve returns the reservation for an admitted request that has Reserves set. wall is the present Unix time, which
@@ -29,6 +31,7 @@ func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
 			r.Waived |= 1 << i
 		}
 	}
+	r.HasFinal = slices.ContainsFunc(r.Accounts, func(a enforce.Account) bool { return a.Final })
 	unfit := func(a enforce.Account) bool { return !utf8.ValidString(string(a.Key)) } // JSON would change it
 	if len(r.Accounts) > enforce.MaxAccounts || slices.ContainsFunc(r.Accounts, unfit) {
 		r.Accounts = nil
@@ -41,10 +44,12 @@ func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
 func (r Reservation) Complete(req *enforce.Request) {
 	req.Reserved = r.At
 	req.Accounts = r.Accounts
+	req.AfterReserve = r.HasFinal
 	for i := range req.Descriptors {
 		if d := &req.Descriptors[i]; r.Waived&(1<<i) != 0 {
 			d.Hits = new(uint64)
 			d.Refund = false
+			d.Estimate = 0
 		}
 	}
 }

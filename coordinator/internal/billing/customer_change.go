@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -221,10 +222,14 @@ func (s *Service) changeOne(
 	if err == nil {
 		c, resp.Changed, err = edit(has)
 	}
+	if err == nil && len(found.meters) > 0 {
+		err = s.leader.Peek(func(v View) { m.Changes = meterChanges(v.Ledger.Books(), found.meters, c) })
+		resp.Changed = resp.GetChanged() || len(m.Changes) > 0
+	}
 	if err != nil {
 		return nil, s.refuse(ctx, string(found.Key), "change a customer", err)
 	}
-	m.Changes = []budget.Change{c}
+	m.Changes = slices.Insert(m.Changes, 0, c)
 	if c.Revises {
 		m.Reason = Because(found.revised, reason)
 	}

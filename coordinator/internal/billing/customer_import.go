@@ -81,8 +81,10 @@ func (s *Service) prepareImport(
 		books := v.Ledger.Books()
 		resp.Room = uint32(max(0, budget.MaxRecords-books.Records()))
 		for _, r := range rows {
-			if r.compare(books.Usage(r.change.Key), cluster, resp) {
+			following := meterChanges(books, r.meters, r.change)
+			if r.compare(books.Usage(r.change.Key), cluster, len(following) > 0, resp) {
 				m.Changes = append(m.Changes, r.change)
+				m.Changes = append(m.Changes, following...)
 			}
 		}
 	})
@@ -97,12 +99,13 @@ type importRow struct {
 	index   int
 	change  budget.Change
 	luggage luggage
+	meters  []Budget // that follow its anchor
 }
 
 // compare completes the change for the account as it is, and counts the row in the answer. It reports whether the row
 // changes something.
 func (r *importRow) compare(
-	u budget.Usage, cluster quota.ClusterVersion, resp *quoratev1.ImportCustomersResponse,
+	u budget.Usage, cluster quota.ClusterVersion, changesMeters bool, resp *quoratev1.ImportCustomersResponse,
 ) bool {
 	brought, warnings, err := r.luggage.brought(u, cluster)
 	if err != nil {
@@ -116,7 +119,7 @@ func (r *importRow) compare(
 	switch record := u.Customer.Record; {
 	case record == nil:
 		resp.Created++
-	case alters(r.change, record) || brought != budget.Brought{}:
+	case alters(r.change, record) || changesMeters || brought != budget.Brought{}:
 		resp.Updated++
 	default:
 		resp.Unchanged++
@@ -167,7 +170,8 @@ func readRows(
 			r.change.Revises, err = rates.add(&c, rate)
 		}
 		seen[found.Key] = true
-		bytes += len(found.Key)
+		r.meters = found.meters
+		bytes += len(found.Key) * (1 + len(r.meters))
 		if bytes > maxRowBytes {
 			return nil, wrongf("the keys of the import have more than %d bytes; send fewer rows at a time", maxRowBytes)
 		}
@@ -184,7 +188,19 @@ func readRows(
 		}
 		rows = append(rows, r)
 	}
+	assignMeters(rows, seen)
 	return rows, nil
+}
+
+// assignMeters leaves each meter to one row: its own, if it is in taken, or else the first that sets an anchor.
+func assignMeters(rows []importRow, taken map[quota.Key]bool) {
+	for i := range rows {
+		r := &rows[i]
+		r.meters = slices.DeleteFunc(r.meters, func(b Budget) bool { return taken[b.Key] || r.change.Anchor == nil })
+		for _, b := range r.meters {
+			taken[b.Key] = true
+		}
+	}
 }
 
 func wrongRows(all []*quoratev1.RowProblem) error {

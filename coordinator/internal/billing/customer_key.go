@@ -40,10 +40,14 @@ type foundCustomer struct {
 	cluster  quota.ClusterVersion
 	// revised says in words how the own rate changes with the record, "" if it does not.
 	revised string
+	// meters follow the budget's periods: see customer_meters.go.
+	meters []Budget
 }
 
-// line returns the shard of the customer's account.
-func (f foundCustomer) line() budget.Set { return budget.Only(budget.ShardOf(f.Key)) }
+// line returns the shards of the customer's account and its meters.
+func (f foundCustomer) line() budget.Set {
+	return budget.Only(budget.ShardOf(f.Key)) | LinesOf(f.meters)
+}
 
 // findCustomer returns the one budget that a request names: a limit of the rule that matches, or a counter.
 func findCustomer(c ledger.Config, domain string, name customerName) (foundCustomer, error) {
@@ -56,14 +60,16 @@ func findCustomer(c ledger.Config, domain string, name customerName) (foundCusto
 	if len(all) == 0 {
 		return foundCustomer{}, noBudget(Find(c, domain, typed))
 	}
+	budgets, meters := splitFinalMeters(set, all)
+	if name.GetBudget() == "" && len(budgets) == 1 {
+		all = budgets
+	}
 	b, err := chooseBudget(all, name.GetBudget())
 	if err != nil {
 		return foundCustomer{}, err
 	}
-	found := foundCustomer{Budget: b, terms: b.Limit}
-	if found.terms == nil {
-		_, found.terms = set.BudgetOf(b.Key)
-	}
+	found := foundCustomer{Budget: b, terms: termsOf(set, b)}
+	found.meters = metersFollowing(set, found.terms, meters)
 	if len(readings) > 1 {
 		found.warnings = append(found.warnings, fmt.Sprintf("this is the customer as Envoy sends them; "+
 			"from a source like client:ip or request:path they are %s, which has a record of its own",

@@ -137,7 +137,7 @@ descriptors:
   - key: metered_model
     rate_limit:
       unit: month
-      quota: {meter: true}
+      quota: {meter: true, counts: final}   # final: skip the estimates of reservations
 
   # At most 100 in any minute.
   - key: login

@@ -20,14 +20,18 @@ import (
 // needs quotes in CSV, and a spreadsheet would take it for a formula.
 const threeDays = `use() {
   curl -sf -o /dev/null localhost:8080/v1/check -H 'Authorization: Bearer test' -H 'Content-Type: application/json' \
-    -d '{"domain": "api", "hits": '$2', "descriptors": [{"tokens": "pro", "org": "'"$1"'"},
+    -d '{"domain": "api", "hits": '$2', "reserve": '${4:-false}',
+      "descriptors": [{"tokens": "pro", "org": "'"$1"'"},
       {"org": "'"$1"'", "api_key": "production"}, {"org": "'"$1"'", "model": "'$3'"}]}'
 }
 bash load-usage.sh 2026-03-15
+quoratectl customers set --domain api tokens=pro org=acme --limit 4300
+quoratectl customers top-up --domain api org=acme 5000 --id order-1
 use acme 3000 small
 use '=a, \"b\"' 77 small
 bash load-usage.sh 2026-03-16
 use acme 2000 large
+use acme 500 large true
 quoratectl customers renew --domain api org=acme --id april
 use acme 500 small
 bash load-usage.sh 2026-03-17
@@ -44,7 +48,7 @@ const otherQueries = `` +
 	`$ psql -Atc "SELECT model, sum(used) FROM usage_history WHERE account ~ 'acme.model' GROUP BY 1 ORDER BY 1"
 large|2400
 small|3500
-$ psql -Atc "SELECT sum(used) FROM usage_history WHERE account ~ 'acme.*tokens' GROUP BY period_start ORDER BY 1"
+$ psql -Atc "SELECT sum(used) FROM usage_history WHERE account ~ 'acme.*billed' GROUP BY period_start ORDER BY 1"
 900
 5000
 $ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acme'"
@@ -59,7 +63,7 @@ func TestUseByDayDoesWhatItShows(t *testing.T) {
 	p := readPage(t, "../docs/history.md")
 	saveFiles(t, dir, p)
 	fence := func(language, text string) string { return "\n```" + language + "\n" + text + "```\n" }
-	p = p.edited(t, "```console\n", fence("sh", threeDays)+"```console\n")
+	p = p.edited(t, "\n## The query", fence("sh", threeDays)+"\n## The query")
 	variables := fmt.Sprintf("export PATH=$PWD/bin:$PATH PGHOST='%s' PGUSER=test PGDATABASE=postgres\n", postgres(t))
 	p.text = rules + fence("sh", variables) + p.text + fence("console", otherQueries)
 	play(t, dir, p, "", 900)

@@ -1,0 +1,80 @@
+package coordinator
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const meteredPlan = `{domain: api, descriptors: [{key: user, rate_limits: [
+  {name: plan, unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}},
+  {name: billed, unit: month, quota: {meter: true, counts: final}},
+  {name: daily, unit: day, quota: {meter: true, counts: final}}]}]}`
+
+func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.rules(meteredPlan)
+	c.book(c.spending(1)) // the books have no time before a region reports
+	ctx, conn := t.Context(), dial(t, c.leader())
+	customers, periods := quoratev1.NewCustomersClient(conn), quoratev1.NewPeriodsClient(conn)
+	ann := map[string]string{"user": "ann"}
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	usage := func(name quota.Key) (u budget.Usage) {
+		c.leader().node.fsm.View(func(l *ledger.Ledger) { u = l.Books().Usage("api|user=ann#" + name) })
+		return u
+	}
+	wantAnchors := func(step string, want ...rules.Date) {
+		t.Helper()
+		have := make([]rules.Date, 3)
+		for i, name := range []quota.Key{"plan", "billed", "daily"} {
+			if r := usage(name).Customer.Record; r != nil {
+				have[i] = r.Anchor
+			}
+		}
+		if !slices.Equal(have, want) {
+			t.Errorf("%s: have the anchors %v, want %v", step, have, want)
+		}
+	}
+	importRows := func(rows ...*quoratev1.CustomerRow) {
+		must(customers.ImportCustomers(ctx, &quoratev1.ImportCustomersRequest{Domain: "api", Rows: rows}))
+	}
+	renew := func(name, id string) {
+		must(periods.RenewCustomer(ctx, &quoratev1.RenewCustomerRequest{Domain: "api", Keys: ann, Budget: name, Id: id}))
+	}
+
+	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{
+		Domain: "api", Keys: ann, Limit: new(uint32(5000)), Anchor: new("2026-01-17"),
+	}))
+	wantAnchors("set", 20260117, 20260117, 0)
+	row := &quoratev1.CustomerRow{Keys: ann, Anchor: new("2026-01-20")}
+	importRows(row, &quoratev1.CustomerRow{Keys: ann, Budget: "billed", Anchor: new("2026-01-05")})
+	wantAnchors("the meter has a row of its own", 20260120, 20260105, 0)
+	importRows(row)
+	wantAnchors("a row that changes only the meter", 20260120, 20260120, 0)
+
+	renew("", "first")
+	renew("", "first")
+	plan, meter := usage("plan"), usage("billed")
+	if plan.Window != meter.Window || len(plan.Customer.Closed) != 1 || len(meter.Customer.Closed) != 1 {
+		t.Errorf("after a renewal and its retry: have %+v\nand %+v", plan, meter)
+	}
+	renew("billed", "second")
+	renew("plan", "second")
+	if have := usage("plan").Customer.Record.Version; have != plan.Customer.Record.Version+1 {
+		t.Error("the budget is not renewed, because its meter was renewed first")
+	}
+
+	must(customers.RemoveCustomer(ctx, &quoratev1.RemoveCustomerRequest{Domain: "api", Keys: ann}))
+	wantAnchors("removed", 0, 0, 0)
+}

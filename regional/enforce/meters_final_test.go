@@ -1,0 +1,91 @@
+package enforce
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const finalRules = `domain: api
+descriptors:
+  - key: org
+    rate_limits:
+      - {name: plan, unit: month, requests_per_unit: 100000, quota: {algorithm: fixed_window, enforcement: local_first}}
+      - {name: billed, unit: month, quota: {meter: true, counts: final}}
+  - {key: model, rate_limit: {unit: month, quota: {meter: true, counts: final, hits_per_request: 10}}}
+`
+
+// reserve admits an estimate, and returns the request that settles it.
+func (w *budgetWorld) reserve(estimate uint32, actual uint64, ds ...Descriptor) Request {
+	w.t.Helper()
+	dec := w.mustAdmit(Request{Domain: "api", Descriptors: ds, Hits: estimate, Reserves: true})
+	settlement, _ := Settlement(Request{Domain: "api", Descriptors: ds}, uint64(estimate), actual)
+	settlement.Reserved = dec.Charges.At
+	settlement.Accounts = dec.Charges.Accounts
+	return settlement
+}
+
+func (w *budgetWorld) mustAdmit(req Request) Decision {
+	w.t.Helper()
+	dec, err := w.e.Decide(w.t.Context(), w.now, req)
+	if err != nil || dec.Over {
+		w.t.Fatalf("have %+v, %v", dec, err)
+	}
+	return dec
+}
+
+// forgetfulStore executes calls, answers too late, and cannot say afterwards what they have charged.
+type forgetfulStore struct{ Store }
+
+func (s forgetfulStore) Take(ctx context.Context, t Take) (TakeResult, error) {
+	_, _ = s.Store.Take(ctx, t)
+	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, budget.ErrUnknown }
+	return TakeResult{Strays: []budget.Stray{{Asks: slices.Clone(t.Budgets), Charged: unknown}}}, ErrStoreDown
+}
+
+func TestAFinalMeterCountsTheActualCostOnce(t *testing.T) {
+	for name, fault := range map[string]func(*budgetWorld){
+		"healthy":         func(*budgetWorld) {},
+		"store down":      func(w *budgetWorld) { w.fail = ErrStoreDown },
+		"late answer":     func(w *budgetWorld) { w.late = ErrStoreDown },
+		"unknown outcome": func(w *budgetWorld) { w.e.cfg.Store = forgetfulStore{w.e.cfg.Store} },
+	} {
+		for _, actual := range []int64{0, 100, 400, 900} {
+			t.Run(fmt.Sprint(name, " ", actual), func(t *testing.T) {
+				w := newWorldOf(t, quota.NewestVersion, finalRules)
+				w.decide(7, d("org=a"))
+				w.now += time.Second
+				settlement := w.reserve(400, uint64(actual), d("org=a"), d("model=m"), d("model=m"))
+				w.wantCounted("api|org=a#plan", 407)
+				w.wantCounted("api|org=a#billed", 7)
+				w.wantCounted("api|model=m", 0)
+
+				fault(w)
+				w.mustAdmit(settlement)
+				w.fail = nil
+				w.book()
+				w.wantCounted("api|org=a#plan", 7+actual)
+				w.wantCounted("api|org=a#billed", 7+actual)
+				w.wantCounted("api|model=m", 2*actual/10)
+			})
+		}
+	}
+}
+
+func TestAnEditOfCountsBeforeTheSettlementBillsNothingTwice(t *testing.T) {
+	plain := strings.ReplaceAll(finalRules, ", counts: final", "")
+	for _, edit := range [][2]string{{plain, finalRules}, {finalRules, plain}, {finalRules, "domain: api"}} {
+		w := newWorldOf(t, quota.NewestVersion, edit[0])
+		settlement := w.reserve(400, 100, d("org=a"))
+		w.version = w.e.Adoption().Version
+		w.adopt(edit[1])
+		w.mustAdmit(settlement)
+		w.wantCounted("api|org=a#billed", 100)
+	}
+}
