@@ -65,7 +65,7 @@ func DiffAt(old, new *Set, cluster quota.ClusterVersion) []Change {
 }
 
 // Summary names the changed rules in one short line: "+ a rule that is new, - one that is gone, ~ one that
-// has changed: its old rate → the new one".
+// has changed: its old rate → the new one". If not all fit, removals come first.
 func Summary(changes []Change) string {
 	if len(changes) == 0 {
 		return "text only"
@@ -76,6 +76,11 @@ func Summary(changes []Change) string {
 			return string(r[:longest-1]) + "…"
 		}
 		return text
+	}
+	if len(changes) > most {
+		rank := [...]int{Removed: 0, Added: 1, Changed: 1}
+		changes = slices.Clone(changes)
+		slices.SortStableFunc(changes, func(a, b Change) int { return rank[a.Kind] - rank[b.Kind] })
 	}
 	var parts []string
 	for _, c := range changes[:min(most, len(changes))] {
