@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -203,8 +204,36 @@ func (f *field) shown() any {
 }
 
 // Redact hides the password of a URL. It does not parse the URL, because it must also hide the
-// password of an invalid one.
+// password of an invalid one. Of an HTTP URL it shows only the host, because webhook receivers take their tokens in
+// the query, the path or the user name.
 func Redact(text string) string {
+	scheme, rest, ok := strings.Cut(text, "://")
+	if ok && strings.HasPrefix(strings.ToLower(strings.TrimSpace(scheme)), "http") {
+		return scheme + "://" + redactHTTP(rest)
+	}
+	return secretParameter.ReplaceAllString(redactPassword(text), "$1"+hiddenText)
+}
+
+var secretParameter = regexp.MustCompile(`(?i)([?&][^=&]*(?:password|token|secret|key)[^=&]*=)[^&]*`)
+
+// redactHTTP takes a URL without its scheme.
+func redactHTTP(rest string) string {
+	host := rest
+	tail := ""
+	if i := strings.IndexAny(rest, "/?#"); i >= 0 && rest[i:] != "/" {
+		if strings.Contains(rest[i:], "@") { // it may be a password with a slash
+			return hiddenText
+		}
+		host = rest[:i]
+		tail = "/" + hiddenText
+	}
+	if at := strings.LastIndexByte(host, '@'); at >= 0 {
+		host = hiddenText + host[at:]
+	}
+	return host + tail
+}
+
+func redactPassword(text string) string {
 	scheme, rest, ok := strings.Cut(text, "://")
 	if !ok {
 		return text

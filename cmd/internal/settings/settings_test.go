@@ -242,6 +242,12 @@ func TestRedact(t *testing.T) {
 		{"no password", "redis://me@host", "redis://me@host"},
 		{"no user", "redis://host:6379", "redis://host:6379"},
 		{"no URL", "embedded", "embedded"},
+		{"a password among options", "redis://host?db=1&password=pw", "redis://host?db=1&password=(secret)"},
+		{"a token in the query", "https://host/hook?code=t", "https://host/(secret)"},
+		{"a token in the path", "HTTPS://host:8443/services/t", "HTTPS://host:8443/(secret)"},
+		{"a token as the user", "https://t@host/", "https://(secret)@host/"},
+		{"a slash in the password", "https://me:p/w@host", "https://(secret)"},
+		{"a forgotten scheme", "host/hook?token=t", "host/hook?token=(secret)"},
 	} {
 		if have := Redact(c.text); have != c.want {
 			t.Errorf("%s: have %q, want %q", c.name, have, c.want)
