@@ -63,6 +63,7 @@ func (n *Node) startAPI(p components) (stop func(), err error) {
 		Handler: handler, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: time.Minute, WriteTimeout: 2 * time.Minute, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10, TLSConfig: n.cfg.ServerTLS.Clone(), ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
 	}
+	n.cfg.Revoked.GuardHTTP(server, webapi.Forbid)
 	done := p.start("api", func() (err error) {
 		if server.TLSConfig != nil {
 			err = server.ServeTLS(l, "", "")

@@ -77,6 +77,10 @@ type Config struct {
 	// verify the certificates of clients, which say what a client may do. Without TLS everybody may do
 	// everything.
 	ServerTLS, ClientTLS *tls.Config
+	// Revoked lists the certificates that all ports refuse, also on open connections. It needs ServerTLS.
+	Revoked *identity.Revocations
+	// AuditLogger gets the audit log: administrative changes and backups. The default is Logger.
+	AuditLogger *slog.Logger
 	// Reflection lets gRPC tools list the services.
 	Reflection bool
 
@@ -191,6 +195,9 @@ func (c Config) validateVersion(bad func(string, ...any)) {
 
 func (c Config) validateTLS(bad func(string, ...any)) {
 	switch {
+	case c.ServerTLS == nil && c.Revoked != nil:
+		bad("revoked-file: it needs certificates that name a role; set tls-cert, tls-key and tls-ca")
+		return
 	case c.ServerTLS == nil && c.ClientTLS == nil:
 		return
 	case c.ServerTLS == nil || c.ClientTLS == nil:

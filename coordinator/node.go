@@ -50,6 +50,7 @@ func New(cfg Config) (*Node, error) {
 	server := rpc.Config{
 		AnswerTimeout: n.cfg.Timing.Answer * 3 / 4, Reflection: n.cfg.Reflection, TLS: n.cfg.ServerTLS, AnonymousTLS: n.cfg.GRPCTLS,
 		Versions: versions{n}, Books: books{n}, Logger: n.log, Registerer: n.cfg.Registerer,
+		Revoked: n.cfg.Revoked, AuditLogger: n.cfg.AuditLogger,
 	}
 	if n.cfg.Rules != nil {
 		n.rules = newRuleSync(n)
@@ -197,7 +198,7 @@ func (n *Node) raftConfig() raftnode.Config {
 		Node: n.cfg.Node, DataDir: n.cfg.DataDir, Bind: n.cfg.RaftAddr, Advertise: n.cfg.RaftAdvertise,
 		InitialCluster: servers, Founding: n.cfg.foundingText(), Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
 		ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS, Dial: n.cfg.DialRaft, Listen: n.cfg.Listen,
-		FSM: n.fsm, CheckEntry: fsm.Check, Cluster: n.cluster, Priority: n.priority, Logger: n.log,
+		FSM: n.fsm, CheckEntry: fsm.Check, Cluster: n.cluster, Priority: n.priority, Logger: n.log, Revoked: n.cfg.Revoked,
 		Protocol: uint32(quota.NewestVersion), Version: func() uint32 { return uint32(versions{n}.Cluster()) },
 	})
 }

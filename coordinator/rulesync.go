@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/internal/audit"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rulefiles"
@@ -233,7 +234,8 @@ func (r *ruleSync) apply(ctx context.Context, old ledger.Config) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.node.cfg.RaftTimeouts.Apply)
 	defer cancel()
-	o := r.node.cfg.origin("from "+r.source.String(), rules.Summary(rules.Diff(old.Rules(), r.set)))
+	changes := rules.Diff(old.Rules(), r.set)
+	o := r.node.cfg.origin("from "+r.source.String(), rules.Summary(changes))
 	done, _ := r.node.Turn(ctx) // without a leader, Propose says so
 	defer done()
 	errs, err := r.node.Propose(ctx, ledger.SetRules{Sources: r.want, IfVersion: &old.RulesVersion, Origin: o})
@@ -248,7 +250,7 @@ func (r *ruleSync) apply(ctx context.Context, old ledger.Config) {
 		r.node.log.Warn("rules could not be proposed, trying again", slog.Any("error", err))
 	default:
 		r.inForce()
-		r.node.rpc.LogChange(o.Who, "rules "+o.Message+": "+o.Change, "applied", nil)
+		r.node.rpc.LogChange(o.Who, "rules "+o.Message+": "+audit.RuleEdit(old.Rules(), r.set, changes), "applied", nil)
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	"google.golang.org/grpc/credentials"
 
 	"github.com/quorate/quorate/coordinator/adminport"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -21,6 +20,7 @@ import (
 	"github.com/quorate/quorate/regional/envoyrls"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/access"
 	"github.com/quorate/quorate/regional/internal/contract"
 	"github.com/quorate/quorate/regional/internal/offenders"
 	"github.com/quorate/quorate/regional/internal/once"
@@ -57,6 +57,7 @@ type Agent struct {
 	clerk        *countingClerk // nil if the coordinators do not count its budgets
 	blocks       *blocks
 	admission    admission
+	access       *access.Policy
 
 	rls         *envoyrls.Server
 	http, admin *http.Server
@@ -143,10 +144,8 @@ func (a *Agent) assemble() error {
 	a.settler, a.room = a.newSettler(), waiting.NewRoom(a.registry)
 	a.claims = newClaims(a.capabilities.Claims)
 	a.carrier = &carrier{store: a.capabilities.CarryOver, adoption: a.enforcer.Adoption, log: a.log}
-	var creds credentials.TransportCredentials
-	if cfg.CoordinatorTLS != nil {
-		creds = credentials.NewTLS(cfg.CoordinatorTLS)
-	}
+	a.access = a.newAccessPolicy()
+	creds := access.CoordinatorCredentials(cfg.CoordinatorTLS, cfg.Revoked)
 	owned, _ := a.store.(uplink.OwnedStore)
 	a.uplink = uplink.New(uplink.Config{
 		Region: cfg.Region, Agent: cfg.Agent, Coordinators: cfg.Coordinators, Credentials: creds, Timing: cfg.Timing,
@@ -228,19 +227,17 @@ func (a *Agent) frontEnds() error {
 		Decide: a.metrics.envoyproxy.measure(a.tracer.grpc(a.decideInTurn)), Door: a.admission.grpc,
 		Headers: a.cfg.Headers, Metadata: a.cfg.Metadata, Reflection: a.cfg.Reflection, TLS: a.cfg.ServerTLS,
 	})
-	a.http = httpapi.NewServer(a.prove(httpapi.Handler(httpapi.Config{
+	a.http = httpapi.NewServer(httpapi.Handler(httpapi.Config{
 		Decide: func(ctx context.Context, r enforce.Request) (d enforce.Decision, err error) {
 			err = a.decideInTurn(ctx, r, &d)
 			return d, err
 		},
 		Wait: a.waitInTurn, SettleOnce: a.settleOnce, Region: a.cfg.Region, Agent: a.cfg.Agent,
-		EscapedSource: a.escapedSource,
-		TrustQuery: func(r *http.Request) bool {
-			return a.cfg.TrustQuery || a.isToken(r.Header.Get("Authorization"))
-		},
+		EscapedSource: a.escapedSource, TrustQuery: a.access.AllowsCosts,
 		Clients: clients, JSON: a.json, NotReady: a.NotReady, Stopping: a.stopping, Headers: headers.Style{Epoch: a.cfg.Headers.Epoch}.OrFull(),
-	})), a.log)
+	}), a.log)
 	a.http.Handler, a.http.TLSConfig = a.tracer.http(a.http.Handler), a.cfg.HTTPTLS
+	a.access.Protect(a.http)
 	a.admin = httpapi.NewServer(adminport.Guard(httpapi.Admin(httpapi.AdminConfig{
 		Metrics: a.metricsHandler(), NotReady: a.NotReady, Rules: a.rulesText, Explain: a.explain,
 	}), a.cfg.AdminHosts, a.cfg.AdminAddr), a.log)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/quorate/quorate/coordinator/identity"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/headers"
@@ -76,7 +77,12 @@ type Config struct {
 	// ClientToken allows clients of these ports to settle costs and to give tokens back: over HTTP and
 	// gRPC they send it as "Authorization: Bearer TOKEN". Clients of a port that verifies certificates
 	// need no token. Without token and certificates nobody can, because it undoes every limit.
+	// It can have several tokens, one on each line.
 	ClientToken string
+	// RereadClientToken, when set, returns the current ClientToken. It is called at most once a second.
+	RereadClientToken func() string
+	// Revoked lists the certificates of clients and coordinators that are refused, also on open connections.
+	Revoked *identity.Revocations
 	// TrustQuery accepts hits and override in the query of /v1/check. Without it only clients with the
 	// ClientToken can send them, because gateways may write text of their clients into the query.
 	TrustQuery bool

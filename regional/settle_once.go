@@ -68,8 +68,8 @@ func (a *Agent) dropUnkept() {
 
 // settleOnce is decideFor for a settlement with an id. Whatever can refuse it comes first, so that a refusal does not use up the id.
 func (a *Agent) settleOnce(ctx context.Context, id string, req enforce.Request) (enforce.Decision, error) {
-	if !a.proven(ctx) {
-		return enforce.Decision{}, enforce.ErrGiveBack
+	if err := a.access.Authorize(ctx, req.Domain, true); err != nil {
+		return enforce.Decision{}, err
 	}
 	err := a.enforcer.Validate(req)
 	if errors.Is(err, enforce.ErrNoConfig) && a.region.awaitRules(ctx) {

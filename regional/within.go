@@ -15,6 +15,9 @@ import (
 // Requests for the same descriptors wait in one queue. If too many wait, it decides at once, and a denial comes with waiting.ErrFull.
 // Once the agent drains, a request that would have to wait for tokens gets waiting.ErrStopping.
 func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time.Duration) (enforce.Decision, error) {
+	if err := a.authorize(ctx, &req); err != nil { // before it joins a queue, whose denials it would see
+		return enforce.Decision{}, err
+	}
 	within, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
 	req.Waits = true

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/internal/revokedfile"
 	"github.com/quorate/quorate/cmd/internal/settings"
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
@@ -40,7 +42,7 @@ type options struct {
 	HTTPAddr   string   `key:"http_addr" usage:"listen address of the HTTP API (/json, /v1/check, /v1/settle); empty disables it"`
 	AdminAddr  string   `key:"admin_addr" usage:"listen address for metrics, health checks, explain and pprof, without authentication; :6070 exposes it on all interfaces; empty disables it"`
 	AdminHosts []string `key:"admin_hosts" usage:"host names that admin_addr accepts, like a.example.com,*.example.net; IP addresses, localhost and service names (*.svc, *.local, *.internal) are always accepted"`
-	Token      string   `key:"client_token" secret:"true" usage:"token that authorizes /v1/settle and refunds (Authorization: Bearer TOKEN); without it, they require a client certificate"`
+	Token      string   `key:"client_token" secret:"true" usage:"token that authorizes /v1/settle and refunds (Authorization: Bearer TOKEN); its file takes one per line, and is reread; without it, they require a client certificate"`
 
 	TrustQuery     bool     `key:"trust_query" usage:"accept hits and override in the query string of /v1/check; safe only if every gateway escapes client input. Clients with client_token can always send them"`
 	TrustedProxies []string `key:"trusted_proxies" usage:"IP addresses or CIDR ranges of proxies in front of the gateways that call /v1/check, like 10.0.0.0/8; client:ip is the last untrusted address in X-Forwarded-For"`
@@ -67,6 +69,8 @@ type options struct {
 	HTTPKey    string `key:"http_tls_key" usage:"PEM private key of that certificate"`
 	HTTPCA     string `key:"http_tls_ca" usage:"PEM CA certificate that verifies clients of http_addr; enables mTLS"`
 
+	Revoked string `key:"revoked_file" usage:"file of revoked identities (like operator/ann) or certificate serial numbers, one per line; reread without a restart"`
+
 	OldCert string `key:"coordinator_tls_cert" deprecated:"tls_cert" usage:"PEM file with this agent's certificate for the coordinators; needs no identity"`
 	OldKey  string `key:"coordinator_tls_key" deprecated:"tls_key" usage:"PEM private key of that certificate"`
 	OldCA   string `key:"coordinator_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA of the coordinators, whose certificates must name their hosts; turns TLS on"`
@@ -75,6 +79,8 @@ type options struct {
 	Drain      time.Duration `key:"drain" usage:"how long a graceful shutdown waits for in-flight requests"`
 
 	Log logging.Options
+
+	rereadToken func() string // nil unless Token comes from a file
 }
 
 func defaults() options {
@@ -110,6 +116,7 @@ func command() *cobra.Command {
 		if err := s.Load(); err != nil {
 			return cli.Fail(cli.Usage, err, whatToDo)
 		}
+		o.rereadToken = s.Reread("client_token")
 		return serve(c.Context(), o, s.Warnings(), c.ErrOrStderr())
 	}
 	return root
@@ -126,6 +133,9 @@ func serve(ctx context.Context, o options, warnings []string, stderr io.Writer) 
 	files := tlsfiles.New(log)
 	cfg, err := o.config(files)
 	if err != nil {
+		return cli.Fail(cli.Usage, err, whatToDo)
+	}
+	if cfg.Revoked, err = revokedfile.Watch(ctx, o.Revoked, log); err != nil {
 		return cli.Fail(cli.Usage, err, whatToDo)
 	}
 	if open := o.exposed(); len(open) > 0 {
@@ -167,14 +177,22 @@ func (o options) config(files *tlsfiles.Store) (regional.Config, error) {
 		GRPCAddr: o.GRPCAddr, HTTPAddr: o.HTTPAddr, AdminAddr: o.AdminAddr, AdminHosts: o.AdminHosts,
 		ServerTLS: server, HTTPTLS: web, ClientToken: o.Token, TrustQuery: o.TrustQuery, TrustedProxies: o.TrustedProxies, IPv6Bits: o.IPv6Bits,
 		Headers: style, Metadata: o.Metadata, EnvoyproxyMetrics: o.EnvoyMetrics, Reflection: o.Reflection, ShadowMode: o.ShadowMode, QuotaMode: o.QuotaMode, Exact: o.Exact,
-		NearLimitRatio: &o.NearLimit, ShedLoad: o.ShedLoad,
+		NearLimitRatio: &o.NearLimit, ShedLoad: o.ShedLoad, RereadClientToken: o.rereadToken,
 		DenialLog: o.DenialLog, DrainDelay: o.DrainDelay, Drain: o.Drain,
 	}
 	var noListener error
 	if cfg.GRPCAddr == "" && cfg.HTTPAddr == "" {
 		noListener = errors.New("grpc_addr, http_addr: both empty, so no client could reach this agent")
 	}
-	return cfg, errors.Join(err1, err2, err3, err4, err5, cfg.Validate(), noListener)
+	return cfg, errors.Join(err1, err2, err3, err4, err5, cfg.Validate(), noListener, o.checkRevoked())
+}
+
+// checkRevoked refuses a revocation list that could have no effect.
+func (o options) checkRevoked() error {
+	if o.Revoked != "" && cmp.Or(o.CA, o.OldCA, o.ServerCA, o.HTTPCA) == "" {
+		return errors.New("revoked_file: this agent verifies no certificates; set tls_ca, http_tls_ca or grpc_tls_ca")
+	}
+	return nil
 }
 
 // coordinatorTLS returns the configuration for the coordinators. The certificate must be that of this

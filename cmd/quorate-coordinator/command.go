@@ -16,10 +16,12 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
+	"github.com/quorate/quorate/cmd/internal/revokedfile"
 	"github.com/quorate/quorate/cmd/internal/settings"
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/coordinator/identity"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rulefiles"
@@ -64,6 +66,8 @@ type options struct {
 	Cert string `key:"tls_cert" usage:"PEM certificate of this node, from quoratectl certs issue; enables mTLS for peers, agents and quoratectl"`
 	Key  string `key:"tls_key" usage:"PEM private key of that certificate"`
 	CA   string `key:"tls_ca" usage:"PEM CA certificate that verifies all nodes, agents and operators"`
+
+	Revoked string `key:"revoked_file" usage:"file of revoked identities (like operator/ann) or certificate serial numbers, one per line; reread without a restart"`
 
 	Deprecated deprecatedTLS
 
@@ -119,7 +123,11 @@ func serve(ctx context.Context, o options, warnings []string, stderr io.Writer) 
 	if !o.awaitBackup(ctx, log) {
 		return nil
 	}
-	n, err := o.node(log)
+	revoked, err := revokedfile.Watch(ctx, o.Revoked, log)
+	if err != nil {
+		return cli.Fail(cli.Usage, err, whatToDo)
+	}
+	n, err := o.node(log, revoked)
 	if err != nil {
 		return err
 	}
@@ -130,7 +138,7 @@ func serve(ctx context.Context, o options, warnings []string, stderr io.Writer) 
 }
 
 // node makes a node with these settings. It does not run yet.
-func (o options) node(log *slog.Logger) (*coordinator.Node, error) {
+func (o options) node(log *slog.Logger, revoked *identity.Revocations) (*coordinator.Node, error) {
 	files := tlsfiles.New(log)
 	cfg, err := o.config(files, log)
 	if err != nil {
@@ -143,6 +151,8 @@ func (o options) node(log *slog.Logger) (*coordinator.Node, error) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(files, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	cfg.Logger, cfg.Registerer, cfg.Version = log, registry, version.String()
+	cfg.AuditLogger = logging.Unfiltered(log)
+	cfg.Revoked = revoked
 	n, err := coordinator.New(cfg)
 	if err != nil {
 		return nil, cli.Fail(cli.Usage, err, whatToDo)

@@ -33,7 +33,7 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			if err := s.Load(); err != nil {
 				return cli.Fail(cli.Usage, err, "See quorate-coordinator recover --help.")
 			}
-			n, err := o.node(slog.New(slog.DiscardHandler))
+			n, err := o.node(slog.New(slog.DiscardHandler), nil)
 			if err != nil {
 				return err
 			}

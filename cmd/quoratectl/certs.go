@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -88,12 +89,20 @@ type issued struct {
 	pair
 	ID      string    `json:"id"`
 	Expires time.Time `json:"expires"`
+	// Serial is in hexadecimal, as revoked_file takes it.
+	Serial string `json:"serial"`
 	// For says who uses it, and Use how.
 	For string `json:"for"`
 	Use string `json:"use"`
 	// Hosts are the names and addresses by which HTTPS clients accept it.
 	Hosts []string `json:"hosts,omitempty"`
+
+	// needsUpgrade is true for a name that release 0.7.0 cannot parse.
+	needsUpgrade bool
 }
+
+const upgradeFirst = "warning: upgrade all agents and coordinators before you hand out a scoped or client " +
+	"certificate. Agents up to 0.7.0 cannot parse its name, and accept its refunds in every domain."
 
 func (t *tool) certsIssue() *cobra.Command {
 	var o certs
@@ -106,13 +115,19 @@ func (t *tool) certsIssue() *cobra.Command {
 			"  operator/NAME      a user who may change rules and regions\n" +
 			"  support/NAME       a user who may set temporary limits for individual customers\n" +
 			"  billing/NAME       a service that may only read and change customer records, and block customers\n" +
-			"  reader/NAME        a user with read-only access\n\n" +
+			"  reader/NAME        a user with read-only access\n" +
+			"  client/NAME        an application that may check and settle at agents, and nothing else\n\n" +
+			"To limit operator, support, billing or reader to one domain, write ROLE/DOMAIN/NAME, like\n" +
+			"operator/shop/ci. Before you issue such a certificate or a client's, upgrade all agents: up to\n" +
+			"0.7.0 they accept refunds in every domain from a name that they cannot parse.\n\n" +
 			"To rotate a certificate, issue it again with --force and replace the old files. Coordinators and\n" +
-			"agents reload it without a restart. Without --host it keeps the hosts of the old one.",
+			"agents reload it without a restart. Without --host it keeps the hosts of the old one. The old\n" +
+			"certificate stays valid until it expires, or its serial number is in revoked_file.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Fail(cli.Usage, errors.New("want at least one of "+identity.AllForms), "See "+c.CommandPath()+" --help.")
+				return cli.Fail(cli.Usage, errors.New("want at least one identity, like operator/ann or agent/us/us-1"),
+					"See "+c.CommandPath()+" --help.")
 			}
 			if err := o.valid(); err != nil {
 				return err
@@ -136,12 +151,16 @@ func (t *tool) certsIssue() *cobra.Command {
 			if err := o.write(files); err != nil {
 				return err
 			}
+			if slices.ContainsFunc(result.Certificates, func(m issued) bool { return m.needsUpgrade }) {
+				fmt.Fprintln(c.ErrOrStderr(), upgradeFirst)
+			}
 			return t.print(c, result, func(w io.Writer) error {
 				for _, m := range result.Certificates {
 					fmt.Fprintf(w, "%s, valid until %s\n  files: %s %s %s\n  use:   %s\n", m.For, m.Expires.Format(time.DateOnly), m.Cert, m.Key, result.CA, m.Use)
 					if len(m.Hosts) > 0 {
 						fmt.Fprintf(w, "  hosts: %s\n", strings.Join(m.Hosts, " "))
 					}
+					fmt.Fprintf(w, "  serial: %s\n", m.Serial)
 				}
 				_, err := fmt.Fprintln(w, "\nCopy the files of each one to its machine. Only its own user may read the key.")
 				return err
@@ -165,8 +184,16 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 		return issued{}, cli.Fail(cli.No, fmt.Errorf("the CA %s expired on %s", o.path("ca.crt"), ca.Expires.Format(time.DateOnly)), "Make another one: quoratectl certs init --dir DIRECTORY.")
 	}
 	name := o.path(strings.ReplaceAll(id.Path(), "/", "-"))
-	if len(hosts) == 0 {
-		hosts = hostsIn(name + ".crt")
+	existing, _ := smallfile.Read(name+".crt", smallfile.PEM) // usually there is none
+	if old := parseCertificate(existing); old != nil {
+		// operator/shop/ci and operator/shop-ci have the same file name.
+		if owner, err := identity.Of(old); err == nil && owner.Path() != id.Path() {
+			err := fmt.Errorf("%s.crt belongs to %s, not to %s, and nothing was written", name, owner.Path(), id.Path())
+			return issued{}, cli.Fail(cli.Usage, err, "Choose another name, or move that certificate and its key.")
+		}
+		if len(hosts) == 0 {
+			hosts = hostsOf(old)
+		}
 	}
 	made, err := ca.Issue(id, hosts, life)
 	if err != nil {
@@ -174,28 +201,34 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	m := issued{pair: pair{name + ".crt", name + ".key", made}, ID: id.URI().String(), Expires: time.Now().Add(life).UTC().Truncate(time.Second), For: id.String()}
 	m.Hosts = hosts
+	m.Serial = fmt.Sprintf("%X", parseCertificate(made.Cert).SerialNumber.Bytes())
+	m.needsUpgrade = id.Scope != "" || id.Role == identity.Client
 	program := "quoratectl"
 	switch id.Role {
 	case identity.Coordinator:
 		program = "quorate-coordinator --node " + id.Name
 	case identity.Agent:
 		program = "quorate-agent --region " + id.Region
+	case identity.Client:
+		m.Use = fmt.Sprintf("curl --cert %s --key %s --cacert %s", m.Cert, m.Key, o.path("ca.crt"))
+		return m, nil
+	default:
 	}
 	m.Use = fmt.Sprintf("%s --tls-cert %s --tls-key %s --tls-ca %s", program, m.Cert, m.Key, o.path("ca.crt"))
 	return m, nil
 }
 
-// hostsIn returns the hosts of the certificate in a file, and none if there is no such certificate.
-func hostsIn(path string) []string {
-	text, _ := smallfile.Read(path, smallfile.PEM)
+// parseCertificate returns the first certificate in PEM text, or nil.
+func parseCertificate(text []byte) *x509.Certificate {
 	block, _ := pem.Decode(text)
 	if block == nil {
 		return nil
 	}
-	old, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return nil
-	}
+	c, _ := x509.ParseCertificate(block.Bytes) // nil after an error
+	return c
+}
+
+func hostsOf(old *x509.Certificate) []string {
 	hosts := old.DNSNames
 	for _, ip := range old.IPAddresses {
 		hosts = append(hosts, ip.String())

@@ -33,6 +33,8 @@ type Question struct {
 	Find string
 	// Next are other rules, whose effect is estimated. They can be nil.
 	Next *rules.Set
+	// Domain, when set, hides the keys and rules of all other domains.
+	Domain string
 }
 
 // View answers a Question. All lists of seconds end with Second. If some requests for the key of the Chart were not
@@ -119,7 +121,7 @@ const (
 func (l *Log) Look(now quota.Micros, q Question) View {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	shown := l.charted(now, q.Key)
+	shown := l.keyToChart(now, q)
 	v := View{Second: shown.lastSecond(now), KeyRegions: map[quota.Key][]string{}}
 	from := max(v.Second-Span+4, -earlier)
 	v.Second = max(v.Second, from)
@@ -128,7 +130,7 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 		v.Chart, from = shown.chart(now, from, v.Second)
 		v.KeyRegions[shown.key] = shown.busyRegions(now)
 	case q.Key == "":
-		v.RuleChart = l.ruleChart(from, v.Second)
+		v.RuleChart = l.ruleChart(l.ruleToChart(now, q), from, v.Second)
 	}
 	v.Keys = l.list(now, q)
 	for _, k := range v.Keys {
@@ -138,6 +140,9 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 		v.Effect = l.effect(now, q.Next)
 	}
 	for id, c := range l.rules {
+		if !q.coversRule(id) {
+			continue
+		}
 		admitted, _ := c.sum(5, v.Second)
 		_, denied := c.sum(60, secondOf(now))
 		v.Rules = append(v.Rules, Rule{ID: id, AdmittedPerS: admitted / 5, Denied: denied})
@@ -241,7 +246,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 		if len(all) == q.Limit {
 			break
 		}
-		if e.limit == nil || find == "" && e.scores[q.Order] == 0 && e.scores[Asked] == 0 {
+		if e.limit == nil || !q.coversKey(e.key) || find == "" && e.scores[q.Order] == 0 && e.scores[Asked] == 0 {
 			continue
 		}
 		k := e.view(now)

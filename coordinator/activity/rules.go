@@ -55,13 +55,13 @@ func (l *Log) chooseRule(now quota.Micros) {
 	}
 }
 
-// ruleChart shows the busiest rule from one second to another. It returns nil if there were no requests.
-func (l *Log) ruleChart(from, to int64) *RuleChart {
-	r := l.rules[l.busiestRule]
+// ruleChart shows a rule from one second to another. It returns nil if there were no requests.
+func (l *Log) ruleChart(id string, from, to int64) *RuleChart {
+	r := l.rules[id]
 	if r == nil {
 		return nil
 	}
-	c := &RuleChart{ID: l.busiestRule}
+	c := &RuleChart{ID: id}
 	for _, name := range l.names() {
 		part := Part{Region: name}
 		part.Admitted, part.Denied = r[name].list(from, to)

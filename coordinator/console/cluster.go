@@ -144,7 +144,7 @@ func askService[S, Q, A any](
 		if says.Code() == codes.Unimplemented {
 			failure = fmt.Errorf("%s: %w", target, errTooOld)
 		}
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || says.Code() == codes.PermissionDenied { // a node that is down must not hide the reason
 			break
 		}
 	}

@@ -51,7 +51,10 @@ func New(cfg Config) *Server {
 	}
 	s.mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, page, "page.html") })
 	s.mux.Handle("GET /console/", http.StripPrefix("/console/", http.FileServerFS(page)))
-	s.mux.Handle("GET /console/{$}", http.RedirectHandler("../", http.StatusFound))
+	s.mux.HandleFunc("GET /console/{$}", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Location", "../") // http.Redirect would make it absolute, which loses a proxy's path prefix
+		w.WriteHeader(http.StatusFound)
+	})
 	s.mux.HandleFunc("GET /console/state", s.state)
 	s.mux.HandleFunc("GET /console/why", s.why)
 	s.mux.HandleFunc("GET /console/bans", s.bans)
@@ -81,7 +84,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Cache-Control", "no-cache")
 	if !s.knows(r.Host) {
-		http.Error(w, "This page does not answer to the name "+r.Host+". Open it by the IP address of the machine, or as localhost.", http.StatusForbidden)
+		http.Error(w, "This page does not answer to the name "+r.Host+". Open it by the IP address of the machine, "+
+			"or as localhost. Behind a proxy, add the name with quoratectl console --host, or to admin_hosts.",
+			http.StatusForbidden)
 		return
 	}
 	s.mux.ServeHTTP(w, r)

@@ -49,7 +49,7 @@ func sayCause(err error) string {
 	}
 	switch failed.code {
 	case codes.PermissionDenied, codes.Unauthenticated:
-		return "The certificate of this console may not read this."
+		return "The certificate of this console may not read this: " + failed.message + "."
 	case codes.DeadlineExceeded:
 		return "The request to the coordinators timed out."
 	default:

@@ -10,13 +10,20 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// rules returns the rules in force.
+// rules returns the rules in force. With a scoped certificate it returns only those of its domain, so that searches
+// ask for no other.
 func (s *Server) rules(ctx context.Context) (*rules.Set, error) {
 	documents, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{})
 	if err != nil {
 		return nil, err
 	}
-	set, err := rules.Accepted(quoratev1.ToSources(documents.GetSources()))
+	sources := quoratev1.ToSources(documents.GetSources())
+	if domain := documents.GetCallerDomain(); domain != "" {
+		if sources, err = rules.OnlyDomains(sources, domain); err != nil {
+			return nil, fmt.Errorf("read the rules: %w", err)
+		}
+	}
+	set, err := rules.Accepted(sources)
 	if err != nil {
 		return nil, fmt.Errorf("read the rules: %w", err)
 	}

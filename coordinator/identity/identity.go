@@ -8,6 +8,10 @@
 //	spiffe://DOMAIN/quorate/support/NAME
 //	spiffe://DOMAIN/quorate/billing/NAME
 //	spiffe://DOMAIN/quorate/reader/NAME
+//	spiffe://DOMAIN/quorate/client/NAME
+//
+// The roles operator, support, billing and reader can be scoped to one domain of the rules, which then comes before
+// the name: operator/shop/ci, or operator/default/eg/http/ci for the domain default/eg/http.
 //
 // DOMAIN is the trust domain. Two clusters with the same CA and different domains refuse each
 // other's certificates. What each role may do is in package rpc.
@@ -34,6 +38,7 @@ const (
 	Support     Role = "support"     // may change the limits of single customers for a time
 	Billing     Role = "billing"     // may read and change the records of customers and block them, and nothing else
 	Reader      Role = "reader"      // may look at everything, and change nothing
+	Client      Role = "client"      // may check and settle at agents, and call nothing at the coordinators
 )
 
 // ID is one identity. Only agents have a region.
@@ -42,12 +47,18 @@ type ID struct {
 	Role   Role
 	Region string
 	Name   string
+	// Scope is the only domain of the rules that the holder may use. It is empty for all domains.
+	Scope string
 }
 
 // ErrNone means that a certificate or a text has no identity; the text says why.
 var ErrNone = errors.New("no quorate identity")
 
-// AllForms are the texts that Parse reads.
+// forms are the texts that Parse reads.
+const forms = "coordinator/NODE, agent/REGION/NAME, client/NAME, or ROLE/NAME or ROLE/DOMAIN/NAME " +
+	"with the role operator, support, billing or reader"
+
+// AllForms are the texts that Parse reads, except for clients and scoped identities.
 const AllForms = "coordinator/NODE, agent/REGION/NAME, operator/NAME, support/NAME, billing/NAME or reader/NAME"
 
 // Forms are some of the texts that Parse reads.
@@ -69,12 +80,17 @@ func Parse(domain, text string) (ID, error) {
 	switch id.Role {
 	case Agent:
 		want = 3
-	case Coordinator, Operator, Support, Billing, Reader:
+	case Coordinator, Client:
+	case Operator, Support, Billing, Reader:
+		if len(parts) > want {
+			want = len(parts)
+			id.Scope = strings.Join(parts[1:want-1], "/")
+		}
 	default:
 		want = 0
 	}
 	if len(parts) != want {
-		return ID{}, fmt.Errorf("%w: %q is not %s", ErrNone, text, AllForms)
+		return ID{}, fmt.Errorf("%w: %q is not %s", ErrNone, text, forms)
 	}
 	if id.Role == Agent {
 		id.Region = parts[1]
@@ -95,6 +111,9 @@ func (id ID) Path() string {
 	if id.Role == Agent {
 		return string(id.Role) + "/" + id.Region + "/" + id.Name
 	}
+	if id.Scope != "" {
+		return string(id.Role) + "/" + id.Scope + "/" + id.Name
+	}
 	return string(id.Role) + "/" + id.Name
 }
 
@@ -102,6 +121,9 @@ func (id ID) Path() string {
 func (id ID) String() string {
 	if id.Role == Agent {
 		return fmt.Sprintf("agent %s of region %s", id.Name, id.Region)
+	}
+	if id.Scope != "" {
+		return fmt.Sprintf("%s %s of domain %s", id.Role, id.Name, id.Scope)
 	}
 	return string(id.Role) + " " + id.Name
 }

@@ -20,6 +20,10 @@ func TestIdentitiesOfAllRoles(t *testing.T) {
 		"agent/us/us-1":   "agent us-1 of region us",
 		"operator/ann":    "operator ann",
 		"reader/alerts_2": "reader alerts_2",
+		"client/app":      "client app",
+
+		"billing/shop/job":            "billing job of domain shop",
+		"operator/default/eg/http/ci": "operator ci of domain default/eg/http",
 	} {
 		have, err := identity.Own(ca.Server(path))
 		if err != nil || have.String() != want || have.Path() != path || have.Domain != identitytest.Domain ||
@@ -31,14 +35,16 @@ func TestIdentitiesOfAllRoles(t *testing.T) {
 
 func TestWhatIsNoIdentity(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                   `"" is not coordinator/NODE`,
-		"agent/us":           "is not coordinator/NODE",
-		"operator/us/ann":    "is not coordinator/NODE",
-		"root/ann":           "is not coordinator/NODE",
-		"operator/":          `"" in "operator/"`,
-		"agent/../x":         `".." in`,
-		"agent/us east/x":    `"us east" in`,
-		"operator/ann%2fbob": "letters, digits",
+		"":                    `"" is not coordinator/NODE`,
+		"agent/us":            "is not coordinator/NODE",
+		"client/shop/app":     "is not coordinator/NODE",
+		"coordinator/shop/n1": "is not coordinator/NODE",
+		"operator//ann":       `"" in`,
+		"root/ann":            "is not coordinator/NODE",
+		"operator/":           `"" in "operator/"`,
+		"agent/../x":          `".." in`,
+		"agent/us east/x":     `"us east" in`,
+		"operator/ann%2fbob":  "letters, digits",
 	} {
 		if _, err := identity.Parse("test", text); !errors.Is(err, identity.ErrNone) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: have %v, want %q", text, err, want)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/identity"
 )
 
 // Config describes one node.
@@ -42,6 +44,8 @@ type Config struct {
 	ServerTLS, ClientTLS *tls.Config
 	// AnonymousTLS says that certificates name no node: each one that ServerTLS accepts is good for any.
 	AnonymousTLS bool
+	// Revoked lists the certificates of nodes that are refused, also on open connections.
+	Revoked *identity.Revocations
 	// Dial opens a connection to another node. The default uses TCP and resolves the name at
 	// each call.
 	Dial func(network, address string, timeout time.Duration) (net.Conn, error)

@@ -147,7 +147,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		if err := peer.Handshake(); err != nil {
 			return c, fmt.Errorf("TLS handshake: %w", err)
 		}
-		c = peer
+		c = s.cfg.Revoked.GuardConn(peer, peer.ConnectionState().PeerCertificates)
 	}
 	h, err := readHello(c)
 	if err != nil {
@@ -275,7 +275,7 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 		if err := t.Handshake(); err != nil {
 			return fail(fmt.Errorf("TLS handshake: %w", err))
 		}
-		c = t
+		c = s.cfg.Revoked.GuardConn(t, t.ConnectionState().PeerCertificates)
 	}
 	mine.Node, mine.Directory, mine.Address, mine.Cluster = s.cfg.Node, s.directories.own, s.cfg.Advertise, s.cfg.Cluster()
 	mine.Protocol = s.cfg.Protocol

@@ -29,8 +29,14 @@ func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityReque
 	if limit <= 0 {
 		limit = defaultKeys
 	}
+	caller, scoped := a.scopeOf(ctx)
+	if scoped && len(req.GetKey()) > 0 {
+		if err := checkDomains(caller, domainOfKey(req.GetKey())); err != nil {
+			return nil, err
+		}
+	}
 	v, err := a.node.Activity(activity.Question{
-		Key: quota.Key(req.GetKey()), Order: by, Limit: min(limit, maxKeys), Find: req.GetFind(),
+		Key: quota.Key(req.GetKey()), Order: by, Limit: min(limit, maxKeys), Find: req.GetFind(), Domain: caller.Scope,
 	})
 	if err != nil {
 		return nil, a.toStatus(err)

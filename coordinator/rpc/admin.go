@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/activity"
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/audit"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
@@ -57,6 +58,10 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 			ClusterVersion: uint32(v.Ledger.Version()), Stranded: billing.StrandedIn(v.Ledger.Books()),
 		}
 	})
+	if caller, scoped := a.scopeOf(ctx); scoped && err == nil {
+		resp.CallerDomain = caller.Scope
+		resp.Stranded = nil // it sums the balances of all domains
+	}
 	return resp, err
 }
 
@@ -110,16 +115,18 @@ func (a adminService) ApplyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 
 // PreviewRules implements quoratev1.AdminServer.
 func (a adminService) PreviewRules(ctx context.Context, req *quoratev1.PreviewRulesRequest) (*quoratev1.ApplyRulesResponse, error) {
-	e, err := a.newRulesEdit(ctx, req.GetSources(), nil)
+	e, err := a.newRulesEdit(ctx, req.GetSources(), req.RebaseFrom)
 	if err != nil {
 		return nil, err
 	}
 	e.mayStrand = true // the answer says so
-	resp, old, err := a.compare(ctx, e)
+	e.rebase = req.RebaseFrom != nil
+	p, err := a.plan(ctx, e)
+	resp := p.resp
 	if err != nil || !resp.GetChanged() {
 		return resp, err
 	}
-	v, err := a.node.Activity(activity.Question{Next: old.RulesAfter(e.set)})
+	v, err := a.node.Activity(activity.Question{Next: p.old.RulesAfter(p.set)})
 	if v.Effect.Keys > 0 {
 		resp.Estimate = &quoratev1.Estimate{Keys: int64(v.Effect.Keys), Denied: v.Effect.Denied, Admitted: v.Effect.Admitted}
 	}
@@ -139,6 +146,8 @@ type rulesEdit struct {
 	sources   []quota.Source
 	set       *rules.Set
 	ifVersion *uint64
+	// rebase accepts edits of other domains since ifVersion.
+	rebase bool
 	// mayStrand accepts that no rule counts some records or balances afterwards.
 	mayStrand bool
 }
@@ -183,7 +192,7 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 		return nil, old, a.toStatus(err)
 	}
 	if e.ifVersion != nil && *e.ifVersion != old.RulesVersion {
-		return nil, old, a.toStatus(fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ledger.ErrVersion, old.RulesVersion, *e.ifVersion))
+		return nil, old, a.toStatus(e.conflictWith(old))
 	}
 	if !hasBudgets(cluster) || !resp.GetChanged() {
 		return resp, old, nil
@@ -235,26 +244,30 @@ func (a adminService) applyRules(ctx context.Context, req *quoratev1.ApplyRulesR
 		return nil, change, err
 	}
 	e.mayStrand = req.GetStrandAccounts()
-	done, err := a.node.Turn(ctx)
+	e.rebase = req.GetRebase()
+	done, err := a.awaitTurn(ctx, e)
 	defer done()
 	if err != nil {
 		return nil, change, a.toStatus(err)
 	}
 	for {
-		resp, old, err := a.compare(ctx, e)
+		p, err := a.plan(ctx, e)
+		resp := p.resp
 		if err != nil || !resp.GetChanged() {
 			return resp, change, err
 		}
-		change = rules.Summary(rules.DiffAt(old.Rules(), e.set, a.version()))
-		origin, err := a.origin(ctx, change, req.GetMessage())
+		changes := rules.DiffAt(p.old.Rules(), p.set, a.version())
+		change = audit.RuleEdit(p.old.Rules(), p.set, changes)
+		origin, err := a.origin(ctx, rules.Summary(changes), req.GetMessage())
 		if err != nil {
 			return nil, change, a.toStatus(err)
 		}
-		err = a.node.Edit(ctx, ledger.SetRules{Sources: e.sources, IfVersion: &old.RulesVersion, Origin: origin}, func(v View, res ledger.Result) {
+		op := ledger.SetRules{Sources: p.sources, IfVersion: &p.old.RulesVersion, Origin: origin}
+		err = a.node.Edit(ctx, op, func(v View, res ledger.Result) {
 			resp.RulesVersion, resp.ConfigVersion, resp.Changed = res.Rules, res.Config, res.Changed
 			resp.Outstanding = outstanding(v)
 		})
-		if e.ifVersion == nil && errors.Is(err, ledger.ErrVersion) {
+		if !e.isPinned() && errors.Is(err, ledger.ErrVersion) {
 			continue
 		}
 		return resp, change, a.toStatus(err)
@@ -406,7 +419,7 @@ func (a adminService) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) 
 		Version: s.Version, Ready: s.Ready, Accounts: int64(s.Accounts), Missing: s.Missing, RulesProblem: s.RulesProblem,
 		TimeZoneData: s.TimeZoneData, TimeZones: s.TimeZones, StuckRegions: s.StuckRegions,
 		ClusterVersion: uint32(a.version()), Protocol: uint32(quota.NewestVersion),
-		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules,
+		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules, Revocations: a.revocationStatus(),
 	}
 	if s.HeadroomOK {
 		h := int64(s.Headroom)

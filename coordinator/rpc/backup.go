@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"fmt"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -15,6 +16,9 @@ import (
 
 // maxBackupBytes is about the size up to which accounts are sent in one message.
 const maxBackupBytes = 16 << 20
+
+// takeBackup names a backup in the audit log.
+const takeBackup = "take a backup"
 
 // Backup implements quoratev1.AdminServer.
 func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*quoratev1.BackupResponse, error) {
@@ -34,6 +38,7 @@ func (a adminService) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*
 	if err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
+	a.logBackup(ctx, b)
 	a.metrics.backup.SetToCurrentTime()
 	return &quoratev1.BackupResponse{Json: text}, nil
 }
@@ -54,6 +59,7 @@ func (s backupsService) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStr
 	if first.Json, err = head.Encode(first.GetRelease()); err != nil {
 		return status.Error(codes.Internal, err.Error())
 	}
+	s.logBackup(stream.Context(), b) // before sending, because a client can stop halfway
 	if err := stream.Send(first); err != nil {
 		return err
 	}
@@ -69,6 +75,10 @@ func (s backupsService) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStr
 	}
 	s.metrics.backup.SetToCurrentTime()
 	return nil
+}
+
+func (s *Server) logBackup(ctx context.Context, b *backup.Backup) {
+	s.logChange(ctx, takeBackup, fmt.Sprintf("%d accounts, configuration version %d", len(b.Accounts), b.Config), nil)
 }
 
 // backup returns a backup with all that the regions have spent until now. The error is a gRPC status.

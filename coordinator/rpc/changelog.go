@@ -2,7 +2,9 @@ package rpc
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
+	"strconv"
 
 	"google.golang.org/grpc/status"
 
@@ -25,9 +27,17 @@ func (s *Server) logChange(ctx context.Context, what, result string, err error) 
 // LogChange writes the line of an administrative change.
 func (s *Server) LogChange(who, what, result string, err error) {
 	if err != nil {
-		s.cfg.Logger.Warn("administrative change failed", slog.String("who", who), slog.String("what", what),
+		s.cfg.AuditLogger.Warn("administrative change failed", slog.String("who", who), slog.String("what", what),
 			slog.String("result", status.Convert(err).Message()))
 		return
 	}
-	s.cfg.Logger.Info("administrative change", slog.String("who", who), slog.String("what", what), slog.String("result", result))
+	s.cfg.AuditLogger.Info("administrative change", slog.String("who", who), slog.String("what", what),
+		slog.String("result", result))
+}
+
+// erased says what an erasure has removed, without naming the customer.
+func erased(resp *quoratev1.EraseCustomerResponse) string {
+	return fmt.Sprintf("%d accounts erased, with a balance of %s, %d closed periods, %d events, %d limits and %d blocks",
+		resp.GetAccounts(), strconv.FormatFloat(resp.GetBalance(), 'f', -1, 64),
+		resp.GetClosedPeriods(), resp.GetEvents(), resp.GetLimits(), resp.GetBlocks())
 }

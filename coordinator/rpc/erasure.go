@@ -36,7 +36,7 @@ func (s erasuresService) EraseCustomer(
 	resp := e.Answer()
 	err = s.toStatus(err)
 	if !req.GetDryRun() {
-		s.logChange(ctx, e.Logged(), fmt.Sprintf("%d accounts erased", resp.GetAccounts()), err)
+		s.logChange(ctx, e.Logged(), erased(resp), err)
 	}
 	if err != nil {
 		return nil, err

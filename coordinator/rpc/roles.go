@@ -98,40 +98,55 @@ var callers = map[string][]identity.Role{
 func (s *Server) roleCheck() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.UnaryInterceptor(func(ctx context.Context, req any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
-			if err := s.permit(ctx, info.FullMethod); err != nil {
-				if allowed := callers[info.FullMethod]; slices.Equal(allowed, operators) || slices.Equal(allowed, support) {
-					s.logChange(ctx, path.Base(info.FullMethod), "", err)
-				}
+			if err := s.permit(ctx, info.FullMethod, req); err != nil {
+				s.logRefusal(ctx, info.FullMethod, err)
 				return nil, err
 			}
 			return handle(ctx, req)
 		}),
 		grpc.StreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
-			if err := s.permit(stream.Context(), info.FullMethod); err != nil {
+			if err := s.permit(stream.Context(), info.FullMethod, nil); err != nil {
+				s.logRefusal(stream.Context(), info.FullMethod, err)
 				return err
 			}
-			return handle(srv, stream)
+			return handle(srv, s.revocable(stream))
 		}),
 	}
 }
 
-// permit returns an error if the caller may not call a method.
-func (s *Server) permit(ctx context.Context, method string) error {
+// logRefusal puts a refused change or backup into the audit log.
+func (s *Server) logRefusal(ctx context.Context, method string, err error) {
+	switch allowed := callers[method]; {
+	case slices.Equal(allowed, operators), slices.Equal(allowed, support):
+		s.logChange(ctx, path.Base(method), "", err)
+	case method == quoratev1.Admin_Backup_FullMethodName, method == quoratev1.Backups_Stream_FullMethodName:
+		s.logChange(ctx, takeBackup, "", err)
+	}
+}
+
+// permit returns an error if the caller may not make a request. req is nil for a stream.
+func (s *Server) permit(ctx context.Context, method string, req any) error {
 	id, err := s.caller(ctx)
+	if err == nil {
+		err = s.checkRevoked(ctx, id)
+	}
 	if err != nil {
 		return err
 	}
 	allowed := callers[method]
 	if slices.Contains(allowed, id.Role) || id.Role == identity.Billing && isForBilling(method) {
-		return nil
+		return confine(id, method, req)
 	}
 	name := path.Base(method)
 	if len(allowed) == 0 {
 		return status.Errorf(codes.PermissionDenied, "%s may not call %s: nobody may", id, name)
 	}
-	get := identity.ID{Role: allowed[0], Region: "REGION", Name: "NAME"}.Path()
+	get := identity.ID{Role: allowed[0], Region: "REGION", Name: "NAME"}
+	if scopeRules[method] != clusterWide {
+		get.Scope = id.Scope
+	}
 	return status.Errorf(codes.PermissionDenied, "%s may not call %s: this needs a certificate with the role %s. `quoratectl certs issue %s` makes one",
-		id, name, allowed[0], get)
+		id, name, allowed[0], get.Path())
 }
 
 // connection returns the TLS connection of a call, empty without TLS.

@@ -51,6 +51,10 @@ type Config struct {
 	// AnonymousTLS, in place of TLS, is for certificates that do not say who calls. Every client that
 	// it accepts may do everything.
 	AnonymousTLS *tls.Config
+	// Revoked lists the callers that are refused. It needs TLS.
+	Revoked *identity.Revocations
+	// AuditLogger gets administrative changes and backups. The default is Logger.
+	AuditLogger *slog.Logger
 	// Versions is needed to refuse agents that are too old, and for the Cluster service. Without it the cluster
 	// stays at the first version.
 	Versions Versions
@@ -89,6 +93,9 @@ func New(cfg Config, node Node) *Server {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	if cfg.AuditLogger == nil {
+		cfg.AuditLogger = cfg.Logger
 	}
 	if cfg.Registerer == nil {
 		cfg.Registerer = prometheus.NewRegistry()

@@ -17,6 +17,7 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 // forPeople are the files that write times for people and their programs, or read when a temporary limit or a block ends.
 var forPeople = []string{
 	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
+	"coordinator/identity/connections.go", // certificates expire by the wall clock
 	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",

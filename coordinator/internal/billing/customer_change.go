@@ -239,7 +239,7 @@ func (s *Service) changeOne(
 		err = nil
 	}
 	if resp.GetChanged() || err != nil {
-		s.leader.Log(ctx, string(found.Key)+": "+Because(describeChange(c), reason), "done", err)
+		s.leader.Log(ctx, string(found.Key)+": "+Because(describeChange(c, has), reason), "done", err)
 	}
 	if err != nil {
 		return nil, err
@@ -275,11 +275,11 @@ func hasTemporaryLimit(c *ledger.Config, k quota.Key) bool {
 	return false
 }
 
-// describeChange returns a change for the log.
-func describeChange(c budget.Change) string {
+// describeChange returns a change for the log. before is the customer without it.
+func describeChange(c budget.Change, before budget.Customer) string {
 	switch {
 	case c.Remove:
-		return "remove the record"
+		return describeRemoval(before)
 	case c.ID != "":
 		return fmt.Sprintf("top up %s as %s", c.TopUp, c.ID)
 	}
@@ -298,6 +298,19 @@ func describeChange(c budget.Change) string {
 		parts = append(parts, "anchor "+rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}.String())
 	}
 	return strings.Join(parts, ", ")
+}
+
+// describeRemoval says what is lost with a record.
+func describeRemoval(before budget.Customer) string {
+	text := "remove the record, balance " + before.Balance.String()
+	r := before.Record
+	if r != nil && r.Limit != budget.None {
+		text += ", limit " + r.Limit.String()
+	}
+	if r != nil && r.Anchored() != (rules.Anchor{}) {
+		text += ", anchor " + r.Anchored().String()
+	}
+	return text
 }
 
 // BeatenByRecord says why a temporary limit has no effect because of the customer's record, "" if that is not so.

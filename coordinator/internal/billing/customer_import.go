@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -48,8 +49,26 @@ func (s *Service) ImportCustomers(
 		err = s.commitRates(ctx, rates.all...)
 	}
 	s.leader.Log(ctx, OneLine(req.GetDomain()+": "+Because("import customers", req.GetReason())),
-		fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated()), err)
+		describeImport(resp, m.Changes), err)
 	return resp, err
+}
+
+// describeImport returns the result of an import for the audit log.
+func describeImport(resp *quoratev1.ImportCustomersResponse, changes []budget.Change) string {
+	var credited, used float64 // in microtokens; the sum of many rows can overflow quota.Tokens
+	for _, c := range changes {
+		credited += float64(c.Brought.Balance)
+		used += float64(c.Brought.Used)
+	}
+	amount := func(sum float64) string { return strconv.FormatFloat(sum/float64(quota.Token), 'f', -1, 64) }
+	text := fmt.Sprintf("%d created, %d updated", resp.GetCreated(), resp.GetUpdated())
+	if credited != 0 {
+		text += ", " + amount(credited) + " credited"
+	}
+	if used != 0 {
+		text += ", " + amount(used) + " of usage carried over"
+	}
+	return text
 }
 
 // prepareImport fills the answer, and returns the amendment for the rows that change a record. It adds those that

@@ -80,6 +80,12 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.routes.ServeHTTP(w, r)
 }
 
+// Forbid answers with 403, in the form of the API's other errors.
+func Forbid(w http.ResponseWriter, r *http.Request, why error) {
+	err := status.Error(codes.PermissionDenied, why.Error())
+	runtime.HTTPError(r.Context(), runtime.NewServeMux(), &runtime.JSONPb{MarshalOptions: JSON}, w, r, err)
+}
+
 // admit returns why a request is refused. A web page can reach a loopback address, so it must not pass for a program.
 func (h *handler) admit(r *http.Request) error {
 	if h.trustDomain != "" {

@@ -1,0 +1,93 @@
+// Package revokedfile keeps a revocation list up to date with the file in the setting revoked_file.
+package revokedfile
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"time"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/quorate/quorate/cmd/internal/smallfile"
+	"github.com/quorate/quorate/coordinator/identity"
+)
+
+const pollInterval = time.Second
+
+// Watch reads a file, and rereads it until ctx ends. Only the first reading must succeed. Without a path it returns
+// nil, which revokes nothing.
+func Watch(ctx context.Context, path string, log *slog.Logger) (*identity.Revocations, error) {
+	if path == "" {
+		return nil, nil
+	}
+	w := watcher{path: path, log: log.With("file", path), list: new(identity.Revocations)}
+	if err := w.load(w.read()); err != nil {
+		return nil, fmt.Errorf("revoked_file %s: %w", path, err)
+	}
+	go w.run(ctx)
+	return w.list, nil
+}
+
+type watcher struct {
+	path   string
+	log    *slog.Logger
+	list   *identity.Revocations
+	loaded reading
+}
+
+// reading is the file's text, or why it is unreadable.
+type reading struct {
+	text string
+	err  error
+}
+
+func (r reading) equal(other reading) bool {
+	return r.text == other.text && fmt.Sprint(r.err) == fmt.Sprint(other.err)
+}
+
+// run loads a change once it has read it twice, because a file that is being rewritten is empty for a moment.
+func (w *watcher) run(ctx context.Context) {
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	previous := w.loaded
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		latest := w.read()
+		isStable := latest.equal(previous)
+		previous = latest
+		if !isStable || latest.equal(w.loaded) {
+			continue
+		}
+		if err := w.load(latest); err != nil {
+			w.log.Warn("revoked_file is unreadable or invalid; all earlier revocations stay in effect", "err", err)
+		}
+	}
+}
+
+func (w *watcher) read() reading {
+	if info, err := os.Stat(w.path); err == nil && !info.Mode().IsRegular() { // a pipe would be empty the second time
+		return reading{err: fmt.Errorf("%s is not a regular file", w.path)}
+	}
+	text, err := smallfile.Read(w.path, smallfile.PEM)
+	if err == nil { // Windows PowerShell writes UTF-16
+		text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), text)
+	}
+	return reading{string(text), err}
+}
+
+func (w *watcher) load(r reading) error {
+	w.loaded = r
+	if err := w.list.Load(func() (string, error) { return r.text, r.err }); err != nil {
+		return err
+	}
+	entries, digest, _ := w.list.Status()
+	w.log.Info("revocation list loaded", "entries", entries, "digest", digest)
+	return nil
+}

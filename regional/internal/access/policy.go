@@ -1,0 +1,190 @@
+// Package access decides what the clients of an agent may do.
+//
+// Anybody who reaches a port may check. A refund can undo any limit, so settlements and negative hits need a client
+// token, a foreign certificate, or one with the role operator or client. A scoped certificate is good only in its
+// domain, and a revoked one nowhere.
+package access
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/problem"
+)
+
+// Config sets up a Policy.
+type Config struct {
+	// Tokens returns the client tokens, one on each line. It is called at most once a second.
+	Tokens func() string
+	// TrustQuery lets every client send hits and overrides.
+	TrustQuery bool
+	// HasTLS is false if no port can see a certificate.
+	HasTLS bool
+	// TrustDomain is that of the cluster, or "" if it is unknown.
+	TrustDomain string
+	Revoked     *identity.Revocations
+	// Sample says whether to log a refusal now, and how many it has skipped.
+	Sample     func(now time.Time) (skipped int, ok bool)
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Policy authorizes requests, and counts and logs its refusals. It is safe for concurrent use.
+type Policy struct {
+	cfg      Config
+	tokens   *tokens
+	refusals *prometheus.CounterVec
+}
+
+// reason is the label of a refusal.
+type reason string
+
+const (
+	noCredential reason = "no_credential"
+	wrongToken   reason = "wrong_token"
+	notPermitted reason = "not_permitted"
+	revoked      reason = "revoked"
+	expired      reason = "expired"
+)
+
+// New returns a policy, and registers its metric.
+func New(cfg Config) *Policy {
+	p := &Policy{
+		cfg:    cfg,
+		tokens: &tokens{read: cfg.Tokens, log: cfg.Logger},
+		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "quorate_auth_refusals_total",
+			Help: "Requests refused because of their client token or certificate. " +
+				"A refused settlement leaves its estimate billed.",
+		}, []string{"reason"}),
+	}
+	for _, why := range []reason{noCredential, wrongToken, notPermitted, revoked, expired} {
+		p.refusals.WithLabelValues(string(why))
+	}
+	cfg.Registerer.MustRegister(p.refusals)
+	return p
+}
+
+// Protect prepares an HTTP server for Authorize, and makes it refuse revoked and expired certificates on all routes.
+func (p *Policy) Protect(s *http.Server) {
+	next := s.Handler
+	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		isAnonymousCheck := r.TLS == nil && len(r.Header["Authorization"]) == 0 && r.URL.Path == "/v1/check"
+		if !isAnonymousCheck { // which is always allowed, and too frequent to copy
+			r = r.WithContext(context.WithValue(r.Context(), requestKey{}, r))
+		}
+		next.ServeHTTP(w, r)
+	})
+	p.cfg.Revoked.GuardHTTP(s, func(w http.ResponseWriter, r *http.Request, err error) {
+		why := expired
+		if errors.Is(err, identity.ErrRevoked) {
+			why = revoked
+		}
+		p.record(why, r.RemoteAddr, err)
+		problem.Write(w, problem.Problem{Status: http.StatusForbidden, Detail: err.Error()})
+	})
+}
+
+// forbidden is a refusal. It matches enforce.ErrGiveBack, which the front ends answer with 403 or PERMISSION_DENIED.
+type forbidden struct{ error }
+
+func (forbidden) Is(target error) bool { return target == enforce.ErrGiveBack }
+
+// Authorize returns an error if the client in ctx may not make a request in a domain. refunds is true for settlements
+// and negative hits.
+func (p *Policy) Authorize(ctx context.Context, domain string, refunds bool) error {
+	if !refunds && !p.cfg.HasTLS {
+		return nil
+	}
+	c := clientOf(ctx)
+	if err := p.cfg.Revoked.Check(c.chain...); err != nil {
+		p.record(revoked, c.address(ctx), err)
+		return forbidden{err}
+	}
+	if !refunds && !c.mayBeScoped() || p.hasToken(ctx, c) {
+		return nil
+	}
+	if err := p.checkCertificate(c, domain, refunds); err != nil {
+		p.record(reasonFor(ctx, c), c.address(ctx), err)
+		return forbidden{err}
+	}
+	return nil
+}
+
+func (p *Policy) hasToken(ctx context.Context, c client) bool {
+	return slices.ContainsFunc(c.authorization(ctx), p.tokens.accept)
+}
+
+func (p *Policy) checkCertificate(c client, domain string, refunds bool) error {
+	if len(c.chain) == 0 {
+		return enforce.ErrGiveBack
+	}
+	id, ok := c.identity()
+	switch {
+	case !ok: // a foreign certificate, for which the port's CA vouches
+		return nil
+	case id.Scope != "" && id.Scope != domain:
+		return fmt.Errorf("%s may only use the domain %s, but the request concerns the domain %.100q",
+			id.Path(), id.Scope, domain)
+	case !refunds:
+		return nil
+	case id.Role != identity.Operator && id.Role != identity.Client:
+		return fmt.Errorf("%s may not settle or refund; use a token from client_token_file, "+
+			"or a certificate with the role client or operator", id.Path())
+	case !p.trusts(c, id.Domain):
+		return fmt.Errorf("%s may not settle or refund, because it belongs to another trust domain, %s",
+			id.Path(), id.Domain)
+	}
+	return nil
+}
+
+// trusts reports whether a trust domain is the cluster's, or that of a separate CA for this port.
+func (p *Policy) trusts(c client, trustDomain string) bool {
+	ofCA := c.trustDomainOfCA()
+	noneIsKnown := p.cfg.TrustDomain == "" && ofCA == ""
+	return trustDomain == p.cfg.TrustDomain || trustDomain == ofCA || noneIsKnown
+}
+
+var errCosts = errors.New("hits and override need the client token, or trust_query")
+
+// AllowsCosts reports whether a check may have hits and an override. A certificate with the role client is enough for
+// a JSON body, but not for a query, into which a gateway may copy untrusted text.
+func (p *Policy) AllowsCosts(r *http.Request) bool {
+	c := httpClient(r)
+	if p.cfg.TrustQuery || p.hasToken(r.Context(), c) {
+		return true
+	}
+	if id, _ := c.identity(); id.Role == identity.Client && p.trusts(c, id.Domain) && r.URL.RawQuery == "" {
+		return true
+	}
+	p.record(reasonFor(r.Context(), c), r.RemoteAddr, errCosts)
+	return false
+}
+
+// reasonFor says why a client's credentials were not enough.
+func reasonFor(ctx context.Context, c client) reason {
+	switch {
+	case len(c.authorization(ctx)) > 0:
+		return wrongToken
+	case len(c.chain) > 0:
+		return notPermitted
+	}
+	return noCredential
+}
+
+func (p *Policy) record(why reason, from string, err error) {
+	p.refusals.WithLabelValues(string(why)).Inc()
+	if skipped, ok := p.cfg.Sample(time.Now()); ok {
+		p.cfg.Logger.Warn("request refused because of its client token or certificate",
+			"reason", string(why), "from", from, "err", err, "more_since_last_line", skipped)
+	}
+}
